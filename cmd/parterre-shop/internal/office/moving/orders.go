@@ -17,6 +17,8 @@ import (
 var (
 	errBarcodeTaken = i18n.NewText("Another ticket for this performance has the same barcode here.")
 	errOtherBarcode = i18n.NewText("This ticket was imported with another barcode. The new one does not open the door.")
+	errBarcodeEnded = i18n.NewText("A ticket with the same barcode was returned here. Empty this row’s barcode, and give " +
+		"its customer a new ticket.")
 )
 
 func (p *portion) oldOrder(it *item) *sale.OldOrder {
@@ -137,6 +139,10 @@ func (p *portion) noteBarcodes(it *item, matches []barcodes.Match, rows []int) {
 			p.fail(it, rows[i], errBarcodeTaken)
 		case match == barcodes.Taken:
 			p.note(it, Different, rows[i], errBarcodeTaken).Purchase = it.ID
+		case match == barcodes.Ended && it.ID == "":
+			p.fail(it, rows[i], errBarcodeEnded)
+		case match == barcodes.Ended:
+			p.note(it, Different, rows[i], errBarcodeEnded).Purchase = it.ID
 		case match == barcodes.Differs:
 			p.note(it, Different, rows[i], errOtherBarcode).Purchase = it.ID
 		}

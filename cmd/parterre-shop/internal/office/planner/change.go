@@ -171,7 +171,7 @@ func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Dec
 	case e.Version != d.preparedVersion():
 		return p.release(ctx, c, d, Refusal{Reason: changed})
 	}
-	tried, err := p.tryMove(ctx, d.Event, c.request(d))
+	tried, _, err := p.tryMove(ctx, d.Event, c.request(d))
 	if client.CodeOf(err) == client.CodeHoldsOpen {
 		return nil
 	}
@@ -209,14 +209,64 @@ func (c *Change) request(d *Date) client.MoveRequest {
 	return client.MoveRequest{Chart: c.Chart, Prices: d.Prices, Rest: "best_available"}
 }
 
-// tryMove returns the seats that a move would replace.
-func (p *Planner) tryMove(ctx context.Context, event string, request client.MoveRequest) ([]client.Reseated, error) {
+// tryMove returns the seats that a move would replace, and how many of them must get another seat: see
+// [Planner.endedSeats]. Those come first, so that a long list still has their fields.
+func (p *Planner) tryMove(
+	ctx context.Context, event string, request client.MoveRequest,
+) (all []client.Reseated, refused int, _ error) {
 	request.DryRun = true
 	moved, err := p.core.MoveEvent(ctx, event, request)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return moved.Reseated, nil
+
+	ended, err := p.endedSeats(ctx, event, moved.Reseated)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	var others []client.Reseated
+	for _, r := range moved.Reseated {
+		if ended[r.Order][r.To] {
+			all = append(all, r)
+		} else {
+			others = append(others, r)
+		}
+	}
+
+	return append(all, others...), len(all), nil
+}
+
+// endedSeats returns, for each order that gets new seats, the seats that would make the code of an ended ticket valid.
+func (p *Planner) endedSeats(
+	ctx context.Context, event string, reseated []client.Reseated,
+) (map[string]map[string]bool, error) {
+	ended := map[string]map[string]bool{}
+	if len(reseated) == 0 {
+		return ended, nil
+	}
+
+	isReseated := map[string]bool{}
+	for _, r := range reseated {
+		isReseated[r.Order] = true
+	}
+
+	const pageSize = 1000
+	for o, err := range p.Cluster.AllOrders(ctx, event, client.ListQuery{Limit: pageSize}, client.Strong()) {
+		if err != nil {
+			return nil, err
+		}
+		if !isReseated[o.Order] {
+			continue
+		}
+
+		ended[o.Order], err = p.Sale.EndedSeats(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	return ended, nil
 }
 
 // digestOf returns a hash that tells whether a list is the one that was seen before.
@@ -233,13 +283,18 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 		if request.Places, err = p.newSeats(ctx, c, d, tried, chosen.Seats); err != nil {
 			return err
 		}
-		if tried, err = p.tryMove(ctx, d.Event, request); err != nil {
+		tried, refused, err := p.tryMove(ctx, d.Event, request)
+		if err != nil {
 			return err
 		}
 		for _, r := range tried { // the cluster finds another seat for one that is taken
 			if wanted := request.Places[r.From]; wanted != "" && wanted != r.To {
 				return i18n.NewText("%s is taken. Choose a free seat.", wanted).At(SeatField(d.Event, r.From))
 			}
+		}
+		if refused > 0 {
+			return i18n.NewText("A ticket that has left the same order had %s, and its code would be valid again. "+
+				"Choose another seat.", tried[0].To).At(SeatField(d.Event, tried[0].From))
 		}
 	}
 	moved, err := p.core.MoveEvent(ctx, d.Event, request)

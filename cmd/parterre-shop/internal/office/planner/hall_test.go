@@ -300,3 +300,27 @@ func TestAChangeKeepsLiveCategoriesOrLeavesTheDateAsItIs(t *testing.T) {
 		t.Errorf("the seat costs %d in the chart %s", hold.Total, chart)
 	}
 }
+
+func TestAChangeGivesNoOrderTheSeatOfItsReturnedTicket(t *testing.T) {
+	h, ctx := newHouse(t), t.Context()
+	o, err := h.core.Sell(ctx, "gig", client.SaleRequest{Selection: client.Selection{Seats: []string{"A-1-1", "A-1-2"}}})
+	h.must(err)
+	_, err = h.core.CancelTickets(ctx, "gig", o.Order, []string{o.Places[1].Ticket})
+	h.must(err)
+
+	h.begin(20, "A-1-1")
+	c := h.step(Decision{}, false, "paused")
+	now, err := h.Progress(ctx, c, c.Dates[0])
+	h.must(err)
+
+	field := SeatField("gig", "A-1-1")
+	decision := Decision{Seen: map[string]string{"gig": now.Digest}, Seats: map[string]string{field: "A-1-2"}}
+	_, err = h.Step(ctx, h.stored(), &decision)
+	refused, is := errors.AsType[*i18n.Refusal](err)
+	if !is || refused.Field != field || !strings.Contains(err.Error(), "would be valid again") {
+		t.Fatalf("the returned seat gets %v", err)
+	}
+
+	decision.Seats[field] = "A-1-3"
+	h.step(decision, true, "on_sale")
+}

@@ -50,7 +50,7 @@ func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progres
 		}
 	}
 	if now.Carts+len(now.Offers) == 0 {
-		tried, _ := p.tryMove(ctx, d.Event, c.request(d))
+		tried, _, _ := p.tryMove(ctx, d.Event, c.request(d))
 		now.Digest, now.More = digestOf(tried), max(0, len(tried)-mostListed)
 		now.Reseated = tried[:len(tried)-now.More]
 	}

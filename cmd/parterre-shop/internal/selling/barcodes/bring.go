@@ -31,6 +31,7 @@ const (
 	New                  // some are missing, and can be stored
 	Differs              // the ticket has other barcodes
 	Taken                // one of them opens the event's door for another order
+	Ended                // one of them belonged to a returned ticket of another order
 )
 
 const sealedAs = "barcode"
@@ -80,6 +81,8 @@ func (t Table) compare(
 		case slices.ContainsFunc(holders, isOwn):
 		case slices.ContainsFunc(holders, func(h holder) bool { return h.keepsCode }):
 			return Taken, nil, nil
+		case len(holders) > 0:
+			return Ended, nil, nil
 		default:
 			missing = append(missing, code)
 		}
@@ -113,7 +116,7 @@ func (t Table) holders(ctx context.Context, db store.Querier, event, code string
 }
 
 // Bring stores the new barcodes of tickets in one transaction, and returns a match for each ticket. It skips tickets
-// without a name. The barcode of a cancelled ticket goes to the new ticket.
+// without a name.
 func (t Table) Bring(ctx context.Context, tickets ...Ticket) ([]Match, error) {
 	matches := make([]Match, len(tickets))
 	if !slices.ContainsFunc(tickets, func(ticket Ticket) bool { return len(ticket.Codes) > 0 }) {
@@ -139,7 +142,7 @@ func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, err
 		values ($1, $2, $3, $4, $5, nullif($6, ''))
 		on conflict (hash, event) do update set order_id = $3, ticket = $4, code = $5, added_by = nullif($6, '')
 		where brought_codes.ticket = $4 or not exists (select 1 from tickets t where t.event = $2
-			and t.order_id = brought_codes.order_id and t.ticket = brought_codes.ticket and t.cancelled_at is null)`
+			and t.order_id = brought_codes.order_id and t.ticket = brought_codes.ticket)`
 	match, missing, err := t.compare(ctx, tx, "", ticket)
 	for _, code := range missing {
 		sealed := t.Store.Seal(code, sealedAs, ticket.Event+" "+ticket.Name)

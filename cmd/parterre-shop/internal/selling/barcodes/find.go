@@ -13,7 +13,13 @@ type Found struct {
 	Event, Order, Ticket string
 	Owner                string // a purchase
 	IsDoubtful           bool   // the scanned text may as well be another ticket's barcode, which was not imported
+	HasEnded             bool   // the barcode's ticket has ended, and another ticket has its name now
 }
+
+// hasEnded is SQL for [Found.HasEnded] of the row b. Release 1.0.0 let an order get the seat of an ended ticket again.
+// The copy keeps the earlier sale under the ticket's name, a slash and a number.
+const hasEnded = `exists (select 1 from tickets t where t.event = b.event and t.order_id = b.order_id
+	and t.ticket like b.ticket || '/%' and t.ticket not like '%/lost%' and t.cancelled_why != 'changed')`
 
 // IsInUse reports whether any ticket has a barcode.
 func (t Table) IsInUse(ctx context.Context) (is bool, err error) {
@@ -28,9 +34,12 @@ func (t Table) Find(ctx context.Context, texts ...string) (all []Found, _ error)
 		hashes[i] = t.hash(text)
 	}
 	for batch := range store.Batches(hashes) {
-		rows := t.Store.Rows(ctx, `select b.event, b.order_id, b.ticket, coalesce(o.buyer, '') from brought_codes b
-			left join orders o on o.event = b.event and o.order_id = b.order_id where b.hash`+store.InBatch, batch...)
-		some, err := store.All(rows, func(f *Found) []any { return []any{&f.Event, &f.Order, &f.Ticket, &f.Owner} })
+		rows := t.Store.Rows(ctx, `select b.event, b.order_id, b.ticket, coalesce(o.buyer, ''), `+hasEnded+`
+			from brought_codes b left join orders o on o.event = b.event and o.order_id = b.order_id
+			where b.hash`+store.InBatch, batch...)
+		some, err := store.All(rows, func(f *Found) []any {
+			return []any{&f.Event, &f.Order, &f.Ticket, &f.Owner, &f.HasEnded}
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -67,10 +76,11 @@ func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error)
 	return append(found, doubtful...), err
 }
 
-// At returns the barcodes of an event by their tickets' names, as the files had them.
+// At returns the barcodes of an event by their tickets' names, as the files had them. It leaves out a barcode
+// whose name another ticket has now.
 func (t Table) At(ctx context.Context, event string) (map[string][]string, error) {
 	codes := map[string][]string{}
-	for scan := range t.Store.Rows(ctx, `select ticket, code from brought_codes where event = $1`, event) {
+	for scan := range t.Store.Rows(ctx, `select ticket, code from brought_codes b where event = $1 and not `+hasEnded, event) {
 		var ticket string
 		var sealed []byte
 		if err := scan(&ticket, &sealed); err != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
@@ -47,7 +48,10 @@ func (g *Gates) readBarcode(ctx context.Context, event string, s *Scan) (err err
 		}
 	}
 	isSure := func(f barcodes.Found) bool { return f.Event == event && !f.IsDoubtful }
+	hasEnded := func(f barcodes.Found) bool { return isSure(f) && f.HasEnded }
 	switch {
+	case len(names) == 1 && slices.ContainsFunc(found, hasEnded):
+		s.Ticket.Ticket, s.Result = "", sale.WhyCancelled
 	case len(names) == 1 && slices.ContainsFunc(found, isSure):
 		s.Ticket.Ticket, s.Result, s.isGenuine = names[0], "", true
 	case len(names) > 0:

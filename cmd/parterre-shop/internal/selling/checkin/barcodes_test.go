@@ -115,8 +115,36 @@ func TestABarcodeEndsWithItsTicket(t *testing.T) {
 
 	h.brings(barcodes.Taken, resold, "passed")
 	h.brings(barcodes.Taken, resold, "moved")
-	h.brings(barcodes.New, resold, "returned")
-	h.answers("returned", Good)
+	h.brings(barcodes.Ended, resold, "returned")
+	h.answers("returned", "cancelled")
+}
+
+// Release 1.0.0 let staff move a ticket to the seat of a returned ticket of its order.
+func TestABarcodeStaysEndedWhenItsOrderGetsTheSeatAgain(t *testing.T) {
+	h := newHouse(t)
+	names := h.sell("anna", "", "A-1-1", "A-1-2", "A-1-3")
+	h.brings(barcodes.New, names[0], "returned")
+	h.brings(barcodes.New, names[2], "came back")
+	order, _, _ := strings.Cut(names[0], "-")
+	left, err := h.core.CancelTickets(t.Context(), shoptest.Event, order, names[:1])
+	h.must(err)
+
+	for _, move := range [][2]string{{"A-1-2", "A-1-1"}, {"A-1-3", "A-2-1"}, {"A-2-1", "A-1-3"}} {
+		at := slices.IndexFunc(left.Places, func(p client.Place) bool { return p.Seat == move[0] })
+		replace := []client.Replacement{{Ticket: left.Places[at].Ticket, Seat: move[1]}}
+		left, err = h.core.ChangeOrder(t.Context(), shoptest.Event, order, client.OrderChangeRequest{Replace: replace})
+		h.must(err)
+	}
+	h.must(h.Store.Tx(func(tx *sql.Tx) error { return salesdb.WriteOrder(t.Context(), tx, left) }))
+
+	h.answers("returned", "cancelled")
+	h.answers(ticket.Code(h.Store.TicketSigner, shoptest.Event, names[0]), Good)
+	h.answers("came back", Good)
+
+	forPhones, err := h.BarcodeDigests(t.Context(), shoptest.Event)
+	if err != nil || len(forPhones) != 1 || forPhones[barcodes.Digest(shoptest.Event, "came back")] != names[2] {
+		t.Errorf("phones without a connection get %v: %v", forPhones, err)
+	}
 }
 
 func TestBarcodesCanBeRepeatedAndForgotten(t *testing.T) {

@@ -93,7 +93,7 @@ func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ende
 	var spare []standIn
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
-			if t := f.copyOf(place.Ticket); t == nil || t.steps > t.inCluster {
+			if t := f.copyOf(place.Ticket); t == nil || t.steps > t.inCluster || f.isBorrowed(t) {
 				spare = append(spare, standIn{place, o})
 			}
 		}
@@ -119,6 +119,13 @@ func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ende
 		})
 	}
 	return pairs, missing, slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
+}
+
+// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The repair
+// may then make the ended name valid for a moment, until split gives that seat a new order.
+func (f *lostFamily) isBorrowed(ended *copied) bool {
+	hasItsSeat := func(t *copied) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
+	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)
 }
 
 func (f *lostFamily) copyOf(ticket string) *copied {
@@ -287,7 +294,7 @@ func (f *lostFamily) split(ctx context.Context) error {
 		if m.to == f.owner(s.order.Buyer) {
 			m.to = ""
 		}
-		if was := f.copyOf(s.Ticket); m.to != "" || was != nil && was.hasEnded() {
+		if was := f.copyOf(s.Ticket); m.to != "" || was != nil && !was.isValid() {
 			moves[m] = append(moves[m], s.Ticket)
 		}
 	}

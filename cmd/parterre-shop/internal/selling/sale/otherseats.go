@@ -18,6 +18,9 @@ var (
 	ErrNoSeat  = i18n.NewText("Only a ticket for a single seat can get another seat. Exchange it instead.")
 	ErrOwnSeat = i18n.NewText("Another ticket of this order has that seat, or is to get it. Choose a free seat.")
 	ErrGuestIn = i18n.NewText("A guest who is inside can be moved once all nodes are upgraded.")
+	// ErrEndedSeat refuses one of the order's [Sale.EndedSeats].
+	ErrEndedSeat = i18n.NewText("A ticket that has left this order had that seat, and its code would be valid again. " +
+		"Use Exchange instead, which makes a new order.")
 )
 
 // ErrPartlyMoved says that a refused change of seats could not be taken back.
@@ -79,15 +82,23 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 		return err
 	}
 	next.Place, next.Category = seat.Seat, seat.Category
+
+	ended, err := s.EndedSeats(ctx, pl.orderOf(t.Name))
+	if err != nil {
+		return err
+	}
+
+	isVacated := pl.isVacated(i, next.Place)
 	isThere := func(other Ticket) bool { return other.Event == t.Event && other.Place == next.Place }
 	switch {
 	case slices.ContainsFunc(pl.Tickets[:i], func(other Ticket) bool { return isThere(pl.Becomes[other.Name]) }):
 		pl.refuse(ErrOwnSeat, t)
-	case pl.isVacated(i, next.Place):
-	case slices.ContainsFunc(pl.valid, isThere):
+	case !isVacated && slices.ContainsFunc(pl.valid, isThere):
 		pl.refuse(ErrOwnSeat, t)
-	case seat.State == "held" || seat.State == "sold":
+	case !isVacated && (seat.State == "held" || seat.State == "sold"):
 		refuse(http.StatusConflict, client.CodeSeatUnavailable)
+	case ended[next.Place]:
+		pl.refuse(ErrEndedSeat, t)
 	}
 	return nil
 }

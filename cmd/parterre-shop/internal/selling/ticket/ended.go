@@ -17,6 +17,8 @@ type Ended struct {
 	Successor string // the purchase that it was exchanged for; "" = it has ended otherwise
 	// IsCancelled says that it has ended with its event or an unpaid invoice, and was not returned.
 	IsCancelled bool
+	// HasComeBack says that a valid ticket of the order has its name, and so its code. Only the core's order tells.
+	HasComeBack bool
 }
 
 // EndedOf returns the tickets that an order has lost, without those that only got new codes. If core is nil, it reads
@@ -31,10 +33,11 @@ func (m *Maker) EndedOf(ctx context.Context, o *Order, core *client.Client) (all
 		return nil, err
 	}
 	for _, part := range o.Parts() {
-		removed, err := m.removedFrom(ctx, o, part, core)
+		read, err := m.readOwned(ctx, o, part, core)
 		if err != nil {
 			return nil, err
 		}
+		removed := read.Removed
 		if len(removed) == 0 {
 			continue
 		}
@@ -48,21 +51,24 @@ func (m *Maker) EndedOf(ctx context.Context, o *Order, core *client.Client) (all
 				// A ticket has no note before it is settled, or if an earlier release has ended it.
 				isCancelled := slices.Contains(calledOff, r.Ticket) ||
 					t.Of.IsCancelled() && r.At.UnixMilli() >= since || o.Billing == sale.Lapsed && len(calledOff) == 0
-				all = append(all, Ended{t, r.Why, r.At, successors[r.Ticket], isCancelled && r.Why == sale.WhyCancelled})
+				all = append(all, Ended{
+					Ticket: t, Why: r.Why, At: r.At, Successor: successors[r.Ticket],
+					IsCancelled: isCancelled && r.Why == sale.WhyCancelled,
+					HasComeBack: slices.ContainsFunc(read.Places, func(p client.Place) bool { return p.Ticket == r.Ticket }),
+				})
 			}
 		}
 	}
 	return all, nil
 }
 
-// removedFrom returns the places that one of the core's orders has lost, if the purchase owns that order.
-func (m *Maker) removedFrom(
+// readOwned returns one of the core's orders, or an empty order unless the purchase owns it.
+func (m *Maker) readOwned(
 	ctx context.Context, of *Order, part sale.Part, core *client.Client,
-) (_ []client.RemovedPlace, err error) {
+) (o *client.Order, err error) {
 	if part.Hold == "" {
-		return nil, nil
+		return &client.Order{}, nil
 	}
-	var o *client.Order
 	if core != nil {
 		o, err = core.Order(ctx, part.Event, part.Hold)
 	}
@@ -70,12 +76,12 @@ func (m *Maker) removedFrom(
 		o, err = m.Sale.CopyOf(ctx, of.Purchase, part)
 	}
 	if client.CodeOf(err) == client.CodeUnknownOrder { // it was not sold
-		return nil, nil
+		return &client.Order{}, nil
 	}
 	if err != nil || !of.Owns(o) {
-		return nil, err
+		return &client.Order{}, err
 	}
-	return o.Removed, nil
+	return o, nil
 }
 
 // ticketAt returns a place of the order as a ticket without a code.

@@ -31,6 +31,7 @@ type ticketRow struct {
 	Fate, Successor   string // Fate is "" for a valid ticket
 	NewSeat           string // with its date, if the ticket was exchanged for one that is valid
 	CameIn            *time.Time
+	HasEndedCode      bool // the ticket is valid, and has the code of a ticket that has left the order
 }
 
 // SuccessorNumber returns the short number of the order that the ticket was exchanged for.
@@ -43,8 +44,13 @@ func (e *evening) IsOver() bool { return e.StartsAt != nil && !time.Now().Before
 func eveningsOf(o *ticket.Order, ended []ticket.Ended, c *change) (all []*evening) {
 	tickets := slices.Concat(o.Tickets, o.Earlier)
 	ends := map[string]*ticket.Ended{}
+	hasEndedCode := map[string]bool{}
 	for i := range ended {
-		if t := &ended[i]; o.Fate(t) != "" && !t.Of.IsForgotten() {
+		switch t := &ended[i]; {
+		case o.Fate(t) == "" || t.Of.IsForgotten():
+		case t.HasComeBack:
+			hasEndedCode[t.Name] = true
+		default:
 			tickets = slices.DeleteFunc(tickets, func(stale ticket.Ticket) bool { return stale.Name == t.Name })
 			tickets = append(tickets, t.Ticket)
 			ends[t.Name] = t
@@ -56,6 +62,7 @@ func eveningsOf(o *ticket.Order, ended []ticket.Ended, c *change) (all []*evenin
 		for i := range date.Tickets {
 			t := &date.Tickets[i]
 			row := ticketRow{Ticket: t, Label: o.NameUnder(t, date.Of), IsAddOn: o.IsAddOn(t)}
+			row.HasEndedCode = hasEndedCode[t.Name]
 			if end := ends[t.Name]; end != nil {
 				row.Fate, row.Successor = o.Fate(end), end.Successor
 			} else {

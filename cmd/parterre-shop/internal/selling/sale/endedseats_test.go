@@ -1,0 +1,112 @@
+package sale_test
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func refundOf(t sale.Ticket) sale.Wish {
+	return sale.Wish{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{t.Name}}
+}
+
+func TestAnOrderNeverGetsASeatOfItsEndedTicketAgain(t *testing.T) {
+	for name, end := range map[string]func(*saletest.Fair, *saletest.Counter, sale.Ticket){
+		"returned": func(_ *saletest.Fair, c *saletest.Counter, ended sale.Ticket) { c.Grants(refundOf(ended)) },
+		"exchanged": func(f *saletest.Fair, c *saletest.Counter, ended sale.Ticket) {
+			exchangeFor(f, c, saletest.WithLines("next", saletest.BestOf(shoptest.Event, 1)), ended)
+		},
+		"transferred": func(f *saletest.Fair, c *saletest.Counter, ended sale.Ticket) {
+			c.Must(saletest.Transfer(f.T.Context(), c.Sale, c.Now(), []string{ended.Name}, "friend", saletest.Ann))
+			c.Finish(f.T, "friend")
+
+			// The friend's order is another one, so it may take the seat that the ticket had first.
+			friend := *c
+			friend.ID = "friend"
+			friend.Reseats("play", "A-2-1>A-1-1")
+			friend.Reseats("play", "A-1-1>A-3-1")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := saletest.NewFair(t)
+			c := partyAt(f, "play", "", "A-1-1 A-1-2")
+			first := c.TicketFor("play", "A-1-1")
+			c.Reseats("play", "A-1-1>A-2-1")
+			last := c.TicketFor("play", "A-2-1")
+			end(f, c, last)
+			f.Rest()
+
+			for _, old := range []sale.Ticket{first, last} {
+				wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>"+old.Place), sale.ErrEndedSeat)
+				c.Scans(old, client.CodeTicketVoid)
+			}
+
+			for _, move := range []string{"A-1-2>A-1-5", "A-1-5>A-1-6", "A-1-6>A-1-5", "A-1-5>A-1-2"} {
+				c.Reseats("play", move)
+			}
+		})
+	}
+}
+
+func TestAnOlderClusterLetsATicketComeBackButNoEndedSeat(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-1 A-1-2")
+	c.Sale = f.NewShop(t, meddler(func(r *http.Request) *http.Response {
+		if r.URL.Path != "/v1/me" {
+			return nil
+		}
+
+		answer := httptest.NewRecorder()
+		answer.Header().Set("Content-Type", "application/json")
+		_, _ = answer.WriteString(`{"feature_level": 6}`)
+		return answer.Result()
+	}))
+
+	for _, move := range []string{"A-1-1>A-2-1", "A-2-1>A-1-1", "A-1-1>A-2-1"} {
+		c.Reseats("play", move)
+	}
+
+	c.Grants(refundOf(c.TicketFor("play", "A-2-1")))
+	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"), sale.ErrEndedSeat)
+}
+
+func TestASubscriberGetsNoSeatOfAReturnedEvening(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := f.Subscribes("p", "A-1-1", "A-1-2")
+	c.Grants(refundOf(c.TicketFor(shoptest.Season[1], "A-1-1")))
+
+	wish := c.WishTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-2>A-1-1")
+	wantObstacle(c, wish, sale.ErrEndedSeat)
+	wish.AreRegular = true
+	wantObstacle(c, wish, sale.ErrEndedSeat)
+}
+
+func TestASeatThatEndsAfterThePlanIsRefused(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-1 A-1-2")
+	c.Reseats("play", "A-1-1>A-2-1")
+	moved := c.TicketFor("play", "A-2-1")
+
+	// A colleague's cancellation arrives between the plan and its change.
+	hasCancelled := false
+	shop := f.NewShop(t, meddler(func(r *http.Request) *http.Response {
+		if r.Method != http.MethodGet && !hasCancelled {
+			hasCancelled = true
+			_, err := f.Sale.Core.CancelTickets(t.Context(), "play", c.Now().Hold, []string{moved.Name})
+			c.Must(err)
+		}
+		return nil
+	}))
+
+	_, err := shop.Accept(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.Consent{})
+	if !errors.Is(err, sale.ErrEndedSeat) {
+		t.Errorf("the move gets %v", err)
+	}
+}
