@@ -40,7 +40,7 @@ func TestAMailToTheOldAddressHasTheOldLinkAndCodes(t *testing.T) {
 	must(err, shop.CheckoutFor(ctx, old, sale.Person{Name: "Anna", Mail: "wrong@buyer.test"},
 		&sale.Payment{Means: sale.Cash, Amount: old.Amount}, byOlga))
 	old, err = shop.Find(ctx, old.ID)
-	must(err, shop.SendAgain(ctx, old.ID, "anna@buyer.test", byOlga))
+	must(err, shop.SendAgain(ctx, old.ID, "anna@buyer.test", byOlga, sale.Author{}))
 	now, err := tickets.Order(ctx, old.ID, "")
 	must(err)
 	if now.Path == tickets.PathOf(old) || len(now.Tickets) != 1 {

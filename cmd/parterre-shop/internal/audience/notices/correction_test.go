@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -34,7 +35,7 @@ func TestNoticesBringTheNewLinkOnlyToTheBuyer(t *testing.T) {
 	c, phone := &crash{}, &Subscriber{Event: "show", Purchase: "wrong", Language: "en", Device: w.phone.Subscription()}
 	sender := w.shop(c)
 	c.network = interrupted(sync.OnceFunc(func() {
-		w.must(n.Post.Tickets.Sale.SendAgain(ctx, "wrong", "ann@buyer.test", &orderhistory.Action{}))
+		w.must(n.Post.Tickets.Sale.SendAgain(ctx, "wrong", "ann@buyer.test", &orderhistory.Action{}, sale.Author{}))
 		w.must(n.Subscribe(ctx, phone))
 	}))
 	sender.notices().Run(ctx, w.list(`select notice from notices where subscriber = ''`)[0])

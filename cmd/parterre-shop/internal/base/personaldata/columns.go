@@ -218,7 +218,7 @@ var Elsewhere = map[string]string{
 	"they are deleted with their draft":             "move_parts.content",
 	"invoices must be kept for ten years":           "invoices.address",
 	"the books say who of the staff has acted": "staff_actions.who payments.who money_cases.settled_by codes.who " +
-		"letters.who",
+		"letters.who card_actions.who",
 	"other sellers put them into the cluster, and erase them there": "orders.buyer orders.reference " +
 		"order_metadata.value changes.body",
 }

@@ -88,6 +88,7 @@ var harmless = map[string]string{
 	"sightings":      "sighting transfer at marks",
 	"staff_actions":  "action purchase at what what_parts",
 	"staff_links":    queue + "link kind guesses daily_guesses until",
+	"card_actions":   "action card at what name",
 	"audit_entries":  "entry created subject proof",
 	"audit_mails":    queue + "mail entry",
 	"staff_passkeys": "created used",

@@ -14,18 +14,20 @@ type Subject string
 
 // The subjects. They are stored.
 const (
-	Account  Subject = "account"
-	Books    Subject = "books"
-	Email    Subject = "email"
-	Move     Subject = "move"
-	Passkeys Subject = "passkeys"
-	Payments Subject = "payments"
-	People   Subject = "people"
+	Account   Subject = "account"
+	Books     Subject = "books"
+	Email     Subject = "email"
+	GiftCards Subject = "gift_cards"
+	Move      Subject = "move"
+	Office    Subject = "office" // an action that no order's history keeps; it is not mailed
+	Passkeys  Subject = "passkeys"
+	Payments  Subject = "payments"
+	People    Subject = "people"
 )
 
 var subjectNames = map[Subject]i18n.Label{
 	Account: "Bank account", Books: "Books", Email: "Email", Passkeys: "Passkeys", Payments: "Payments", People: "People",
-	Move: "Move in and out",
+	Move: "Move in and out", GiftCards: "Gift cards", Office: "Box office",
 }
 
 // Name returns what pages and mails call the subject.

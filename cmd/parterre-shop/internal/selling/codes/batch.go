@@ -87,9 +87,10 @@ func (l List) MakeMany(ctx context.Context, c *Code, count int) error {
 	return nil
 }
 
-// OfBatch returns the codes that one form has made.
+// OfBatch returns the codes that one form has made. A form chooses its batch, so a gift card may be in it, too: it is
+// left out.
 func (l List) OfBatch(ctx context.Context, batch string) ([]*Code, error) {
-	return read(ctx, l.Store, `batch = $1 and batch != '' order by code`, batch)
+	return read(ctx, l.Store, `batch = $1 and batch != '' and kind = $2 order by code`, batch, Plain)
 }
 
 // FirstOf returns one code of a batch, or nil if there is no such batch.
@@ -103,14 +104,8 @@ func (l List) FirstOf(ctx context.Context, batch string) (*Code, error) {
 
 // EndBatch ends the codes of a batch now. Carts that have them keep them.
 func (l List) EndBatch(batch string) error {
-	return l.Store.Tx(func(tx *sql.Tx) error {
-		ended, err := store.All(store.RowsIn(context.Background(), tx, `update codes set until = $1
-			where (until = 0 or until > $1) and batch = $2 and batch != '' returning `+posted, jobs.Now(), batch), postedFields)
-		for i := 0; i < len(ended) && err == nil; i++ {
-			err = ended[i].post(tx, ended[i].Until, true)
-		}
-		return err
-	})
+	return l.Store.ExecTx(`update codes set until = $1
+		where (until = 0 or until > $1) and batch = $2 and batch != '' and kind = $3`, jobs.Now(), batch, Plain)
 }
 
 // SetUses changes how many places may have each code of a batch. Places that have a code keep it.

@@ -11,6 +11,7 @@
 // The transaction that gives a gift card away, or changes the balance of an ended card, also posts that in the books.
 // A gift card ends for a reason: [Lost], [Fraud] or [Returned]. A lost card keeps its row under a new code, so that its
 // money is booked once. Each of its old codes stays as an empty card that names the present code as its successor.
+// The table card_actions says who has replaced or blocked a card.
 //
 // [LookUp] finds what was typed, and [Guard] makes guessing slow.
 package codes

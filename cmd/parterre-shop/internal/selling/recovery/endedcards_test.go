@@ -24,7 +24,7 @@ func (d *disaster) paysWith(id string, card *codes.Code) *saletest.Counter {
 }
 
 func (d *disaster) replaces(card *codes.Code) *codes.Code {
-	successor, err := d.Sale.ReplaceLostCard(d.T.Context(), card, "olga")
+	successor, err := d.Sale.ReplaceLostCard(d.T.Context(), card, sale.Author{Key: "olga"})
 	must(d.T, err)
 	d.Rest()
 	return successor
@@ -39,7 +39,7 @@ func TestGiftCardsStayReplacedAndBlocked(t *testing.T) {
 	d.backUpDatabase()
 	d.paysWith("owner", d.replaces(d.replaces(cards[0])))
 	thief := d.paysWith("thief", cards[1])
-	must(t, d.Sale.BlockCard(t.Context(), cards[1], codes.Fraud, "olga"))
+	must(t, d.Sale.BlockCard(t.Context(), cards[1], codes.Fraud, sale.Author{Key: "olga"}))
 	thief.IsCancelled()
 	d.Corrects(t, "giver", "right@buyer.test")
 	want := strings.Join(d.storm().Texts(cardsAndReasons), ", ")
@@ -94,7 +94,7 @@ func TestARefundBeforeABlockHasStillReachedTheCardAfterARestore(t *testing.T) {
 	c.Buys()
 	d.backUpDatabase()
 	c.Returns()
-	must(t, d.Sale.BlockCard(t.Context(), cards[0], codes.Fraud, "olga"))
+	must(t, d.Sale.BlockCard(t.Context(), cards[0], codes.Fraud, sale.Author{Key: "olga"}))
 	c.Returns()
 	d.Rest()
 	d.restoreDatabase()

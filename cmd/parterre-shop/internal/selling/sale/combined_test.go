@@ -90,7 +90,7 @@ func TestAnExchangedEveningTurnsNoBlockedCardIntoMoney(t *testing.T) {
 	p.GiftCard = h.GiftCardOf(t, 24000)
 	c := h.pays(h.Start(p))
 	card, err := codes.Find(t.Context(), h.DB, p.GiftCard)
-	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, "olga"))
+	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))
 	next := h.pays(c.Exchanges(sale.Wish{Event: shoptest.Season[1]}, saletest.BestOf("dear", 2)))
 	h.cancels("dear", sale.Ways{ByProvider: 4000, Blocked: 8000})
 	h.Has(next, 0, 4000, 4000, "")
@@ -132,7 +132,7 @@ func TestAnOrderAndItsExchangesArePromisedTheirMoneyOnce(t *testing.T) {
 		all = append(all, h.pays(first.Exchanges(sale.Wish{Tickets: []string{name}, ByStaff: true}, oneSeat("equal"))))
 	}
 	card, err := codes.Find(t.Context(), h.DB, p.GiftCard)
-	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, "olga"))
+	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))
 	var promised sale.Ways
 	for _, c := range all {
 		back, err := h.Sale.CancellationOf(t.Context(), c.Now(), "equal")

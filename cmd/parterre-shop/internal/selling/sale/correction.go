@@ -44,7 +44,7 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	if err != nil {
 		return err
 	}
-	edition, err := s.sendTo(ctx, p.ID, address, next, store.InOrder(p.countCorrection, keepLimit))
+	edition, err := s.sendTo(ctx, p.ID, address, next, Author{}, store.InOrder(p.countCorrection, keepLimit))
 	if err == nil {
 		p.Edition = edition
 	}
@@ -92,15 +92,18 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next st
 	})
 }
 
-// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.
-func (s *Sale) SendAgain(ctx context.Context, id, address string, a *orderhistory.Action) error {
-	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error { return s.History().Add(tx, id, a) })
+// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times. The
+// author answers for the new codes of its gift cards.
+func (s *Sale) SendAgain(ctx context.Context, id, address string, a *orderhistory.Action, by Author) error {
+	_, err := s.sendTo(ctx, id, address, rand.Text(), by, func(tx *sql.Tx) error { return s.History().Add(tx, id, a) })
 	return err
 }
 
 // sendTo sends a purchase's tickets to an address, and returns the edition of its links. The edition next begins if
 // another mailbox had the tickets. allow is called in the transaction, and may refuse.
-func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(*sql.Tx) error) (string, error) {
+func (s *Sale) sendTo(
+	ctx context.Context, id, address, next string, by Author, allow func(*sql.Tx) error,
+) (string, error) {
 	var edition string
 	err := whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
@@ -135,7 +138,7 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 			case err != nil:
 				return err
 			case isNew:
-				return s.beginEdition(tx, p, next, cards)
+				return s.beginEdition(tx, p, next, cards, by)
 			}
 			return p.mailAgain(tx, fmt.Sprint("again.", jobs.Now()))
 		})
@@ -144,13 +147,16 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 }
 
 // beginEdition ends all that the old address got from the shop's own tables, and schedules the step Reissue.
-func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code) error {
+func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code, by Author) error {
 	for _, card := range cards {
 		_, err := s.replaceCard(tx, *card, edition)
 		if errors.Is(err, codes.ErrChanged) {
 			return ErrBusy
 		}
 		if err != nil {
+			return err
+		}
+		if err := by.record(tx, card, codes.Readdressed); err != nil {
 			return err
 		}
 	}

@@ -179,7 +179,7 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 			w.Corrects(t, "jon", fmt.Sprintf("thief%d@buyer.test", i))
 		}
 		stolen, old := w.Purchase(t, "jon"), w.TicketsOf(t, "jon")
-		must(t, shop.SendAgain(ctx, "jon", "jon@buyer.test", saletest.ByOlga))
+		must(t, shop.SendAgain(ctx, "jon", "jon@buyer.test", saletest.ByOlga, sale.Author{}))
 		w.Finish(t, "jon")
 		checkReissued(w, t, "jon", old)
 		if _, err := shop.FindByLink(ctx, shop.Link("jon", stolen.Edition), 0); !errors.Is(err, sql.ErrNoRows) {
@@ -192,8 +192,8 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		p := w.Purchase(t, "ida")
 		must(t, shop.CheckoutFor(ctx, p, sale.Person{Name: "Ida"}, saletest.Cash(p), saletest.ByOlga))
 		old := w.TicketsOf(t, w.Finish(t, "ida").ID)
-		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", saletest.ByOlga))
-		must(t, shop.SendAgain(ctx, "ida", "Ida@buyer.test", saletest.ByOlga))
+		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", saletest.ByOlga, sale.Author{}))
+		must(t, shop.SendAgain(ctx, "ida", "Ida@buyer.test", saletest.ByOlga, sale.Author{}))
 		p = w.Finish(t, "ida")
 		if p.Edition != "" || !slices.Equal(old, w.TicketsOf(t, "ida")) {
 			t.Errorf("%+v", p)
@@ -216,7 +216,7 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 	}
 	l.live()
 	stale := w.Purchase(t, "giver")
-	must(t, shop.SendAgain(ctx, "giver", right, saletest.ByOlga))
+	must(t, shop.SendAgain(ctx, "giver", right, saletest.ByOlga, sale.Author{}))
 	w.Finish(t, "giver")
 	printer := &ticket.Maker{Sale: shop, Catalog: &catalog.Catalog{Core: shop.Core, Store: w.DB}, Zone: time.UTC}
 	if o, err := printer.OrderOf(ctx, stale, "en"); !errors.Is(err, sale.ErrBusy) {

@@ -58,20 +58,20 @@ func (s *Sale) EndedCardsOf(ctx context.Context, p *Purchase) (ended []*codes.Co
 }
 
 // BlockCard blocks a gift card for [codes.Fraud], or without a reason. Repeating it changes nothing.
-func (s *Sale) BlockCard(ctx context.Context, card *codes.Code, why, who string) error {
+func (s *Sale) BlockCard(ctx context.Context, card *codes.Code, why string, by Author) error {
 	if card.IsBlocked() && (why == "" || why == card.EndedWhy) {
 		return nil
 	}
-	a := &orderhistory.Action{Who: who, What: "Gift card %s blocked", Values: []any{card.Name}}
+	what := codes.Blocked
 	if why == codes.Fraud {
-		a.What = "Gift card %s blocked for fraud"
+		what = codes.BlockedForFraud
 	}
-	return s.changeCard(ctx, card, a, func(tx *sql.Tx) error { return codes.Block(tx, card.ID, why) })
+	return s.changeCard(ctx, card, by, what, func(tx *sql.Tx) error { return codes.Block(tx, card.ID, why) })
 }
 
 // ReplaceLostCard gives a gift card a new code, and mails that to its buyer. A card that was blocked without a reason
 // becomes valid again. It returns [codes.ErrChanged] for a card that has ended for a reason.
-func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, who string) (successor *codes.Code, _ error) {
+func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author) (successor *codes.Code, _ error) {
 	if card.HasEnded() && card.Purchase != "" { // earlier versions did not note that a card was returned, and sold does
 		p, err := s.Find(ctx, card.Purchase)
 		if err == nil {
@@ -81,8 +81,7 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, who string
 			return nil, err
 		}
 	}
-	a := &orderhistory.Action{Who: who, What: "Gift card %s replaced", Values: []any{card.Name}}
-	err := s.changeCard(ctx, card, a, func(tx *sql.Tx) (err error) {
+	err := s.changeCard(ctx, card, by, codes.Replaced, func(tx *sql.Tx) (err error) {
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
 		}
@@ -94,9 +93,11 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, who string
 	return successor, err
 }
 
-// changeCard changes a gift card, and schedules purchases for settling: those whose refunds wait for it, and the
-// purchase that has bought it, whose record tells of it.
-func (s *Sale) changeCard(ctx context.Context, card *codes.Code, a *orderhistory.Action, write func(*sql.Tx) error) error {
+// changeCard changes a gift card, records who did it, and schedules purchases for settling: those whose refunds wait
+// for it, and the purchase that has bought it, whose record tells of it.
+func (s *Sale) changeCard(
+	ctx context.Context, card *codes.Code, by Author, what codes.ActionKind, write func(*sql.Tx) error,
+) error {
 	change := func(tx *sql.Tx) error {
 		waiting, err := lockPaidBy(tx, card.ID)
 		for i := 0; i < len(waiting) && err == nil; i++ {
@@ -105,11 +106,17 @@ func (s *Sale) changeCard(ctx context.Context, card *codes.Code, a *orderhistory
 		if err != nil {
 			return err
 		}
-		return write(tx)
+		if err := write(tx); err != nil {
+			return err
+		}
+		return by.record(tx, card, what)
 	}
 	if card.Purchase == "" {
 		return s.Store.Tx(change)
 	}
+
+	text := (&codes.Action{What: what, Name: card.Name}).Text()
+	a := &orderhistory.Action{Who: by.Key, What: text.Key, Values: text.Values}
 	return s.change(ctx, card.Purchase, store.InOrder(func(tx *sql.Tx) error {
 		return errors.Join(settleAgain(context.Background(), tx, card.Purchase, card.Purchase),
 			s.History().Add(tx, card.Purchase, a))

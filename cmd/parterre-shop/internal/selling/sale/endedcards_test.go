@@ -20,7 +20,7 @@ func (a *accountant) reread(card *codes.Code) *codes.Code {
 
 func (a *accountant) replaces(c *saletest.Counter, card *codes.Code) *codes.Code {
 	a.t.Helper()
-	successor, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), "olga")
+	successor, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), sale.Author{Key: "olga"})
 	must(a.t, err)
 	c.Finish(a.t, c.ID)
 	return successor
@@ -28,13 +28,13 @@ func (a *accountant) replaces(c *saletest.Counter, card *codes.Code) *codes.Code
 
 func (a *accountant) blocks(c *saletest.Counter, card *codes.Code, why string) {
 	a.t.Helper()
-	must(a.t, c.BlockCard(a.t.Context(), a.reread(card), why, "olga"))
+	must(a.t, c.BlockCard(a.t.Context(), a.reread(card), why, sale.Author{Key: "olga"}))
 	c.Finish(a.t, c.ID)
 }
 
 func (a *accountant) cannotReplace(c *saletest.Counter, card *codes.Code) {
 	a.t.Helper()
-	if _, err := c.ReplaceLostCard(a.t.Context(), card, "olga"); !errors.Is(err, codes.ErrChanged) {
+	if _, err := c.ReplaceLostCard(a.t.Context(), card, sale.Author{Key: "olga"}); !errors.Is(err, codes.ErrChanged) {
 		a.t.Errorf("replacing the card: %v", err)
 	}
 	a.sees()
@@ -122,7 +122,7 @@ var endedCards = map[string]func(*accountant){
 		if got := c.Returns().Now().Undecided(); got != 2000 || !a.reread(card).IsBlocked() {
 			a.t.Errorf("%d are undecided, and the card is %+v", got, a.reread(card))
 		}
-		if _, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), "olga"); !errors.Is(err, codes.ErrChanged) {
+		if _, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), sale.Author{Key: "olga"}); !errors.Is(err, codes.ErrChanged) {
 			a.t.Errorf("replacing the card: %v", err)
 		}
 		a.blocks(c, card, codes.Fraud)
@@ -236,9 +236,9 @@ func (a *accountant) endsCardAndReturns(id, why string, crash *saletest.Crash) {
 	}
 	untilKilled(func() error {
 		if why == codes.Fraud {
-			return shop.BlockCard(ctx, cards[0], why, "olga")
+			return shop.BlockCard(ctx, cards[0], why, sale.Author{Key: "olga"})
 		}
-		_, err := shop.ReplaceLostCard(ctx, cards[0], "olga")
+		_, err := shop.ReplaceLostCard(ctx, cards[0], sale.Author{Key: "olga"})
 		return err
 	})
 	for len(a.TicketsOf(t, id)) > 0 {

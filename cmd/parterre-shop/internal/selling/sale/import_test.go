@@ -260,7 +260,7 @@ func TestAnImportedGiftCardKeepsWhatIsLeft(t *testing.T) {
 	if isGone, err := codes.TakeCardBack(h.DB, card.ID); isGone || err != nil || card.Balance != 3000 || !card.IsForTill {
 		t.Errorf("the card is %+v, and taking it back gives %t, %v", card, isGone, err)
 	}
-	_, err = h.Sale.ReplaceLostCard(t.Context(), card, "olga")
+	_, err = h.Sale.ReplaceLostCard(t.Context(), card, sale.Author{Key: "olga"})
 	must(t, err)
 	imports("1042", 5000, codes.CardIsHere)
 	h.hasBalances(map[string]int64{"opening": 5000, "gift_cards": -3000, "tickets": -1949, "vat": -51})

@@ -232,7 +232,7 @@ var entries = map[string]func(*accountant){
 	"a cart ends after its gift card was blocked": func(a *accountant) {
 		card := a.givesCard(5000)
 		cart := a.holds(card)
-		must(a.t, codes.List{Store: a.DB}.EndBatch(card.Batch))
+		must(a.t, cart.BlockCard(a.t.Context(), card, "", sale.Author{}))
 		a.sees()
 		cart.TriesAgain()
 		a.sees("gift gift_cards/buyers -5000", "blocked gift_cards/unclaimed 5000")

@@ -148,7 +148,7 @@ var waysToPlaces = map[string]func(*gig){
 		if err := c.CorrectAddress(g.T.Context(), c.Now(), two, "next"); !errors.Is(err, sale.ErrOverLimit) {
 			g.T.Error(err)
 		}
-		c.Must(c.SendAgain(g.T.Context(), c.ID, two, saletest.ByOlga))
+		c.Must(c.SendAgain(g.T.Context(), c.ID, two, saletest.ByOlga, sale.Author{}))
 	},
 	"a card counts for months, but not after an erasure": func(g *gig) {
 		g.cart(4).As("gone@buyer.example").With("4242").Ends(admitted)

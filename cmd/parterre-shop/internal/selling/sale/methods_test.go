@@ -91,7 +91,7 @@ func TestTheLifeOfARefundAccount(t *testing.T) {
 	byOldLink := c.Returns().Now()
 	names(byOldLink, "Stranger", nil)
 	names(byOldLink, "Second", sale.ErrNoAccountWanted)
-	c.Must(c.SendAgain(ctx, c.ID, one, saletest.Clerk))
+	c.Must(c.SendAgain(ctx, c.ID, one, saletest.Clerk, sale.Author{}))
 	c.Finish(t, c.ID)
 	hasAfter(0, "")
 	names(c.Now(), "Ann", nil)

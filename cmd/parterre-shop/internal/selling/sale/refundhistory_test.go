@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 )
 
@@ -40,7 +41,7 @@ func TestTheHistoryNamesARefundToAGiftCard(t *testing.T) {
 	wantRefundLines(c.Returns(), "Refund to the gift card: 5000")
 	card, err := codes.Find(t.Context(), f.DB, p.GiftCard)
 	must(t, err)
-	c.Must(c.BlockCard(t.Context(), card, codes.Fraud, "olga"))
+	c.Must(c.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))
 	f.Rest()
 	wantRefundLines(c.Returns(), "Refund to the gift card: 5000") // nobody gets the blocked card's share
 }

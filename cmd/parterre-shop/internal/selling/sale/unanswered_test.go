@@ -62,7 +62,7 @@ func TestAMoveIsFinishedBeforeACorrectedAddressGetsNewCodes(t *testing.T) {
 		t.Fatal("the move was not interrupted")
 	}
 	c.Exec(`busy = 0`) // as between two tries of settling
-	c.Must(c.SendAgain(t.Context(), c.ID, "right@buyer.test", nil))
+	c.Must(c.SendAgain(t.Context(), c.ID, "right@buyer.test", nil, sale.Author{}))
 	f.Rest()
 	for _, event := range shoptest.Season {
 		if name := c.TicketFor(event, "A-2-1").Name; !c.Now().IsReissued(event, name[:strings.LastIndex(name, "-")]) {

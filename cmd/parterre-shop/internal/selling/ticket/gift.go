@@ -40,3 +40,19 @@ func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {
 	}
 	return err
 }
+
+// BuysGiftCard reports whether an order has a gift card, had one, or is to get one.
+func (o *Order) BuysGiftCard() bool {
+	return slices.ContainsFunc(o.Purchase.Events(), func(key string) bool { return o.EventOf(key).Kind == shows.GiftCard })
+}
+
+// HideGiftCode removes the code of a gift card from its ticket, which is then not printed.
+func (t *Ticket) HideGiftCode() {
+	if t.Gift == nil {
+		return
+	}
+
+	card := *t.Gift
+	card.Text = ""
+	t.Gift, t.Code, t.Named.Parts = &card, "", nil
+}

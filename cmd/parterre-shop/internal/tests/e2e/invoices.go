@@ -175,7 +175,10 @@ func (o *Office) InvoicesFor(event, name, quantity string) *Class {
 	(&House{DB: o.DB}).Becomes(o.T, 1, `select count(*) from invoices where purchase = $1`, c.Purchase)
 	o.Press("The order")
 	c.Number = NumberOf(o.T, o.DB, `select number from invoices where purchase = $1`, c.Purchase)
-	c.Page, c.Reference = NewBuyer(o.T).Get(o.Street.Shop+o.Link("/o/")), remittance.InFours(o.Reference(c.Number))
+	c.Reference = remittance.InFours(o.Reference(c.Number))
+	if strings.Contains(o.Page, `href="/o/`) { // an order with a gift card hides its link
+		c.Page = NewBuyer(o.T).Get(o.Street.Shop + o.Link("/o/"))
+	}
 	return c
 }
 

@@ -26,9 +26,9 @@ func endCard(which string, reasons ...string) func(*Storm) bool {
 		why := pick(m, reasons...)
 		m.act(func(s *sale.Sale) error {
 			if why != codes.Lost {
-				return s.BlockCard(m.Ctx, card, why, "olga")
+				return s.BlockCard(m.Ctx, card, why, sale.Author{Key: "olga"})
 			}
-			_, err := s.ReplaceLostCard(m.Ctx, card, "olga")
+			_, err := s.ReplaceLostCard(m.Ctx, card, sale.Author{Key: "olga"})
 			return err
 		})
 		m.work()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/actors/waitroom/beacon"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
@@ -163,6 +164,9 @@ func inBallot(role, done string, do func(*desk.Visit, *ballot.Ballot) error) des
 			return desk.Refuse(http.StatusNotFound, "This event has no ballot.")
 		}
 		if err := do(v, b); err != nil {
+			return err
+		}
+		if err := v.Record(i18n.NewText("Ballot of %s: %s", v.R.PathValue("event"), i18n.Label(done))); err != nil {
 			return err
 		}
 		return v.Done(v.EventPath("/ballot"), done)

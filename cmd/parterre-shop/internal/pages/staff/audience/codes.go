@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -281,6 +282,9 @@ func changeCodes(v *desk.Visit, c *codes.Code) error {
 		if err := v.Codes.EndBatch(c.Batch); err != nil {
 			return err
 		}
+		if err := v.Record(i18n.NewText("Promo code %s ended", c.Name)); err != nil {
+			return err
+		}
 		return v.Done(back, "%s has ended.", c.Name)
 	}
 	uses, err := v.WholeField("uses", "“Tickets for each code”")
@@ -288,6 +292,9 @@ func changeCodes(v *desk.Visit, c *codes.Code) error {
 		err = v.Codes.SetUses(c.Batch, int64(uses))
 	}
 	if err != nil {
+		return err
+	}
+	if err := v.Record(i18n.NewText("Promo code %s: uses set to %s", c.Name, uses)); err != nil {
 		return err
 	}
 	return v.Done(back, "%s is changed.", c.Name)

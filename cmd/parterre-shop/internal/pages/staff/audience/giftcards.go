@@ -1,6 +1,7 @@
 package audience
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"net/http"
@@ -74,7 +75,27 @@ func giveGiftCard(v *desk.Visit, currencies []string) (err error) {
 	if c, err = v.Codes.FirstOf(v.R.Context(), c.Batch); err != nil {
 		return err
 	}
-	return v.Done(giftPath+"/"+c.ID, "The gift card is made.")
+	if c.Kind != codes.GiftCard { // the form has the id of a promo code's form
+		return desk.ErrIncomplete
+	}
+	return showNewCode(v, c, v.T("The gift card is made."))
+}
+
+// showNewCode answers the form that has made a gift card's code. No address shows a code, but a form that comes twice
+// does, since a browser shows only the second answer. A card that was bought is printed from its order.
+func showNewCode(v *desk.Visit, c *codes.Code, note string) error {
+	isOwn, err := v.Sale.HasMadeCode(v.R.Context(), v.Me.Key, c)
+	switch {
+	case err != nil:
+		return err
+	case !isOwn:
+		return v.GoTo(giftPath + "/" + c.ID)
+	case c.Purchase != "":
+		return v.Done(giftPath+"/"+c.ID, "%s", note)
+	}
+
+	v.Note = note
+	return v.ShowWithStatus(http.StatusOK, "gift-code", v.T("Gift card %s", c.Name), c)
 }
 
 func readGiftCard(v *desk.Visit) (*codes.Code, error) {
@@ -85,10 +106,12 @@ func readGiftCard(v *desk.Visit) (*codes.Code, error) {
 	return c, err
 }
 
-// giftCardPage is a gift card, and what it has paid.
+// giftCardPage is a gift card without its code, what it has paid, and what was done with it.
 type giftCardPage struct {
 	*codes.Code
 	Payments sale.Payments
+	History  []codes.Action
+	CanPrint bool
 }
 
 func showGiftCard(v *desk.Visit, c *codes.Code) error {
@@ -96,7 +119,19 @@ func showGiftCard(v *desk.Visit, c *codes.Code) error {
 	if err != nil {
 		return err
 	}
-	return v.ShowTitled("gift-card", v.T("Gift card %s", c.Name), &giftCardPage{c, payments})
+
+	history, err := v.Codes.History(v.R.Context(), c)
+	if err != nil {
+		return err
+	}
+
+	canPrint, err := v.Sale.HasMadeCode(v.R.Context(), v.Me.Key, c)
+	if err != nil {
+		return err
+	}
+
+	c.Text = ""
+	return v.ShowTitled("gift-card", v.T("Gift card %s", c.Name), &giftCardPage{c, payments, history, canPrint})
 }
 
 // endGiftCard replaces or blocks a gift card, as the form's reason says.
@@ -117,7 +152,11 @@ func endGiftCard(v *desk.Visit, c *codes.Code) (err error) {
 
 func replaceGiftCard(v *desk.Visit, c *codes.Code) error {
 	if c.Successor != "" { // the form has come twice
-		return v.GoTo(giftPath + "/" + c.Successor)
+		successor, err := v.Sale.FindCode(v.R.Context(), c.Successor)
+		if err != nil || successor == nil {
+			return cmp.Or(err, codes.ErrChanged)
+		}
+		return showNewCode(v, successor, v.T("The gift card has a new code."))
 	}
 	if !v.IsSure() {
 		effects := []string{
@@ -133,11 +172,17 @@ func replaceGiftCard(v *desk.Visit, c *codes.Code) error {
 		}
 		return v.Ask(v.T("Replace the gift card %s?", c.Name), v.T("Give it a new code"), effects...)
 	}
-	successor, err := v.Sale.ReplaceLostCard(v.R.Context(), c, v.Me.Key)
+
+	by, err := v.CardAuthor()
 	if err != nil {
 		return err
 	}
-	return v.Done(giftPath+"/"+successor.ID, "The gift card has a new code.")
+
+	successor, err := v.Sale.ReplaceLostCard(v.R.Context(), c, by)
+	if err != nil {
+		return err
+	}
+	return showNewCode(v, successor, v.T("The gift card has a new code."))
 }
 
 func blockGiftCard(v *desk.Visit, c *codes.Code, why string) error {
@@ -149,7 +194,13 @@ func blockGiftCard(v *desk.Visit, c *codes.Code, why string) error {
 		return v.Ask(v.T("Block the gift card %s?", c.Name), v.T("Block it"),
 			v.T("Nobody can spend its %s any more.", v.Money(c.Balance, c.Currency)), refunds)
 	}
-	if err := v.Sale.BlockCard(v.R.Context(), c, why, v.Me.Key); err != nil {
+
+	by, err := v.CardAuthor()
+	if err != nil {
+		return err
+	}
+
+	if err := v.Sale.BlockCard(v.R.Context(), c, why, by); err != nil {
 		return err
 	}
 	return v.Done(giftPath+"/"+c.ID, "The gift card is blocked.")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -103,6 +104,9 @@ func removeFromLine(v *desk.Visit, e *catalog.Event) error {
 			v.T("The seats of an open offer go to the next in line, unless they are already paid."))
 	default:
 		if err := v.Notify.Remove(v.R.Context(), &found[0]); err != nil {
+			return err
+		}
+		if err := v.Record(i18n.NewText("A person was taken off the waiting list of %s.", e.Key())); err != nil {
 			return err
 		}
 	}

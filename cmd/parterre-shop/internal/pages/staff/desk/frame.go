@@ -69,8 +69,12 @@ func (v *Visit) When(milliseconds int64) string {
 }
 
 // Done ends what a form asked for: the browser goes to a page, which says what was done. The note is translated, with
-// values in place of %s.
+// values in place of %s. The shop's log says who has sent the form, so that no change is without a name.
 func (v *Visit) Done(path, note string, values ...any) error {
+	if v.route.needsSession() { // other addresses may have a secret
+		v.Log.Info("a form was carried out", "by", v.Me.Key, "path", v.R.URL.Path)
+	}
+
 	v.SetCookie(cookies.Note, url.QueryEscape(v.T(note, values...)))
 	return v.GoTo(path)
 }

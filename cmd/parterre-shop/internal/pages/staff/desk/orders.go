@@ -19,7 +19,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// ReadOrder reads an order, if the user may see all events that it is about.
+// ReadOrder reads an order, if the user may see all events that it is about. The order lacks the codes of
+// its gift cards, and the buyer's link if that leads to such a code.
 func ReadOrder(v *Visit, id string) (*ticket.Order, error) {
 	o, err := v.Tickets.Order(v.R.Context(), id, v.Lang)
 	switch {
@@ -33,7 +34,29 @@ func ReadOrder(v *Visit, id string) (*ticket.Order, error) {
 		return nil, ErrNoOrder
 	}
 	o.Tickets = append(o.Tickets, o.Donations...) // staff can refund them
-	return o, nil
+	return o, hideGiftCodes(v, o)
+}
+
+// hideGiftCodes removes the codes of an order's gift cards, and its link. The user who has made a link for paying
+// keeps it until it is paid, to hand it over.
+func hideGiftCodes(v *Visit, o *ticket.Order) (err error) {
+	if !o.BuysGiftCard() {
+		return nil
+	}
+
+	for i := range o.Tickets {
+		o.Tickets[i].HideGiftCode()
+	}
+
+	keepsLink := false
+	if o.Step == sale.Pay {
+		keepsLink, err = v.Sale.HasChosen(v.R.Context(), v.Me.Key, o.ID)
+	}
+	if !keepsLink {
+		o.Path, o.Link = "", ""
+	}
+
+	return err
 }
 
 // ReadAction returns the record of what the user does for a buyer, with the form's reason.

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -192,6 +193,9 @@ func endLetters(v *desk.Visit, p *customerPage) error {
 			v.T("Only the customer can subscribe again. Emails with tickets are still sent."))
 	}
 	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(p.Mail), false); err != nil {
+		return err
+	}
+	if err := v.Record(i18n.NewText("An address was taken off the newsletters.")); err != nil {
 		return err
 	}
 	return v.Done(strings.TrimSuffix(v.R.URL.Path, "/unsubscribe"), "This address gets no more newsletters.")

@@ -197,7 +197,14 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 		return v.Ask(v.T("Send the tickets to %s?", address), v.T("Yes, send them"),
 			v.T("The order’s email was changed to %s meanwhile. The link and the codes that went there will end.", who.Mail))
 	}
-	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action); err != nil {
+	if o.BuysGiftCard() {
+		return sendGiftCards(v, o, who.Mail, address, action)
+	}
+	return send(v, o, address, action, sale.Author{Key: v.Me.Key})
+}
+
+func send(v *desk.Visit, o *ticket.Order, address string, action *orderhistory.Action, by sale.Author) error {
+	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action, by); err != nil {
 		return err
 	}
 	return v.Done(orderPath(o.ID), "The tickets are on their way.")
@@ -223,6 +230,9 @@ func printOrder(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	o.ForStaff()
+	if err := keepOwnGiftCodes(v, o); err != nil {
+		return err
+	}
 	pdf, err := v.Tickets.TillPDF(v.R.Context(), o)
 	v.AllowOwnFrames() // the till prints from a frame
 	return desk.SendPDF(v, pdf, err)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -105,6 +106,9 @@ func deleteRecord(v *desk.Visit, p *customerPage) error {
 		return err
 	}
 	if err := v.Customers.Delete(p.Record); err != nil {
+		return err
+	}
+	if err := v.Record(i18n.NewText("A customer’s record was deleted.")); err != nil {
 		return err
 	}
 	return v.Done(customersPath, "The record is deleted.")

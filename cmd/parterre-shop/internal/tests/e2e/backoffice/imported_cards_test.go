@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 )
 
@@ -15,7 +16,7 @@ func (h *newHome) replacesCard(text string) string {
 	shop := h.SellingAlone(h.DB, h.UsualChoices(nil)).Sale
 	card, err := shop.LookUpCode(h.t.Context(), text)
 	e2e.Succeeds(h.t, err)
-	card, err = shop.ReplaceLostCard(h.t.Context(), card, "ada")
+	card, err = shop.ReplaceLostCard(h.t.Context(), card, sale.Author{Key: "ada"})
 	e2e.Succeeds(h.t, err)
 	return card.Text
 }

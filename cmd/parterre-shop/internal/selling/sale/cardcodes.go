@@ -1,0 +1,75 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+// A gift card's code is money. Staff get to see a code only when they make it, and each new code has its maker's name
+// in the card's history and in the security log.
+
+// MaxHandOver is how long the maker of a gift card's code can print it. That leaves time to refill the printer.
+const MaxHandOver = 15 * time.Minute
+
+// SecurityLog returns the write that adds an entry to the security log; nil = nothing is added.
+type SecurityLog func(lines ...*i18n.Text) func(*sql.Tx) error
+
+// Author is the person who changes a gift card. The zero value stands for its buyer.
+type Author struct {
+	Key string
+	Log SecurityLog
+}
+
+// record writes an action into a gift card's history and into the security log.
+func (by Author) record(tx *sql.Tx, card *codes.Code, what codes.ActionKind) error {
+	a := &codes.Action{Who: by.Key, What: what, Name: card.Name}
+	if err := card.AddAction(tx, a); err != nil {
+		return err
+	}
+	if by.Log == nil {
+		return nil
+	}
+
+	balance := i18n.NewText("Balance: %s %s", card.Currency, i18n.Decimal(card.Balance, card.Currency))
+	return by.Log(a.Text(), balance)(tx)
+}
+
+// HasMadeCode reports whether a member of staff has made a gift card's present code within [MaxHandOver]: by selling
+// the card, giving it away or replacing it.
+func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (bool, error) {
+	since := jobs.Now() - MaxHandOver.Milliseconds()
+	if card.HasEnded() {
+		return false, nil
+	}
+
+	if card.FirstID() != card.ID {
+		history, err := codes.List{Store: s.Store}.History(ctx, card)
+		if err != nil || len(history) == 0 {
+			return false, err
+		}
+
+		last := history[0]
+		return last.What == codes.Replaced && last.Who == key && last.At > since, nil
+	}
+
+	switch {
+	case card.Created <= since || card.Import != "":
+		return false, nil
+	case card.Purchase == "":
+		return card.Who == key, nil
+	}
+
+	return s.HasChosen(ctx, key, card.Purchase)
+}
+
+// HasChosen reports whether a member of staff has acted for a purchase before it was sold, as at the till.
+func (s *Sale) HasChosen(ctx context.Context, key, purchase string) (has bool, err error) {
+	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions a join purchases p using (purchase)
+		where a.purchase = $1 and a.who = $2 and (p.sold_at = 0 or a.at <= p.sold_at))`, purchase, key).Scan(&has)
+	return has, err
+}

@@ -1,0 +1,48 @@
+package backoffice
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// revivedOrders is the query of the manual's page on orders.
+const revivedOrders = `select distinct o.buyer from tickets ended
+	join tickets t on t.event = ended.event and t.order_id = ended.order_id and t.place = ended.place
+	join orders o on o.event = t.event and o.order_id = t.order_id
+	where ended.ticket like t.ticket || '/%' and ended.cancelled_why != 'changed' and t.cancelled_at is null`
+
+func TestTheSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
+	h, ctx := openNewHome(t), t.Context()
+	h.MovesIn("tickets", "Order;Date;Seat;Price\n1;1.3.2090;A-1-1;40\n1;1.3.2090;A-1-2;40\n")
+	orders, err := h.Core.Orders(ctx, "a", client.ListQuery{}, client.Strong())
+	e2e.Succeeds(t, err)
+	o := orders.Orders[0]
+	returned, stays, page := o.Places[0].Ticket, o.Places[1].Ticket, "/staff/orders/"+o.Reference
+	_, err = h.Core.CancelTickets(ctx, "a", o.Order, []string{returned})
+	e2e.Succeeds(t, err)
+	h.AwaitCopy(t, "a")
+
+	h.Olga.Open(page + "/seats/a")
+	h.Olga.Fills("New seat 1", "A-1-1", "Why", "a gap")
+	h.Olga.PressRefused("Change the seats", http.StatusConflict, "Use Exchange instead")
+
+	// Release 1.0.0 made that move.
+	replace := []client.Replacement{{Ticket: stays, Seat: "A-1-1", Price: &o.Places[1].Price}}
+	_, err = h.Core.ChangeOrder(ctx, "a", o.Order, client.OrderChangeRequest{Replace: replace, Override: true})
+	e2e.Succeeds(t, err)
+	h.AwaitCopy(t, "a")
+	h.has(1, "("+revivedOrders+") as revived")
+	h.Olga.Open(page)
+	h.Olga.Sees("has the same code").Sees(`name="ticket" value="` + returned)
+
+	h.Olga.Open(page + "/seats/a")
+	h.Olga.Fills("New seat 1", "A-1-2", "Why", "a new code")
+	h.Olga.Press("Change the seats")
+	h.Olga.Sees("The seats are changed").Lacks("has the same code")
+	if _, err := h.Core.CheckIn(ctx, "a", returned, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
+		t.Errorf("the returned ticket's code gets %v", err)
+	}
+}
