@@ -149,15 +149,14 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 		if kept != nil { // a key belongs to one body
 			name, request.Metadata = fmt.Sprintf("%s/%.8x", name, sha256.Sum256([]byte(record.Text(kept)))), &kept
 		}
-		key := client.WithKey(name)
 		if l.NoFee {
 			request.OrderFees = new(false)
 		}
 		if r.group != "" {
-			_, err = core.ConfirmGroup(ctx, r.group, request, key)
+			_, err = core.ConfirmGroup(ctx, r.group, request, client.WithKey(name))
 		} else {
 			request.Hold = r.parts[0].Hold
-			err = p.confirmPart(ctx, core, r.parts[0], request, key)
+			err = p.confirmOwn(ctx, core, l, r.parts[0], request, name)
 		}
 		if IsRefusal(err) && p.mayHaveTickets() { // it may keep its other dates
 			refusal = err
@@ -166,6 +165,24 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 		}
 	}
 	return refusal
+}
+
+// confirmOwn sells a hold that belongs to no group. Staff have chosen their places free of the limits per buyer, which
+// an expired hold would meet. So such a hold overrides them again, as far as the shop's key may.
+func (p *Purchase) confirmOwn(
+	ctx context.Context, core *client.Client, l *Line, part Part, request client.ConfirmRequest, key string,
+) error {
+	mayHaveExpired := p.HasProvider() || time.Until(time.UnixMilli(l.Until)) < time.Minute // a link can be paid any time
+	if p.Request.ByStaff && mayHaveExpired {
+		overriding := request
+		overriding.Override = true
+		err := p.confirmPart(ctx, core, part, overriding, client.WithKey(key+"/override"))
+		if client.CodeOf(err) != client.CodeNotAllowed {
+			return err
+		}
+	}
+
+	return p.confirmPart(ctx, core, part, request, client.WithKey(key))
 }
 
 // confirmPart sells one hold. If that is the whole sale, it keeps the order for the step Settle, since a read of it

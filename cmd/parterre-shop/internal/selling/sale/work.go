@@ -205,8 +205,12 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	}, nil
 }
 
+// ReasonLateOverLimit says that a payment came after its hold had expired, and that its places exceed a limit of the
+// event or its waiting room by now.
+const ReasonLateOverLimit = "late_over_limit"
+
 // confirm sells all lines or none, the line with the earliest deadline first. Where a hold has expired meanwhile, its
-// places are taken again if they are still free.
+// places are taken again if they are still free, and the core allows that.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
 		return p.undo(client.CodeHoldExpired), err
@@ -237,7 +241,11 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			err = l.confirm(ctx, s.Core, p, nil)
 		}
 		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
-			undo := p.undoFor(l, client.CodeOf(err))
+			why := client.CodeOf(err)
+			if why == client.CodeBuyerLimit { // only an expired hold meets it here
+				why = ReasonLateOverLimit
+			}
+			undo := p.undoFor(l, why)
 			if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter { // its line has stopped waiting
 				undo = p.undo(ReasonOfferEnded)
 			}

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi"
@@ -53,7 +55,27 @@ func StartNode(t *testing.T, signIn ...func(context.Context, string) (*access.Gr
 // StartSecondNode works like StartNode, for a test that runs beside others already.
 func StartSecondNode(t testing.TB, signIn ...func(context.Context, string) (*access.Grant, error)) string {
 	t.Helper()
-	node := StartEmptyNode(t, signIn...)
+	return withSale(t, StartEmptyNode(t, signIn...))
+}
+
+// StartNodeWithClock works like StartNode, and also returns a function that lets time pass for the node alone.
+func StartNodeWithClock(t *testing.T) (node string, pass func(time.Duration)) {
+	t.Helper()
+	t.Parallel()
+
+	var ahead atomic.Int64
+	began := time.Now()
+	clock := clustertest.Configure(func(_ int, c *cluster.Config) {
+		c.Uptime = func() time.Duration { return time.Since(began) + time.Duration(ahead.Load()) }
+		c.ClockMillis = func() int64 { return began.Add(c.Uptime()).UnixMilli() }
+	})
+
+	return withSale(t, startNode(t, nil, clock)), func(d time.Duration) { ahead.Add(int64(d)) }
+}
+
+// withSale puts Event on sale at a node, and returns the node.
+func withSale(t testing.TB, node string) string {
+	t.Helper()
 	api, err := client.New(client.Options{Endpoints: []string{node}})
 	if err != nil {
 		t.Fatal(err)
@@ -67,9 +89,16 @@ func StartSecondNode(t testing.TB, signIn ...func(context.Context, string) (*acc
 // StartEmptyNode works like StartSecondNode, and puts nothing on sale.
 func StartEmptyNode(t testing.TB, signIn ...func(context.Context, string) (*access.Grant, error)) string {
 	t.Helper()
-	cluster := clustertest.Start(struct{ testing.TB }{t}, 1, clustertest.Partitions(1), clustertest.Alone())
-	node := cluster.Node(0)
-	cluster.Wait("the newest feature level", func() (bool, string) {
+	return startNode(t, signIn)
+}
+
+func startNode(
+	t testing.TB, signIn []func(context.Context, string) (*access.Grant, error), more ...clustertest.Option,
+) string {
+	t.Helper()
+	all := clustertest.Start(struct{ testing.TB }{t}, 1, append(more, clustertest.Partitions(1), clustertest.Alone())...)
+	node := all.Node(0)
+	all.Wait("the newest feature level", func() (bool, string) {
 		level := node.FeatureLevel()
 		return level.Level == feature.Newest, level.Waits
 	})
