@@ -17,8 +17,8 @@ import (
 var (
 	errBarcodeTaken = i18n.NewText("Another ticket for this performance has the same barcode here.")
 	errOtherBarcode = i18n.NewText("This ticket was imported with another barcode. The new one does not open the door.")
-	errBarcodeEnded = i18n.NewText("A ticket with the same barcode was returned here. Empty this row’s barcode, and give " +
-		"its customer a new ticket.")
+	errBarcodeEnded = i18n.NewText("A ticket with the same barcode was returned here. Empty this row’s barcode, " +
+		"and give its customer a new ticket.")
 )
 
 func (p *portion) oldOrder(it *item) *sale.OldOrder {

@@ -80,7 +80,8 @@ func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error)
 // whose name another ticket has now.
 func (t Table) At(ctx context.Context, event string) (map[string][]string, error) {
 	codes := map[string][]string{}
-	for scan := range t.Store.Rows(ctx, `select ticket, code from brought_codes b where event = $1 and not `+hasEnded, event) {
+	const query = `select ticket, code from brought_codes b where event = $1 and not ` + hasEnded
+	for scan := range t.Store.Rows(ctx, query, event) {
 		var ticket string
 		var sealed []byte
 		if err := scan(&ticket, &sealed); err != nil {

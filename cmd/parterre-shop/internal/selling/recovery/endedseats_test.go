@@ -44,7 +44,7 @@ func TestASeatStaysEndedAlthoughTheClusterHasLostIt(t *testing.T) {
 	})
 }
 
-// The cluster lacks the order that has taken an ended ticket's seat, so the recovery begins in the ended ticket's order.
+// The cluster lacks the order that has taken an ended ticket's seat, so the recovery begins in the older order.
 func TestARecoveryMakesNoEndedCodeValid(t *testing.T) {
 	for name, leave := range map[string]func(*disaster, *saletest.Counter) *saletest.Counter{
 		"new codes": func(d *disaster, c *saletest.Counter) *saletest.Counter {

@@ -121,8 +121,8 @@ func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ende
 	return pairs, missing, slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
 }
 
-// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The repair
-// may then make the ended name valid for a moment, until split gives that seat a new order.
+// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The
+// repair may then make the ended name valid for a moment, until split gives that seat a new order.
 func (f *lostFamily) isBorrowed(ended *copied) bool {
 	hasItsSeat := func(t *copied) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
 	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)

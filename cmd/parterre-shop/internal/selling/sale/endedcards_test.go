@@ -122,7 +122,8 @@ var endedCards = map[string]func(*accountant){
 		if got := c.Returns().Now().Undecided(); got != 2000 || !a.reread(card).IsBlocked() {
 			a.t.Errorf("%d are undecided, and the card is %+v", got, a.reread(card))
 		}
-		if _, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), sale.Author{Key: "olga"}); !errors.Is(err, codes.ErrChanged) {
+		_, err := c.ReplaceLostCard(a.t.Context(), a.reread(card), sale.Author{Key: "olga"})
+		if !errors.Is(err, codes.ErrChanged) {
 			a.t.Errorf("replacing the card: %v", err)
 		}
 		a.blocks(c, card, codes.Fraud)

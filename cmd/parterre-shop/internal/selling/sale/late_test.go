@@ -39,7 +39,8 @@ func newLateFair(t *testing.T) *lateFair {
 }
 
 func (f *lateFair) setsPrice(price int64) {
-	must(f.T, saletest.PatchEvent(f.T.Context(), f.Sale.Core, "tour", client.Settings{Prices: map[string]int64{"1": price}}))
+	settings := client.Settings{Prices: map[string]int64{"1": price}}
+	must(f.T, saletest.PatchEvent(f.T.Context(), f.Sale.Core, "tour", settings))
 }
 
 // opensRoom puts a queue with a limit of two places before the tour.
@@ -97,7 +98,8 @@ func TestADebitThatArrivesAfterARiseIsRefunded(t *testing.T) {
 	c.TriesAgain()
 
 	p := c.Finish(t, c.ID)
-	if p.SoldAt > 0 || p.Reason != client.CodeHoldExpired || c.Has("refund_pending 10000", 10000).Mails(sale.MailRefunded) != 1 {
+	c.Has("refund_pending 10000", 10000)
+	if p.SoldAt > 0 || p.Reason != client.CodeHoldExpired || c.Mails(sale.MailRefunded) != 1 {
 		t.Errorf("the purchase is %s %q, and was sold at %d", p.Step, p.Reason, p.SoldAt)
 	}
 }
