@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
 )
@@ -115,5 +116,76 @@ func TestATypeCanBeChangedAfterTheStay(t *testing.T) {
 	p.stopped(change("B-1", 2), waitroom.CodePassEnded)
 	if changed := p.expect(change("B-1", 1), seatmap.CodeOK).Answer; changed.Total != 200 {
 		t.Errorf("%+v", changed)
+	}
+}
+
+// addition returns the command that adds a seat of an allotment to a hold.
+func (p *phases) addition(to uint64, allotment string, with waitroom.Pass, seat string) command.Command {
+	c := holdFrom(allotment, p.next(), with, seat)
+	c.Request.Op = seatmap.OpChange
+	c.Request.ID = idOf(to)
+	c.Request.Buyer = ""
+	return c
+}
+
+func TestAHoldWithPlacesOfTwoRoomsEndsBothVisits(t *testing.T) {
+	for name, end := range map[string]func(p *phases) command.Command{
+		"order": func(p *phases) command.Command { return confirm("a", p.next(), 1) },
+		"split": func(p *phases) command.Command { return p.split(1, 2, "friend", "A-2") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newGuardedPhases(t)
+			p.put("")
+			p.put("fans")
+			public, fan := p.visit(""), p.visit("fans")
+			p.expect(holdFrom("fans", 1, fan, "A-1", "A-2"), seatmap.CodeOK)
+			p.expect(p.addition(1, "open", public, "B-1"), seatmap.CodeOK)
+
+			p.expect(end(p), seatmap.CodeOK)
+			p.stopped(holdFrom("fans", 3, fan, "A-3"), waitroom.CodePassEnded, "fans")
+			p.stopped(holdFrom("open", 4, public, "B-2"), waitroom.CodePassEnded)
+		})
+	}
+}
+
+func TestAFriendsHoldChangesItsTypeWithTheGiversPass(t *testing.T) {
+	p := newGuardedPhases(t)
+	types := []seatmap.TicketType{{Key: "adult"}, {Key: "child", Price: seatmap.AmountOf(100)}}
+	setting(seatmap.FieldTicketTypes, seatmap.Config{TicketTypes: types})(p, nil)
+	p.put("fans")
+	visit := p.visit("fans")
+	p.expect(holdFrom("fans", 1, visit, "A-1", "A-2"), seatmap.CodeOK)
+	p.expect(p.split(1, 2, "friend", "A-2"), seatmap.CodeOK)
+
+	toChild := p.addition(2, "fans", visit, "A-2")
+	toChild.Request.BoxOffice.SeatFares = []seatmap.Fare{{Type: "child"}}
+	p.expect(toChild, seatmap.CodeOK)
+	p.stopped(p.addition(2, "fans", visit, "A-3"), waitroom.CodePassBorrowed, "fans")
+}
+
+func TestAHoldWithoutABuyerCannotExchangeIntoARoomWithALimit(t *testing.T) {
+	p := newGuardedPhases(t)
+	c := hold("a", 1, "B-1")
+	c.Request.Buyer = ""
+	p.expect(c, seatmap.CodeOK)
+	p.put("fans", withoutQueue, limitedTo(2))
+
+	exchange := p.addition(1, "fans", noPass, "A-1")
+	exchange.Request.Remove = named("B-1")
+	if refusal := p.expect(exchange, seatmap.CodeInvalid).Answer; refusal.Field != "buyer" {
+		t.Errorf("%+v", refusal)
+	}
+}
+
+// A node of 1.0.0 cannot read these fields, so no node may send them during an upgrade.
+func TestTheFieldsOfTheGuardsNeedTheirLevel(t *testing.T) {
+	anyBuyer := withPass(hold("a", 1, "A-1"), waitroom.Pass{Session: 1, AnyBuyer: true})
+	late := confirm("a", 2, 1)
+	late.Request.KeyAllotments = "agency"
+
+	for _, c := range []command.Command{anyBuyer, late} {
+		if c.Level() != feature.GuardedSteps {
+			t.Errorf("%v needs level %d", c.Request.Op, c.Level())
+		}
 	}
 }

@@ -210,3 +210,47 @@ func TestALatePaymentMeetsTheLimitsOfSeveralRooms(t *testing.T) {
 	p.expect(p.latePayment(1), seatmap.CodeOK)
 	p.expect(p.latePayment(2), seatmap.CodeBuyerLimit)
 }
+
+func TestPassedPlacesMakeALatePaymentMeetTheLowestLimit(t *testing.T) {
+	p := newGuardedPhases(t)
+	p.lapsed(holdFrom("fans", 1, noPass, "A-1", "A-2"))
+	p.passOn("friend", "B-1")
+	p.put("fans", limitedTo(2))
+	p.put("club", guarding("fans"), limitedTo(6))
+
+	p.expect(p.latePayment(1), seatmap.CodeBuyerLimit)
+}
+
+func TestALatePaymentAloneMayHaveUnguardedPlacesAboveARoomsLimit(t *testing.T) {
+	p := newGuardedPhases(t)
+	p.lapsed(holdFrom("fans open", 1, noPass, "A-1", "B-1", "B-2"))
+	p.put("fans", limitedTo(2))
+
+	p.expect(p.latePayment(1), seatmap.CodeOK)
+}
+
+func TestARoomsLimitBindsThePresalesHoldsAfterTheRelease(t *testing.T) {
+	p := newGuardedPhases(t)
+	p.put("fans", withoutQueue, limitedTo(2))
+	p.lapsed(holdFrom("fans", 1, noPass, "A-1", "A-2"))
+	p.lapsed(holdFrom("fans", 2, noPass, "A-3", "A-4"))
+	p.allot(seatmap.AllotmentPatch{Name: "fans", Set: seatmap.SetReleases, ReleasesMillis: p.nowMillis})
+	p.lapsed(holdFrom("open", 3, noPass, "A-5", "A-6"))
+
+	p.expect(p.latePayment(1), seatmap.CodeOK)
+	p.expect(p.latePayment(2), seatmap.CodeBuyerLimit)
+	p.expect(p.latePayment(3), seatmap.CodeOK) // that hold is of the general sale
+}
+
+func TestAPartnersLatePaymentNeedsABuyerIfANewHoldWould(t *testing.T) {
+	p := newGuardedPhases(t)
+	c := holdFrom("card", 1, noPass, "A-7", "A-8", "A-9")
+	c.Request.Buyer = ""
+	c.Request.Account = "agency"
+	p.lapsed(c)
+	p.put("card", withoutQueue, limitedTo(2))
+
+	pay := p.latePayment(1)
+	pay.Request.Account = "agency"
+	p.expect(pay, seatmap.CodeNotOnSale)
+}

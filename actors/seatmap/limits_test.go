@@ -104,6 +104,18 @@ func TestWhenHoldsClaimsOrStringsAreFullNothingNewIsTaken(t *testing.T) {
 	}
 }
 
+// A snapshot holds at most MaxHolds buyers, and a giver's record outlasts its holds.
+func TestGiversCountTowardsTheLimitOfHolds(t *testing.T) {
+	a := newAsker(t)
+	a.m.limits.holds = 2
+	a.m.notePassed(buyerID{name: "anna"}, 1)
+	a.m.notePassed(buyerID{name: "ben"}, 1)
+
+	if code := a.ask(Request{Op: OpHold, Buyer: "cleo", Add: seats("A-1-1")}).Code; code != CodeOverloaded {
+		t.Errorf("a hold is %s", code)
+	}
+}
+
 func TestPriceChangesAreLimited(t *testing.T) {
 	a := newAsker(t)
 	a.m.limits.priceBooks = 3

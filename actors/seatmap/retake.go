@@ -68,7 +68,7 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 
 	// These come before the total, whose refusal invites a correction that could never succeed.
 	if m.level >= feature.GuardedSteps {
-		if code := m.checkPartnersRetake(d, p); code != CodeOK {
+		if code := m.checkPartnersRetake(d, h, p); code != CodeOK {
 			return code
 		}
 		if code := m.checkOldPrice(d, h); code != CodeOK {
@@ -109,7 +109,13 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 		}
 		seen.add(in)
 
-		rules := m.roomRules(now, m.allotmentName(in))
+		name := m.allotmentName(in)
+		state := m.AllotmentState(now, name)
+		if state.Released && m.wasHeldBeforeRelease(h, in) { // or a fan could wait with the pile until the presale ends
+			state.Released = false
+		}
+
+		rules := m.terms.Rooms.RulesOf(now, name, state)
 		lowest = min(lowest, rules.LowestLimit)
 		highest = max(highest, rules.HighestLimit)
 	}
@@ -146,15 +152,19 @@ func (m *Map) allotmentName(in uint8) string {
 	return m.allotments.list[in].Name
 }
 
-func (m *Map) roomRules(now int64, allotment string) RoomRules {
-	return m.terms.Rooms.RulesOf(now, allotment, m.AllotmentState(now, allotment))
+// wasHeldBeforeRelease reports whether an expired hold has ended too early to have been made after an allotment's release.
+func (m *Map) wasHeldBeforeRelease(h *hold, in uint8) bool {
+	return h.endedMillis() < m.allotments.list[in].ReleasesMillis+int64(m.config.HoldTTLSeconds)*1000
 }
 
 // checkPartnersRetake refuses a partner's late payment unless the partner could hold the picked places anew. Otherwise
 // expired holds would let it sell past a waiting room, or after the organiser has ended its sale.
-func (m *Map) checkPartnersRetake(d *decision, p *picks) Code {
+func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 	if d.req.Account == "" {
 		return CodeOK
+	}
+	if m.buyerName(h.buyer) == "" && m.buyerRequired(d.req) {
+		return d.refuse(CodeNotOnSale, "The hold has expired, and a new hold would need a buyer. Give the payment back.")
 	}
 
 	set := m.partnersAllotments(d)
@@ -183,7 +193,7 @@ func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 		switch {
 		case !d.req.keyAllows(name):
 		case m.offSale(d, in) != "":
-		case m.terms.Rooms != nil && m.roomRules(d.now, name).NeedsPass:
+		case m.terms.Rooms != nil && m.terms.Rooms.RulesOf(d.now, name, m.AllotmentState(d.now, name)).NeedsPass:
 		default:
 			set.add(in)
 		}
