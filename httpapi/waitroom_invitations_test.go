@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/waitroom/pass"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
@@ -184,11 +185,11 @@ func TestALifeThatTheRoomCannotGrantIsRefused(t *testing.T) {
 }
 
 func TestBelowItsLevelAPassNamesNoCluster(t *testing.T) {
-	testlimits.Level.Store(uint32(namedPasses - 1))
+	testlimits.Level.Store(uint32(feature.NamedPasses - 1))
 	defer testlimits.Level.Store(0)
 	sequential := struct{ testing.TB }{t} // it lacks Parallel: the level counts for all clusters of this process
 	c := clustertest.Start(sequential, 1, clustertest.Alone())
-	poll.For(t, "the level before", func() bool { return c.Node(0).FeatureLevel().Level == namedPasses-1 })
+	poll.For(t, "the level before", func() bool { return c.Node(0).FeatureLevel().Level == feature.NamedPasses-1 })
 	h := harnessOf(t, c, 1)
 	h.withRoom("opening")
 

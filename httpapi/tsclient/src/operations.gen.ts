@@ -147,7 +147,7 @@ export class Operations extends Transport {
     return this.call({ method: "PATCH", route: "/v1/events/{event}/holds/{hold}", names: { event, hold }, body, ...options });
   }
 
-  /** Move a hold's deadline. The new deadline is counted from now, so ask for more than the remaining time, or the hold ends earlier. hold_extensions limits the number of extensions. A buyer token may ask for at most hold_ttl_seconds. */
+  /** Move a hold's deadline. The new deadline is counted from now, so ask for more than the remaining time, or the hold ends earlier. hold_extensions limits the number of extensions. A buyer token may ask for at most hold_ttl_seconds, and never brings the deadline forward. */
   extendHold(event: string, hold: string, body: S.ExtendRequest, options?: CallOptions): Promise<S.Hold> {
     return this.call({ method: "POST", route: "/v1/events/{event}/holds/{hold}/extend", names: { event, hold }, body, ...options });
   }
@@ -257,7 +257,7 @@ export class Operations extends Transport {
     return this.list("orders", { method: "GET", route: "/v1/events/{event}/orders", names: { event }, query, ...options });
   }
 
-  /** Confirm a hold as an order. Call this when the payment has arrived. An open hold can be confirmed in every state of the sale. A released hold is never sold. An expired hold is sold with if_expired=retake, if its places are still free. */
+  /** Confirm a hold as an order. Call this when the payment has arrived. An open hold can be confirmed in every state of the sale. A released hold is never sold. An expired hold is sold with if_expired=retake, if its places are still free and within the buyer's limits. More than 30 minutes after the deadline, they must not cost more than they did. A partner's retake succeeds only where the partner could hold the places anew. */
   confirmHold(event: string, body: S.ConfirmRequest, options?: CallOptions): Promise<S.Order> {
     return this.call({ method: "POST", route: "/v1/events/{event}/orders", names: { event }, body, ...options });
   }
@@ -272,7 +272,7 @@ export class Operations extends Transport {
     return this.call({ method: "GET", route: "/v1/events/{event}/orders/{order}", names: { event, order }, query, ...options });
   }
 
-  /** Swap, add and remove places of an order. Added places are charged at current prices, and have the same requirements as a new hold: an open sale and, if the event has a waiting room, a pass. The buyer's limit is checked once, on the result. Tickets for removed places become void. */
+  /** Swap, add and remove places of an order. Added places are charged at current prices, and have the same requirements as a new hold: an open sale and, if the event has a waiting room, a pass of the order's buyer, whose visit then ends. The buyer's limit is checked once, on the result. Tickets for removed places become void. */
   changeOrder(event: string, order: string, body: S.OrderChangeRequest, options?: CallOptions): Promise<S.Order> {
     return this.call({ method: "PATCH", route: "/v1/events/{event}/orders/{order}", names: { event, order }, body, ...options });
   }

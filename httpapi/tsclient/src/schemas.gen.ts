@@ -1105,7 +1105,7 @@ export type SplitRequest = {
   seats?: string[];
   areas?: LeavingAreaTicket[];
   tables?: TableChoice[];
-  /** The new buyer of these places, whose limits they count towards. Default: unchanged. */
+  /** The new buyer of these places, whose limits they count towards. In a waiting room they also keep counting for the former buyer, whose stay ends. Default: unchanged. */
   buyer?: string;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
@@ -1113,7 +1113,7 @@ export type SplitRequest = {
 
 export type OrderSplitRequest = {
   tickets: string[];
-  /** The new buyer of these places, whose limits they count towards. Default: unchanged. */
+  /** The new buyer of these places, whose limits they count towards. In a waiting room they also keep counting for the former buyer, whose stay ends. Default: unchanged. */
   buyer?: string;
   /** The request is refused with version_changed if the current version differs. */
   if_version?: number;
@@ -1129,7 +1129,7 @@ export type Split = {
   tables?: TableChoice[];
   order?: string;
   tickets?: string[];
-  /** The new buyer of these places, whose limits they count towards. Default: unchanged. */
+  /** The new buyer of these places, whose limits they count towards. In a waiting room they also keep counting for the former buyer, whose stay ends. Default: unchanged. */
   buyer?: string;
   /** The request is refused with version_changed if the current version differs. */
   if_version?: number;
@@ -1166,7 +1166,7 @@ export type HoldChange = {
 /** One atomic step. Places in areas are given back starting with the last ticket. To give everything back, cancel the order. */
 export type OrderChangeRequest = {
   allotments?: AllotmentNames;
-  /** Gives tickets other seats, types or prices, also if they are checked in. Needs feature level 7. */
+  /** Gives tickets other seats, types or prices, also if they are checked in. A partner needs the role pricing. Needs feature level 7. */
   replace?: Replacement[];
   /** Maps each seat or whole table to give back to its replacement. The replacement keeps the ticket type, and also the price if the category is the same. */
   swap?: Record<string, string>;
@@ -1187,7 +1187,7 @@ export type OrderChangeRequest = {
 export type OrderChange = {
   order: string;
   allotments?: AllotmentNames;
-  /** Gives tickets other seats, types or prices, also if they are checked in. Needs feature level 7. */
+  /** Gives tickets other seats, types or prices, also if they are checked in. A partner needs the role pricing. Needs feature level 7. */
   replace?: Replacement[];
   /** Maps each seat or whole table to give back to its replacement. The replacement keeps the ticket type, and also the price if the category is the same. */
   swap?: Record<string, string>;
@@ -1642,7 +1642,7 @@ export type RoomInvite = {
   lane: string;
   /** The shop's id for its customer. Each buyer gets one place inside. */
   buyer?: string;
-  /** At most token_life_seconds. Default: 604800. */
+  /** Counts from the room's opening, or from now if the room is open. More than the room's token_life_seconds gets 422. Default: token_life_seconds, but at most 604800. */
   life_seconds?: number;
   /** The buyer still has one place in the room, but the pass is valid for holds and sales that name any buyer. It is for shops that name each cart as a buyer. Needs feature level 6. Default: false. */
   any_buyer?: boolean;
@@ -1654,6 +1654,7 @@ export type RoomInvitation = {
   /** The room's round, if it has one. */
   round?: number;
   invitation: string;
+  /** The end, if the room opens as planned. It moves with the opening. */
   expires_at: string | null;
   /** Left out for the general room. */
   room?: string;
@@ -2533,6 +2534,7 @@ export type BuyerToken = {
   token: string;
   event: string;
   buyer: string;
+  /** No later than the expiry of the API key that asked for the token. */
   expires_at: string;
 };
 
