@@ -233,14 +233,14 @@ func (q *queue) pop() *draft {
 	return d
 }
 
-// recycle keeps a settled draft, without its bytes, for another use.
+// recycle empties a settled draft, and keeps it for another use if there is room. Raft's log cache keeps each draft
+// alive as the response of its entry, so no draft may keep its batches and their results.
 func (q *queue) recycle(d *draft) {
-	if len(q.spare) == maxSpareDrafts {
-		return
-	}
 	clear(d.segments)
 	*d = draft{segments: d.segments[:0]}
-	q.spare = append(q.spare, d)
+	if len(q.spare) < maxSpareDrafts {
+		q.spare = append(q.spare, d)
+	}
 }
 
 // position is a state of the queue to which it can be rolled back.
