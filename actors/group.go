@@ -220,6 +220,7 @@ func (s *groupStep) take(step seatmap.GroupStep) error {
 // decideParts decides commands as parts of the command that is being decided.
 func (p *Partition) decideParts(parts []command.Command, results []command.Result, belongs seatmap.ID) error {
 	w := &p.entry
+	limit := w.limitOfParts(len(parts))
 	commands, outer, next := w.commands, w.results, w.next
 	w.commands, w.results, w.next = parts, results, make([]int32, len(parts))
 	defer func() { w.commands, w.results, w.next = commands, outer, next }()
@@ -227,6 +228,7 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 		if e := p.state.byKey[parts[i].Event]; e != nil {
 			w.addToBatch(e, int32(i))
 			e.touched.recorder.GroupHold = belongs
+			e.touched.budget, e.touched.partLimit = nil, limit
 		} else {
 			w.answer(i, seatmap.Answer{Code: seatmap.CodeUnknownEvent})
 		}

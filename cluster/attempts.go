@@ -37,6 +37,7 @@ type attempts struct {
 	pauses     int
 	// unknownLevel is the partition's feature level on this node at the last unknown outcome.
 	unknownLevel uint8
+	waitingBytes int64 // its part of Node.waitingResults
 
 	running bool            // run waits for the end of each batch
 	leave   <-chan struct{} // closed when the caller stops waiting for a batch; nil = never
@@ -52,7 +53,12 @@ func (m *Many) run(ctx context.Context, cause error) {
 	}
 	var changes changes
 	for {
-		if cause != nil && m.classify(cause) {
+		pause := cause != nil && m.classify(cause)
+		if cause != nil && m.full() {
+			m.fail(ErrOverloaded)
+			return
+		}
+		if pause {
 			if m.node.stopped(m.part) { // no leader will come before an operator has acted
 				m.fail(ErrHalted)
 				return
@@ -60,10 +66,6 @@ func (m *Many) run(ctx context.Context, cause error) {
 			m.pause(ctx, changes)
 		}
 		if m.first == len(m.Commands) {
-			return
-		}
-		if cause != nil && m.full() {
-			m.fail(ErrOverloaded)
 			return
 		}
 		if ctx.Err() != nil || m.left || m.node.closing() || m.node.retired() {
@@ -137,6 +139,9 @@ func (m *Many) await() error {
 			m.left = true
 			return raftlog.ErrOutcomeUnknown
 		}
+	}
+	if len(m.Commands) == 1 && m.batch.Decided == 1 && m.Results[0].Dropped {
+		return raftlog.ErrOutcomeUnknown // other callers have filled the entry, and the next entry may have room
 	}
 	for range m.batch.Decided {
 		if m.unknown(m.first) {

@@ -21,6 +21,8 @@ var (
 	// ErrOutcomeUnknown means that the command may or may not be decided, now or later. A retry with the same key reveals
 	// the outcome (HTTP 504 outcome_unknown).
 	ErrOutcomeUnknown = errors.New("cluster: outcome unknown")
+	// ErrAnswerDropped is ErrOutcomeUnknown for a write that was decided, but whose large answer found no room.
+	ErrAnswerDropped = fmt.Errorf("%w: too many large answers at once", ErrOutcomeUnknown)
 	// ErrBehind means that this node did not catch up before the read's deadline (HTTP 503 no_leader).
 	ErrBehind = errors.New("cluster: this node has not caught up")
 	// ErrUnknownEvent means that this node knows no such event.

@@ -1,19 +1,16 @@
 package httpapi
 
 import (
-	"fmt"
 	"sync"
 	"sync/atomic"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster"
 )
 
 // answerShares is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
 const answerShares = 4
-
-// errAnswerDropped means that a write was decided, but its answer found no room. Its key gets the answer again.
-var errAnswerDropped = fmt.Errorf("%w: too many large answers at once", cluster.ErrOutcomeUnknown)
 
 const (
 	groupAnswerDroppedDetail = "This was decided, but its answer was dropped: too many large answers were waiting. " +
@@ -49,7 +46,7 @@ func (s *answerShare) keep(b *batch) {
 		case m.Commands[i].Request.Op.ReadOnly():
 			m.Errs[i] = cluster.ErrOverloaded
 		default:
-			m.Errs[i] = errAnswerDropped
+			m.Errs[i] = cluster.ErrAnswerDropped
 		}
 		m.Results[i] = command.Result{}
 	}
@@ -92,15 +89,72 @@ func (s *answerShare) end() {
 // have more places.
 const usualGroupBytes = command.MaxGroupPlaces * 128
 
+// countAnswer counts the large answer of a request with one command, and reports whether other answers have left room
+// for it. The caller must subtract the size again in either case.
+func (a *api) countAnswer(size int64) (fits bool) {
+	all := a.answerBytes.Add(size)
+	return size <= usualGroupBytes || all <= max(size, a.limits.AnswerBytes)
+}
+
 // countGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if other
 // answers have left no room.
 func (a *api) countGroupAnswer(r *request, result *command.Result) (release func()) {
-	size := int64(0)
-	for i := range result.Parts {
-		size += int64(result.Parts[i].LargeBytes())
-	}
-	if all := a.answerBytes.Add(size); size > usualGroupBytes && all > max(size, a.limits.AnswerBytes) {
+	size := int64(result.LargeBytes())
+	if !a.countAnswer(size) {
 		r.refuse(&problem{code: codeOutcomeUnknown, detail: groupAnswerDroppedDetail})
 	}
 	return func() { a.answerBytes.Add(-size) }
+}
+
+// countEventAnswer counts the large answer of an operation on its own route, until releaseEventAnswer. It returns an
+// error if other answers have left no room.
+func (a *api) countEventAnswer(r *request, op seatmap.Op, result *command.Result) error {
+	r.answerBytes = int64(result.LargeBytes())
+	switch {
+	case r.answerBytes == 0 || a.countAnswer(r.answerBytes):
+		return nil
+	case op.ReadOnly():
+		return cluster.ErrOverloaded
+	}
+	return cluster.ErrAnswerDropped
+}
+
+func (a *api) releaseEventAnswer(r *request) {
+	if r.answerBytes > 0 {
+		a.answerBytes.Add(-r.answerBytes)
+	}
+}
+
+// pageShare counts a page of a list from its first bytes until it is sent.
+type pageShare struct {
+	answerShare
+	counted int // bytes of the page
+}
+
+// pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.
+const pageStepBytes = 256 << 10
+
+func (a *api) newPageShare() *pageShare {
+	return &pageShare{answerShare: answerShare{node: &a.answerBytes, limit: a.limits.AnswerBytes}}
+}
+
+// mayGrow reports whether a page of this size may take another entry.
+func (s *pageShare) mayGrow(size int) bool {
+	if int64(size) > s.limit/answerShares {
+		return false
+	}
+
+	grown := size - s.counted
+	if grown < pageStepBytes {
+		return true
+	}
+	s.counted = size
+	return s.take(int64(grown))
+}
+
+// encodeTruncation reports that an answer lacks a part of a list.
+func encodeTruncation(w *writer, ans *seatmap.Answer) {
+	if ans.Truncated() {
+		w.Boolean("truncated", true)
+	}
 }

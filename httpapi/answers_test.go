@@ -207,3 +207,102 @@ func TestAGroupsDroppedAnswerNamesTheKeyThatTheNodeMade(t *testing.T) {
 		t.Errorf("again: %d %v", again.status, again.header)
 	}
 }
+
+// orderAtItsLimit sells 1,000 places, and exchanges half of them until the order takes no further change.
+func (h *harness) orderAtItsLimit(event string) (order string) {
+	h.t.Helper()
+	h.field(event, "F")
+	sold, err := h.Sell(h.ctx(), event, client.SaleRequest{Selection: standing("F", 1_000), Reference: "paid"})
+	h.ok(err)
+
+	change := func(side string) string {
+		body := fmt.Sprintf(`{"order":%q,%q:{"areas":[{"area":"F","quantity":500}]}}`, sold.Order, side)
+		return op("change_order", event, body)
+	}
+	got := h.batch(slices.Repeat([]string{change("remove"), change("add")}, 7)...)
+	if p := got[13].problem(h.t, codeLimitReached); !strings.Contains(p.Detail, "Split its tickets") {
+		h.t.Errorf("the refusal names no remedy: %s", p.Detail)
+	}
+	return sold.Order
+}
+
+func TestABatchAboutTheLargestOrderNeverReportsAWriteAsRefused(t *testing.T) {
+	h := newHarness(t, 3)
+	id, err := seatmap.ParseID(h.orderAtItsLimit("e"))
+	h.ok(err)
+	read := command.Command{Kind: command.KindEvent, Event: "e"}
+	read.Request.Op, read.Request.ID = seatmap.OpGetOrder, id
+	write := read
+	write.Request.Op, write.Request.Key, write.Request.Reference = seatmap.OpConfirm, seatmap.Key{1}, "paid"
+
+	for node := range 3 {
+		h.cluster.Wait("the first results, and errors for the others", func() (bool, string) { // the leader may change
+			done := make(chan struct{})
+			m := &cluster.Many{
+				Commands: slices.Repeat([]command.Command{read, write}, 500), Done: func(*cluster.Many) { close(done) },
+			}
+			h.cluster.Node(node).SubmitMany(m)
+			<-done
+
+			for i, err := range m.Errs {
+				switch answer := &m.Results[i].Answer; {
+				case err == nil && len(answer.Places)+len(answer.Cancelled) != seatmap.MaxOrderSize:
+					t.Fatalf("node %d: result %d is incomplete: %v", node, i, answer.Code)
+				case err != nil && i%2 == 1 && m.Errs[0] == nil && !errors.Is(err, cluster.ErrOutcomeUnknown):
+					t.Fatalf("node %d: write %d: %v", node, i, err)
+				}
+			}
+			return m.Errs[1] == nil && errors.Is(m.Errs[998], cluster.ErrOverloaded),
+				fmt.Sprintf("node %d: the first write: %v; the last read: %v", node, m.Errs[1], m.Errs[998])
+		})
+	}
+}
+
+func TestASingleLargeAnswerNeedsRoomBesideTheOthers(t *testing.T) {
+	h := newHarness(t, 1)
+	order := "/v1/events/e/orders/" + h.orderAtItsLimit("e")
+	others, all := &h.handler.api.answerBytes, h.handler.api.limits.AnswerBytes
+
+	others.Add(all)
+	read, dropped := h.raw("GET", order, ""), h.raw("POST", order+"/cancel", "{}", asJSON)
+	others.Add(-all)
+	key := dropped.header.Get(headerKey)
+	if read.status != 429 || dropped.status != 504 || key == "" {
+		t.Fatalf("the read got %d, and the write %d with the key %q", read.status, dropped.status, key)
+	}
+
+	again := h.raw("POST", order+"/cancel", "{}", asJSON, headerKey+": "+key)
+	if again.status != 200 || again.header.Get(headerReplayed) != "true" {
+		t.Errorf("again: %d %v", again.status, again.header)
+	}
+	h.raw("GET", "/v1/events/e/orders", "")
+	h.cluster.Wait("no counted answers", func() (bool, string) { return others.Load() == 0, fmt.Sprint(others.Load()) })
+}
+
+func TestAPageEndsEarlyWhileOtherAnswersFillTheNode(t *testing.T) {
+	a := &api{limits: Limits{}.withDefaults()}
+	a.answerBytes.Store(a.limits.AnswerBytes)
+	page := a.newPageShare()
+
+	got := []bool{page.mayGrow(pageStepBytes - 1), page.mayGrow(pageStepBytes), page.mayGrow(2 * pageStepBytes)}
+	page.end()
+	if !slices.Equal(got, []bool{true, true, false}) || a.answerBytes.Load() != a.limits.AnswerBytes {
+		t.Errorf("the page may grow: %v; %d bytes stay counted", got, a.answerBytes.Load()-a.limits.AnswerBytes)
+	}
+}
+
+func TestATruncatedAnswerSaysSo(t *testing.T) {
+	encoders := map[string]func(*writer, string, *seatmap.Answer){"order": encodeOrder, "move": encodeMoved}
+	for name, encode := range encoders {
+		var ans seatmap.Answer
+		var whole, truncated writer
+		encode(&whole, "e", &ans)
+		ans.MarkTruncated()
+		encode(&truncated, "e", &ans)
+
+		if strings.Contains(string(whole.Bytes), "truncated") ||
+			!strings.Contains(string(truncated.Bytes), `"truncated":true`) {
+			t.Errorf("%s: %s and %s", name, whole.Bytes, truncated.Bytes)
+		}
+	}
+}

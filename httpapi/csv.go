@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bufio"
 	"encoding/csv"
+	"iter"
 	"net/http"
 	"strconv"
 	"strings"
@@ -57,6 +58,7 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 		file.event = f.event
 		for _, number := range f.numbers {
 			f.Read(number, &ans)
+			file.history = f.History(number)
 			kind.rows(file, &ans)
 			if file.Error() != nil {
 				return // the client is gone
@@ -89,6 +91,8 @@ func (w *politeWriter) Write(b []byte) (int, error) {
 type csvFile struct {
 	*csv.Writer
 	event string
+	// history is the whole history of the order that is being written. Its answer may lack the oldest records.
+	history iter.Seq[seatmap.Cancelled]
 }
 
 // orderRows writes a line for each ticket. A removed ticket's state gives the reason.
@@ -106,8 +110,7 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 		ticket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", "")
 		perOrder = 0 // only the first ticket carries it
 	}
-	for i := range ans.Cancelled {
-		c := &ans.Cancelled[i]
+	for c := range f.history {
 		if c.Why == seatmap.RemovedRepriced { // the ticket has its line already
 			continue
 		}

@@ -37,9 +37,11 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 		}
 		limit := r.pageOf(q)
 		all, next := a.findInGroup(r, q, name, eventsPerPage)
+		share := a.newPageShare()
+		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
-			if event, last := kind.encodePage(w, limit, a.limits.AnswerBytes, all...); event != "" {
+			if event, last := kind.encodePage(w, limit, share, all...); event != "" {
 				next = nameInGroup(event) + ":" + last.String()
 			}
 			w.TextOrNull("next", next)

@@ -53,10 +53,12 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 		}
 		limit := r.pageOf(q)
 		f := a.find(r, q)
+		share := a.newPageShare()
+		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
 			next := ""
-			if event, last := kind.encodePage(w, limit, a.limits.AnswerBytes, f); event != "" {
+			if event, last := kind.encodePage(w, limit, share, f); event != "" {
 				next = last.String()
 			}
 			w.TextOrNull("next", next)
@@ -198,10 +200,10 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 	return nil
 }
 
-// encodePage writes up to limit results, and stops after a batch's share of answerBytes. If there are more results, it
+// encodePage writes up to limit results, and stops when the page's share is full. If there are more results, it
 // returns the event and the id of the last one written.
 func (kind *listKind) encodePage(
-	w *writer, limit int, answerBytes int64, all ...*found,
+	w *writer, limit int, share *pageShare, all ...*found,
 ) (event string, last seatmap.ID) {
 	w.BeginArray(kind.name)
 	defer w.EndArray()
@@ -209,7 +211,7 @@ func (kind *listKind) encodePage(
 	for _, f := range all {
 		for _, number := range f.numbers {
 			limit--
-			if limit < 0 || event != "" && int64(len(w.Bytes)) > answerBytes/answerShares {
+			if limit < 0 || event != "" && !share.mayGrow(len(w.Bytes)) {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

@@ -102,6 +102,7 @@ func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
 		w.EndObject()
 	}
 	w.EndArray()
+	encodeTruncation(w, ans)
 	w.Revision(ans.Revision)
 	if ans.Warnings != 0 {
 		w.Texts("warnings", warningWords(ans.Warnings))

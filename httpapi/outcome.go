@@ -6,6 +6,7 @@ import (
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cluster"
 )
 
 // The answer to an operation has the status, headers and body that its own route would send.
@@ -54,7 +55,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 // failedOutcome writes the answer for an error of the cluster.
 func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) int {
 	p := a.failed(err, !c.Request.Op.ReadOnly(), "an operation failed", "op", c.Request.Op, "event", c.Event)
-	if errors.Is(err, errAnswerDropped) {
+	if errors.Is(err, cluster.ErrAnswerDropped) {
 		p.detail = answerDroppedDetail
 	}
 	a.countRefusedOperation(c.Request.Op, c.Event, p)

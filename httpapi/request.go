@@ -21,6 +21,8 @@ type request struct {
 	audited bool     // it is a planner's or operator's change
 	unread  bool     // its body has not been read yet
 	blamed  string   // see blameEvent
+	// answerBytes is the size of its large answer: see countEventAnswer.
+	answerBytes int64
 }
 
 // serve returns a route's gin handler, which checks the header, reads the body, takes a slot and calls the route's

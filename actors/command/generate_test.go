@@ -46,7 +46,7 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 				continue
 			}
 			// These are not encoded, or recursive.
-			skipped := []string{"Needs", "Group", "GroupTotal", "GroupAnswer", "Joint", "OwnChart", "Parts"}
+			skipped := []string{"Needs", "Group", "GroupTotal", "GroupAnswer", "Joint", "OwnChart", "Parts", "Dropped"}
 			if !slices.Contains(skipped, name) {
 				draw(t, v.Field(i), name)
 			}

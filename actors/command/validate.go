@@ -94,7 +94,7 @@ func addsAndRemoves(op seatmap.Op) bool {
 }
 
 // Further limits of a decoder. The limits of results are generous, since an unreadable result is a lost answer; the
-// size of the frame bounds them anyway.
+// size of the frame bounds them anyway. Older nodes have the same limits, so see Result.FitDecoder before raising one.
 const (
 	MaxCurrencyBytes     = 8
 	MaxCategoryKeyBytes  = seatmap.MaxLabelBytes

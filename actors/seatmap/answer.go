@@ -99,7 +99,8 @@ type Answer struct {
 	Version uint32
 	// Moved is the result of OpMove.
 	Moved *MoveAnswer
-	// Cancelled are the order's tickets that were cancelled, in this order, since feature.OrderHistory.
+	// Cancelled are the order's tickets that were cancelled, in this order, since feature.OrderHistory. See
+	// Truncated.
 	Cancelled []Cancelled
 	// Total is the sum over Places of price × quantity, and of Fees, in minor units. It is also set with
 	// CodeTotalMismatch.

@@ -89,6 +89,8 @@
 // or the oldest tombstone or refusal is forgotten. One command clears away at most forgetPerCommand old keys and
 // tombstones. Everything that is due expires at once: a bound there would refuse a free seat. OpExpire, which has a
 // bound, keeps that work small. The refusal is CodeOverloaded, or CodeLimitReached if waiting cannot help (lasting.go).
+// One hold or order has limits, too (bounds.go). An answer lists only the newest part of a longer history
+// from an earlier feature level (history.go).
 //
 // # Best available
 //

@@ -135,10 +135,12 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 	return charges
 }
 
-// addFees adds the fees that a hold had in a state to an answer that has its places.
-func (m *Map) addFees(h *hold, state HoldState, ans *Answer) {
-	base := feeBase{held: state == HoldHeld}
-	base.hadPaid = slices.ContainsFunc(ans.Cancelled, func(c Cancelled) bool { return c.Place.Price > 0 })
+// addFees adds the fees that a hold had at the time of a receipt to an answer that has its places.
+func (m *Map) addFees(r *receipt, h *hold, ans *Answer) {
+	base := feeBase{held: r.state == HoldHeld}
+	if !base.held && HasPaidOnly(m.books[h.book].fees) {
+		base.hadPaid = m.hadPaidTicket(h, r.about) // the answer's history may be truncated
+	}
 	for i := range ans.Places {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}

@@ -118,7 +118,7 @@ func (m *Map) replay(d *decision, answered bool) bool {
 		if r.code != CodeOK {
 			readRefusal(m.text.get(text(r.about)), r.code, d.ans)
 		}
-		m.answerTo(d.req, r, d.ans)
+		m.answerTo(d, r)
 		if d.req.Op.settles() && m.keepsPast(d) {
 			m.answerDue(r, d.ans)
 		}

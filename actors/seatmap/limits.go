@@ -87,6 +87,9 @@ func (m *Map) checkLimits(d *decision, keyed bool) Code {
 	if limit, reached := m.reachedLimit(d.req); reached {
 		return m.refuseAt(d, limit)
 	}
+	if d.req.Op == OpChange || d.req.Op == OpChangeOrder {
+		return m.checkGrowth(d)
+	}
 	return CodeOK
 }
 

@@ -189,7 +189,7 @@ func (r *Records) Read(number uint32, ans *Answer) {
 		shown.state, shown.about = HoldHeld, h.epoch-1
 	}
 	ans.Reset()
-	m.answer(&shown, ans)
+	m.answer(&shown, ans, new(WholeAnswers(1)))
 	if !h.ordered() {
 		ans.ExpiresAtMillis = h.deadlineMillis()
 	}

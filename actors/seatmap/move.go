@@ -211,6 +211,9 @@ func (t *transfer) run(d *decision) Code {
 	if len(t.to.fares.table) > maxFares && t.from.level >= feature.LastingLimits {
 		return t.from.refuseForGood(d, "The orders have too many different prices for a move. "+remedyNewEvent)
 	}
+	if code := t.checkGrowth(d); code != CodeOK {
+		return code
+	}
 	d.ans.Moved = t.answer()
 	return CodeOK
 }

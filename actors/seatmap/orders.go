@@ -1,10 +1,6 @@
 package seatmap
 
-import (
-	"slices"
-
-	"github.com/parterre/parterre/actors/feature"
-)
+import "github.com/parterre/parterre/actors/feature"
 
 // An order's moment of confirmation is log time in microseconds. The last three digits distinguish orders of the same
 // millisecond. So the moments of an event's orders are unique and increasing, and a client that knows the orders up to
@@ -94,25 +90,4 @@ func (h *hold) lastCancelled() uint32 {
 		return h.position
 	}
 	return none
-}
-
-// listCancelled lists the tickets that were cancelled up to the receipt's epoch.
-func (m *Map) listCancelled(r *receipt, h *hold, ans *Answer) {
-	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
-		c := m.cancelled.at(i)
-		if c.epoch > r.about {
-			continue
-		}
-		place := Place{Quantity: 1, Ticket: c.ticket}
-		m.describePlace(&place, c.place, h.book, c.fare)
-		removed := Cancelled{Place: place, AtMillis: c.atMillis, Why: c.why}
-		switch c.why {
-		case RemovedSplit:
-			removed.Order = m.holds.at(c.into).id
-		case RemovedReplaced:
-			removed.ReplacedBy = c.into
-		}
-		ans.Cancelled = append(ans.Cancelled, removed)
-	}
-	slices.Reverse(ans.Cancelled)
 }

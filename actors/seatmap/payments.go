@@ -136,7 +136,7 @@ func (m *Map) preferOrder(d *decision) {
 	d.ans.Expired, d.ans.Replayed = expired, true
 	r := receipt{revision: m.revision}
 	m.describe(&r, number)
-	m.answer(&r, d.ans)
+	m.answer(&r, d.ans, d.limit)
 }
 
 // orderOfPayment finds the order that a mend has made under the request's key, or that the request's hold has become

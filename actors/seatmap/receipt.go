@@ -29,17 +29,17 @@ func (m *Map) extensionsLeft(h *hold) uint8 {
 }
 
 // answerTo builds the answer to a request, the first time or again.
-func (m *Map) answerTo(req *Request, r *receipt, ans *Answer) {
-	if req.Op.aboutTicket() {
-		m.answerTicket(r, req, ans)
+func (m *Map) answerTo(d *decision, r *receipt) {
+	if d.req.Op.aboutTicket() {
+		m.answerTicket(r, d.req, d.ans)
 	} else {
-		m.answer(r, ans)
+		m.answer(r, d.ans, d.limit)
 	}
 }
 
 // answer builds the answer of a receipt. It equals the first answer, except that it has the hold's current state: a
 // caller that retries must not believe that an ended hold is still held. The texts of a refusal are already in ans.
-func (m *Map) answer(r *receipt, ans *Answer) {
+func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	ans.Code, ans.Created, ans.Revision = r.code, r.created, r.revision
 	if r.hold == none {
 		ans.Unpriced = r.state == unpriced
@@ -62,36 +62,37 @@ func (m *Map) answer(r *receipt, ans *Answer) {
 	if r.state == HoldConfirmed || r.state == HoldCancelled {
 		ans.Reference, ans.Version = m.text.get(h.reference), m.version(r.about)
 		ans.ConfirmedAtMillis = h.confirmedMicros() / microsPerMilli
-		m.listCancelled(r, h, ans)
+		m.listCancelled(r, h, ans, limit)
 	}
 	if r.state == HoldHeld || r.state == HoldConfirmed {
-		m.listPlaces(r, h, ans)
+		m.listPlaces(r, h, ans, limit.places)
 	}
 	if len(m.books[h.book].fees) > 0 && r.state != HoldReleased {
-		m.addFees(h, r.state, ans)
+		m.addFees(r, h, ans)
 	}
 }
 
-// listPlaces lists the places that the hold had in the receipt's epoch.
-func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer) {
+// listPlaces lists the places that the hold had in the receipt's epoch, up to a limit.
+func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 	l := lister{m: m, ans: ans, book: h.book, order: r.state == HoldConfirmed}
-	if l.order && cap(ans.Places) < int(h.places) { // growing step by step would triple a large answer's memory
-		ans.Places = append(make([]Place, 0, h.places), ans.Places...)
+	// Growing the list step by step would triple a large answer's memory.
+	if room := min(int(h.places), limit); l.order && cap(ans.Places) < room {
+		ans.Places = append(make([]Place, 0, room), ans.Places...)
 	}
 	first := h.firstClaim
 	if r.about == h.epoch {
-		for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
+		for slot := h.firstSlot; slot != none && len(ans.Places) < limit; slot = *m.next.At(slot) {
 			l.slot(slot, m.fareAt(slot))
 		}
 	} else {
 		first = m.rosters.at(m.rosterOf(h, r.about)).first
 	}
-	for number := first; number != none; {
+	for number := first; number != none && len(ans.Places) < limit; {
 		c := m.claims.at(number)
 		if c.place < uint32(m.plan.slots) {
 			l.slot(c.place, c.fare)
 		} else {
-			l.area(c)
+			l.area(c, limit)
 		}
 		number = c.next
 	}
@@ -116,12 +117,12 @@ func (l *lister) slot(slot uint32, fare uint16) {
 	l.add(slot, fare, 1, l.m.ticketOf(slot))
 }
 
-func (l *lister) area(c *claim) {
+func (l *lister) area(c *claim, limit int) {
 	if !l.order {
 		l.add(c.place, c.fare, int32(c.quantity), 0)
 		return
 	}
-	for i := range uint32(c.quantity) {
+	for i := range uint32(min(int(c.quantity), limit-len(l.ans.Places))) {
 		l.add(c.place, c.fare, 1, c.ticket+i)
 	}
 }

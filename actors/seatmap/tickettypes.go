@@ -233,6 +233,6 @@ func (m *Map) totalToPay(number uint32) int64 {
 		shown.state = h.state
 	}
 	priced.Reset()
-	m.answer(&shown, priced)
+	m.answer(&shown, priced, &withoutHistory)
 	return priced.Total
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/command/pack"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -241,6 +242,13 @@ func (l *connection) answered(h head, d *command.Decoder) error {
 	l.mu.Lock()
 	l.recycle(f)
 	l.mu.Unlock()
+
+	// A leader of an older release may send a longer list than any decoder accepts. The frame's checksum was right, so
+	// the connection stays usable.
+	if errors.Is(err, pack.ErrTooLong) {
+		l.client.options.Metrics.malformed.Inc()
+		return nil
+	}
 	return err
 }
 

@@ -64,6 +64,7 @@
 //	MaxPackedBytes                 256 KiB   a frame that has reached it takes no further batch
 //	MaxFrameBytes                  34 MiB    and 4 KiB: a frame with one lone chart
 //	maxAnswerBytes                 8 MiB     an answer that has reached it takes no further result
+//	command.MaxResultsBytes        32 MiB    large results that wait for one connection's writer; then they are dropped
 //	MaxExchangeBytes               256 KiB   payload of an exchange
 //	ClientOptions.ForwardCommands  16,384    commands under way to one peer; then ErrOverloaded
 //	ServeOptions.Commands          16,384    commands under way of one connection; then ErrOverloaded

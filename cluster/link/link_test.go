@@ -55,7 +55,7 @@ func decide(b *raftlog.Batch, decided int, err error) {
 	b.Results = b.Results[:len(b.Commands)]
 	for i := range decided {
 		request, answer := &b.Commands[i].Request, &b.Results[i].Answer
-		answer.Reset()
+		b.Results[i].Reset()
 		b.Results[i].Index, b.Results[i].NowMillis = 7, 1_800_000_000_000
 		answer.Created, answer.State, answer.Buyer, answer.ID = true, seatmap.HoldHeld, request.Buyer, request.ID
 		for _, label := range request.Add.Seats {

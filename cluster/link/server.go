@@ -84,6 +84,8 @@ type session struct {
 	wake      chan struct{} // capacity 1: there is something to write
 	reads     atomic.Uint64
 	inFlight  atomic.Int64 // commands that were submitted and whose answers no flush has taken
+	// budget counts the large results that wait for the writer.
+	budget command.ResultBudget
 
 	mu      sync.Mutex // no other lock is taken while it is held
 	asleep  bool       // the writer waits for wake
@@ -216,6 +218,8 @@ type call struct {
 	session *session
 	id      uint64
 	batch   raftlog.Batch
+	// largeBytes is the size of its results in the session's budget.
+	largeBytes int
 }
 
 // calls pools calls to reuse their slices of commands and results, but not the bytes that their strings alias: see
@@ -241,13 +245,12 @@ func newCall(s *session, h head) *call {
 // recycle pools the call. A call that carried a chart or large results is dropped, or the pool would keep megabytes
 // alive.
 func (c *call) recycle() {
+	if c.largeBytes > 0 {
+		c.session.budget.Give(c.largeBytes)
+		return
+	}
 	for i := range c.batch.Commands {
 		if c.batch.Commands[i].Chart != nil {
-			return
-		}
-	}
-	for i := range c.batch.Results {
-		if c.batch.Results[i].LargeBytes() > 0 {
 			return
 		}
 	}
@@ -255,8 +258,24 @@ func (c *call) recycle() {
 	calls.Put(c)
 }
 
+// countResults counts the call's large results, and drops them if too many are waiting for a slow peer.
+func (c *call) countResults() {
+	b := &c.batch
+	for i := range min(b.Decided, len(b.Results)) {
+		switch size := b.Results[i].LargeBytes(); {
+		case size == 0:
+		case c.session.budget.Take(size):
+			c.largeBytes += size
+		default:
+			b.Results[i].Drop(&b.Commands[i])
+		}
+	}
+}
+
 // done queues the answer. It is the batch's Done.
 func (c *call) done(*raftlog.Batch) {
+	c.countResults()
+
 	s := c.session
 	s.mu.Lock()
 	if s.closed {
@@ -347,9 +366,9 @@ func (s *session) append(buf []byte, o *outgoing) []byte {
 	return buf
 }
 
-// appendResults appends the answer to a batch, without its seal. The frame takes no further result at maxAnswerBytes.
-// The commands whose results are left out are decided, so their outcome counts as unknown: the peer sends them again,
-// and their keys get the same answers.
+// appendResults appends the answer to a batch, without its seal. The frame ends at maxAnswerBytes, or before a
+// dropped result. The commands whose results are left out are decided, so their outcome counts as unknown: the peer
+// sends them again, and their keys get the same answers.
 func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte {
 	c := codeNone
 	decided := min(b.Decided, len(b.Results))
@@ -363,7 +382,8 @@ func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte 
 	buf = appendAnswerHead(buf, id, decided, c)
 	for i := range b.Results[:decided] {
 		mark := len(buf)
-		if mark-start < maxAnswerBytes {
+		if mark-start < maxAnswerBytes && !b.Results[i].Dropped {
+			b.Results[i].FitDecoder()
 			buf = command.AppendResult(buf, &b.Results[i])
 			if len(buf)-start-prefixBytes <= MaxFrameBytes {
 				continue

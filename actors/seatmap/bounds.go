@@ -1,0 +1,106 @@
+package seatmap
+
+import (
+	"fmt"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// Limits of one hold or order, since feature.BoundedOrders.
+//
+// An order's size is the number of its tickets plus the records of its history. A ticket that is cancelled, removed or
+// split off becomes one record, so the size stays the same. An order at a limit can therefore always lose its tickets.
+const (
+	// MaxOrderSize bounds the size that an order may have after a change.
+	MaxOrderSize = 4_000
+	// maxMovedOrderSize bounds the size after a move to another chart. It is higher, so that the owner of an order
+	// cannot prevent a move.
+	maxMovedOrderSize = 2 * MaxOrderSize
+	// MaxChanges bounds how often the places of a hold and of its order can change. Each change keeps a roster of the
+	// former places, even if it adds no record to the history.
+	MaxChanges = 2_000
+)
+
+const remedyNewOrder = "Split its tickets off into a new order, and change that order."
+
+// checkGrowth refuses a change that would take a hold or order past its limits.
+func (m *Map) checkGrowth(d *decision) Code {
+	if m.level < feature.BoundedOrders || m.config.State == SaleCancelled {
+		return CodeOK
+	}
+
+	growth := d.req.growth()
+	if growth == 0 {
+		return CodeOK
+	}
+	if d.req.Op == OpChange {
+		return m.checkHoldGrowth(d)
+	}
+
+	number, ok := m.findNamed(d.req)
+	if !ok || m.holds.at(number).state != HoldConfirmed {
+		return CodeOK // the operation refuses it
+	}
+
+	h := m.holds.at(number)
+	switch {
+	case h.epoch >= MaxChanges:
+		return m.refuseForGood(d, fmt.Sprintf("The order has reached its limit of %d changes. %s",
+			MaxChanges, remedyNewOrder))
+	case m.isLargerThan(h, MaxOrderSize-growth):
+		return m.refuseForGood(d, fmt.Sprintf(
+			"The order would have more than %d tickets, counting the removed and repriced tickets. %s",
+			MaxOrderSize, remedyNewOrder))
+	}
+	return CodeOK
+}
+
+func (m *Map) checkHoldGrowth(d *decision) Code {
+	number, ok := m.findOwn(d.req)
+	if !ok {
+		return CodeOK // the operation refuses it
+	}
+
+	h := m.holds.at(number)
+	if h.state != HoldHeld || h.grouped || h.epoch < MaxChanges {
+		return CodeOK
+	}
+	return m.refuseForGood(d, fmt.Sprintf(
+		"The hold has reached its limit of %d changes. Confirm it, or release it and make a new hold.", MaxChanges))
+}
+
+// growth returns how many places a change adds, swaps or replaces. Each of them makes an order larger by one. A valid
+// change names at most MaxPlacesPerHold; a higher number is capped, so that it gets the refusal that names its field.
+func (r *Request) growth() int {
+	places := int64(len(r.Add.Seats) + len(r.Add.Tables) + len(r.swaps()) + len(r.Replacements()))
+	for _, area := range r.Add.Areas {
+		places += max(0, int64(area.Quantity))
+	}
+	return int(min(places, MaxPlacesPerHold))
+}
+
+// isLargerThan reports whether an order's size is above a limit. It reads no more records than the limit.
+func (m *Map) isLargerThan(h *hold, limit int) bool {
+	size := int(h.places)
+	for i := h.lastCancelled(); i != none && size <= limit; i = m.cancelled.at(i).before {
+		size++
+	}
+	return size > limit
+}
+
+// checkGrowth refuses a move that gives other places to an order whose history has no room for them.
+func (t *transfer) checkGrowth(d *decision) Code {
+	if t.from.level < feature.BoundedOrders {
+		return CodeOK
+	}
+
+	for number := range t.to.holds.high {
+		h := t.to.holds.at(number)
+		if t.changed[number] && t.to.isLargerThan(h, maxMovedOrderSize) {
+			return t.from.refuseForGood(d, fmt.Sprintf(
+				"The order %s would have more than %d tickets, counting the removed and repriced tickets. "+
+					"Split its tickets off into a new order, and move the event again.", h.id, maxMovedOrderSize))
+		}
+	}
+	return CodeOK
+}
