@@ -200,6 +200,9 @@ func printOrder(out io.Writer, o *client.Order) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
+	if o.Truncated {
+		fmt.Fprintln(out, "The oldest removed tickets are left out. The list of orders as CSV has them.")
+	}
 	fmt.Fprintln(out)
 	for _, fee := range o.Fees {
 		fmt.Fprintf(out, "fee %s %d\n", fee.Key, fee.Amount)

@@ -215,6 +215,8 @@ type Order struct {
 	TicketMetadata map[string]Metadata `json:"ticket_metadata,omitempty"`
 	// Repriced has the former types and prices of its tickets, oldest first.
 	Repriced []RepricedPlace `json:"repriced,omitempty"`
+	// Truncated says that Removed and Repriced lack their oldest entries. Places and amounts are complete.
+	Truncated bool `json:"truncated,omitempty"`
 }
 
 // RemovedPlace is a place that was removed from an order.

@@ -29,6 +29,8 @@ type Moved struct {
 	// Warnings may have "allotments_lost" (blocked or allotted places may be open to everybody under new names) and
 	// "reduced_above_full_price".
 	Warnings []string `json:"warnings,omitempty"`
+	// Truncated says that Reseated has only its first 60,000 places. The change feed has all of them.
+	Truncated bool `json:"truncated,omitempty"`
 }
 
 // Reseated is an order's place that was replaced, and has a new ticket.

@@ -87,6 +87,13 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 
 // storeListed stores a portion of an event's list of orders.
 func (c *Copier) storeListed(ctx context.Context, event string, orders []*client.Order) error {
+	for _, o := range orders {
+		if o.Truncated && c.Log != nil {
+			c.Log.Warn("the cluster lists only the newest part of an order's history, so the database may lack its "+
+				"oldest ended tickets", "event", event, "order", o.Order)
+		}
+	}
+
 	var disputed []string
 	err := c.store(ctx, func(r *rows) (err error) {
 		for _, o := range orders {

@@ -700,6 +700,8 @@ export type Moved = {
     from: string;
     to: string;
   }>;
+  /** True if reseated has only its first 60000 places; else left out. The change feed has all of them. */
+  truncated?: boolean;
   revision: number;
   /** allotments_lost: the new chart lacks the names of some blocked or allotted places, and has new places, which are open to everybody. reduced_above_full_price: with the new prices, a reduced ticket type costs more than the full price in a category. More values may be added. */
   warnings?: string[];
@@ -1092,6 +1094,8 @@ export type Order = {
   removed: RemovedPlace[];
   /** The former types and prices of its tickets, oldest first. Left out if there are none. */
   repriced?: RepricedPlace[];
+  /** True if removed and repriced lack their oldest entries; else left out. Places and amounts are complete. It occurs for an order that got a very long history before feature level 8, and for long histories in the answer for a group of many events. */
+  truncated?: boolean;
   /** The event's revision. Every change of its state adds 1, and a restore or recovery of the cluster adds 4294967296. */
   revision: number;
   /** Counts the changes of the order's places, for if_version. */
