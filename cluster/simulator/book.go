@@ -1,11 +1,13 @@
 package simulator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
@@ -14,10 +16,13 @@ type book struct{ events map[string]*ledger }
 
 // ledger is the book's page of an event.
 type ledger struct {
-	config  seatmap.Config
-	owner   map[string]*claim // of seats and whole tables, by label
-	blocked map[string]bool
-	claims  map[seatmap.ID]*claim
+	config   seatmap.Config
+	owner    map[string]*claim // of seats and whole tables, by label
+	blocked  map[string]bool
+	claims   map[seatmap.ID]*claim
+	made     []seatmap.ID      // the claims, oldest first
+	allotted map[string]string // allotments, by seat or table
+	passed   map[buyer]int     // places that a buyer has given to others since feature.GuardedSteps
 }
 
 // claim is a hold or order.
@@ -40,7 +45,13 @@ func makesClaim(q *seatmap.Request) bool { return q.Op == seatmap.OpHold || q.Op
 
 // names reports whether a split or cancellation names a place.
 func names(q *seatmap.Request, p seatmap.Place) bool {
-	return slices.Contains(q.Tickets, p.Ticket) || slices.Contains(q.Add.Seats, p.Label)
+	return slices.Contains(q.Tickets, p.Ticket) || slices.Contains(q.Add.Seats, p.Label) ||
+		slices.Contains(q.Add.Tables, p.Label)
+}
+
+// hasLapsed reports whether the claim is a hold that has expired at log time now.
+func (c *claim) hasLapsed(now int64) bool {
+	return c != nil && c.state == seatmap.HoldHeld && c.deadline <= now
 }
 
 // alive reports whether the claim keeps its places at log time now.
@@ -52,10 +63,11 @@ func newBook() book { return book{events: map[string]*ledger{}} }
 
 // enter records a decision and returns any violation. The prefix ! means a broken rule of the event, and ? a refused
 // free place. Without a prefix, a place has two owners.
-func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64) string {
+func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64, level uint8) string {
 	if c.Kind == command.KindCreateEvent && a.Code == seatmap.CodeOK && b.events[c.Event] == nil {
 		b.events[strings.Clone(c.Event)] = &ledger{
 			config: c.Create.Config, owner: map[string]*claim{}, blocked: map[string]bool{}, claims: map[seatmap.ID]*claim{},
+			allotted: map[string]string{}, passed: map[buyer]int{},
 		}
 	}
 	l := b.events[c.Event]
@@ -63,7 +75,7 @@ func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64) string {
 		return ""
 	}
 	if a.Code == seatmap.CodeSeatUnavailable {
-		return l.refused(a, now)
+		return l.refused(&c.Request, a, now)
 	}
 	if a.Code != seatmap.CodeOK {
 		return ""
@@ -76,7 +88,11 @@ func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64) string {
 		}
 		return l.claim(q, a, now)
 	case seatmap.OpSplit, seatmap.OpSplitOrder:
-		return l.split(q, a, now)
+		return l.split(q, a, now, level)
+	case seatmap.OpAllot:
+		for _, label := range slices.Concat(q.Add.Seats, q.Add.Tables) {
+			l.allotted[strings.Clone(label)] = strings.Clone(q.BoxOffice.Allotment.Name)
+		}
 	case seatmap.OpBlock:
 		for _, seat := range q.Add.Seats {
 			if l.owner[seat].alive(now) {
@@ -106,13 +122,21 @@ func (l *ledger) configure(p *seatmap.ConfigPatch) {
 	}
 }
 
-// split passes places on to a new claim of the same buyer.
-func (l *ledger) split(q *seatmap.Request, a *seatmap.Answer, now int64) string {
+// receiverOf returns the buyer who gets the places of a split.
+func receiverOf(q *seatmap.Request, giver buyer) buyer {
+	return buyer{giver.account, cmp.Or(strings.Clone(q.Buyer), giver.name)}
+}
+
+// split passes places on to a new claim, which may have another buyer.
+func (l *ledger) split(q *seatmap.Request, a *seatmap.Answer, now int64, level uint8) string {
 	from := l.claims[q.ID]
 	if !from.alive(now) {
 		return fmt.Sprintf("%s of %s, which has no places", q.Op, q.ID)
 	}
 	from.places = slices.DeleteFunc(from.places, func(p seatmap.Place) bool { return names(q, p) })
+	for _, area := range q.Add.Areas {
+		from.places = withoutSome(from.places, area)
+	}
 	if len(from.places) == 0 {
 		from.state = seatmap.HoldCancelled
 	}
@@ -121,8 +145,34 @@ func (l *ledger) split(q *seatmap.Request, a *seatmap.Answer, now int64) string 
 			delete(l.owner, p.Label)
 		}
 	}
-	l.claims[a.ID] = &claim{id: a.ID, buyer: from.buyer}
+
+	receiver := receiverOf(q, from.buyer)
+	if receiver != from.buyer && level >= feature.GuardedSteps {
+		l.passed[from.buyer] += quantity(a.Places)
+	}
+	l.add(a.ID, receiver)
 	return l.claim(q, a, now)
+}
+
+// withoutSome returns a hold's places without some places of an area.
+func withoutSome(places []seatmap.Place, leaving seatmap.AreaQuantity) (kept []seatmap.Place) {
+	for _, p := range places {
+		if p.Label == leaving.Area {
+			taken := min(p.Quantity, leaving.Quantity)
+			p.Quantity -= taken
+			leaving.Quantity -= taken
+		}
+		if p.Quantity > 0 {
+			kept = append(kept, p)
+		}
+	}
+	return kept
+}
+
+func (l *ledger) add(id seatmap.ID, of buyer) *claim {
+	l.claims[id] = &claim{id: id, buyer: of}
+	l.made = append(l.made, id)
+	return l.claims[id]
 }
 
 // claim records a claim's current places.
@@ -133,8 +183,7 @@ func (l *ledger) claim(q *seatmap.Request, a *seatmap.Answer, now int64) string 
 		if !fresh {
 			return fmt.Sprintf("%s of %s, which nobody made", q.Op, a.ID)
 		}
-		c = &claim{id: a.ID, buyer: buyerOf(q)}
-		l.claims[a.ID] = c
+		c = l.add(a.ID, buyerOf(q))
 	}
 	if fresh && !l.onSale(now) {
 		return fmt.Sprintf("!%s is taken at %d while the event is not on sale", a.ID, now)
@@ -218,9 +267,14 @@ func (l *ledger) area(now int64) string {
 	return ""
 }
 
-// refused checks that places that were refused as taken really are taken.
-func (l *ledger) refused(a *seatmap.Answer, now int64) string {
+// refused checks that places that were refused as taken really are taken, or are in an allotment that the request does
+// not name.
+func (l *ledger) refused(q *seatmap.Request, a *seatmap.Answer, now int64) string {
 	for _, label := range a.Labels {
+		allotment, isAllotted := l.allotted[label]
+		if isAllotted && takesPlaces(q) && (q.BoxOffice == nil || !slices.Contains(q.BoxOffice.Allotments, allotment)) {
+			continue
+		}
 		if label != areaKey && !l.blocked[label] && !l.owner[label].alive(now) {
 			return fmt.Sprintf("?%s is refused at %d though nobody has it", label, now)
 		}

@@ -45,10 +45,10 @@ func (c *client) cancelOrders(cmd *command.Command, r *command.Result) {
 	}
 }
 
-// addressed returns the command that brings a request to an event, or to the tour.
+// addressed returns the command that brings a request to an event, or to a group.
 func addressed(to string, q seatmap.Request, parts []command.Command) command.Command {
 	c := command.Command{Kind: command.KindEvent, Event: to, Request: q, Parts: parts}
-	if to == tour {
+	if to == tour || to == presale {
 		c.Kind = command.KindGroup
 	}
 	c.Request.CallerKey, c.Request.Fingerprint = true, command.Fingerprint(&c)

@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -36,6 +37,8 @@ type checker struct {
 	acked     map[string]uint64        // event → newest revision that a caller knows of
 	due       map[string]int64         // event → log time at which it was first seen to have something due
 	logMillis int64
+
+	reachedLimit map[string]bool // the events of the presale in which the tout has had all that its invitation allows
 }
 
 // fact is a committed entry.
@@ -74,7 +77,7 @@ func newJudge(w *world) *checker {
 		w: w, oracle: actors.NewPartition(actors.Options{}), hashes: map[uint64]uint64{}, changes: map[uint64]uint64{}, book: newBook(),
 		decisions: map[seatmap.Key]decision{}, answers: map[answerName]uint64{}, refused: map[requestName]string{},
 		acked: map[string]uint64{}, due: map[string]int64{}, paid: newPayments(), clocks: clocks{w: w},
-		stadium: newStadiumBook(w),
+		stadium: newStadiumBook(w), reachedLimit: map[string]bool{},
 	}
 }
 
@@ -196,7 +199,7 @@ func (j *checker) decided(index uint64, c *command.Command, r *command.Result) {
 
 // enter brings the decision of one event to the book.
 func (j *checker) enter(index uint64, c *command.Command, a *seatmap.Answer) {
-	if why := j.book.enter(c, a, j.logMillis); why != "" {
+	if why := j.book.enter(c, a, j.logMillis, j.oracle.Level()); why != "" {
 		check := CheckOwner
 		if why[0] == '!' {
 			check, why = CheckRules, why[1:]
@@ -204,6 +207,10 @@ func (j *checker) enter(index uint64, c *command.Command, a *seatmap.Answer) {
 			check, why = CheckFree, why[1:]
 		}
 		j.w.fail(check, "entry %d: %s", index, why)
+	}
+
+	if a.Code == seatmap.CodeOK && slices.Contains(presaleEvents[:], c.Event) {
+		j.checkInvitation(index, c)
 	}
 }
 

@@ -2,6 +2,8 @@ package simulator
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -33,6 +35,37 @@ var situationNames = [situations]string{
 	olderClaims:     "changes of level 6's holds and orders at live prices",
 }
 
+// The situations of Counts.Guards.
+const (
+	reachedLimits = iota
+	lentPasses
+	lateChanges
+	limitedExchanges
+	limitedGivers
+	limitedRetakes
+	partnerRetakes
+	oldPrices
+	guardSituations
+)
+
+var guardNames = [guardSituations]string{
+	reachedLimits:    "invitations that reached the limit",
+	lentPasses:       "changes refused for a lent pass",
+	lateChanges:      "changes refused after a stay",
+	limitedExchanges: "exchanges refused by a room's limit",
+	limitedGivers:    "givers refused by a room's limit",
+	limitedRetakes:   "late payments refused by a limit",
+	partnerRetakes:   "refused late payments of partners",
+	oldPrices:        "late payments refused for an old price",
+}
+
+func newCounts() Counts { return Counts{Faults: map[int]int{}, Tricks: map[string]Tries{}} }
+
+func (c *Counts) addTries(trick string, more Tries) {
+	sum := c.Tricks[trick]
+	c.Tricks[trick] = Tries{sum.Tried + more.Tried, sum.Granted + more.Granted}
+}
+
 // add sums runs up.
 func (c *Counts) add(o *Counts) {
 	c.Steps += o.Steps
@@ -53,6 +86,12 @@ func (c *Counts) add(o *Counts) {
 	for situation, n := range o.Stadium {
 		c.Stadium[situation] += n
 	}
+	for situation, n := range o.Guards {
+		c.Guards[situation] += n
+	}
+	for trick, tries := range o.Tricks {
+		c.addTries(trick, tries)
+	}
 	for kind, n := range o.Faults {
 		c.Faults[kind] += n
 	}
@@ -69,6 +108,12 @@ func (c *Counts) String() string {
 	}
 	for situation, n := range c.Stadium {
 		fmt.Fprintf(&b, "; %d %s", n, situationNames[situation])
+	}
+	for situation, n := range c.Guards {
+		fmt.Fprintf(&b, "; %d %s", n, guardNames[situation])
+	}
+	for _, trick := range slices.Sorted(maps.Keys(c.Tricks)) {
+		fmt.Fprintf(&b, "; %s: %d of %d", trick, c.Tricks[trick].Granted, c.Tricks[trick].Tried)
 	}
 	return b.String()
 }

@@ -94,13 +94,15 @@ func (n *node) level() uint8 {
 	switch {
 	case n.isUpgraded, n.id%2 == 0 && !n.w.upgradesInMidSale():
 		return n.w.lastLevel()
+	case n.w.o.Seed%4 == 0 && n.w.upgradesInMidSale():
+		return feature.NamedRooms
 	case n.w.o.Seed%2 == 0:
 		return min(feature.FinalRefusals, n.w.lastLevel())
 	}
 	return feature.First
 }
 
-// upgradesInMidSale reports whether all nodes begin at level 6.
+// upgradesInMidSale reports whether all nodes begin at level 6, or all at level 7.
 func (w *world) upgradesInMidSale() bool { return w.hasStadium() && w.o.Seed%2 == 0 }
 
 // upgrade gives each node of such a run the newest level, at a moment of its own.
@@ -125,6 +127,8 @@ func (w *world) lastLevel() uint8 {
 		return feature.FreeKeys
 	case PlantOldSales, PlantOldGroups:
 		return feature.FinalRefusals
+	case PlantOldGuards:
+		return feature.NamedRooms
 	}
 	return feature.Newest
 }

@@ -49,6 +49,7 @@ const (
 	CheckAccount      Check = "account"      // a hold or order keeps its account, and no other partner finds it
 	CheckGuard        Check = "guard"        // a guarded place is taken only with a pass of its guard
 	CheckPrice        Check = "price"        // a place keeps the price and category that were in force when it was taken
+	CheckInvitation   Check = "invitation"   // one invitation yields no more places than its room's limit
 )
 
 // Plant is a bug that is put in on purpose.
@@ -76,6 +77,7 @@ const (
 	PlantOldKeys             Plant = "keys-of-level-5"        // the feature level rises no further than 5
 	PlantOldSales            Plant = "sales-of-level-6"       // the level stays at 6, and the shop pays in events
 	PlantOldGroups           Plant = "groups-of-level-6"      // the level stays at 6, and the shop pays in groups
+	PlantOldGuards           Plant = "guards-of-level-7"      // the level stays at 7, and the tout comes
 	PlantOwnClock            Plant = "own-clock"              // entries have the leader's clock's time
 )
 
@@ -88,7 +90,14 @@ type Counts struct {
 
 	// Stadium counts the situations that the checks of accounts, guards and prices need.
 	Stadium [situations]int
+	// Guards counts the situations that the checks of feature level 8 need.
+	Guards [guardSituations]int
+	// Tricks counts the tout's requests, by the trick's name.
+	Tricks map[string]Tries
 }
+
+// Tries say how often the tout has tried a trick, and how often the request was granted.
+type Tries struct{ Tried, Granted int }
 
 // Report is how a run went.
 type Report struct {
@@ -160,7 +169,7 @@ func newWorld(o Options) *world {
 			w.o.Nodes = 5
 		}
 	}
-	w.counts.Faults = map[int]int{}
+	w.counts = newCounts()
 	w.network = newNetwork(w.o.Nodes)
 	w.checker = newJudge(w)
 	for i := range w.o.Nodes {

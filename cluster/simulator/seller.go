@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
+	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
 const (
@@ -24,6 +26,7 @@ type seller struct {
 	book *stadiumBook
 
 	channel channel
+	buyer   string            // to whom the visit's pass is bound; "" = nobody
 	left    int               // requests of this visit
 	entry   *waitroom.Request // to be sent next
 	slot    uint8             // of the visit's room
@@ -61,11 +64,17 @@ func (s *seller) next() command.Command {
 
 func (s *seller) beginVisit() {
 	s.channel, s.left, s.pass = oneOf(s.w, channels[:]), visitRequests, waitroom.Pass{}
+	s.buyer = ""
+	if s.w.chance(50) {
+		s.buyer = s.anyBuyer()
+	}
 	if guard := s.book.rooms.guardOf(s.channel.allotment, s.w.checker.logMillis); guard.needsPass {
 		s.slot = guard.slot
 		s.entry = &waitroom.Request{Op: waitroom.OpJoin, Room: guard.name, Round: guard.round, Count: 1}
 	}
 }
+
+func (s *seller) anyBuyer() string { return fmt.Sprintf("b-%d", s.w.rng.IntN(stadiumBuyers)) }
 
 func (s *seller) hear(c *command.Command, r *command.Result) {
 	switch {
@@ -74,8 +83,9 @@ func (s *seller) hear(c *command.Command, r *command.Result) {
 	case c.Kind != command.KindRoom, r.Answer.Code != seatmap.CodeOK:
 	case c.Room.Op == waitroom.OpJoin:
 		s.entry = &waitroom.Request{Op: waitroom.OpEnter, Room: c.Room.Room, Round: c.Room.Round, Number: r.Room.First}
+		s.entry.Buyer = pass.BuyerHash(stadium, s.buyer)
 	default:
-		s.pass = passOf(s.slot, r.Room)
+		s.pass = passOf(s.slot, c.Room, r.Room)
 	}
 }
 
@@ -90,7 +100,9 @@ func (s *seller) request() seatmap.Request {
 		in = oneOf(w, channels[:])
 	}
 	claims := s.book.claimsIn(in.allotment, w.checker.logMillis-lateMillis)
-	if w.rng.IntN(1+4*len(claims)) == 0 || w.chance(10) {
+	if old := s.oldHold(); old != nil && w.chance(8) {
+		s.pay(&q, old)
+	} else if w.rng.IntN(1+4*len(claims)) == 0 || w.chance(10) {
 		s.take(&q, in)
 	} else if c := oneOf(w, claims); c.state == seatmap.HoldConfirmed {
 		s.followOrder(&q, c, in)
@@ -110,10 +122,40 @@ func (s *seller) request() seatmap.Request {
 	return q
 }
 
+// oldHold returns a hold that has expired long ago, or nil.
+func (s *seller) oldHold() *claim {
+	if len(s.book.lapsed) == 0 {
+		return nil
+	}
+
+	c := s.book.ledger.claims[oneOf(s.w, s.book.lapsed)]
+	if !c.hasLapsed(s.w.checker.logMillis) {
+		return nil
+	}
+	return c
+}
+
+// pay asks to confirm a hold. Some partners have a key that allows only a few allotments.
+func (s *seller) pay(q *seatmap.Request, c *claim) {
+	w := s.w
+	q.Op, q.ID, q.Reference, q.Retake = seatmap.OpConfirm, c.id, c.id.String(), w.chance(80)
+	if q.Retake && q.Account != "" && s.book.isGuarded() {
+		q.KeyAllotments = oneOf(w, []string{"", q.Account, "agency,club", "fans"})
+	}
+}
+
+// splitOff completes a split. Some splits are for another buyer.
+func (s *seller) splitOff(q *seatmap.Request) {
+	q.WithBoxOffice().Into = seatmap.ID(s.w.key())
+	if s.w.chance(40) {
+		q.Buyer = s.anyBuyer()
+	}
+}
+
 // take asks for a new hold or order.
 func (s *seller) take(q *seatmap.Request, in channel) {
 	w := s.w
-	q.Op, q.ID, q.Buyer = seatmap.OpHold, seatmap.ID(w.key()), fmt.Sprintf("b-%d", w.rng.IntN(stadiumBuyers))
+	q.Op, q.ID, q.Buyer = seatmap.OpHold, seatmap.ID(w.key()), cmp.Or(s.buyer, s.anyBuyer())
 	if w.chance(15) {
 		q.Op, q.Reference = seatmap.OpSale, q.ID.String()
 	}
@@ -159,7 +201,7 @@ func (s *seller) followHold(q *seatmap.Request, c *claim, in channel) {
 	q.ID = c.id
 	switch p := w.rng.IntN(100); {
 	case p < 25 || p < 70 && !c.alive(w.checker.logMillis):
-		q.Op, q.Reference, q.Retake = seatmap.OpConfirm, c.id.String(), w.chance(80)
+		s.pay(q, c)
 	case p < 50:
 		q.Op = seatmap.OpChange
 		s.addPlace(q, in)
@@ -171,9 +213,12 @@ func (s *seller) followHold(q *seatmap.Request, c *claim, in channel) {
 		s.addSeat(q, place.Label)
 	case p < 75 && isSeat:
 		q.Op, q.Add.Seats = seatmap.OpSplit, []string{place.Label}
-		q.WithBoxOffice().Into = seatmap.ID(w.key())
+		s.splitOff(q)
 	case p < 87:
 		q.Op, q.TTLSeconds = seatmap.OpExtend, int32(1+w.rng.IntN(holdTTL))
+		if q.Account == c.buyer.account && w.chance(50) { // with a buyer's token
+			q.Buyer = c.buyer.name
+		}
 	case p < 93:
 		q.Op = seatmap.OpRelease
 	default:
@@ -193,7 +238,7 @@ func (s *seller) followOrder(q *seatmap.Request, c *claim, in channel) {
 		q.Op, q.Tickets = seatmap.OpCancel, []uint32{place.Ticket}
 	case p < 48:
 		q.Op, q.Tickets = seatmap.OpSplitOrder, []uint32{place.Ticket}
-		q.WithBoxOffice().Into = seatmap.ID(w.key())
+		s.splitOff(q)
 	case p < 56:
 		s.addPlace(q, in)
 	case p < 68 && place.Kind == seatmap.PlaceSeat:

@@ -22,7 +22,7 @@ type runs struct {
 	Sum       Counts
 }
 
-func newRuns() runs { return runs{Sum: Counts{Faults: map[int]int{}}} }
+func newRuns() runs { return runs{Sum: newCounts()} }
 
 // add appends runs that follow.
 func (n *runs) add(next runs) {

@@ -95,6 +95,9 @@ func (c *Counts) expectEverything(t *testing.T) {
 			t.Errorf("the stadium had no %s", situationNames[situation])
 		}
 	}
+	if c.Guards[reachedLimits] == 0 { // the runs without a cluster expect the other situations
+		t.Error("the tout has never got all that an invitation allows")
+	}
 }
 
 // Each planted bug must be found, and the first failing check must be the check that the bug breaks.

@@ -104,7 +104,8 @@ type step struct {
 }
 
 // stadiumSteps returns the phases. The sale begins behind the general room, so that the newest level finds holds,
-// orders and visitors of the level before. Later one presale is released, and the other gets a new room.
+// orders and visitors of the level before. Later one presale is released, the other gets a new room, and the
+// partners' room closes.
 func (w *world) stadiumSteps() (steps []step) {
 	from := func(at time.Duration, commands ...command.Command) {
 		for _, c := range commands {
@@ -129,12 +130,14 @@ func (w *world) stadiumSteps() (steps []step) {
 		toRoom(waitroom.Request{Op: waitroom.OpDelete, Room: "card", Key: w.key()}),
 		w.putRoom("card", waitroom.ModeFIFO, "card"),
 	)
+	from(w.o.Duration*9/10, toRoom(waitroom.Request{Op: waitroom.OpClose, Room: "partners"}))
 	return steps
 }
 
 func (p *promoter) next() command.Command {
 	w := p.w
-	if len(p.steps) > 0 && p.steps[0].from <= w.now() && w.permits(&p.steps[0].command) {
+	elapsed := time.UnixMilli(w.checker.logMillis).Sub(w.start)
+	if len(p.steps) > 0 && p.steps[0].from <= elapsed && w.permits(&p.steps[0].command) {
 		return p.steps[0].command
 	}
 	switch n := w.rng.IntN(100); {

@@ -1,7 +1,6 @@
 package simulator
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,6 +17,7 @@ type stadiumBook struct {
 	prices priceBook
 	terms  map[seatmap.ID]terms
 	recent []seatmap.ID // oldest first; ended claims leave it
+	lapsed []seatmap.ID // the newest holds that have left recent unpaid
 }
 
 // terms are the conditions under which a hold or order began. A part that is split off keeps them.
@@ -33,8 +33,14 @@ func newStadiumBook(w *world) *stadiumBook {
 	}
 }
 
-// claimsIn returns an allotment's claims that have kept their places until a time, and forgets all older claims.
+// claimsIn returns an allotment's claims that have kept their places until a time, and forgets all older claims
+// but a few expired holds.
 func (b *stadiumBook) claimsIn(allotment string, until int64) (claims []*claim) {
+	for _, id := range b.recent {
+		if b.ledger.claims[id].hasLapsed(until) {
+			b.lapsed = append(b.lapsed[len(b.lapsed)/keptRequests:], id)
+		}
+	}
 	b.recent = slices.DeleteFunc(b.recent, func(id seatmap.ID) bool { return !b.ledger.claims[id].alive(until) })
 	for _, id := range b.recent {
 		if b.terms[id].allotment == allotment {
@@ -51,6 +57,7 @@ func (b *stadiumBook) enter(c *command.Command, r *command.Result, now int64) (C
 		return "", ""
 	}
 	b.count(c, r, now)
+	b.countRefusal(c, r, now)
 	if a.Code == seatmap.CodeOK {
 		b.rooms.follow(c, r)
 		b.prices.follow(c)
@@ -67,11 +74,27 @@ func (b *stadiumBook) enter(c *command.Command, r *command.Result, now int64) (C
 	if why := b.checkLimit(q, a, now); why != "" {
 		return CheckRules, why
 	}
+	if why := b.checkPartnersRetake(q, a, now); why != "" {
+		return CheckGuard, why
+	}
+	if why := b.checkOldPrice(q, a, now); why != "" {
+		return CheckPrice, why
+	}
+	if why := b.checkExtension(q, a); why != "" {
+		return CheckRules, why
+	}
+
+	if a.Code == seatmap.CodeOK {
+		b.followVisits(c, now)
+	}
 	if _, known := b.terms[a.ID]; !known && a.Code == seatmap.CodeOK {
 		b.terms[a.ID], b.recent = b.termsOf(q), append(b.recent, a.ID)
 	}
 	return CheckPrice, b.checkPrices(q, a)
 }
+
+// isGuarded reports whether the rules of feature.GuardedSteps apply.
+func (b *stadiumBook) isGuarded() bool { return b.w.checker.oracle.Level() >= feature.GuardedSteps }
 
 // termsOf returns the terms of the claim that a request makes or names.
 func (b *stadiumBook) termsOf(q *seatmap.Request) terms {
@@ -98,20 +121,6 @@ func (b *stadiumBook) checkAccount(q *seatmap.Request, a *seatmap.Answer, now in
 		return fmt.Sprintf("%s does not find %s of %q for the account %q", q.Op, q.ID, owner, q.Account)
 	case a.Code == seatmap.CodeOK && (c != nil || owner != "") && a.Account != owner:
 		return fmt.Sprintf("%s shows %s with the account %q, not %q", q.Op, a.ID, a.Account, owner)
-	}
-	return ""
-}
-
-// checkLimit checks that a new claim is refused exactly if it exceeds the limit of its room or of the event. Buyers of
-// the same name in other accounts must not count.
-func (b *stadiumBook) checkLimit(q *seatmap.Request, a *seatmap.Answer, now int64) string {
-	if !makesClaim(q) || a.Code != seatmap.CodeOK && a.Code != seatmap.CodeBuyerLimit {
-		return ""
-	}
-	limit := cmp.Or(b.rooms.guardOf(b.termsOf(q).allotment, now).limit, perBuyer)
-	places := b.ledger.placesOf(buyerOf(q), now) + len(b.quote(q, nil).places) + int(q.BestAvailable.Quantity)
-	if exceeds := places > limit; exceeds != (a.Code == seatmap.CodeBuyerLimit) {
-		return fmt.Sprintf("buyer %q gets %s for %d places in all, the limit is %d", buyerOf(q), a.Code, places, limit)
 	}
 	return ""
 }

@@ -99,11 +99,22 @@ func (w *world) opening() ([]command.Command, error) {
 			Chart: "house", Plan: chart.Plan, Config: eventConfig(0), Key: w.key(),
 		}})
 	}
-	if !w.hasStadium() {
-		return all, nil
+
+	if w.hasStadium() {
+		more, err := w.openStadium()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, more...)
 	}
-	more, err := w.openStadium()
-	return append(all, more...), err
+	if w.hasTout() {
+		more, err := w.openPresale()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, more...)
+	}
+	return all, nil
 }
 
 func (c *client) patience() time.Duration {
