@@ -48,7 +48,8 @@ func groundless(o *history.Op) bool {
 
 // lacksPass reports whether a waiting room has refused an operation.
 func lacksPass(o *history.Op) bool {
-	return o.Code == history.CodePassRequired || o.Code == history.CodePassExpired
+	return o.Code == history.CodePassRequired || o.Code == history.CodePassExpired ||
+		o.Code == history.CodePassBorrowed
 }
 
 // learn checks a final answer and saves its hold or order for other workers to use.

@@ -25,13 +25,13 @@ type purchase struct {
 	stock     string // its chosen seats are from this allotment
 	pass      string
 	room      uint32
-	// paymentCalled is when the request was called that may have ended the buyer's visit.
+	// paymentCalled is when the first request was called that may have ended the buyer's visit.
 	paymentCalled int64
 }
 
 func (w *seller) newPurchase(sh *show, buyer uint64, allotment string) *purchase {
 	return &purchase{
-		seller: w, show: sh, own: &event{name: sh.name, number: sh.number}, buyer: buyer, allotment: allotment,
+		seller: w, show: sh, own: sh.newShelf(), buyer: buyer, allotment: allotment,
 		stock: allotment, paymentCalled: history.Forever,
 	}
 }
@@ -42,11 +42,11 @@ func (p *purchase) buy(ctx context.Context) bool {
 		p.sendOneOf(ctx, &p.show.event, p.swapSeat)
 	}
 	if p.chance(15) {
-		return p.pay(ctx, p.sellBest())
+		return p.pay(ctx, p.sellBest(p.anyParty()))
 	}
 	held := p.holdChosen()
 	if p.chance(70) || !p.send(ctx, held) {
-		held = p.holdBest()
+		held = p.holdBest(p.anyParty())
 		if !p.send(ctx, held) {
 			return false
 		}
@@ -70,7 +70,7 @@ func (p *purchase) buy(ctx context.Context) bool {
 
 // pay sends a sale or confirmation, and shares its order with the other sellers.
 func (p *purchase) pay(ctx context.Context, c *call) bool {
-	p.paymentCalled = c.op.Called
+	p.paymentCalled = min(p.paymentCalled, c.op.Called)
 	ordered := p.send(ctx, c)
 	if order, ok := p.own.orders.pick(0, true); ok {
 		p.show.orders.add(order)
@@ -124,23 +124,25 @@ func (p *purchase) holdChosen() *call {
 	return c
 }
 
-func (p *purchase) bestOfAllotment(c *call) *client.BestAvailable {
+func (p *purchase) anyParty() int { return 1 + p.random.IntN(largestParty) }
+
+func (p *purchase) bestOfAllotment(c *call, count int) *client.BestAvailable {
 	c.op.Flags |= history.FlagNarrowed
-	return &client.BestAvailable{Quantity: 1 + p.random.IntN(largestParty)}
+	return &client.BestAvailable{Quantity: count}
 }
 
-func (p *purchase) holdBest() *call {
+func (p *purchase) holdBest(count int) *call {
 	c := p.beginTaking(history.KindBestAvailable, "holds")
 	p.ask(c, client.OpHold, client.HoldRequest{
-		Buyer: buyerName(p.buyer), Allotments: []string{p.allotment}, BestAvailable: p.bestOfAllotment(c),
+		Buyer: buyerName(p.buyer), Allotments: []string{p.allotment}, BestAvailable: p.bestOfAllotment(c, count),
 	})
 	return c
 }
 
-func (p *purchase) sellBest() *call {
+func (p *purchase) sellBest(count int) *call {
 	c := p.beginTaking(history.KindSale, "sales")
 	p.ask(c, client.OpSale, client.SaleRequest{
-		Buyer: buyerName(p.buyer), Allotments: []string{p.allotment}, BestAvailable: p.bestOfAllotment(c),
+		Buyer: buyerName(p.buyer), Allotments: []string{p.allotment}, BestAvailable: p.bestOfAllotment(c, count),
 		Reference: "r-" + p.name + "-" + strconv.Itoa(p.count),
 	})
 	return c
@@ -168,9 +170,17 @@ func (p *purchase) addSeat(c *call) bool {
 }
 
 func (p *purchase) swapSeat(c *call) bool {
-	ok := p.swapFor(c, p.choose(1)[0], map[string]any{"allotments": []string{p.allotment}})
+	owner, ok := p.swapFor(c, p.choose(1)[0], map[string]any{"allotments": []string{p.allotment}})
+	if !ok {
+		return false
+	}
+
 	p.showPass(c)
-	return ok
+	c.op.PassLent = p.pass != "" && owner != buyerName(p.buyer)
+	if !c.op.PassLent { // a swap in the buyer's own order ends the visit
+		p.paymentCalled = min(p.paymentCalled, c.op.Called)
+	}
+	return true
 }
 
 // probe returns a copy of the purchase that chooses the seats of any room.
@@ -208,7 +218,7 @@ func (p *purchase) tryOtherSeats(ctx context.Context) {
 
 // trySpentPass asks for more seats after an order has ended the visit.
 func (p *purchase) trySpentPass(ctx context.Context) {
-	c := p.holdBest()
+	c := p.holdBest(1) // so few that no limit hides a fault
 	c.op.PassSpent = true
 	p.send(ctx, c)
 }

@@ -22,6 +22,8 @@ type shopper struct {
 	count   int
 	log     *history.Log
 	account uint64 // as in history.Op
+	// buyersAfter is the number after which the worker's random buyers begin.
+	buyersAfter uint64
 }
 
 // call is one pending operation: its request, for any transport, and its outcome.
@@ -135,7 +137,7 @@ const buyers = 40
 
 func (s *shopper) buyer(c *call) string {
 	n := 1 + s.random.IntN(buyers)
-	c.op.Buyer = uint64(n)
+	c.op.Buyer = s.buyersAfter + uint64(n)
 	return buyerName(c.op.Buyer)
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/bench/history"
 	"github.com/parterre/parterre/bench/wire"
 	"github.com/parterre/parterre/httpapi/client"
@@ -31,6 +32,7 @@ type show struct {
 	presales  []*room
 	abandoned event // has the organiser's holds whose visitors have left
 	prices    priceList
+	reserves  []*purchase // an order of each partner, which keeps a seat for finish
 	// lastRevision belongs to a change of prices after all sales. Every feed shows it.
 	lastRevision uint64
 }
@@ -57,7 +59,8 @@ func (c *crew) stop() {
 // sellShow creates a show, and takes it through its phases.
 func (s *stadium) sellShow(ctx context.Context) error {
 	sh := s.addShow()
-	for _, step := range []func(context.Context) error{sh.create, sh.allot, sh.addRooms, sh.sell, sh.finish} {
+	steps := []func(context.Context) error{sh.create, sh.allot, sh.addRooms, sh.noteLevel, sh.reserve, sh.sell, sh.finish}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return fmt.Errorf("chaos: %s: %w", sh.name, err)
 		}
@@ -78,6 +81,26 @@ func (s *stadium) addShow() *show {
 	s.run.Events[sh.number].Terms = sh.terms
 	s.shows = append(s.shows, sh)
 	return sh
+}
+
+// newShelf returns the show's event without any holds or orders, for those that a worker keeps to itself.
+func (sh *show) newShelf() *event { return &event{name: sh.name, number: sh.number} }
+
+// isGuarded reports whether a change that takes places ends a visit.
+func (sh *show) isGuarded() bool { return sh.terms.FeatureLevel >= int(feature.GuardedSteps) }
+
+// noteLevel notes the feature level for the check. All nodes have one version, so the level does not rise any more
+// once the show's rooms exist.
+func (sh *show) noteLevel(ctx context.Context) error {
+	return insist(ctx, func(ctx context.Context) error {
+		status, err := sh.stadium.api.Cluster(ctx)
+		if err != nil {
+			return err
+		}
+
+		sh.terms.FeatureLevel = status.FeatureLevel
+		return nil
+	})
 }
 
 func (sh *show) create(ctx context.Context) error {
@@ -124,6 +147,15 @@ func (sh *show) allot(ctx context.Context) error {
 func (sh *show) allotment(name string) *history.Allotment {
 	all := sh.terms.Allotments
 	return &all[slices.IndexFunc(all, func(a history.Allotment) bool { return a.Name == name })]
+}
+
+func (sh *show) reserve(ctx context.Context) error {
+	for _, name := range partners {
+		p := sh.stadium.sellers[name][0].newPurchase(sh, firstTout, name)
+		p.send(ctx, p.sellBest(1))
+		sh.reserves = append(sh.reserves, p)
+	}
+	return ctx.Err()
 }
 
 // sell runs the phases. The partners sell, and the prices change, in all of them.
@@ -234,12 +266,22 @@ func (sh *show) release(ctx context.Context, allotment string) error {
 }
 
 // finish releases the partners' seats. Otherwise the check would take them for blocked, and excuse their refusals.
+// Each partner then pays a lapsed hold, whose seat needs a pass by now.
 func (sh *show) finish(ctx context.Context) (err error) {
-	for _, name := range partners {
-		if err := sh.release(ctx, name); err != nil {
+	var lapsing []*event
+	for _, p := range sh.reserves {
+		p.sendOneOf(ctx, p.own, p.cancel)
+		lapsing = append(lapsing, p.abandon(ctx, p.holdBest(1)))
+		if err := sh.release(ctx, p.allotment); err != nil {
 			return err
 		}
 	}
+
+	sleep(ctx, lapsePause)
+	for i, p := range sh.reserves {
+		p.payLate(ctx, lapsing[i])
+	}
+
 	sh.lastRevision, err = sh.changePrice(ctx)
 	return err
 }

@@ -21,6 +21,9 @@ const (
 	staySeconds     = 120
 	// The presales share their buyers. The general sale has others, whose visits no late payment of a presale can end.
 	firstGeneralBuyer = 1_000_000
+	// The receivers of tickets never visit a room, since their own transfers would end their visits.
+	firstReceiver = 2_000_000
+	firstTout     = 3_000_000
 )
 
 // room is a waiting room of a show, with its crowd.
@@ -32,6 +35,7 @@ type room struct {
 	inLine    uint32 // number in the run's visits
 	visitors  int
 	lastBuyer atomic.Uint64
+	touts     atomic.Uint64 // how many have come
 	crowd     *crew
 }
 
@@ -68,6 +72,10 @@ func (sh *show) addRoom(ctx context.Context, name string) (*room, error) {
 		MaxInside: r.visitors / 2, EnterWithinSeconds: enterSeconds, IdleSeconds: idleSeconds, StaySeconds: staySeconds,
 		TargetCommitMS: new(0), ShowPrices: true,
 	}
+	if name == presales[0] {
+		settings.MaxPlacesPerBuyer = presaleLimit
+	}
+	sh.terms.RoomLimits = append(sh.terms.RoomLimits, uint32(settings.MaxPlacesPerBuyer))
 	if _, err := r.api.PutRoom(ctx, sh.name, settings, r.option()); err != nil {
 		return nil, err
 	}
@@ -109,9 +117,19 @@ func (r *room) gather(ctx context.Context) *crew {
 	r.crowd = newCrew(ctx)
 	for i := range r.visitors {
 		r.crowd.Go(func() {
+			var t *tout
 			for sleep(r.crowd.working, r.show.stadium.o.Think) {
-				v := &visitor{room: r, node: i % len(r.show.stadium.endpoints)}
+				if t == nil && i%toutEvery == 0 && r.show.terms.LimitOf(r.number) > 0 {
+					t = &tout{buyer: firstTout + r.touts.Add(1), kept: r.show.newShelf()}
+				}
+
+				v := &visitor{room: r, node: i % len(r.show.stadium.endpoints), tout: t}
 				v.visit(ctx, r.crowd.working)
+
+				// A buyer who is still in line would get the same number again.
+				if t != nil && (!v.Inside() || t.visits == toutVisits) {
+					t = nil
+				}
 			}
 		})
 	}

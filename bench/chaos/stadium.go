@@ -183,6 +183,7 @@ func (s *stadium) addSellers(ctx context.Context) error {
 func (s *stadium) addSeller(account, key string) *seller {
 	i := len(s.sellers[account])
 	w := &seller{single: newSingleWith(s.load, i, key), api: s.clientWith(i, key)}
+	w.buyersAfter = firstReceiver
 	if account != "" {
 		w.account = history.Digest(account)
 	}

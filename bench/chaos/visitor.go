@@ -25,6 +25,7 @@ type visitor struct {
 	room  *room
 	node  int
 	token string
+	tout  *tout // nil = an honest buyer
 }
 
 func (v *visitor) api() *client.Client { return v.room.api.From(v.node) }
@@ -35,7 +36,11 @@ func (v *visitor) visit(ctx, waiting context.Context) {
 	r, s := v.room, v.room.show.stadium
 	v.Visit = s.visits.Add()
 	v.Begin(r.inLine, v.now())
-	v.Buyer = r.lastBuyer.Add(1)
+	if v.tout != nil {
+		v.Buyer = v.tout.buyer
+	} else {
+		v.Buyer = r.lastBuyer.Add(1)
+	}
 	joined, err := v.api().JoinRoom(waiting, r.show.name, client.JoinRequest{Buyer: buyerName(v.Buyer)}, r.option())
 	if !v.succeeded(err) {
 		return
@@ -122,11 +127,16 @@ func (v *visitor) shop(ctx context.Context, pass string) {
 	defer func() { idle <- w }()
 	p := w.newPurchase(r.show, v.Buyer, r.allotment())
 	p.stock, p.pass, p.room = r.stock(w), pass, r.number
+	if v.tout != nil {
+		v.shopAsTout(ctx, p)
+		return
+	}
+
 	p.tryOtherDoors(ctx)
 	ordered := p.buy(ctx)
 	v.EndCalled = min(p.paymentCalled, v.now())
 	if !ordered {
-		v.succeeded(v.api().LeaveRoom(ctx, r.show.name, v.token, r.option()))
+		v.leave(ctx)
 		if h, ok := p.own.holds.pick(0, true); ok {
 			r.show.abandoned.holds.add(h)
 		}
@@ -136,4 +146,8 @@ func (v *visitor) shop(ctx context.Context, pass string) {
 		v.Tried, v.Twice = true, v.succeeded(err) && again.Session != v.Session
 	}
 	p.serveEarlierBuyers(ctx)
+}
+
+func (v *visitor) leave(ctx context.Context) {
+	v.succeeded(v.api().LeaveRoom(ctx, v.room.show.name, v.token, v.room.option()))
 }

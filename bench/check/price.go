@@ -3,10 +3,14 @@ package check
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/history"
 )
+
+// oldPriceLife is how long after its deadline a hold can be paid although its seats have become dearer.
+const oldPriceLife = 30 * time.Minute
 
 // priceBook follows the prices of a sale from revision to revision.
 type priceBook struct {
@@ -51,6 +55,7 @@ func (s *sale) checkPrices() {
 		case len(o.Fares) > 0 && len(o.Fares) == len(o.Given):
 			b.checkFares(o)
 			b.checkTotal(o)
+			b.checkOldPrice(o)
 		}
 	}
 }
@@ -131,6 +136,27 @@ func (b *priceBook) checkFares(o *history.Op) {
 			b.broken(rules.Price, o, "%s costs %s, and must cost %s", b.chart.Label(p.Number), b.describe(o.Fares[i]),
 				b.describe(due))
 		}
+	}
+}
+
+// checkOldPrice checks that a very late payment has not bought seats for less than they cost by then.
+func (b *priceBook) checkOldPrice(o *history.Op) {
+	late := time.Duration(b.lateness[o])
+	if late <= oldPriceLife {
+		return
+	}
+
+	var fares []history.Fare
+	for _, p := range o.Given {
+		f, known := b.inForce(o, p)
+		if !known {
+			return
+		}
+		fares = append(fares, f)
+	}
+	if paid, due := b.Terms.Total(o.Fares), b.Terms.Total(fares); paid < due {
+		b.broken(rules.Price, o, "a payment %s after its hold's deadline bought seats for %d that cost %d by then",
+			late.Round(time.Second), paid, due)
 	}
 }
 

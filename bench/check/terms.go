@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/history"
@@ -15,10 +16,16 @@ type sale struct {
 	chart  *history.Chart
 	result *rules.Result
 	ops    []*history.Op // by revision; a change comes before the other answers of its revision
+	run    *history.Run
+	slack  int64
+	seats  allotted
+	// lateness says how long after their holds' deadlines some successful payments came at least. It has only payments
+	// that the rules of guardedLevel bind.
+	lateness map[*history.Op]int64
 }
 
 // checkTerms applies the rules own, price and guard to the events that have terms. They need only the history.
-func checkTerms(r *rules.Result, run *history.Run) error {
+func checkTerms(r *rules.Result, run *history.Run, clockSlack time.Duration) error {
 	if !run.HasTerms() {
 		r.Missing("an event with partners, named rooms and live prices", rules.Own, rules.Price, rules.Guard)
 		return nil
@@ -38,9 +45,13 @@ func checkTerms(r *rules.Result, run *history.Run) error {
 		if e.Terms == nil {
 			continue
 		}
-		s := &sale{Event: e, chart: run.Charts[e.Chart], result: r, ops: ops[i]}
+		s := &sale{
+			Event: e, chart: run.Charts[e.Chart], result: r, ops: ops[i], run: run, slack: int64(clockSlack),
+			seats: allottedIn(e.Terms), lateness: map[*history.Op]int64{},
+		}
 		slices.SortStableFunc(s.ops, func(a, b *history.Op) int { return cmp.Compare(rank(a), rank(b)) })
 		s.checkOwn(owners)
+		s.checkBuyers()
 		s.checkPrices()
 		s.checkGuards()
 	}

@@ -25,6 +25,8 @@ type show struct {
 	terms    *history.Terms
 	ops      map[string]*history.Op
 	revision uint64
+	limit    uint32 // of the event
+	pause    int64  // that has passed beside the operations
 }
 
 func numbered(seats ...uint32) (list []history.Place) {
@@ -36,7 +38,7 @@ func numbered(seats ...uint32) (list []history.Place) {
 
 // add appends an operation that is called after all others have returned.
 func (s *show) add(name string, o history.Op, fares ...history.Fare) {
-	o.Called = int64(len(s.ops)+1) * second
+	o.Called = int64(len(s.ops)+1)*second + s.pause
 	o.Returned, o.Attempts, o.Outcome, o.Fares = o.Called+second/2, 1, history.Done, fares
 	if o.Code != history.CodeNone {
 		o.Outcome = history.Refused
@@ -48,7 +50,7 @@ func (s *show) add(name string, o history.Op, fares ...history.Fare) {
 }
 
 func fairShow() *show {
-	s := &show{ops: map[string]*history.Op{}, terms: &history.Terms{
+	s := &show{ops: map[string]*history.Op{}, limit: 2, terms: &history.Terms{
 		Accounts: []string{"agency", "travel"}, Settled: true, Rooms: []string{"", "fans", "card"},
 		Prices: []int64{100, 450}, FeePerOrder: 10, FeePerTicket: 1,
 		Allotments: []history.Allotment{
@@ -113,10 +115,14 @@ func (s *show) check(t *testing.T) (r *rules.Result, printed string) {
 		Seats: strings.Fields("F1 F2 F3 A1 A2 A3 O1"), Categories: []string{"standard", "platinum"},
 		CategoryOf: make([]uint32, 7),
 	}))
-	run.Events[0].Terms, run.Events[0].MaxPlacesPerBuyer = s.terms, 2
+	run.Events[0].Terms, run.Events[0].MaxPlacesPerBuyer = s.terms, s.limit
 	log := run.NewLog()
 	for _, name := range slices.Sorted(maps.Keys(s.ops)) {
-		log.Add(s.ops[name])
+		o := s.ops[name].Clone()
+		if o.Deadline != 0 { // a show has it as a time since the start
+			o.Deadline = run.UnixNano(o.Deadline) / 1e6
+		}
+		log.Add(o)
 	}
 	var file, text bytes.Buffer
 	err := run.Write(&file)

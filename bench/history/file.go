@@ -15,7 +15,7 @@ import (
 // version is the format version that is written. Versions from oldest on are read too. Their records lack the further
 // fields.
 const (
-	version = 3
+	version = 4
 	oldest  = 1
 )
 

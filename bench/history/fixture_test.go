@@ -34,9 +34,9 @@ func fixtureRun() *Run {
 
 // TestFilesOfEveryVersionAreReadForEver: v1 was written before operations had sessions, keys, nodes and a min revision.
 func TestFilesOfEveryVersionAreReadForEver(t *testing.T) {
-	for _, version := range []int{1, 2, 3} {
+	for _, version := range []int{1, 2, 3, 4} {
 		path := filepath.Join("testdata", fmt.Sprintf("v%d.history", version))
-		if _, err := os.Stat(path); os.IsNotExist(err) && *writeMissing && version == 3 {
+		if _, err := os.Stat(path); os.IsNotExist(err) && *writeMissing && version == 4 {
 			if err := errors.Join(os.MkdirAll("testdata", 0o755), fixtureRun().Save(path)); err != nil {
 				t.Fatal(err)
 			}
@@ -56,13 +56,16 @@ func TestFilesOfEveryVersionAreReadForEver(t *testing.T) {
 		if run.Events[0] != want.Events[0] {
 			t.Errorf("version %d: %+v", version, run.Events[0])
 		}
-		if version == 3 && (!reflect.DeepEqual(run.Events, want.Events) ||
-			!reflect.DeepEqual(collect(t, run)[run.Len()-1], showOp(1))) {
-			t.Errorf("version 3 has lost terms: %+v", run.Events[1].Terms)
+		if version == 3 {
+			want.Events[1].Terms.RoomLimits, want.Events[1].Terms.FeatureLevel = nil, 0
+		}
+		if version >= 3 && (!reflect.DeepEqual(run.Events, want.Events) || run.Len() != want.Len()) {
+			t.Errorf("version %d has lost terms: %+v", version, run.Events[1].Terms)
 		}
 		wants := collect(t, want)
 		for i, o := range collect(t, run) {
 			w := wants[i]
+			w.PassLent = w.PassLent && version >= 4
 			if version == 1 {
 				if o.Kind >= KindBlock {
 					break
@@ -81,7 +84,7 @@ func TestTheNewestVersionIsWrittenTheSame(t *testing.T) {
 	if err := fixtureRun().Write(&b); err != nil {
 		t.Fatal(err)
 	}
-	if then, err := os.ReadFile(filepath.Join("testdata", "v3.history")); err != nil || !bytes.Equal(then, b.Bytes()) {
+	if then, err := os.ReadFile(filepath.Join("testdata", "v4.history")); err != nil || !bytes.Equal(then, b.Bytes()) {
 		t.Errorf("written differently now (%v)", err)
 	}
 }

@@ -170,6 +170,8 @@ type Op struct {
 	Room    uint32 // the room whose pass was sent; 0 = no pass
 	// PassSpent says that an order had ended the pass's visit before the call.
 	PassSpent bool
+	// PassLent says that the pass is bound to another buyer than the hold or order that is changed.
+	PassLent bool
 	// OutOfReach says that Asked are not in the allotments that the request names, so that free places may be refused.
 	OutOfReach    bool
 	Total         int64  // in the answer, also in total_mismatch

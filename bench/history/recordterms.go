@@ -6,6 +6,7 @@ import "encoding/binary"
 const (
 	markPassSpent = 1 << iota
 	markOutOfReach
+	markPassLent // since version 4
 )
 
 func marksOf(o *Op) (marks uint64) {
@@ -14,6 +15,9 @@ func marksOf(o *Op) (marks uint64) {
 	}
 	if o.OutOfReach {
 		marks |= markOutOfReach
+	}
+	if o.PassLent {
+		marks |= markPassLent
 	}
 	return marks
 }
@@ -43,8 +47,9 @@ func appendTerms(b []byte, o *Op) []byte {
 
 func (r *reader) terms(o *Op) {
 	o.Account, o.Owner, o.Room = r.uvarint(maxUint64), r.uvarint(maxUint64), uint32(r.uvarint(maxUint32))
-	marks := r.uvarint(markPassSpent | markOutOfReach)
+	marks := r.uvarint(markPassSpent | markOutOfReach | markPassLent)
 	o.PassSpent, o.OutOfReach = marks&markPassSpent != 0, marks&markOutOfReach != 0
+	o.PassLent = marks&markPassLent != 0
 	o.Total, o.ExpectedTotal = r.varint(), r.varint()
 	for range r.uvarint(maxPlaces) {
 		o.Fares = append(o.Fares, Fare{Category: uint32(r.uvarint(maxUint32)), Price: r.varint()})

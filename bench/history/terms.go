@@ -12,6 +12,11 @@ type Terms struct {
 	// Rooms names the rooms that ask for a pass. Their numbers begin with GeneralRoom.
 	Rooms      []string    `json:"rooms"`
 	Allotments []Allotment `json:"allotments"`
+	// RoomLimits are the places that each of Rooms allows a buyer; 0 or missing = no limit.
+	RoomLimits []uint32 `json:"room_limits,omitempty"`
+
+	// FeatureLevel is the cluster's level before the first sale; 0 = unknown. It may have risen since.
+	FeatureLevel int `json:"feature_level,omitempty"`
 
 	Prices       []int64 `json:"prices"` // at the beginning, by category
 	FeePerOrder  int64   `json:"fee_per_order"`
@@ -20,6 +25,14 @@ type Terms struct {
 
 // GeneralRoom is the number of the room that guards the open and the released places.
 const GeneralRoom = 1
+
+// LimitOf returns the places that a room allows a buyer; 0 = no limit.
+func (t *Terms) LimitOf(room uint32) uint32 {
+	if room < GeneralRoom || int(room-GeneralRoom) >= len(t.RoomLimits) {
+		return 0
+	}
+	return t.RoomLimits[room-GeneralRoom]
+}
 
 // Allotment is a set of seats with its guard.
 type Allotment struct {

@@ -15,6 +15,7 @@ func addShow(r *Run) *Terms {
 	r.Events[event].Terms = &Terms{
 		Accounts: []string{"agency"}, Settled: true, Rooms: []string{"", "fans"}, Prices: []int64{199, 450},
 		Allotments: []Allotment{{Name: "fans", Seats: []uint32{1}, Room: 2, Released: 9}}, FeePerOrder: 3, FeePerTicket: 1,
+		RoomLimits: []uint32{0, 4}, FeatureLevel: 8,
 	}
 	r.NewLog().Add(showOp(event))
 	return r.Events[event].Terms
@@ -23,6 +24,7 @@ func addShow(r *Run) *Terms {
 func showOp(event uint32) *Op {
 	o := fullOp()
 	o.Event, o.Account, o.Owner, o.Room, o.PassSpent, o.OutOfReach = event, Digest("agency"), Digest("travel"), 2, true, true
+	o.PassLent = true
 	o.Total, o.ExpectedTotal, o.Fares = 654, 403, []Fare{{1, 450}, {NoCategory, 199}}
 	return o
 }

@@ -69,6 +69,7 @@ type event struct {
 	foreign bool
 	// openSince is when the first best-available request of unknown outcome was called: it may own any seat.
 	openSince int64
+	gifts     map[uint64][]gift // by giver
 }
 
 // byEvent sorts the operations of a history by event. It drops operations that were turned away, since they had no

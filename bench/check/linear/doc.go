@@ -30,7 +30,8 @@
 // Changes must follow the order of their revisions.
 //
 // A split is a cancellation and a sale in one step. A ticket is identified by its order and place: it admits one person
-// once, while the order has the place.
+// once, while the order has the place. A waiting room's limit explains a refusal if the buyer's places exceed it,
+// together with those that the buyer may have passed on. Package check finds a limit of a room that was not kept.
 //
 // Facts that no answer gives are not searched for but left open: the state of a hold is a set of possible states. The
 // call of an operation of unknown outcome is a mark after which its effect is possible for ever. A hold has two more

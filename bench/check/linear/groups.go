@@ -57,6 +57,7 @@ func splits(o *history.Op) bool {
 // checkOrder gives every group of the event to porcupine.
 func (e *event) checkOrder() {
 	e.findForeign()
+	e.findGifts()
 	all := apart(e.ops)
 	ops := slices.DeleteFunc(slices.Clone(all), func(o *history.Op) bool { return !e.modelled(o) })
 	e.result.Checked(rules.Linearizable, len(ops))

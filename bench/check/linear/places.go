@@ -154,7 +154,7 @@ func (g *group) matchAreas(s *state, p *operation, but int32) string {
 	return ""
 }
 
-// matchLimit checks a refusal because of the buyer's limit.
+// matchLimit checks a refusal because of the buyer's limit: the event's, or that of the pass's room.
 func (g *group) matchLimit(s *state, p *operation) string {
 	if p.buyer < 0 {
 		return ""
@@ -163,7 +163,9 @@ func (g *group) matchLimit(s *state, p *operation) string {
 	if p.Kind == history.KindConfirm {
 		wants = total(s.hold(p.hold).parts)
 	}
-	if u, limit := s.usage(p.buyer), g.resources[p.buyer].capacity; u.hi+wants <= limit {
+
+	u, limit := s.usage(p.buyer), g.resources[p.buyer].capacity
+	if u.hi+wants <= limit && !g.event.mayExceedRoom(p.Op, u.hi+wants) {
 		return fmt.Sprintf("the buyer has at most %d places, and may have %d", u.hi, limit)
 	}
 	return ""

@@ -87,7 +87,8 @@ var list = [count]Rule{
 		"answers, and entries of lists and feeds"),
 	Price: rule("price", "every seat cost what was in force when it was taken, and every total was as expected",
 		"prices in answers"),
-	Guard: rule("guard", "no guarded place was taken without a pass of its guard", "requests for places"),
+	Guard: rule("guard", "no guarded place was taken without a pass of its guard, or above its limit",
+		"requests for places"),
 }
 
 func rule(name, says, unit string) Rule { return Rule{Name: name, Says: says, Unit: unit} }
