@@ -1,7 +1,9 @@
 package simulator
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -86,7 +88,10 @@ func (b *stadiumBook) checkLimit(q *seatmap.Request, a *seatmap.Answer, now int6
 
 	s := b.stepOf(q)
 	places, passed := b.ledger.placesOf(s.buyer, now)+s.gain, b.ledger.passed[s.buyer]
-	roomLimit := b.rooms.guardOf(b.termsOf(q).allotment, now).limit
+	roomLimit, isCertain := b.roomLimitOf(q, now)
+	if !isCertain && a.Code == seatmap.CodeOK {
+		roomLimit = 0
+	}
 
 	meetsRoom := s.taken > 0
 	if !b.isGuarded() {
@@ -98,6 +103,35 @@ func (b *stadiumBook) checkLimit(q *seatmap.Request, a *seatmap.Answer, now int6
 	}
 	return fmt.Sprintf("%s of buyer %q gets %s for %d places in all and %d passed on; the event allows %d, the room %d",
 		q.Op, s.buyer, a.Code, places, passed, perBuyer, roomLimit)
+}
+
+// roomLimitOf returns the limit of the rooms that bind a request. For a late payment, that is the lowest limit among
+// the rooms of its places, or the highest if nothing else counts for the buyer.
+//
+// A presale's limit outlasts its release for a hold that has ended too early to be surely from the general sale.
+// Earlier levels count that end from the entry that found the hold expired, so for their holds the limit is uncertain.
+func (b *stadiumBook) roomLimitOf(q *seatmap.Request, now int64) (limit int, isCertain bool) {
+	if !b.isRetake(q) {
+		return b.rooms.guardOf(b.termsOf(q).allotment, now).limit, true
+	}
+
+	hold := b.ledger.claims[q.ID]
+	isCertain = true
+	var limits []int
+	for _, p := range hold.places {
+		allotment, at := b.ledger.allotted[p.Label], now
+		released := b.rooms.releasesMillis[allotment]
+		if released != 0 && released <= now && hold.deadline < released+holdTTL*1000 {
+			at = released - 1
+			isCertain = b.termsOf(q).level >= feature.GuardedSteps
+		}
+		limits = append(limits, cmp.Or(b.rooms.guardOf(allotment, at).limit, math.MaxInt))
+	}
+
+	if b.ledger.placesOf(hold.buyer, now)+b.ledger.passed[hold.buyer] == 0 {
+		return slices.Max(limits), isCertain
+	}
+	return slices.Min(limits), isCertain
 }
 
 // checkExtension checks that a buyer cannot shorten a hold.

@@ -138,10 +138,15 @@ func (b *stadiumBook) objection(guard *room, c *command.Command, now int64) stri
 // is forbidden.
 func (b *stadiumBook) isLent(c *command.Command) bool {
 	changed := b.ledger.claims[c.Request.ID]
-	if changed == nil || c.Pass.Buyer == 0 || !b.isGuarded() {
+	if changed == nil || c.Pass.Buyer == 0 || !b.isGuarded() || b.onlyChangesFares(&c.Request) {
 		return false
 	}
 	return pass.BuyerHash(stadium, changed.buyer.name) != c.Pass.Buyer
+}
+
+// onlyChangesFares reports whether a request changes a live hold, and adds only places that the hold has.
+func (b *stadiumBook) onlyChangesFares(q *seatmap.Request) bool {
+	return q.Op == seatmap.OpChange && b.ledger.claims[q.ID].alive(b.w.checker.logMillis) && b.stepOf(q).taken == 0
 }
 
 // followVisits records what a successful request does to visits. An order that takes places uses its pass up, and a
@@ -160,7 +165,7 @@ func (b *stadiumBook) followVisits(c *command.Command, now int64) {
 
 	shown := guard.visits[c.Pass]
 	switch {
-	case shown == nil, !takesPlaces(q), !makesClaim(q) && !b.isGuarded():
+	case shown == nil, !takesPlaces(q), !makesClaim(q) && !b.isGuarded(), b.onlyChangesFares(q):
 	case q.Op == seatmap.OpSale, q.Op == seatmap.OpChangeOrder:
 		delete(guard.visits, c.Pass)
 	default:
