@@ -38,10 +38,7 @@ func TestChaosOfAFixedSeedBreaksNoPromise(t *testing.T) {
 // The "older version" is this binary under another name. Only the file that a process was started from differs.
 func TestAClusterOfTwoVersionsIsBroughtToTheNewer(t *testing.T) {
 	t.Parallel() // it mostly waits
-	self, err := cli.NodeBinary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	self := nodeProgram(t)
 	dir := t.TempDir()
 	old, records := filepath.Join(dir, "older"), filepath.Join(dir, "runs.jsonl")
 	if err := os.Symlink(self, old); err != nil {
