@@ -59,7 +59,9 @@ func (c *crew) stop() {
 // sellShow creates a show, and takes it through its phases.
 func (s *stadium) sellShow(ctx context.Context) error {
 	sh := s.addShow()
-	steps := []func(context.Context) error{sh.create, sh.allot, sh.addRooms, sh.noteLevel, sh.reserve, sh.sell, sh.finish}
+	steps := []func(context.Context) error{
+		sh.create, sh.allot, sh.addRooms, sh.noteLevel, sh.reserve, sh.sell, sh.finish,
+	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return fmt.Errorf("chaos: %s: %w", sh.name, err)
