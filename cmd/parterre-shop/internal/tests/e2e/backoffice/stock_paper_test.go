@@ -48,6 +48,10 @@ func TestOtherProgramsReadGiftCardsAndLongTextsOnTheSmallestPaper(t *testing.T) 
 	h := e2e.OpenHouse(t, func(*app.Config) {})
 	h.SellGiftCards(t)
 	gina, card := h.BuyGiftCard(t, "gina")
+	opensCard(h.Olga, card) // staff print only a code that they have made
+	replaces(h.Olga)
+	card = e2e.CardCode.FindString(h.Mail(t, "gina@buyer.test", "Your gift card has a new code").Text)
+
 	long := strings.Repeat("The Long Night of Many Words ", 3)
 	h.PutEvent(t, "show", func(s *client.Settings) { s.Name = new(long + "II") })
 	anna := h.Cart(e2e.NewBuyer(t), "show", "adult", "1").Pay("anna")
