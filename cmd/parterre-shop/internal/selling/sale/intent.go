@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/httpapi/client"
@@ -69,6 +70,9 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	switch {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
+	case client.CodeOf(outcome) == client.CodeLimitReached: // the core's remedy is for programs
+		return i18n.NewText("Nothing was changed, since a limit is reached. If it is the order’s limit, use Exchange or "+
+			"Transfer, which make a new order. The cluster says: %s", outcome.Error()).At("")
 	case errors.Is(outcome, errUnfinished):
 		return nil
 	}

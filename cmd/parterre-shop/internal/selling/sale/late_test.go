@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
@@ -248,4 +250,35 @@ func TestAGuestChangesACartWithThePassOfAnInvitation(t *testing.T) {
 	becomes("A-1-2", 3000)
 	c.Buys()
 	f.Has(c, 2, 3000, 0, "")
+}
+
+func TestAnOrderWithAFullHistoryCanBePassedOnAndRefunded(t *testing.T) {
+	const places = 50
+	f, ctx := newLateFair(t), t.Context()
+	c := f.atTill("p", places).PaysCash()
+	all := f.TicketsOf(t, c.ID)
+
+	for i := range seatmap.MaxOrderSize/places - 1 {
+		var replace []client.Replacement
+		for _, ticket := range all {
+			other := client.Replacement{Ticket: ticket.Name, Type: adultsAndChildren[1-i%2].Key, Price: &ticket.Price}
+			replace = append(replace, other)
+		}
+		_, err := c.Core.ChangeOrder(ctx, "tour", c.Now().Hold, client.OrderChangeRequest{Replace: replace, Override: true})
+		c.Must(err)
+	}
+
+	move := all[0].Place + ">A-40-1"
+	_, err := c.Accept(ctx, c.Now(), c.WishTo(sale.ToOtherSeats, "tour", move), sale.Consent{})
+	if err == nil || !strings.Contains(err.Error(), "use Exchange or Transfer") {
+		t.Fatalf("another seat gets %v", err)
+	}
+
+	c.Grants(refundOf(all[1]))
+	c.Scans(all[1], client.CodeTicketVoid)
+	c.Must(saletest.Transfer(ctx, c.Sale, c.Now(), []string{all[0].Name}, "friend", saletest.Ann))
+	c.Finish(t, "friend")
+	friend := *c
+	friend.ID = "friend"
+	friend.Reseats("tour", move)
 }
