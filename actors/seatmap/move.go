@@ -74,7 +74,7 @@ func (m *Map) move(d *decision) Code {
 		e := err.(*ConfigError) // New returns no other error
 		return d.invalid(e.Field, e.Reason)
 	}
-	if m.staysInChart(q) && !m.plan.isAsDrawn() {
+	if m.level < feature.KeptCategories && m.staysInChart(q) && !m.plan.isAsDrawn() {
 		to.setCategories(m.plan.category)
 	}
 	t := transfer{
@@ -87,7 +87,7 @@ func (m *Map) move(d *decision) Code {
 	}
 	if m.level >= feature.KeptCategories {
 		d.warnings = m.priceWarnings(m.config, to.config)
-		if t.losesAllotments() {
+		if t.losesAllotments() || t.hasUnclearAllotments() {
 			d.warnings |= WarnLostAllotments
 		}
 	}
@@ -157,6 +157,7 @@ type transfer struct {
 
 	// Since feature.KeptCategories:
 	heirs          []uint32 // by old slot: the same seat in the new chart; none = it is not known there
+	otherHeirs     []uint32 // the heirs if entries for sold seats move only buyers; nil = heirs is that reading
 	addsSeats      bool     // the new chart has slots that are nobody's heirs
 	allottedClaims []allottedClaim
 }
@@ -268,7 +269,12 @@ func (t *transfer) keepBlocked() {
 		if *from.status.At(slot) != StatusBlocked {
 			continue
 		}
-		if target, _ := t.target(slot); target != none && *to.status.At(target) == StatusFree {
+
+		target, _ := t.target(slot)
+		if from.level >= feature.KeptCategories {
+			target = t.heirs[slot]
+		}
+		if target != none && *to.status.At(target) == StatusFree {
 			to.setSlot(target, StatusBlocked, none, none)
 		}
 	}

@@ -10,25 +10,41 @@ type allottedClaim struct {
 	in           uint8
 }
 
-// keepAllottedSeats puts seats into the allotments that they were in. An open seat never takes another seat out of its
-// allotment, and a sold seat's allotment does not follow its buyer to a seat that stays.
+// keepAllottedSeats puts seats into the allotments that they were in.
 func (t *transfer) keepAllottedSeats() {
-	for slot := range uint32(t.from.plan.slots) {
-		target, _ := t.target(slot)
-		if *t.from.status.At(slot) == StatusSold {
-			target = t.heirs[slot]
+	for heir, in := range t.carriedAllotments(t.heirs) {
+		if in != openPlaces {
+			t.to.allot(uint32(heir), in)
 		}
-		if in := t.from.allotments.slots.At(slot).in; in != openPlaces && target != none {
-			t.to.allot(target, in)
-		}
-		t.keepTakenFrom(slot, t.seats[slot])
 	}
 
+	for slot, seat := range t.seats {
+		t.keepTakenFrom(uint32(slot), seat)
+	}
 	for _, u := range t.unseated {
 		for i, slot := range u.old {
 			t.keepTakenFrom(slot, u.slots[i])
 		}
 	}
+}
+
+// carriedAllotments returns the allotment of each slot in the new map. If two seats get one name, an open seat does not
+// take the other seat out of its allotment.
+func (t *transfer) carriedAllotments(heirs []uint32) []uint8 {
+	carried := slices.Repeat([]uint8{openPlaces}, t.to.plan.slots)
+	for slot, heir := range heirs {
+		if in := t.from.allotments.slots.At(uint32(slot)).in; in != openPlaces && heir != none {
+			carried[heir] = in
+		}
+	}
+
+	return carried
+}
+
+// hasUnclearAllotments reports whether allotments end up elsewhere if the request is read in the other way.
+func (t *transfer) hasUnclearAllotments() bool {
+	return t.from.allotments != nil && t.otherHeirs != nil &&
+		!slices.Equal(t.carriedAllotments(t.heirs), t.carriedAllotments(t.otherHeirs))
 }
 
 // keepTakenFrom notes for an order's seat in the new map the allotment from which its old slot was taken.
@@ -62,10 +78,8 @@ func (t *transfer) keepAllottedClaims() {
 func (t *transfer) losesAllotments() bool {
 	from := t.from
 	for slot := range uint32(from.plan.slots) {
-		if t.addsSeats && *from.status.At(slot) == StatusBlocked {
-			if target, _ := t.target(slot); target == none {
-				return true
-			}
+		if t.addsSeats && *from.status.At(slot) == StatusBlocked && t.heirs[slot] == none {
+			return true
 		}
 	}
 

@@ -14,48 +14,14 @@ const acceptCategoryLoss = "accept_category_loss"
 // maxListedCategories bounds the categories that the reason of a refusal names.
 const maxListedCategories = 5
 
-// findHeirs finds the slot in the new chart that is the same seat as each old slot. A seat that the request maps to a
-// seat that stays is not renamed: only its buyer moves.
-func (t *transfer) findHeirs() {
-	from, to := t.from.plan, t.to.plan
-	stays := func(label string) bool {
-		_, existed := from.Slot(label)
-		return existed && t.names[label] == ""
-	}
-
-	t.heirs = make([]uint32, from.slots)
-	inherits := make([]bool, to.slots)
-	var vacated []uint32
-	for slot := range uint32(from.slots) {
-		heir, named := t.target(slot)
-		if named && heir != none && stays(to.Label(heir)) {
-			heir, vacated = none, append(vacated, slot)
-		}
-		t.heirs[slot] = heir
-		if heir != none {
-			inherits[heir] = true
-		}
-	}
-
-	for _, slot := range vacated {
-		heir, found := to.Slot(from.Label(slot))
-		if found && !inherits[heir] && to.IsTable(heir) == from.IsTable(slot) {
-			t.heirs[slot], inherits[heir] = heir, true
-		}
-	}
-	t.addsSeats = slices.Contains(inherits, false)
-}
-
-// keepCategories gives seats in the new map the categories that they were moved to. If some cannot keep them, it
-// refuses the move, unless the request accepts that.
+// keepCategories gives seats in the new map the categories that they were moved to. If some cannot keep them, or it is
+// unclear which seats should, it refuses the move, unless the request accepts that.
 func (t *transfer) keepCategories(d *decision) Code {
-	if t.from.staysInChart(t.q) {
-		return CodeOK
-	}
-
-	categories, lost := t.carriedCategories()
-	if len(lost) > 0 && !t.q.AcceptCategoryLoss {
-		return t.refuseLoss(d, lost)
+	categories, lost := t.carriedCategories(t.heirs)
+	if !t.q.AcceptCategoryLoss {
+		if unclear := t.unclearCategories(categories); len(lost)+len(unclear) > 0 {
+			return t.refuseLoss(d, lost, unclear)
+		}
 	}
 
 	switch to := t.to; {
@@ -70,7 +36,7 @@ func (t *transfer) keepCategories(d *decision) Code {
 }
 
 // carriedCategories returns the category of each slot in the new map, and the old slots that lose their category.
-func (t *transfer) carriedCategories() (categories []uint16, lost []uint32) {
+func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost []uint32) {
 	from, to := t.from.plan, t.to.plan
 	categories = slices.Clone(to.drawn)
 	for slot := range uint32(from.slots) {
@@ -78,7 +44,7 @@ func (t *transfer) carriedCategories() (categories []uint16, lost []uint32) {
 			continue
 		}
 
-		heir := t.heirs[slot]
+		heir := heirs[slot]
 		if heir == none {
 			if t.addsSeats { // one of them may be this seat, which would sell at its chart's price
 				lost = append(lost, slot)
@@ -99,6 +65,26 @@ func (t *transfer) carriedCategories() (categories []uint16, lost []uint32) {
 	return categories, lost
 }
 
+// unclearCategories returns the old slots whose categories end up elsewhere if the request is read in the other way.
+func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
+	if t.otherHeirs == nil {
+		return nil
+	}
+
+	others, _ := t.carriedCategories(t.otherHeirs)
+	differs := func(heir uint32) bool { return heir != none && categories[heir] != others[heir] }
+
+	from := t.from.plan
+	for slot := range uint32(from.slots) {
+		heir, other := t.heirs[slot], t.otherHeirs[slot]
+		if from.category[slot] != from.drawn[slot] && heir != other && (differs(heir) || differs(other)) {
+			unclear = append(unclear, slot)
+		}
+	}
+
+	return unclear
+}
+
 // categoryNumber returns the number that a category of the old chart has in the new chart, or -1.
 func (t *transfer) categoryNumber(key string) int {
 	number, cached := t.categories[key]
@@ -109,11 +95,13 @@ func (t *transfer) categoryNumber(key string) int {
 	return number
 }
 
-// refuseLoss refuses a move, and names the seats that would lose their categories.
-func (t *transfer) refuseLoss(d *decision, lost []uint32) Code {
+// refuseLoss refuses a move, and names the seats that may lose their categories.
+func (t *transfer) refuseLoss(d *decision, lost, unclear []uint32) Code {
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(lost, unclear))))
+
 	from := t.from.plan
 	var keys []string
-	for _, slot := range lost[:min(len(lost), maxListedUnknown)] {
+	for _, slot := range all[:min(len(all), maxListedUnknown)] {
 		d.ans.Labels = append(d.ans.Labels, from.Label(slot))
 		key := from.categories[from.category[slot]].Key
 		if len(keys) < maxListedCategories && !slices.Contains(keys, key) {
@@ -121,7 +109,17 @@ func (t *transfer) refuseLoss(d *decision, lost []uint32) Code {
 		}
 	}
 
-	return d.invalid(acceptCategoryLoss, "must be true, since the seats listed ("+strconv.Itoa(len(lost))+
-		" in all) would lose the categories that they were moved to, such as "+strings.Join(keys, ", ")+
-		": the other chart lacks the category, gives the seat another category, or lacks the seat's name")
+	var causes []string
+	if len(all) > len(unclear) {
+		causes = append(causes, "the other chart lacks the category, gives the seat another category, "+
+			"or has no seat that is known to be the same")
+	}
+	if len(unclear) > 0 {
+		causes = append(causes, "places may rename sold seats, or only move their buyers. "+
+			"With true it renames them, and their categories and allotments go to the new names")
+	}
+
+	return d.invalid(acceptCategoryLoss, "must be true, since the seats listed ("+strconv.Itoa(len(all))+
+		" in all) may lose the categories that they were moved to, such as "+strings.Join(keys, ", ")+
+		": "+strings.Join(causes, "; or "))
 }

@@ -66,8 +66,7 @@ func TestAMoveKeepsLiveCategoriesOrRefusesTheirLoss(t *testing.T) {
 		"a seat is added":        {"std top", "a b c d e", nil, "", "a b"},
 		"a seat is renamed":      {"std top", "x b c d", []Swap{{"a", "x"}}, "", "x b"},
 		"renumbered seats":       {"std top", "b c d e", []Swap{{"a", "b"}, {"b", "c"}, {"c", "d"}, {"d", "e"}}, "", "b c"},
-		"a buyer leaves":         {"std top", "a b c d", []Swap{{"a", "d"}}, "", "a b"},
-		"a buyer arrives":        {"std top", "a b c d", []Swap{{"d", "a"}}, "", "a b"},
+		"a seat loses its name":  {"std top", "a b c d", []Swap{{"d", "a"}}, "a", "b"},
 		"the chart agrees":       {"std top", "a:top b c d", nil, "", "a b"},
 		"the chart disagrees":    {"std top mid", "a:mid b c:mid d", nil, "a", "b"},
 		"the category is gone":   {"std mid", "a b c d", nil, "a b", ""},
@@ -95,6 +94,90 @@ func TestAMoveKeepsLiveCategoriesOrRefusesTheirLoss(t *testing.T) {
 			a.restart(t)
 			if got := seatsIn(a.m, "top"); got != c.top {
 				t.Errorf("top has %q, want %q", got, c.top)
+			}
+		})
+	}
+}
+
+// premiumAsker returns a paused event with the seats a to d. The premium seats are in the allotment "fans", and in a
+// category.
+func premiumAsker(t *testing.T, category, premium, sold string) *asker {
+	t.Helper()
+	a := liveAsker(t, rowOf(t, "std top", "a b c d"))
+	a.want(t, CodeOK, toCategory(category, strings.Fields(premium)...))
+	for seat := range strings.FieldsSeq(sold) {
+		a.want(t, CodeOK, Request{Op: OpSale, Add: seats(seat), BoxOffice: &BoxOfficeRequest{}})
+	}
+	a.want(t, CodeOK, allotting("fans", seats(strings.Fields(premium)...)))
+	a.want(t, CodeOK, pausing())
+
+	return a
+}
+
+// keptSeats returns the labels of the seats that are in an allotment, or blocked.
+func keptSeats(m *Map) string {
+	var labels []string
+	for slot := range uint32(m.plan.slots) {
+		if m.allotments.slots.At(slot).in != openPlaces {
+			labels = append(labels, m.plan.Label(slot))
+		}
+	}
+	return strings.Join(labels, " ")
+}
+
+func TestAMoveDoesNotGuessWhetherASeatIsRenamedOrItsBuyerMoves(t *testing.T) {
+	down := []Swap{{"b", "a"}, {"c", "b"}, {"d", "c"}}
+	up := []Swap{{"a", "b"}, {"b", "c"}, {"c", "d"}, {"d", "e"}}
+	chain := []Swap{{"a", "c"}, {"c", "d"}}
+	for name, c := range map[string]struct {
+		premium, sold, seats string
+		places               []Swap
+		unclear, after       string // after has the premium seats in the new chart
+	}{
+		"free seats are renumbered":    {"b", "", "a b c", down, "", "a"},
+		"the removed seat was premium": {"a", "", "a b c", down, "", ""},
+		"a sold seat is renumbered":    {"b", "b", "a b c", down, "b", "a"},
+		"a sold seat is pushed on":     {"b", "b", "b c d e", up, "", "c"},
+		"a sold row is renumbered":     {"b c", "a b c d", "b c d e", up, "b c", "c d"},
+		"a sold seat is renamed":       {"a", "a", "x b c d", []Swap{{"a", "x"}}, "", "x"},
+		"a free seat swaps its name":   {"a", "a", "a b c d", []Swap{{"a", "d"}, {"d", "a"}}, "", "d"},
+		"a free seat takes a name":     {"a", "", "a b c d", []Swap{{"a", "d"}}, "", "d"},
+		"a buyer leaves":               {"a", "a", "a b c d", []Swap{{"a", "d"}}, "", "a"},
+		"a buyer arrives":              {"a", "d", "a b c d", []Swap{{"d", "a"}}, "", "a"},
+		"two buyers swap":              {"a", "a d", "a b c d", []Swap{{"a", "d"}, {"d", "a"}}, "", "a"},
+		"a chain begins there":         {"a", "a c", "a b c d", chain, "", "a"},
+		"a chain passes there":         {"c", "a c", "a b c d", chain, "", "c"},
+		"a buyer's seat is removed":    {"a", "a", "b c d", []Swap{{"a", "d"}}, "", ""},
+		"its buyer arrives":            {"d", "a", "b c d", []Swap{{"a", "d"}}, "", "d"},
+		"a buyer goes to a new seat":   {"a", "a", "a b c d e", []Swap{{"a", "e"}}, "a", "e"},
+		"another buyer goes there":     {"b", "a", "a b c d e", []Swap{{"a", "e"}}, "", "b"},
+		"both readings agree":          {"a d", "a d", "a b d", []Swap{{"a", "d"}, {"d", "a"}}, "", "a d"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, isOwn := range []bool{false, true} {
+				q := MoveRequest{To: rowOf(t, "std top", c.seats), Places: c.places, OwnChart: isOwn}
+				a := premiumAsker(t, "top", c.premium, c.sold)
+				if c.unclear != "" {
+					ans := a.want(t, CodeInvalid, moveWithPrices(q))
+					if ans.Field != acceptCategoryLoss || strings.Join(ans.Labels, " ") != c.unclear ||
+						!strings.Contains(ans.Reason, "only move their buyers") || strings.Contains(ans.Reason, "lacks") {
+						t.Errorf("%+v", ans)
+					}
+					q.AcceptCategoryLoss = true
+				}
+
+				a.want(t, CodeOK, moveWithPrices(q))
+				a.restart(t)
+				if top, fans := seatsIn(a.m, "top"), keptSeats(a.m); top != c.after || fans != c.after {
+					t.Errorf("top has %q and fans %q, want %q", top, fans, c.after)
+				}
+
+				q.AcceptCategoryLoss = false
+				a = premiumAsker(t, "std", c.premium, c.sold) // an allotment alone causes a warning
+				warnings := a.want(t, CodeOK, moveWithPrices(q)).Warnings
+				if fans := keptSeats(a.m); fans != c.after || (warnings == WarnLostAllotments) != (c.unclear != "") {
+					t.Errorf("fans has %q, and the warnings are %b", fans, warnings)
+				}
 			}
 		})
 	}

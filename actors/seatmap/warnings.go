@@ -10,7 +10,8 @@ type Warnings uint8
 const (
 	// WarnDearReduction: a reduced ticket type costs more than the full price.
 	WarnDearReduction Warnings = 1 << iota
-	// WarnLostAllotments: a move has dropped blocked or allotted places that the new chart may have under other names.
+	// WarnLostAllotments: a move has dropped blocked or allotted places that the new chart may have under other names,
+	// or has read an entry for a sold seat as a new name, although it may only move the buyer.
 	WarnLostAllotments
 
 	allWarnings = WarnDearReduction | WarnLostAllotments

@@ -16,7 +16,8 @@ type MoveRequest struct {
 	Rest   string `json:"rest,omitempty"`
 	DryRun bool   `json:"dry_run,omitempty"`
 	// AcceptCategoryLoss lets seats lose the categories of PutCategory, where the new chart cannot keep them.
-	// Without it, such a move is refused with CodeInvalid, and Problem.Seats lists the seats.
+	// Without it, such a move is refused with CodeInvalid, and Problem.Seats lists the seats. It also renames
+	// sold seats, with their categories, where Places could mean that only their buyers move.
 	AcceptCategoryLoss bool `json:"accept_category_loss,omitempty"`
 }
 
