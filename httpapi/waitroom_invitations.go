@@ -11,11 +11,12 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
-// An invitation's life counts from its room's opening. The opening may move, so the end is worked out at each join. A
-// room keeps a retired key for token_life_seconds after it last began to call visitors, so no life may be longer.
+// An early invitation is one that was made before its room began to call visitors. Its life counts from that moment,
+// which needs both the room and the sale to be open. Either may move, so the end is worked out at each join. A room
+// keeps a retired key for token_life_seconds after it last began to call visitors, so no life may be longer.
 //
-// An early invitation is one that was made before the opening. It has its life in Token.Number. Its LifeSeconds also
-// include the wait for the opening, since nodes of release 1.0.0 count them from the signing.
+// An early invitation has its life in Token.Number. Its LifeSeconds also include the planned wait, since nodes of
+// release 1.0.0 count them from the signing.
 
 // invitationSeconds is an invitation's default life, unless the room's tokens have a shorter one.
 const invitationSeconds = 7 * 24 * 3600
@@ -90,17 +91,16 @@ func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.
 	return view
 }
 
-// setInvitationLife writes a life into a new invitation. It returns the expiry, given that the room opens as planned.
+// setInvitationLife writes a life into a new invitation. It returns the expiry, if room and sale open as planned.
 func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32) (expiresMillis int64) {
 	p.LifeSeconds = lifeSeconds
 
-	startMillis := p.IssuedMillis
-	switch {
-	case room.Config.OpensMillis > p.IssuedMillis:
-		startMillis = room.Config.OpensMillis
-	case hasBegunCalling(room):
+	if room.Config.OpensMillis <= p.IssuedMillis && hasBegunCalling(room) {
 		return p.ExpiresMillis()
-	case room.Stock.Off:
+	}
+
+	startMillis := max(p.IssuedMillis, room.Config.OpensMillis)
+	if room.Stock.Off {
 		startMillis = max(startMillis, room.Stock.TurnsMillis)
 	}
 
@@ -134,21 +134,18 @@ func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.T
 	return p, nil
 }
 
-// hasInvitationExpired reports whether an invitation's life is over, given the room's opening as it is now.
+// hasInvitationExpired reports whether an invitation's life is over, given the room as it is now.
 func hasInvitationExpired(p *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
-	isEarly := p.Number != 0
-	lifeMillis := int64(p.LifeSeconds) * 1000
-	if isEarly {
-		lifeMillis = int64(p.Number) * 1000
+	lifeSeconds := int64(p.Number)
+	if lifeSeconds == 0 {
+		if room.Config.OpensMillis <= p.IssuedMillis {
+			return nowMillis >= p.ExpiresMillis()
+		}
+		lifeSeconds = int64(p.LifeSeconds) // an early invitation of release 1.0.0
 	}
 
-	switch {
-	case room.Config.OpensMillis > p.IssuedMillis:
-		return nowMillis >= room.Config.OpensMillis+lifeMillis
-	case isEarly:
-		// Without an opening time, the room opens when it begins to call. It remembers only the latest such moment.
-		return room.CallingMillis > 0 && nowMillis >= max(p.IssuedMillis, room.CallingMillis)+lifeMillis
-	}
+	// A room remembers only when it last began to call, so the life begins anew after a pause.
+	startMillis := max(p.IssuedMillis, room.Config.OpensMillis, room.CallingMillis)
 
-	return nowMillis >= p.ExpiresMillis()
+	return room.CallingMillis > 0 && nowMillis >= startMillis+lifeSeconds*1000
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -103,13 +104,72 @@ func TestAnInvitationsLifeCountsFromTheOpening(t *testing.T) {
 
 	r.goTo(opens+3, "selling")
 	r.refused(r.join(string(ofRelease)), codeInvitationExpired)
-	r.ok(second(r.PauseRoom(r.ctx(), "opening")))
-	r.goTo(opens+3, "paused")
 	r.refused(r.join(short), codeInvitationExpired)
 	r.ok(r.join(usual))
 
-	r.goTo(opens+25, "paused")
+	r.goTo(opens+25, "selling")
 	r.refused(r.join(usual), codeInvitationExpired)
+}
+
+func TestAnInvitationWaitsForASaleThatOpensAfterItsRoom(t *testing.T) {
+	r := newInvitedRoom(t, 1)
+	beforePostponement := r.invite(0, 1+24)
+	r.ok(second(r.PatchEvent(r.ctx(), "opening", client.Settings{SaleOpensAt: new(r.hour(72))})))
+	poll.For(t, "an invitation that ends a day after the sale's start", func() bool {
+		i, err := r.Invite(r.ctx(), "opening", client.InviteRequest{Lane: "public"})
+		return err == nil && i.ExpiresAt.Equal(r.hour(72+24))
+	})
+	invitations := []string{beforePostponement, r.invite(0, 72+24)}
+
+	for _, step := range []struct {
+		hour  int
+		phase string
+	}{{71, "sale_not_open"}, {72, "selling"}, {95, "selling"}} {
+		r.goTo(step.hour, step.phase)
+		r.rotateTwice()
+		for _, invitation := range invitations {
+			r.ok(r.join(invitation))
+		}
+	}
+
+	r.goTo(97, "selling")
+	for _, invitation := range invitations {
+		r.refused(r.join(invitation), codeInvitationExpired)
+	}
+}
+
+// A room remembers only when it last began to call, so it cannot tell a pause from a postponed sale.
+func TestAnEarlyInvitationsLifeBeginsAnewAfterAPause(t *testing.T) {
+	r := newInvitedRoom(t, 1)
+	invitation := r.invite(2, 3)
+	r.goTo(1, "selling")
+	r.ok(r.join(invitation))
+	r.goTo(4, "selling")
+	r.refused(r.join(invitation), codeInvitationExpired)
+
+	r.ok(second(r.PauseRoom(r.ctx(), "opening")))
+	r.goTo(10, "paused")
+	r.ok(r.join(invitation))
+	r.ok(second(r.ResumeRoom(r.ctx(), "opening")))
+	r.goTo(11, "selling")
+	r.ok(r.join(invitation))
+	r.goTo(13, "selling")
+	r.refused(r.join(invitation), codeInvitationExpired)
+}
+
+func TestOnlyASignedNameBlamesAnotherCluster(t *testing.T) {
+	r := newInvitedRoom(t, 0)
+	const nameAt = 57 // a letter of the text that encodes only bits of the cluster's name
+	damaged := []byte(r.invite(2, 2))
+	if damaged[nameAt] == 'B' {
+		damaged[nameAt] = 'C'
+	} else {
+		damaged[nameAt] = 'B'
+	}
+
+	if p := r.refused(r.join(string(damaged)), "invitation_forged"); strings.Contains(p.Detail, "another cluster") {
+		t.Error(p.Detail)
+	}
 }
 
 func TestAnInvitationFollowsAnOpeningThatMoves(t *testing.T) {

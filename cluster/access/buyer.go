@@ -46,7 +46,7 @@ type BuyerToken struct {
 	ExpiresMillis int64  // in whole seconds
 	Places        uint16 // most places that the buyer may hold at once; 0 = the event's limit
 	IsPerHold     bool   // Places also replaces the event's limit for one hold
-	Nonce         uint64 // names the cluster, and tells the tokens of a buyer apart
+	Nonce         uint64 // names the cluster that issued the token; its random bits are never read
 }
 
 // Buffer lets CheckBuyer decode a token without allocating. The returned token aliases it.
@@ -89,7 +89,7 @@ func (t *Table) signer(nowMillis int64) *signer {
 	return nil
 }
 
-// SignBuyer sets the token's Nonce and returns its signed text. It returns an *Error for an invalid token, and
+// SignBuyer returns a token's signed text, with a new Nonce. It returns an *Error for an invalid token, and
 // ErrNoTokenKey if no signing key exists yet.
 func (t *Table) SignBuyer(b BuyerToken, nowMillis int64) (string, error) {
 	switch {

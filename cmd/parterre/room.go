@@ -139,7 +139,7 @@ func (c *roomConfig) signInvitation(ctx context.Context, api *client.Client, arg
 	}
 	return c.print(out, i, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, i.Invitation)
-		const remark = "The invitation is valid until %s. If the room's opening moves, that time moves with it.\n"
+		const remark = "The invitation is valid until %s. If the room or the sale opens later, that time moves.\n"
 		fmt.Fprintf(c.remarks, remark, i.ExpiresAt.Local().Format("2006-01-02 15:04 MST"))
 		return err
 	})
