@@ -283,10 +283,10 @@ func (h *harness) tryBlanks(name string, schema *openapi3.SchemaRef, interpret i
 	}
 }
 
-var namesPlaces = regexp.MustCompile(`"(add|remove|seats|tables|areas)":\[[^\]]`)
+var namesPlaces = regexp.MustCompile(`"(add|remove|seats|tables|areas)":\[[^\]]|"add":.*"remove":.*"where":`)
 
 // saysAllOrNothing matches the empty values that a null in or beside them would put in doubt.
-var saysAllOrNothing = regexp.MustCompile(`"(where|prices|best_available|metadata)":\{("accessible":false)?\}|"lanes":\[\]`)
+var saysAllOrNothing = regexp.MustCompile(`"(where|prices|best_available|metadata)":\{\}|"lanes":\[\]`)
 
 func TestARetryInAnotherSpellingGetsTheFirstAnswer(t *testing.T) {
 	nodes := newHarness(t, 2) // one node for each reader of HTTP
@@ -470,5 +470,16 @@ func TestAWhereWithoutAConditionIsRefusedBesideNamedPlaces(t *testing.T) {
 		check("CategoryRequest", `{"add":{`+named+`,"where":null}}`, "")
 		check("CategoryRequest", `{"add":{`+named+`,"where":{"rows":["A-1"],"accessible":false}}}`, "")
 	}
-	check("CategoryRequest", `{"add":{"where":{}}}`, "")
+
+	const unset, rows = `"where":{"accessible":false}`, `"where":{"rows":["A-2"]}`
+	for _, beside := range []string{``, `"seats":[],`, `"tables":[],`, `"areas":null,`} {
+		check("CategoryRequest", `{"add":{`+beside+unset+`}}`, "add.where")
+		check("AllotmentRequest", `{"add":{`+beside+unset+`}}`, "add.where")
+		check("AllotmentRequest", `{"remove":{`+beside+unset+`}}`, "remove.where")
+		check("CategoryRequest", `{"add":{`+beside+`"where":{}}}`, "")
+	}
+	check("AllotmentRequest", `{"add":{`+rows+`},"remove":{`+unset+`}}`, "remove.where")
+	check("AllotmentRequest", `{"add":{`+unset+`},"remove":{`+rows+`}}`, "add.where")
+	check("AllotmentRequest", `{"add":{"where":{}},"remove":{`+rows+`}}`, "add.where")
+	check("AllotmentRequest", `{"add":{`+rows+`},"remove":{"where":{}}}`, "")
 }

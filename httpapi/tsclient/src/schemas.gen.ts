@@ -686,7 +686,7 @@ export type MoveRequest = {
   rest?: "refuse" | "best_available";
   /** Reports the result without changing anything. */
   dry_run?: boolean;
-  /** Seats keep the categories that they were moved to with live prices. Where the new chart cannot keep them, the move is refused with invalid, and seats lists up to 1,000 of them. true gives those seats the new chart's categories instead. Below feature level 8, no seat can keep its category. */
+  /** Seats keep the categories that they were moved to with live prices. Where the new chart cannot keep them, the move is refused with invalid, and seats lists up to 1,000 of them. true gives those seats the new chart's categories instead. The move is also refused if it matters to a category whether places renames a sold seat or only moves its buyer, and the charts have different seats: true then renames the seat. Below feature level 8, no seat can keep its category. */
   accept_category_loss?: boolean;
 };
 
@@ -836,7 +836,7 @@ export type AllottedPlaces = {
   seats?: string[];
   areas?: AreaQuantity[];
   tables?: TableChoice[];
-  /** Seats and whole tables that match all conditions; {} = all. An empty list is no condition, and is refused unless there is another condition. Beside named places, a where without a condition is refused. */
+  /** Seats and whole tables that match all conditions; {} = all. An empty list or false is no condition, and is refused unless there is another condition. Beside named places, {} is refused. */
   where?: {
     sections?: Keys;
     categories?: Keys;
@@ -1646,7 +1646,7 @@ export type RoomInvite = {
   lane: string;
   /** The shop's id for its customer. Each buyer gets one place inside. */
   buyer?: string;
-  /** Counts from the room's opening, or from now if the room is open. More than the room's token_life_seconds gets 422. Default: token_life_seconds, but at most 604800. */
+  /** Counts from the moment when the room begins to call visitors, and anew after each pause. In a room that has begun already, it counts from now. More than the room's token_life_seconds gets 422. Default: token_life_seconds, but at most 604800. */
   life_seconds?: number;
   /** The buyer still has one place in the room, but the pass is valid for holds and sales that name any buyer. It is for shops that name each cart as a buyer. Needs feature level 6. Default: false. */
   any_buyer?: boolean;
@@ -1658,7 +1658,7 @@ export type RoomInvitation = {
   /** The room's round, if it has one. */
   round?: number;
   invitation: string;
-  /** The end, if the room opens as planned. It moves with the opening. */
+  /** The end, if the room and the sale open as planned. It moves with the later of the two. */
   expires_at: string | null;
   /** Left out for the general room. */
   room?: string;
