@@ -14,12 +14,14 @@ import (
 )
 
 // Change moves some dates to another chart. Each date is paused, waits for its last cart and for a look at its
-// new seats, is moved, and sells again.
+// new seats, is moved, and sells again, unless the move may have opened places that were kept off sale.
 type Change struct {
 	Event string           `json:"event"` // at which it was begun
 	Chart string           `json:"chart"`
 	Block client.Selection `json:"block"` // places that the new chart still has
 	Dates []*Date          `json:"dates"`
+	// AcceptsCategoryLoss is [Wish.AcceptsCategoryLoss].
+	AcceptsCategoryLoss bool `json:"accepts_category_loss,omitempty"`
 }
 
 // Date is a date of a Change, with what it was before.
@@ -35,6 +37,8 @@ type Date struct {
 	IsOver bool                `json:"is_over"`
 	// Warnings are the cluster's warnings about the move.
 	Warnings []string `json:"warnings,omitempty"`
+	// StaysPaused says that the sale was not resumed after the move, since kept places may have become open.
+	StaysPaused bool `json:"stays_paused,omitempty"`
 	Refusal
 }
 
@@ -61,6 +65,7 @@ func (p *Planner) ChangeOf(ctx context.Context, event string) (*Change, error) {
 // of the event at which it is begun. prices are those of the new categories.
 func (p *Planner) Begin(ctx context.Context, w *Wish, dates []*Forecast, prices map[string]int64) (*Change, error) {
 	c := &Change{Event: dates[0].Key(), Chart: w.Chart, Block: selectionOf(w.To, w.Gone)}
+	c.AcceptsCategoryLoss = w.AcceptsCategoryLoss
 	for _, f := range dates {
 		d := &Date{Event: f.Key(), Name: f.Title(), Begins: f.StartsAt, Version: f.Version, Refusal: f.Refusal}
 		c.Dates, d.IsOver = append(c.Dates, d), d.Reason != "" || f.OnlyBlock
@@ -106,6 +111,8 @@ func (d *Date) remember(e *client.Event, categories []string, newPrices map[stri
 	}
 }
 
+const updateChange = `update hall_changes set plan = $2 where event = $1`
+
 func (p *Planner) save(query string, c *Change) error {
 	plan, err := json.Marshal(c)
 	if err == nil {
@@ -137,7 +144,7 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 		failed = cmp.Or(failed, err)
 	}
 	if slices.ContainsFunc(c.Dates, func(d *Date) bool { return !d.IsOver }) {
-		return false, errors.Join(failed, p.save(`update hall_changes set plan = $2 where event = $1`, c))
+		return false, errors.Join(failed, p.save(updateChange, c))
 	}
 	return true, p.Store.ExecTx(`delete from hall_changes where event = $1`, c.Event)
 }
@@ -206,7 +213,9 @@ func (d *Date) preparation() client.Settings {
 }
 
 func (c *Change) request(d *Date) client.MoveRequest {
-	return client.MoveRequest{Chart: c.Chart, Prices: d.Prices, Rest: "best_available"}
+	return client.MoveRequest{
+		Chart: c.Chart, Prices: d.Prices, Rest: "best_available", AcceptCategoryLoss: c.AcceptsCategoryLoss,
+	}
 }
 
 // tryMove returns the seats that a move would replace, and how many of them must get another seat: see
@@ -297,7 +306,19 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 				"Choose another seat.", tried[0].To).At(SeatField(d.Event, tried[0].From))
 		}
 	}
-	moved, err := p.core.MoveEvent(ctx, d.Event, request)
+
+	// The warnings are stored first: another step may have to finish a move whose answer is lost.
+	trial := request
+	trial.DryRun = true
+	moved, err := p.core.MoveEvent(ctx, d.Event, trial)
+	if err == nil {
+		d.Warnings = moved.Warnings
+		if err := p.save(updateChange, c); err != nil {
+			return err
+		}
+		moved, err = p.core.MoveEvent(ctx, d.Event, request)
+	}
+
 	switch {
 	case client.CodeOf(err) == client.CodeHoldsOpen: // the box office sells during a pause
 		return nil
@@ -317,16 +338,21 @@ func (p *Planner) refuseDate(ctx context.Context, c *Change, d *Date, why error)
 	return p.release(ctx, c, d, refusal)
 }
 
-// release ends a date's part in the change, and resumes its sale. The refusal counts unless the date has moved.
+// release ends a date's part in the change, and resumes its sale if that is safe. The refusal counts unless the date
+// has moved.
 func (p *Planner) release(ctx context.Context, c *Change, d *Date, refusal Refusal) error {
 	e, err := p.core.Event(ctx, d.Event, client.Strong())
 	if client.CodeOf(err) == client.CodeUnknownEvent {
-		d.IsOver, d.Refusal = true, refusal
+		d.IsOver, d.Refusal, d.Warnings = true, refusal, nil
 		return nil
 	}
 	if err != nil {
 		return err
 	}
+	if e.Chart != c.Chart {
+		d.Warnings = nil
+	}
+
 	var back client.Settings
 	if e.Chart == c.Chart {
 		refusal = Refusal{}
@@ -337,7 +363,10 @@ func (p *Planner) release(ctx context.Context, c *Change, d *Date, refusal Refus
 		back.TicketTypes = d.Types
 	}
 	if d.WasOnSale && e.State == "paused" {
-		back.State = "on_sale"
+		d.StaysPaused = slices.Contains(d.Warnings, "allotments_lost")
+		if !d.StaysPaused {
+			back.State = "on_sale"
+		}
 	}
 	if back.State != "" || back.TicketTypes != nil {
 		if _, err := p.core.PatchEvent(ctx, d.Event, back); err != nil {

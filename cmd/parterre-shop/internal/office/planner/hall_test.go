@@ -264,6 +264,45 @@ func TestANewEventNeverGetsTheKeyOfADeletedOne(t *testing.T) {
 	}
 }
 
+// beginMove stores the change to a stored chart.
+func (h *house) beginMove(chart string, prices map[string]int64) {
+	h.t.Helper()
+	e := h.event("gig")
+	w, err := h.NewWish(h.t.Context(), e, chart)
+	h.must(err)
+	f, err := h.Forecast(h.t.Context(), w, e, e)
+	h.must(err)
+	_, err = h.Begin(h.t.Context(), w, []*Forecast{f}, prices)
+	h.must(err)
+}
+
+func TestADateWhoseKeptPlacesMayHaveOpenedStaysPaused(t *testing.T) {
+	h, ctx := newHouse(t), t.Context()
+	_, err := h.core.PutChart(ctx, "renamed", client.Drawing(strings.Replace(club, `"A"`, `"B"`, 1)))
+	h.must(err)
+	_, err = h.core.Block(ctx, "gig", client.Selection{Seats: []string{"A-1-3"}})
+	h.must(err)
+	h.beginMove("renamed", nil)
+
+	// This step moves the date, and ends before it stores its result.
+	c := h.stored()
+	h.must(h.advance(ctx, c, c.Dates[0], &Decision{}))
+	if e := h.event("gig"); e.Event.Chart != "renamed" || e.State != "paused" {
+		t.Fatalf("the event is %s in the chart %s", e.State, e.Event.Chart)
+	}
+
+	if d := h.step(Decision{}, true, "paused").Dates[0]; !d.StaysPaused {
+		t.Errorf("%+v", d)
+	}
+}
+
+func TestALossOfCategoriesIsExplainedWithoutAListOfSeats(t *testing.T) {
+	belowLevel8 := &client.Problem{Status: 422, Errors: []client.FieldError{{Field: "accept_category_loss"}}}
+	if r := refusalOf(belowLevel8); r.Reason != categoriesLost {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestAChangeKeepsLiveCategoriesOrLeavesTheDateAsItIs(t *testing.T) {
 	h, ctx := newHouse(t), t.Context()
 	spare := strings.Replace(club, `[{"key": "1"}]`, `[{"key": "1"}, {"key": "top"}]`, 1)
@@ -272,13 +311,7 @@ func TestAChangeKeepsLiveCategoriesOrLeavesTheDateAsItIs(t *testing.T) {
 		h.must(err)
 	}
 	change := func(chart string, prices map[string]int64) *Date {
-		e := h.event("gig")
-		w, err := h.NewWish(ctx, e, chart)
-		h.must(err)
-		f, err := h.Forecast(ctx, w, e, e)
-		h.must(err)
-		_, err = h.Begin(ctx, w, []*Forecast{f}, prices)
-		h.must(err)
+		h.beginMove(chart, prices)
 		return h.step(Decision{}, true, "on_sale").Dates[0]
 	}
 	change("spare", map[string]int64{"top": 9000})
@@ -288,7 +321,7 @@ func TestAChangeKeepsLiveCategoriesOrLeavesTheDateAsItIs(t *testing.T) {
 	_, err = h.core.PutCategory(ctx, "gig", "top", client.CategoryRequest{Add: premium})
 	h.must(err)
 
-	if d := change("renamed", nil); d.Reason != CategoriesLost || d.Place != "A-1-3" {
+	if d := change("renamed", nil); d.Reason != categoriesLost {
 		t.Errorf("%+v", d)
 	}
 

@@ -27,8 +27,9 @@ const (
 	TooManyMoves = i18n.Label("Its hall was changed eight times in a day. The next change is possible from %s.")
 	ByCluster    = i18n.Label("The cluster has refused it: %s")
 
-	CategoriesLost = i18n.Label("Seats such as %s were moved to another price category, which the new seating plan " +
-		"cannot keep. Ask whoever sets your live prices to move them back first.")
+	// categoriesLost names no seat, since the cluster lists none below feature level 8.
+	categoriesLost = i18n.Label("Some seats got another price category during the sale, and would lose it. " +
+		"To accept that, make the change again, and tick “Seats may lose these price categories”.")
 
 	underWay      = i18n.Label("Another change of its hall is under way.")
 	otherHall     = i18n.Label("It is in another hall.")
@@ -51,8 +52,8 @@ func refusalOf(err error) Refusal {
 	if err == nil && p.Code == client.CodeInUse {
 		return Refusal{Reason: TooManyMoves, NextAt: next}
 	}
-	if len(p.Errors) > 0 && p.Errors[0].Field == "accept_category_loss" && len(p.Seats) > 0 {
-		return Refusal{Reason: CategoriesLost, Place: p.Seats[0]}
+	if len(p.Errors) > 0 && p.Errors[0].Field == "accept_category_loss" {
+		return Refusal{Reason: categoriesLost}
 	}
 	return Refusal{Reason: ByCluster, Problem: p}
 }

@@ -19,6 +19,8 @@ type Wish struct {
 	From, To *chart.Document
 	Chart    string   // the name of To; "" = it is not stored yet
 	Gone     []string // seats and tables that are taken out of use
+	// AcceptsCategoryLoss lets seats lose the price categories that they got during the sale.
+	AcceptsCategoryLoss bool
 }
 
 // NewWish returns the wish to move an event to a stored chart. Without a chart, To is a copy for the caller to change.
@@ -121,6 +123,8 @@ type Forecast struct {
 	Displaced int   // sold seats that the new hall lacks
 	Before    int64 // places
 	After     int64
+	// HasLiveCategories says that seats got other price categories during the sale.
+	HasLiveCategories bool
 }
 
 // Forecast returns what a wish for the hall of an event means for one of its dates. It changes nothing.
@@ -157,6 +161,7 @@ func (p *Planner) compare(ctx context.Context, w *Wish, date *catalog.Event) (*F
 		return nil, err
 	}
 	f := &Forecast{Event: date, Before: capacityOf(w.From), After: capacityOf(w.To), OnlyBlock: len(w.Gone) > 0}
+	f.HasLiveCategories = len(seats.Categories) > 0
 	stays := setOf(w.To.Labels())
 	for label, state := range takenPlaces(w.From, seats) {
 		_, isGone := slices.BinarySearch(w.Gone, label)

@@ -63,7 +63,12 @@ type hallReview struct {
 	Currency   string
 	OnlyBlock  bool
 	Gone       int
+
+	HasLiveCategories, AcceptsCategoryLoss bool
 }
+
+// categoryLossField is the box with which a user accepts that seats lose their live price categories.
+const categoryLossField = "accept_loss"
 
 // beginHallChange shows what a form of the page Hall will do, and begins it when the user is sure.
 func beginHallChange(v *desk.Visit, e *catalog.Event) error {
@@ -89,6 +94,7 @@ func beginHallChange(v *desk.Visit, e *catalog.Event) error {
 			return desk.InvalidAt("price:"+c.Key, "The price of %s %s. Enter 0 for free tickets.", cmp.Or(c.Name, c.Key), err)
 		}
 	}
+	wish.AcceptsCategoryLoss = review.AcceptsCategoryLoss
 	change, err := v.Planner.Begin(v.R.Context(), wish.Wish, review.Dates, prices)
 	if err != nil {
 		return err
@@ -99,6 +105,8 @@ func beginHallChange(v *desk.Visit, e *catalog.Event) error {
 func reviewHall(v *desk.Visit, e *catalog.Event, wish *hallWish) (*hallReview, error) {
 	r := &hallReview{Fields: v.AskedFields(), Currency: e.Currency, OnlyBlock: true, Gone: len(wish.Gone)}
 	maps.DeleteFunc(r.Fields, func(name string, _ []string) bool { return strings.HasPrefix(name, "price:") })
+	r.AcceptsCategoryLoss = r.Fields.Has(categoryLossField)
+	r.Fields.Del(categoryLossField)
 	if len(e.Prices) > 0 {
 		r.Categories = wish.NewCategories()
 	}
@@ -122,6 +130,7 @@ func reviewHall(v *desk.Visit, e *catalog.Event, wish *hallWish) (*hallReview, e
 			return nil, desk.InvalidAt(wish.field, "%s", refusalText(v, &f.Refusal))
 		}
 		r.Dates, r.Refusals = append(r.Dates, f), append(r.Refusals, refusalText(v, &f.Refusal))
+		r.HasLiveCategories = r.HasLiveCategories || f.HasLiveCategories && !f.OnlyBlock
 		r.OnlyBlock = r.OnlyBlock && (f.OnlyBlock || f.Refusal.Reason != "")
 	}
 	r.OnlyBlock = r.OnlyBlock && len(wish.Gone) > 0
@@ -199,7 +208,7 @@ type hallProgress struct {
 type waitingDate struct {
 	planner.Progress
 	Event, Name, Refusal string
-	IsOver               bool
+	IsOver, StaysPaused  bool
 	Seats                []newSeat
 }
 
@@ -210,6 +219,7 @@ func showHallChange(v *desk.Visit, c *planner.Change) (err error) {
 	p := &hallProgress{IsOthers: c.Chart != "" && !v.Catalog.Charts.Has(c.Chart)}
 	for _, d := range ownDates(v, c) {
 		date := &waitingDate{Event: d.Event, Name: dateName(v, d), Refusal: refusalText(v, &d.Refusal), IsOver: d.IsOver}
+		date.StaysPaused = d.StaysPaused
 		p.Dates = append(p.Dates, date)
 		if d.IsOver || p.IsOthers {
 			continue
@@ -296,10 +306,13 @@ func goOnWith(v *desk.Visit, c *planner.Change, decision *planner.Decision) erro
 
 // outcomeOf returns in words what became of the user's dates.
 func outcomeOf(v *desk.Visit, c *planner.Change) string {
-	var refusals, warnings []string
+	var refusals, warnings, paused []string
 	dates := ownDates(v, c)
 	for _, d := range dates {
 		warnings = append(warnings, d.Warnings...)
+		if d.StaysPaused {
+			paused = append(paused, v.T("The sale of %s stays paused until you resume it.", dateName(v, d)))
+		}
 		if d.Reason != "" {
 			refusals = append(refusals, v.T("%s stays as it is: %s", dateName(v, d), refusalText(v, &d.Refusal)))
 		}
@@ -313,7 +326,7 @@ func outcomeOf(v *desk.Visit, c *planner.Change) string {
 	case c.Chart == "":
 		done = v.T("The seats are blocked. The page Allotments opens them again.")
 	}
-	return strings.TrimSpace(done + warningText(v, warnings) + fitSentences(v, refusals))
+	return strings.TrimSpace(done + warningText(v, warnings) + fitSentences(v, slices.Concat(paused, refusals)))
 }
 
 // refusalText returns in words why a date stays as it is; "" = nothing is refused.
@@ -322,7 +335,7 @@ func refusalText(v *desk.Visit, r *planner.Refusal) string {
 	switch r.Reason {
 	case planner.ByCluster:
 		return v.Describe(r.Problem).Text
-	case planner.TableTaken, planner.CategoriesLost:
+	case planner.TableTaken:
 		values = []any{v.About.PlaceName(v.Words, r.Place, false).Name}
 	case planner.AreaTooSmall:
 		values = []any{v.About.AreaName(r.Place), r.Sold, r.Places}

@@ -116,6 +116,33 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.Says("stays as it is: Its seating plan was changed eight times in a day. The next change is possible from")
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
+	t.Run("another hall loses a live category and a block", func(t *testing.T) {
+		m.opensClub(t, "live", 30, 0)
+		ctx := t.Context()
+		_, err := s.Core.PutChart(ctx, "renamed", client.Drawing(strings.Replace(e2e.ClubHall, `"A"`, `"B"`, 1)))
+		e2e.Succeeds(t, err)
+		_, err = s.Core.PatchEvent(ctx, "live", client.Settings{LivePrices: new(true)})
+		e2e.Succeeds(t, err)
+		cheap := client.AllottedPlaces{Selection: client.Selection{Seats: []string{"A-1-1"}}}
+		_, err = s.Core.PutCategory(ctx, "live", "F", client.CategoryRequest{Add: cheap})
+		e2e.Succeeds(t, err)
+		_, err = s.Core.Block(ctx, "live", client.Selection{Seats: []string{"A-1-2"}})
+		e2e.Succeeds(t, err)
+
+		const box = "Seats may lose these price categories"
+		m.Open("/staff/events/live/hall?chart=renamed")
+		m.Press("Move the event")
+		m.Press(goOn)
+		m.Says("stays as it is", "tick “"+box+"”")
+		m.finds("on_sale", false, client.Counts{Free: 215, Blocked: 1})
+
+		m.Open("/staff/events/live/hall?chart=renamed")
+		m.Press("Move the event")
+		m.Fill(box, "yes")
+		m.Press(goOn)
+		m.Says("The seating plan is changed", "Check the page “Allotments”", "stays paused until you resume it")
+		m.finds("paused", true, client.Counts{Free: 216})
+	})
 	t.Run("a sold seat is broken", func(t *testing.T) {
 		m.T = t
 		anna := e2e.NewBuyer(t).Buy(s, "anna", "1")
