@@ -69,8 +69,17 @@ func TestAnEncryptedArchiveIsReadWithItsKeyOnly(t *testing.T) {
 
 // Release 1.0.0 did not bind an object to its name.
 func TestAnEncryptedObjectWithoutANameIsRead(t *testing.T) {
-	keys, plain := newKeys(t), directory(t.TempDir())
-	sealed, err := keys.Encrypt(strings.NewReader("seats"))
+	identity, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys, err := disk.ParseKeys([]byte(identity.String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	plain := directory(t.TempDir())
+	sealed, err := age.EncryptReader(strings.NewReader("seats"), identity.Recipient())
 	if err != nil {
 		t.Fatal(err)
 	}

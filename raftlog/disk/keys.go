@@ -68,20 +68,6 @@ func ParseKeys(text []byte) (_ *Keys, err error) {
 	return k, nil
 }
 
-// Encrypt returns a reader that encrypts content.
-func (k *Keys) Encrypt(content io.Reader) (io.Reader, error) {
-	return age.EncryptReader(content, k.newest)
-}
-
-// Decrypt reverses Encrypt. Reading may fail at any point, but the bytes before the error are authentic.
-func (k *Keys) Decrypt(sealed io.ReadCloser) (io.ReadCloser, error) {
-	content, err := age.Decrypt(sealed, k.identities...)
-	if err != nil {
-		return nil, errors.Join(err, sealed.Close())
-	}
-	return &decrypted{content, sealed}, nil
-}
-
 // decrypted reads plain text and closes the encrypted source.
 type decrypted struct {
 	io.Reader

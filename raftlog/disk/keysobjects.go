@@ -34,8 +34,9 @@ func (k *Keys) EncryptObject(name string, content io.Reader) (io.Reader, error) 
 	return age.EncryptReader(content, objectRecipient{name, append([]age.Recipient{k.newest}, k.readers...)})
 }
 
-// DecryptObject works like Decrypt, and refuses an object that was encrypted under another name. It accepts an object
-// without a name, as release 1.0.0 wrote it.
+// DecryptObject reverses EncryptObject, and refuses an object that was encrypted under another name. It accepts an
+// object without a name, as release 1.0.0 wrote it. Reading may fail at any point, but the bytes before the error are
+// authentic.
 func (k *Keys) DecryptObject(name string, sealed io.ReadCloser) (io.ReadCloser, error) {
 	content, err := age.Decrypt(sealed, objectIdentity{name, k.identities})
 	if err != nil {

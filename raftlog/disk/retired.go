@@ -2,8 +2,10 @@ package disk
 
 import (
 	"errors"
+	"io"
 	"path/filepath"
 
+	"filippo.io/age"
 	"github.com/hashicorp/raft"
 )
 
@@ -33,4 +35,22 @@ func HasState(dir string) (has bool, err error) {
 		return err == nil, err
 	}
 	return raft.HasExistingState(s.backend.log, s.backend.stable, s.backend.snapshots)
+}
+
+// Encrypt returns a reader that encrypts content.
+//
+// Deprecated: call EncryptObject, which binds the content to its name.
+func (k *Keys) Encrypt(content io.Reader) (io.Reader, error) {
+	return age.EncryptReader(content, k.newest)
+}
+
+// Decrypt reverses Encrypt. Reading may fail at any point, but the bytes before the error are authentic.
+//
+// Deprecated: call DecryptObject, which also refuses an object that was moved.
+func (k *Keys) Decrypt(sealed io.ReadCloser) (io.ReadCloser, error) {
+	content, err := age.Decrypt(sealed, k.identities...)
+	if err != nil {
+		return nil, errors.Join(err, sealed.Close())
+	}
+	return &decrypted{content, sealed}, nil
 }
