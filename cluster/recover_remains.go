@@ -127,12 +127,9 @@ func OpenArchive(ctx context.Context, address string, keys *disk.Keys, logger *s
 	if err != nil {
 		return nil, err
 	}
-	m := &meta{Format: metaFormat, Cluster: c.ID, Partitions: c.Partitions, Members: c.Members, Stage: stageFormed}
-	if len(c.Origin) > 0 {
-		err = json.Unmarshal(c.Origin, &m.Origin)
-	}
-	if err := errors.Join(err, m.check()); err != nil {
-		return nil, fmt.Errorf("cluster: the archive's description of its cluster is invalid: %w", err)
+	m, err := archivedMeta(c)
+	if err != nil {
+		return nil, err
 	}
 	store = archive.Encrypted(store, keys)
 	r := &Remains{meta: m, logger: logger}
@@ -151,6 +148,24 @@ func OpenArchive(ctx context.Context, address string, keys *disk.Keys, logger *s
 		return openSpan(p, untilMillis)
 	}
 	return r, nil
+}
+
+// CheckArchived returns the error with which OpenArchive would refuse an archive's description of its cluster.
+func CheckArchived(c archive.Cluster) error {
+	_, err := archivedMeta(c)
+	return err
+}
+
+// archivedMeta reads an archive's description of its cluster. No key protects it, but it must give the cluster's id.
+func archivedMeta(c archive.Cluster) (_ *meta, err error) {
+	m := &meta{Format: metaFormat, Cluster: c.ID, Partitions: c.Partitions, Members: c.Members, Stage: stageFormed}
+	if len(c.Origin) > 0 {
+		err = json.Unmarshal(c.Origin, &m.Origin)
+	}
+	if err := errors.Join(err, m.check()); err != nil {
+		return nil, fmt.Errorf("cluster: the archive's description of its cluster is invalid: %w", err)
+	}
+	return m, nil
 }
 
 // openSpan opens the gapless part of an archive that contains the restore point.

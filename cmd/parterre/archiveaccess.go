@@ -19,7 +19,11 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
-const recoveryKeyFlag = "recovery-key-file"
+const (
+	recoveryKeyFlag = "recovery-key-file"
+	// inThePath says how `restore` and `backup` take a cluster's id.
+	inThePath = "as the last part of the address's path"
+)
 
 // archiveAccess has the files of keys with which `restore` and `backup` open an archive.
 type archiveAccess struct {
@@ -40,22 +44,31 @@ func (a *archiveAccess) registerRecoveryKey(f *pflag.FlagSet) {
 		"file with the recovery key that 'parterre setup' has printed, which opens the archive on any machine")
 }
 
-// defaultToOwnKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
-func (a *archiveAccess) defaultToOwnKeys(f *pflag.FlagSet, address string) {
+// settingsOfNodeAt returns the settings of this host's node if the address is that node's, or else nil.
+func settingsOfNodeAt(address string) server.Settings {
 	node, _ := server.ReadSettings(server.NodeSettings) // most machines have no such file
 	own := backupAddress(node["archive"])
 	above, _ := backupAddress(address).split()
 	if !own.isSet() || !own.isSameAs(above) && !own.isSameAs(backupAddress(address)) {
+		return nil
+	}
+	return node
+}
+
+// defaultToOwnKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
+func (a *archiveAccess) defaultToOwnKeys(f *pflag.FlagSet, address string) {
+	if a.recoveryKey != "" { // that key must work when the node's files are lost
 		return
 	}
 
+	node := settingsOfNodeAt(address)
 	if !f.Changed(archiveKeySetting) {
 		a.archiveKeys = cmp.Or(a.archiveKeys, node[archiveKeySetting])
 	}
 	if !f.Changed(encryptionKeySetting) {
 		a.encryptionKeys = cmp.Or(a.encryptionKeys, node[encryptionKeySetting])
 	}
-	if encryptsArchive(node) {
+	if node.EncryptsArchive() {
 		a.areOwnKeys, a.ownData = true, node.Data()
 	}
 }
@@ -81,14 +94,15 @@ func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address
 	if err != nil {
 		return "", nil, err
 	}
-	newest, err := a.openNewestCopy(ctx, store)
+	isNamed := namesCluster(address, found)
+	newest, err := a.openNewestCopy(ctx, warnings, store, isNamed)
 	if err != nil {
 		return "", nil, err
 	}
 
 	one := found[0]
-	if _, id := backupAddress(address).split(); id != one.ID {
-		one, err = newest.namedCluster(ctx, warnings, found, "as the last part of the address's path")
+	if !isNamed {
+		one, err = newest.namedCluster(ctx, warnings, found, inThePath)
 		if err != nil {
 			return "", nil, err
 		}
@@ -102,22 +116,31 @@ func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address
 	return address, keys, err
 }
 
+// namesCluster reports whether an address ends with the id of the one cluster that was found there.
+func namesCluster(address string, found []archive.Cluster) bool {
+	_, id := backupAddress(address).split()
+	return id == found[0].ID
+}
+
 // openAll returns the clusters at an address. If it is known which cluster must be there, openAll skips other clusters
-// that the keys do not open. If that cluster is missing, it returns an error beside the others.
+// that the keys do not open. If that cluster is missing, or if the recovery key finds no copy that names it, openAll
+// returns an error beside the others.
 func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address string) ([]openedArchive, error) {
 	store, found, err := archive.FindAll(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-	wanted, keysOf, err := a.expectations(ctx, store)
+	isNamed := namesCluster(address, found)
+	wanted, keysOf, err := a.expectations(ctx, warnings, store, found, isNamed)
 	if err != nil {
 		return nil, err
 	}
-	if _, id := backupAddress(address).split(); id == found[0].ID {
-		wanted = id
+	if isNamed {
+		wanted = found[0].ID
 	}
 
 	var all []openedArchive
+	hasPlain := false
 	for _, one := range found {
 		keys, err := keysOf(ctx, one.ID)
 		if err != nil {
@@ -131,10 +154,18 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 				continue
 			}
 		}
-		all = append(all, opened)
+		all, hasPlain = append(all, opened), hasPlain || keys == nil
+	}
+	if a.recoveryKey != "" && hasPlain {
+		fmt.Fprintln(warnings, unprovenArchive)
 	}
 
-	if wanted != "" && !slices.ContainsFunc(found, func(one archive.Cluster) bool { return one.ID == wanted }) {
+	switch {
+	case wanted == "" && a.recoveryKey != "":
+		return all, fmt.Errorf("%s has no hourly copy that names a cluster, so `parterre setup --restore` would fail: run "+
+			"`sudo parterre backup send` on a node's host. To check only a cluster's archive, give its id %s",
+			address, inThePath)
+	case wanted != "" && !slices.ContainsFunc(found, func(one archive.Cluster) bool { return one.ID == wanted }):
 		return all, fmt.Errorf("%s has no archive of this installation's cluster %s", address, wanted)
 	}
 	return all, nil
@@ -144,14 +175,20 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 type keysByCluster func(ctx context.Context, id string) (*disk.Keys, error)
 
 // expectations returns the id of the cluster that a store must have, or "" if that is unknown, and the keys.
-func (a *archiveAccess) expectations(ctx context.Context, store archive.Store) (string, keysByCluster, error) {
+func (a *archiveAccess) expectations(
+	ctx context.Context, warnings io.Writer, store archive.Store, found []archive.Cluster, isNamed bool,
+) (string, keysByCluster, error) {
 	if a.recoveryKey != "" {
-		newest, err := a.openNewestCopy(ctx, store)
+		newest, err := a.openNewestCopy(ctx, warnings, store, isNamed)
 		if err != nil {
 			return "", nil, err
 		}
-		if newest.content == nil {
+		if isNamed || newest.content == nil || newest.content.Cluster == "" {
 			return "", newest.keysOf, nil
+		}
+
+		if _, err := newest.namedCluster(ctx, io.Discard, found, inThePath); err != nil {
+			fmt.Fprintf(warnings, "warning: a restore would refuse this address: %v\n", err)
 		}
 		return newest.content.Cluster, newest.keysOf, nil
 	}
@@ -164,8 +201,11 @@ func (a *archiveAccess) expectations(ctx context.Context, store archive.Store) (
 	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, err
 }
 
-// openNewestCopy opens the newest copy that names a cluster, among the newest copies of each host.
-func (a *archiveAccess) openNewestCopy(ctx context.Context, store archive.Store) (*openedCopy, error) {
+// openNewestCopy opens the newest copy that names a cluster, among the newest copies of each host. If the operator has
+// named the cluster, a copy that cannot be read counts as no copy.
+func (a *archiveAccess) openNewestCopy(
+	ctx context.Context, warnings io.Writer, store archive.Store, isNamed bool,
+) (*openedCopy, error) {
 	text, err := typed.ReadFile(a.recoveryKey)
 	if err != nil {
 		return nil, wrong(recoveryKeyFlag, "%w", err)
@@ -174,8 +214,12 @@ func (a *archiveAccess) openNewestCopy(ctx context.Context, store archive.Store)
 	if err != nil {
 		return nil, wrong(recoveryKeyFlag, "%w", err)
 	}
+	given, err := a.keys()
+	if err != nil {
+		return nil, err
+	}
 
-	c := &openedCopy{serverCopy: serverCopy{place: offsite.Place{Store: store}}, key: key}
+	c := &openedCopy{serverCopy: serverCopy{place: offsite.Place{Store: store}}, key: key, givenKeys: given}
 	owner, err := c.place.Owner(ctx, key.Recipient())
 	if err != nil {
 		return nil, err
@@ -191,8 +235,15 @@ func (a *archiveAccess) openNewestCopy(ctx context.Context, store archive.Store)
 	}
 	for _, name := range newestOfEach(names, 1) {
 		content, err := c.place.Read(ctx, name, key, nil)
+		if err != nil && isNamed {
+			// An older copy is no substitute: it may be from before the encryption, and so admit a plain archive.
+			fmt.Fprintf(warnings, "warning: going on without the copy %s, which cannot be read: %v\n", name, err)
+			c.content = nil
+			return c, nil
+		}
 		if err != nil {
-			return nil, fmt.Errorf("the copy %s cannot be read: %w\nTry again. If it is damaged, delete it", name, err)
+			return nil, fmt.Errorf("the copy %s cannot be read: %w\nTry again. If it is damaged, give the cluster's id %s: "+
+				"`parterre backup list` without keys shows the ids", name, err, inThePath)
 		}
 
 		c.name, c.content = name, content

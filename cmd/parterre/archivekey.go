@@ -2,8 +2,10 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"crypto/hkdf"
 	"crypto/sha256"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/raftlog/archive"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -20,11 +23,6 @@ const (
 	archiveKeySetting    = "archive-key-file"
 	encryptionKeySetting = "encryption-key-file"
 )
-
-// encryptsArchive reports whether a node with these settings encrypts its archive.
-func encryptsArchive(node server.Settings) bool {
-	return node[archiveKeySetting] != "" || node[encryptionKeySetting] != ""
-}
 
 // archiveKeys returns the keys of the node's archive, or nil if that is plain.
 func (c *serveConfig) archiveKeys() (*disk.Keys, error) {
@@ -56,6 +54,21 @@ func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 	return disk.JoinKeys(all, recovery), nil
 }
 
+// checkKeysFit returns archive.ErrEncrypted or archive.ErrNotEncrypted unless keys, which may be nil, open what each
+// partition of a cluster has in a store.
+func checkKeysFit(
+	ctx context.Context, store archive.Store, about archive.Cluster, keys *disk.Keys,
+) (hasObjects bool, _ error) {
+	for n := range about.Partitions {
+		has, err := archive.CheckKeys(ctx, archive.Encrypted(store, keys), about.ID, uint32(n))
+		if err != nil {
+			return has, err
+		}
+		hasObjects = hasObjects || has
+	}
+	return hasObjects, nil
+}
+
 // checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
 func (c *serveConfig) checkArchiveKeyFile() error {
 	_, err := loadKeys(archiveKeySetting, c.ArchiveKeyFile)
@@ -70,8 +83,13 @@ func (c *serveConfig) plainArchiveWarning() string {
 	return server.PlainArchiveWarning
 }
 
-// archiveKeyComment begins the file of an archive's key that a setup has made.
-const archiveKeyComment = "# parterre setup derives this key from recovery.pub. It opens the archive.\n"
+// derivedKeyFile returns the content of the file of a key that a setup has made. Its checksum tells that key from a key
+// that an operator has put below the comment, also when the recovery key is gone.
+func derivedKeyFile(key string) string {
+	sum := sha256.Sum256([]byte(key))
+	return fmt.Sprintf("# parterre setup derives this key from recovery.pub. It opens the archive. Checksum: %x\n%s\n",
+		sum[:4], key)
+}
 
 // deriveArchiveKey returns the content of the archive's key file for an installation. Every host has the recovery key's
 // public half, and keeps it secret. So all hosts arrive at the same key, and no key must travel to a running host.
@@ -81,7 +99,7 @@ func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return archiveKeyComment + formatIdentity(secret) + "\n", nil
+	return derivedKeyFile(formatIdentity(secret)), nil
 }
 
 // formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
@@ -121,10 +139,15 @@ func formatIdentity(secret []byte) string {
 func hasOwnArchiveKey(node server.Settings) bool {
 	file := node[archiveKeySetting]
 	if file != server.ArchiveKey {
-		return encryptsArchive(node)
+		return node.EncryptsArchive()
 	}
 
 	text, err := os.ReadFile(file)
-	key, isDerived := strings.CutPrefix(string(text), archiveKeyComment)
-	return err == nil && (!isDerived || len(strings.Fields(key)) > 1)
+	return err == nil && !isDerivedKeyFile(string(text))
+}
+
+// isDerivedKeyFile reports whether a key file is as a setup has written it, except for white space.
+func isDerivedKeyFile(text string) bool {
+	words := strings.Fields(text)
+	return len(words) > 0 && slices.Equal(words, strings.Fields(derivedKeyFile(words[len(words)-1])))
 }

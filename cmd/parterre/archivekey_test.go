@@ -13,6 +13,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/raftlog/archive"
@@ -51,8 +52,21 @@ func TestTheArchivesKeyFollowsFromTheRecoveryKey(t *testing.T) {
 	mustSucceed(t, err)
 
 	const want = "AGE-SECRET-KEY-1DQ54TFHUVVPAH859C8LGLH5CYE860A4D472DJ86AK843WE3MUK4QJLMCMM"
-	if derived != archiveKeyComment+want+"\n" {
+	if !strings.HasSuffix(derived, "\n"+want+"\n") {
 		t.Errorf("the key file is %q", derived)
+	}
+
+	for text, isDerived := range map[string]bool{
+		derived: true,
+		strings.ReplaceAll(derived, "\n", "\r\n"):            true,
+		strings.Replace(derived, want, recovery.String(), 1): false,
+		derived + recovery.String():                          false,
+		want:                                                 false,
+		"":                                                   false,
+	} {
+		if isDerivedKeyFile(text) != isDerived {
+			t.Errorf("%q: want %t", text, isDerived)
+		}
 	}
 }
 
@@ -231,8 +245,110 @@ func TestVerifyingFailsIfTheCopysClusterIsMissingOrPlain(t *testing.T) {
 	verify(p.recoveryFile, "no archive of this installation's cluster "+idOf("a"))
 	p.add("a", nil, 5)
 	verify(p.recoveryFile, "an object is not encrypted")
+	p.add("c", p.own, 9)
+	verify(p.recoveryFile, "a restore would refuse this address")
 
 	_, otherKey := newKeyFile(t)
 	mustSucceed(t, p.Claim(t.Context(), p.recovery.Recipient()))
 	verify(otherKey, "--recovery-key-file: this recovery key is not that of the backups")
+}
+
+// wantBackup runs `parterre backup`, and checks its exit code and a part of its output.
+func wantBackup(t *testing.T, wantCode int, want string, args ...string) {
+	t.Helper()
+	if code, text := backup(t, args...); code != wantCode || !strings.Contains(text, want) {
+		t.Errorf("%v: want %d and %q, got exit code %d:\n%s", args, wantCode, want, code, text)
+	}
+}
+
+func TestBackupCommandsAgreeWithARestoreAboutKeys(t *testing.T) {
+	p := startProcesses(t, "--partitions", "2")
+	p.openDrill(t)
+	p.sellOrders(t, 0, 2)
+	about, err := cluster.ArchivedCluster(p.Nodes[0].Dir, "")
+	mustSucceed(t, err)
+
+	create := func(t *testing.T, to *backupPlace, keyFile string, wantCode int, want string) {
+		t.Helper()
+		wantBackup(t, wantCode, want,
+			"create", "--archive", to.address, "--data", p.Nodes[0].Dir, "--archive-key-file", keyFile)
+	}
+	verify := func(t *testing.T, at *backupPlace, wantCode int, want string, more ...string) {
+		t.Helper()
+		args := []string{"verify", "--archive", at.address, "--recovery-key-file", at.recoveryFile}
+		wantBackup(t, wantCode, want, append(args, more...)...)
+	}
+	sendCopy := func(t *testing.T, to *backupPlace, settings map[string]string) offsite.Name {
+		name := offsite.Name{Node: "n1", At: copySentAt}
+		content := &offsite.Copy{About: offsite.About{Cluster: about.ID, Settings: settings}}
+		mustSucceed(t, to.Send(t.Context(), name, to.recovery.Recipient(), content, ""))
+		return name
+	}
+	_, ownKey := newKeyFile(t)
+
+	t.Run("create mixes no keys", func(t *testing.T) {
+		encrypted, plain := newBackupPlace(t), newBackupPlace(t)
+		create(t, encrypted, ownKey, cli.ExitOK, "is saved")
+		create(t, encrypted, "", cli.ExitFailure, "its key was not given")
+		create(t, encrypted, encrypted.recoveryFile, cli.ExitFailure, "its key was not given")
+		create(t, encrypted, ownKey, cli.ExitOK, "is saved")
+		create(t, plain, "", cli.ExitOK, "is saved")
+		create(t, plain, ownKey, cli.ExitFailure, "no restore reads both kinds")
+
+		successor := archive.Cluster{ID: idOf("b"), Partitions: 2, Origin: []byte(`{"cluster":"` + about.ID + `"}`)}
+		if (&backupConfig{}).checkMayAdd(t.Context(), encrypted, successor, nil) == nil {
+			t.Error("a plain backup may stand beside its ancestor's encrypted archive")
+		}
+	})
+
+	t.Run("verify needs a copy, or the cluster's id", func(t *testing.T) {
+		place := newBackupPlace(t)
+		create(t, place, place.recoveryFile, cli.ExitOK, "is saved")
+		verify(t, place, cli.ExitFailure, "no hourly copy")
+		verify(t, place, cli.ExitOK, about.ID, "--archive", place.address+"/"+about.ID)
+	})
+
+	t.Run("verify warns of a plain archive, and checks its description", func(t *testing.T) {
+		place := newBackupPlace(t)
+		create(t, place, "", cli.ExitOK, "is saved")
+		sendCopy(t, place, nil)
+		verify(t, place, cli.ExitOK, unprovenArchive)
+
+		halved := about
+		halved.Partitions = 1
+		mustSucceed(t, archive.PutCluster(t.Context(), place, halved))
+		verify(t, place, cli.ExitFailure, "description of its cluster is invalid")
+		wantBackup(t, cli.ExitFailure, "description of its cluster is invalid", "verify", "--archive", place.address)
+	})
+
+	t.Run("a damaged copy blocks no restore of a named cluster", func(t *testing.T) {
+		for _, isPlain := range []bool{false, true} {
+			place := newBackupPlace(t)
+			keyFile, wantCode, want := place.recoveryFile, cli.ExitOK, "going on without the copy"
+			if isPlain {
+				keyFile, wantCode, want = "", cli.ExitFailure, "an object is not encrypted"
+			}
+			create(t, place, keyFile, cli.ExitOK, "is saved")
+			mustSucceed(t, place.Put(t.Context(), sendCopy(t, place, nil).String(), strings.NewReader("damaged")))
+
+			verify(t, place, cli.ExitFailure, "give the cluster's id")
+			_, text := parterre(t, wantCode, "",
+				"restore", "--from", place.address+"/"+about.ID, "--recovery-key-file", place.recoveryFile)
+			if !strings.Contains(text, want) {
+				t.Errorf("want %q, got:\n%s", want, text)
+			}
+		}
+	})
+
+	t.Run("other keys count beside the recovery key", func(t *testing.T) {
+		place := newBackupPlace(t)
+		create(t, place, ownKey, cli.ExitOK, "is saved")
+		sendCopy(t, place, nil)
+		verify(t, place, cli.ExitFailure, "none of the given keys opens")
+		for _, flag := range []string{"--archive-key-file", "--encryption-key-file"} {
+			verify(t, place, cli.ExitOK, about.ID, flag, ownKey)
+			parterre(t, cli.ExitOK, "",
+				"restore", "--from", place.address, "--recovery-key-file", place.recoveryFile, flag, ownKey)
+		}
+	})
 }

@@ -103,11 +103,15 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	to = archive.Encrypted(to, archiveKeys)
 	about, err := cluster.ArchivedCluster(c.data, cli.Version())
 	if err != nil {
 		return err
 	}
+	if err := c.checkMayAdd(ctx, to, about, archiveKeys); err != nil {
+		return err
+	}
+
+	to = archive.Encrypted(to, archiveKeys)
 	snapshots := func(ctx context.Context, api *client.Client) error { return c.snapshots(ctx, api, keys) }
 	if err := c.run(ctx, snapshots); err != nil {
 		return err
@@ -127,6 +131,30 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "cluster %s is saved\n", about.ID)
+	return err
+}
+
+// checkMayAdd returns an error unless the keys fit what a store has of the cluster. Like a node, it also begins no
+// plain archive beside an ancestor's encrypted archive.
+func (c *backupConfig) checkMayAdd(
+	ctx context.Context, to archive.Store, about archive.Cluster, keys *disk.Keys,
+) error {
+	hasBegun, err := checkKeysFit(ctx, to, about, keys)
+	for _, id := range about.Ancestors() {
+		if err == nil && !hasBegun && keys == nil {
+			_, err = archive.CheckKeys(ctx, to, id, 0)
+		}
+	}
+
+	// These errors wrap nothing, since the advice for readers of an archive would be wrong here.
+	switch {
+	case errors.Is(err, archive.ErrEncrypted):
+		return fmt.Errorf("%s has an encrypted archive of this cluster or an ancestor, and its key was not given: name "+
+			"that key with --%s, or name another location", c.archive, archiveKeySetting)
+	case errors.Is(err, archive.ErrNotEncrypted):
+		return fmt.Errorf("%s has an archive of this cluster that is not encrypted, and no restore reads both kinds "+
+			"together: name another location", c.archive)
+	}
 	return err
 }
 
@@ -285,7 +313,8 @@ func (c *backupConfig) verify(ctx context.Context, out io.Writer) error {
 	found, err := c.find(ctx)
 	errs := []error{err}
 	for _, one := range found {
-		if err := c.verifyCluster(ctx, out, one.store, one.Cluster, at); err != nil {
+		err := errors.Join(cluster.CheckArchived(one.Cluster), c.verifyCluster(ctx, out, one.store, one.Cluster, at))
+		if err != nil {
 			errs = append(errs, fmt.Errorf("cluster %s: %w", one.ID, err))
 		}
 	}

@@ -13,9 +13,11 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/nodes"
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/raftlog/archive"
 )
 
 func backup(t *testing.T, args ...string) (code int, text string) {
@@ -102,24 +104,24 @@ func wantTwoClusters(t *testing.T, dir string) {
 	if err != nil || len(found) != 1 {
 		t.Fatal(found, err)
 	}
-	about, err := os.ReadFile(found[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	first, second := filepath.Dir(found[0]), filepath.Join(dir, "second")
-	if err := os.CopyFS(second, os.DirFS(first)); err != nil {
-		t.Fatal(err)
-	}
-	renamed := strings.ReplaceAll(string(about), filepath.Base(first), "second")
-	writeFile(t, filepath.Join(second, "cluster.json"), renamed)
+
+	restored := filepath.Join(t.TempDir(), "restored")
+	parterre(t, cli.ExitOK, "", "restore", "--from", "file://"+dir, "--node", "n1", "--data", restored)
+	about, err := cluster.ArchivedCluster(restored, "")
+	mustSucceed(t, err)
+	store, err := archive.Open("file://" + dir)
+	mustSucceed(t, err)
+
+	first, second := filepath.Dir(found[0]), about.ID
+	mustSucceed(t, os.CopyFS(filepath.Join(dir, second), os.DirFS(first)), archive.PutCluster(t.Context(), store, about))
 	for _, args := range [][]string{{"list"}, {"verify"}} {
 		code, text := backup(t, append(args, "--archive", "file://"+dir)...)
-		if code != cli.ExitOK || !strings.Contains(text, filepath.Base(first)) || !strings.Contains(text, "second") {
+		if code != cli.ExitOK || !strings.Contains(text, filepath.Base(first)) || !strings.Contains(text, second) {
 			t.Errorf("%v: exit code %d\n%s", args, code, text)
 		}
 	}
 	_, text := parterre(t, cli.ExitFailure, "", "restore", "--from", "file://"+dir)
-	if !strings.Contains(text, "/second up to 20") {
+	if !strings.Contains(text, "/"+second+" up to 20") {
 		t.Errorf("which clusters there are is not told: %s", text)
 	}
 }

@@ -94,7 +94,9 @@ func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 
 	c.access.encryptionKeys = c.encryptionKeys
 	c.access.defaultToOwnKeys(f, c.from)
-	c.encryptionKeys = c.access.encryptionKeys
+	if !f.Changed(encryptionKeySetting) {
+		c.encryptionKeys = cmp.Or(c.encryptionKeys, settingsOfNodeAt(c.from)[encryptionKeySetting])
+	}
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/raftlog/archive"
 	"github.com/parterre/parterre/raftlog/disk"
@@ -48,10 +49,11 @@ func (c *serverCopy) copiedKeys() (all []*disk.Keys, _ error) {
 }
 
 // openedCopy is a copy that the recovery key has opened. The credentials of its address cannot make one, so a restore
-// believes the copy, and not the archive beside it. The content is nil if the address has no copy.
+// believes the copy, and not the archive beside it. The content is nil if no copy could be read.
 type openedCopy struct {
 	serverCopy
-	key *age.X25519Identity
+	key       *age.X25519Identity
+	givenKeys *disk.Keys // the keys that the operator has named beside the recovery key; nil = none
 }
 
 // keysOf returns the keys of a cluster's archive. It returns nil only if that archive is plain, and the copy agrees.
@@ -61,14 +63,18 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 		return nil, err
 	}
 	ofRecovery, err := disk.ParseKeys([]byte(derived + c.key.String()))
-	if err != nil || c.content == nil {
-		return ofRecovery, err
+	if err != nil {
+		return nil, err
+	}
+	keys := disk.JoinKeys([]*disk.Keys{ofRecovery, c.givenKeys})
+	if c.content == nil {
+		return keys, nil
 	}
 
 	// The recovery key has opened the archive since release 1.1.0, so a copy with a damaged key file does not matter then.
 	copied, _ := c.copiedKeys()
-	keys := disk.JoinKeys(append(copied, ofRecovery))
-	if encryptsArchive(c.content.Settings) {
+	keys = disk.JoinKeys(append(copied, keys))
+	if server.Settings(c.content.Settings).EncryptsArchive() {
 		return keys, nil
 	}
 

@@ -184,7 +184,7 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if encrypts && former.isSet() && !former.isSameAs(s.backup) && !encryptsArchive(s.node) {
+	if encrypts && former.isSet() && !former.isSameAs(s.backup) && !s.node.EncryptsArchive() {
 		s.leftPlainArchive = former
 	}
 	if err := s.useArchive(ctx, s.backup, encrypts); err != nil {
@@ -274,7 +274,7 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 		}
 	}
 	address := backupAddress(s.node["archive"])
-	if address.isSet() && !encryptsArchive(s.node) {
+	if address.isSet() && !s.node.EncryptsArchive() {
 		fmt.Fprintf(s.out, "Warning: %s.\n", server.PlainArchiveWarning)
 	}
 	if err := printRecoveryKey(s.out); err != nil || !address.isSet() || !server.Exists(server.RecoveryRecipient) {

@@ -247,7 +247,13 @@ func (r *restoring) readArchive(ctx context.Context) error {
 	began := time.Now()
 	quietTime := quietTimeOf(r.content.Settings)
 	fmt.Fprintf(r.out, "Reading the archive, and watching it for %s.\n", quietTime)
-	if err := r.rebuild(ctx, former.ID); err != nil {
+	err = r.rebuild(ctx, former.ID)
+	if errors.Is(err, archive.ErrNotEncrypted) {
+		return fmt.Errorf("the archive cannot be read: %w\nThe copy %s says that the node encrypts, so a stranger may have "+
+			"written this archive. If you have given the node a key but no new address, name a copy from before that "+
+			"change with --copy", err, r.name)
+	}
+	if err != nil {
 		return fmt.Errorf("the archive cannot be read: %w\n`parterre backup verify` says more", err)
 	}
 	if there := r.remains.Answering(ctx); len(there) > 0 {

@@ -82,16 +82,28 @@ func TestASetupFailsUntilACopyHasTheArchivesKey(t *testing.T) {
 		h.Run("journalctl -u parterre | grep 'archive is not encrypted'")
 		h.Await("(parterre status || true) | grep '^note: n1: backup: the archive is not encrypted'")
 
+		// A key by hand encrypts no archive in place.
+		h.Run(`age-keygen -o /etc/parterre/own.key; chown parterre /etc/parterre/own.key
+			echo 'archive-key-file: /etc/parterre/own.key' >>/etc/parterre/parterre.yaml`)
+		refuses(t, h, "--backup /mnt/plain", "not encrypted, and this node encrypts")
+		h.Fails("parterre setup", "would not open the archive", "an object is not encrypted")
+		h.Run("sed -i '/^archive-key-file:/d' /etc/parterre/parterre.yaml")
+
 		h.Fails("parterre setup --backup /mnt/backup", "no copy was sent", "unfinished")
 		h.Run("rm /mnt/backup/server/n1")
-		hasPrinted(t, h.Run("parterre setup --backup /mnt/backup"), "opened with the recovery key")
+		hasPrinted(t, h.Run("parterre setup --backup /mnt/backup"), "opened with the recovery key. Its key opens")
 		h.Run(`parterre backup create --archive file:///mnt/backup; parterre backup verify
 			[ -z "$(grep -rL ^age-encryption /mnt/backup/*/0)" ]`)
 		refuses(t, h, "--backup /mnt/plain", "not encrypted, and this node encrypts")
 
+		// An address that was set by hand has no owner's mark. A new recovery key would not open its archive.
+		h.Run("cp /etc/parterre/archive.key stolen.key; rm -r /etc/parterre/recovery.* /mnt/backup/server")
+		refuses(t, h, "--backup /mnt/backup", "the key from this setup would not open")
+
 		// A new recovery key brings a new key for the archive, so a stolen disk opens nothing at the new address.
-		h.Run(`cp /etc/parterre/archive.key stolen.key; rm /etc/parterre/recovery.*; install -d -o parterre /mnt/next
-			parterre setup --backup /mnt/next; parterre backup verify`)
+		hasPrinted(t, h.Run("install -d -o parterre /mnt/next; parterre setup --backup /mnt/next"), "former key is kept")
+		h.Run(`parterre backup verify
+			parterre backup verify --archive file:///mnt/backup --archive-key-file /etc/parterre/archive.key.until-*`)
 		h.Fails("parterre backup verify --archive-key-file stolen.key", "none of the given keys opens")
 	})
 }

@@ -48,6 +48,11 @@ const BackupUsage = "`address` that keeps the backups off this machine: s3://buc
 const PlainArchiveWarning = "the archive is not encrypted, so anybody who can read it can forge links, tokens and " +
 	`invitations: follow "Encrypt an existing archive" on the manual's page "Encrypt the data"`
 
+// EncryptsArchive reports whether a node with these settings encrypts its archive.
+func (s Settings) EncryptsArchive() bool {
+	return s["archive-key-file"] != "" || s["encryption-key-file"] != ""
+}
+
 // ErrReplaced says that another server has taken this server's place.
 var ErrReplaced = errors.New("a restore has replaced this server, and both would sell the same seats: see " +
 	`"If a former server comes back" on the manual's page "Restore a cluster"`)

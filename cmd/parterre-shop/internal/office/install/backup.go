@@ -35,8 +35,7 @@ func (s *Setup) finishBackup(ctx context.Context, isPrepared bool) error {
 	if s.Backup == "" && s.node["archive"] == "" {
 		fmt.Fprintln(s.Out, "No backup leaves this server yet. Before you sell, run: sudo parterre setup --backup ADDRESS")
 	}
-	isPlain := s.node["archive-key-file"] == "" && s.node["encryption-key-file"] == ""
-	if s.Backup == "" && s.node["archive"] != "" && s.node["archive"] != lastcopy.Declined && isPlain {
+	if s.Backup == "" && s.node["archive"] != "" && s.node["archive"] != lastcopy.Declined && !s.node.EncryptsArchive() {
 		fmt.Fprintf(s.Out, "Warning: %s.\n", server.PlainArchiveWarning)
 	}
 	if !isPrepared {
