@@ -229,17 +229,26 @@ func TestALatePaymentAloneMayHaveUnguardedPlacesAboveARoomsLimit(t *testing.T) {
 	p.expect(p.latePayment(1), seatmap.CodeOK)
 }
 
-func TestARoomsLimitBindsThePresalesHoldsAfterTheRelease(t *testing.T) {
+func TestARoomsLimitBindsAPileOfHoldsAfterTheRelease(t *testing.T) {
 	p := newGuardedPhases(t)
 	p.put("fans", withoutQueue, limitedTo(2))
 	p.lapsed(holdFrom("fans", 1, noPass, "A-1", "A-2"))
-	p.lapsed(holdFrom("fans", 2, noPass, "A-3", "A-4"))
-	p.allot(seatmap.AllotmentPatch{Name: "fans", Set: seatmap.SetReleases, ReleasesMillis: p.nowMillis})
-	p.lapsed(holdFrom("open", 3, noPass, "A-5", "A-6"))
+	p.expect(holdFrom("fans", 2, noPass, "A-3", "A-4"), seatmap.CodeOK)
+	backdated := seatmap.AllotmentPatch{Name: "fans", Set: seatmap.SetReleases, ReleasesMillis: p.nowMillis - 4*halfAnHour}
+	p.allot(backdated)
+	p.lapsed(p.extension(2, noPass))
 
 	p.expect(p.latePayment(1), seatmap.CodeOK)
 	p.expect(p.latePayment(2), seatmap.CodeBuyerLimit)
-	p.expect(p.latePayment(3), seatmap.CodeOK) // that hold is of the general sale
+}
+
+func TestOneHoldOfTheGeneralSaleIsFreeOfAnEndedPresalesLimit(t *testing.T) {
+	p := newGuardedPhases(t)
+	p.put("fans", withoutQueue, limitedTo(2))
+	p.allot(seatmap.AllotmentPatch{Name: "fans", Set: seatmap.SetReleases, ReleasesMillis: p.nowMillis})
+	p.lapsed(holdFrom("open", 1, noPass, "A-1", "A-2", "A-3"))
+
+	p.expect(p.latePayment(1), seatmap.CodeOK)
 }
 
 func TestAPartnersLatePaymentNeedsABuyerIfANewHoldWould(t *testing.T) {

@@ -96,8 +96,8 @@ func (m *Map) pickPast(into *picks, number uint32) {
 
 // roomLimitOfRetake returns the limit that the waiting rooms set for the buyer of an expired hold; 0 = none.
 //
-// A hold does not know through which room it came. Alone, it has met one of the limits that guard its places, so the
-// highest must do. Together with other places, only the lowest keeps a buyer from paying a pile of expired holds.
+// A hold does not know through which room it came, or when. Alone, it has met one of the limits that guard its places,
+// so the highest must do. With other places, only the lowest keeps a buyer from paying a pile of expired holds.
 func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 	past := m.rosters.at(h.past)
 	lowest, highest := int32(math.MaxInt32), int32(0)
@@ -109,13 +109,7 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 		}
 		seen.add(in)
 
-		name := m.allotmentName(in)
-		state := m.AllotmentState(now, name)
-		if state.Released && m.wasHeldBeforeRelease(h, in) { // or a fan could wait with the pile until the presale ends
-			state.Released = false
-		}
-
-		rules := m.terms.Rooms.RulesOf(now, name, state)
+		rules := m.roomRules(now, m.allotmentName(in))
 		lowest = min(lowest, rules.LowestLimit)
 		highest = max(highest, rules.HighestLimit)
 	}
@@ -152,9 +146,8 @@ func (m *Map) allotmentName(in uint8) string {
 	return m.allotments.list[in].Name
 }
 
-// wasHeldBeforeRelease reports whether an expired hold has ended too early to have been made after an allotment's release.
-func (m *Map) wasHeldBeforeRelease(h *hold, in uint8) bool {
-	return h.endedMillis() < m.allotments.list[in].ReleasesMillis+int64(m.config.HoldTTLSeconds)*1000
+func (m *Map) roomRules(now int64, allotment string) RoomRules {
+	return m.terms.Rooms.RulesOf(now, allotment, m.AllotmentState(now, allotment))
 }
 
 // checkPartnersRetake refuses a partner's late payment unless the partner could hold the picked places anew. Otherwise
@@ -193,7 +186,7 @@ func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 		switch {
 		case !d.req.keyAllows(name):
 		case m.offSale(d, in) != "":
-		case m.terms.Rooms != nil && m.terms.Rooms.RulesOf(d.now, name, m.AllotmentState(d.now, name)).NeedsPass:
+		case m.terms.Rooms != nil && m.roomRules(d.now, name).NeedsPass:
 		default:
 			set.add(in)
 		}
