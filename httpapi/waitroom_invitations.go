@@ -144,8 +144,9 @@ func hasInvitationExpired(p *pass.Token, room *waitroom.Figures, nowMillis int64
 		lifeSeconds = int64(p.LifeSeconds) // an early invitation of release 1.0.0
 	}
 
-	// A room remembers only when it last began to call, so the life begins anew after a pause.
-	startMillis := max(p.IssuedMillis, room.Config.OpensMillis, room.CallingMillis)
+	// Until its first call a room may still be postponed, so the life counts from its present start.
+	beganMillis := cmp.Or(room.BeganMillis, room.CallingMillis)
+	startMillis := max(p.IssuedMillis, room.Config.OpensMillis, beganMillis)
 
-	return room.CallingMillis > 0 && nowMillis >= startMillis+lifeSeconds*1000
+	return beganMillis > 0 && nowMillis >= startMillis+lifeSeconds*1000
 }

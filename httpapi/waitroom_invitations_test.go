@@ -138,8 +138,7 @@ func TestAnInvitationWaitsForASaleThatOpensAfterItsRoom(t *testing.T) {
 	}
 }
 
-// A room remembers only when it last began to call, so it cannot tell a pause from a postponed sale.
-func TestAnEarlyInvitationsLifeBeginsAnewAfterAPause(t *testing.T) {
+func TestAPauseRevivesNoInvitation(t *testing.T) {
 	r := newInvitedRoom(t, 1)
 	invitation := r.invite(2, 3)
 	r.goTo(1, "selling")
@@ -149,11 +148,9 @@ func TestAnEarlyInvitationsLifeBeginsAnewAfterAPause(t *testing.T) {
 
 	r.ok(second(r.PauseRoom(r.ctx(), "opening")))
 	r.goTo(10, "paused")
-	r.ok(r.join(invitation))
+	r.refused(r.join(invitation), codeInvitationExpired)
 	r.ok(second(r.ResumeRoom(r.ctx(), "opening")))
 	r.goTo(11, "selling")
-	r.ok(r.join(invitation))
-	r.goTo(13, "selling")
 	r.refused(r.join(invitation), codeInvitationExpired)
 }
 

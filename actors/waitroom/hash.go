@@ -130,6 +130,9 @@ func (r *Room) hash(sum, settings uint64) uint64 {
 	if !r.buyers.isEmpty() { // keeps the hash of rooms from before feature.OneNumberEach
 		x = fold(fold(x, r.buyers.numbers.sum), r.buyers.repeated.sum)
 	}
+	if r.pace.beganMillis != 0 {
+		x = fold(x, uint64(r.pace.beganMillis))
+	}
 	return finish(fold(x, r.revision))
 }
 

@@ -27,6 +27,7 @@ const (
 // fall.
 func (r *Room) At(level uint8) {
 	r.sweepsBuyers = level >= feature.LastingLimits
+	r.notesFirstCall = level >= feature.FirstCall
 	r.takesSameMode = level >= feature.Desk
 	r.trustsPuts = level >= feature.WholeRoomSettings
 	switch calls := level >= feature.PresenceChecks; {
@@ -207,6 +208,9 @@ func (r *Room) callNextOf(lane uint8) {
 		r.addSession(s)
 	}
 	l.frontier = max(l.frontier, place+1)
+	if r.notesFirstCall && r.pace.beganMillis == 0 {
+		r.pace.beganMillis = r.pace.openedMillis
+	}
 	for l.calls.Count() > 0 && l.calls.At(l.calls.Head).to <= l.frontier {
 		r.popCall(lane)
 	}

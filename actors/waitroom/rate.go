@@ -8,8 +8,10 @@ type pace struct {
 	pressure uint32
 
 	openedMillis int64
-	calls        recent
-	freed        recent // places that sessions and expired calls gave back
+	// beganMillis is openedMillis as it was at the first call, since feature.FirstCall; 0 = nobody was called yet.
+	beganMillis int64
+	calls       recent
+	freed       recent // places that sessions and expired calls gave back
 }
 
 const (

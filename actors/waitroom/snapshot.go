@@ -50,6 +50,7 @@ const (
 	lotsVersion     = 5 // for a room with a limit for each address
 	phaseVersion    = 6 // for a room with a setting of feature.NamedRooms
 	noticeVersion   = 7 // for a room with a notice
+	beganVersion    = 8 // for a room that remembers its first call
 	snapshotEnd     = "END"
 
 	maxSessions = pages.Capacity
@@ -116,7 +117,10 @@ func (c snapshot) room(r *Room, hash *uint64) error {
 	if r.config.Notice != nil {
 		version = noticeVersion
 	}
-	coder.Number(c.Coder, "version", &version, noticeVersion)
+	if r.pace.beganMillis != 0 {
+		version = beganVersion
+	}
+	coder.Number(c.Coder, "version", &version, beganVersion)
 	r.presenceChecks = version >= presenceVersion
 	if version < snapshotVersion {
 		c.Fail("version")
@@ -144,7 +148,12 @@ func (c snapshot) room(r *Room, hash *uint64) error {
 		c.phase(&r.config)
 		c.Flag("lots", &hasLots)
 	}
-	if version >= noticeVersion {
+	hasNotice := version == noticeVersion || r.config.Notice != nil
+	if version >= beganVersion {
+		c.times("first call", &r.pace.beganMillis)
+		c.Flag("notice", &hasNotice)
+	}
+	if hasNotice {
 		c.notice(&r.config)
 	}
 	if hasLots {

@@ -49,6 +49,7 @@ type Figures struct {
 	Waiting       [MaxLanes]uint64 // visitors who were not called yet
 	Present       [MaxLanes]uint64 // waiting visitors who are present; estimated for those not asked yet
 	CallingMillis int64            // since when visitors are called without a pause; 0 = calling is suspended
+	BeganMillis   int64            // CallingMillis as it was at the first call; 0 = no call is on record
 	Inside        uint32
 	Called        uint32 // called visitors who have not entered, and still may
 	RatePerMinute uint32 // calls, measured over the recent past
@@ -95,7 +96,7 @@ func (r *Room) View() *View {
 		Revision: r.revision, Config: r.config, Phase: r.phase, Lanes: r.laneCount(),
 		Inside: r.inside, Called: r.called,
 		RatePerMinute: rate, Pressure: r.pressure(), Stock: r.sales.stock,
-		SeedHash: draw.SeedHash(&r.seed), Ring: r.ring,
+		SeedHash: draw.SeedHash(&r.seed), Ring: r.ring, BeganMillis: r.pace.beganMillis,
 	}
 	if !r.suspended {
 		f.CallingMillis = r.pace.openedMillis
