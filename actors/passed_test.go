@@ -189,3 +189,25 @@ func TestTheFieldsOfTheGuardsNeedTheirLevel(t *testing.T) {
 		}
 	}
 }
+
+// The stay then ends before the visitor has entered, which a snapshot must be able to store.
+func TestASplitEndsAStayThatBeganDuringThePause(t *testing.T) {
+	p := newGuardedPhases(t)
+	p.put("fans")
+	first := p.visit("fans")
+	p.expect(holdFrom("fans", 1, first, "A-1", "A-2"), seatmap.CodeOK)
+	p.operate("fans", waitroom.Request{Op: waitroom.OpLeave, Number: first.Number})
+
+	visitor := waitroom.Visitor{Buyer: first.Buyer}
+	visitor.Number = p.operate("fans", waitroom.Request{Op: waitroom.OpJoin, Count: 1}).First
+	p.operate("fans", waitroom.Request{Op: waitroom.OpPresent, Visitors: []waitroom.Visitor{visitor}})
+	p.setState(seatmap.SalePaused)
+	p.nowMillis += 5_000
+	in := p.operate("fans", waitroom.Request{Op: waitroom.OpEnter, Number: visitor.Number, Buyer: visitor.Buyer})
+	p.expect(p.split(1, 2, "friend", "A-2"), seatmap.CodeOK)
+
+	p.nowMillis += 5_000
+	p.setState(seatmap.SaleOn)
+	second := waitroom.Pass{Lane: first.Lane, Number: in.Number, Session: in.Session, Buyer: first.Buyer}
+	p.stopped(holdFrom("fans", 3, second, "A-3"), waitroom.CodePassEnded, "fans")
+}
