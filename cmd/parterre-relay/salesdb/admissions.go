@@ -99,7 +99,7 @@ func (c *Copier) mendLostMoves(ctx context.Context, event string, mend func(*row
 		listed := listedMoves(o)
 		lost := slices.DeleteFunc(copied[o.Order], func(m ticketMove) bool { return slices.ContainsFunc(listed, m.equals) })
 		delete(copied, o.Order)
-		if len(lost) == 0 {
+		if len(lost) == 0 || o.Truncated { // a truncated list lacks moves that the cluster still has
 			continue
 		}
 		since := slices.DeleteFunc(listed, func(m ticketMove) bool { return !m.at.After(lost[0].at) })

@@ -157,3 +157,20 @@ func (r *rows) nameEarlierTimes(o *client.Order, ended []*client.RemovedPlace) e
 	}
 	return nil
 }
+
+// withoutEarlierSales returns only the ended sales that are the last sales of their tickets. Earlier sales are numbered
+// from the oldest, so a truncated list does not tell their names.
+func withoutEarlierSales(o *client.Order, ended []*client.RemovedPlace) (last []*client.RemovedPlace) {
+	hasLater := map[string]bool{}
+	for i := range o.Places {
+		hasLater[o.Places[i].Ticket] = true
+	}
+
+	for _, left := range slices.Backward(ended) {
+		if !hasLater[left.Ticket] {
+			last = append(last, left)
+		}
+		hasLater[left.Ticket] = true
+	}
+	return last
+}

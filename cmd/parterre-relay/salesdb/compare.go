@@ -40,6 +40,7 @@ const (
 	changesLost       = "changes_lost"
 	revisionsReused   = "revisions_reused"
 	orderLost         = "order_lost"
+	orderNotCompared  = "order_not_compared"
 	orderUnclear      = "order_unclear"
 	saleLost          = "sale_lost"
 	endLost           = "end_lost"

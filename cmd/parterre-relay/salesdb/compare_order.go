@@ -105,6 +105,12 @@ func (c *comparison) compareOrder(o *copiedOrder, listed *client.Order) {
 	about := Difference{
 		Event: o.event, Order: o.order, Account: o.account, Buyer: o.buyer, Reference: o.reference, Currency: c.currency,
 	}
+	if listed != nil && listed.Truncated { // sales are matched by their position from the oldest
+		about.What = orderNotCompared
+		c.differences = append(c.differences, about)
+		return
+	}
+
 	var sales map[string][]listedSale
 	if listed != nil && (listed.Reference == o.reference || o.reference == "") {
 		sales = salesOf(listed)

@@ -89,8 +89,9 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 func (c *Copier) storeListed(ctx context.Context, event string, orders []*client.Order) error {
 	for _, o := range orders {
 		if o.Truncated && c.Log != nil {
-			c.Log.Warn("the cluster lists only the newest part of an order's history, so the database may lack its "+
-				"oldest ended tickets", "event", event, "order", o.Order)
+			c.Log.Warn("the cluster lists only the newest part of an order's history, so the database may lack "+
+				"earlier sales of its tickets, or show a ticket's former price or state; compare the order with the "+
+				"list of orders as CSV", "event", event, "order", o.Order)
 		}
 	}
 

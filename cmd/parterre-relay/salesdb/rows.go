@@ -350,6 +350,9 @@ func (r *rows) listed(o *client.Order) error {
 		r.noteMetadata(o.Event, o.Order, metadata{own: o.Metadata, tickets: o.TicketMetadata, stored: true})
 	}
 	ended := endedSales(o)
+	if o.Truncated {
+		ended = withoutEarlierSales(o, ended)
+	}
 	if err := r.nameEarlierTimes(o, ended); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -14,6 +15,10 @@ import (
 // EndedSeats returns the seats that an order must not get again: those that a ticket had at any time before it was
 // returned, exchanged, passed on or given a new code.
 func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
+	if err := checkHistory(o); err != nil {
+		return nil, err
+	}
+
 	ended := map[string]bool{}
 	for i, gone := range o.Removed {
 		if gone.Seat != "" && !livesOn(o, i) {
@@ -45,6 +50,16 @@ func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool
 	}
 
 	return ended, nil
+}
+
+// checkHistory refuses an order whose oldest records the cluster has left out. Those records may have ended a seat's
+// code, or name a split-off order whose tickets would otherwise be refunded.
+func checkHistory(o *client.Order) error {
+	if !o.Truncated {
+		return nil
+	}
+	return i18n.NewText("The order %s has changed so often that the shop cannot read its whole history. "+
+		"It can be changed only through the API.", o.Order).At("")
 }
 
 // livesOn reports whether the ticket that left an order's i-th removed place is still a valid ticket of that order.

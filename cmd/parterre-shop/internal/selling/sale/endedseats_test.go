@@ -1,9 +1,12 @@
 package sale_test
 
 import (
+	"bytes"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -108,5 +111,33 @@ func TestASeatThatEndsAfterThePlanIsRefused(t *testing.T) {
 	_, err := shop.Accept(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.Consent{})
 	if !errors.Is(err, sale.ErrEndedSeat) {
 		t.Errorf("the move gets %v", err)
+	}
+}
+
+func TestTheShopDecidesNothingByATruncatedHistory(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-1 A-1-2")
+	shop := f.NewShop(t, meddler(func(r *http.Request) *http.Response {
+		if r.Method != http.MethodGet || !strings.HasSuffix(r.URL.Path, "/orders/"+c.Now().Hold) {
+			return nil
+		}
+
+		answer, err := http.DefaultTransport.RoundTrip(r)
+		c.Must(err)
+		body, err := io.ReadAll(answer.Body)
+		c.Must(errors.Join(err, answer.Body.Close()))
+
+		body = bytes.Replace(body, []byte("{"), []byte(`{"truncated":true,`), 1)
+		answer.Body, answer.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+		return answer
+	}))
+
+	_, move := shop.Plan(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"))
+	_, refund := shop.Plan(t.Context(), c.Now(), refundOf(c.TicketFor("play", "A-1-1")))
+	_, seats := shop.EndedSeats(t.Context(), &client.Order{Event: "play", Order: c.Now().Hold, Truncated: true})
+	for name, err := range map[string]error{"move": move, "refund": refund, "ended seats": seats} {
+		if err == nil || !strings.Contains(err.Error(), "cannot read its whole history") {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }

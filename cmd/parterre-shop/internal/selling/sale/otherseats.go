@@ -206,7 +206,9 @@ func (m seatMove) order() Part { return m.Part }
 func (m seatMove) isMadeIn(o *client.Order) bool {
 	wanted := slices.Collect(maps.Values(m.Seats))
 	for i, gone := range o.Removed {
-		if i >= m.Removed && gone.Why != WhyChanged && slices.Contains(wanted, gone.Seat) {
+		// Positions shift in a truncated list. The plan has made sure that no wanted seat had ended before.
+		isNew := i >= m.Removed || o.Truncated
+		if isNew && gone.Why != WhyChanged && slices.Contains(wanted, gone.Seat) {
 			return true
 		}
 	}

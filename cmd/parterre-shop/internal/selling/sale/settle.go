@@ -195,6 +195,9 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 		if next == first && p.SoldAt == 0 && !p.hasOrdered(o) {
 			return nil, nil
 		}
+		if err := checkHistory(o); err != nil {
+			return nil, err
+		}
 		if next == first && o.Reference == p.ID && o.Buyer != p.ID {
 			name = o.Buyer
 		}
