@@ -119,3 +119,38 @@ func checkCrowdedEntry(t *testing.T, leader, follower *replica, c command.Comman
 		t.Errorf("the next entry has no room: %+v", again)
 	}
 }
+
+// A follower builds short answers, but needs the total of a replayed part to decide the other parts.
+func TestAFollowerTotalsAllPlacesOfAReplayedPart(t *testing.T) {
+	leader, follower := newReplica(t), newReplica(t)
+	large, small := hold("tour:a", 1), hold("tour:b", 2, "A-1")
+	large.Request.Add = floor(tooLong + 1)
+
+	jointly := func(total int64, parts ...command.Command) command.Command {
+		c := aboutTogether(3, seatmap.OpConfirm, seatmap.ID{})
+		c.Parts, c.Request.CallerKey = parts, false
+		c.Request.WithBoxOffice().ExpectedTotal = seatmap.AmountOf(total)
+		return c
+	}
+
+	var totals [2]int64
+	for _, r := range []*replica{leader, follower} {
+		r.Raise(feature.FinalRefusals - 1) // from that level on, a key that has bought one part buys no other
+		r.open(12, "tour:a", "tour:b")
+		large.Request.BoxOffice = &seatmap.BoxOfficeRequest{Override: true}
+		totals[0] = r.do(large, seatmap.CodeOK).Total
+		totals[1] = r.do(small, seatmap.CodeOK).Total
+		r.do(jointly(totals[0], confirm("tour:a", 3, 1)), seatmap.CodeOK)
+	}
+
+	both := jointly(totals[0]+totals[1], confirm("tour:a", 3, 1), confirm("tour:b", 3, 2))
+	result := leader.apply(both)[0]
+	if len(result.Parts) != 2 || !result.Parts[0].Answer.Replayed || result.Parts[1].Answer.Replayed {
+		t.Fatalf("the leader answers %v with %d parts", result.Answer.Code, len(result.Parts))
+	}
+
+	err := follower.try([]command.Command{both}, nil)
+	if err != nil || follower.Hash() != leader.Hash() {
+		t.Errorf("the follower has decided otherwise; error: %v", err)
+	}
+}

@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/actors"
@@ -130,4 +132,58 @@ func TestACallerThatLeavesTakesAnAnswerThatHasArrivedOrLeavesTheBatchAlone(t *te
 		t.Errorf("without an answer: %+v, %+v", m.attempts, m.Commands[0].Request)
 	}
 	m.batch.Done(&m.batch) // the late answer must not block its group
+}
+
+func TestOnlyASingleDroppedWriteIsSentAgain(t *testing.T) {
+	m := holds(1)
+	m.Results[0].Dropped = true
+	err := answerWith(m, seatmap.Answer{})
+	if err == nil || !m.classify(err) || m.first != 0 {
+		t.Fatalf("a single write gets no further attempt: %v", err)
+	}
+
+	m.Results[0].Dropped = false
+	err = answerWith(m, seatmap.Answer{Replayed: true})
+	m.reportDropped()
+	if err != nil || m.Errs[0] != nil || m.Results[0].Answer.Replayed {
+		t.Errorf("the second attempt: %v, %v, replayed: %t", err, m.Errs, m.Results[0].Answer.Replayed)
+	}
+
+	m = holds(2)
+	m.Results[0].Dropped = true
+	err = answerWith(m, seatmap.Answer{}, seatmap.Answer{})
+	m.reportDropped()
+	if err != nil || !errors.Is(m.Errs[0], ErrAnswerDropped) || m.Errs[1] != nil {
+		t.Errorf("one of two writes: %v, %v", err, m.Errs)
+	}
+}
+
+func TestResultsThatWaitForAnotherAttemptShareTheNodesRoom(t *testing.T) {
+	// Each Many has a decided command, whose result takes over half of the room, and an undecided command.
+	large := seatmap.Answer{Metadata: strings.Repeat("m", command.MaxResultsBytes/2+1)}
+	first, second := holds(2), holds(2)
+	node := first.node
+	for _, m := range []*Many{first, second} {
+		m.node, m.Done = node, func(*Many) {}
+		m.Results[0].Answer, m.first = large, 1
+	}
+
+	for range 2 {
+		if first.full() {
+			t.Fatal("one result fills the room, or is counted at each attempt")
+		}
+	}
+
+	over, cancel := context.WithCancel(t.Context())
+	cancel()
+	second.run(over, raftlog.ErrNotLeader)
+	second.finish()
+	if second.Errs[0] != nil || !errors.Is(second.Errs[1], ErrOverloaded) {
+		t.Errorf("the second Many ends with %v", second.Errs)
+	}
+
+	first.finish()
+	if left := node.waitingResults.Load(); left != 0 {
+		t.Errorf("%d bytes stay counted", left)
+	}
 }

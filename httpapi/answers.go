@@ -30,8 +30,16 @@ type answerShare struct {
 	ended bool
 }
 
-// keep counts the large answers of a batch that has ended, and drops the answers that find no room. A read then counts
-// as refused. A write was decided, so it must not.
+// droppedError returns the error of an operation whose large answer has found no room. A read counts as refused. A
+// write was decided, so it must not.
+func droppedError(op seatmap.Op) error {
+	if op.ReadOnly() {
+		return cluster.ErrOverloaded
+	}
+	return cluster.ErrAnswerDropped
+}
+
+// keep counts the large answers of a batch that has ended, and drops the answers that find no room.
 func (s *answerShare) keep(b *batch) {
 	m := &b.many
 	for i := range min(len(m.Commands), len(m.Results)) {
@@ -43,10 +51,8 @@ func (s *answerShare) keep(b *batch) {
 		case s.take(size):
 			b.answerBytes += size
 			continue
-		case m.Commands[i].Request.Op.ReadOnly():
-			m.Errs[i] = cluster.ErrOverloaded
 		default:
-			m.Errs[i] = cluster.ErrAnswerDropped
+			m.Errs[i] = droppedError(m.Commands[i].Request.Op)
 		}
 		m.Results[i] = command.Result{}
 	}
@@ -110,13 +116,10 @@ func (a *api) countGroupAnswer(r *request, result *command.Result) (release func
 // error if other answers have left no room.
 func (a *api) countEventAnswer(r *request, op seatmap.Op, result *command.Result) error {
 	r.answerBytes = int64(result.LargeBytes())
-	switch {
-	case r.answerBytes == 0 || a.countAnswer(r.answerBytes):
+	if r.answerBytes == 0 || a.countAnswer(r.answerBytes) {
 		return nil
-	case op.ReadOnly():
-		return cluster.ErrOverloaded
 	}
-	return cluster.ErrAnswerDropped
+	return droppedError(op)
 }
 
 func (a *api) releaseEventAnswer(r *request) {
@@ -128,7 +131,8 @@ func (a *api) releaseEventAnswer(r *request) {
 // pageShare counts a page of a list from its first bytes until it is sent.
 type pageShare struct {
 	answerShare
-	counted int // bytes of the page
+	counted    int // bytes of the page
+	beforeLast int // its size when it last asked to grow
 }
 
 // pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.
@@ -140,6 +144,7 @@ func (a *api) newPageShare() *pageShare {
 
 // mayGrow reports whether a page of this size may take another entry.
 func (s *pageShare) mayGrow(size int) bool {
+	s.beforeLast = size
 	if int64(size) > s.limit/answerShares {
 		return false
 	}
@@ -150,6 +155,23 @@ func (s *pageShare) mayGrow(size int) bool {
 	}
 	s.counted = size
 	return s.take(int64(grown))
+}
+
+// countPage counts the final size of a page. A page cannot end before its last entry, so the request is refused if that
+// entry is large, and other answers have left no room for it.
+func (a *api) countPage(r *request, s *pageShare, size int) {
+	if size < pageStepBytes {
+		return
+	}
+
+	s.mu.Lock()
+	all := s.node.Add(int64(size) - s.bytes)
+	s.bytes = int64(size)
+	s.mu.Unlock()
+
+	if size-s.beforeLast >= pageStepBytes && all > max(int64(size), s.limit) {
+		r.refuse(a.failed(cluster.ErrOverloaded, false, "a list failed"))
+	}
 }
 
 // encodeTruncation reports that an answer lacks a part of a list.

@@ -9,9 +9,13 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testlimits"
 )
 
 // field puts an event on sale whose only area has this name, and a category of the same name.
@@ -246,7 +250,7 @@ func TestABatchAboutTheLargestOrderNeverReportsAWriteAsRefused(t *testing.T) {
 
 			for i, err := range m.Errs {
 				switch answer := &m.Results[i].Answer; {
-				case err == nil && len(answer.Places)+len(answer.Cancelled) != seatmap.MaxOrderSize:
+				case err == nil && len(answer.Places)+len(answer.Cancelled) != 4_000:
 					t.Fatalf("node %d: result %d is incomplete: %v", node, i, answer.Code)
 				case err != nil && i%2 == 1 && m.Errs[0] == nil && !errors.Is(err, cluster.ErrOutcomeUnknown):
 					t.Fatalf("node %d: write %d: %v", node, i, err)
@@ -304,5 +308,67 @@ func TestATruncatedAnswerSaysSo(t *testing.T) {
 			!strings.Contains(string(truncated.Bytes), `"truncated":true`) {
 			t.Errorf("%s: %s and %s", name, whole.Bytes, truncated.Bytes)
 		}
+	}
+}
+
+func TestAPageWithOneLargeOrderNeedsRoomBesideTheOthers(t *testing.T) {
+	h := newHarness(t, 1)
+	h.orderAtItsLimit("tour:e")
+	others, all := &h.handler.api.answerBytes, h.handler.api.limits.AnswerBytes
+	awaitNoAnswers := func() {
+		poll.For(t, "no counted answers", func() bool { return others.Load() == 0 })
+	}
+
+	for _, path := range []string{"/v1/events/tour:e/orders?limit=1", "/v1/groups/tour/orders?limit=1"} {
+		awaitNoAnswers()
+		others.Add(all)
+		crowded := h.raw("GET", path, "")
+		others.Add(-all)
+
+		alone := h.raw("GET", path, "")
+		if crowded.status != 429 || alone.status != 200 {
+			t.Errorf("%s: %d beside other answers, and %d alone", path, crowded.status, alone.status)
+		}
+	}
+	awaitNoAnswers()
+}
+
+func TestTheCSVHasAllTicketsOfATruncatedOrder(t *testing.T) {
+	testlimits.Level.Store(uint32(feature.BoundedOrders - 1))
+	defer testlimits.Level.Store(0)
+	sequential := struct{ testing.TB }{t} // it lacks Parallel: the level counts for all clusters of this process
+	c := clustertest.Start(sequential, 1, clustertest.Alone())
+	poll.For(t, "the level before", func() bool { return c.Node(0).FeatureLevel().Level == feature.BoundedOrders-1 })
+	h := harnessOf(t, c, 1)
+
+	h.field("e", "F")
+	sold, err := h.Sell(h.ctx(), "e", client.SaleRequest{Selection: standing("F", 1_000), Reference: "paid"})
+	h.ok(err)
+	_, err = h.CancelTickets(h.ctx(), "e", sold.Order, []string{sold.Places[0].Ticket})
+	h.ok(err)
+
+	// The CSV has no line for a former price, so these records only push the cancelled ticket out of the answer.
+	id, err := seatmap.ParseID(sold.Order)
+	h.ok(err)
+	ask := func(request seatmap.Request) *seatmap.Answer {
+		result, err := c.Node(0).Submit(h.ctx(), &command.Command{Kind: command.KindEvent, Event: "e", Request: request})
+		h.ok(err)
+		return &result.Answer
+	}
+	places := ask(seatmap.Request{Op: seatmap.OpGetOrder, ID: id}).Places
+	for price := range int64(seatmap.MaxListedRecords/len(places) + 1) {
+		box := &seatmap.BoxOfficeRequest{MayPrice: true}
+		for _, place := range places {
+			box.Replace = append(box.Replace, seatmap.Replacement{Ticket: place.Ticket, Price: seatmap.AmountOf(price)})
+		}
+		ask(seatmap.Request{Op: seatmap.OpChangeOrder, ID: id, BoxOffice: box})
+	}
+
+	read := ask(seatmap.Request{Op: seatmap.OpGetOrder, ID: id})
+	file := string(h.raw("GET", "/v1/events/e/orders", "", "Accept: text/csv").body)
+	valid := strings.Count(file, ",confirmed,")
+	hasCancelled := strings.Contains(file, sold.Places[0].Ticket+",cancelled,")
+	if !read.Truncated() || valid != len(places) || !hasCancelled {
+		t.Errorf("truncated: %t; %d valid tickets; the cancelled one: %t", read.Truncated(), valid, hasCancelled)
 	}
 }

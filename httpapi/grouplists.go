@@ -46,6 +46,7 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 			}
 			w.TextOrNull("next", next)
 			w.EndObject()
+			a.countPage(r, share, len(w.Bytes))
 		})
 	}
 }

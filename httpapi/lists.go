@@ -64,6 +64,7 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 			w.TextOrNull("next", next)
 			w.Revision(f.Revision())
 			w.EndObject()
+			a.countPage(r, share, len(w.Bytes))
 		})
 	}
 }

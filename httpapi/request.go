@@ -100,7 +100,9 @@ func (r *request) answer(status int, encode func(*writer)) {
 	w := body.NewWriter(msgpack)
 	defer w.Free()
 	encode(w)
-	send(r.Context, status, mediaOf(msgpack), w.Bytes)
+	if r.problem == nil { // the answer may have turned out too large
+		send(r.Context, status, mediaOf(msgpack), w.Bytes)
+	}
 }
 
 // answerNothing sends 204.

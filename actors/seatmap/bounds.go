@@ -11,14 +11,14 @@ import (
 // An order's size is the number of its tickets plus the records of its history. A ticket that is cancelled, removed or
 // split off becomes one record, so the size stays the same. An order at a limit can therefore always lose its tickets.
 const (
-	// MaxOrderSize bounds the size that an order may have after a change.
-	MaxOrderSize = 4_000
+	// maxOrderSize bounds the size that an order may have after a change.
+	maxOrderSize = 4_000
 	// maxMovedOrderSize bounds the size after a move to another chart. It is higher, so that the owner of an order
 	// cannot prevent a move.
-	maxMovedOrderSize = 2 * MaxOrderSize
-	// MaxChanges bounds how often the places of a hold and of its order can change. Each change keeps a roster of the
+	maxMovedOrderSize = 2 * maxOrderSize
+	// maxChanges bounds how often the places of a hold and of its order can change. Each change keeps a roster of the
 	// former places, even if it adds no record to the history.
-	MaxChanges = 2_000
+	maxChanges = 2_000
 )
 
 const remedyNewOrder = "Split its tickets off into a new order, and change that order."
@@ -44,13 +44,13 @@ func (m *Map) checkGrowth(d *decision) Code {
 
 	h := m.holds.at(number)
 	switch {
-	case h.epoch >= MaxChanges:
+	case h.epoch >= maxChanges:
 		return m.refuseForGood(d, fmt.Sprintf("The order has reached its limit of %d changes. %s",
-			MaxChanges, remedyNewOrder))
-	case m.isLargerThan(h, MaxOrderSize-growth):
+			maxChanges, remedyNewOrder))
+	case m.isLargerThan(h, maxOrderSize-growth):
 		return m.refuseForGood(d, fmt.Sprintf(
 			"The order would have more than %d tickets, counting the removed and repriced tickets. %s",
-			MaxOrderSize, remedyNewOrder))
+			maxOrderSize, remedyNewOrder))
 	}
 	return CodeOK
 }
@@ -62,11 +62,11 @@ func (m *Map) checkHoldGrowth(d *decision) Code {
 	}
 
 	h := m.holds.at(number)
-	if h.state != HoldHeld || h.grouped || h.epoch < MaxChanges {
+	if h.state != HoldHeld || h.grouped || h.epoch < maxChanges {
 		return CodeOK
 	}
 	return m.refuseForGood(d, fmt.Sprintf(
-		"The hold has reached its limit of %d changes. Confirm it, or release it and make a new hold.", MaxChanges))
+		"The hold has reached its limit of %d changes. Confirm it, or release it and make a new hold.", maxChanges))
 }
 
 // growth returns how many places a change adds, swaps or replaces. Each of them makes an order larger by one. A valid

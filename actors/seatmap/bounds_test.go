@@ -1,6 +1,7 @@
 package seatmap
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -96,7 +97,7 @@ func (o *largeOrder) wantLimit(words string, req Request) {
 
 func TestAnOrderAtItsLimitGrowsNoMoreButCanEnd(t *testing.T) {
 	o := newLargeOrder(t, feature.BoundedOrders, "1")
-	o.reprice(MaxOrderSize/MaxPlacesPerHold - 1)
+	o.reprice(maxOrderSize/MaxPlacesPerHold - 1)
 	about := func(op Op, tickets ...uint32) Request { return Request{Op: op, ID: o.id, Tickets: tickets} }
 
 	o.want(t, CodeOK, about(OpCancel, o.tickets[0]))
@@ -121,7 +122,7 @@ func TestAnOrderAtItsLimitGrowsNoMoreButCanEnd(t *testing.T) {
 	o.want(t, CodeOK, replacingIn(part, Replacement{Ticket: o.tickets[1], Price: AmountOf(1)}))
 
 	o.want(t, CodeOK, about(OpCancel))
-	if ans := o.read(); len(ans.Cancelled) != MaxOrderSize || ans.Truncated() {
+	if ans := o.read(); len(ans.Cancelled) != maxOrderSize || ans.Truncated() {
 		t.Errorf("the cancelled order lists %d records, truncated: %t", len(ans.Cancelled), ans.Truncated())
 	}
 }
@@ -137,7 +138,7 @@ func TestCancellingMakesNoRoomInAnOrder(t *testing.T) {
 		return r
 	}
 
-	for range (MaxOrderSize - MaxPlacesPerHold) / half {
+	for range (maxOrderSize - MaxPlacesPerHold) / half {
 		o.want(t, CodeOK, change(0, half))
 		o.want(t, CodeOK, change(half, 0))
 	}
@@ -145,22 +146,23 @@ func TestCancellingMakesNoRoomInAnOrder(t *testing.T) {
 	o.wantLimit("4000 tickets", change(1, 0))
 }
 
-func TestChangesThatLeaveNoHistoryAreLimitedToo(t *testing.T) {
+func TestTheNumberOfChangesIsLimitedToo(t *testing.T) {
 	for level, want := range map[uint8]Code{feature.BoundedOrders - 1: CodeOK, feature.BoundedOrders: CodeLimitReached} {
 		o := newLargeOrder(t, level, "1")
 		hold := o.want(t, CodeOK, Request{Op: OpHold, Add: standingPlaces("South", 1)}).ID
 		add := Request{Op: OpChange, ID: hold, Add: standingPlaces("South", 1)}
 		remove := Request{Op: OpChange, ID: hold, Remove: standingPlaces("South", 1)}
-		same := replacingIn(o.id, Replacement{Ticket: o.tickets[0]})
+		cheap := replacingIn(o.id, Replacement{Ticket: o.tickets[0], Price: AmountOf(1)})
+		dear := replacingIn(o.id, Replacement{Ticket: o.tickets[0], Price: AmountOf(2)})
 
-		for range MaxChanges / 2 {
+		for range maxChanges / 2 {
 			o.want(t, CodeOK, add)
 			o.want(t, CodeOK, remove)
-			o.want(t, CodeOK, same)
-			o.want(t, CodeOK, same)
+			o.want(t, CodeOK, cheap)
+			o.want(t, CodeOK, dear)
 		}
 		o.want(t, want, add)
-		o.want(t, want, same)
+		o.want(t, want, cheap)
 		o.want(t, CodeOK, Request{Op: OpConfirm, ID: hold})
 		o.want(t, CodeOK, Request{Op: OpCancel, ID: o.id})
 	}
@@ -168,11 +170,11 @@ func TestChangesThatLeaveNoHistoryAreLimitedToo(t *testing.T) {
 
 func TestMovesOfAnEventHaveRoomOfTheirOwnInAnOrder(t *testing.T) {
 	o := newLargeOrder(t, feature.BoundedOrders, "1")
-	o.reprice(MaxOrderSize/MaxPlacesPerHold - 1)
+	o.reprice(maxOrderSize/MaxPlacesPerHold - 1)
 	o.want(t, CodeOK, configuring(FieldState, Config{State: SalePaused}))
 	exchange := moveTo(MoveRequest{To: twoFields(t, "1"), Places: []Swap{{"North", "South"}, {"South", "North"}}})
 
-	for range (maxMovedOrderSize - MaxOrderSize) / MaxPlacesPerHold {
+	for range (maxMovedOrderSize - maxOrderSize) / MaxPlacesPerHold {
 		o.want(t, CodeOK, exchange)
 	}
 	o.wantLimit(o.id.String(), exchange)
@@ -188,7 +190,7 @@ func TestMovesOfAnEventHaveRoomOfTheirOwnInAnOrder(t *testing.T) {
 
 func TestAnOlderHistoryIsListedOnlyInPart(t *testing.T) {
 	o := newLargeOrder(t, feature.BoundedOrders-1, "1", Fee{Key: "post", Per: FeePerOrder, Amount: 7, PaidOnly: true})
-	o.reprice(MaxOrderSize / MaxPlacesPerHold) // no limit yet
+	o.reprice(maxOrderSize / MaxPlacesPerHold) // no limit yet
 	var free []Replacement
 	for _, ticket := range o.tickets {
 		free = append(free, Replacement{Ticket: ticket, Price: AmountOf(0)})
@@ -245,5 +247,95 @@ func TestShortAnswersStopTheirLists(t *testing.T) {
 	if len(ans.Places) != 5 || len(ans.Cancelled) != 3 || cap(ans.Places)+cap(ans.Cancelled) > 16 {
 		t.Errorf("%d places in room for %d, and %d records in room for %d",
 			len(ans.Places), cap(ans.Places), len(ans.Cancelled), cap(ans.Cancelled))
+	}
+}
+
+func TestAReplacementThatChangesNothingKeepsNothing(t *testing.T) {
+	for level, isChange := range map[uint8]bool{feature.BoundedOrders - 1: true, feature.BoundedOrders: false} {
+		o := newLargeOrder(t, level, "1")
+		version, claims := o.read().Version, o.m.claims.live()
+		same := replacingIn(o.id,
+			Replacement{Ticket: o.tickets[0]}, Replacement{Ticket: o.tickets[1], Price: AmountOf(100)})
+		same.Key, same.CallerKey = Key{0xff, 0xff}, true
+
+		var ans Answer
+		o.m.Do(o.now, &same, &ans)
+		if ans.Code != CodeOK || !ans.HasDue || ans.Due != 0 || (ans.Version != version) != isChange {
+			t.Errorf("level %d: %v at version %d, and %d is due", level, ans.Code, ans.Version, ans.Due)
+		}
+		if (o.m.claims.live() > claims) != isChange || o.m.fares.used() != isChange {
+			t.Errorf("level %d: %d claims, and %d fares", level, o.m.claims.live(), len(o.m.fares.table))
+		}
+
+		o.reprice(1)
+		o.m.Do(o.now, &same, &ans)
+		if !ans.Replayed || ans.Total != 100*MaxPlacesPerHold || ans.Due != 0 {
+			t.Errorf("level %d: the retry has the total %d, replayed: %t", level, ans.Total, ans.Replayed)
+		}
+	}
+}
+
+func TestChangesLeaveRoomForBuyers(t *testing.T) {
+	for level, want := range map[uint8]Code{feature.BoundedOrders - 1: CodeOverloaded, feature.BoundedOrders: CodeOK} {
+		o := newLargeOrder(t, level, "1")
+		o.reprice(1)
+		o.m.limits.claims = 20_000
+		hold := o.want(t, CodeOK, Request{Op: OpHold, Add: standingPlaces("South", 2)}).ID
+
+		for price := int64(1); ; price++ {
+			if o.ask(replacingIn(o.id, Replacement{Ticket: o.tickets[0], Price: AmountOf(price)})).Code != CodeOK {
+				break
+			}
+		}
+		for _, change := range []Request{
+			replacingIn(o.id, Replacement{Ticket: o.tickets[1], Price: AmountOf(1)}),
+			{Op: OpSplitOrder, ID: o.id, Tickets: o.tickets[:1], BoxOffice: &BoxOfficeRequest{Into: ID{0xff}}},
+			{Op: OpChange, ID: hold, Add: standingPlaces("South", 1)},
+			{Op: OpSplit, ID: hold, Remove: standingPlaces("South", 1), BoxOffice: &BoxOfficeRequest{Into: ID{0xfe}}},
+		} {
+			o.want(t, CodeOverloaded, change)
+		}
+
+		o.want(t, want, Request{Op: OpConfirm, ID: hold})
+		o.want(t, want, Request{Op: OpHold, Add: standingPlaces("South", 1)})
+		o.want(t, want, Request{Op: OpSale, Add: standingPlaces("South", 1)})
+		o.want(t, CodeOK, Request{Op: OpCancel, ID: o.id})
+	}
+}
+
+func TestAnAnswerWalksTheHistoryOnlyIfItNeedsAFeeFromIt(t *testing.T) {
+	short, allPlaces := ShortAnswers(33, 33), ShortAnswers(math.MaxInt, 33)
+	for name, c := range map[string]struct {
+		per   FeePer
+		price int64
+		limit AnswerLimit
+		walks bool
+	}{
+		"a discarded answer":    {FeePerOrder, 0, short, false},
+		"a paid ticket is left": {FeePerOrder, 1, allPlaces, false},
+		"a fee per ticket":      {FeePerTicket, 0, allPlaces, false},
+		"a part of a group":     {FeePerOrder, 0, allPlaces, true},
+		"only the total":        {FeePerOrder, 0, withoutHistory, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newLargeOrder(t, feature.BoundedOrders, "1", Fee{Key: "post", Per: c.per, Amount: 7, PaidOnly: true})
+			o.want(t, CodeOK, Request{Op: OpCancel, ID: o.id, Tickets: o.tickets[2:]})
+			o.want(t, CodeOK, replacingIn(o.id, Replacement{Ticket: o.tickets[0], Price: AmountOf(0)},
+				Replacement{Ticket: o.tickets[1], Price: AmountOf(c.price)}))
+
+			// A walk panics at this record, which lies behind the listed ones, and before the paid ones.
+			o.inflate(1)
+			number, _ := o.m.findHold(o.id)
+			o.m.cancelled.edit(o.m.holds.at(number).lastCancelled()).place = formerPlaces
+			o.inflate(40)
+
+			defer func() {
+				if failure := recover(); (failure != nil) != c.walks {
+					t.Errorf("the read ends with %v", failure)
+				}
+			}()
+			o.m.LimitAnswers(c.limit)
+			o.read()
+		})
 	}
 }

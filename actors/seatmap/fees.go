@@ -73,7 +73,7 @@ func (m *Map) feesOfPart(h *hold, placesRemain bool) orderFees {
 type feeBase struct {
 	places  int64
 	paid    int64 // the places that cost something
-	hadPaid bool  // a ticket that cost something has left the order
+	hadPaid bool  // a ticket that cost something has left the order; it matters only if paid is 0
 	held    bool  // the places are not confirmed yet, so no fee is waived
 }
 
@@ -89,7 +89,7 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 	if !HasPaidOnly(m.books[h.book].fees) || h.places == 0 && !h.ordered() {
 		return feeBase{places: int64(h.places)}
 	}
-	base, place := feeBase{hadPaid: m.hadPaidTicket(h, h.epoch)}, Place{}
+	base, place := feeBase{}, Place{}
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		m.describePlace(&place, slot, h.book, m.fareAt(slot))
 		base.add(place.Price, 1)
@@ -99,7 +99,15 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 		m.describePlace(&place, c.place, h.book, c.fare)
 		base.add(place.Price, int64(c.quantity))
 	}
+	base.hadPaid = base.paid == 0 && m.hadPaidTicket(h, h.epoch)
 	return base
+}
+
+// owesForPaidTicket reports whether an order without a paid place owes a fee for a ticket that has left it up to an
+// epoch. It walks the history, which may be long, only if a fee depends on it.
+func (m *Map) owesForPaidTicket(h *hold, epoch uint32) bool {
+	isDueOnce := func(f Fee) bool { return f.PaidOnly && f.Per != FeePerTicket }
+	return slices.ContainsFunc(m.books[h.book].fees, isDueOnce) && m.hadPaidTicket(h, epoch)
 }
 
 // hadPaidTicket reports whether a ticket that cost something has left an order up to an epoch.
@@ -138,12 +146,13 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 // addFees adds the fees that a hold had at the time of a receipt to an answer that has its places.
 func (m *Map) addFees(r *receipt, h *hold, ans *Answer) {
 	base := feeBase{held: r.state == HoldHeld}
-	if !base.held && HasPaidOnly(m.books[h.book].fees) {
-		base.hadPaid = m.hadPaidTicket(h, r.about) // the answer's history may be truncated
-	}
 	for i := range ans.Places {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}
+	if !base.held && base.paid == 0 {
+		base.hadPaid = m.owesForPaidTicket(h, r.about) // the answer's history may be truncated
+	}
+
 	ans.Fees = m.appendFees(ans.Fees, h, base)
 	for i := range ans.Fees {
 		ans.Total += ans.Fees[i].Amount

@@ -7,7 +7,7 @@ import (
 )
 
 // An order from before feature.BoundedOrders may have a history of any length. An answer lists only its newest records
-// within these limits. An order within MaxOrderSize never reaches them.
+// within these limits. An order within maxOrderSize reaches them only where many orders share them: see WholeAnswers.
 const (
 	// MaxListedRecords is also the highest number that the nodes of every release can decode.
 	MaxListedRecords = 60_000
@@ -30,8 +30,14 @@ func WholeAnswers(together int) AnswerLimit {
 }
 
 // ShortAnswers returns the limit for a caller that discards long answers. The list of places and the history each end
-// at the given length. Totals are right only if the places are complete.
+// at the given length. An answer that reaches either length has the right total only if places is math.MaxInt.
 func ShortAnswers(places, records int) AnswerLimit { return AnswerLimit{places, records, math.MaxInt} }
+
+// discards reports whether the caller will discard an answer for its length. A caller that needs the totals keeps all
+// places.
+func (l *AnswerLimit) discards(ans *Answer) bool {
+	return l.places < math.MaxInt && (len(ans.Places) >= l.places || len(ans.Cancelled) >= l.records)
+}
 
 // withoutHistory is the limit for an answer that is built only for its total.
 var withoutHistory = ShortAnswers(math.MaxInt, 0)

@@ -120,7 +120,7 @@ func (m *Map) replay(d *decision, answered bool) bool {
 		}
 		m.answerTo(d, r)
 		if d.req.Op.settles() && m.keepsPast(d) {
-			m.answerDue(r, d.ans)
+			m.answerDue(r, d.ans, d.limit)
 		}
 	}
 	return true

@@ -116,7 +116,7 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	switch {
 	case m.areaTickets >= m.maxAreaTickets():
 		return limitAreaTickets, true
-	case int(m.claims.live()+m.cancelled.high) >= m.limits.claims:
+	case int(m.claims.live()+m.cancelled.high) >= m.limits.claimsFor(req.Op, m.level):
 		return limitClaims, true
 	}
 	return limitTexts, m.text.live >= m.limits.textBytes
@@ -151,13 +151,14 @@ func (m *Map) lacksFares(req *Request) bool {
 }
 
 // mayPass reports whether the table of a limit has records that the event will forget by itself.
-func (m *Map) mayPass(limit lastingLimit) bool {
+func (m *Map) mayPass(limit lastingLimit, op Op) bool {
 	orders := m.byState[HoldConfirmed] + m.byState[HoldCancelled]
 	switch limit {
 	case limitOrders:
 		return orders < m.limits.holds
 	case limitClaims:
-		return int(m.cancelled.high) < m.limits.claims && (m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
+		return int(m.cancelled.high) < m.limits.claimsFor(op, m.level) &&
+			(m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
 	case limitTexts:
 		return int(m.holds.live()) > orders || m.text.live-m.kept.bytes-m.recent.bytes < m.limits.textBytes
 	}
@@ -167,7 +168,7 @@ func (m *Map) mayPass(limit lastingLimit) bool {
 // refuseAt ends a decision at a limit.
 func (m *Map) refuseAt(d *decision, limit lastingLimit) Code {
 	reason := lastingLimits[limit].reason
-	if m.mayPass(limit) {
+	if m.mayPass(limit, d.req.Op) {
 		return d.refuse(CodeOverloaded, reason+" Or wait: a hold makes room a day after its end.")
 	}
 	return m.refuseForGood(d, reason)

@@ -65,6 +65,15 @@ func (l *limits) keysFor(op Op, level uint8) int {
 	return l.keys + l.keys/4
 }
 
+// claimsFor returns how many claims may already exist when an operation starts. Changes and splits can make claims
+// without selling a place, so they leave the last eighth to buyers.
+func (l *limits) claimsFor(op Op, level uint8) int {
+	if level >= feature.BoundedOrders && (op == OpChange || op == OpChangeOrder || op == OpSplit || op == OpSplitOrder) {
+		return l.claims - l.claims/8
+	}
+	return l.claims
+}
+
 // keyLife returns the minimum lifetime of the oldest key.
 func (m *Map) keyLife(l *ledger) int64 {
 	if l == &m.changes && m.level >= feature.BusyKeys && l.records.Count() >= uint64(m.limits.keys) {

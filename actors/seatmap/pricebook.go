@@ -137,8 +137,8 @@ func (b *priceBook) priceOf(category int, fare Fare) int64 {
 }
 
 // answerDue sets the amount to be paid or refunded after an order was changed.
-func (m *Map) answerDue(r *receipt, ans *Answer) {
-	if r.code != CodeOK {
+func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
+	if r.code != CodeOK || limit.discards(ans) {
 		return
 	}
 	ans.HasDue = !r.created
@@ -155,13 +155,15 @@ func (m *Map) answerDue(r *receipt, ans *Answer) {
 
 // totalOf returns a hold's total while it had the places of a roster.
 func (m *Map) totalOf(h *hold, past *roster) (total int64) {
-	charged := feeBase{hadPaid: m.hadPaidTicket(h, past.epoch)}
+	var charged feeBase
 	for i := past.first; i != none; i = m.claims.at(i).next {
 		c, place := m.claims.at(i), Place{}
 		m.describePlace(&place, c.place, h.book, c.fare)
 		total += place.Price * int64(c.quantity)
 		charged.add(place.Price, int64(c.quantity))
 	}
+	charged.hadPaid = charged.paid == 0 && m.owesForPaidTicket(h, past.epoch)
+
 	for _, fee := range m.appendFees(nil, h, charged) {
 		total += fee.Amount
 	}

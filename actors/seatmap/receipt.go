@@ -67,7 +67,7 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.state == HoldHeld || r.state == HoldConfirmed {
 		m.listPlaces(r, h, ans, limit.places)
 	}
-	if len(m.books[h.book].fees) > 0 && r.state != HoldReleased {
+	if len(m.books[h.book].fees) > 0 && r.state != HoldReleased && !limit.discards(ans) {
 		m.addFees(r, h, ans)
 	}
 }

@@ -1,6 +1,9 @@
 package seatmap
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Replacement gives a ticket of an order another place or fare. The ticket keeps its check-in and its metadata. In the
 // same place it keeps its number, too.
@@ -149,6 +152,17 @@ func (m *Map) keepsFare(h *hold, r *replacing) bool {
 	m.describePlace(&was, r.to, h.book, r.was.fare)
 	m.describePlace(&is, r.to, h.book, m.fareNumber(r.fare))
 	return was == is
+}
+
+// repricesAny reports whether any of the tickets, which stay in their places, gets another type or price. Unlike
+// keepsFare, it adds no fare to the table.
+func (m *Map) repricesAny(h *hold, replaced []replacing) bool {
+	defaultType := m.books[h.book].typeKey(0)
+	return slices.ContainsFunc(replaced, func(r replacing) bool {
+		was := m.fares.at(r.was.fare)
+		return cmp.Or(r.fare.Type, defaultType) != cmp.Or(was.Type, defaultType) ||
+			m.priceWith(h.book, r.to, r.fare) != m.priceWith(h.book, r.to, was)
+	})
 }
 
 // passCheckIn checks a ticket in at the time and gate of another, if that is inside.

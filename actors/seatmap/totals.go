@@ -79,7 +79,7 @@ func (m *Map) changedOrderTotal(h *hold, leaving []uint32, add *picks, swaps []s
 		c := m.claims.at(i)
 		count(c.place, m.fares.at(c.fare), int64(c.quantity))
 	}
-	charged.hadPaid = charged.paid > 0 || m.hadPaidTicket(h, h.epoch)
+	charged.hadPaid = charged.paid > 0 || m.owesForPaidTicket(h, h.epoch)
 	for _, ticket := range leaving {
 		c := m.claimOfTicket(h, ticket)
 		count(c.place, m.fares.at(c.fare), -1)

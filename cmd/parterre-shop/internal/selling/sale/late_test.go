@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
@@ -253,12 +252,14 @@ func TestAGuestChangesACartWithThePassOfAnInvitation(t *testing.T) {
 }
 
 func TestAnOrderWithAFullHistoryCanBePassedOnAndRefunded(t *testing.T) {
+	const maxOrderSize = 4_000 // the cluster's limit
+
 	const places = 50
 	f, ctx := newLateFair(t), t.Context()
 	c := f.atTill("p", places).PaysCash()
 	all := f.TicketsOf(t, c.ID)
 
-	for i := range seatmap.MaxOrderSize/places - 1 {
+	for i := range maxOrderSize/places - 1 {
 		var replace []client.Replacement
 		for _, ticket := range all {
 			other := client.Replacement{Ticket: ticket.Name, Type: adultsAndChildren[1-i%2].Key, Price: &ticket.Price}
