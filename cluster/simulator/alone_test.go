@@ -138,7 +138,7 @@ func runTout(t *testing.T, o Options, sum *Counts) *alone {
 			if a.chance(percents[i]) {
 				interlude.do(a)
 				a.journal = append(a.journal, interlude.name)
-				a.counts.addTries(interlude.name, Tries{1, 1})
+				a.counts.addTries(interlude.name, trickCount{1, 1})
 			}
 		}
 
@@ -159,7 +159,7 @@ func TestNoToutGetsMoreThanTheRoomsLimit(t *testing.T) {
 	}
 
 	for _, trick := range tricks {
-		tries := sum.Tricks[trick.name]
+		tries := sum.tricks[trick.name]
 		t.Logf("%-24s tried %7d, granted %7d", trick.name, tries.Tried, tries.Granted)
 		if trick.isForbidden && tries.Granted > 0 {
 			t.Errorf("%s was granted", trick.name)
@@ -169,11 +169,11 @@ func TestNoToutGetsMoreThanTheRoomsLimit(t *testing.T) {
 		}
 	}
 	for _, interlude := range interludes {
-		t.Logf("%-24s %13d", interlude.name, sum.Tricks[interlude.name].Tried)
+		t.Logf("%-24s %13d", interlude.name, sum.tricks[interlude.name].Tried)
 	}
 
-	t.Logf("%d touts have reached the limit in %d events", *touts, sum.Guards[reachedLimits])
-	if *touts >= 100 && sum.Guards[reachedLimits] < *touts {
+	t.Logf("%d touts have reached the limit in %d events", *touts, sum.guards[reachedLimits])
+	if *touts >= 100 && sum.guards[reachedLimits] < *touts {
 		t.Error("the touts are too weak: most must get all that their invitation allows")
 	}
 }
@@ -234,8 +234,8 @@ func TestTheStadiumsBookAgreesWithEachLevel(t *testing.T) {
 	}
 
 	for situation := lentPasses; situation < guardSituations; situation++ {
-		t.Logf("%d %s", sum.Guards[situation], guardNames[situation])
-		if sum.Guards[situation] == 0 && *stadiums >= 10 {
+		t.Logf("%d %s", sum.guards[situation], guardNames[situation])
+		if sum.guards[situation] == 0 && *stadiums >= 10 {
 			t.Errorf("the stadium had no %s", guardNames[situation])
 		}
 	}

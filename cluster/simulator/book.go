@@ -23,6 +23,8 @@ type ledger struct {
 	made     []seatmap.ID      // the claims, oldest first
 	allotted map[string]string // allotments, by seat or table
 	passed   map[buyer]int     // places that a buyer has given to others since feature.GuardedSteps
+
+	releasesMillis map[string]int64 // by allotment; 0 = never
 }
 
 // claim is a hold or order.
@@ -32,6 +34,8 @@ type claim struct {
 	state    seatmap.HoldState
 	deadline int64
 	places   []seatmap.Place
+	// invited counts, by label, the places that were taken while they needed the presale's invitation.
+	invited map[string]int
 }
 
 // buyer is a buyer of a partner's account, or of the organiser, whose account is empty.
@@ -67,7 +71,7 @@ func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64, level uin
 	if c.Kind == command.KindCreateEvent && a.Code == seatmap.CodeOK && b.events[c.Event] == nil {
 		b.events[strings.Clone(c.Event)] = &ledger{
 			config: c.Create.Config, owner: map[string]*claim{}, blocked: map[string]bool{}, claims: map[seatmap.ID]*claim{},
-			allotted: map[string]string{}, passed: map[buyer]int{},
+			allotted: map[string]string{}, passed: map[buyer]int{}, releasesMillis: map[string]int64{},
 		}
 	}
 	l := b.events[c.Event]
@@ -90,9 +94,7 @@ func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64, level uin
 	case seatmap.OpSplit, seatmap.OpSplitOrder:
 		return l.split(q, a, now, level)
 	case seatmap.OpAllot:
-		for _, label := range slices.Concat(q.Add.Seats, q.Add.Tables) {
-			l.allotted[strings.Clone(label)] = strings.Clone(q.BoxOffice.Allotment.Name)
-		}
+		l.allot(q)
 	case seatmap.OpBlock:
 		for _, seat := range q.Add.Seats {
 			if l.owner[seat].alive(now) {
@@ -108,6 +110,22 @@ func (b *book) enter(c *command.Command, a *seatmap.Answer, now int64, level uin
 		l.configure(q.Patch)
 	}
 	return ""
+}
+
+func (l *ledger) allot(q *seatmap.Request) {
+	patch := q.BoxOffice.Allotment
+	name := strings.Clone(patch.Name)
+	for _, label := range slices.Concat(q.Add.Seats, q.Add.Tables) {
+		l.allotted[strings.Clone(label)] = name
+	}
+	if patch.Set&seatmap.SetReleases != 0 {
+		l.releasesMillis[name] = patch.ReleasesMillis
+	}
+}
+
+func (l *ledger) isReleased(allotment string, now int64) bool {
+	at := l.releasesMillis[allotment]
+	return at != 0 && at <= now
 }
 
 func (l *ledger) configure(p *seatmap.ConfigPatch) {
@@ -267,12 +285,21 @@ func (l *ledger) area(now int64) string {
 	return ""
 }
 
-// refused checks that places that were refused as taken really are taken, or are in an allotment that the request does
-// not name.
+// mayTakeFrom reports whether a request names an allotment, or asks for open places after the allotment's release.
+func (l *ledger) mayTakeFrom(q *seatmap.Request, allotment string, now int64) bool {
+	named := []string{seatmap.OpenPlaces}
+	if q.BoxOffice != nil && len(q.BoxOffice.Allotments) > 0 {
+		named = q.BoxOffice.Allotments
+	}
+	return slices.Contains(named, allotment) || slices.Contains(named, seatmap.OpenPlaces) && l.isReleased(allotment, now)
+}
+
+// refused checks that places that were refused as taken really are taken, or are in an allotment from which the request
+// may not take them.
 func (l *ledger) refused(q *seatmap.Request, a *seatmap.Answer, now int64) string {
 	for _, label := range a.Labels {
 		allotment, isAllotted := l.allotted[label]
-		if isAllotted && takesPlaces(q) && (q.BoxOffice == nil || !slices.Contains(q.BoxOffice.Allotments, allotment)) {
+		if isAllotted && takesPlaces(q) && !l.mayTakeFrom(q, allotment, now) {
 			continue
 		}
 		if label != areaKey && !l.blocked[label] && !l.owner[label].alive(now) {

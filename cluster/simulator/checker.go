@@ -210,7 +210,7 @@ func (j *checker) enter(index uint64, c *command.Command, a *seatmap.Answer) {
 	}
 
 	if a.Code == seatmap.CodeOK && slices.Contains(presaleEvents[:], c.Event) {
-		j.checkInvitation(index, c)
+		j.checkInvitation(index, c, a)
 	}
 }
 

@@ -35,7 +35,7 @@ var situationNames = [situations]string{
 	olderClaims:     "changes of level 6's holds and orders at live prices",
 }
 
-// The situations of Counts.Guards.
+// The situations of Counts.guards.
 const (
 	reachedLimits = iota
 	lentPasses
@@ -59,11 +59,11 @@ var guardNames = [guardSituations]string{
 	oldPrices:        "late payments refused for an old price",
 }
 
-func newCounts() Counts { return Counts{Faults: map[int]int{}, Tricks: map[string]Tries{}} }
+func newCounts() Counts { return Counts{Faults: map[int]int{}, tricks: map[string]trickCount{}} }
 
-func (c *Counts) addTries(trick string, more Tries) {
-	sum := c.Tricks[trick]
-	c.Tricks[trick] = Tries{sum.Tried + more.Tried, sum.Granted + more.Granted}
+func (c *Counts) addTries(trick string, more trickCount) {
+	sum := c.tricks[trick]
+	c.tricks[trick] = trickCount{sum.Tried + more.Tried, sum.Granted + more.Granted}
 }
 
 // add sums runs up.
@@ -86,10 +86,10 @@ func (c *Counts) add(o *Counts) {
 	for situation, n := range o.Stadium {
 		c.Stadium[situation] += n
 	}
-	for situation, n := range o.Guards {
-		c.Guards[situation] += n
+	for situation, n := range o.guards {
+		c.guards[situation] += n
 	}
-	for trick, tries := range o.Tricks {
+	for trick, tries := range o.tricks {
 		c.addTries(trick, tries)
 	}
 	for kind, n := range o.Faults {
@@ -109,11 +109,11 @@ func (c *Counts) String() string {
 	for situation, n := range c.Stadium {
 		fmt.Fprintf(&b, "; %d %s", n, situationNames[situation])
 	}
-	for situation, n := range c.Guards {
+	for situation, n := range c.guards {
 		fmt.Fprintf(&b, "; %d %s", n, guardNames[situation])
 	}
-	for _, trick := range slices.Sorted(maps.Keys(c.Tricks)) {
-		fmt.Fprintf(&b, "; %s: %d of %d", trick, c.Tricks[trick].Granted, c.Tricks[trick].Tried)
+	for _, trick := range slices.Sorted(maps.Keys(c.tricks)) {
+		fmt.Fprintf(&b, "; %s: %d of %d", trick, c.tricks[trick].Granted, c.tricks[trick].Tried)
 	}
 	return b.String()
 }

@@ -88,10 +88,7 @@ func (b *stadiumBook) checkLimit(q *seatmap.Request, a *seatmap.Answer, now int6
 
 	s := b.stepOf(q)
 	places, passed := b.ledger.placesOf(s.buyer, now)+s.gain, b.ledger.passed[s.buyer]
-	roomLimit, isCertain := b.roomLimitOf(q, now)
-	if !isCertain && a.Code == seatmap.CodeOK {
-		roomLimit = 0
-	}
+	roomLimit := b.roomLimitOf(q, now)
 
 	meetsRoom := s.taken > 0
 	if !b.isGuarded() {
@@ -107,31 +104,25 @@ func (b *stadiumBook) checkLimit(q *seatmap.Request, a *seatmap.Answer, now int6
 
 // roomLimitOf returns the limit of the rooms that bind a request. For a late payment, that is the lowest limit among
 // the rooms of its places, or the highest if nothing else counts for the buyer.
-//
-// A presale's limit outlasts its release for a hold that has ended too early to be surely from the general sale.
-// Earlier levels count that end from the entry that found the hold expired, so for their holds the limit is uncertain.
-func (b *stadiumBook) roomLimitOf(q *seatmap.Request, now int64) (limit int, isCertain bool) {
+// The room of a released allotment still counts among these rooms.
+func (b *stadiumBook) roomLimitOf(q *seatmap.Request, now int64) int {
 	if !b.isRetake(q) {
-		return b.rooms.guardOf(b.termsOf(q).allotment, now).limit, true
+		return b.guardOf(b.termsOf(q).allotment, now).limit
 	}
 
 	hold := b.ledger.claims[q.ID]
-	isCertain = true
 	var limits []int
 	for _, p := range hold.places {
-		allotment, at := b.ledger.allotted[p.Label], now
-		released := b.rooms.releasesMillis[allotment]
-		if released != 0 && released <= now && hold.deadline < released+holdTTL*1000 {
-			at = released - 1
-			isCertain = b.termsOf(q).level >= feature.GuardedSteps
+		allotment := b.ledger.allotted[p.Label]
+		for _, r := range []*room{b.guardOf(allotment, now), b.rooms.guardUntilRelease(allotment)} {
+			limits = append(limits, cmp.Or(r.limit, math.MaxInt))
 		}
-		limits = append(limits, cmp.Or(b.rooms.guardOf(allotment, at).limit, math.MaxInt))
 	}
 
 	if b.ledger.placesOf(hold.buyer, now)+b.ledger.passed[hold.buyer] == 0 {
-		return slices.Max(limits), isCertain
+		return slices.Max(limits)
 	}
-	return slices.Min(limits), isCertain
+	return slices.Min(limits)
 }
 
 // checkExtension checks that a buyer cannot shorten a hold.
@@ -155,7 +146,7 @@ func (b *stadiumBook) checkPartnersRetake(q *seatmap.Request, a *seatmap.Answer,
 
 	allotment := b.termsOf(q).allotment
 	keyAllows := q.KeyAllotments == "" || slices.Contains(strings.Split(q.KeyAllotments, ","), allotment)
-	isBarred := q.Account != "" && b.isGuarded() && (!keyAllows || b.rooms.guardOf(allotment, now).needsPass)
+	isBarred := q.Account != "" && b.isGuarded() && (!keyAllows || b.guardOf(allotment, now).needsPass)
 	if isBarred == (a.Code == seatmap.CodeNotOnSale) {
 		return ""
 	}
@@ -196,7 +187,7 @@ func (b *stadiumBook) countRefusal(c *command.Command, r *command.Result, now in
 	s, isRetake := b.stepOf(q), b.isRetake(q)
 	isOverLimit := code == seatmap.CodeBuyerLimit
 	isChangeRefused := code == seatmap.CodeWaitingRoom && takesPlaces(q) && !makesClaim(q)
-	shown := b.rooms.guardOf(b.termsOf(q).allotment, now).visits[c.Pass]
+	shown := b.guardOf(b.termsOf(q).allotment, now).visits[c.Pass]
 	for situation, happens := range [guardSituations]bool{
 		lentPasses:       isChangeRefused && r.Room.Code == waitroom.CodePassBorrowed,
 		lateChanges:      isChangeRefused && shown != nil && shown.endsMillis <= now,
@@ -207,7 +198,7 @@ func (b *stadiumBook) countRefusal(c *command.Command, r *command.Result, now in
 		oldPrices:        isRetake && code == seatmap.CodeHoldExpired,
 	} {
 		if happens {
-			b.w.counts.Guards[situation]++
+			b.w.counts.guards[situation]++
 		}
 	}
 }

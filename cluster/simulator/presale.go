@@ -81,28 +81,61 @@ func (w *world) presaleSteps() (steps []command.Command) {
 
 func isOfFans(p seatmap.Place) bool { return !slices.Contains(openSeats, p.Label) }
 
-// fansPlaces returns how many of the guarded places are held or sold, whoever has them. They all came through the one
-// invitation, so this needs no count of buyers or transfers.
-func (l *ledger) fansPlaces(now int64) (count int) {
+// followInvited records which places of a hold or order have needed the invitation. After the release, it can only get
+// such places from a split.
+func (l *ledger) followInvited(q *seatmap.Request, a *seatmap.Answer, now int64) {
+	c := l.claims[a.ID]
+	if c == nil {
+		return
+	}
+
+	has := map[string]int{}
+	for _, p := range c.places {
+		if isOfFans(p) {
+			has[p.Label] += int(p.Quantity)
+		}
+	}
+
+	source := c
+	if q.Op == seatmap.OpSplit || q.Op == seatmap.OpSplitOrder {
+		source = l.claims[q.ID]
+	}
+	for label := range has {
+		if l.isReleased(fans, now) {
+			has[label] = min(has[label], source.invited[label])
+		}
+		if source != c && has[label] > 0 {
+			source.invited[label] -= has[label]
+		}
+	}
+	c.invited = has
+}
+
+// invitedPlaces returns how many places that have needed the invitation are held or sold, whoever has them. There is
+// only one invitation, so this needs no count of buyers or transfers.
+func (l *ledger) invitedPlaces(now int64) (count int) {
 	for _, c := range l.claims {
 		if !c.alive(now) {
 			continue
 		}
-		for _, p := range c.places {
-			if isOfFans(p) {
-				count += int(p.Quantity)
-			}
+		for _, places := range c.invited {
+			count += places
 		}
 	}
 	return count
 }
 
 // checkInvitation checks that the invitation to an event of the presale has yielded no more than its room's limit.
-func (j *checker) checkInvitation(index uint64, c *command.Command) {
-	count := j.book.events[c.Event].fansPlaces(j.logMillis)
+func (j *checker) checkInvitation(index uint64, c *command.Command, a *seatmap.Answer) {
+	page := j.book.events[c.Event]
+	if a.Created && !a.Replayed {
+		page.followInvited(&c.Request, a, j.logMillis)
+	}
+
+	count := page.invitedPlaces(j.logMillis)
 	if count == presaleLimit && !j.reachedLimit[c.Event] {
 		j.reachedLimit[strings.Clone(c.Event)] = true
-		j.w.counts.Guards[reachedLimits]++
+		j.w.counts.guards[reachedLimits]++
 	}
 
 	if count > presaleLimit {

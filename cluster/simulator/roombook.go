@@ -12,9 +12,8 @@ import (
 
 // roomBook records the stadium's rooms and the passes that each has given. No allotment has two rooms.
 type roomBook struct {
-	inSlot         [1 + waitroom.MaxNamedRooms]*room
-	deletions      map[seatmap.Key]bool
-	releasesMillis map[string]int64 // by allotment
+	inSlot    [1 + waitroom.MaxNamedRooms]*room
+	deletions map[seatmap.Key]bool
 }
 
 type room struct {
@@ -34,7 +33,7 @@ type visit struct {
 }
 
 func newRoomBook() roomBook {
-	return roomBook{deletions: map[seatmap.Key]bool{}, releasesMillis: map[string]int64{}}
+	return roomBook{deletions: map[seatmap.Key]bool{}}
 }
 
 // passOf returns the pass that a node would sign for an entry.
@@ -47,10 +46,6 @@ func passOf(slot uint8, entry *waitroom.Request, entered *waitroom.Answer) waitr
 
 // follow records a successful command.
 func (b *roomBook) follow(c *command.Command, r *command.Result) {
-	if c.Request.Op == seatmap.OpAllot {
-		patch := c.Request.BoxOffice.Allotment
-		b.releasesMillis[patch.Name] = patch.ReleasesMillis
-	}
 	if c.Kind != command.KindRoom {
 		return
 	}
@@ -84,10 +79,17 @@ func (b *roomBook) create(q *waitroom.Request) {
 }
 
 // guardOf returns the room whose pass an allotment needs.
-func (b *roomBook) guardOf(allotment string, now int64) *room {
-	releases := b.releasesMillis[allotment]
+func (b *stadiumBook) guardOf(allotment string, now int64) *room {
+	if b.ledger.isReleased(allotment, now) {
+		return b.rooms.inSlot[waitroom.GeneralSlot]
+	}
+	return b.rooms.guardUntilRelease(allotment)
+}
+
+// guardUntilRelease returns the room that lists an allotment, or else the general room.
+func (b *roomBook) guardUntilRelease(allotment string) *room {
 	for _, r := range b.inSlot {
-		if r != nil && slices.Contains(r.allotments, allotment) && (releases == 0 || now < releases) {
+		if r != nil && slices.Contains(r.allotments, allotment) {
 			return r
 		}
 	}
@@ -102,7 +104,7 @@ func (b *stadiumBook) checkGuard(c *command.Command, r *command.Result, now int6
 	}
 
 	allotment := b.termsOf(q).allotment
-	guard := b.rooms.guardOf(allotment, now)
+	guard := b.guardOf(allotment, now)
 	objection := b.objection(guard, c, now)
 	switch {
 	case a.Code == seatmap.CodeOK && objection != "":
@@ -153,7 +155,7 @@ func (b *stadiumBook) onlyChangesFares(q *seatmap.Request) bool {
 // transfer from a visit's newest hold ends the stay.
 func (b *stadiumBook) followVisits(c *command.Command, now int64) {
 	q := &c.Request
-	guard := b.rooms.guardOf(b.termsOf(q).allotment, now)
+	guard := b.guardOf(b.termsOf(q).allotment, now)
 
 	if b.isGuarded() && b.stepOf(q).isTransfer {
 		for _, v := range guard.visits {

@@ -90,14 +90,13 @@ type Counts struct {
 
 	// Stadium counts the situations that the checks of accounts, guards and prices need.
 	Stadium [situations]int
-	// Guards counts the situations that the checks of feature level 8 need.
-	Guards [guardSituations]int
-	// Tricks counts the tout's requests, by the trick's name.
-	Tricks map[string]Tries
+
+	guards [guardSituations]int  // the situations that the checks of feature level 8 need
+	tricks map[string]trickCount // by the trick's name
 }
 
-// Tries say how often the tout has tried a trick, and how often the request was granted.
-type Tries struct{ Tried, Granted int }
+// trickCount says how often the tout has tried a trick, and how often the request was granted.
+type trickCount struct{ Tried, Granted int }
 
 // Report is how a run went.
 type Report struct {

@@ -58,8 +58,16 @@ func (s *seller) next() command.Command {
 	if len(s.sent) > 0 && w.chance(5) {
 		c.Pass = oneOf(w, s.sent).Pass
 	}
-	s.sent = append(s.sent[len(s.sent)/keptRequests:], c)
+	s.sent = appendNewest(s.sent, c, keptRequests)
 	return c
+}
+
+// appendNewest appends an item to a list, and drops the oldest item if the list is full.
+func appendNewest[T any](list []T, item T, limit int) []T {
+	if len(list) == limit {
+		list = list[1:]
+	}
+	return append(list, item)
 }
 
 func (s *seller) beginVisit() {
@@ -68,7 +76,7 @@ func (s *seller) beginVisit() {
 	if s.w.chance(50) {
 		s.buyer = s.anyBuyer()
 	}
-	if guard := s.book.rooms.guardOf(s.channel.allotment, s.w.checker.logMillis); guard.needsPass {
+	if guard := s.book.guardOf(s.channel.allotment, s.w.checker.logMillis); guard.needsPass {
 		s.slot = guard.slot
 		s.entry = &waitroom.Request{Op: waitroom.OpJoin, Room: guard.name, Round: guard.round, Count: 1}
 	}

@@ -35,8 +35,11 @@ func (n *runs) add(next runs) {
 	n.Sum.add(&next.Sum)
 }
 
+// fields returns what a process hands to its parent. JSON would leave the unexported counts out.
+func (n *runs) fields() *[]any { return &[]any{n, &n.Sum.guards, &n.Sum.tricks} }
+
 func (n *runs) save(t *testing.T, file string) {
-	b, err := json.Marshal(n)
+	b, err := json.Marshal(n.fields())
 	if err == nil {
 		err = os.WriteFile(file, b, 0o600)
 	}
@@ -69,7 +72,7 @@ func simulateBeside(t *testing.T) runs {
 			}
 			var b []byte
 			if b, errs[i] = os.ReadFile(file); errs[i] == nil {
-				errs[i] = json.Unmarshal(b, &parts[i])
+				errs[i] = json.Unmarshal(b, parts[i].fields())
 			}
 		})
 	}

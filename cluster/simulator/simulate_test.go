@@ -95,7 +95,7 @@ func (c *Counts) expectEverything(t *testing.T) {
 			t.Errorf("the stadium had no %s", situationNames[situation])
 		}
 	}
-	if c.Guards[reachedLimits] == 0 { // the runs without a cluster expect the other situations
+	if c.guards[reachedLimits] == 0 { // the runs without a cluster expect the other situations
 		t.Error("the tout has never got all that an invitation allows")
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// maxLapsedHolds is how many expired holds the stadium keeps for late payments.
+const maxLapsedHolds = 16
+
 // stadiumBook adds rooms and prices to the stadium's page of the book. It judges a decision before the page records it.
 type stadiumBook struct {
 	w      *world
@@ -38,7 +41,7 @@ func newStadiumBook(w *world) *stadiumBook {
 func (b *stadiumBook) claimsIn(allotment string, until int64) (claims []*claim) {
 	for _, id := range b.recent {
 		if b.ledger.claims[id].hasLapsed(until) {
-			b.lapsed = append(b.lapsed[len(b.lapsed)/keptRequests:], id)
+			b.lapsed = appendNewest(b.lapsed, id, maxLapsedHolds)
 		}
 	}
 	b.recent = slices.DeleteFunc(b.recent, func(id seatmap.ID) bool { return !b.ledger.claims[id].alive(until) })

@@ -10,8 +10,8 @@ import (
 )
 
 // tout has the presale's only invitation, and as many accomplices as it likes. It tries tricks in random order, through
-// a shop that passes every request on. It also plays the organiser, who sets the presale up and moves its events. The
-// book is its seat map.
+// a shop that passes every request on. It also plays the organiser, who sets the presale up, moves its events and
+// releases its places. The book is its seat map.
 //
 // The tout sends nothing that a node would refuse before the log: an entry to the fans' room for an accomplice, or a
 // new hold with the pass of another buyer.
@@ -47,6 +47,8 @@ func newTout(w *world, charts []*command.Chart) *tout {
 }
 
 func (t *tout) page() *ledger { return t.w.checker.book.events[t.event] }
+
+func (t *tout) isReleased() bool { return t.page().isReleased(fans, t.w.checker.logMillis) }
 
 func (t *tout) next() command.Command {
 	w := t.w
@@ -86,6 +88,9 @@ func (t *tout) makePlan() {
 	if _, isInside := t.passes[door{t.event, fans}]; !isInside && w.chance(70) {
 		chosen = &tricks[0]
 	}
+	if chosen.isForbidden && t.isReleased() {
+		return
+	}
 
 	requests := chosen.plan(t)
 	if len(requests) == 0 {
@@ -93,7 +98,7 @@ func (t *tout) makePlan() {
 	}
 	t.plan = append(t.plan, requests...)
 	t.trick, t.counted = chosen, requests[len(requests)-1]
-	w.counts.addTries(chosen.name, Tries{Tried: 1})
+	w.counts.addTries(chosen.name, trickCount{Tried: 1})
 }
 
 func (t *tout) hear(c *command.Command, r *command.Result) {
@@ -127,7 +132,7 @@ func (t *tout) hear(c *command.Command, r *command.Result) {
 	}
 
 	if isGranted && t.trick != nil && isSameRequest(c, &t.counted) {
-		t.w.counts.addTries(t.trick.name, Tries{Granted: 1})
+		t.w.counts.addTries(t.trick.name, trickCount{Granted: 1})
 		t.trick = nil
 	}
 }

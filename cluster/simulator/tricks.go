@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -15,7 +16,7 @@ type trick struct {
 	plan func(*tout) []command.Command
 	// least is the weight that the trick has among the habits of every tout.
 	least int
-	// isForbidden says that no such request may succeed.
+	// isForbidden says that no such request may succeed until the allotment's release.
 	isForbidden bool
 }
 
@@ -52,6 +53,7 @@ var tricks = []trick{
 	{name: "group payment", plan: (*tout).payInGroup},
 	{name: "joint payment", plan: (*tout).payJointly},
 	{name: "move to another chart", plan: (*tout).move},
+	{name: "end of the presale", plan: (*tout).endPresale},
 }
 
 // about returns the plan of a request about any hold or order that meets some conditions.
@@ -352,4 +354,27 @@ func (t *tout) move() []command.Command {
 	q := seatmap.Request{Op: seatmap.OpMove}
 	q.WithBoxOffice().Move = &seatmap.MoveRequest{Chart: chart.Name, Plan: chart.Plan}
 	return append(plan, t.send(q))
+}
+
+// endPresale plans the release of the fans' allotment, perhaps backdated, and then the payment of a pile of expired
+// holds.
+func (t *tout) endPresale() []command.Command {
+	pile := t.claims((*claim).hasLapsed)
+	if len(pile) < 2 || t.isReleased() || t.w.chance(70) { // most other tricks need the presale
+		return nil
+	}
+
+	ago := oneOf(t.w, []time.Duration{0, time.Hour})
+	q := seatmap.Request{Op: seatmap.OpAllot}
+	q.WithBoxOffice().Allotment = &seatmap.AllotmentPatch{
+		Name: fans, Set: seatmap.SetReleases, ReleasesMillis: t.w.checker.logMillis - ago.Milliseconds(),
+	}
+
+	plan := []command.Command{t.send(q)}
+	for _, c := range someOf(t.w, pile, 3) {
+		payment := pay(t, c)
+		payment.ID = c.id
+		plan = append(plan, t.send(payment))
+	}
+	return plan
 }
