@@ -279,7 +279,7 @@ func (sh *show) finish(ctx context.Context) (err error) {
 		}
 	}
 
-	sleep(ctx, lapsePause)
+	sleep(ctx, sh.stadium.o.lapsePause())
 	for i, p := range sh.reserves {
 		p.payLate(ctx, lapsing[i])
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/history"
 	"github.com/parterre/parterre/bench/wire"
 	"github.com/parterre/parterre/httpapi/client"
@@ -14,9 +15,13 @@ const (
 	toutParty    = 5 // two such parties exceed that limit, but not the event's
 	toutEvery    = 6 // visitors of that presale
 	toutVisits   = 3
-	// lapsePause is how long a hold that was shortened to a second takes to have surely expired.
-	lapsePause = 1400 * time.Millisecond
 )
+
+// lapsePause returns how long a hold that was shortened to a second takes to have expired beyond the check's doubt.
+func (o *Options) lapsePause() time.Duration {
+	const margin = 100 * time.Millisecond
+	return time.Second + o.clockSlack() + time.Duration(rules.ExpiryGrace) + margin
+}
 
 // tout is a buyer who visits a presale again and again, and tries to get more than its limit. No other worker knows
 // the tout's holds and orders.
@@ -43,7 +48,7 @@ func (v *visitor) shopAsTout(ctx context.Context, p *purchase) {
 	var lapsing *event
 	if p.chance(50) {
 		lapsing = p.abandon(ctx, p.holdOf(toutParty))
-		sleep(ctx, lapsePause)
+		sleep(ctx, p.show.stadium.o.lapsePause())
 	}
 
 	if p.send(ctx, p.sellBest(toutParty)) {

@@ -2,7 +2,6 @@ package check
 
 import (
 	"slices"
-	"time"
 
 	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/history"
@@ -10,9 +9,6 @@ import (
 
 // guardedLevel is the feature level from which a room's limit and passes bind changes, transfers and late payments.
 const guardedLevel = 8
-
-// expiryLag is how long after its deadline a hold may last.
-const expiryLag = int64(250 * time.Millisecond)
 
 // isGuarded reports whether the rules of guardedLevel have bound the whole sale.
 func (s *sale) isGuarded() bool { return s.Terms.FeatureLevel >= guardedLevel }
@@ -82,6 +78,7 @@ func (b *buyerBook) follow(o *history.Op) {
 	case o.Kind.Begins():
 		b.checkTaking(o, b.add(o, buyer{o.Account, o.Buyer}))
 	case h == nil:
+		b.skipRetake(o)
 	case o.Kind == history.KindChange, o.Kind == history.KindChangeOrder:
 		h.places = count(o.Given)
 		b.checkTaking(o, h)
@@ -151,12 +148,14 @@ func (b *buyerBook) checkTaking(o *history.Op, h *holding) {
 
 // checkPayment notes a payment that surely came after its hold had expired, and checks it against the rooms' limits.
 func (b *buyerBook) checkPayment(o *history.Op, h *holding) {
-	if h.deadline == history.Forever || !b.isCertain(h, o) || !b.isGuarded() {
+	isCertain := b.isCertain(h, o)
+	if h.deadline == history.Forever || !b.isGuarded() || isCertain && o.Returned < h.deadline-b.slack {
 		return
 	}
 
 	late := o.Called - b.slack - h.deadline
-	if late <= expiryLag {
+	if !isCertain || late <= rules.ExpiryGrace {
+		b.skipRetake(o)
 		return
 	}
 	b.lateness[o] = late
@@ -167,10 +166,22 @@ func (b *buyerBook) checkPayment(o *history.Op, h *holding) {
 	}
 	var rooms []uint32
 	for _, p := range o.Given {
-		if room := b.seats.guardOf(p, o.Revision); !slices.Contains(rooms, room) {
-			rooms = append(rooms, room)
-			b.checkLimit(o, h, room)
+		rooms = append(rooms, b.seats.guardOf(p, o.Revision))
+		if a := b.seats[p.Number]; a != nil {
+			rooms = append(rooms, a.Room) // its limit outlasts the release
 		}
+	}
+
+	slices.Sort(rooms)
+	for _, room := range slices.Compact(rooms) {
+		b.checkLimit(o, h, room)
+	}
+}
+
+// skipRetake counts a payment that may have been late, and that the rules for late payments cannot judge.
+func (b *buyerBook) skipRetake(o *history.Op) {
+	if o.Has(history.FlagRetake) && b.isGuarded() {
+		b.result.Skipped(rules.Guard, 1, "it is uncertain whether these payments came late")
 	}
 }
 

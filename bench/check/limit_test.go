@@ -89,6 +89,13 @@ var tricks = map[string]trick{
 		s.sell(secondID, fansRoom, fanSeat+1, fanSeat+2)
 		s.payLate(0, fanSeat)
 	}},
+	"a late payment after the release": {rules.Guard, "got to 3 places", func(s *show) {
+		s.hold(0, fansRoom, fanSeat)
+		s.pause += 2 * second
+		s.sell(secondID, fansRoom, fanSeat+1, fanSeat+2)
+		s.terms.Allotments[0].Released = s.do(history.Op{Kind: history.KindConfigure}).Revision
+		s.payLate(0, fanSeat)
+	}},
 	"a partner's late payment": {rules.Guard, "general room, and was taken by a partner", func(s *show) {
 		s.hold(agency, 0, agencySeat)
 		s.pause += 2 * second
@@ -177,6 +184,19 @@ func TestWhatLevel8AllowsIsNotBlamed(t *testing.T) {
 			play(s)
 			s.expectFair(t)
 		})
+	}
+}
+
+func TestOnlyAPaymentNearItsDeadlineCountsAsNotChecked(t *testing.T) {
+	for pause, want := range map[int64]int64{0: 0, second / 2: 1, 2 * second: 0} {
+		s := limitedShow(guardedLevel)
+		s.hold(0, fansRoom, fanSeat)
+		s.pause += pause
+		s.payLate(0, fanSeat)
+
+		if r, printed := s.check(t); r.Rule(rules.Guard).Skipped != want {
+			t.Errorf("after a pause of %v, want %d skipped:\n%s", time.Duration(pause), want, printed)
+		}
 	}
 }
 
