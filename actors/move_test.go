@@ -2,6 +2,8 @@ package actors
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/actors/command"
@@ -60,5 +62,41 @@ func TestAllReplicasMoveAnEventAlike(t *testing.T) {
 		if !bytes.Equal(r.snapshot(), leader.snapshot()) {
 			t.Error("the snapshots differ")
 		}
+	}
+}
+
+// A claim names an allotment's share of an area, and the change must name the area.
+func TestAMoveRenamesAnAreaThatWasSoldFromAnAllotment(t *testing.T) {
+	var labels []string
+	r := newReplicaOf(t, Options{OnChange: func(_ uint64, _ int64, changes []byte) {
+		err := EachChange(changes, "a", func(_ string, c *seatmap.Change) {
+			for _, p := range c.Places {
+				if c.Cause == seatmap.OpMove {
+					labels = append(labels, strings.Clone(p.Label))
+				}
+			}
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}})
+	r.Raise(feature.BoxOffice)
+	chart := r.open(12, "a")
+
+	floor := seatmap.Selection{Areas: []seatmap.AreaQuantity{{Area: "Floor", Quantity: 2}}}
+	for n, q := range []seatmap.Request{
+		{Op: seatmap.OpAllot, BoxOffice: &seatmap.BoxOfficeRequest{Allotment: &seatmap.AllotmentPatch{Name: "fans"}}},
+		{Op: seatmap.OpSale, ID: idOf(1), BoxOffice: &seatmap.BoxOfficeRequest{Allotments: []string{"fans"}}},
+	} {
+		q.Key, q.Add = keyOf(uint64(n)), floor
+		r.do(command.Command{Kind: command.KindEvent, Event: "a", Request: q}, seatmap.CodeOK)
+	}
+	r.do(patched("a", 3, seatmap.FieldState, seatmap.Config{State: seatmap.SalePaused}), seatmap.CodeOK)
+
+	move := moveTo("a", 4, chart)
+	move.Request.BoxOffice.Move.Places = []seatmap.Swap{{From: "Floor", To: "Floor"}}
+	r.do(move, seatmap.CodeOK)
+	if !slices.Equal(labels, []string{"Floor", "Floor"}) {
+		t.Errorf("the order's change has the places %q", labels)
 	}
 }

@@ -142,7 +142,9 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 		c.place, c.fare, c.next = uint32(to.plan.slots+area), fare, none
 		if named {
 			c.ticket = to.areaTicket(uint32(c.quantity))
-			t.note(was, h, number, old.move(StatusSold, StatusFree), c.move(StatusFree, StatusSold))
+			freed := old.move(StatusSold, StatusFree)
+			freed.place = from.placeOf(freed.place) // the claim may name an allotment's share of the area
+			t.note(was, h, number, freed, c.move(StatusFree, StatusSold))
 		}
 		to.moveArea(c.move(StatusFree, StatusSold))
 		last = to.appendClaim(&h.firstClaim, last, c)
