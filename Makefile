@@ -54,7 +54,7 @@ PROCESSES := ./cmd/parterre ./cmd/released ./cmd/parterre-bench ./cmd/parterre-s
 
 # Packages without goroutines, and the simulator, whose order of goroutines the race detector would shuffle.
 PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... \
-	./actors/pages ./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
+	./actors/internal/leveltest ./actors/pages ./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
 	./bench/quality ./bench/report/... ./bench/trace ./bench/venue
 
 # Less garbage collection costs memory, of which tests need little. By default the race detector waits a second at the end

@@ -57,6 +57,7 @@ release-fixtures: build hosts-package ## at a release: record its answers and st
 	PARTERRE_TEST_DATABASE=postgres $(RECORD)Shop -tags $(TAGS),peers \
 		$(call folders_with,TestRecordReleaseShop) $(RECORDED)
 	$(RECORD) -tags $(TAGS) ./cmd/released $(RECORDED)
+	$(RECORD) -tags $(TAGS) ./actors/internal/leveltest -args -record $(RELEASE)
 	$(RECORD) -tags $(TAGS),hosts -exec '$(AS_ROOT)' ./deploy/tests \
 		$(call folders_with,TestRecordReleaseBackup) $(RECORDED)
 	$(GO) test -pgo=off -count=1 -run TestListFrozenFiles -tags $(TAGS) ./cmd/released $(RECORDED)

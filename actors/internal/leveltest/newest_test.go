@@ -1,0 +1,72 @@
+package leveltest
+
+import (
+	"testing"
+
+	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/actors/waitroom"
+)
+
+func init() { addNewestFields = addFieldsOfLevel8 }
+
+func addFieldsOfLevel8(w *world, c *command.Command) {
+	if w.level < feature.GuardedSteps {
+		return
+	}
+
+	q := &c.Request
+	if c.Pass.Buyer != 0 {
+		c.Pass.AnyBuyer = w.chance(10)
+	}
+	if q.Account != "" && q.Retake {
+		q.KeyAllotments = oneOf(w.dice, "", "agency", "open,ag*", "fans")
+	}
+	if q.Op == seatmap.OpMove {
+		q.BoxOffice.Move.AcceptCategoryLoss = w.chance(60)
+	}
+}
+
+// At the newest level, and on the way there, no replica halts, and a restored replica stays equal to the leader.
+func TestReplicasAgreeAtTheNewestLevel(t *testing.T) {
+	wanted := wantedSize()
+	courses := func(seed uint64) course {
+		if seed%2 == 0 {
+			return course{feature.Newest, feature.Newest, 1}
+		}
+		entries := uint64(wanted.checkpoints * checkpointEntries)
+		first := []uint8{feature.Newest - 1, feature.First}[seed/2%2]
+		return course{first, feature.Newest, entries / 2 / uint64(feature.Newest-first)}
+	}
+	counts := eachLog(t, wanted.seeds/2, courses, func(_ *testing.T, l *log) {
+		for range wanted.checkpoints {
+			l.nextCheckpoint()
+		}
+	})
+
+	for _, operation := range allOperations() {
+		if counts[operationPrefix+operation]["ok"] == 0 {
+			t.Errorf("no command %s has succeeded: let a story send it, from its feature level on", operation)
+		}
+	}
+}
+
+func allOperations() (words []string) {
+	for op := range seatmap.Op(seatmap.Ops) {
+		if op.Valid() {
+			words = append(words, op.String())
+		}
+	}
+	for op := range waitroom.Op(waitroom.Ops) {
+		if op.Valid() {
+			words = append(words, op.String())
+		}
+	}
+	for kind := range command.Kind(command.Kinds) {
+		if kind.Valid() && kind != command.KindEvent && kind != command.KindRoom {
+			words = append(words, kind.String())
+		}
+	}
+	return words
+}
