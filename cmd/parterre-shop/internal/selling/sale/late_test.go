@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -156,6 +157,52 @@ func TestALateLinkFromStaffIsFreeOfARoomsLimit(t *testing.T) {
 	f.pass(justLate)
 	f.Has(late.Pays(fakestripe.Good), 3, 15000, 0, "")
 	withoutRole.Pays(fakestripe.Good).IsUndone(sale.ReasonLateOverLimit)
+}
+
+func TestALateLinkFromStaffSellsNoDraft(t *testing.T) {
+	f := newLateFair(t)
+	f.opensRoom()
+	c := f.atTill("p", 3)
+	c.Must(c.CheckoutFor(t.Context(), c.Now(), saletest.Ann, nil, saletest.ByOlga))
+	c.End(t, c.Sale, c.ID, sale.Pay)
+
+	f.pass(justLate)
+	c.Must(saletest.PatchEvent(t.Context(), f.Sale.Core, "tour", client.Settings{State: "draft"}))
+	c.Pays(fakestripe.Good).IsUndone(client.CodeNotOnSale)
+}
+
+// The refusal of the plain confirmation is final for its key, and must not end a step that is repeated.
+func TestALateLinkFromStaffIsSoldOnceAfterAnInterruption(t *testing.T) {
+	for name, isMade := range map[string]bool{"before the override": false, "after the override": true} {
+		t.Run(name, func(t *testing.T) {
+			f := newLateFair(t)
+			f.opensRoom()
+			c := f.atTill("p", 3)
+			c.Must(c.CheckoutFor(t.Context(), c.Now(), saletest.Ann, nil, saletest.ByOlga))
+			c.End(t, c.Sale, c.ID, sale.Pay)
+			f.pass(justLate)
+
+			var overrides atomic.Int32
+			c.Sale = f.NewShop(t, meddler(func(r *http.Request) *http.Response {
+				if !asksForOverride(t, r) || overrides.Add(1) > 1 {
+					return nil
+				}
+				if isMade {
+					lost, err := http.DefaultTransport.RoundTrip(r)
+					must(t, err)
+					must(t, lost.Body.Close())
+				}
+
+				// The client does not repeat this call, so the step begins again.
+				return &http.Response{StatusCode: http.StatusTeapot, Body: http.NoBody, Request: r}
+			}))
+
+			f.Has(c.Pays(fakestripe.Good), 3, 15000, 0, "")
+			if overrides.Load() == 0 {
+				t.Error("no override was cut short")
+			}
+		})
+	}
 }
 
 func asksForOverride(t *testing.T, r *http.Request) bool {

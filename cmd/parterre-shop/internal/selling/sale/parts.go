@@ -156,7 +156,7 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 			_, err = core.ConfirmGroup(ctx, r.group, request, client.WithKey(name))
 		} else {
 			request.Hold = r.parts[0].Hold
-			err = p.confirmOwn(ctx, core, l, r.parts[0], request, name)
+			err = p.confirmOwn(ctx, core, r.parts[0], request, name)
 		}
 		if IsRefusal(err) && p.mayHaveTickets() { // it may keep its other dates
 			refusal = err
@@ -168,21 +168,23 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 }
 
 // confirmOwn sells a hold that belongs to no group. Staff have chosen their places free of the limits per buyer, which
-// an expired hold would meet. So such a hold overrides them again, as far as the shop's key may.
+// an expired hold meets. After that refusal, and no other, such a hold overrides them, as far as the shop's key may.
+//
+// Each call has a key of its own, so a step that is repeated gets the same answers again.
 func (p *Purchase) confirmOwn(
-	ctx context.Context, core *client.Client, l *Line, part Part, request client.ConfirmRequest, key string,
+	ctx context.Context, core *client.Client, part Part, request client.ConfirmRequest, key string,
 ) error {
-	mayHaveExpired := p.HasProvider() || time.Until(time.UnixMilli(l.Until)) < time.Minute // a link can be paid any time
-	if p.Request.ByStaff && mayHaveExpired {
-		overriding := request
-		overriding.Override = true
-		err := p.confirmPart(ctx, core, part, overriding, client.WithKey(key+"/override"))
-		if client.CodeOf(err) != client.CodeNotAllowed {
-			return err
-		}
+	plain := p.confirmPart(ctx, core, part, request, client.WithKey(key))
+	if !p.Request.ByStaff || client.CodeOf(plain) != client.CodeBuyerLimit {
+		return plain
 	}
 
-	return p.confirmPart(ctx, core, part, request, client.WithKey(key))
+	request.Override = true
+	err := p.confirmPart(ctx, core, part, request, client.WithKey(key+"/override"))
+	if client.CodeOf(err) == client.CodeNotAllowed {
+		return plain
+	}
+	return err
 }
 
 // confirmPart sells one hold. If that is the whole sale, it keeps the order for the step Settle, since a read of it
