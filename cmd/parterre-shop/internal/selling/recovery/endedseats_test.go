@@ -60,28 +60,32 @@ func TestARecoveryMakesNoEndedCodeValid(t *testing.T) {
 			return &friend
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			withEachLoss(t, func(d *disaster, afterSale, lose func(), _ bool) {
-				l := seatsIn(1, 3)
-				l.Event = "a"
-				c := d.buys("p", l)
-				returned := c.TicketFor("a", "A-1-1")
-				returns(c, returned)
-				d.storm().Copy()
-				afterSale()
+		for _, seat := range []string{"A-2-1", "A-1-1"} {
+			t.Run(name+" "+seat, func(t *testing.T) {
+				withEachLoss(t, func(d *disaster, afterSale, lose func(), _ bool) {
+					l := seatsIn(1, 3)
+					l.Event = "a"
+					c := d.buys("p", l)
+					returned := c.TicketFor("a", "A-1-1")
+					returns(c, returned)
+					d.storm().Copy()
+					afterSale()
 
-				c.Reseats("a", "A-1-2>A-2-1")
-				left := c.TicketFor("a", "A-2-1")
-				owner := leave(d, c)
-				owner.Reseats("a", "A-2-1>A-1-1")
-				lose()
+					c.Reseats("a", "A-1-2>A-2-1")
+					left := c.TicketFor("a", "A-2-1")
+					owner := leave(d, c)
+					if seat != left.Place {
+						owner.Reseats("a", "A-2-1>"+seat)
+					}
+					lose()
 
-				wantRefusedAtTheGate(d, returned)
-				wantRefusedAtTheGate(d, left)
-				c.Scans(c.TicketFor("a", "A-1-3"), "")
-				c.Scans(owner.TicketFor("a", "A-1-1"), "")
-				wantMoney(d, c, 6000)
+					wantRefusedAtTheGate(d, returned)
+					wantRefusedAtTheGate(d, left)
+					c.Scans(c.TicketFor("a", "A-1-3"), "")
+					c.Scans(owner.TicketFor("a", seat), "")
+					wantMoney(d, c, 6000)
+				})
 			})
-		})
+		}
 	}
 }
