@@ -103,7 +103,7 @@ func TestACheckInStaysWithAGuestWhoseSeatAnotherHasTaken(t *testing.T) {
 			d.storm().Copy()
 			d.backUpCluster()
 			for _, move := range []string{"A-1-1>A-2-1", "A-1-2>A-1-1", "A-1-3>A-1-2"} {
-				c.Reseats("a", move)
+				c.ReseatsUnchecked("a", move)
 			}
 			d.buys("later", seatsIn(30, 1))
 			d.storm().Copy()
@@ -140,9 +140,9 @@ func TestStaffHearOfACheckInThatCannotFollowASwap(t *testing.T) {
 				other, seat = buys("other", 2), "A-2-1"
 			}
 			swap := func() {
-				guest.Reseats("a", "A-1-1>A-3-1")
-				other.Reseats("a", seat+">A-1-1")
-				guest.Reseats("a", "A-3-1>"+seat)
+				guest.ReseatsUnchecked("a", "A-1-1>A-3-1")
+				other.ReseatsUnchecked("a", seat+">A-1-1")
+				guest.ReseatsUnchecked("a", "A-3-1>"+seat)
 			}
 			if story.swapBack {
 				swap()

@@ -3,6 +3,7 @@ package sale
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
@@ -10,20 +11,13 @@ import (
 )
 
 // A ticket's name is its order and its seat, and its code is that name with a signature. So an order that gets a seat
-// again makes the old code valid again. That is harmless while the code's ticket lives on in another seat.
+// again makes the old code valid again. That is harmless only if the same ticket comes back. Another ticket would keep
+// the code valid after the first one is refunded.
 
-// EndedSeats returns the seats that an order must not get again: those that a ticket had at any time before it was
-// returned, exchanged, passed on or given a new code.
+// EndedSeats returns the seats that any ticket of an order has or had. No other ticket of the order may get them.
 func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
 	if err := checkHistory(o); err != nil {
 		return nil, err
-	}
-
-	ended := map[string]bool{}
-	for i, gone := range o.Removed {
-		if gone.Seat != "" && !livesOn(o, i) {
-			ended[gone.Seat] = true
-		}
 	}
 
 	// A restored cluster may have lost a part of the order's history, which the copy still has.
@@ -32,24 +26,46 @@ func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool
 		return nil, err
 	}
 
-	known := map[string]bool{}
+	ended := map[string]bool{}
 	for _, place := range EverSold(o) {
-		known[place.Seat] = true
+		ended[place.Seat] = true
 	}
-
-	hasLostTicket := false
 	for _, gone := range copied {
-		hasLostTicket = hasLostTicket || gone.Why != WhyChanged
+		ended[gone.Seat] = true
 	}
 
-	for _, gone := range copied {
-		// The copy does not say where a ticket has moved, so a move that the cluster lacks may be any ended ticket's.
-		if gone.Why != WhyChanged || hasLostTicket && !known[gone.Seat] {
-			ended[gone.Seat] = true
-		}
-	}
-
+	delete(ended, "") // areas and tables
 	return ended, nil
+}
+
+// mayTakeSeat reports whether no other ticket of a valid ticket's order has ever had a seat.
+func (s *Sale) mayTakeSeat(ctx context.Context, o *client.Order, ticket, seat string) (bool, error) {
+	ended, err := s.EndedSeats(ctx, o)
+	if err != nil {
+		return false, err
+	}
+	if !ended[seat] {
+		return true, nil
+	}
+
+	isOwn := false // the copy does not say whose seat it was, so the cluster must know
+	for i := range o.Removed {
+		if o.Removed[i].Seat != seat {
+			continue
+		}
+		if livesOnAs(o, i) != ticket {
+			return false, nil
+		}
+		isOwn = true
+	}
+
+	copied, err := s.endedInCopy(ctx, Part{o.Event, o.Order})
+	if err != nil {
+		return false, err
+	}
+
+	hasEnded := func(gone client.RemovedPlace) bool { return gone.Seat == seat && gone.Why != WhyChanged }
+	return isOwn && !slices.ContainsFunc(copied, hasEnded), nil
 }
 
 // checkHistory refuses an order whose oldest records the cluster has left out. Those records may have ended a seat's
@@ -62,20 +78,48 @@ func checkHistory(o *client.Order) error {
 		"It can be changed only through the API.", o.Order).At("")
 }
 
-// livesOn reports whether the ticket that left an order's i-th removed place is still a valid ticket of that order.
-func livesOn(o *client.Order, i int) bool {
-	for o.Removed[i].ReplacedBy != "" {
-		i = endOf(o, o.Removed[i].ReplacedBy, i+1)
-		if i < 0 {
-			return true
+// followReplacements follows the ticket that left an order's i-th removed place. It returns the ticket's last name, and
+// the index at which that name was removed; -1 = the name is valid.
+func followReplacements(o *client.Order, i int) (name string, end int) {
+	name = o.Removed[i].Ticket
+	for i >= 0 && o.Removed[i].ReplacedBy != "" {
+		name = o.Removed[i].ReplacedBy
+		i = endOf(o, name, i+1)
+	}
+	return name, i
+}
+
+// livesOnAs returns the valid name of the ticket that left an order's i-th removed place; "" = none is known.
+func livesOnAs(o *client.Order, i int) string {
+	name, end := followReplacements(o, i)
+	if end < 0 {
+		return name
+	}
+
+	// Below replaceLevel, only the notes say which ticket has taken over. A name's note is about its last ticket.
+	if o.Removed[end].Why != WhyChanged || endOf(o, name, end+1) >= 0 {
+		return ""
+	}
+	return notedAs(o, cmp.Or(o.TicketMetadata[name][record.FirstName], name))
+}
+
+// RevivedNames returns the valid names of an order that a ticket had at any time before it ended as the end-th removed
+// place. Release 1.0.0 let other tickets take those seats.
+func RevivedNames(o *client.Order, end int) (names []string) {
+	if o.Removed[end].Why == WhyChanged {
+		return nil
+	}
+
+	name := o.Removed[end].Ticket
+	names = append(names, name)
+	for _, gone := range slices.Backward(o.Removed[:end]) {
+		if gone.ReplacedBy == name {
+			name = gone.Ticket
+			names = append(names, name)
+		} else if gone.Ticket == name { // the seat was added again
+			break
 		}
 	}
 
-	gone := &o.Removed[i]
-	if gone.Why != WhyChanged {
-		return false
-	}
-
-	// Below replaceLevel, only the notes say which ticket has taken over.
-	return notedAs(o, cmp.Or(o.TicketMetadata[gone.Ticket][record.FirstName], gone.Ticket)) != ""
+	return slices.DeleteFunc(names, func(name string) bool { return !hasTicket(o, name) })
 }

@@ -57,6 +57,38 @@ func TestAnOrderNeverGetsASeatOfItsEndedTicketAgain(t *testing.T) {
 	}
 }
 
+// The first printout of a moved ticket must stay void, also if that ticket is refunded later.
+func TestATicketGoesBackOnlyToItsOwnSeats(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-1 A-1-2")
+	first := c.TicketFor("play", "A-1-1")
+	c.Reseats("play", "A-1-1>A-2-1")
+	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-2-1>child"))
+	c.Reseats("play", "A-2-1>A-2-2")
+	for _, seat := range []string{"A-1-1", "A-2-1"} {
+		wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>"+seat), sale.ErrEndedSeat)
+	}
+
+	for _, move := range []string{"A-2-2>A-1-1", "A-1-1>A-2-1", "A-2-1>A-1-1", "A-1-1>A-2-2"} {
+		c.Reseats("play", move)
+	}
+
+	c.Grants(refundOf(c.TicketFor("play", "A-2-2")))
+	c.Scans(first, client.CodeTicketVoid)
+}
+
+// Release 1.0.0 let two tickets of an order have one seat in turn.
+func TestNoTicketGoesBackToASeatThatTwoHaveHad(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-1 A-1-2")
+	c.Reseats("play", "A-1-1>A-2-1")
+	c.ReseatsUnchecked("play", "A-1-2>A-1-1")
+	c.Reseats("play", "A-1-1>A-3-1")
+
+	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-2-1>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-3-1>A-1-1"), sale.ErrEndedSeat)
+}
+
 func TestAnOlderClusterLetsATicketComeBackButNoEndedSeat(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := partyAt(f, "play", "", "A-1-1 A-1-2")
@@ -74,6 +106,8 @@ func TestAnOlderClusterLetsATicketComeBackButNoEndedSeat(t *testing.T) {
 	for _, move := range []string{"A-1-1>A-2-1", "A-2-1>A-1-1", "A-1-1>A-2-1"} {
 		c.Reseats("play", move)
 	}
+
+	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
 
 	c.Grants(refundOf(c.TicketFor("play", "A-2-1")))
 	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)

@@ -16,11 +16,12 @@ import (
 // The obstacles of other seats, besides the core's refusals of an unknown or taken seat.
 var (
 	ErrNoSeat  = i18n.NewText("Only a ticket for a single seat can get another seat. Exchange it instead.")
-	ErrOwnSeat = i18n.NewText("Another ticket of this order has that seat, or is to get it. Choose a free seat.")
+	ErrOwnSeat = i18n.NewText("Another ticket of this order has that seat, or is to get it. Choose a free seat. " +
+		"People of one order can trade seats without any change.")
 	ErrGuestIn = i18n.NewText("A guest who is inside can be moved once all nodes are upgraded.")
-	// ErrEndedSeat refuses one of the order's [Sale.EndedSeats].
-	ErrEndedSeat = i18n.NewText("A ticket that has left this order had that seat, and its code would be valid again. " +
-		"Use Exchange instead, which makes a new order.")
+	// ErrEndedSeat refuses one of the order's [Sale.EndedSeats], unless only the moving ticket had it.
+	ErrEndedSeat = i18n.NewText("Another ticket of this order once had that seat, and its old code would be valid " +
+		"again. Use Exchange instead, which makes a new order.")
 )
 
 // ErrPartlyMoved says that a refused change of seats could not be taken back.
@@ -83,7 +84,7 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	}
 	next.Place, next.Category = seat.Seat, seat.Category
 
-	ended, err := s.EndedSeats(ctx, pl.orderOf(t.Name))
+	mayTake, err := s.mayTakeSeat(ctx, pl.orderOf(t.Name), t.Name, next.Place)
 	if err != nil {
 		return err
 	}
@@ -97,7 +98,7 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 		pl.refuse(ErrOwnSeat, t)
 	case !isVacated && (seat.State == "held" || seat.State == "sold"):
 		refuse(http.StatusConflict, client.CodeSeatUnavailable)
-	case ended[next.Place]:
+	case !mayTake:
 		pl.refuse(ErrEndedSeat, t)
 	}
 	return nil

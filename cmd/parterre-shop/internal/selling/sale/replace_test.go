@@ -129,7 +129,7 @@ func TestNameAndScanFollowATicketWhateverSeatsItHad(t *testing.T) {
 	c.Must(err)
 	f.Corrects(t, c.ID, "right@buyer.test")
 	c.Reseats("play", "A-1-1>A-1-3")
-	c.Reseats("play", "A-1-2>A-1-1")
+	c.ReseatsUnchecked("play", "A-1-2>A-1-1")
 	f.Corrects(t, c.ID, "third@buyer.test")
 	c.Reseats("play", "A-1-3>A-1-2")
 	copyChanges(f, c)
@@ -194,7 +194,7 @@ func TestAPromoCodeStaysWithItsTicket(t *testing.T) {
 	c := partyAt(f, "play", f.Code(t, "FIFTH", codes.Code{Percent: 2000, PerBuyer: 1}), "A-1-1 A-1-2")
 	coded, plain := c.TicketAt(4000).Place, c.TicketAt(5000).Place
 	c.Reseats("play", coded+">A-3-1")
-	c.Reseats("play", plain+">"+coded)
+	c.ReseatsUnchecked("play", plain+">"+coded)
 	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-3-1>child", coded+">child"))
 	f.Has(c, 2, 9000, 9000-1200-1500, "")
 	c.ReturnsAt(1500)

@@ -17,8 +17,9 @@ type Ended struct {
 	Successor string // the purchase that it was exchanged for; "" = it has ended otherwise
 	// IsCancelled says that it has ended with its event or an unpaid invoice, and was not returned.
 	IsCancelled bool
-	// HasComeBack says that a valid ticket of the order has its name, and so its code. Only the core's order tells.
-	HasComeBack bool
+	// Revived has the names that it once had, and that valid tickets of the order have now, with the same codes. Only the
+	// core's order tells.
+	Revived []string
 }
 
 // EndedOf returns the tickets that an order has lost, without those that only got new codes. If core is nil, it reads
@@ -54,7 +55,7 @@ func (m *Maker) EndedOf(ctx context.Context, o *Order, core *client.Client) (all
 				all = append(all, Ended{
 					Ticket: t, Why: r.Why, At: r.At, Successor: successors[r.Ticket],
 					IsCancelled: isCancelled && r.Why == sale.WhyCancelled,
-					HasComeBack: slices.ContainsFunc(read.Places, func(p client.Place) bool { return p.Ticket == r.Ticket }),
+					Revived:     sale.RevivedNames(read, i),
 				})
 			}
 		}

@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Subscribes buys the season for some seats.
@@ -54,6 +56,34 @@ func (c *Counter) Grants(w sale.Wish) *sale.Result {
 func (c *Counter) Reseats(event string, changes ...string) {
 	c.T.Helper()
 	c.Grants(c.WishTo(sale.ToOtherSeats, event, changes...))
+}
+
+// ReseatsUnchecked moves a ticket as release 1.0.0 did, which allowed a seat that another ticket of the order once had.
+func (c *Counter) ReseatsUnchecked(event, change string) {
+	c.T.Helper()
+	ctx := c.T.Context()
+	from, to, _ := strings.Cut(change, ">")
+	t := c.TicketFor(event, from)
+	order, _, _ := strings.Cut(t.Name, "-")
+	o, err := c.Core.Order(ctx, event, order, client.Strong())
+	c.Must(err)
+
+	if o.TicketMetadata[t.Name][record.FirstName] == "" {
+		_, err = c.Core.SetTicketMetadata(ctx, event, t.Name, client.Metadata{record.FirstName: t.Name})
+		c.Must(err)
+	}
+
+	replace := []client.Replacement{{Ticket: t.Name, Seat: to, Price: &t.Price}}
+	_, err = c.Core.ChangeOrder(ctx, event, order, client.OrderChangeRequest{Replace: replace, Override: true})
+	c.Must(err)
+
+	storm := &Storm{World: c.World, T: c.T, Ctx: ctx, Sale: c.Sale}
+	poll.For(c.T, "the move to be copied", func() bool {
+		storm.Copy()
+		return len(storm.Texts(`select ticket from tickets where event = $1 and order_id = $2 and place = $3
+			and cancelled_at is null`, event, order, to)) > 0
+	})
+	c.Finish(c.T, c.ID)
 }
 
 // Renews checks the regular seats of the purchase's first line.

@@ -46,11 +46,11 @@ func eveningsOf(o *ticket.Order, ended []ticket.Ended, c *change) (all []*evenin
 	ends := map[string]*ticket.Ended{}
 	hasEndedCode := map[string]bool{}
 	for i := range ended {
-		switch t := &ended[i]; {
-		case o.Fate(t) == "" || t.Of.IsForgotten():
-		case t.HasComeBack:
-			hasEndedCode[t.Name] = true
-		default:
+		t := &ended[i]
+		for _, name := range t.Revived {
+			hasEndedCode[name] = true
+		}
+		if o.Fate(t) != "" && !t.Of.IsForgotten() && !slices.Contains(t.Revived, t.Name) {
 			tickets = slices.DeleteFunc(tickets, func(stale ticket.Ticket) bool { return stale.Name == t.Name })
 			tickets = append(tickets, t.Ticket)
 			ends[t.Name] = t

@@ -2,6 +2,7 @@ package backoffice
 
 import (
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
@@ -12,7 +13,8 @@ import (
 const revivedOrders = `select distinct o.buyer from tickets ended
 	join tickets t on t.event = ended.event and t.order_id = ended.order_id and t.place = ended.place
 	join orders o on o.event = t.event and o.order_id = t.order_id
-	where ended.ticket like t.ticket || '/%' and ended.cancelled_why != 'changed' and t.cancelled_at is null`
+	where ended.ticket like t.ticket || '/%' and t.cancelled_at is null and exists (select 1 from tickets gone
+		where gone.event = t.event and gone.order_id = t.order_id and gone.cancelled_why in ('cancelled', 'split'))`
 
 func TestTheSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
 	h, ctx := openNewHome(t), t.Context()
@@ -44,5 +46,46 @@ func TestTheSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
 	h.Olga.Sees("The seats are changed").Lacks("has the same code")
 	if _, err := h.Core.CheckIn(ctx, "a", returned, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
 		t.Errorf("the returned ticket's code gets %v", err)
+	}
+}
+
+// Release 1.0.0 let a ticket take the first seat of a ticket that was moved and then returned.
+func TestAnEarlierSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
+	h, ctx := openNewHome(t), t.Context()
+	h.MovesIn("tickets", "Order;Date;Seat;Price\n1;1.3.2090;A-1-1;40\n1;1.3.2090;A-1-2;40\n")
+	orders, err := h.Core.Orders(ctx, "a", client.ListQuery{}, client.Strong())
+	e2e.Succeeds(t, err)
+	o := &orders.Orders[0]
+	printed, page := o.Places[0].Ticket, "/staff/orders/"+o.Reference
+	at := func(seat string) client.Place {
+		return o.Places[slices.IndexFunc(o.Places, func(p client.Place) bool { return p.Seat == seat })]
+	}
+	move := func(from, to string) {
+		replace := []client.Replacement{{Ticket: at(from).Ticket, Seat: to, Price: new(at(from).Price)}}
+		o, err = h.Core.ChangeOrder(ctx, "a", o.Order, client.OrderChangeRequest{Replace: replace, Override: true})
+		e2e.Succeeds(t, err)
+	}
+
+	move("A-1-1", "A-2-1")
+	o, err = h.Core.CancelTickets(ctx, "a", o.Order, []string{at("A-2-1").Ticket})
+	e2e.Succeeds(t, err)
+	move("A-1-2", "A-1-3")
+	move("A-1-3", "A-1-2")
+	h.AwaitCopy(t, "a")
+	h.Olga.Open(page)
+	h.Olga.Lacks("has the same code")
+
+	move("A-1-2", "A-1-1")
+	h.AwaitCopy(t, "a")
+	h.has(1, "("+revivedOrders+") as revived")
+	h.Olga.Open(page)
+	h.Olga.Sees("has the same code").Sees(`name="ticket" value="` + printed)
+
+	h.Olga.Open(page + "/seats/a")
+	h.Olga.Fills("New seat 1", "A-1-4", "Why", "a new code")
+	h.Olga.Press("Change the seats")
+	h.Olga.Sees("The seats are changed").Lacks("has the same code")
+	if _, err := h.Core.CheckIn(ctx, "a", printed, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
+		t.Errorf("the returned ticket's first code gets %v", err)
 	}
 }
