@@ -166,9 +166,7 @@ func inBallot(role, done string, do func(*desk.Visit, *ballot.Ballot) error) des
 		if err := do(v, b); err != nil {
 			return err
 		}
-		if err := v.Record(i18n.NewText("Ballot of %s: %s", v.R.PathValue("event"), i18n.Label(done))); err != nil {
-			return err
-		}
+		v.Record(i18n.NewText("Ballot of %s: %s", v.R.PathValue("event"), i18n.Label(done)))
 		return v.Done(v.EventPath("/ballot"), done)
 	})
 }

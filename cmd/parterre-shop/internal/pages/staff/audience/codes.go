@@ -282,9 +282,7 @@ func changeCodes(v *desk.Visit, c *codes.Code) error {
 		if err := v.Codes.EndBatch(c.Batch); err != nil {
 			return err
 		}
-		if err := v.Record(i18n.NewText("Promo code %s ended", c.Name)); err != nil {
-			return err
-		}
+		v.Record(i18n.NewText("Promo code %s ended", c.Name))
 		return v.Done(back, "%s has ended.", c.Name)
 	}
 	uses, err := v.WholeField("uses", "“Tickets for each code”")
@@ -294,8 +292,6 @@ func changeCodes(v *desk.Visit, c *codes.Code) error {
 	if err != nil {
 		return err
 	}
-	if err := v.Record(i18n.NewText("Promo code %s: uses set to %s", c.Name, uses)); err != nil {
-		return err
-	}
+	v.Record(i18n.NewText("Promo code %s: uses set to %s", c.Name, uses))
 	return v.Done(back, "%s is changed.", c.Name)
 }

@@ -106,9 +106,7 @@ func removeFromLine(v *desk.Visit, e *catalog.Event) error {
 		if err := v.Notify.Remove(v.R.Context(), &found[0]); err != nil {
 			return err
 		}
-		if err := v.Record(i18n.NewText("A person was taken off the waiting list of %s.", e.Key())); err != nil {
-			return err
-		}
+		v.Record(i18n.NewText("A person was taken off the waiting list of %s.", e.Key()))
 	}
 	return v.Done(v.EventPath("/line"), "This person is no longer on the list.")
 }

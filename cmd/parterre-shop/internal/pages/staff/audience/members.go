@@ -45,9 +45,7 @@ func setMembers(v *desk.Visit) error {
 		if err := v.Members.End(addresses); err != nil {
 			return err
 		}
-		if err := v.Record(i18n.NewText("Memberships ended: %s", len(addresses))); err != nil {
-			return err
-		}
+		v.Record(i18n.NewText("Memberships ended: %s", len(addresses)))
 		return v.Done("/staff/members", "%s ended.", count)
 	}
 	if err := checkReach(v, addresses); err != nil {
@@ -69,9 +67,7 @@ func setMembers(v *desk.Visit) error {
 	if err := v.Members.Put(addresses, *since, *until, i18n.Of(v.R)); err != nil {
 		return err
 	}
-	if err := v.Record(i18n.NewText("Memberships set: %s", len(addresses))); err != nil {
-		return err
-	}
+	v.Record(i18n.NewText("Memberships set: %s", len(addresses)))
 	return v.Done("/staff/members", "%s set. Each new one gets an email with its link.", count)
 }
 

@@ -18,7 +18,11 @@ func (v *Visit) CardAuthor() (sale.Author, error) {
 
 // Record writes into the security log that the user has given or taken something that no order's history keeps. Nobody
 // gets a mail. The line must name no customer, since erasing a customer leaves it.
-func (v *Visit) Record(line *i18n.Text) error {
+//
+// The change is made by then, so a failure goes to the server's log, and the user still learns of the success.
+func (v *Visit) Record(line *i18n.Text) {
 	change := &securitylog.Change{Log: v.People.Audit, Subject: securitylog.Office, User: &v.User}
-	return change.Save(line)
+	if err := change.Save(line); err != nil {
+		v.Log.Error("the security log lacks an entry", "by", v.Me.Key, "entry", line.Error(), "error", err)
+	}
 }

@@ -212,8 +212,6 @@ func setAside(v *desk.Visit) error {
 	if err := v.Bank.SetAside(v.R.Context(), ids); err != nil {
 		return err
 	}
-	if err := v.Record(i18n.NewText("Bank payments ignored: %s", len(ids))); err != nil {
-		return err
-	}
+	v.Record(i18n.NewText("Bank payments ignored: %s", len(ids)))
 	return v.Done(bankPath, "Ignored: %s.", v.Count(len(ids), "payment"))
 }

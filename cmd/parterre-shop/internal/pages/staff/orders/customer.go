@@ -195,8 +195,6 @@ func endLetters(v *desk.Visit, p *customerPage) error {
 	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(p.Mail), false); err != nil {
 		return err
 	}
-	if err := v.Record(i18n.NewText("An address was taken off the newsletters.")); err != nil {
-		return err
-	}
+	v.Record(i18n.NewText("An address was taken off the newsletters."))
 	return v.Done(strings.TrimSuffix(v.R.URL.Path, "/unsubscribe"), "This address gets no more newsletters.")
 }

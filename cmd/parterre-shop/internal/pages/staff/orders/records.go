@@ -108,8 +108,6 @@ func deleteRecord(v *desk.Visit, p *customerPage) error {
 	if err := v.Customers.Delete(p.Record); err != nil {
 		return err
 	}
-	if err := v.Record(i18n.NewText("A customer’s record was deleted.")); err != nil {
-		return err
-	}
+	v.Record(i18n.NewText("A customer’s record was deleted."))
 	return v.Done(customersPath, "The record is deleted.")
 }

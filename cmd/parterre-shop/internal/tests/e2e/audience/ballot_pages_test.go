@@ -41,6 +41,8 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 		open, err := l.Core.Availability(t.Context(), "cats-1", client.Strong())
 		return poll.Expect(err == nil && open.Total.Free > 0, "a removed ballot keeps its seats: %v", err)
 	})
+	l.SignIn(t, "/staff/security-log", l.Key(t, "auditor", "operator")).
+		Reads("Ballot of cats-1: The ballot is removed.", "Changed by olga")
 	l.FillTimes(l.Draws)
 	olga.Press("Save the ballot")
 	isNotSoldOut(l, "Ballot until")

@@ -67,6 +67,8 @@ func TestTheTillFindsARecordUntilItIsDeleted(t *testing.T) {
 	o.Open(page)
 	o.Press("Delete this record")
 	o.Press("Yes, delete the record")
+	h.SignIn(t, "/staff/security-log", h.Key(t, "auditor", "operator")).
+		Reads("A customer’s record was deleted.", "Changed by olga")
 	for _, text := range []string{"mül", "555 01 23"} {
 		o.Fill("Name, email, telephone or number", text)
 		o.Press("Find the customer")

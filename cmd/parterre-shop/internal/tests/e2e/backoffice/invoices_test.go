@@ -72,6 +72,8 @@ func TestInvoices(t *testing.T) {
 		o.Press("Book it")
 		o.Lacks("Payments that need you")
 		c.Page.Sees(e2e.TicketCode)
+		o.Open("/staff/security-log")
+		o.Reads("Bank payments ignored: 1", "Changed by olga")
 	})
 	step("the reminder asks for the rest, and staff decide in the end", func(*testing.T) {
 		c := o.Invoices("Halde", "25")
