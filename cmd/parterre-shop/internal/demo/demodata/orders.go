@@ -52,5 +52,5 @@ func sellPair(ctx context.Context, shop *sale.Sale, event, name string) error {
 	}
 	who := sale.Person{Name: name, Mail: strings.ToLower(strings.Fields(name)[0]) + "@buyer.example"}
 	paid := &sale.Payment{Means: sale.Terminal, Till: "1", Amount: p.ToPay()}
-	return shop.CheckoutFor(ctx, p, who, paid, &orderhistory.Action{Who: "example", What: "Chosen by staff"})
+	return shop.CheckoutFor(ctx, p, who, paid, &orderhistory.Action{Who: "example", What: sale.ActionChosen})
 }

@@ -75,11 +75,6 @@ func BoughtBy(ctx context.Context, s *store.Store, purchase string) ([]*Code, er
 	return read(ctx, s, `purchase = $1 and purchase != ''`, purchase)
 }
 
-// BoughtBy works like the function [BoughtBy].
-func (l List) BoughtBy(ctx context.Context, purchase string) ([]*Code, error) {
-	return BoughtBy(ctx, l.Store, purchase)
-}
-
 // Void ends the gift card of a ticket, and returns how much of it was spent. The rest belongs to its purchase again,
 // also if the card was blocked. A card that has ended without a reason counts as blocked only if that was before its
 // ticket was cancelled, since releases up to 0.4.0 noted no reason for a return either.

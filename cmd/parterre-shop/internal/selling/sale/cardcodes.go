@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"database/sql"
+	"slices"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
@@ -64,12 +65,49 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 		return card.Who == key, nil
 	}
 
-	return s.HasChosen(ctx, key, card.Purchase)
+	p, err := s.Find(ctx, card.Purchase)
+	if err != nil {
+		return false, err
+	}
+
+	return s.HasCheckedOut(ctx, key, p)
 }
 
-// HasChosen reports whether a member of staff has acted for a purchase before it was sold, as at the till.
-func (s *Sale) HasChosen(ctx context.Context, key, purchase string) (has bool, err error) {
-	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions a join purchases p using (purchase)
-		where a.purchase = $1 and a.who = $2 and (p.sold_at = 0 or a.at <= p.sold_at))`, purchase, key).Scan(&has)
-	return has, err
+// The lines that the till's checkout writes into a purchase's history. They are stored.
+const (
+	ActionChosen    i18n.Label = "Chosen by staff"
+	ActionExchanged i18n.Label = "Exchange"
+)
+
+// HasCheckedOut reports whether a cart was filled at the till, and a member of staff has made its last checkout.
+func (s *Sale) HasCheckedOut(ctx context.Context, key string, p *Purchase) (bool, error) {
+	if !p.Request.ByStaff {
+		return false, nil
+	}
+
+	// A later exchange writes its line into the history of the old purchase, too.
+	last, err := s.Store.Texts(ctx, `select a.who from staff_actions a join purchases p using (purchase)
+		where a.purchase = $1 and a.what in ($2, $3) and (p.sold_at = 0 or a.at <= p.sold_at) order by a.at desc limit 1`,
+		p.ID, string(ActionChosen), string(ActionExchanged))
+	return slices.Contains(last, key), err
+}
+
+// CardsOfOthers returns the valid gift cards of a purchase whose codes a member of staff has not just made.
+func (s *Sale) CardsOfOthers(ctx context.Context, key, purchase string) (others []*codes.Code, _ error) {
+	cards, err := codes.BoughtBy(ctx, s.Store, purchase)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, card := range cards {
+		isOwn, err := s.HasMadeCode(ctx, key, card)
+		if err != nil {
+			return nil, err
+		}
+		if !isOwn && !card.HasEnded() {
+			others = append(others, card)
+		}
+	}
+
+	return others, nil
 }

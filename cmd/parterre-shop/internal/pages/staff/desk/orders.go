@@ -50,7 +50,7 @@ func hideGiftCodes(v *Visit, o *ticket.Order) (err error) {
 
 	keepsLink := false
 	if o.Step == sale.Pay {
-		keepsLink, err = v.Sale.HasChosen(v.R.Context(), v.Me.Key, o.ID)
+		keepsLink, err = v.Sale.HasCheckedOut(v.R.Context(), v.Me.Key, o.Purchase)
 	}
 	if !keepsLink {
 		o.Path, o.Link = "", ""

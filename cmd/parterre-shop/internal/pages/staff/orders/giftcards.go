@@ -36,13 +36,36 @@ func keepOwnGiftCodes(v *desk.Visit, o *ticket.Order) error {
 	return nil
 }
 
+// printNote returns what the button Print does with an order's gift cards; "" = it has none to print.
+func printNote(v *desk.Visit, o *ticket.Order) (string, error) {
+	note := ""
+	for i := range o.Tickets {
+		card := o.Tickets[i].Gift
+		if card == nil {
+			continue
+		}
+
+		isOwn, err := v.Sale.HasMadeCode(v.R.Context(), v.Me.Key, card)
+		if err != nil {
+			return "", err
+		}
+		if !isOwn {
+			return v.T("Print leaves out gift cards whose codes you have not just made. Send them by email, or open a " +
+				"card and give it a new code."), nil
+		}
+		note = v.T("Print a gift card within 15 minutes. After that, Print leaves it out.")
+	}
+
+	return note, nil
+}
+
 // sendGiftCards sends an order with gift cards. The sale replaces their codes if another mailbox had them. The first
 // address of an order could be the user's own, too, so that also needs new codes, unless the user has just made them.
 func sendGiftCards(v *desk.Visit, o *ticket.Order, former, address string, action *orderhistory.Action) error {
 	var others []*codes.Code
 	if former == "" {
 		var err error
-		if others, err = cardsOfOthers(v, o); err != nil {
+		if others, err = v.Sale.CardsOfOthers(v.R.Context(), v.Me.Key, o.ID); err != nil {
 			return err
 		}
 	}
@@ -64,24 +87,4 @@ func sendGiftCards(v *desk.Visit, o *ticket.Order, former, address string, actio
 	}
 
 	return send(v, o, address, action, by)
-}
-
-// cardsOfOthers returns the valid gift cards of an order whose codes the user has not just made.
-func cardsOfOthers(v *desk.Visit, o *ticket.Order) (others []*codes.Code, _ error) {
-	cards, err := v.Codes.BoughtBy(v.R.Context(), o.ID)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, card := range cards {
-		isOwn, err := v.Sale.HasMadeCode(v.R.Context(), v.Me.Key, card)
-		if err != nil {
-			return nil, err
-		}
-		if !isOwn && !card.HasEnded() {
-			others = append(others, card)
-		}
-	}
-
-	return others, nil
 }

@@ -51,6 +51,7 @@ type orderPage struct {
 	Change                *change
 	History               []orderhistory.Action
 	Progress, MailTrouble string
+	PrintNote             string
 	Account               *orderMoney
 }
 
@@ -94,6 +95,9 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 		return err
 	}
 	if p.Account, err = readMoney(v, o); err != nil {
+		return err
+	}
+	if p.PrintNote, err = printNote(v, o); err != nil {
 		return err
 	}
 	warnOfOrder(v, o, p.Buyer.Name)

@@ -128,9 +128,9 @@ func (v *visit) buyer() (who sale.Person, a *orderhistory.Action, err error) {
 // action returns the line for the order's history. An exchange needs a reason.
 func (v *visit) action() (a *orderhistory.Action, err error) {
 	if cmp.Or(v.cart.Request.Instead, v.Field("instead")) == "" {
-		return &orderhistory.Action{Who: v.Me.Key, What: "Chosen by staff"}, nil
+		return &orderhistory.Action{Who: v.Me.Key, What: sale.ActionChosen}, nil
 	}
-	return desk.ReadAction(v.Visit, "Exchange")
+	return desk.ReadAction(v.Visit, sale.ActionExchanged)
 }
 
 // checkOut sells the cart, or makes a link for paying.
@@ -178,17 +178,34 @@ func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {
 	if err != nil {
 		return err
 	}
-	if who.Mail == "" && !v.IsSure() {
-		return v.Ask(v.T("Make an invoice that is sent to nobody?"), v.T("Yes, I will hand it over"),
-			v.T("Without an email address, the customer gets neither invoice nor reminder nor tickets. Print them from the "+
-				"order. The seats are cancelled if the invoice is not paid."))
-	}
+
 	billing := sale.Withheld
-	who.Name = cmp.Or(who.Name, to.Name)
 	if v.Field("codes") != "" {
 		billing = sale.Invoiced
 	}
+	if who.Mail == "" && !v.IsSure() {
+		return v.askAboutHandOver(billing)
+	}
+
+	who.Name = cmp.Or(who.Name, to.Name)
 	return v.end("invoice", "", desk.InvoiceError(v.Sale.CheckoutByInvoice(v.R.Context(), v.cart, who, to, billing, a)))
+}
+
+// askAboutHandOver asks whether an invoice is to be made without an email address.
+func (v *visit) askAboutHandOver(billing string) error {
+	buysCard, err := v.Sale.BuysGiftCard(v.cart)
+	if err != nil {
+		return err
+	}
+
+	effects := []string{v.T("Without an email address, the customer gets neither invoice nor reminder nor tickets. " +
+		"Print them from the order. The seats are cancelled if the invoice is not paid.")}
+	if buysCard && billing == sale.Withheld {
+		effects = append(effects, v.T("A gift card can be printed only for 15 minutes after its code is made. Once the "+
+			"invoice is paid, open the gift card, give it a new code, and then print the order."))
+	}
+
+	return v.Ask(v.T("Make an invoice that is sent to nobody?"), v.T("Yes, I will hand it over"), effects...)
 }
 
 // end leads to the outcome of a checkout: an empty cart for the date that begins next, or the order with its link.

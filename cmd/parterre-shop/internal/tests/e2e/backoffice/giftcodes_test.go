@@ -3,11 +3,19 @@ package backoffice
 import (
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+)
+
+// The notes beside the button Print.
+const (
+	printSoon = "Print a gift card within 15 minutes."
+	leftOut   = "Print leaves out gift cards whose codes you have not just made."
 )
 
 func opensCard(b *e2e.PlainBrowser, code string) {
@@ -80,14 +88,21 @@ func TestOnlyItsMakerPrintsAGiftCard(t *testing.T) {
 	olga.Open("/staff/events/gifts/sell")
 	olga.Enters("1*1")
 	olga.Press("Cash")
+	olga.Reads(printSoon)
 	olga.Press("The order")
 	order := olga.At.Path
+	olga.Reads(printSoon)
+	olga.Lacks(leftOut)
+	carl.Open(order)
+	carl.Reads(leftOut)
 	olga.Lacks(`"/o/`)
 	wantPrint(olga, order, http.StatusOK)
 	wantPrint(carl, order, http.StatusForbidden)
 
 	_, err := h.DB.Exec(`update codes set created = created - $1`, sale.MaxHandOver.Milliseconds())
 	e2e.Succeeds(t, err)
+	olga.Open(order)
+	olga.Reads(leftOut)
 	wantPrint(olga, order, http.StatusForbidden)
 
 	// The order has no address, so its first mail could be the cashier's own.
@@ -118,6 +133,91 @@ func TestStaffDoNotReachTheCodeOfACardThatWasBoughtOnline(t *testing.T) {
 	wantPrint(olga, order, http.StatusForbidden)
 }
 
+func TestAnActionOnACustomersCartMakesNobodyItsSeller(t *testing.T) {
+	h := openNewHome(t)
+	h.SellGiftCards(t)
+	gina := h.Wraps(t, url.Values{"where": {"area:Floor"}, "quantity": {"1"}})
+	link, order := gina.At.Path, "/staff/orders/"+gina.CartID()
+	gina.Send("checkout", e2e.Who("gina"))
+
+	carl := h.SignIn(t, "/staff/", h.Key(t, "carl", "box_office"))
+	carl.ReadWhole(http.MethodPost, h.Shop+order+"/answers", url.Values{})
+	carl.Open(order)
+	carl.Reads("Answers changed", "Not paid yet")
+	carl.Lacks(link)
+
+	gina.Send("card", url.Values{"card": {fakestripe.Good}}).Sees("Your tickets")
+	wantPrint(carl, order, http.StatusForbidden)
+}
+
+func TestOnlyItsMakerSeesTheLinkForPayingAGiftCard(t *testing.T) {
+	h := openNewHome(t)
+	h.SellGiftCards(t)
+	carl, olga := h.SignIn(t, "/staff/", h.Key(t, "carl", "box_office")), h.Olga
+	olga.Open("/staff/events/gifts/sell")
+	olga.Enters("1*1")
+	olga.Press("Pay by link")
+	olga.Fill("Name", "Gina")
+	olga.Press("Send the link")
+	order := olga.At.Path
+	link := regexp.MustCompile(`"(/o/[^"]+)"`).FindStringSubmatch(olga.Sees("The customer pays here").Page)[1]
+
+	carl.ReadWhole(http.MethodPost, h.Shop+order+"/answers", url.Values{})
+	carl.Open(order)
+	carl.Reads("Answers changed", "Not paid yet")
+	carl.Lacks(link)
+
+	e2e.NewBuyer(t).Get(h.Shop + link).Pay("gina")
+	olga.Open(order)
+	olga.Lacks(link)
+	wantPrint(olga, order, http.StatusOK)
+	wantPrint(carl, order, http.StatusForbidden)
+}
+
+func TestAGiftCardOnAWithheldInvoiceIsPrintedWithANewCode(t *testing.T) {
+	h := openNewHome(t)
+	h.SellGiftCards(t)
+	h.PlainBrowser.Open("/staff/account")
+	(&e2e.Office{PlainBrowser: h.PlainBrowser}).SavesAccount("CH93 0076 2011 6238 5295 7", "CH")
+	olga := h.Olga
+	olga.Open("/staff/events/gifts/sell")
+	olga.Enters("1*1")
+	olga.Press("Invoice")
+	olga.FillAddress("Firm", "Way 2", "3000", "Bern", "CH")
+	olga.Press("Make the invoice")
+	olga.Reads("Once the invoice is paid, open the gift card, give it a new code")
+	olga.Press("Yes, I will hand it over")
+	var id string
+	e2e.Succeeds(t, h.DB.QueryRowContext(t.Context(), `select purchase from purchases`).Scan(&id))
+	order := "/staff/orders/" + id
+	h.Becomes(t, 1, `select count(*) from codes`)
+
+	_, err := h.DB.Exec(`update codes set created = created - $1`, sale.MaxHandOver.Milliseconds())
+	e2e.Succeeds(t, err)
+	olga.Open(order)
+	olga.Press("Book the payment")
+	olga.Reads(leftOut)
+	wantPrint(olga, order, http.StatusForbidden)
+
+	olga.Open(regexp.MustCompile(`/staff/gift-cards/[^"]+`).FindString(olga.Page))
+	replaces(olga)
+	olga.Open(order)
+	olga.Lacks(leftOut)
+	wantPrint(olga, order, http.StatusOK)
+}
+
+func TestAFailedLogEntryHidesNoSuccess(t *testing.T) {
+	h := openNewHome(t)
+	h.PutEvent(t, "show", nil)
+	h.MakeCode("show", "SPRING", "Percent off", "10")
+	_, err := h.DB.Exec(`alter table audit_entries rename column proof to broken`)
+	e2e.Succeeds(t, err)
+
+	h.Olga.Press("End it now")
+	h.Olga.Press("End it now")
+	h.Olga.Reads("SPRING has ended.")
+}
+
 func TestActionsWithoutAnOrderAreLogged(t *testing.T) {
 	h := openNewHome(t)
 	h.PutEvent(t, "show", nil)
@@ -125,4 +225,12 @@ func TestActionsWithoutAnOrderAreLogged(t *testing.T) {
 	h.Olga.Press("End it now")
 	h.Olga.Press("End it now")
 	h.logs("Box office Promo code SPRING ended", "Changed by olga")
+
+	for _, button := range []string{"Make them members", "End their memberships now"} {
+		h.Olga.Open("/staff/members")
+		h.Olga.Fills("Email addresses", "mia@club.test", "Until", "1 January 2090, 00:00")
+		h.Olga.Press(button)
+	}
+	h.logs("Memberships set: 1", "Memberships ended: 1", "Changed by olga")
+	h.Lacks("mia@")
 }
