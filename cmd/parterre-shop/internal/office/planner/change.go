@@ -236,7 +236,7 @@ func (p *Planner) tryMove(
 
 	var others []client.Reseated
 	for _, r := range moved.Reseated {
-		if ended[r.Order][r.To] {
+		if ended[r.From] {
 			all = append(all, r)
 		} else {
 			others = append(others, r)
@@ -246,18 +246,18 @@ func (p *Planner) tryMove(
 	return append(all, others...), len(all), nil
 }
 
-// endedSeats returns, for each order that gets new seats, the seats that would make the code of an ended ticket valid.
+// endedSeats returns the present seats of the tickets whose new seats another ticket of the same order once had.
 func (p *Planner) endedSeats(
 	ctx context.Context, event string, reseated []client.Reseated,
-) (map[string]map[string]bool, error) {
-	ended := map[string]map[string]bool{}
+) (map[string]bool, error) {
+	ended := map[string]bool{}
 	if len(reseated) == 0 {
 		return ended, nil
 	}
 
-	isReseated := map[string]bool{}
+	newSeats := map[string]string{}
 	for _, r := range reseated {
-		isReseated[r.Order] = true
+		newSeats[r.From] = r.To
 	}
 
 	const pageSize = 1000
@@ -265,13 +265,18 @@ func (p *Planner) endedSeats(
 		if err != nil {
 			return nil, err
 		}
-		if !isReseated[o.Order] {
-			continue
-		}
 
-		ended[o.Order], err = p.Sale.EndedSeats(ctx, o)
-		if err != nil {
-			return nil, err
+		for _, place := range o.Places {
+			seat := newSeats[place.Seat]
+			if seat == "" {
+				continue
+			}
+
+			mayTake, err := p.Sale.MayTakeSeat(ctx, o, place.Ticket, seat)
+			if err != nil {
+				return nil, err
+			}
+			ended[place.Seat] = !mayTake
 		}
 	}
 
@@ -302,7 +307,7 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 			}
 		}
 		if refused > 0 {
-			return i18n.NewText("A ticket that has left the same order had %s, and its code would be valid again. "+
+			return i18n.NewText("Another ticket of the same order once had %s, and its old code would be valid again. "+
 				"Choose another seat.", tried[0].To).At(SeatField(d.Event, tried[0].From))
 		}
 	}

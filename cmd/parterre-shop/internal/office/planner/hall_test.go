@@ -362,19 +362,24 @@ func TestAChangeGivesNoTicketTheFormerSeatOfAnotherInItsOrder(t *testing.T) {
 	h, ctx := newHouse(t), t.Context()
 	o, err := h.core.Sell(ctx, "gig", client.SaleRequest{Selection: client.Selection{Seats: []string{"A-1-1", "A-1-2"}}})
 	h.must(err)
-	replace := []client.Replacement{{Ticket: o.Places[1].Ticket, Seat: "A-1-4"}}
+	replace := []client.Replacement{
+		{Ticket: o.Places[0].Ticket, Seat: "A-1-3"}, {Ticket: o.Places[1].Ticket, Seat: "A-1-4"},
+	}
 	_, err = h.core.ChangeOrder(ctx, "gig", o.Order, client.OrderChangeRequest{Replace: replace})
 	h.must(err)
 
-	h.begin(20, "A-1-1")
+	h.begin(20, "A-1-3")
 	c := h.step(Decision{}, false, "paused")
 	now, err := h.Progress(ctx, c, c.Dates[0])
 	h.must(err)
 
-	field := SeatField("gig", "A-1-1")
+	field := SeatField("gig", "A-1-3")
 	decision := Decision{Seen: map[string]string{"gig": now.Digest}, Seats: map[string]string{field: "A-1-2"}}
 	_, err = h.Step(ctx, h.stored(), &decision)
 	if err == nil || !strings.Contains(err.Error(), "would be valid again") {
 		t.Fatalf("the other ticket's former seat gets %v", err)
 	}
+
+	decision.Seats[field] = "A-1-1" // its own former seat
+	h.step(decision, true, "on_sale")
 }

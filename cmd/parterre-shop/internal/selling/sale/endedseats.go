@@ -38,8 +38,8 @@ func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool
 	return ended, nil
 }
 
-// mayTakeSeat reports whether no other ticket of a valid ticket's order has ever had a seat.
-func (s *Sale) mayTakeSeat(ctx context.Context, o *client.Order, ticket, seat string) (bool, error) {
+// MayTakeSeat reports whether no other ticket of a valid ticket's order has ever had a seat.
+func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat string) (bool, error) {
 	ended, err := s.EndedSeats(ctx, o)
 	if err != nil {
 		return false, err

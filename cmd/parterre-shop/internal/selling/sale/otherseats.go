@@ -84,7 +84,7 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	}
 	next.Place, next.Category = seat.Seat, seat.Category
 
-	mayTake, err := s.mayTakeSeat(ctx, pl.orderOf(t.Name), t.Name, next.Place)
+	mayTake, err := s.MayTakeSeat(ctx, pl.orderOf(t.Name), t.Name, next.Place)
 	if err != nil {
 		return err
 	}
