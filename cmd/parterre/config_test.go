@@ -127,6 +127,7 @@ var nonsense = map[string][]string{
 	"changes-age":             {"0s", "-1s", "30"},
 	"archive":                 {"backup", "file://backup", "s3://", "s3://bucket?key=secret", "s3://bucket?insecure=maybe"},
 	"archive-interval":        {"0s", "10"},
+	"archive-key-file":        {"/nowhere", "some.txt"},
 	"archive-days":            {"-1", "30d"},
 	"queue-commands":          {"0", "-1"},
 	"event-commands":          {"0", "-1"},

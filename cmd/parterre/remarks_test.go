@@ -55,6 +55,11 @@ func TestCommandsRemarkOnLikelyMistakes(t *testing.T) {
 	must(p.api.PutRoom(t.Context(), "gala", client.RoomSettings{Mode: "fifo"}))
 	remarks("room show gala", "")
 	must(p.api.PatchRoom(t.Context(), "gala", map[string]any{"max_places_per_buyer": 4}))
+	poll.For(t, "the limit", func() bool {
+		room, err := p.api.Room(t.Context(), "gala")
+		must(room, err)
+		return room.MaxPlacesPerBuyer == 4
+	})
 	remarks("room show gala", "under each of many names")
 	remarks("room delete gala", "parterre event state paused gala")
 }
