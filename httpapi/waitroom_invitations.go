@@ -82,8 +82,7 @@ func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.
 	}
 
 	if most := view.Config().TokenLifeSeconds; lifeSeconds > most {
-		const reason = "must be at most %d, the room's token_life_seconds: raise that setting, or ask for less. " +
-			"The life counts from the room's opening"
+		const reason = "must be at most %d, the room's token_life_seconds: raise that setting, or ask for less"
 		r.refuse(invalid("life_seconds", fmt.Sprintf(reason, most)))
 		return nil
 	}
@@ -113,7 +112,7 @@ func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32
 
 // hasBegunCalling reports whether a room calls visitors now, or has called one.
 func hasBegunCalling(room *waitroom.Figures) bool {
-	return room.CallingMillis > 0 || room.Frontier != [waitroom.MaxLanes]uint64{}
+	return room.CallingMillis > 0 || room.BeganMillis > 0
 }
 
 // checkInvitation verifies an invitation, and that its life is not over.

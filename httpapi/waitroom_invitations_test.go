@@ -138,6 +138,19 @@ func TestAnInvitationWaitsForASaleThatOpensAfterItsRoom(t *testing.T) {
 	}
 }
 
+func TestAVisitorWhoIsAdmittedBeforeTheSaleEndsNoInvitation(t *testing.T) {
+	r := newInvitedRoom(t, 1)
+	invitation := r.invite(0, 1+24)
+	r.ok(second(r.PatchEvent(r.ctx(), "opening", client.Settings{SaleOpensAt: new(r.hour(72))})))
+	r.goTo(30, "sale_not_open")
+	r.ok(r.join(invitation))
+	r.ok(second(r.AdmitToRoom(r.ctx(), "opening", 1)))
+	r.shows("opening", func(room *client.Room) bool { return room.Called > 0 })
+
+	r.goTo(73, "selling")
+	r.ok(r.join(invitation))
+}
+
 func TestAPauseRevivesNoInvitation(t *testing.T) {
 	r := newInvitedRoom(t, 1)
 	invitation := r.invite(2, 3)

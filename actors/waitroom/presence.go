@@ -208,7 +208,7 @@ func (r *Room) callNextOf(lane uint8) {
 		r.addSession(s)
 	}
 	l.frontier = max(l.frontier, place+1)
-	if r.notesFirstCall && r.pace.beganMillis == 0 {
+	if r.notesFirstCall && r.pace.beganMillis == 0 && !r.suspended { // OpAdmit also calls before the sale
 		r.pace.beganMillis = r.pace.openedMillis
 	}
 	for l.calls.Count() > 0 && l.calls.At(l.calls.Head).to <= l.frontier {

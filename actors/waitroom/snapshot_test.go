@@ -127,6 +127,30 @@ func TestGoldenSnapshotsAreRead(t *testing.T) {
 	}
 }
 
+// Version 8 has a flag for the notice, since the version no longer tells. All later versions must read the fixture.
+func TestTheFirstCallOutlivesASnapshot(t *testing.T) {
+	r := busyRoom(t, feature.FirstCall)
+	notice := Request{Op: OpPut, Set: SetNotice, Config: &Config{Notice: &Notice{English: "Soon."}}}
+	for _, withNotice := range []bool{false, true} {
+		if withNotice {
+			r.Do(r.nowMillis, &notice, r.sales.stock, new(Answer))
+		}
+
+		restored, err := Restore(bytes.NewReader(encoded(t, r)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if restored.pace.beganMillis != day+1_000 || (restored.config.Notice != nil) != withNotice {
+			t.Errorf("the room began at %d, and has the notice %v", restored.pace.beganMillis, restored.config.Notice)
+		}
+	}
+
+	text, err := os.ReadFile("testdata/golden/room-v8.hex")
+	if got := hex.EncodeToString(encoded(t, r)); err != nil || got != strings.TrimSpace(string(text)) {
+		t.Fatalf("%v: the room is written as\n%s", err, got)
+	}
+}
+
 func TestEveryDamageIsRefused(t *testing.T) {
 	for _, level := range []uint8{feature.First, feature.PresenceChecks} {
 		refuseDamage(t, encoded(t, busyRoom(t, level)))

@@ -1646,7 +1646,7 @@ export type RoomInvite = {
   lane: string;
   /** The shop's id for its customer. Each buyer gets one place inside. */
   buyer?: string;
-  /** Counts from the moment when the room begins to call visitors, and anew after each pause. In a room that has begun already, it counts from now. More than the room's token_life_seconds gets 422. Default: token_life_seconds, but at most 604800. */
+  /** Counts from the moment when the room begins to call visitors. In a room that has begun already, it counts from now. More than the room's token_life_seconds gets 422. Default: token_life_seconds, but at most 604800. */
   life_seconds?: number;
   /** The buyer still has one place in the room, but the pass is valid for holds and sales that name any buyer. It is for shops that name each cart as a buyer. Needs feature level 6. Default: false. */
   any_buyer?: boolean;
