@@ -133,6 +133,7 @@ type pageShare struct {
 	answerShare
 	counted    int // bytes of the page
 	beforeLast int // its size when it last asked to grow
+	hasLarge   bool
 }
 
 // pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.
@@ -144,6 +145,7 @@ func (a *api) newPageShare() *pageShare {
 
 // mayGrow reports whether a page of this size may take another entry.
 func (s *pageShare) mayGrow(size int) bool {
+	s.hasLarge = s.hasLarge || size-s.beforeLast >= pageStepBytes
 	s.beforeLast = size
 	if int64(size) > s.limit/answerShares {
 		return false
@@ -157,8 +159,8 @@ func (s *pageShare) mayGrow(size int) bool {
 	return s.take(int64(grown))
 }
 
-// countPage counts the final size of a page. A page cannot end before its last entry, so the request is refused if that
-// entry is large, and other answers have left no room for it.
+// countPage counts the final size of a page. A page cannot end before its first entry, so the request is refused if it
+// has a large entry, and other answers have left no room for it.
 func (a *api) countPage(r *request, s *pageShare, size int) {
 	if size < pageStepBytes {
 		return
@@ -169,7 +171,8 @@ func (a *api) countPage(r *request, s *pageShare, size int) {
 	s.bytes = int64(size)
 	s.mu.Unlock()
 
-	if size-s.beforeLast >= pageStepBytes && all > max(int64(size), s.limit) {
+	hasLarge := s.hasLarge || size-s.beforeLast >= pageStepBytes
+	if hasLarge && all > max(int64(size), s.limit) {
 		r.refuse(a.failed(cluster.ErrOverloaded, false, "a list failed"))
 	}
 }

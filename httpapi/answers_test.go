@@ -314,12 +314,15 @@ func TestATruncatedAnswerSaysSo(t *testing.T) {
 func TestAPageWithOneLargeOrderNeedsRoomBesideTheOthers(t *testing.T) {
 	h := newHarness(t, 1)
 	h.orderAtItsLimit("tour:e")
+	_, err := h.Sell(h.ctx(), "tour:e", client.SaleRequest{Selection: standing("F", 1)})
+	h.ok(err)
 	others, all := &h.handler.api.answerBytes, h.handler.api.limits.AnswerBytes
 	awaitNoAnswers := func() {
 		poll.For(t, "no counted answers", func() bool { return others.Load() == 0 })
 	}
 
-	for _, path := range []string{"/v1/events/tour:e/orders?limit=1", "/v1/groups/tour/orders?limit=1"} {
+	paths := []string{"/v1/events/tour:e/orders?limit=1", "/v1/groups/tour/orders?limit=1", "/v1/events/tour:e/orders"}
+	for _, path := range paths {
 		awaitNoAnswers()
 		others.Add(all)
 		crowded := h.raw("GET", path, "")
