@@ -129,6 +129,7 @@ func TestAMoveDoesNotGuessWhetherASeatIsRenamedOrItsBuyerMoves(t *testing.T) {
 	down := []Swap{{"b", "a"}, {"c", "b"}, {"d", "c"}}
 	up := []Swap{{"a", "b"}, {"b", "c"}, {"c", "d"}, {"d", "e"}}
 	chain := []Swap{{"a", "c"}, {"c", "d"}}
+	mirror := []Swap{{"a", "d"}, {"b", "c"}, {"c", "b"}, {"d", "a"}}
 	for name, c := range map[string]struct {
 		premium, sold, seats string
 		places               []Swap
@@ -145,6 +146,7 @@ func TestAMoveDoesNotGuessWhetherASeatIsRenamedOrItsBuyerMoves(t *testing.T) {
 		"a buyer leaves":               {"a", "a", "a b c d", []Swap{{"a", "d"}}, "", "a"},
 		"a buyer arrives":              {"a", "d", "a b c d", []Swap{{"d", "a"}}, "", "a"},
 		"two buyers swap":              {"a", "a d", "a b c d", []Swap{{"a", "d"}, {"d", "a"}}, "", "a"},
+		"a half sold row is mirrored":  {"a b", "a d", "a b c d", mirror, "a", "c d"},
 		"a chain begins there":         {"a", "a c", "a b c d", chain, "", "a"},
 		"a chain passes there":         {"c", "a c", "a b c d", chain, "", "c"},
 		"a buyer's seat is removed":    {"a", "a", "b c d", []Swap{{"a", "d"}}, "", ""},

@@ -77,10 +77,10 @@ func (t *transfer) namesake(slot uint32) uint32 {
 	return namesake
 }
 
-// onlyBuyersMove reports whether both charts have the same labels, and t.heirs leaves every sold seat its own.
+// onlyBuyersMove reports whether both charts have the same labels, and t.heirs gives no seat another label.
 func (t *transfer) onlyBuyersMove() bool {
 	for slot := range uint32(t.from.plan.slots) {
-		if namesake := t.namesake(slot); namesake == none || t.isSold(slot) && t.heirs[slot] != namesake {
+		if namesake := t.namesake(slot); namesake == none || t.heirs[slot] != namesake {
 			return false
 		}
 	}
