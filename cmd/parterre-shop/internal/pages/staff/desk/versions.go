@@ -30,13 +30,18 @@ func (r Route) Of(version VersionReader) Route {
 // sameSetting gives the routes that change one setting the same name.
 var sameSetting = strings.NewReplacer(
 	"/cancel", "/state", "/{allotment}/open", "", "/share", "/room", "/times", "/page", "/organisation", "/account",
-	"/room/delete", "/room")
+	"/room/delete", "/room", "/hall/step", "/hall")
+
+// TakeTurn waits until no other form changes the route's setting, and keeps the others waiting until unlock.
+func (v *Visit) TakeTurn() (unlock func(), err error) {
+	return v.Settings.Lock(v.R.Context(), sameSetting.Replace(v.route.Pattern))
+}
 
 // saveSetting calls the route's handler unless the setting has changed since the form was shown. The forms of a setting
 // take turns, so of two at once the second is stale. A form that is sent twice is done once, and leads to the same
 // page. A form without a version is not checked.
 func (v *Visit) saveSetting() error {
-	unlock, err := v.Settings.Lock(v.R.Context(), sameSetting.Replace(v.route.Pattern))
+	unlock, err := v.TakeTurn()
 	if err != nil {
 		return err
 	}

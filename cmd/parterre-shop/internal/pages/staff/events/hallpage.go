@@ -272,6 +272,13 @@ func namedHall(v *desk.Visit, name string) (*catalog.Event, error) {
 
 // stepHallChange goes on with the change that an event is part of, or gives it up.
 func stepHallChange(v *desk.Visit, e *catalog.Event) error {
+	// Every open page takes steps. With a stale copy of the change, one could resume a sale that must stay paused.
+	unlock, err := v.TakeTurn()
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
 	c, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
 	if err != nil {
 		return err
