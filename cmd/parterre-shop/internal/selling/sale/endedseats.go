@@ -74,6 +74,24 @@ func checkHistory(o *client.Order) error {
 	if !o.Truncated {
 		return nil
 	}
+	return historyTooLong(o)
+}
+
+// maxPlannedHistory is well below the 60,000 records that the cluster lists. So a change that the shop begins never
+// truncates its order, and can be settled.
+const maxPlannedHistory = 50_000
+
+// checkRoomInHistory refuses to plan a change of orders whose history is nearly too long to be read.
+func checkRoomInHistory(orders []*client.Order) error {
+	for _, o := range orders {
+		if len(o.Removed)+len(o.Repriced) > maxPlannedHistory {
+			return historyTooLong(o)
+		}
+	}
+	return nil
+}
+
+func historyTooLong(o *client.Order) error {
 	return i18n.NewText("The order %s has changed so often that the shop cannot read its whole history. "+
 		"It can be changed only through the API.", o.Order).At("")
 }

@@ -13,3 +13,11 @@ func TestAMoveIsFoundInAHistoryThatWasTruncatedSince(t *testing.T) {
 		t.Error("the move counts as not made, though its new seat was cancelled afterwards")
 	}
 }
+
+func TestNoChangeIsPlannedThatCouldTruncateItsOrder(t *testing.T) {
+	usual := &client.Order{Removed: make([]client.RemovedPlace, 4_000)}
+	nearlyFull := &client.Order{Repriced: make([]client.RepricedPlace, 59_999)}
+	if checkRoomInHistory([]*client.Order{usual}) != nil || checkRoomInHistory([]*client.Order{usual, nearlyFull}) == nil {
+		t.Error("only the order with the long history must be refused")
+	}
+}

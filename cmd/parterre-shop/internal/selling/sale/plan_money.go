@@ -35,6 +35,9 @@ func (s *Sale) readBooks(ctx context.Context, p *Purchase) (all books, _ error) 
 			if err != nil && !isDeleted {
 				return nil, err
 			}
+			if err := checkRoomInHistory(orders); err != nil {
+				return nil, err
+			}
 			all = append(all, orderFamily{l, part.Event, orders, isDeleted})
 		}
 	}
