@@ -116,7 +116,7 @@ func (h *harness) tradeInEveryWay() {
 		"sections":[{"key":"B","category":"2","rows":[{"key":"1","seats":{"count":9,"dx":1}}]}],
 		"areas":[{"key":"Floor","category":"1","capacity":30}]}`))
 	h.ok(err)
-	step("POST", "/move", `{"chart":"club","rest":"best_available"}`)
+	step("POST", "/move", `{"chart":"club","rest":"best_available","accept_category_loss":true}`)
 	step("POST", "/orders/"+hold.Hold+"/cancel", `{}`)
 }
 
