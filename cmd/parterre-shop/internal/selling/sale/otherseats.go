@@ -20,8 +20,8 @@ var (
 		"People of one order can trade seats without any change.")
 	ErrGuestIn = i18n.NewText("A guest who is inside can be moved once all nodes are upgraded.")
 	// ErrEndedSeat refuses one of the order's [Sale.EndedSeats], unless only the moving ticket had it.
-	ErrEndedSeat = i18n.NewText("Another ticket of this order once had that seat, and its old code would be valid " +
-		"again. Use Exchange instead, which makes a new order.")
+	ErrEndedSeat = i18n.NewText("Another ticket of this order once had the new seat, and its old code would be " +
+		"valid again. Use Exchange instead, which makes a new order.")
 )
 
 // ErrPartlyMoved says that a refused change of seats could not be taken back.
