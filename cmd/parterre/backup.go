@@ -349,8 +349,8 @@ func (c *backupConfig) verifyCluster(
 			"the moments since the log went ahead: fix the clocks, then run `parterre member set-time-back`",
 			ahead.Round(time.Second)))
 	}
-	fmt.Fprintf(out, "\nThe newest entry is %s old. If there were orders since, the nodes archive them to a "+
-		"different location.\n\n",
+	fmt.Fprintf(out, "\nThe newest entry is %s old. Orders since then are not in this archive: they may still be on "+
+		"their way, or go to another cluster or location.\n\n",
 		max(0, time.Since(newest)).Round(time.Second))
 	return err
 }

@@ -201,7 +201,8 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 		if strings.ContainsFunc(at, unicode.IsSpace) {
 			at = "'" + at + "'"
 		}
-		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Orders after that are only in the data directories of the former nodes.\n"+
+		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Later orders are not listed. They may be in the data directories of\n"+
+			"the former nodes, or in a cluster that was made from this one: 'parterre backup list' shows all clusters.\n"+
 			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n", moment(newest), at)
 	}
 }

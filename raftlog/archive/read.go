@@ -91,7 +91,7 @@ func Find(ctx context.Context, address string) (Store, Cluster, error) {
 		paths = append(paths, "/"+c.Summary())
 	}
 	return nil, Cluster{}, fmt.Errorf("archive: there are several clusters at %s: append one of these ids to "+
-		"the path: %s",
+		"the path, before any '?': %s",
 		address, strings.Join(paths, ", "))
 }
 
@@ -407,7 +407,8 @@ func (p *Partition) At(at time.Time) (*Partition, error) {
 	if at.After(newestAt) {
 		wanted = "the newest entry"
 	}
-	return nil, fmt.Errorf("%w: cannot restore up to %s: 'parterre backup list' shows the times that can be restored",
+	return nil, fmt.Errorf("%w: cannot restore up to %s: 'parterre backup list' shows the times that can be restored, "+
+		"and for an earlier cluster its id, which you add to the address's path",
 		raftlog.ErrLogGap, wanted)
 }
 
