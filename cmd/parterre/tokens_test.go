@@ -64,7 +64,7 @@ func TestAnUpgradeKeepsTokensValidAtBothVersions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if status.FeatureLevel < int(feature.Desk) {
-		t.Skip("this release does not have all kinds of tokens")
+		t.Skip("this release does not have all kinds of tokens; make upgrade also tries those that do")
 	}
 
 	p.openPresale(t)

@@ -159,7 +159,13 @@ func checkBooks(t *testing.T, given *e2e.GivenByVenue, o *e2e.Office) {
 	}
 	today := readClosedFiles(given, o.PlainBrowser)
 	for report, file := range given.ClosedFiles {
-		if diff := cmp.Diff(file, today[report]); diff != "" {
+		was, is := strings.Split(file, "\n"), strings.Split(today[report], "\n")
+		if storetest.OnPostgres() { // the server's collation orders the lines of one moment, and servers differ
+			slices.Sort(was)
+			slices.Sort(is)
+		}
+
+		if diff := cmp.Diff(was, is); diff != "" {
 			t.Errorf("the closed days of the report %s have changed: %s", report, diff)
 		}
 	}
