@@ -84,7 +84,9 @@ func askForwarded(t *testing.T, session *released.Session, e released.Exchange, 
 		return
 	}
 	want := maps.Clone(e.Answer)
-	maps.DeleteFunc(want, func(path string, _ any) bool { return strings.HasSuffix(path, ".leader") })
+	maps.DeleteFunc(want, func(path string, _ any) bool { // the recording's only node answered and led
+		return strings.HasSuffix(path, ".leader") || strings.HasSuffix(path, ".node")
+	})
 	status := askUntil(t, session, request, want)["status"].(float64)
 	if keyable.MatchString(request) && status < 300 && !t.Failed() {
 		if again := session.Ask(t, request); again["status"] != status {
