@@ -88,6 +88,9 @@ func letServiceWrite(h *testhosts.Host, dir string) {
 func serveRehearsal(h *testhosts.Host, flags string) {
 	h.Run("parterre serve --node n1 --peer 127.0.0.1:7081 --http 127.0.0.1:8081 --admin 127.0.0.1:9081 --data rehearsal " +
 		"--drain-delay 0s --archive file:///mnt/backup --archive-interval 200ms " + flags + " >log 2>&1 & echo $! >pid")
+
+	// A copy of the cluster's first second has the first feature level, at which there are no keys.
+	h.Await("parterre member raise-level --data rehearsal")
 	h.Await("parterre key make planted$RANDOM --role operator --data rehearsal")
 }
 
