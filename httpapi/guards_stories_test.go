@@ -2,10 +2,12 @@ package httpapi
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -141,6 +143,37 @@ func TestAPartnerNeedsTheRolePricingToChangeAType(t *testing.T) {
 			t.Errorf("a partner with the role %s gets %v", role, err)
 		}
 	}
+}
+
+func TestAPartnerCannotTakeAUsedTicketOffItsBill(t *testing.T) {
+	h := newPresale(t)
+	key := access.Key{
+		Name: "agency-1", Roles: []string{"seller", "gate"}, Partner: true, Account: "agency", Allotments: []string{"open"},
+	}
+	secret := h.key(key)
+	partner := h.with(secret)
+
+	order, err := partner.Sell(h.ctx(), tourDate, client.SaleRequest{Selection: floor(1)})
+	h.ok(err)
+	ticket := order.Places[0].Ticket
+	_, err = partner.CheckIn(h.ctx(), tourDate, ticket, client.Scan{})
+	h.ok(err)
+
+	_, err = partner.CheckOut(h.ctx(), tourDate, ticket, client.Scan{})
+	h.refused(err, codeNotAllowed)
+	checkOut := attempt{op: seatmap.OpCheckOut, event: tourDate, key: secret, subject: ticket, fields: `"gate": "N"`}
+	for _, transport := range []string{"batch", "stream"} {
+		if status, body := transports[transport](h, checkOut); status != http.StatusForbidden {
+			t.Errorf("a check-out by %s gets %d %s", transport, status, body)
+		}
+	}
+	_, err = partner.CancelOrder(h.ctx(), tourDate, order.Order)
+	h.refused(err, client.CodeAlreadyInside)
+
+	key.Roles = []string{"pricing", "gate"}
+	h.key(key)
+	_, err = partner.CheckOut(h.ctx(), tourDate, ticket, client.Scan{})
+	h.ok(err)
 }
 
 func TestAPartnersLatePaymentIsBoundByItsKey(t *testing.T) {

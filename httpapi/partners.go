@@ -33,6 +33,13 @@ func (r *request) refusePartnerInShop() {
 	}
 }
 
+// reachesUsedTickets reports whether a request lets its sender pay less for a ticket that somebody has come in with. A
+// partner's bill is the sum of its orders. Another seat or type lowers it at once, and after a check-out the ticket can
+// be cancelled.
+func reachesUsedTickets(r *seatmap.Request) bool {
+	return r.Op == seatmap.OpCheckOut || r.Effects().Has(seatmap.Reprices)
+}
+
 // shows reports whether the reader may see a change of an event.
 func (f *changeReader) shows(event string, c *seatmap.Change) bool {
 	return f.allowed(event) && (f.partner == "" || c.Account == f.partner || strings.HasPrefix(typeOfChange(c), "event."))

@@ -307,7 +307,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/events/{event}/tickets/{ticket}/check-in", names: { event, ticket }, body, ...options });
   }
 
-  /** Check a ticket out. The ticket can then be checked in again. A ticket that is not checked in stays unchanged. */
+  /** Check a ticket out. The ticket can then be checked in again. A ticket that is not checked in stays unchanged. A partner also needs the role pricing, since the ticket can then be cancelled. */
   checkOut(event: string, ticket: string, body?: S.CheckOutRequest, options?: CallOptions): Promise<S.Ticket> {
     return this.call({ method: "POST", route: "/v1/events/{event}/tickets/{ticket}/check-out", names: { event, ticket }, body, ...options });
   }
