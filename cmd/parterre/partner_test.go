@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -41,4 +43,52 @@ func TestAPartnerIsMadeAndSettledOnTheCommandLine(t *testing.T) {
 	}
 	ask(cli.ExitUsage, "order list opening --account=")
 	ask(cli.ExitFailure, "key make agency-1 --role seller")
+}
+
+func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {
+	p := startNodes(t, 1)
+	p.makeEvent(t, "opening", 1_000)
+	ask := func(words string) (out, remarks string) {
+		t.Helper()
+		code, out, remarks := call(t, append(strings.Fields(words), "--data", p.Nodes[0].Dir)...)
+		if code != cli.ExitOK {
+			t.Fatalf("%s: exit code %d: %s%s", words, code, out, remarks)
+		}
+		return strings.TrimSpace(out), remarks
+	}
+	ask("allotment put opening fans --rows A-1")
+	room := client.RoomSettings{Mode: "fifo", Join: "anyone", Allotments: []string{"fans"}, MaxPlacesPerBuyer: 4}
+	if _, err := p.api.PutRoom(t.Context(), "opening", room, client.InRoom("fans")); err != nil {
+		t.Fatal(err)
+	}
+	ask("key make club-1 --role seller --partner --account club --allotments club")
+	ask("key make abroad-1 --role seller --partner --account abroad --allotments fans --events abroad:*")
+
+	if _, remarks := ask("room show opening --room fans"); !strings.Contains(remarks, "Anybody can join") {
+		t.Errorf("a limit for anybody gets the remarks %q", remarks)
+	}
+	ask("room set opening --room fans join=invitation")
+	if _, remarks := ask("room show opening --room fans"); remarks != "" {
+		t.Errorf("a presale with one seller gets the remarks %q", remarks)
+	}
+
+	ask("key make agency-1 --role seller --partner --account agency --allotments fa*")
+	ask("key make agency-2 --role seller --partner --account agency --allotments fans")
+	if _, remarks := ask("room show opening --room fans"); !strings.Contains(remarks, "behind this room: agency.") {
+		t.Errorf("a presale with two sellers gets the remarks %q", remarks)
+	}
+
+	for role, seesKeys := range map[string]bool{"operator": true, "reader": false} {
+		secret, _ := ask("key make " + role + " --role planner --role " + role)
+		keyFile := filepath.Join(t.TempDir(), "key")
+		if err := os.WriteFile(keyFile, []byte(secret), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		_, _, remarks := call(t, "room", "show", "opening", "--room", "fans", "--endpoints", p.Endpoints()[0],
+			"--key-file", keyFile)
+		if seesKeys != strings.Contains(remarks, "agency") || !seesKeys && remarks != "" {
+			t.Errorf("a key with the role %s gets the remarks %q", role, remarks)
+		}
+	}
 }

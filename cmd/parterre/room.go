@@ -150,14 +150,8 @@ func (c *roomConfig) show(ctx context.Context, api *client.Client, args []string
 	if err != nil {
 		return err
 	}
-	if r.Room != "" && opensBeforeItsSale(r) {
-		fmt.Fprintln(c.remarks, "This room lets nobody in until one of its allotments is on sale. The event must be on_sale,\n"+
-			`and an allotment opens with the event unless "parterre allotment put --opens" gives it a time.`)
-	}
-	if r.MaxPlacesPerBuyer > 0 && r.Join == "anyone" && r.Mode != "open" {
-		fmt.Fprintln(c.remarks, "Anybody can join this room, so one visitor can buy max_places_per_buyer\n"+
-			"under each of many names. To limit a person, set join=invitation, and invite each buyer by name.")
-	}
+
+	c.warnOfRoom(ctx, api, r)
 	return c.showRoom(out, r)
 }
 

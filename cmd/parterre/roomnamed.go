@@ -103,14 +103,6 @@ func printObstacles(out io.Writer, r *client.Room, e *client.Event) {
 	}
 }
 
-// opensBeforeItsSale reports whether a room has opened, or will open, while none of its places is on sale.
-func opensBeforeItsSale(r *client.Room) bool {
-	if r.Phase == "before" || r.Phase == "pre_queue" {
-		return r.OpensAt != nil && r.SaleOpensAt != nil && r.OpensAt.Before(*r.SaleOpensAt)
-	}
-	return r.Phase == "sale_not_open"
-}
-
 // printOtherDraws writes a line for each other draw of a room's event.
 func printOtherDraws(out io.Writer, r *client.Room) {
 	unlisted := r.DeletedDraws
