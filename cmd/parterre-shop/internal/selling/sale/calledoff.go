@@ -34,7 +34,7 @@ func (p *Purchase) noteCancellations(tx *sql.Tx, ended []Ended) error {
 	return nil
 }
 
-// isCalledOff reports whether an event is cancelled, even if the copy does not know it yet.
+// isCalledOff reports whether an event is cancelled, even if the copy does not know it yet: see endCancellation.
 func isCalledOff(tx *sql.Tx, event string) (is bool, _ error) {
 	err := tx.QueryRow(`select exists (select 1 from events where event = $1 and state = $2)
 		or exists (select 1 from cancelled_events where event = $1 and step = $3 and due is not null)`,

@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -106,10 +107,25 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 		}
 	}
 	if page.Next == "" {
-		return jobs.Next{Step: jobs.Done, Write: wakeReservationsOf(event)}, nil
+		return s.endCancellation(ctx, event)
 	}
 	keepLast := store.Statement(`update cancelled_events set last_order = $2 where event = $1`, event, page.Next)
 	return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
+}
+
+// endCancellation ends the job of a cancelled event once the copy says that it is cancelled. Until then, only the job
+// tells isCalledOff so, and a purchase may be settled at any moment.
+func (s *Sale) endCancellation(ctx context.Context, event string) (jobs.Next, error) {
+	if s.AwaitCopy != nil {
+		ctx, cancel := context.WithTimeout(ctx, busyLimit)
+		defer cancel()
+
+		if err := s.AwaitCopy(ctx, event); err != nil {
+			return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)
+		}
+	}
+
+	return jobs.Next{Step: jobs.Done, Write: wakeReservationsOf(event)}, nil
 }
 
 // CancelledSince returns when the cancellation of an event's orders was first asked for, in milliseconds; 0 = never.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -178,4 +179,34 @@ func sweepOrders(w *saletest.World, t *testing.T, shop *sale.Sale) (more bool) {
 		t.Fatal(err)
 	}
 	return more
+}
+
+// A purchase with add-ons ends its tickets itself, so it may be settled before the copy knows of the cancellation.
+func TestABuyerIsToldOfACancellationThatIsNotCopiedYet(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(oneSeat(shoptest.Event), oneAddOn("donation"), oneAddOn("drink"))
+	must(t, h.Sale.CancelEvent(t.Context(), h.Sale.Core, shoptest.Event, 0))
+
+	h.Sale.AwaitCopy = func(ctx context.Context, event string) error {
+		if event == shoptest.Event {
+			return stuckCopy(ctx, event)
+		}
+		return nil
+	}
+	sweepOrders(h.World, t, h.Sale)
+	h.Rest()
+
+	mails, err := h.DB.Texts(t.Context(), `select template from mails where purchase = $1 and template != $2`,
+		c.ID, sale.MailTickets)
+	if err != nil || !slices.Equal(mails, []string{sale.MailCalledOff}) {
+		t.Errorf("the buyer gets the mails %v: %v", mails, err)
+	}
+	if noted, err := h.Sale.CalledOff(t.Context(), c.Now()); err != nil || len(noted) != 2 {
+		t.Errorf("of the ticket and its drink, %v count as cancelled: %v", noted, err)
+	}
+
+	h.Sale.AwaitCopy = nil
+	if sweepOrders(h.World, t, h.Sale) {
+		t.Error("the cancellation does not end once it is copied")
+	}
 }
