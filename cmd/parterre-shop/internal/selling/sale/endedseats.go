@@ -14,8 +14,8 @@ import (
 // again makes the old code valid again. That is harmless only if the same ticket comes back. Another ticket would keep
 // the code valid after the first one is refunded.
 
-// EndedSeats returns the seats that any ticket of an order has or had. No other ticket of the order may get them.
-func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
+// endedSeats returns the seats that any ticket of an order has or had. No other ticket of the order may get them.
+func (s *Sale) endedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
 	if err := checkHistory(o); err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (s *Sale) EndedSeats(ctx context.Context, o *client.Order) (map[string]bool
 
 // MayTakeSeat reports whether no other ticket of a valid ticket's order has ever had a seat.
 func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat string) (bool, error) {
-	ended, err := s.EndedSeats(ctx, o)
+	ended, err := s.endedSeats(ctx, o)
 	if err != nil {
 		return false, err
 	}
@@ -140,4 +140,39 @@ func RevivedNames(o *client.Order, end int) (names []string) {
 	}
 
 	return slices.DeleteFunc(names, func(name string) bool { return !hasTicket(o, name) })
+}
+
+// DoubtfulNames returns the valid names of an order that [RevivedNames] cannot judge: the ticket that left such a name
+// cannot be followed, and some ticket has ended since. A change of the hall, and a move below replaceLevel, record only
+// the seat that was left. So a ticket that has come back leaves the same history as another that has taken its seat.
+func DoubtfulNames(o *client.Order) map[string]bool {
+	mayHaveEnded := map[string]bool{} // by the name that the ticket leaves next
+	isLeftInDoubt := map[string]bool{}
+	hasEndedLater := false
+
+	for _, gone := range slices.Backward(o.Removed) {
+		switch {
+		case gone.Seat == "":
+			continue
+		case gone.Why != WhyChanged:
+			hasEndedLater = true
+			mayHaveEnded[gone.Ticket] = false // that is certain
+		case gone.ReplacedBy != "":
+			mayHaveEnded[gone.Ticket] = mayHaveEnded[gone.ReplacedBy]
+		default:
+			mayHaveEnded[gone.Ticket] = hasEndedLater
+		}
+
+		if mayHaveEnded[gone.Ticket] {
+			isLeftInDoubt[gone.Ticket] = true
+		}
+	}
+
+	doubtful := map[string]bool{}
+	for _, place := range o.Places {
+		if isLeftInDoubt[place.Ticket] {
+			doubtful[place.Ticket] = true
+		}
+	}
+	return doubtful
 }

@@ -168,10 +168,40 @@ func TestTheShopDecidesNothingByATruncatedHistory(t *testing.T) {
 
 	_, move := shop.Plan(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"))
 	_, refund := shop.Plan(t.Context(), c.Now(), refundOf(c.TicketFor("play", "A-1-1")))
-	_, seats := shop.EndedSeats(t.Context(), &client.Order{Event: "play", Order: c.Now().Hold, Truncated: true})
+	truncated := &client.Order{Event: "play", Order: c.Now().Hold, Truncated: true}
+	_, seats := shop.MayTakeSeat(t.Context(), truncated, c.TicketFor("play", "A-1-2").Name, "A-2-1")
 	for name, err := range map[string]error{"move": move, "refund": refund, "ended seats": seats} {
 		if err == nil || !strings.Contains(err.Error(), "cannot read its whole history") {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestOnlyANameWhoseTicketCannotBeFollowedIsDoubtful(t *testing.T) {
+	// "A>B" is a move that names its new seat, "A>" one that does not, and "A" a return. The seat A is valid at the end.
+	for history, want := range map[string]bool{
+		"A> B C>":        true,
+		"A>B B> C D>A":   true,
+		"A> B C>A A> D>": true,
+		"A> B>":          false, // nothing has ended
+		"C A> B>":        false, // the return was before
+		"A>B C B>A":      false, // the same ticket is back
+		"A>B B C>":       false, // RevivedNames finds it
+		"B> C":           false, // no ticket has left A
+	} {
+		o := &client.Order{}
+		o.Places = []client.Place{{Ticket: "A", Seat: "A"}}
+		for step := range strings.FieldsSeq(history) {
+			from, to, isMove := strings.Cut(step, ">")
+			gone := client.RemovedPlace{Place: client.Place{Ticket: from, Seat: from}, Why: sale.WhyCancelled, ReplacedBy: to}
+			if isMove {
+				gone.Why = sale.WhyChanged
+			}
+			o.Removed = append(o.Removed, gone)
+		}
+
+		if got := sale.DoubtfulNames(o); got["A"] != want || len(got) > 1 {
+			t.Errorf("%s: %v", history, got)
 		}
 	}
 }

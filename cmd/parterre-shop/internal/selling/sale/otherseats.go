@@ -19,7 +19,7 @@ var (
 	ErrOwnSeat = i18n.NewText("Another ticket of this order has that seat, or is to get it. Choose a free seat. " +
 		"People of one order can trade seats without any change.")
 	ErrGuestIn = i18n.NewText("A guest who is inside can be moved once all nodes are upgraded.")
-	// ErrEndedSeat refuses one of the order's [Sale.EndedSeats], unless only the moving ticket had it.
+	// ErrEndedSeat refuses a seat that another ticket of the order has had: see [Sale.MayTakeSeat].
 	ErrEndedSeat = i18n.NewText("Another ticket of this order once had the new seat, and its old code would be " +
 		"valid again. Use Exchange instead, which makes a new order.")
 )

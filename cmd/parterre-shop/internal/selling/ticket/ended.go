@@ -20,6 +20,8 @@ type Ended struct {
 	// Revived has the names that it once had, and that valid tickets of the order have now, with the same codes. Only the
 	// core's order tells.
 	Revived []string
+	// MayBeRevived says that a valid ticket has its name now, and that it may have ended in another seat.
+	MayBeRevived bool
 }
 
 // EndedOf returns the tickets that an order has lost, without those that only got new codes. If core is nil, it reads
@@ -46,6 +48,7 @@ func (m *Maker) EndedOf(ctx context.Context, o *Order, core *client.Client) (all
 		if err != nil {
 			return nil, err
 		}
+		doubtful := sale.DoubtfulNames(read)
 		for i := range removed {
 			if r := &removed[i]; !o.IsReissued(part.Event, r.Order) {
 				t := o.ticketAt(part.Event, &r.Place)
@@ -55,7 +58,7 @@ func (m *Maker) EndedOf(ctx context.Context, o *Order, core *client.Client) (all
 				all = append(all, Ended{
 					Ticket: t, Why: r.Why, At: r.At, Successor: successors[r.Ticket],
 					IsCancelled: isCancelled && r.Why == sale.WhyCancelled,
-					Revived:     sale.RevivedNames(read, i),
+					Revived:     sale.RevivedNames(read, i), MayBeRevived: doubtful[r.Ticket],
 				})
 			}
 		}

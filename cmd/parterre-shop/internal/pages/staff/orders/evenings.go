@@ -32,6 +32,7 @@ type ticketRow struct {
 	NewSeat           string // with its date, if the ticket was exchanged for one that is valid
 	CameIn            *time.Time
 	HasEndedCode      bool // the ticket is valid, and has the code of a ticket that has left the order
+	MayHaveEndedCode  bool // the order's history cannot rule that out
 }
 
 // SuccessorNumber returns the short number of the order that the ticket was exchanged for.
@@ -44,11 +45,14 @@ func (e *evening) IsOver() bool { return e.StartsAt != nil && !time.Now().Before
 func eveningsOf(o *ticket.Order, ended []ticket.Ended, c *change) (all []*evening) {
 	tickets := slices.Concat(o.Tickets, o.Earlier)
 	ends := map[string]*ticket.Ended{}
-	hasEndedCode := map[string]bool{}
+	hasEndedCode, mayHaveEndedCode := map[string]bool{}, map[string]bool{}
 	for i := range ended {
 		t := &ended[i]
 		for _, name := range t.Revived {
 			hasEndedCode[name] = true
+		}
+		if t.MayBeRevived {
+			mayHaveEndedCode[t.Name] = true
 		}
 		if o.Fate(t) != "" && !t.Of.IsForgotten() && !slices.Contains(t.Revived, t.Name) {
 			tickets = slices.DeleteFunc(tickets, func(stale ticket.Ticket) bool { return stale.Name == t.Name })
@@ -62,7 +66,7 @@ func eveningsOf(o *ticket.Order, ended []ticket.Ended, c *change) (all []*evenin
 		for i := range date.Tickets {
 			t := &date.Tickets[i]
 			row := ticketRow{Ticket: t, Label: o.NameUnder(t, date.Of), IsAddOn: o.IsAddOn(t)}
-			row.HasEndedCode = hasEndedCode[t.Name]
+			row.HasEndedCode, row.MayHaveEndedCode = hasEndedCode[t.Name], mayHaveEndedCode[t.Name]
 			if end := ends[t.Name]; end != nil {
 				row.Fate, row.Successor = o.Fate(end), end.Successor
 			} else {
