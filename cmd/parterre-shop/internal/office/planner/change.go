@@ -149,6 +149,9 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 	return true, p.Store.ExecTx(`delete from hall_changes where event = $1`, c.Event)
 }
 
+// maxReseated is how many seats a move of the cluster can name.
+const maxReseated = 20_000
+
 // advance pauses a date, and moves it if no cart is open and the user has seen its new seats.
 func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Decision) error {
 	if err := p.CheckChart(c.Chart); err != nil { // the cluster's refusal would end a colleague's change
@@ -184,6 +187,9 @@ func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Dec
 	}
 	if err != nil {
 		return p.refuseDate(ctx, c, d, err)
+	}
+	if len(tried) > maxReseated {
+		return p.release(ctx, c, d, Refusal{Reason: tooManySeats})
 	}
 	if len(tried) > 0 && decision.Seen[d.Event] != digestOf(tried) {
 		return nil
@@ -310,7 +316,15 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 			return i18n.NewText("Another ticket of the same order once had %s, and its old code would be valid again. "+
 				"Choose another seat.", tried[0].To).At(SeatField(d.Event, tried[0].From))
 		}
+
+		for _, r := range tried { // also those that the user's list leaves out
+			request.Places[r.From] = r.To
+		}
 	}
+
+	// The box office works during a pause. If the cluster then chose a seat that nobody has checked, that could make the
+	// code of an ended ticket valid again.
+	request.Rest = "refuse"
 
 	// The warnings are stored first: another step may have to finish a move whose answer is lost.
 	trial := request
@@ -326,6 +340,8 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 
 	switch {
 	case client.CodeOf(err) == client.CodeHoldsOpen: // the box office sells during a pause
+		return nil
+	case client.CodeOf(err) == client.CodeNotEnoughSeats: // it has just done so: the next step finds other seats
 		return nil
 	case err != nil:
 		return p.refuseDate(ctx, c, d, err)

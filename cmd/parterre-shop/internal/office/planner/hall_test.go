@@ -26,12 +26,14 @@ const club = `{"name": "Club", "categories": [{"key": "1"}],
 // house has a planner on a real node, and the event gig on sale in the club.
 type house struct {
 	*Planner
-	t *testing.T
+	t    *testing.T
+	node string
 }
 
 func newHouse(t *testing.T) *house {
 	t.Parallel()
-	core, err := client.New(client.Options{Endpoints: []string{shoptest.StartEmptyNode(t)}})
+	node := shoptest.StartEmptyNode(t)
+	core, err := client.New(client.Options{Endpoints: []string{node}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +44,7 @@ func newHouse(t *testing.T) *house {
 		Notify: &notices.Notify{Post: &mailer.Post{Store: db}}, Cluster: core, Zone: time.UTC,
 		Sale: &sale.Sale{Store: db}, Log: slog.New(slog.DiscardHandler),
 	}
-	h := &house{shop.As(core, &client.Key{}), t}
+	h := &house{shop.As(core, &client.Key{}), t, node}
 	_, err = core.PutChart(t.Context(), "club", client.Drawing(club))
 	h.must(err)
 	_, err = core.PutEvent(t.Context(), "gig", client.Settings{
@@ -183,7 +185,7 @@ func TestOnlyAUserOfTheDateGivesItsChangeUp(t *testing.T) {
 	h.sell(client.Selection{Seats: []string{"A-1-1"}})
 	h.begin(20, "A-1-1")
 	h.step(Decision{}, false, "paused")
-	stranger := &house{h.asKeyFor("other"), t}
+	stranger := &house{h.asKeyFor("other"), t, h.node}
 	stranger.step(Decision{GiveUp: true}, false, "paused")
 	if got := h.step(Decision{GiveUp: true}, true, "on_sale").Dates[0]; got.Reason != givenUp {
 		t.Errorf("%+v", got)

@@ -38,6 +38,8 @@ const (
 	givenUp       = i18n.Label("The change was given up.")
 	unavailable   = i18n.Label("This does not work at the moment. Try again.")
 
+	tooManySeats = i18n.Label("More than 20,000 sold seats would be replaced. So many can be moved only through the API.")
+
 	reserved = i18n.Label(
 		"It has reservations, which are listed under Orders. The box office must sell or release them first.")
 )
