@@ -176,8 +176,8 @@ lint-oldest: $(LINTERS) ## all served scripts, styles and pages against the feat
 	node --test --test-reporter=spec tools/js/oldest/oldest.test.mjs
 
 # Scripts from before ShellCheck.
-UNCHECKED := deploy/check.sh deploy/packages docs/model examples/load tools/chaos-long tools/js/lint tools/mutants \
-	tools/test-env tools/with-old tools/with-progress
+UNCHECKED := deploy/check.sh deploy/packages docs/contributing/model examples/load tools/chaos-long tools/js/lint \
+	tools/mutants tools/test-env tools/with-old tools/with-progress
 lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflow
 	@command -v shellcheck >/dev/null || { echo "no shellcheck in PATH (Debian: apt install shellcheck)"; exit 1; }
 	git grep -nE --untracked '^#!.*[/ ](ba)?sh$$' -- $(UNCHECKED:%=:!%) | sed -n 's/:1:#!.*//p' | xargs shellcheck

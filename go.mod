@@ -2,7 +2,7 @@ module github.com/parterre/parterre
 
 go 1.26.0
 
-// Pins that look old on purpose (docs/decisions/0001-upstream-pins.md):
+// Pins that look old on purpose (docs/contributing/decisions/0001-upstream-pins.md):
 //   raft v1.8.0 does not build with raft-boltdb/v2 v2.3.1, so raft stays at v1.7.3;
 //   go-metrics is pinned because build tag `hashicorpmetrics` picks it over armon/go-metrics;
 //   raft-wal v0.4.0 is safe only behind raftlog/disk/internal/waltrim;

@@ -12,22 +12,22 @@ import (
 // independentBlocks has the beginnings of the blocks whose commands are alternatives, run in several terminals, or are
 // examples to try one by one. A failure makes none of their later commands harmful.
 var independentBlocks = map[string][]string{
-	"CONTRIBUTING.md":                     {"make build"},
-	"docs/RUNBOOK.md":                     {"parterre debug bundle"},
-	"docs/explanation/chaos.md":           {"make chaos"},
-	"docs/how-to/cluster/keys.md":         {"parterre key make boss"},
-	"docs/how-to/cluster/sign-in.md":      {"parterre serve"},
-	"docs/how-to/develop/api-check-in.md": {"ticket="},
-	"docs/how-to/develop/change-feed.md":  {"parterre changes tail"},
-	"docs/how-to/develop/charts.md":       {"parterre chart edit"},
-	"docs/how-to/develop/load-test.md":    {"parterre-bench replay"},
-	"docs/how-to/develop/traces.md":       {"parterre serve"},
-	"docs/how-to/develop/webhooks.md":     {"parterre-relay webhooks resume"},
-	"docs/how-to/download.md":             {"docker load"},
-	"docs/how-to/shop/rehearse.md":        {"STRIPE_SECRET_KEY="},
-	"docs/how-to/shop/tracing.md":         {"OTEL_"},
-	"docs/tutorials/first-cluster.md":     {"bin/parterre chart make"},
-	"examples/load/README.md":             {"make build"},
+	"CONTRIBUTING.md":                 {"make build"},
+	"docs/RUNBOOK.md":                 {"parterre debug bundle"},
+	"docs/explanation/chaos.md":       {"make chaos"},
+	"docs/how-to/cluster/keys.md":     {"parterre key make boss"},
+	"docs/how-to/cluster/sign-in.md":  {"parterre serve"},
+	"docs/how-to/api/api-check-in.md": {"ticket="},
+	"docs/how-to/api/change-feed.md":  {"parterre changes tail"},
+	"docs/how-to/api/charts.md":       {"parterre chart edit"},
+	"docs/how-to/bench/load-test.md":  {"parterre-bench replay"},
+	"docs/how-to/bench/traces.md":     {"parterre serve"},
+	"docs/how-to/api/webhooks.md":     {"parterre-relay webhooks resume"},
+	"docs/how-to/download.md":         {"docker load"},
+	"docs/how-to/shop/rehearse.md":    {"STRIPE_SECRET_KEY="},
+	"docs/how-to/shop/tracing.md":     {"OTEL_"},
+	"docs/tutorials/first-cluster.md": {"bin/parterre chart make"},
+	"examples/load/README.md":         {"make build"},
 }
 
 var (

@@ -82,6 +82,8 @@ func TestLinksLeadSomewhere(t *testing.T) {
 				t.Errorf("%s: %v", path, err)
 			} else if to.anchor != "" && !hasAnchor(texts[to.path], to.anchor) {
 				t.Errorf("%s: %s has no section %s", path, to.path, to.anchor)
+			} else if hasMoved(texts[to.path]) {
+				t.Errorf("%s: %s has moved", path, to.path)
 			}
 		}
 	}
@@ -121,7 +123,7 @@ func TestTheListsForChangesNameTheRightFiles(t *testing.T) {
 // checkLists checks the tables of a page whose paths are below a folder, unless they begin with cmd or docs.
 func checkLists(t *testing.T, page, folder string) {
 	t.Helper()
-	text, err := os.ReadFile("how-to/develop/" + page)
+	text, err := os.ReadFile("contributing/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,18 @@ import (
 var shipped = []string{
 	"BENCHMARKS.md", "CLIENTS.md", "ERRORS.md", "OPERATIONS.md", "PEERS.md", "RUNBOOK.md", "SEATMAP.md",
 	"SECURITY-GUIDE.md", "TRACES.md",
+
+	"how-to/develop/api-orders.md", "how-to/develop/api-prices.md", "how-to/develop/arrivals.md",
+	"how-to/develop/ballot.md", "how-to/develop/batches.md", "how-to/develop/change-feed.md",
+	"how-to/develop/change-the-code.md", "how-to/develop/change-the-shop.md", "how-to/develop/clients.md",
+	"how-to/develop/compare-systems.md", "how-to/develop/live-map.md", "how-to/develop/load-test.md",
+	"how-to/develop/partners.md", "how-to/develop/relay.md", "how-to/develop/seat-map.md", "how-to/develop/test.md",
+	"how-to/develop/tour.md", "how-to/develop/traces.md", "how-to/develop/waiting-room.md",
+	"how-to/develop/webhooks.md",
+	"decisions/0001-upstream-pins.md", "decisions/0006-partition-count.md",
 }
+
+func hasMoved(text string) bool { return strings.HasPrefix(text, "This page has moved") }
 
 // pages returns the manual's texts, by their paths below docs.
 func pages(t *testing.T) map[string]string {
@@ -40,8 +51,8 @@ func TestTheTablesOfContentsListEveryPageOnce(t *testing.T) {
 		linked[name] = true
 	}
 	for name, text := range texts {
-		hasMoved := slices.Contains(shipped, name) && strings.HasPrefix(text, "This page has moved")
-		if !linked[name] && !hasMoved {
+		isStub := slices.Contains(shipped, name) && hasMoved(text)
+		if !linked[name] && !isStub {
 			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}
@@ -57,11 +68,16 @@ func TestThePagesThatReleasesNameAreThere(t *testing.T) {
 }
 
 func TestThePagesThatTheCodeNamesAreThere(t *testing.T) {
-	page := regexp.MustCompile(`docs/(?:[A-Z-]+|(?:tutorials|how-to|reference|explanation|decisions)/[\w/-]+)\.md`)
+	page := regexp.MustCompile(`docs/(?:[A-Z-]+|(?:tutorials|how-to|reference|explanation|contributing|decisions)/[\w/-]+)\.md`)
 	for path, code := range files(t, ".go", "") {
 		for _, name := range page.FindAllString(code, -1) {
-			if _, err := os.Stat(filepath.Join(root, name)); err != nil {
+			text, err := os.ReadFile(filepath.Join(root, name))
+			if err != nil {
 				t.Errorf("%s: %v", path, err)
+				continue
+			}
+			if hasMoved(string(text)) && !strings.HasSuffix(path, "_test.go") { // a fixture keeps its old names
+				t.Errorf("%s names %s, which has moved", path, name)
 			}
 		}
 	}

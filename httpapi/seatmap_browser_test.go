@@ -279,7 +279,7 @@ func TestBrowserSeatMapHasTicketTypes(t *testing.T) {
 	p.has("A-1-1 A-1-2 held")
 }
 
-// TestBrowserSeatMapInAShop embeds it as docs/how-to/develop/seat-map.md says.
+// TestBrowserSeatMapInAShop embeds it as docs/how-to/api/seat-map.md says.
 func TestBrowserSeatMapInAShop(t *testing.T) {
 	h := newHarness(t, 1)
 	h.opening("opening")

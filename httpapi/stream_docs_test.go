@@ -14,10 +14,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// examples returns the code blocks of docs/how-to/develop/batches.md in a language, each with the text that follows it.
+// examples returns the code blocks of docs/how-to/api/batches.md in a language, each with the text that follows it.
 func examples(t *testing.T, language string) (blocks [][2]string) {
 	t.Helper()
-	text, err := os.ReadFile("../docs/how-to/develop/batches.md")
+	text, err := os.ReadFile("../docs/how-to/api/batches.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,12 +26,12 @@ func examples(t *testing.T, language string) (blocks [][2]string) {
 		blocks = append(blocks, [2]string{block, rest})
 	}
 	if len(blocks) == 0 {
-		t.Fatalf("docs/how-to/develop/batches.md has no example in %s", language)
+		t.Fatalf("docs/how-to/api/batches.md has no example in %s", language)
 	}
 	return blocks
 }
 
-// sellMany runs the Go example of docs/how-to/develop/batches.md.
+// sellMany runs the Go example of docs/how-to/api/batches.md.
 func sellMany(ctx context.Context, api *client.Client, seats client.Selection, answered func(*client.Outcome, error)) error {
 	outcomes, err := api.Batch(ctx, []client.Operation{
 		{Op: client.OpHold, Event: "opening", Key: "cart-83-click-1", Body: client.HoldRequest{Buyer: "b-83", Selection: seats}},
@@ -74,7 +74,7 @@ func TestTheGoExampleOfStreamsSells(t *testing.T) {
 	}
 	for _, example := range examples(t, "go") {
 		if !strings.Contains(strings.ReplaceAll(string(source), "\n\t", "\n"), "\n"+example[0]+"\n}") {
-			t.Errorf("sellMany is not what docs/how-to/develop/batches.md shows:\n%s", example[0])
+			t.Errorf("sellMany is not what docs/how-to/api/batches.md shows:\n%s", example[0])
 		}
 	}
 	h := newHarness(t, 1)

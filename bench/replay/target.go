@@ -34,7 +34,7 @@ type target struct {
 	conduct  conduct
 }
 
-// SetupTarget creates the events on a system that speaks the six calls of docs/how-to/develop/compare-systems.md below
+// SetupTarget creates the events on a system that speaks the six calls of docs/how-to/bench/compare-systems.md below
 // base. If base is nil, the system is the cluster of the scene's Client. The trace must be plain: its charts have only
 // rows of seats, the best first, and its records only look, hold, release and confirm. Play then sends only those
 // calls, and records no history: Stage.Judge checks the result.

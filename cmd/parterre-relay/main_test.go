@@ -408,16 +408,16 @@ func TestMissingChangesAreReadFromTheLists(t *testing.T) {
 	wantDocumented(t, db)
 }
 
-// wantDocumented runs the queries of docs/how-to/develop/relay.md.
+// wantDocumented runs the queries of docs/how-to/api/relay.md.
 func wantDocumented(t *testing.T, db *sql.DB) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/how-to/develop/relay.md")
+	text, err := os.ReadFile("../../docs/how-to/api/relay.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	queries := strings.Split(string(text), "```sql\n")[1:]
 	if len(queries) == 0 {
-		t.Error("docs/how-to/develop/relay.md has no queries")
+		t.Error("docs/how-to/api/relay.md has no queries")
 	}
 	for _, query := range queries {
 		query, _, _ = strings.Cut(query, "```")

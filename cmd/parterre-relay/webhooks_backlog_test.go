@@ -198,7 +198,7 @@ func TestAReceiverThatIsDownIsSparedAndItsBacklogShown(t *testing.T) {
 // deleteOldChanges runs the statement of the guide, for changes of any age.
 func deleteOldChanges(t *testing.T, db *sql.DB) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/how-to/develop/webhooks.md")
+	text, err := os.ReadFile("../../docs/how-to/api/webhooks.md")
 	if err != nil {
 		t.Fatal(err)
 	}

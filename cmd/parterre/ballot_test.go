@@ -11,7 +11,7 @@ import (
 )
 
 func TestBallotVerifyComputesTheRanksOfTheManualsRecord(t *testing.T) {
-	page, err := os.ReadFile("../../docs/how-to/develop/ballot.md")
+	page, err := os.ReadFile("../../docs/how-to/api/ballot.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -68,7 +68,7 @@ func pasteGuides(t *testing.T, refused string, names ...string) (dir string) {
 	p.atNewestLevel(t)
 	var pages []byte
 	for _, name := range names {
-		page, err := os.ReadFile("../../docs/how-to/develop/" + name)
+		page, err := os.ReadFile("../../docs/how-to/api/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,5 +1,5 @@
 // Package seatmap owns the live seat map that buyers see: a custom element and a class, <parterre-seatmap> and SeatMap,
-// in plain ES modules that browsers load as they are. docs/how-to/develop/seat-map.md says how pages embed it.
+// in plain ES modules that browsers load as they are. docs/how-to/api/seat-map.md says how pages embed it.
 //
 // Data flow: a page imports web/seatmap.js from a node → it reads the event, its chart's layout and its seats, follows
 // the changes, and holds places, by the routes that every client has.

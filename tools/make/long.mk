@@ -62,7 +62,7 @@ mutants: build ## builds with planted bugs, each of which the check must find
 	tools/mutants
 
 model: ## the protocol's state-space model, checked exhaustively, and its mutants; needs spin and a C compiler
-	docs/model/run.sh
+	docs/contributing/model/run.sh
 
 fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
 	@files=$$(git grep -l --untracked '^func Fuzz' '*_test.go') || exit 1; \

@@ -1,5 +1,5 @@
 // Parterre's seat map: buyers look at a hall, choose places and hold them. `new SeatMap({ container, event })`, or
-// <parterre-seatmap event="…">. Its interface is described in seatmap.d.ts and docs/how-to/develop/seat-map.md.
+// <parterre-seatmap event="…">. Its interface is described in seatmap.d.ts and docs/how-to/api/seat-map.md.
 //
 // Importing it touches nothing of a browser, since servers that render pages import it, too.
 

@@ -30,7 +30,7 @@ async function startPostgres(t) {
   return env;
 }
 
-const [ownShop, clients] = ['tutorials/own-shop.md', 'how-to/develop/clients.md'];
+const [ownShop, clients] = ['tutorials/own-shop.md', 'how-to/api/clients.md'];
 
 test('own-shop.md leads from an empty folder to a paid ticket and its webhook', async t => {
   needs('curl', 'Debian: apt install curl');

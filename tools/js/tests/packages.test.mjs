@@ -74,7 +74,7 @@ import '@parterre/seatmap';
 test('the installed packages', async t => {
   const cwd = await installed({
     'types.tsx': types, 'render.js': render, 'page.test.js': vitest, 'src/pages/index.astro': astro,
-    ...filesOf(documented('how-to/develop/seat-map.md', 8081)), ...Object.fromEntries(await Promise.all(releases.map(
+    ...filesOf(documented('how-to/api/seat-map.md', 8081)), ...Object.fromEntries(await Promise.all(releases.map(
       async release => [`of-${release}.ts`, await released(release, 'httpapi/seatmap/example.ts')]))),
   });
   await t.test('have types, which take a program of each release', async () => {

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Checks the model of the protocol (README.md). Needs spin 6.5 and a C compiler: apt-get install -y spin gcc
 #
-#   docs/model/run.sh                      all of what follows; exit status 0 only if everything came out as it must
-#   docs/model/run.sh sound                the sound model, every state: no property may fail
-#   docs/model/run.sh mutants              each planted fault must break the property that guards against it
-#   docs/model/run.sh witnesses            what the properties are about must be reachable at all
-#   docs/model/run.sh trail MUTANT         the shortest way in which a mutant fails, step by step
+#   docs/contributing/model/run.sh                      all of what follows; exit status 0 only if everything came out as it must
+#   docs/contributing/model/run.sh sound                the sound model, every state: no property may fail
+#   docs/contributing/model/run.sh mutants              each planted fault must break the property that guards against it
+#   docs/contributing/model/run.sh witnesses            what the properties are about must be reachable at all
+#   docs/contributing/model/run.sh trail MUTANT         the shortest way in which a mutant fails, step by step
 set -u
 export LC_ALL=C
 here=$(cd "$(dirname "$0")" && pwd)
