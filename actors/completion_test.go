@@ -3,7 +3,7 @@ package actors
 import (
 	"testing"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // One actor fails while another is still working. When the second is done, Apply must not wait for the failed actor.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var errInjected = errors.New("injected")

@@ -15,7 +15,7 @@ import (
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func TestTheLastChangeIsPublishedThoughNothingFollows(t *testing.T) {

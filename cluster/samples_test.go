@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cluster/clustertest"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // echo answers each question with itself, once the channel is closed.

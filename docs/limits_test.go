@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 // marked matches a value of a page and the comment that names its source: a folder and a constant, as in

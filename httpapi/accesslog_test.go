@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cluster/access"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // logLines keeps what is logged.

@@ -11,7 +11,7 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cluster"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // panicsOnce returns the API of a node whose first command panics, and the number of its commands.

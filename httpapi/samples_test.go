@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/internal/samples"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const holdWithoutPass = `{"seats":["A-2-1"]}`

@@ -14,7 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // mapPage is a tab that shows a seat map.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/http1"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // largeNode is a node whose snapshots take some time.

@@ -21,7 +21,7 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // keeper is a fake node that keeps all commands pending until the test calls decide or release.

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // behind runs a proxy with a configuration in front of the harness, whose first address is then the proxy's.

@@ -22,7 +22,7 @@ import (
 	"github.com/chromedp/chromedp/device"
 
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // between answers a request itself, or passes it to the node.

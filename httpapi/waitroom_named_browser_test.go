@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 func TestBrowserShowsANamedRoom(t *testing.T) {

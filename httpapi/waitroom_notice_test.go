@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/internal/testlimits"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/feature"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func setRegister(t *testing.T, g *Group, version uint64, value string) error {

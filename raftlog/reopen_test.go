@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 

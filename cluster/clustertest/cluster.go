@@ -14,7 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/internal/segmentsize"
-	"github.com/parterre/parterre/internal/testlog"
+	"github.com/parterre/parterre/internal/testing/testlog"
 	"github.com/parterre/parterre/raftlog"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // Ports for nodes: above the well-known ones, below 32,768, where Linux begins to take ports for outgoing connections.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/parterre/parterre/cluster"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // Wait polls until done returns true. After a timeout it fails the test with the last state that done returned.

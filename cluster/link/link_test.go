@@ -14,7 +14,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 

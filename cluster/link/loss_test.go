@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 

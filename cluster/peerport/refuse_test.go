@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func TestDialerLearnsWhyItWasRefused(t *testing.T) {

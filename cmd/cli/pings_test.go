@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // vanishing is a connection whose writes are lost once the network's age has changed.

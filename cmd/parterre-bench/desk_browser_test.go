@@ -20,8 +20,8 @@ import (
 	"github.com/parterre/parterre/bench/check"
 	"github.com/parterre/parterre/bench/report"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/browsertest"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var (

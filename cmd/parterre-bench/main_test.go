@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 // patience bounds every wait in the tests.

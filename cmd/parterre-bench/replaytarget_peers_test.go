@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/internal/callstest"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/callstest"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 // databaseProgramDir returns a directory that has only parterre-compare.

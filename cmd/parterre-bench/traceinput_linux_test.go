@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 var inputLines = flag.Int("input-lines", 100_000, "lines that BenchmarkTraceInput gives to each command")

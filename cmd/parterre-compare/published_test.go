@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/report"
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 // The README and the manual take their figures from published.json, so that they cannot disagree.

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 func TestReferenceOfCommands(t *testing.T) { reference.Program(t, newCompare, nil) }

@@ -22,7 +22,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-relay/webhook"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 var (

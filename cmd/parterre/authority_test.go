@@ -17,7 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/internal/authority"
 	"github.com/parterre/parterre/internal/enrol"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // authorityFile writes a new authority with its ca.crt, and returns the authority's path and content.

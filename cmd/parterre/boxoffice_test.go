@@ -12,7 +12,7 @@ import (
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // boxOffice runs the tests below at full size: `make box-office`.

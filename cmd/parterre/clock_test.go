@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var clockTries = flag.Int("clock-tries", 0, "tries of each wrong clock on each node; 0 = one try of two of them")

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // panel is a panel of a dashboard in deploy/grafana.

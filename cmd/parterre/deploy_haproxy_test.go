@@ -20,7 +20,7 @@ import (
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // startHAProxy runs HAProxy with the deployed configuration in front of the nodes.

@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // startSmallTour creates an event on sale, with an order and a waiting room, and a draft.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var freezes = flag.Int("freezes", 0, "freeze a node so many times for 20 s, and bound the waits: see `make freeze`")

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 // If a program can look up a method by a name that is not constant, as text/template and html/template do, the linker

@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/cluster/faults"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/segmentsize"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // asNode makes this test binary act as parterre, so that tests run real processes of the code under test, with the race

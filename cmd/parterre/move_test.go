@@ -8,7 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // Over TLS, one node moves to a host name while the others run, then all three move to IPv6 at once. Their --cluster

@@ -23,7 +23,7 @@ import (
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // drillOrders is how many orders the drills sell. See `make drill`.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parterre/parterre/internal/poll"
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 func TestReferenceOfCommands(t *testing.T) {

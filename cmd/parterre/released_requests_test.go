@@ -10,7 +10,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/released"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // changedOnPurpose has today's answers, by the label of the request, where they differ from those of 6faf4ee. Each has

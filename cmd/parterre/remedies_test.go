@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // The test runs the commands that the error message suggests, so the message cannot name a command that fails.

@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 // nextVersion builds a parterre that knows one more feature level, and an operation of that level: this source tree with

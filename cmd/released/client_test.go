@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 const clientDir = "httpapi/client"

@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestTheArchiveIsNoKeyToTheCluster(t *testing.T) {

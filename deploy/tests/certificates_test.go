@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // The hosts share one clock, so OpenSSL judges the certificates for other times. The tests of internal/enrol, and

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // setUpThree sets up a cluster with backups in /mnt/backup, and sells a seat.

@@ -5,7 +5,7 @@ package tests
 import (
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestThePackagesNodeArchivesAndOutlastsAPowerCut(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // usePlainArchives installs the last release whose setup did not encrypt the archive.

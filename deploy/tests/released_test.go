@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/released"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // serverFixture has the directory of a node's backup address, the files of its host as files.tar, and a givenBySetup.

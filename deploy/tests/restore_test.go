@@ -9,7 +9,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // repeatsQuietly checks that a repeated setup neither restarts the node nor asks for work on other hosts.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestAnAbandonedRestoreStopsNoServerThatHasRunSince(t *testing.T) {

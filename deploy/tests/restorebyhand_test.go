@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/internal/lastcopy"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestAClusterThatWasFoundedByHandComesBack(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cluster/peerport"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // replaceAuthority follows the page on TLS, while the nodes run.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // commandsOf returns the shell blocks of one of the operators' guides.

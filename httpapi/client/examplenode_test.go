@@ -14,8 +14,8 @@ import (
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 // hall is a row of twelve seats.

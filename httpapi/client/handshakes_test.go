@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // callWithOneConnection makes concurrent calls while all dials but the first hang. The node answers when all calls want

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // busyClient returns a client that acts as if many calls were in flight, with a working stream to the first node.

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // configs returns the settings of a server, and of a client that trusts it. The client resumes sessions.

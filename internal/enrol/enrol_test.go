@@ -20,7 +20,7 @@ import (
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/internal/authority"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func must[T any](value T, err error) T {

@@ -19,7 +19,7 @@ import (
 
 	"github.com/parterre/parterre/httpapi/http1"
 	"github.com/parterre/parterre/internal/httpserver"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const patience = time.Minute // for what must happen

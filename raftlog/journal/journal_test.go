@@ -16,7 +16,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 

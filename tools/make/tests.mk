@@ -181,7 +181,7 @@ hosts-package:
 	$(call need,dpkg systemd-sysusers pebble curl openssl unshare nsenter setpriv,dpkg systemd pebble curl openssl util-linux)
 	@command -v minio >/dev/null || { echo "make $@: no minio in PATH (conda-forge: minio-server)"; exit 1; }
 	GOGC=400 $(GO) build -pgo=$(HOSTSPROFILE) -buildvcs=false -tags $(TAGS) -ldflags '-s -w' -o bin/hosts/ \
-		./cmd/parterre ./cmd/parterre-shop ./cmd/parterre-relay ./internal/testhosts/systemd
+		./cmd/parterre ./cmd/parterre-shop ./cmd/parterre-relay ./internal/testing/testhosts/systemd
 	$(GO) run -C tools ./release -version 1.0.0 -out bin/hosts test-deb bin/hosts
 	mv bin/hosts/parterre_1.0.0_*.deb bin/hosts/parterre.deb
 

@@ -17,7 +17,7 @@ import (
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/bench/report"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 var hostRounds = flag.Int("rounds", 5, "rounds of the comparison")

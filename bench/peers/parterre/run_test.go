@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/peertest"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/peertest"
-	"github.com/parterre/parterre/internal/callstest"
+	"github.com/parterre/parterre/internal/testing/callstest"
 )
 
 func TestTheSixCalls(t *testing.T) {

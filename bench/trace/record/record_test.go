@@ -20,7 +20,7 @@ import (
 
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/bench/trace"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

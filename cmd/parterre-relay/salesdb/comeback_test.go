@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // seatThatComesBack returns the changes that sell a seat, end it by a type of change and sell it again, and their order.

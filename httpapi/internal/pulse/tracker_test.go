@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/clustertest"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/raftlog/journal"
 )
 

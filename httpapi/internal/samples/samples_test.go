@@ -24,7 +24,7 @@ import (
 	"github.com/parterre/parterre/httpapi"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/internal/samples"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const (

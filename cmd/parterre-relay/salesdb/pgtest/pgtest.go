@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/postgres"
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // Server is a PostgreSQL server that may crash.

@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/cmd/released"
-	"github.com/parterre/parterre/internal/testlog"
+	"github.com/parterre/parterre/internal/testing/testlog"
 )
 
 // commandSays runs a command of the program, and checks its exit code and a part of its output.

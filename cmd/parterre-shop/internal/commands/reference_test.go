@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 func TestReferenceOfCommands(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const root = "../../../../../"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
-	"github.com/parterre/parterre/internal/reference"
+	"github.com/parterre/parterre/internal/testing/reference"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var adultsAndChildren = []client.TicketType{{Key: "adult"}, {Key: "child", Price: new(int64(1500))}}

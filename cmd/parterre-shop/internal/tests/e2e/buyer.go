@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // MapToken finds the token of a page's seat map.

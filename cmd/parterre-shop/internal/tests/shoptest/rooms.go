@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // ReplaceRoom pauses an event's sale, deletes its waiting room and makes another, all behind the shop's back.

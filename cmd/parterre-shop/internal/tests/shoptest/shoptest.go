@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/testlog"
+	"github.com/parterre/parterre/internal/testing/testlog"
 )
 
 // Event is on sale, with rows of 50 seats. Parking has an area of the same name.

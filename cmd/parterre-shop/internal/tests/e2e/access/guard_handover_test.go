@@ -10,7 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func openTeamWithoutMail(t *testing.T) *e2e.Team {

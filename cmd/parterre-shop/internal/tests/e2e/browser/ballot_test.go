@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // inAllLanguages checks a page on a phone and on a desk, and ends on the phone in English with all parts open.

@@ -11,8 +11,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/browsertest/webdriver"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/browsertest/webdriver"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // engine is WebKit or Firefox at a shop.

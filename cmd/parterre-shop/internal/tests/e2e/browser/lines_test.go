@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // A buyer takes seats from the maps of two dates, and pays once. On a phone, Pay is on the screen from the start.

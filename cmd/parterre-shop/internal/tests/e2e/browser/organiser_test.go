@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // phoneBrowser goes by what people read, as plainBrowser does.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // enters types a text into the till's one field, and presses Enter.

@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 // asStaffAtBothWidths runs a test at both widths, with touch, for a user who has signed in at a page.

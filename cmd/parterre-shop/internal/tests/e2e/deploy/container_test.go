@@ -12,7 +12,7 @@ import (
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // container has a root directory and a network of its own. Parterre's image is the real one; any other image is

@@ -25,7 +25,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 var (

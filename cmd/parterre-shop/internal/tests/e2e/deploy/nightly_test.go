@@ -18,7 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/internal/testlog"
+	"github.com/parterre/parterre/internal/testing/testlog"
 )
 
 // nightly runs the script of the units, which keeps three backups here.

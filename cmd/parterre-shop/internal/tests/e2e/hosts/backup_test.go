@@ -11,7 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/internal/lastcopy"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // changesNothing checks that a command fails with a message, and leaves the host's settings and directories alone.

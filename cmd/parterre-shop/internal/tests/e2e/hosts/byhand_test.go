@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestHostsForAPerson(t *testing.T) {

@@ -1,2 +1,2 @@
-// Package hosts tests a shop from the real package, on the hosts of internal/testhosts: see `make test-hosts`.
+// Package hosts tests a shop from the real package, on the hosts of internal/testing/testhosts: see `make test-hosts`.
 package hosts

@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // startPostgres gives a host a server with the empty database shop.

@@ -5,7 +5,7 @@ package hosts
 import (
 	"testing"
 
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 func TestAShopSellsAgainAfterAPowerCut(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/poll"
-	"github.com/parterre/parterre/internal/testhosts"
+	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testhosts"
 )
 
 // withoutDraining lets a test's node restart at once.

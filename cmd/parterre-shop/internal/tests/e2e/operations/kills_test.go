@@ -38,8 +38,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 var purchases = flag.Int("purchases", 200, "purchases while everything is killed")

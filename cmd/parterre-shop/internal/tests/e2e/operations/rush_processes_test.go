@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/rush"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
-	"github.com/parterre/parterre/internal/testbuild"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 func TestARushIsMeasured(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // BenchmarkCancelPage asks for the page that cancels a performance of 20,000 orders. Each has two seats and a car park,

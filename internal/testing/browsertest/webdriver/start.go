@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // WebKit starts WebKitGTK.

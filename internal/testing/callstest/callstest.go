@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/internal/guard"
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 type event struct {

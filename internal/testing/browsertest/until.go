@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const (

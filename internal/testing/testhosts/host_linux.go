@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 const commandLimit = 5 * time.Minute

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
 type object = map[string]any
