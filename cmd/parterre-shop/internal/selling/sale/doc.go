@@ -8,12 +8,12 @@
 //	 ▼        └─────────────────┴─────────┴──► undo ─┼─┘
 //	failed ◄───────────────────────────────────────────
 //
-// These are the usual steps. steps.go has all of them, with one table of their moves and traits. A condition on several
+// These are the usual steps. purchase_steps.go has all of them, with one table of their moves and traits. A condition on several
 // steps asks for a [Trait].
 //
 // A purchase is a list of at most [MostLines] lines. A [Line] is one hold of the core, or one for each event of a season.
 // The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot
-// be held leaves the cart. Rows of release 0.3.0 are read as lines (oldrows.go).
+// be held leaves the cart. Rows of release 0.3.0 are read as lines (purchase_old_rows.go).
 //
 // Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
 // reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and
@@ -29,14 +29,14 @@
 //
 // A line may name an order that is not its purchase's. [Purchase.Owns] decides whose a ticket is.
 //
-// A ticket stays the same ticket with another seat, type or code (identity.go). A subscription renews its regular seats,
-// whatever happens on one evening (regular.go, renewal.go).
+// A ticket stays the same ticket with another seat, type or code (ticket_identity.go). A subscription renews its regular seats,
+// whatever happens on one evening (subscription_regular_seats.go, subscription_renewal.go).
 //
 // An order from another system begins in the step move_in, and is paid by the means [Opening] (import.go).
 //
 // A reservation is a cart that is kept until a deadline, for longer than the core holds places (reservation.go).
 //
-// A limit for each person is counted in the transaction that writes confirm (limit.go).
+// A limit for each person is counted in the transaction that writes confirm (cart_person_limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
 // asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables
@@ -45,8 +45,8 @@
 // Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
 // charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its cause.
 // The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them again.
-// Some payment methods take refunds only for a time (methods.go). The buyer then names an account (refundaccount.go).
+// Some payment methods take refunds only for a time (payment_methods.go). The buyer then names an account (refund_account.go).
 //
-// Each order has a signed record of its purchase (recording.go). Package recovery compares database and cluster after
+// Each order has a signed record of its purchase (repair_record.go). Package recovery compares database and cluster after
 // one of them was restored, and writes what it finds through a [Repair].
 package sale

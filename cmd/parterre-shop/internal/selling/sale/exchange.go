@@ -12,7 +12,7 @@ import (
 )
 
 // An exchange is a cart with a negative line: tickets of an earlier purchase, whose [Plan.Worth] pays for the new ones.
-// This file says what it may give back, and for how much. swap.go carries it out.
+// This file says what it may give back, and for how much. exchange_swap.go carries it out.
 
 // Reasons why an exchange came to nothing.
 const (

@@ -28,7 +28,7 @@ func Watch(t testing.TB, db *store.Store) {
 			t.Errorf("reading the moves of purchases: %v", err)
 		}
 		for _, move := range moves {
-			t.Errorf("a purchase has moved from %s, which the table in sale/steps.go lacks", move)
+			t.Errorf("a purchase has moved from %s, which the table in sale/purchase_steps.go lacks", move)
 		}
 	})
 }

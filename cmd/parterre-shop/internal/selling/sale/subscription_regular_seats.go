@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A subscription's regular seats are those that were sold, until staff name others. renewal.go says which of them renew.
+// A subscription's regular seats are those that were sold, until staff name others. subscription_renewal.go says which of them renew.
 
 // The obstacles of new regular seats.
 var (
