@@ -14,9 +14,9 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
@@ -58,12 +58,12 @@ type Config struct {
 	RetireDays        int // after an event's end; 0 = never
 	AddressHeader     string
 	TrustedProxies    clientaddr.Proxies
-	Staff             SignInFlags       // without an issuer, staff sign in by key
-	Members           SignInFlags       // without an issuer there are none
-	HelpDesk          *helpdesk.Account // nil = none
-	Frames            []string          // origins of help desks
-	EmbedIn           []string          // origins of the organiser's own sites
-	PerAddress        int               // purchases that one address may begin in 10 minutes; 0 = any number
+	Staff             SignInFlags      // without an issuer, staff sign in by key
+	Members           SignInFlags      // without an issuer there are none
+	HelpDesk          *support.Account // nil = none
+	Frames            []string         // origins of help desks
+	EmbedIn           []string         // origins of the organiser's own sites
+	PerAddress        int              // purchases that one address may begin in 10 minutes; 0 = any number
 	Push              notices.Push
 	NoticeDelay       time.Duration // see [notices.Notify.Delay]
 	refundAfter       time.Duration // see [notices.Notify.RefundAfter]

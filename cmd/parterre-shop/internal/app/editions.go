@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/clients"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/listing"
@@ -32,7 +32,7 @@ import (
 type Edition struct {
 	*Services
 	Storefront *site.Server
-	Office     *desk.Server
+	Office     *frame.Server
 	pages      http.Handler
 	choices    *Choices
 	version    string
@@ -53,8 +53,8 @@ type Editions struct {
 	lastSaves sync.Map
 
 	clientWatch                 *clients.Watch
-	staffSignIn, membersSignIn  *oidc.Provider // nil = none
-	desk                        *helpdesk.Desk // nil = none
+	staffSignIn, membersSignIn  *oidc.Provider    // nil = none
+	helpDesk                    *support.HelpDesk // nil = none
 	staffBodies, customerBodies *form.Share
 
 	building sync.Mutex
@@ -89,7 +89,7 @@ func (c *Config) NewEditions(
 		membersSignIn: c.SignIn(c.Members, db.Keys, "/members/back"),
 	}
 	if c.HelpDesk != nil {
-		all.desk = &helpdesk.Desk{Account: *c.HelpDesk, Store: db}
+		all.helpDesk = &support.HelpDesk{Account: *c.HelpDesk, Store: db}
 	}
 	return all, all.refresh(ctx)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
 )
@@ -72,7 +72,7 @@ func (all *Editions) newServices(ch *Choices, events *catalog.Catalog, mailServe
 		Store: db, Catalog: events, Notify: s.Notify, Sale: s.Sale, Cluster: c.Core, Zone: ch.zone, Log: c.Log,
 	}
 	s.Sessions = &session.Sessions{Store: db, Cluster: c.Core, Events: c.Events, Provider: all.staffSignIn}
-	s.Audit = &securitylog.Log{Post: s.Post, Translate: desk.Translate}
+	s.Audit = &securitylog.Log{Post: s.Post, Translate: frame.Translate}
 	s.People = &staffaccounts.People{
 		Store: db, Sessions: s.Sessions, Post: s.Post, Log: c.Log, HasMail: mailServer.IsSet,
 		Audit: s.Audit, Requests: &all.signIns,

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
@@ -156,7 +156,7 @@ func (s *Settings) Load(secret func(string) string) (err error) {
 	note("--fonts: ", err)
 	s.Wallets, err = s.passes.Read()
 	note("", err)
-	s.HelpDesk, err = helpdesk.Read(secret(HelpDeskVariable))
+	s.HelpDesk, err = support.Read(secret(HelpDeskVariable))
 	note(HelpDeskVariable+": ", err)
 	s.Analytics, err = analytics.Parse(secret(AnalyticsVariable))
 	note(AnalyticsVariable+": ", err)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jsonapi"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
@@ -256,7 +256,7 @@ func (c *checkup) probeApple(context.Context) (string, error) {
 }
 
 func (c *checkup) probeHelpDesk(ctx context.Context) (string, error) {
-	if err := (&helpdesk.Desk{Account: *c.HelpDesk}).Check(ctx); err != nil {
+	if err := (&support.HelpDesk{Account: *c.HelpDesk}).Check(ctx); err != nil {
 		return "", fmt.Errorf("%s: %w: correct %s", c.HelpDesk.URL, err, app.HelpDeskVariable)
 	}
 	return c.HelpDesk.URL + " knows the shop; its webhook must go to " + c.Address("/staff/help-desk"), nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -21,7 +21,7 @@ const (
 
 // answerHelpDesk adds a note with the requester's orders to a new ticket. Zendesk and Freshdesk send the body that is
 // configured there, and retry if they get no answer.
-func answerHelpDesk(s *desk.Server, w http.ResponseWriter, r *http.Request) {
+func answerHelpDesk(s *frame.Server, w http.ResponseWriter, r *http.Request) {
 	if s.HelpDesk == nil {
 		http.NotFound(w, r)
 		return
@@ -52,7 +52,7 @@ func answerHelpDesk(s *desk.Server, w http.ResponseWriter, r *http.Request) {
 }
 
 // noteOn names the last orders of a mail address, with links that staff can open; "" = there are none.
-func noteOn(ctx context.Context, s *desk.Server, mail string) (string, error) {
+func noteOn(ctx context.Context, s *frame.Server, mail string) (string, error) {
 	ids, err := ordersearch.Search(ctx, s.Sale, mail)
 	if err != nil {
 		return "", err

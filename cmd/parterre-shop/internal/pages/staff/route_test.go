@@ -10,22 +10,22 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
-	for name, route := range map[string]desk.Route{
-		"no role":               desk.Get("", desk.Filtered, "/staff/x", nil),
-		"no scope":              desk.Get(desk.Reader, "", "/staff/x", nil),
-		"no body":               {Pattern: "POST /staff/x", Role: desk.Reader, Scope: desk.Filtered},
-		"an unchecked order":    desk.Get(desk.Reader, desk.OfEvent, "/staff/orders/{purchase}/x/{event}", nil),
-		"an unchecked chart":    desk.Get(desk.Reader, desk.Filtered, "/staff/x/{chart}", nil),
-		"a role and no session": desk.Get(desk.Reader, desk.NoEvents, "/staff/x", nil),
-		"events for everybody":  desk.Get(desk.Everybody, desk.Filtered, "/staff/x", nil),
-		"an admin and no guard": desk.Get(desk.Operator, desk.OfShop, "/staff/x", nil),
-		"an unguarded manager":  desk.Get(desk.Manager, desk.OfShop, "/staff/x", nil),
-		"a guard and no admin":  desk.Get(desk.Planner, desk.OfShop, "/staff/x", nil).Guarded(securitylog.Account),
-		"a show without event":  desk.Get(desk.Reader, desk.OfShow, "/staff/x", nil),
+	for name, route := range map[string]frame.Route{
+		"no role":               frame.Get("", frame.Filtered, "/staff/x", nil),
+		"no scope":              frame.Get(frame.Reader, "", "/staff/x", nil),
+		"no body":               {Pattern: "POST /staff/x", Role: frame.Reader, Scope: frame.Filtered},
+		"an unchecked order":    frame.Get(frame.Reader, frame.OfEvent, "/staff/orders/{purchase}/x/{event}", nil),
+		"an unchecked chart":    frame.Get(frame.Reader, frame.Filtered, "/staff/x/{chart}", nil),
+		"a role and no session": frame.Get(frame.Reader, frame.NoEvents, "/staff/x", nil),
+		"events for everybody":  frame.Get(frame.Everybody, frame.Filtered, "/staff/x", nil),
+		"an admin and no guard": frame.Get(frame.Operator, frame.OfShop, "/staff/x", nil),
+		"an unguarded manager":  frame.Get(frame.Manager, frame.OfShop, "/staff/x", nil),
+		"a guard and no admin":  frame.Get(frame.Planner, frame.OfShop, "/staff/x", nil).Guarded(securitylog.Account),
+		"a show without event":  frame.Get(frame.Reader, frame.OfShow, "/staff/x", nil),
 	} {
 		if route.Validate() == nil {
 			t.Errorf("a route with %s is accepted", name)
@@ -104,7 +104,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		}
 	}
 	for _, route := range AllRoutes() {
-		isSetting := (route.Role == desk.Planner || route.Role == desk.BoxOffice || route.Role == desk.Manager) &&
+		isSetting := (route.Role == frame.Planner || route.Role == frame.BoxOffice || route.Role == frame.Manager) &&
 			strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
 		if isSetting && route.Version == nil {
 			t.Errorf("%s has no version", route.Pattern)
@@ -132,7 +132,7 @@ func TestOnlyTheseRoutesAreForAnyKey(t *testing.T) {
 	var got []string
 	for _, route := range AllRoutes() {
 		isReport := strings.HasPrefix(route.Pattern, "GET /staff/reports/") && !strings.HasSuffix(route.Pattern, "comparison")
-		if route.Scope == desk.Filtered && !isReport {
+		if route.Scope == frame.Filtered && !isReport {
 			got = append(got, route.Pattern)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 var errUnknownKey = &i18n.Refusal{
@@ -19,7 +19,7 @@ var errUnknownKey = &i18n.Refusal{
 }
 
 // beginSession starts a session if the cluster accepts the token.
-func beginSession(v *desk.Visit, token *oidc.Token, to string) error {
+func beginSession(v *frame.Visit, token *oidc.Token, to string) error {
 	secret, err := v.Sessions.Begin(v.R.Context(), token)
 	if errors.Is(err, session.ErrNobody) {
 		return errUnknownKey
@@ -31,9 +31,9 @@ func beginSession(v *desk.Visit, token *oidc.Token, to string) error {
 }
 
 // enter gives the browser a session, and leads it to the page that the user wanted.
-func enter(v *desk.Visit, secret, to string) error {
+func enter(v *frame.Visit, secret, to string) error {
 	v.SetCookie(cookies.Session, secret)
-	if !desk.OwnPath.MatchString(to) {
+	if !frame.OwnPath.MatchString(to) {
 		to = "/staff/"
 	}
 	return v.GoTo(to)
@@ -46,7 +46,7 @@ type signInPage struct {
 	Provider, HasPeople, ByMail, ByPasskey bool
 }
 
-func showSignIn(v *desk.Visit) error {
+func showSignIn(v *frame.Visit) error {
 	count, err := v.People.Count(v.R.Context())
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func showSignIn(v *desk.Visit) error {
 }
 
 // signInWithKey refuses a provider's token, which signing out leaves in the browser's history.
-func signInWithKey(v *desk.Visit) error {
+func signInWithKey(v *frame.Visit) error {
 	key := typed.Key(v.R.FormValue("key"))
 	if !strings.HasPrefix(key, session.KeyPrefix) {
 		return errUnknownKey
@@ -69,14 +69,14 @@ func signInWithKey(v *desk.Visit) error {
 	return beginSession(v, &oidc.Token{ID: key}, v.R.FormValue("to"))
 }
 
-func goToProvider(v *desk.Visit) error {
+func goToProvider(v *frame.Visit) error {
 	if v.Sessions.Provider == nil {
-		return desk.Refuse(http.StatusNotFound, "There is no provider to sign in with.")
+		return frame.Refuse(http.StatusNotFound, "There is no provider to sign in with.")
 	}
 	return v.Sessions.Provider.Begin(v.W, v.R, v.R.FormValue("to"))
 }
 
-func comeFromProvider(v *desk.Visit) error {
+func comeFromProvider(v *frame.Visit) error {
 	err := error(oidc.ErrOther)
 	if v.Sessions.Provider != nil {
 		var token *oidc.Token
@@ -86,12 +86,12 @@ func comeFromProvider(v *desk.Visit) error {
 		}
 	}
 	if errors.Is(err, oidc.ErrOther) {
-		return desk.Refuse(http.StatusBadRequest, "This sign-in took too long, or began in another browser. Sign in again.")
+		return frame.Refuse(http.StatusBadRequest, "This sign-in took too long, or began in another browser. Sign in again.")
 	}
 	return err
 }
 
-func signOut(v *desk.Visit) error {
+func signOut(v *frame.Visit) error {
 	var token *oidc.Token
 	if cookie, err := v.R.Cookie(cookies.Session.Name); err == nil {
 		if token, err = v.Sessions.End(v.R.Context(), cookie.Value); err != nil {
@@ -104,7 +104,7 @@ func signOut(v *desk.Visit) error {
 
 // leaveProvider keeps the next person at a shared machine from getting in with a click. It returns the provider's page
 // for signing out; "" = there is none to go to. token is the session's token; nil = it had ended.
-func leaveProvider(v *desk.Visit, token *oidc.Token) string {
+func leaveProvider(v *frame.Visit, token *oidc.Token) string {
 	if v.Sessions.Provider == nil || token != nil && token.ExpiresAt.IsZero() { // an API key
 		return ""
 	}

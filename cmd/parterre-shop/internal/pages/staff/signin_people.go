@@ -7,14 +7,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // readAddress reads the form's address. It does not ask the mail server, which strangers must not keep busy.
-func readAddress(v *desk.Visit) (string, error) {
+func readAddress(v *frame.Visit) (string, error) {
 	address, err := mailaddr.Read(v.Field("mail"))
 	if err != nil {
-		return "", desk.InvalidAt("mail", "Nothing can be sent to “%s”: %s.", v.Field("mail"), err)
+		return "", frame.InvalidAt("mail", "Nothing can be sent to “%s”: %s.", v.Field("mail"), err)
 	}
 	return address, nil
 }
@@ -24,7 +24,7 @@ type codePage struct {
 	IsMailDown bool
 }
 
-func showCodeForm(v *desk.Visit) error {
+func showCodeForm(v *frame.Visit) error {
 	page := &codePage{v.Field("mail"), v.Field("to"), v.People.IsMailDown(v.R.Context())}
 	title := v.T("Check your email")
 	if page.IsMailDown {
@@ -34,7 +34,7 @@ func showCodeForm(v *desk.Visit) error {
 }
 
 // networkOf returns where a request comes from.
-func networkOf(v *desk.Visit) staffaccounts.Network {
+func networkOf(v *frame.Visit) staffaccounts.Network {
 	if address := v.Clients.Network(v.R); address != "" {
 		return staffaccounts.Network{Address: address, IsSure: true}
 	}
@@ -42,7 +42,7 @@ func networkOf(v *desk.Visit) staffaccounts.Network {
 	return staffaccounts.Network{Address: address, IsSure: isOfConnection}
 }
 
-func askForMail(v *desk.Visit) error {
+func askForMail(v *frame.Visit) error {
 	address, err := readAddress(v)
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func askForMail(v *desk.Visit) error {
 	return showCodeForm(v)
 }
 
-func signInWithCode(v *desk.Visit) error {
+func signInWithCode(v *frame.Visit) error {
 	v.Again = func() error { return showCodeForm(v) }
 	address, err := readAddress(v)
 	if err != nil {
@@ -66,15 +66,15 @@ func signInWithCode(v *desk.Visit) error {
 	return enter(v, secret, v.Field("to"))
 }
 
-func sendChallenge(v *desk.Visit) error {
+func sendChallenge(v *frame.Visit) error {
 	challenge, err := v.People.ChallengeToSignIn()
 	if err != nil {
 		return err
 	}
-	return desk.SendChallenge(v, challenge)
+	return frame.SendChallenge(v, challenge)
 }
 
-func signInWithPasskey(v *desk.Visit) error {
+func signInWithPasskey(v *frame.Visit) error {
 	secret, err := v.People.UsePasskey(v.R.Context(), v.Field("state"), v.Field("answer"))
 	if err != nil {
 		return err
@@ -84,13 +84,13 @@ func signInWithPasskey(v *desk.Visit) error {
 
 // openLink reads the link in the path, and keeps that path out of the Referer of all further requests.
 // With no-referrer, browsers would hide the form's origin, too.
-func openLink(v *desk.Visit) (*staffaccounts.Link, error) {
+func openLink(v *frame.Visit) (*staffaccounts.Link, error) {
 	v.W.Header().Set("Referrer-Policy", "strict-origin")
 	return v.People.Open(v.R.Context(), v.R.PathValue("token"))
 }
 
 // showLink only shows a button, since mail filters follow links.
-func showLink(v *desk.Visit, l *staffaccounts.Link) error {
+func showLink(v *frame.Visit, l *staffaccounts.Link) error {
 	title := v.T("Welcome")
 	if l.Kind == staffaccounts.SignIn {
 		title = v.T("Sign in")
@@ -98,7 +98,7 @@ func showLink(v *desk.Visit, l *staffaccounts.Link) error {
 	return v.ShowWithStatus(http.StatusOK, "link", title, l)
 }
 
-func signInWithLink(v *desk.Visit, l *staffaccounts.Link) error {
+func signInWithLink(v *frame.Visit, l *staffaccounts.Link) error {
 	secret, err := useLink(v, l)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func signInWithLink(v *desk.Visit, l *staffaccounts.Link) error {
 	return enter(v, secret, l.To)
 }
 
-func useLink(v *desk.Visit, l *staffaccounts.Link) (secret string, err error) {
+func useLink(v *frame.Visit, l *staffaccounts.Link) (secret string, err error) {
 	if l.Kind != staffaccounts.FirstRun {
 		return v.People.Use(v.R.Context(), l)
 	}

@@ -16,7 +16,7 @@ import (
 // MostFound is how many purchases a search in all events finds at most.
 const MostFound = 50
 
-// Query is what a staff member looks for, at the desk or at a gate.
+// Query is what a staff member looks for, in the office or at a gate.
 type Query struct {
 	// Text is a name, a mail address, a place, a ticket's code or name, the number of an order or an invoice, or the
 	// link to an order.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 )
@@ -81,7 +81,7 @@ var pageAddresses = map[string]string{
 
 // computedNames has the names of the fields that a page's handler chooses. A page that only repeats a form adds none.
 var computedNames = map[string]string{
-	"staff/desk/question":       "",
+	"staff/frame/question":      "",
 	"staff/events/hall-change":  "seat:*",
 	"staff/events/hall-review":  "",
 	"staff/events/stage":        "kept_drawing kept_note look_*",
@@ -207,7 +207,7 @@ func offeredFields(t *testing.T, routes map[string]form.Body) map[string][]strin
 				offered[address] = append(offered[address], s.fields...)
 			}
 		}
-		if !hasRoute && len(s.fields) > 0 && s.page != "staff/desk/question" { // any staff's route may ask
+		if !hasRoute && len(s.fields) > 0 && s.page != "staff/frame/question" { // any staff's route may ask
 			t.Errorf("%s posts %v to %q, which is no route: see pageAddresses", s.page, s.fields, s.action)
 		}
 	}
@@ -216,7 +216,7 @@ func offeredFields(t *testing.T, routes map[string]form.Body) map[string][]strin
 			return slices.Contains(strings.Fields(notForHandler[address]), field)
 		})
 		if strings.HasPrefix(address, "/staff/") {
-			fields = append(fields, desk.QuestionFields...)
+			fields = append(fields, frame.QuestionFields...)
 		}
 		offered[address] = append(fields, strings.Fields(sentOtherwise[address])...)
 	}
@@ -282,7 +282,7 @@ func hasField(r *http.Request, field string) bool {
 
 // The URL still has the fields that form.Read has dropped.
 func TestHandlersReadNoFieldFromTheURL(t *testing.T) {
-	passQueryOn := regexp.MustCompile(`/(storefront/site/pages|staff/desk/refill|staff/desk/refusal|staff/events/map)\.go:`)
+	passQueryOn := regexp.MustCompile(`/(storefront/site/pages|staff/frame/refill|staff/frame/refusal|staff/events/map)\.go:`)
 	for _, u := range unitsOf("pages", "pages") {
 		for _, place := range u.places(func(n ast.Node) bool {
 			used, is := n.(*ast.SelectorExpr)

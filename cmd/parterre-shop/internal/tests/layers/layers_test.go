@@ -63,7 +63,7 @@ func TestEachWingSaysWhatItHolds(t *testing.T) {
 }
 
 // sharedByAreas has each site of the pages, with the package that its areas share.
-var sharedByAreas = map[string]string{"pages/staff": "pages/staff/desk", "pages/storefront": "pages/storefront/site"}
+var sharedByAreas = map[string]string{"pages/staff": "pages/staff/frame", "pages/storefront": "pages/storefront/site"}
 
 // site returns the site to which a package of the pages belongs.
 func (u *unit) site() string { return path.Join(strings.Split(u.name, "/")[:2]...) }

@@ -15,14 +15,14 @@ import (
 	"text/template/parse"
 )
 
-// shows has the methods of desk.Visit that show a page, with the position of the page's name. The data come last.
+// shows has the methods of frame.Visit that show a page, with the position of the page's name. The data come last.
 var shows = map[string]int{"Show": 0, "ShowTitled": 0, "ShowWithStatus": 1}
 
 // A template that names a missing field or method fails only when that part of it is shown. So each call that shows a
 // page is followed into all branches of its template, with the type of the call's data.
 func TestTheStaffsTemplatesFitTheirData(t *testing.T) {
-	desk := known.read(internal + "pages/staff/desk")
-	visit, view := desk.Scope().Lookup("Visit").Type(), desk.Scope().Lookup("view").Type()
+	staffFrame := known.read(internal + "pages/staff/frame")
+	visit, view := staffFrame.Scope().Lookup("Visit").Type(), staffFrame.Scope().Lookup("view").Type()
 	for _, u := range unitsOf("pages", "pages") {
 		if !strings.HasPrefix(u.name, "pages/staff") {
 			continue
@@ -43,12 +43,12 @@ func TestTheStaffsTemplatesFitTheirData(t *testing.T) {
 				continue
 			}
 			name := u.text(call.Args[at])
-			if name == "" && u == desk { // one of these methods calls another
+			if name == "" && u == staffFrame { // one of these methods calls another
 				continue
 			}
 			shown = append(shown, name+".html")
 			page := template.New("frame")
-			files := []string{desk.dir + "/pages/frame.html", desk.dir + "/pages/parts.html"}
+			files := []string{staffFrame.dir + "/pages/frame.html", staffFrame.dir + "/pages/parts.html"}
 			files = append(files, must(filepath.Glob(u.dir+"/pages/parts.html"))...)
 			for _, file := range append(files, u.dir+"/pages/"+name+".html") {
 				source, err := os.ReadFile(file)

@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/beacon"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -48,19 +48,19 @@ func (*ballotPage) Bars(g *ballot.Group) (heights []int64) {
 
 // readBallot reads the ballot that the path's event has or would join, or the usual settings. A date may have left the
 // show since the ballot was saved, so the user's key is checked against the ballot's own dates.
-func readBallot(v *desk.Visit) (*ballot.Ballot, error) {
+func readBallot(v *frame.Visit) (*ballot.Ballot, error) {
 	b, err := v.Ballots.Of(v.R.Context(), v.About.Key())
 	if b == nil && err == nil {
 		b, err = openBallotOfShow(v)
 	}
 	if b != nil && !v.Catalog.Events.Covers(slices.Concat(b.Dates, b.Cancelled)) {
-		return nil, desk.ErrOtherEvents
+		return nil, frame.ErrOtherEvents
 	}
 	return cmp.Or(b, &ballot.Ballot{Settings: ballot.Settings{OfferHours: 24}}), err
 }
 
 // openBallotOfShow returns a ballot that another date of the show has and that has not closed, or nil.
-func openBallotOfShow(v *desk.Visit) (*ballot.Ballot, error) {
+func openBallotOfShow(v *frame.Visit) (*ballot.Ballot, error) {
 	all, err := v.ComingEvents(false)
 	for _, e := range catalog.DatesOf(v.About, all) {
 		if b, err := v.Ballots.Of(v.R.Context(), e.Key()); err != nil || b != nil && !b.IsClosed() {
@@ -70,17 +70,17 @@ func openBallotOfShow(v *desk.Visit) (*ballot.Ballot, error) {
 	return nil, err
 }
 
-var ballotVersion = desk.VersionWith(readBallot, func(_ *desk.Visit, b *ballot.Ballot) (string, error) {
-	return desk.Digest(b.Opens.Unix(), b.Closes.Unix(), b.Draws.Unix(), b.OfferHours, b.IsForMembers), nil
+var ballotVersion = frame.VersionWith(readBallot, func(_ *frame.Visit, b *ballot.Ballot) (string, error) {
+	return frame.Digest(b.Opens.Unix(), b.Closes.Unix(), b.Draws.Unix(), b.OfferHours, b.IsForMembers), nil
 })
 
-func showBallot(v *desk.Visit, b *ballot.Ballot) error {
+func showBallot(v *frame.Visit, b *ballot.Ballot) error {
 	ctx, p := v.R.Context(), &ballotPage{Ballot: b, Entries: map[string]int64{}, Chain: beacon.QuicknetHash}
 	figures, err := v.Ballots.Figures(ctx, b)
 	if err == nil {
 		err = p.readDemand(v, figures.Places)
 	}
-	if err == nil && v.Has(desk.BoxOffice) && b.Phase == ballot.Review {
+	if err == nil && v.Has(frame.BoxOffice) && b.Phase == ballot.Review {
 		p.Groups, err = v.Ballots.Groups(ctx, b)
 	}
 	if err != nil {
@@ -97,7 +97,7 @@ func showBallot(v *desk.Visit, b *ballot.Ballot) error {
 }
 
 // readDemand counts the places that the ballot has kept at its announced dates.
-func (p *ballotPage) readDemand(v *desk.Visit, wanted map[string]int64) error {
+func (p *ballotPage) readDemand(v *frame.Visit, wanted map[string]int64) error {
 	choices, err := v.Ballots.Choices(v.R.Context(), p.Ballot)
 	if err != nil {
 		return err
@@ -124,12 +124,12 @@ func (p *ballotPage) readDemand(v *desk.Visit, wanted map[string]int64) error {
 	return nil
 }
 
-func saveBallot(v *desk.Visit, b *ballot.Ballot) (err error) {
+func saveBallot(v *frame.Visit, b *ballot.Ballot) (err error) {
 	read := func(field, name string, was time.Time) time.Time {
 		at, wrong := v.TimeField(field, name)
 		switch {
 		case v.Field(field) == "":
-			wrong = desk.InvalidAt(field, "Enter a day and a time.")
+			wrong = frame.InvalidAt(field, "Enter a day and a time.")
 		case v.Field(field) == v.Local(&was): // the form has neither seconds nor an offset
 			wrong = nil
 		case wrong == nil:
@@ -155,13 +155,13 @@ func saveBallot(v *desk.Visit, b *ballot.Ballot) (err error) {
 }
 
 // inBallot returns the handler of a form that changes an existing ballot, for planners who have a further role.
-func inBallot(role, done string, do func(*desk.Visit, *ballot.Ballot) error) desk.Handler {
-	return desk.With(readBallot, func(v *desk.Visit, b *ballot.Ballot) error {
+func inBallot(role, done string, do func(*frame.Visit, *ballot.Ballot) error) frame.Handler {
+	return frame.With(readBallot, func(v *frame.Visit, b *ballot.Ballot) error {
 		if err := v.NeedRole(role); err != nil {
 			return err
 		}
 		if b.Phase == "" {
-			return desk.Refuse(http.StatusNotFound, "This event has no ballot.")
+			return frame.Refuse(http.StatusNotFound, "This event has no ballot.")
 		}
 		if err := do(v, b); err != nil {
 			return err
@@ -172,8 +172,8 @@ func inBallot(role, done string, do func(*desk.Visit, *ballot.Ballot) error) des
 }
 
 // countAsOne asks, and then sets all entries of a group aside but one.
-func countAsOne(v *desk.Visit, b *ballot.Ballot) error {
-	if v.Has(desk.BoxOffice) && b.Phase == ballot.Review && !v.IsSure() {
+func countAsOne(v *frame.Visit, b *ballot.Ballot) error {
+	if v.Has(frame.BoxOffice) && b.Phase == ballot.Review && !v.IsSure() {
 		return v.Ask(v.T("Count this group as one entry?"), v.T("Yes, count as one"),
 			v.T("The lowest entry number stays. All others are set aside, and get an email that says so."))
 	}
@@ -181,10 +181,10 @@ func countAsOne(v *desk.Visit, b *ballot.Ballot) error {
 }
 
 var (
-	setAside = inBallot(desk.BoxOffice, "The group counts as one entry.", func(v *desk.Visit, b *ballot.Ballot) error {
+	setAside = inBallot(frame.BoxOffice, "The group counts as one entry.", func(v *frame.Visit, b *ballot.Ballot) error {
 		return v.Ballots.CountAsOne(v.R.Context(), b, v.Field("group"), v.Me.Key)
 	})
-	restoreEntries = inBallot(desk.BoxOffice, "Restored.", func(v *desk.Visit, b *ballot.Ballot) error {
+	restoreEntries = inBallot(frame.BoxOffice, "Restored.", func(v *frame.Visit, b *ballot.Ballot) error {
 		if group := v.Field("group"); group != "" {
 			return v.Ballots.RestoreGroup(v.R.Context(), b, group)
 		}
@@ -194,10 +194,10 @@ var (
 		}
 		return v.Ballots.Restore(v.R.Context(), b, uint64(max(0, number)))
 	})
-	pasteSignature = inBallot(desk.Planner, "The ballot is drawn.", func(v *desk.Visit, b *ballot.Ballot) error {
+	pasteSignature = inBallot(frame.Planner, "The ballot is drawn.", func(v *frame.Visit, b *ballot.Ballot) error {
 		return v.Ballots.Paste(v.R.Context(), b, v.Field("signature"))
 	})
-	removeBallot = inBallot(desk.Planner, "The ballot is removed.", func(v *desk.Visit, b *ballot.Ballot) error {
+	removeBallot = inBallot(frame.Planner, "The ballot is removed.", func(v *frame.Visit, b *ballot.Ballot) error {
 		return v.Ballots.Remove(v.R.Context(), b)
 	})
 )

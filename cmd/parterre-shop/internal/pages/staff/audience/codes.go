@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
@@ -40,14 +40,14 @@ func (p *codesPage) ScopeName(scope string) string {
 }
 
 // Link returns the address that gives a browser a code.
-func (*codesPage) Link(v *desk.Visit, c *codes.Code) string { return linkOf(v, c) }
+func (*codesPage) Link(v *frame.Visit, c *codes.Code) string { return linkOf(v, c) }
 
-func linkOf(v *desk.Visit, c *codes.Code) string {
+func linkOf(v *frame.Visit, c *codes.Code) string {
 	return v.Tickets.URL + "/c/" + url.PathEscape(c.Text)
 }
 
 // keyCommand returns the command that gives the shop a key for codes and waiting lists, or "" if it has such a key.
-func keyCommand(v *desk.Visit) (string, error) {
+func keyCommand(v *frame.Visit) (string, error) {
 	key, err := v.Cluster.Me(v.R.Context())
 	switch {
 	case client.CodeOf(err) == client.CodeKeyRequired: // the cluster needs no keys
@@ -59,7 +59,7 @@ func keyCommand(v *desk.Visit) (string, error) {
 }
 
 // readCodesPage reads the form's choices for an event, or for all coming events if e is nil.
-func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
+func readCodesPage(v *frame.Visit, e *catalog.Event) (p *codesPage, err error) {
 	p = &codesPage{ID: rand.Text(), names: map[string]string{shows.All: v.T("All events")}}
 	if p.MakeKey, err = keyCommand(v); err != nil {
 		return nil, err
@@ -102,7 +102,7 @@ func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
 }
 
 // offerScopes adds the scopes of an event to a form. Single dates of a show are offered on their own pages only.
-func offerScopes(v *desk.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) {
+func offerScopes(v *frame.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) {
 	name := v.EventName(e)
 	p.names[e.Key()] = name
 	if isOwnPage || e.DateOf == "" && !e.Kind.IsNoEvent() {
@@ -116,13 +116,13 @@ func offerScopes(v *desk.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) 
 	}
 }
 
-func offerScope(v *desk.Visit, p *codesPage, scope, name string) {
+func offerScope(v *frame.Visit, p *codesPage, scope, name string) {
 	if !slices.ContainsFunc(p.Scopes, func(o catalog.Part) bool { return o.Key == scope }) && v.Covers(scope) {
 		p.Scopes, p.names[scope] = append(p.Scopes, catalog.Part{Key: scope, Name: name}), name
 	}
 }
 
-func showCodes(v *desk.Visit, e *catalog.Event) error {
+func showCodes(v *frame.Visit, e *catalog.Event) error {
 	p, err := readCodesPage(v, e)
 	if err != nil {
 		return err
@@ -136,13 +136,13 @@ func showCodes(v *desk.Visit, e *catalog.Event) error {
 	return v.Show("codes", "Promo codes", p)
 }
 
-func makeCodes(v *desk.Visit, e *catalog.Event) error {
+func makeCodes(v *frame.Visit, e *catalog.Event) error {
 	p, err := readCodesPage(v, e)
 	if err != nil {
 		return err
 	}
 	if p.MakeKey != "" {
-		return desk.Invalid("The shop needs another key first.")
+		return frame.Invalid("The shop needs another key first.")
 	}
 	c := &codes.Code{
 		Kind: codes.Plain, Name: v.Field("name"), Batch: v.R.FormValue("id"), Who: v.Me.Key, Scope: v.R.FormValue("for"),
@@ -150,14 +150,14 @@ func makeCodes(v *desk.Visit, e *catalog.Event) error {
 	}
 	if !isFormID(c.Batch) || !slices.ContainsFunc(p.Scopes, func(o catalog.Part) bool { return o.Key == c.Scope }) ||
 		!allIn(c.Types, p.Types) || !allIn(c.Allotments, p.Allotments) {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	count, err := readName(v, c)
 	switch err = cmp.Or(err, readDiscount(v, c, p.Currency), readUses(v, c), readLimit(v, c), readValidity(v, c)); {
 	case err != nil:
 		return err
 	case !c.Reduces() && len(c.Types)+len(c.Allotments) == 0 && !c.Bank && c.PerOrder == 0:
-		return desk.InvalidAt("percent", "The code would change nothing. Enter a discount, or tick what it opens.")
+		return frame.InvalidAt("percent", "The code would change nothing. Enter a discount, or tick what it opens.")
 	case count > 0:
 		if err := v.Codes.MakeMany(v.R.Context(), c, count); err != nil {
 			return err
@@ -165,7 +165,7 @@ func makeCodes(v *desk.Visit, e *catalog.Event) error {
 		return v.Done(v.R.URL.Path, "The codes are made. Download them from the list.")
 	}
 	if err = v.Codes.Make(c); errors.Is(err, codes.ErrTaken) {
-		return desk.InvalidAt("name", "This code exists already, or has existed. Choose another one.")
+		return frame.InvalidAt("name", "This code exists already, or has existed. Choose another one.")
 	} else if err != nil {
 		return err
 	}
@@ -180,32 +180,32 @@ func allIn(chosen, offered []string) bool {
 }
 
 // readName checks a code's name, and returns how many codes are to be generated; 0 = the name is the code.
-func readName(v *desk.Visit, c *codes.Code) (count int, err error) {
+func readName(v *frame.Visit, c *codes.Code) (count int, err error) {
 	count, err = v.WholeField("count", "“Unique codes”")
 	switch letters := utf8.RuneCountInString(codes.Plainest(c.Name)); {
 	case err != nil:
 	case count > codes.MaxBatch:
-		err = desk.InvalidAt("count", "At most %d codes can be made at once.", codes.MaxBatch)
+		err = frame.InvalidAt("count", "At most %d codes can be made at once.", codes.MaxBatch)
 	case utf8.RuneCountInString(c.Name) > codes.MaxLength || letters == 0 || letters < codes.MinLength && count == 0:
-		err = desk.InvalidAt("name", "A code has %d to %d letters and digits.", codes.MinLength, codes.MaxLength)
+		err = frame.InvalidAt("name", "A code has %d to %d letters and digits.", codes.MinLength, codes.MaxLength)
 	}
 	return count, err
 }
 
-func readDiscount(v *desk.Visit, c *codes.Code, currency string) (err error) {
+func readDiscount(v *frame.Visit, c *codes.Code, currency string) (err error) {
 	percent, amount := typed.Trim(strings.TrimSuffix(v.Field("percent"), "%")), v.Field("amount")
 	switch {
 	case percent != "" && amount != "":
-		return desk.InvalidAt("amount", "Enter a percentage or an amount, not both.")
+		return frame.InvalidAt("amount", "Enter a percentage or an amount, not both.")
 	case percent != "":
 		n, isNumber := typed.ReadNumber(percent)
 		hundredths, fits := n.Scaled(2)
 		c.Percent = hundredths
 		if !isNumber || !fits || n.Doubt != 0 || c.Percent < 0 || c.Percent > codes.Whole {
-			return desk.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
+			return frame.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
 		}
 	case amount != "" && currency == "":
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	case amount != "":
 		c.Amount, err = v.AmountField("amount", "The amount", currency)
 		c.Currency = currency
@@ -213,7 +213,7 @@ func readDiscount(v *desk.Visit, c *codes.Code, currency string) (err error) {
 	return err
 }
 
-func readUses(v *desk.Visit, c *codes.Code) error {
+func readUses(v *frame.Visit, c *codes.Code) error {
 	uses, usesErr := v.WholeField("uses", "“Tickets for each code”")
 	perBuyer, perBuyerErr := v.WholeField("per_buyer", "“Tickets for each customer”")
 	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
@@ -221,7 +221,7 @@ func readUses(v *desk.Visit, c *codes.Code) error {
 }
 
 // readLimit reads how many tickets an order with the code may have.
-func readLimit(v *desk.Visit, c *codes.Code) error {
+func readLimit(v *frame.Visit, c *codes.Code) error {
 	if v.Field("per_order") == "" {
 		return nil
 	}
@@ -233,33 +233,33 @@ func readLimit(v *desk.Visit, c *codes.Code) error {
 	// Both came with one feature level, and a code needs the role box_office anyway.
 	isKnown, err := v.Cluster.MayWaiveOrderFees(v.R.Context())
 	if err == nil && !isKnown {
-		err = desk.InvalidAt("per_order", "A code’s own limit needs the cluster’s upgrade to be finished. "+
+		err = frame.InvalidAt("per_order", "A code’s own limit needs the cluster’s upgrade to be finished. "+
 			"Ask whoever runs the shop.")
 	}
 	return err
 }
 
 // readPeriod reads the fields “From” and “Until”.
-func readPeriod(v *desk.Visit) (since, until *time.Time, err error) {
+func readPeriod(v *frame.Visit) (since, until *time.Time, err error) {
 	since, sinceErr := v.TimeField("since", "“From”")
 	until, untilErr := v.TimeField("until", "“Until”")
 	return since, until, cmp.Or(sinceErr, untilErr)
 }
 
-func readValidity(v *desk.Visit, c *codes.Code) error {
+func readValidity(v *frame.Visit, c *codes.Code) error {
 	since, until, err := readPeriod(v)
 	if err != nil {
 		return err
 	}
 	c.Since, c.Until = max(0, since.UnixMilli()), max(0, until.UnixMilli())
 	if !until.IsZero() && (c.HasEnded() || c.Until <= c.Since) {
-		return desk.InvalidAt("until", "“Until” must be in the future, and after “From”.")
+		return frame.InvalidAt("until", "“Until” must be in the future, and after “From”.")
 	}
 	return nil
 }
 
 // sendCodes sends the codes of a batch as a file for spreadsheets.
-func sendCodes(v *desk.Visit, first *codes.Code) error {
+func sendCodes(v *frame.Visit, first *codes.Code) error {
 	all, err := v.Codes.OfBatch(v.R.Context(), first.Batch)
 	if err != nil {
 		return err
@@ -268,11 +268,11 @@ func sendCodes(v *desk.Visit, first *codes.Code) error {
 	for _, c := range all {
 		table.Rows = append(table.Rows, reports.Row{Cells: []any{c.Text, linkOf(v, c), c.Used}})
 	}
-	return desk.SendCSV(v, "codes", table)
+	return frame.SendCSV(v, "codes", table)
 }
 
 // changeCodes ends the codes of a batch, or changes their number of uses.
-func changeCodes(v *desk.Visit, c *codes.Code) error {
+func changeCodes(v *frame.Visit, c *codes.Code) error {
 	back := strings.TrimSuffix(v.FormPage().Path, "/"+c.Batch) // without a Referer it is the form's own address
 	if v.R.FormValue("do") == "end" {
 		if !v.IsSure() {

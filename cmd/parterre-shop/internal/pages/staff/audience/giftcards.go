@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -23,7 +23,7 @@ type giftCardsPage struct {
 }
 
 // comingCurrencies returns the currencies of the coming events.
-func comingCurrencies(v *desk.Visit) (all []string, err error) {
+func comingCurrencies(v *frame.Visit) (all []string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
 	for _, e := range events {
 		if !slices.Contains(all, e.Currency) {
@@ -33,7 +33,7 @@ func comingCurrencies(v *desk.Visit) (all []string, err error) {
 	return all, err
 }
 
-func showGiftCards(v *desk.Visit, currencies []string) (err error) {
+func showGiftCards(v *frame.Visit, currencies []string) (err error) {
 	const shown = 50
 	p := &giftCardsPage{ID: rand.Text(), Currencies: currencies}
 	if p.Sums, err = v.Codes.SumCards(v.R.Context()); err != nil {
@@ -46,28 +46,28 @@ func showGiftCards(v *desk.Visit, currencies []string) (err error) {
 }
 
 // findGiftCard leads to the card with a typed code. The code is in no address, since addresses are logged.
-func findGiftCard(v *desk.Visit) error {
+func findGiftCard(v *frame.Visit) error {
 	c, err := v.Sale.LookUpCode(v.R.Context(), v.R.FormValue("code"))
 	if err != nil {
 		return err
 	}
 	if c == nil || c.Kind != codes.GiftCard {
-		return desk.InvalidAt("code", "No gift card has this code.")
+		return frame.InvalidAt("code", "No gift card has this code.")
 	}
 	return v.GoTo(giftPath + "/" + c.ID)
 }
 
 // giveGiftCard makes a gift card that nobody pays for, such as a prize.
-func giveGiftCard(v *desk.Visit, currencies []string) (err error) {
+func giveGiftCard(v *frame.Visit, currencies []string) (err error) {
 	c := &codes.Code{Kind: codes.GiftCard, Batch: v.R.FormValue("id"), Who: v.Me.Key, Currency: v.R.FormValue("currency")}
 	if !isFormID(c.Batch) || !slices.Contains(currencies, c.Currency) {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	if c.Amount, err = v.AmountField("amount", "The amount", c.Currency); err != nil {
 		return err
 	}
 	if c.Amount <= 0 {
-		return desk.InvalidAt("amount", "A gift card must be worth something.")
+		return frame.InvalidAt("amount", "A gift card must be worth something.")
 	}
 	if err := v.Codes.MakeMany(v.R.Context(), c, 1); err != nil {
 		return err
@@ -76,14 +76,14 @@ func giveGiftCard(v *desk.Visit, currencies []string) (err error) {
 		return err
 	}
 	if c.Kind != codes.GiftCard { // the form has the id of a promo code's form
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	return showNewCode(v, c, v.T("The gift card is made."))
 }
 
 // showNewCode answers the form that has made a gift card's code. No address shows a code, but a form that comes twice
 // does, since a browser shows only the second answer. A card that was bought is printed from its order.
-func showNewCode(v *desk.Visit, c *codes.Code, note string) error {
+func showNewCode(v *frame.Visit, c *codes.Code, note string) error {
 	isOwn, err := v.Sale.HasMadeCode(v.R.Context(), v.Me.Key, c)
 	switch {
 	case err != nil:
@@ -98,10 +98,10 @@ func showNewCode(v *desk.Visit, c *codes.Code, note string) error {
 	return v.ShowWithStatus(http.StatusOK, "gift-code", v.T("Gift card %s", c.Name), c)
 }
 
-func readGiftCard(v *desk.Visit) (*codes.Code, error) {
+func readGiftCard(v *frame.Visit) (*codes.Code, error) {
 	c, err := v.Sale.FindCode(v.R.Context(), v.R.PathValue("card"))
 	if err == nil && (c == nil || c.Kind != codes.GiftCard) {
-		err = desk.Refuse(http.StatusNotFound, "No gift card has this code.")
+		err = frame.Refuse(http.StatusNotFound, "No gift card has this code.")
 	}
 	return c, err
 }
@@ -114,7 +114,7 @@ type giftCardPage struct {
 	CanPrint bool
 }
 
-func showGiftCard(v *desk.Visit, c *codes.Code) error {
+func showGiftCard(v *frame.Visit, c *codes.Code) error {
 	payments, err := v.Sale.PaidByCard(v.R.Context(), c.ID)
 	if err != nil {
 		return err
@@ -135,22 +135,22 @@ func showGiftCard(v *desk.Visit, c *codes.Code) error {
 }
 
 // endGiftCard replaces or blocks a gift card, as the form's reason says.
-func endGiftCard(v *desk.Visit, c *codes.Code) (err error) {
+func endGiftCard(v *frame.Visit, c *codes.Code) (err error) {
 	switch why := v.Field("why"); why {
 	case codes.Lost:
 		err = replaceGiftCard(v, c)
 	case codes.Fraud, "":
 		err = blockGiftCard(v, c, why)
 	default:
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	if errors.Is(err, codes.ErrChanged) {
-		return desk.Refuse(http.StatusConflict, "This gift card was replaced, returned or blocked for fraud. Open it again.")
+		return frame.Refuse(http.StatusConflict, "This gift card was replaced, returned or blocked for fraud. Open it again.")
 	}
 	return err
 }
 
-func replaceGiftCard(v *desk.Visit, c *codes.Code) error {
+func replaceGiftCard(v *frame.Visit, c *codes.Code) error {
 	if c.Successor != "" { // the form has come twice
 		successor, err := v.Sale.FindCode(v.R.Context(), c.Successor)
 		if err != nil || successor == nil {
@@ -185,7 +185,7 @@ func replaceGiftCard(v *desk.Visit, c *codes.Code) error {
 	return showNewCode(v, successor, v.T("The gift card has a new code."))
 }
 
-func blockGiftCard(v *desk.Visit, c *codes.Code, why string) error {
+func blockGiftCard(v *frame.Visit, c *codes.Code, why string) error {
 	if !v.IsSure() {
 		refunds := v.T("Its refunds become open items until you say whether it is lost or fraud.")
 		if why == codes.Fraud {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/newsletter"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -19,7 +19,7 @@ type invitationsPage struct {
 	SeesMembers bool
 }
 
-func showInvitations(v *desk.Visit, e *catalog.Event) (err error) {
+func showInvitations(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &invitationsPage{SeesMembers: v.Covers(shows.All)}
 	if p.Sent, err = v.Letters.Invited(v.R.Context(), e.Key()); err != nil {
 		return err
@@ -28,15 +28,15 @@ func showInvitations(v *desk.Visit, e *catalog.Event) (err error) {
 }
 
 // invite shows who will be invited, and then queues their mails.
-func invite(v *desk.Visit, e *catalog.Event) error {
+func invite(v *frame.Visit, e *catalog.Event) error {
 	trial, err := v.Letters.RoomInvitation(v.R.Context(), e.Key(), "trial")
 	switch {
 	case client.CodeOf(err) == client.CodeNotAllowed:
-		return desk.Refuse(http.StatusConflict, "For invitations, the shop’s own key needs the role planner.")
+		return frame.Refuse(http.StatusConflict, "For invitations, the shop’s own key needs the role planner.")
 	case err != nil:
 		return err
 	case trial == nil:
-		return desk.Refuse(http.StatusConflict, "Under “Waiting room”, first let only invited people join.")
+		return frame.Refuse(http.StatusConflict, "Under “Waiting room”, first let only invited people join.")
 	}
 	addresses, understood, err := readGuests(v)
 	if err != nil {
@@ -53,7 +53,7 @@ func invite(v *desk.Visit, e *catalog.Event) error {
 }
 
 // readGuests returns the addresses that a form names, and words that describe them.
-func readGuests(v *desk.Visit) (addresses, understood []string, err error) {
+func readGuests(v *frame.Visit) (addresses, understood []string, err error) {
 	if v.Field("to") == newsletter.Members {
 		if err = v.CheckShop(); err == nil {
 			addresses, err = v.Members.Addresses(v.R.Context())

@@ -7,7 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/newsletter"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
@@ -22,11 +22,11 @@ type lettersPage struct {
 	Sent    []newsletter.Sent
 }
 
-func showLetters(v *desk.Visit) error {
+func showLetters(v *frame.Visit) error {
 	return showLetter(v, &lettersPage{Letter: newsletter.Letter{ID: rand.Text()}})
 }
 
-func showLetter(v *desk.Visit, p *lettersPage) (err error) {
+func showLetter(v *frame.Visit, p *lettersPage) (err error) {
 	if p.IsReady {
 		if p.Readers, err = v.Letters.Count(v.R.Context(), &p.Letter); err != nil {
 			return err
@@ -51,7 +51,7 @@ func showLetter(v *desk.Visit, p *lettersPage) (err error) {
 }
 
 // writeLetter shows a letter, or sends it to its author or to all its readers.
-func writeLetter(v *desk.Visit) error {
+func writeLetter(v *frame.Visit) error {
 	l, err := readLetter(v)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func writeLetter(v *desk.Visit) error {
 	return showLetter(v, p)
 }
 
-func readLetter(v *desk.Visit) (*newsletter.Letter, error) {
+func readLetter(v *frame.Visit) (*newsletter.Letter, error) {
 	l := &newsletter.Letter{
 		ID: v.R.FormValue("id"), Who: v.Me.Key, To: v.R.FormValue("to"), Event: v.R.FormValue("event"),
 		Allowed: v.Me.Events, Subject: strings.Join(strings.Fields(v.R.FormValue("subject")), " "),
@@ -82,15 +82,15 @@ func readLetter(v *desk.Visit) (*newsletter.Letter, error) {
 	}
 	switch {
 	case l.ID == "" || !slices.Contains([]string{newsletter.Allowing, newsletter.Visitors, newsletter.Members}, l.To):
-		return nil, desk.ErrIncomplete
+		return nil, frame.ErrIncomplete
 	case l.To == newsletter.Members && l.Event != "":
-		return nil, desk.InvalidAt("event", "Memberships apply to all events.")
+		return nil, frame.InvalidAt("event", "Memberships apply to all events.")
 	case l.To == newsletter.Visitors && l.Event == "":
-		return nil, desk.InvalidAt("event", "Choose the event whose visitors get the newsletter.")
+		return nil, frame.InvalidAt("event", "Choose the event whose visitors get the newsletter.")
 	case l.Subject == "":
-		return nil, desk.InvalidAt("subject", "The newsletter needs a subject and a text.")
+		return nil, frame.InvalidAt("subject", "The newsletter needs a subject and a text.")
 	case l.Body == "":
-		return nil, desk.InvalidAt("body", "The newsletter needs a subject and a text.")
+		return nil, frame.InvalidAt("body", "The newsletter needs a subject and a text.")
 	case l.To == newsletter.Members:
 		return l, v.CheckShop()
 	}
@@ -98,14 +98,14 @@ func readLetter(v *desk.Visit) (*newsletter.Letter, error) {
 }
 
 // testLetter sends a letter to its author, and returns the outcome in words.
-func testLetter(v *desk.Visit, l *newsletter.Letter) (string, error) {
+func testLetter(v *frame.Visit, l *newsletter.Letter) (string, error) {
 	address, err := v.MailField("mail")
 	if err != nil {
 		return "", err
 	}
 	if err := v.Letters.Try(v.R.Context(), l, address, i18n.Of(v.R)); err != nil {
 		v.Log.Warn("a letter could not be tested", "error", err)
-		return "", desk.InvalidAt("mail", "The mail server did not take the test (%s).", err)
+		return "", frame.InvalidAt("mail", "The mail server did not take the test (%s).", err)
 	}
 	return v.T("The test is on its way to %s.", address), nil
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -29,7 +29,7 @@ type waiter struct {
 	Who, Also, State string
 }
 
-func readLine(v *desk.Visit, e *catalog.Event) (_ *linePart, err error) {
+func readLine(v *frame.Visit, e *catalog.Event) (_ *linePart, err error) {
 	const lastPage = 1 << 20
 	p := &linePart{Event: e}
 	if v.Field("mail") != "" {
@@ -54,11 +54,11 @@ func readLine(v *desk.Visit, e *catalog.Event) (_ *linePart, err error) {
 	return p, nil
 }
 
-func nameOf(v *desk.Visit, w *notices.Waiter) string {
+func nameOf(v *frame.Visit, w *notices.Waiter) string {
 	return cmp.Or(w.Mail, v.T("A phone, without an address"))
 }
 
-func stateOf(v *desk.Visit, w *notices.Waiter) string {
+func stateOf(v *frame.Visit, w *notices.Waiter) string {
 	switch {
 	case !w.IsConfirmed:
 		return v.T("Address not confirmed")
@@ -73,7 +73,7 @@ func stateOf(v *desk.Visit, w *notices.Waiter) string {
 }
 
 // wishText returns what a wish says besides its number and category.
-func wishText(v *desk.Visit, w notices.Wish) string {
+func wishText(v *frame.Visit, w notices.Wish) string {
 	var wheelchairs, also string
 	if w.Wheelchairs > 0 {
 		wheelchairs = v.T("Wheelchair spaces: %d", w.Wheelchairs)
@@ -88,10 +88,10 @@ func wishText(v *desk.Visit, w notices.Wish) string {
 	return ticket.Join(" · ", wheelchairs, also)
 }
 
-func removeFromLine(v *desk.Visit, e *catalog.Event) error {
+func removeFromLine(v *frame.Visit, e *catalog.Event) error {
 	id := v.Field("person")
 	if id == "" {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	found, _, err := v.Notify.ReadWaiters(v.R.Context(), e.Key(), notices.Filter{ID: id, Addresses: true})
 	switch {

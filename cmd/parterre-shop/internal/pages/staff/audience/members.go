@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/pastedlist"
 )
 
@@ -15,7 +15,7 @@ type membersPage struct {
 	Refused []string // addresses
 }
 
-func showMembers(v *desk.Visit) error {
+func showMembers(v *frame.Visit) error {
 	count, err := v.Members.Count(v.R.Context())
 	if err != nil {
 		return err
@@ -28,7 +28,7 @@ func showMembers(v *desk.Visit) error {
 }
 
 // setMembers makes people members, or ends that.
-func setMembers(v *desk.Visit) error {
+func setMembers(v *frame.Visit) error {
 	list, err := readAddresses(v, "addresses")
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func setMembers(v *desk.Visit) error {
 		*since = time.Now().Truncate(time.Minute)
 	}
 	if !until.After(*since) || !until.After(time.Now()) {
-		return desk.InvalidAt("until", "“Until” must be in the future, and after “From”.")
+		return frame.InvalidAt("until", "“Until” must be in the future, and after “From”.")
 	}
 	if isToShow {
 		return v.Ask(v.T("Make these people members?"), v.T("Set %s", count), understood...)
@@ -72,10 +72,10 @@ func setMembers(v *desk.Visit) error {
 }
 
 // checkReach refuses a list with an address to which the mail server cannot send.
-func checkReach(v *desk.Visit, addresses []string) error {
+func checkReach(v *frame.Visit, addresses []string) error {
 	for _, address := range addresses {
 		if err := v.Letters.Post.Server.Reaches(v.R.Context(), address); err != nil {
-			return desk.InvalidAt("addresses", unreachableInList, address, err)
+			return frame.InvalidAt("addresses", unreachableInList, address, err)
 		}
 	}
 	return nil
@@ -84,23 +84,23 @@ func checkReach(v *desk.Visit, addresses []string) error {
 const mostAddresses = 10_000 // buyers wait while these are written
 
 // readAddresses reads a pasted list of mail addresses.
-func readAddresses(v *desk.Visit, field string) (*pastedlist.List[string], error) {
+func readAddresses(v *frame.Visit, field string) (*pastedlist.List[string], error) {
 	list, err := pastedlist.Addresses(v.R.FormValue(field), mostAddresses)
 	if err == nil && v.Field("preview") != "" {
 		err = list.Doubt
 	}
 	switch wrong, isWrong := errors.AsType[*pastedlist.Error](err); {
 	case errors.Is(err, pastedlist.ErrColumns), errors.Is(err, pastedlist.ErrShifted):
-		return nil, desk.InvalidAt(field, "“%s” %s.", wrong.Text, wrong.Err)
+		return nil, frame.InvalidAt(field, "“%s” %s.", wrong.Text, wrong.Err)
 	case isWrong && wrong.More != nil:
-		return nil, desk.InvalidAt(field, "Nothing can be sent to “%s”: %s. Correct this row or leave it out, and these too: %s",
+		return nil, frame.InvalidAt(field, "Nothing can be sent to “%s”: %s. Correct this row or leave it out, and these too: %s",
 			wrong.Text, wrong.Err, strings.Join(wrong.More, " · "))
 	case isWrong:
-		return nil, desk.InvalidAt(field, unreachableInList, wrong.Text, wrong.Err)
+		return nil, frame.InvalidAt(field, unreachableInList, wrong.Text, wrong.Err)
 	case err != nil:
-		return nil, desk.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
+		return nil, frame.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
 	case len(list.Values) == 0:
-		return nil, desk.InvalidAt(field, "Type at least one email address.")
+		return nil, frame.InvalidAt(field, "Type at least one email address.")
 	}
 	return list, nil
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -16,7 +16,7 @@ type renewalPage struct {
 	Groups []seasonGroup
 	Stored shows.Subscriptions
 	Next   []*season.Season
-	names  *desk.EventNames
+	names  *frame.EventNames
 }
 
 // seasonGroup is a group of events. It has no name of its own, so one of its performances stands for it.
@@ -26,16 +26,16 @@ type seasonGroup struct{ Key, Name string }
 func (p *renewalPage) NameOf(s *season.Season) string { return seasonName(p.names.Visit, s) }
 
 // seasonName returns a season's ticket type. Groups may share a type, so their seasons also name their first performance.
-func seasonName(v *desk.Visit, s *season.Season) string {
+func seasonName(v *frame.Visit, s *season.Season) string {
 	if s.ID != "" {
 		return v.Type(s.Types[0])
 	}
 	return v.Type(s.Types[0]) + " (" + v.EventName(s.Events[0]) + ")"
 }
 
-func seasonsOnSale(v *desk.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
+func seasonsOnSale(v *frame.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
 
-func showRenewal(v *desk.Visit, next []*season.Season) error {
+func showRenewal(v *frame.Visit, next []*season.Season) error {
 	p, err := readSeasons(v, next)
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func showRenewal(v *desk.Visit, next []*season.Season) error {
 	return v.Show("renewal", "Renew subscriptions", p)
 }
 
-func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
+func readSeasons(v *frame.Visit, next []*season.Season) (*renewalPage, error) {
 	events, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &renewalPage{Stored: stored, Next: next, names: desk.NewEventNames(v)}
+	p := &renewalPage{Stored: stored, Next: next, names: frame.NewEventNames(v)}
 	for _, event := range events {
 		key := shows.Group(event)
 		if key != event && !slices.ContainsFunc(p.Groups, func(g seasonGroup) bool { return g.Key == key }) {
@@ -63,7 +63,7 @@ func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
 }
 
 // subscribedEvents returns the events and ticket types of a group's subscriptions, or of the stored one with that ID.
-func subscribedEvents(v *desk.Visit, of string) (events []string, counts func(ticketType string) bool, err error) {
+func subscribedEvents(v *frame.Visit, of string) (events []string, counts func(ticketType string) bool, err error) {
 	all, err := ownSubscriptions(v)
 	if err != nil {
 		return nil, nil, err
@@ -77,7 +77,7 @@ func subscribedEvents(v *desk.Visit, of string) (events []string, counts func(ti
 }
 
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
-func keepSeats(v *desk.Visit, all []*season.Season) error {
+func keepSeats(v *frame.Visit, all []*season.Season) error {
 	group := v.R.FormValue("group")
 	events, counts, err := subscribedEvents(v, group)
 	if err != nil {
@@ -94,9 +94,9 @@ func keepSeats(v *desk.Visit, all []*season.Season) error {
 	next := season.At(all, v.R.FormValue("next"))
 	switch {
 	case len(seats) == 0 || next == nil || next.Group == group || next.ID == group:
-		return desk.Invalid("Choose a season whose tickets were sold, and another one that is on sale.")
+		return frame.Invalid("Choose a season whose tickets were sold, and another one that is on sale.")
 	case !until.After(time.Now()):
-		return desk.InvalidAt("until", "“Kept until” must be in the future.")
+		return frame.InvalidAt("until", "“Kept until” must be in the future.")
 	}
 	for _, event := range next.Keys() {
 		kept := &client.AllotmentRequest{
@@ -112,7 +112,7 @@ func keepSeats(v *desk.Visit, all []*season.Season) error {
 		const mostNamed = 20
 		return v.Done("/staff/renewal",
 			"%s Several subscribers can renew these seats, so agree with them who does before you write to all: %s",
-			done, desk.NewEventNames(v).Seats(events[0], shared[:min(len(shared), mostNamed)]))
+			done, frame.NewEventNames(v).Seats(events[0], shared[:min(len(shared), mostNamed)]))
 	}
 	return v.Done("/staff/renewal", "%s Write to the subscribers now: their orders’ pages offer them the seats.", done)
 }

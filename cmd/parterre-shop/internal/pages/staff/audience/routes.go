@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
@@ -13,63 +13,63 @@ import (
 var files embed.FS
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files,
-	desk.Get(desk.Planner, desk.Filtered, "/staff/codes", func(v *desk.Visit) error { return showCodes(v, nil) }),
-	desk.Submit(desk.Planner, desk.Filtered, "/staff/codes", form.Small,
-		func(v *desk.Visit) error { return makeCodes(v, nil) }),
-	desk.Get(desk.Planner, desk.OfEvent, "/staff/events/{event}/codes", desk.WithEvent(showCodes)),
-	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/codes", form.Small, desk.WithEvent(makeCodes)),
-	desk.Get(desk.Planner, desk.OfCodes, "/staff/codes/{batch}/codes.csv", desk.With(desk.ReadBatch, sendCodes)),
-	desk.Submit(desk.Planner, desk.OfCodes, "/staff/codes/{batch}", form.Small,
-		desk.With(desk.ReadBatch, changeCodes)).Of(usesVersion),
-	desk.Get(desk.BoxOffice, desk.OfShop, giftPath, desk.With(comingCurrencies, showGiftCards)),
-	desk.Submit(desk.BoxOffice, desk.OfShop, giftPath, form.Small, findGiftCard),
-	desk.Submit(desk.BoxOffice, desk.OfShop, giftPath+"/new", form.Small, desk.With(comingCurrencies, giveGiftCard)),
-	desk.Get(desk.BoxOffice, desk.OfShop, giftPath+"/{card}", desk.With(readGiftCard, showGiftCard)),
-	desk.Submit(desk.BoxOffice, desk.OfShop, giftPath+"/{card}", form.Small, desk.With(readGiftCard, endGiftCard)),
-	desk.Get(desk.Planner, desk.Filtered, "/staff/letters", showLetters),
-	desk.Submit(desk.Planner, desk.Filtered, "/staff/letters", letterForm, writeLetter),
-	desk.Get(desk.BoxOffice, desk.OfShop, "/staff/members", showMembers),
-	desk.Submit(desk.BoxOffice, desk.OfShop, "/staff/members", membersForm, setMembers),
-	desk.Get(desk.Planner, desk.OfEvent, invitationsRoute, desk.WithEvent(showInvitations)),
-	desk.Submit(desk.Planner, desk.OfEvent, invitationsRoute, membersForm, desk.WithEvent(invite)),
-	desk.Get(desk.Planner, desk.Filtered, subscriptionsPath,
-		desk.With(readSubscriptions, showSubscriptions)).Of(subscriptionVersion),
-	desk.Submit(desk.Planner, desk.Filtered, subscriptionsPath, form.Fields(desk.LongFormBytes),
-		desk.With(readSubscriptions, saveSubscription)).Of(subscriptionVersion),
-	desk.Get(desk.BoxOffice, desk.OfShop, "/staff/subscribers", desk.With(seasonsOnSale, showSubscribers)),
-	desk.Get(desk.Planner, desk.Filtered, "/staff/renewal", desk.With(seasonsOnSale, showRenewal)),
-	desk.Submit(desk.Planner, desk.Filtered, "/staff/renewal", form.Small, desk.With(seasonsOnSale, keepSeats)),
-	desk.Get(desk.Planner, desk.OfEvent, "/staff/events/{event}/waiting",
-		desk.WithEvent(showWaiting)).Of(waitingVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/waiting", form.Small,
-		desk.WithEvent(setWaiting)).Of(waitingVersion),
-	desk.Get(desk.Planner, desk.OfShow, ballotRoute, desk.With(readBallot, showBallot)).Of(ballotVersion),
-	desk.Submit(desk.Planner, desk.OfShow, ballotRoute, form.Small, desk.With(readBallot, saveBallot)).Of(ballotVersion),
-	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/aside", form.Small, desk.With(readBallot, countAsOne)),
-	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/restore", form.Small, restoreEntries),
-	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/signature", form.Small, pasteSignature),
-	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/remove", form.Small, removeBallot),
-	desk.Get(desk.BoxOffice, desk.OfEvent, lineRoute, desk.WithEvent(showWaiting)),
+var Routes = frame.Area(files,
+	frame.Get(frame.Planner, frame.Filtered, "/staff/codes", func(v *frame.Visit) error { return showCodes(v, nil) }),
+	frame.Submit(frame.Planner, frame.Filtered, "/staff/codes", form.Small,
+		func(v *frame.Visit) error { return makeCodes(v, nil) }),
+	frame.Get(frame.Planner, frame.OfEvent, "/staff/events/{event}/codes", frame.WithEvent(showCodes)),
+	frame.Submit(frame.Planner, frame.OfEvent, "/staff/events/{event}/codes", form.Small, frame.WithEvent(makeCodes)),
+	frame.Get(frame.Planner, frame.OfCodes, "/staff/codes/{batch}/codes.csv", frame.With(frame.ReadBatch, sendCodes)),
+	frame.Submit(frame.Planner, frame.OfCodes, "/staff/codes/{batch}", form.Small,
+		frame.With(frame.ReadBatch, changeCodes)).Of(usesVersion),
+	frame.Get(frame.BoxOffice, frame.OfShop, giftPath, frame.With(comingCurrencies, showGiftCards)),
+	frame.Submit(frame.BoxOffice, frame.OfShop, giftPath, form.Small, findGiftCard),
+	frame.Submit(frame.BoxOffice, frame.OfShop, giftPath+"/new", form.Small, frame.With(comingCurrencies, giveGiftCard)),
+	frame.Get(frame.BoxOffice, frame.OfShop, giftPath+"/{card}", frame.With(readGiftCard, showGiftCard)),
+	frame.Submit(frame.BoxOffice, frame.OfShop, giftPath+"/{card}", form.Small, frame.With(readGiftCard, endGiftCard)),
+	frame.Get(frame.Planner, frame.Filtered, "/staff/letters", showLetters),
+	frame.Submit(frame.Planner, frame.Filtered, "/staff/letters", letterForm, writeLetter),
+	frame.Get(frame.BoxOffice, frame.OfShop, "/staff/members", showMembers),
+	frame.Submit(frame.BoxOffice, frame.OfShop, "/staff/members", membersForm, setMembers),
+	frame.Get(frame.Planner, frame.OfEvent, invitationsRoute, frame.WithEvent(showInvitations)),
+	frame.Submit(frame.Planner, frame.OfEvent, invitationsRoute, membersForm, frame.WithEvent(invite)),
+	frame.Get(frame.Planner, frame.Filtered, subscriptionsPath,
+		frame.With(readSubscriptions, showSubscriptions)).Of(subscriptionVersion),
+	frame.Submit(frame.Planner, frame.Filtered, subscriptionsPath, form.Fields(frame.LongFormBytes),
+		frame.With(readSubscriptions, saveSubscription)).Of(subscriptionVersion),
+	frame.Get(frame.BoxOffice, frame.OfShop, "/staff/subscribers", frame.With(seasonsOnSale, showSubscribers)),
+	frame.Get(frame.Planner, frame.Filtered, "/staff/renewal", frame.With(seasonsOnSale, showRenewal)),
+	frame.Submit(frame.Planner, frame.Filtered, "/staff/renewal", form.Small, frame.With(seasonsOnSale, keepSeats)),
+	frame.Get(frame.Planner, frame.OfEvent, "/staff/events/{event}/waiting",
+		frame.WithEvent(showWaiting)).Of(waitingVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, "/staff/events/{event}/waiting", form.Small,
+		frame.WithEvent(setWaiting)).Of(waitingVersion),
+	frame.Get(frame.Planner, frame.OfShow, ballotRoute, frame.With(readBallot, showBallot)).Of(ballotVersion),
+	frame.Submit(frame.Planner, frame.OfShow, ballotRoute, form.Small, frame.With(readBallot, saveBallot)).Of(ballotVersion),
+	frame.Submit(frame.Planner, frame.OfShow, ballotRoute+"/aside", form.Small, frame.With(readBallot, countAsOne)),
+	frame.Submit(frame.Planner, frame.OfShow, ballotRoute+"/restore", form.Small, restoreEntries),
+	frame.Submit(frame.Planner, frame.OfShow, ballotRoute+"/signature", form.Small, pasteSignature),
+	frame.Submit(frame.Planner, frame.OfShow, ballotRoute+"/remove", form.Small, removeBallot),
+	frame.Get(frame.BoxOffice, frame.OfEvent, lineRoute, frame.WithEvent(showWaiting)),
 	// A form keeps addresses out of logs.
-	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute, form.Small, desk.WithEvent(showWaiting)),
-	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute+"/remove", form.Small, desk.WithEvent(removeFromLine)),
+	frame.Submit(frame.BoxOffice, frame.OfEvent, lineRoute, form.Small, frame.WithEvent(showWaiting)),
+	frame.Submit(frame.BoxOffice, frame.OfEvent, lineRoute+"/remove", form.Small, frame.WithEvent(removeFromLine)),
 )
 
 // The bodies that the routes take.
 var (
-	letterForm  = form.Fields(desk.LongFormBytes).With(desk.LongText, "body")
-	membersForm = form.Fields(desk.ListFormBytes).With(desk.LongList, "addresses")
+	letterForm  = form.Fields(frame.LongFormBytes).With(frame.LongText, "body")
+	membersForm = form.Fields(frame.ListFormBytes).With(frame.LongList, "addresses")
 )
 
 // The versions of the settings that the forms change.
 var (
-	waitingVersion      = desk.VersionWithEvent(readWaitingVersion)
-	subscriptionVersion = desk.VersionWith(readSubscriptions, func(_ *desk.Visit, p *subscriptionsPage) (string, error) {
-		return desk.Digest(p.Edited), nil
+	waitingVersion      = frame.VersionWithEvent(readWaitingVersion)
+	subscriptionVersion = frame.VersionWith(readSubscriptions, func(_ *frame.Visit, p *subscriptionsPage) (string, error) {
+		return frame.Digest(p.Edited), nil
 	})
 	// The page lists many batches, and writes each one's version itself.
-	usesVersion = desk.VersionWith(desk.ReadBatch, func(_ *desk.Visit, c *codes.Code) (string, error) {
+	usesVersion = frame.VersionWith(frame.ReadBatch, func(_ *frame.Visit, c *codes.Code) (string, error) {
 		return fmt.Sprint(c.Uses), nil
 	})
 )

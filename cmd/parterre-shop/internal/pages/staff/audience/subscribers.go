@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/renewal"
 )
@@ -28,7 +28,7 @@ type subscriberRow struct {
 	Record *customers.Record // nil = there is none
 }
 
-func showSubscribers(v *desk.Visit, onSale []*season.Season) (err error) {
+func showSubscribers(v *frame.Visit, onSale []*season.Season) (err error) {
 	p := &subscribersPage{Group: v.Field("group")}
 	if p.renewalPage, err = readSeasons(v, onSale); err != nil {
 		return err
@@ -42,7 +42,7 @@ func showSubscribers(v *desk.Visit, onSale []*season.Season) (err error) {
 }
 
 // readRows reads the subscribers. With a next season, those who have not renewed come first.
-func (p *subscribersPage) readRows(v *desk.Visit, next *season.Season) error {
+func (p *subscribersPage) readRows(v *frame.Visit, next *season.Season) error {
 	events, counts, err := subscribedEvents(v, p.Group)
 	if err != nil {
 		return err
@@ -73,9 +73,9 @@ func (p *subscribersPage) readRows(v *desk.Visit, next *season.Season) error {
 	return nil
 }
 
-func (p *subscribersPage) compare(v *desk.Visit, all []*renewal.Subscriber, next *season.Season) error {
+func (p *subscribersPage) compare(v *frame.Visit, all []*renewal.Subscriber, next *season.Season) error {
 	if next.Group == p.Group || next.ID == p.Group {
-		return desk.InvalidAt("next", "Choose a season whose tickets were sold, and another one that is on sale.")
+		return frame.InvalidAt("next", "Choose a season whose tickets were sold, and another one that is on sale.")
 	}
 	kept, err := v.Allotment(v.R.Context(), next.Events[0], next.KeptFor(p.Group))
 	p.NextPath, p.IsKept = next.Path(), kept != nil && !kept.Released

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
@@ -55,12 +55,12 @@ func (p *subscriptionsPage) Percent() string {
 }
 
 // ownSubscriptions returns the stored subscriptions of which the user's key has all events.
-func ownSubscriptions(v *desk.Visit) (shows.Subscriptions, error) {
+func ownSubscriptions(v *frame.Visit) (shows.Subscriptions, error) {
 	all, err := v.Settings.ReadSubscriptions(v.R.Context())
 	return slices.DeleteFunc(all, func(s *shows.Subscription) bool { return !v.Catalog.Events.Covers(s.Events) }), err
 }
 
-func readSubscriptions(v *desk.Visit) (p *subscriptionsPage, err error) {
+func readSubscriptions(v *frame.Visit) (p *subscriptionsPage, err error) {
 	p = &subscriptionsPage{}
 	if p.All, err = ownSubscriptions(v); err != nil {
 		return nil, err
@@ -68,18 +68,18 @@ func readSubscriptions(v *desk.Visit) (p *subscriptionsPage, err error) {
 	id := v.Field("edit")
 	p.Edited = p.All.WithID(id)
 	if id != "" && p.Edited == nil {
-		return nil, desk.Refuse(http.StatusNotFound, "There is no such subscription.")
+		return nil, frame.Refuse(http.StatusNotFound, "There is no such subscription.")
 	}
 	return p, nil
 }
 
 // subscriptionDates returns the dates that a subscription can have, the next one first.
-func subscriptionDates(v *desk.Visit) ([]*catalog.Event, error) {
+func subscriptionDates(v *frame.Visit) ([]*catalog.Event, error) {
 	dates, err := v.Catalog.NotPast(v.R.Context())
 	return catalog.SortByDate(slices.DeleteFunc(dates, func(e *catalog.Event) bool { return !planner.MayJoinSubscription(e) })), err
 }
 
-func showSubscriptions(v *desk.Visit, p *subscriptionsPage) error {
+func showSubscriptions(v *frame.Visit, p *subscriptionsPage) error {
 	dates, err := subscriptionDates(v)
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func showSubscriptions(v *desk.Visit, p *subscriptionsPage) error {
 	return v.Show("subscriptions", "Subscriptions", p)
 }
 
-func saveSubscription(v *desk.Visit, p *subscriptionsPage) error {
+func saveSubscription(v *frame.Visit, p *subscriptionsPage) error {
 	if p.Edited != nil && v.R.FormValue("do") == "end" {
 		p.Edited.OnSale = false
 		if err := v.Settings.SaveSubscription(*p.Edited); err != nil {
@@ -131,7 +131,7 @@ func saveSubscription(v *desk.Visit, p *subscriptionsPage) error {
 // readSubscription reads the form, and returns the ticked dates, too. An edited subscription keeps its name, and the
 // dates that cannot be ticked any more.
 func readSubscription(
-	v *desk.Visit, edited *shows.Subscription, possible []*catalog.Event,
+	v *frame.Visit, edited *shows.Subscription, possible []*catalog.Event,
 ) (s shows.Subscription, dates []*catalog.Event, err error) {
 	s = shows.Subscription{Name: norm.NFC.String(strings.Join(strings.Fields(v.Field("name")), " ")), OnSale: true}
 	if edited != nil {
@@ -146,11 +146,11 @@ func readSubscription(
 	discount := &codes.Code{}
 	switch isHidden := func(r rune) bool { return !unicode.IsGraphic(r) }; {
 	case s.Name == "" || utf8.RuneCountInString(s.Name) > maxSubscriptionName || strings.ContainsFunc(s.Name, isHidden):
-		err = desk.InvalidAt("name", "Enter a name of up to %d characters.", maxSubscriptionName)
+		err = frame.InvalidAt("name", "Enter a name of up to %d characters.", maxSubscriptionName)
 	case !allIn(v.R.PostForm["date"], s.Events):
-		err = desk.InvalidAt("date", "A ticked performance is over or cancelled. Check the list.")
+		err = frame.InvalidAt("date", "A ticked performance is over or cancelled. Check the list.")
 	case v.Field("percent") == "":
-		err = desk.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
+		err = frame.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
 	}
 	err = cmp.Or(err, readDiscount(v, discount, ""))
 	s.Percent = discount.Percent

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
@@ -24,11 +24,11 @@ type waitingPage struct {
 func (p *waitingPage) Begins() int64 { return p.SoldOutAt + notices.CartTime(p.Event).Milliseconds() }
 
 // Also returns what a wish says besides its number and category.
-func (p *waitingPage) Also(v *desk.Visit, w notices.Wish) string { return wishText(v, w) }
+func (p *waitingPage) Also(v *frame.Visit, w notices.Wish) string { return wishText(v, w) }
 
-func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
+func showWaiting(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &waitingPage{Event: e, Minutes: max(0, int64(e.Keep/time.Minute)), IsOver: e.Keep > 0 && !notices.HasList(e)}
-	if v.Has(desk.Planner) {
+	if v.Has(frame.Planner) {
 		if p.MakeKey, err = keyCommand(v); err != nil {
 			return err
 		}
@@ -41,7 +41,7 @@ func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
 	if p.Line, err = v.Notify.ReadLine(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
-	if v.Has(desk.BoxOffice) {
+	if v.Has(frame.BoxOffice) {
 		p.Named, err = readLine(v, e)
 	} else {
 		p.First, _, err = v.Notify.ReadWaiters(v.R.Context(), e.Key(), notices.Filter{InLine: true})
@@ -52,27 +52,27 @@ func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
 	return v.Show("waiting", "Waiting list", p)
 }
 
-func readWaitingVersion(v *desk.Visit, e *catalog.Event) (string, error) {
+func readWaitingVersion(v *frame.Visit, e *catalog.Event) (string, error) {
 	show, err := v.Settings.ReadShow(v.R.Context(), e.ShowScope())
-	return desk.Digest(e.Keep, show.Keep), err
+	return frame.Digest(e.Keep, show.Keep), err
 }
 
-func setWaiting(v *desk.Visit, e *catalog.Event) error {
+func setWaiting(v *frame.Visit, e *catalog.Event) error {
 	const least, most = 5, 24 * 60
 	if e.HasBallot {
-		return desk.Invalid("The ballot sets this list. Its entries come before the people who are counted here.")
+		return frame.Invalid("The ballot sets this list. Its entries come before the people who are counted here.")
 	}
 	minutes, err := v.WholeField("keep", "“Minutes”")
 	if err != nil {
 		return err
 	}
 	if minutes != 0 && (minutes < least || minutes > most) {
-		return desk.InvalidAt("keep", "Seats can be kept for %d to %d minutes.", least, most)
+		return frame.InvalidAt("keep", "Seats can be kept for %d to %d minutes.", least, most)
 	}
 	if command, err := keyCommand(v); err != nil {
 		return err
 	} else if command != "" && minutes > 0 {
-		return desk.Invalid("The shop needs another key first.")
+		return frame.Invalid("The shop needs another key first.")
 	}
 	keep := shows.Show{Keep: time.Duration(minutes) * time.Minute}
 	if minutes == 0 {
@@ -80,7 +80,7 @@ func setWaiting(v *desk.Visit, e *catalog.Event) error {
 	}
 	scope := e.Key()
 	if v.R.FormValue("all") != "" && e.DateOf != "" {
-		if err := desk.CheckShow(v, e); err != nil {
+		if err := frame.CheckShow(v, e); err != nil {
 			return err
 		}
 		scope = e.DateOf

@@ -9,20 +9,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // allotmentsPage is an event's allotments on its map.
 type allotmentsPage struct {
-	Map      *desk.EventMap
+	Map      *frame.EventMap
 	Warnings []string
 }
 
 // showAllotments shows the places that are kept for some buyers.
-func showAllotments(v *desk.Visit, e *catalog.Event) error {
-	m, err := desk.ReadMap(v, e)
+func showAllotments(v *frame.Visit, e *catalog.Event) error {
+	m, err := frame.ReadMap(v, e)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func showAllotments(v *desk.Visit, e *catalog.Event) error {
 }
 
 // presaleWarnings returns a warning for each allotment that looks like a presale, but waits for the waiting room.
-func presaleWarnings(v *desk.Visit, e *catalog.Event) (warnings []string, _ error) {
+func presaleWarnings(v *frame.Visit, e *catalog.Event) (warnings []string, _ error) {
 	names, err := v.Planner.StuckAllotments(v.R.Context(), e)
 	for _, name := range names {
 		warnings = append(warnings, v.T("“%s” cannot be bought before the waiting room opens. "+
@@ -47,13 +47,13 @@ func presaleWarnings(v *desk.Visit, e *catalog.Event) (warnings []string, _ erro
 var allotmentName = regexp.MustCompile(`^[A-Za-z0-9._-]+$`)
 
 // setAllotment puts places into an allotment, or takes them out of it.
-func setAllotment(v *desk.Visit, e *catalog.Event) error {
+func setAllotment(v *frame.Visit, e *catalog.Event) error {
 	name := v.Field("name")
 	if name == "" {
-		return desk.InvalidAt("name", "Say whom the allotment is for.")
+		return frame.InvalidAt("name", "Say whom the allotment is for.")
 	}
 	if !allotmentName.MatchString(name) {
-		return desk.InvalidAt("name", "Use only the letters A to Z, digits and hyphens here, as in friends-of-the-house.")
+		return frame.InvalidAt("name", "Use only the letters A to Z, digits and hyphens here, as in friends-of-the-house.")
 	}
 	places, err := readPlaces(v, e)
 	if err != nil {
@@ -83,7 +83,7 @@ func unknownRow(err error, where *client.Where) error {
 	if p, is := errors.AsType[*client.Problem](err); is && len(p.Errors) > 0 && where != nil {
 		for i, row := range where.Rows {
 			if strings.HasSuffix(p.Errors[0].Field, fmt.Sprintf(".rows[%d]", i)) {
-				return desk.InvalidAt("rows", "The seating plan has no row “%s”. Write rows as the map names them.", row)
+				return frame.InvalidAt("rows", "The seating plan has no row “%s”. Write rows as the map names them.", row)
 			}
 		}
 	}
@@ -99,8 +99,8 @@ func unlessEmpty(at *time.Time) *client.Moment {
 }
 
 // readPlaces reads which places a form names.
-func readPlaces(v *desk.Visit, e *catalog.Event) (*client.AllottedPlaces, error) {
-	names, err := desk.ReadHallNames(v, e)
+func readPlaces(v *frame.Visit, e *catalog.Event) (*client.AllottedPlaces, error) {
+	names, err := frame.ReadHallNames(v, e)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func readPlaces(v *desk.Visit, e *catalog.Event) (*client.AllottedPlaces, error)
 }
 
 // openAllotment opens an allotment's places to everybody, after a question.
-func openAllotment(v *desk.Visit, e *catalog.Event) error {
+func openAllotment(v *frame.Visit, e *catalog.Event) error {
 	name := v.R.PathValue("allotment")
 	if !v.IsSure() {
 		kept, err := v.Core.Allotments(v.R.Context(), e.Key(), client.Strong())

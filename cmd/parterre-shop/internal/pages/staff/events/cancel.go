@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -21,7 +21,7 @@ type cancelPage struct {
 	Calls  []*customers.Call
 }
 
-func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
+func showCancel(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &cancelPage{Event: e}
 	if p.Buyers, err = v.Sale.Affected(v.R.Context(), e.Key()); err != nil {
 		return err
@@ -30,7 +30,7 @@ func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
 		return err
 	}
 	p.Extras = slices.DeleteFunc(p.Extras, func(x *catalog.Event) bool { return x.StartsAt == nil }) // as gift cards
-	p.Plan, p.Digest = describeCancellation(v, e, p.Buyers), desk.Digest(p.Buyers)
+	p.Plan, p.Digest = describeCancellation(v, e, p.Buyers), frame.Digest(p.Buyers)
 	hasGuests, err := v.Sale.HasGuestsInside(v.R.Context(), e.Key())
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
 }
 
 // readCalls returns whom to ring about a cancellation, if the user may see customers.
-func readCalls(v *desk.Visit, e *catalog.Event) (_ []*customers.Call, err error) {
+func readCalls(v *frame.Visit, e *catalog.Event) (_ []*customers.Call, err error) {
 	if !v.SeesCustomers() {
 		return nil, nil
 	}
@@ -67,7 +67,7 @@ func readCalls(v *desk.Visit, e *catalog.Event) (_ []*customers.Call, err error)
 }
 
 // describeCancellation puts the plans of all orders of an event into words.
-func describeCancellation(v *desk.Visit, e *catalog.Event, a *sale.Affected) *ticket.PlanView {
+func describeCancellation(v *frame.Visit, e *catalog.Event, a *sale.Affected) *ticket.PlanView {
 	rows := []ticket.PlanRow{{Name: v.T("%s with %s", v.Count(a.Orders, "order"), v.Count(a.Tickets, "ticket"))}}
 	if a.AddOns > 0 {
 		rows = append(rows, ticket.PlanRow{Name: v.Count(a.AddOns, "add-on")})
@@ -76,7 +76,7 @@ func describeCancellation(v *desk.Visit, e *catalog.Event, a *sale.Affected) *ti
 		Words: v.Words, Heading: v.Words.T("plan_ends"), Dates: []ticket.PlanDate{{Title: v.EventName(e), Rows: rows}},
 	}
 	view.AddSum(v.T("Back to the customers"), "", a.Total(), e.Currency)
-	say := func(text string, amount int64) { view.Say(desk.TellSum(v, text, amount, e.Currency)) }
+	say := func(text string, amount int64) { view.Say(frame.TellSum(v, text, amount, e.Currency)) }
 	say("%s will be refunded automatically to the customers’ payment methods.", a.ByProvider)
 	say("%s will go back to gift cards automatically.", a.ToGiftCards)
 	say("%s are to be refunded at the till.", a.AtTill)
@@ -86,24 +86,24 @@ func describeCancellation(v *desk.Visit, e *catalog.Event, a *sale.Affected) *ti
 			"bank account, and you have to transfer the money.", v.Money(a.TooOld, e.Currency), v.Count(a.TooOldOrders, "order")))
 	}
 	say("%s were not paid in this shop. You have to refund them yourself.", a.Elsewhere)
-	view.Say(desk.TellBlocked(v, a.Ways, e.Currency))
+	view.Say(frame.TellBlocked(v, a.Ways, e.Currency))
 	return view
 }
 
 // checkCancellation refuses a form whose page has shown other orders or sums. The forms of releases have no digest.
-func checkCancellation(v *desk.Visit, e *catalog.Event) error {
+func checkCancellation(v *frame.Visit, e *catalog.Event) error {
 	if v.Field("digest") == "" {
 		return nil
 	}
 	now, err := v.Sale.Affected(v.R.Context(), e.Key())
-	if err != nil || desk.Digest(now) == v.Field("digest") {
+	if err != nil || frame.Digest(now) == v.Field("digest") {
 		return err
 	}
-	return desk.Refuse(http.StatusConflict, "The orders have changed meanwhile, and nothing was cancelled. Check the "+
+	return frame.Refuse(http.StatusConflict, "The orders have changed meanwhile, and nothing was cancelled. Check the "+
 		"sums, and press again. If tickets keep selling, pause the sale first.")
 }
 
-func cancelEvent(v *desk.Visit, e *catalog.Event) error {
+func cancelEvent(v *frame.Visit, e *catalog.Event) error {
 	reason := e.Reason
 	if !e.IsCancelled() {
 		if err := checkCancellation(v, e); err != nil {

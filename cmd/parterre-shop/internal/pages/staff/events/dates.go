@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/pastedlist"
 )
@@ -23,7 +23,7 @@ type datesPage struct {
 	Weekdays []catalog.Part // from Monday on, with the numbers of package time as keys
 }
 
-func showDates(v *desk.Visit, e *catalog.Event) error {
+func showDates(v *frame.Visit, e *catalog.Event) error {
 	all, err := v.AllEvents()
 	if err != nil {
 		return err
@@ -42,9 +42,9 @@ func showDates(v *desk.Visit, e *catalog.Event) error {
 }
 
 // makeDates copies an event to other days, once the user has seen them. A form that is sent again makes no date twice.
-func makeDates(v *desk.Visit, model *catalog.Event) error {
+func makeDates(v *frame.Visit, model *catalog.Event) error {
 	if model.StartsAt == nil {
-		return desk.Invalid("Say first when this event begins, under “Times”.")
+		return frame.Invalid("Say first when this event begins, under “Times”.")
 	}
 	days, err := readDays(v, *v.Planner.Begins(model))
 	if err != nil {
@@ -80,7 +80,7 @@ func makeDates(v *desk.Visit, model *catalog.Event) error {
 	return v.Done(v.EventPath("/dates"), note, len(made), fitSentences(v, remarks))
 }
 
-func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*planner.NewDate, leftOut []string) error {
+func askAboutDates(v *frame.Visit, model *catalog.Event, dates []*planner.NewDate, leftOut []string) error {
 	effects := []string{v.T("The new performances are drafts until you put them on sale.")}
 	if model.State == "on_sale" {
 		effects[0] = v.T("The new performances go on sale as soon as the last one is made.")
@@ -104,7 +104,7 @@ func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*planner.NewDate
 }
 
 // sellDrafts puts all drafts of a show on sale.
-func sellDrafts(v *desk.Visit, e *catalog.Event) error {
+func sellDrafts(v *frame.Visit, e *catalog.Event) error {
 	all, err := v.AllEvents()
 	if err != nil {
 		return err
@@ -117,17 +117,17 @@ func sellDrafts(v *desk.Visit, e *catalog.Event) error {
 }
 
 // copyShow makes a draft of another show.
-func copyShow(v *desk.Visit, model *catalog.Event) error {
+func copyShow(v *frame.Visit, model *catalog.Event) error {
 	name := v.Field("name")
 	if name == "" {
-		return desk.InvalidAt("name", "The event needs a name.")
+		return frame.InvalidAt("name", "The event needs a name.")
 	}
 	begins, err := readBeginning(v)
 	if err != nil {
 		return err
 	}
 	if begins == nil && model.StartsAt != nil {
-		return desk.InvalidAt("starts_at", "Say when the copy begins.")
+		return frame.InvalidAt("starts_at", "Say when the copy begins.")
 	}
 	key, err := v.Planner.CopyShow(v.R.Context(), model, name, keyOf(name), begins)
 	if key == "" {
@@ -143,16 +143,16 @@ func copyShow(v *desk.Visit, model *catalog.Event) error {
 // maxDates is how many dates one form can make.
 const maxDates = 200
 
-var errTooManyDates = desk.Invalid("These are more than %s performances. Make them in several steps.", maxDates)
+var errTooManyDates = frame.Invalid("These are more than %s performances. Make them in several steps.", maxDates)
 
 // readDays reads the beginnings that a form names, in order and each once. A day without a time takes that of first.
-func readDays(v *desk.Visit, first time.Time) (*pastedlist.List[time.Time], error) {
+func readDays(v *frame.Visit, first time.Time) (*pastedlist.List[time.Time], error) {
 	listed, err := pastedlist.Dates(v.R.FormValue("days"), first, maxDates)
 	if err == nil && !v.IsSure() {
 		err = listed.Doubt
 	}
 	if wrong, is := errors.AsType[*pastedlist.Error](err); is {
-		return nil, desk.InvalidAt("days", "“%s” %s.", wrong.Text, wrong.Err)
+		return nil, frame.InvalidAt("days", "“%s” %s.", wrong.Text, wrong.Err)
 	} else if err != nil {
 		return nil, errTooManyDates
 	}
@@ -164,7 +164,7 @@ func readDays(v *desk.Visit, first time.Time) (*pastedlist.List[time.Time], erro
 	all = slices.CompactFunc(all, time.Time.Equal)
 	switch {
 	case len(all) == 0:
-		return nil, desk.InvalidAt("days", "Name some days, or tick a day of the week and say until when.")
+		return nil, frame.InvalidAt("days", "Name some days, or tick a day of the week and say until when.")
 	case len(all) > maxDates:
 		return nil, errTooManyDates
 	}
@@ -178,17 +178,17 @@ func onDay(day time.Time, clock string) (typed.Moment, error) {
 }
 
 // weeklyDays reads "every Friday until". The days begin on the day of first, or today if that is past.
-func weeklyDays(v *desk.Visit, first time.Time) (days []time.Time, err error) {
+func weeklyDays(v *frame.Visit, first time.Time) (days []time.Time, err error) {
 	weekdays, text := v.R.PostForm["weekday"], v.Field("until")
 	switch {
 	case len(weekdays) == 0 && text == "":
 		return nil, nil
 	case len(weekdays) == 0:
-		return nil, desk.InvalidAt("until", "Tick a day of the week, too.")
+		return nil, frame.InvalidAt("until", "Tick a day of the week, too.")
 	}
 	until, err := typed.Time(text, first.Location())
 	if err != nil {
-		return nil, desk.InvalidAt("until", "“Until” must be a day, such as 2027-03-26.")
+		return nil, frame.InvalidAt("until", "“Until” must be a day, such as 2027-03-26.")
 	}
 	from := first
 	if from.Before(time.Now()) {
@@ -203,7 +203,7 @@ func weeklyDays(v *desk.Visit, first time.Time) (days []time.Time, err error) {
 		}
 		switch at, err := onDay(day, v.Field("at")); {
 		case err != nil || at.IsDay:
-			return nil, desk.InvalidAt("at", "“At” must be a time that exists on %s, such as 19:30.", day.Format(time.DateOnly))
+			return nil, frame.InvalidAt("at", "“At” must be a time that exists on %s, such as 19:30.", day.Format(time.DateOnly))
 		case len(days) == maxDates:
 			return nil, errTooManyDates
 		case at.After(time.Now()) && !at.Equal(first):
@@ -211,7 +211,7 @@ func weeklyDays(v *desk.Visit, first time.Time) (days []time.Time, err error) {
 		}
 	}
 	if len(days) == 0 {
-		return nil, desk.InvalidAt("until", "There is no such day between this performance and “Until”.")
+		return nil, frame.InvalidAt("until", "There is no such day between this performance and “Until”.")
 	}
 	return days, nil
 }

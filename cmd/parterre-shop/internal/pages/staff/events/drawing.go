@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/importer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/internal/filekind"
 )
 
@@ -26,7 +26,7 @@ const maxUpload = 32 << 20
 const mostItems = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
 
 // chooseHall returns the chart that a form for an event chooses: its drawing, a few rows, or a stored chart.
-func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name string, err error) {
+func chooseHall(v *frame.Visit, event string, drawing *chart.Document) (name string, err error) {
 	if drawing == nil {
 		if drawing, err = readRows(v); err != nil {
 			return "", err
@@ -35,7 +35,7 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 	if drawing == nil {
 		name = v.R.FormValue("chart")
 		if name == "" { // the form had no plan to choose
-			return "", desk.InvalidAt("rows", "The event needs a seating plan: give rows and seats, or standing places.")
+			return "", frame.InvalidAt("rows", "The event needs a seating plan: give rows and seats, or standing places.")
 		}
 		return name, v.Planner.CheckChart(name)
 	}
@@ -51,7 +51,7 @@ type upload struct {
 }
 
 // readDrawing reads the file of a form as `parterre chart import` does.
-func readDrawing(v *desk.Visit) (u upload, err error) {
+func readDrawing(v *frame.Visit) (u upload, err error) {
 	if v.R.FormValue(keptField) != "" {
 		u.drawing, err = keptDrawing(v)
 		u.notes, u.needsStage = v.R.PostForm[notesField], err == nil && u.drawing.FocalPoint == nil
@@ -72,11 +72,11 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 		}
 	}
 	if broken, is := errors.AsType[*chart.Malformed](err); is {
-		return u, desk.InvalidAt("drawing", "The file is cut off or damaged in line %s, column %s. "+
+		return u, frame.InvalidAt("drawing", "The file is cut off or damaged in line %s, column %s. "+
 			"Export it again from the program that has drawn it.", broken.Line, broken.Column)
 	}
 	if err != nil {
-		return u, desk.InvalidAt("drawing", "The drawing cannot be used: %s", problemsOf(err))
+		return u, frame.InvalidAt("drawing", "The drawing cannot be used: %s", problemsOf(err))
 	}
 	return u, nil
 }
@@ -84,15 +84,15 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 // checkDrawing refuses a file that is no drawing at all, or too large to read.
 func checkDrawing(file []byte) error {
 	if kind := filekind.Of(file); kind != "" {
-		return desk.InvalidAt("drawing", "The file is a picture or a document (%s), from which the shop cannot read seats. "+
+		return frame.InvalidAt("drawing", "The file is a picture or a document (%s), from which the shop cannot read seats. "+
 			"Say how many rows there are, or draw the plan in the editor: there you can trace a picture of it.", kind)
 	}
 	switch text := importer.Text(file); {
 	case !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || bytes.HasPrefix(text, []byte(`{\rtf`)):
-		return desk.InvalidAt("drawing", "The file is no seating plan from the editor, seats.io or pretix. "+
+		return frame.InvalidAt("drawing", "The file is no seating plan from the editor, seats.io or pretix. "+
 			"Choose the JSON file that one of them has saved, or draw the plan in the editor.")
 	case form.Items(text) > mostItems && importer.FormatOf(text) != importer.Chart:
-		return desk.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
+		return frame.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (u *upload) lost() string {
 	return " About the drawing: " + inShort(u.notes)
 }
 
-// inShort returns as many remarks in one text as the cookie of [desk.Visit.Done] can carry.
+// inShort returns as many remarks in one text as the cookie of [frame.Visit.Done] can carry.
 func inShort(remarks []string) string {
 	const most = 3000
 	for shown := min(len(remarks), chart.MaxProblems); ; shown-- {
@@ -144,7 +144,7 @@ type stagePage struct {
 	Sketches []*sketch
 }
 
-// sketchWidths are for a phone and for a desk. Browsers tell a click in the pixels that they show, so each has one
+// sketchWidths are for a phone and for a desktop. Browsers tell a click in the pixels that they show, so each has one
 // size.
 var sketchWidths = []struct {
 	name  string
@@ -152,7 +152,7 @@ var sketchWidths = []struct {
 }{{"narrow", 280}, {"wide", 600}}
 
 // askForStage shows the page.
-func askForStage(v *desk.Visit, drawing *chart.Document, notes []string) error {
+func askForStage(v *frame.Visit, drawing *chart.Document, notes []string) error {
 	var packed bytes.Buffer
 	packer := gzip.NewWriter(&packed)
 	_, _ = packer.Write(drawing.Canonical()) // a buffer takes everything
@@ -174,18 +174,18 @@ func askForStage(v *desk.Visit, drawing *chart.Document, notes []string) error {
 }
 
 // keptDrawing reads the drawing that comes back from the page. Its focal point is nil if no place was chosen.
-func keptDrawing(v *desk.Visit) (*chart.Document, error) {
+func keptDrawing(v *frame.Visit) (*chart.Document, error) {
 	packed, err := base64.RawURLEncoding.DecodeString(v.R.FormValue(keptField))
 	if err != nil {
-		return nil, desk.ErrIncomplete
+		return nil, frame.ErrIncomplete
 	}
 	text, err := chart.UnpackDocument(packed)
 	if err != nil {
-		return nil, desk.ErrIncomplete
+		return nil, frame.ErrIncomplete
 	}
 	drawing, err := chart.Parse(text)
 	if err != nil {
-		return nil, desk.ErrIncomplete
+		return nil, frame.ErrIncomplete
 	}
 	for _, size := range sketchWidths {
 		s := newSketch(drawing, size.name, size.width)

@@ -8,14 +8,14 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/seatmap/editor"
 )
 
 // hallChoices returns the charts with their names. If two charts have the same name, their keys are appended.
-func hallChoices(v *desk.Visit) (halls []catalog.Part, err error) {
+func hallChoices(v *frame.Visit) (halls []catalog.Part, err error) {
 	const most = 1000
 	charts, err := v.Core.Charts(v.R.Context(), client.Page{Limit: most})
 	if err != nil {
@@ -41,22 +41,22 @@ func hallChoices(v *desk.Visit) (halls []catalog.Part, err error) {
 	return halls, nil
 }
 
-func listHalls(v *desk.Visit, halls []catalog.Part) error {
+func listHalls(v *frame.Visit, halls []catalog.Part) error {
 	return v.Show("halls", "Seating plans", halls)
 }
 
 // editHall serves the editor for a stored hall, or for a new one. Saving leads to the form for a new event.
-func editHall(v *desk.Visit) error {
+func editHall(v *frame.Visit) error {
 	return serveEditor(v, v.R.PathValue("chart"), "/staff/halls", "/staff/new-event")
 }
 
 // editEventsHall serves the editor for an event's hall. Saving leads back to the page Hall, which moves the event.
-func editEventsHall(v *desk.Visit, e *catalog.Event) error {
+func editEventsHall(v *frame.Visit, e *catalog.Event) error {
 	return serveEditor(v, e.Event.Chart, v.EventPath("/hall"), v.EventPath("/hall"))
 }
 
 // serveEditor answers a request of the editor's page. from is the chart that it begins with; "" = an empty hall.
-func serveEditor(v *desk.Visit, from, back, next string) error {
+func serveEditor(v *frame.Visit, from, back, next string) error {
 	page := &editor.Embedded{
 		Back: back,
 		Load: func() ([]byte, error) {
@@ -79,7 +79,7 @@ func serveEditor(v *desk.Visit, from, back, next string) error {
 		},
 		Translate: func(source string) string {
 			source = strings.Replace(source, `lang="en"`, `lang="`+v.Lang+`"`, 1)
-			return desk.TranslatePage(v.Lang, "editor", source)
+			return frame.TranslatePage(v.Lang, "editor", source)
 		},
 	}
 	page.Serve(v.W, v.R, v.R.PathValue("file"))
@@ -87,13 +87,13 @@ func serveEditor(v *desk.Visit, from, back, next string) error {
 }
 
 // saveDrawing stores a drawing as a new chart, and returns its name.
-func saveDrawing(v *desk.Visit, from string, text []byte) (string, error) {
+func saveDrawing(v *frame.Visit, from string, text []byte) (string, error) {
 	d, err := chart.Parse(text)
 	switch {
 	case err != nil:
-		return "", desk.Invalid("The drawing cannot be used: %s", problemsOf(err))
+		return "", frame.Invalid("The drawing cannot be used: %s", problemsOf(err))
 	case chart.Tidy(d.Name) == "":
-		return "", desk.Invalid("The seating plan needs a name.")
+		return "", frame.Invalid("The seating plan needs a name.")
 	}
 	return v.Planner.PutChart(v.R.Context(), cmp.Or(planner.ChartName(from), keyOf(d.Name)), d)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -19,14 +19,14 @@ import (
 // hallPage offers what can be changed in a hall.
 type hallPage struct {
 	*catalog.Event
-	Map      *desk.EventMap
+	Map      *frame.EventMap
 	Counts   []client.AreaCounts
 	Halls    []catalog.Part
 	Chosen   string // the hall that the editor has just saved
 	HasLater bool   // the show has later dates
 }
 
-func showHall(v *desk.Visit, e *catalog.Event) error {
+func showHall(v *frame.Visit, e *catalog.Event) error {
 	change, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
 	if err != nil {
 		return err
@@ -35,7 +35,7 @@ func showHall(v *desk.Visit, e *catalog.Event) error {
 		return showHallChange(v, change)
 	}
 	p := &hallPage{Event: e, Chosen: v.Field("chart")}
-	if p.Map, err = desk.ReadMap(v, e); err != nil {
+	if p.Map, err = frame.ReadMap(v, e); err != nil {
 		return err
 	}
 	places, err := v.Core.Availability(v.R.Context(), e.Key(), client.Strong())
@@ -71,7 +71,7 @@ type hallReview struct {
 const categoryLossField = "accept_loss"
 
 // beginHallChange shows what a form of the page Hall will do, and begins it when the user is sure.
-func beginHallChange(v *desk.Visit, e *catalog.Event) error {
+func beginHallChange(v *frame.Visit, e *catalog.Event) error {
 	if _, err := v.SeenVersion(); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func beginHallChange(v *desk.Visit, e *catalog.Event) error {
 	for _, c := range review.Categories {
 		if prices[c.Key], err = i18n.ReadAmount(v.Field("price:"+c.Key), e.Currency); err != nil {
 			v.Again = show
-			return desk.InvalidAt("price:"+c.Key, "The price of %s %s. Enter 0 for free tickets.", cmp.Or(c.Name, c.Key), err)
+			return frame.InvalidAt("price:"+c.Key, "The price of %s %s. Enter 0 for free tickets.", cmp.Or(c.Name, c.Key), err)
 		}
 	}
 	wish.AcceptsCategoryLoss = review.AcceptsCategoryLoss
@@ -102,7 +102,7 @@ func beginHallChange(v *desk.Visit, e *catalog.Event) error {
 	return goOnWith(v, change, &planner.Decision{})
 }
 
-func reviewHall(v *desk.Visit, e *catalog.Event, wish *hallWish) (*hallReview, error) {
+func reviewHall(v *frame.Visit, e *catalog.Event, wish *hallWish) (*hallReview, error) {
 	r := &hallReview{Fields: v.AskedFields(), Currency: e.Currency, OnlyBlock: true, Gone: len(wish.Gone)}
 	maps.DeleteFunc(r.Fields, func(name string, _ []string) bool { return strings.HasPrefix(name, "price:") })
 	r.AcceptsCategoryLoss = r.Fields.Has(categoryLossField)
@@ -127,7 +127,7 @@ func reviewHall(v *desk.Visit, e *catalog.Event, wish *hallWish) (*hallReview, e
 			return nil, err
 		}
 		if f.Refusal.Reason != "" && len(dates) == 1 {
-			return nil, desk.InvalidAt(wish.field, "%s", refusalText(v, &f.Refusal))
+			return nil, frame.InvalidAt(wish.field, "%s", refusalText(v, &f.Refusal))
 		}
 		r.Dates, r.Refusals = append(r.Dates, f), append(r.Refusals, refusalText(v, &f.Refusal))
 		r.HasLiveCategories = r.HasLiveCategories || f.HasLiveCategories && !f.OnlyBlock
@@ -144,13 +144,13 @@ type hallWish struct {
 }
 
 // readWish reads one of the forms of the page Hall.
-func readWish(v *desk.Visit, e *catalog.Event) (w *hallWish, err error) {
+func readWish(v *frame.Visit, e *catalog.Event) (w *hallWish, err error) {
 	w = &hallWish{}
 	var stored string
 	if v.Field("do") == "chart" {
 		stored, w.field = v.Field("chart"), "chart"
 		if stored == "" || stored == e.Event.Chart {
-			return nil, desk.InvalidAt("chart", "Choose another seating plan than the one that the event has.")
+			return nil, frame.InvalidAt("chart", "Choose another seating plan than the one that the event has.")
 		}
 	}
 	if w.Wish, err = v.Planner.NewWish(v.R.Context(), e, stored); err != nil || stored != "" {
@@ -162,7 +162,7 @@ func readWish(v *desk.Visit, e *catalog.Event) (w *hallWish, err error) {
 	return w, w.readSeats(v, e)
 }
 
-func (w *hallWish) readAreas(v *desk.Visit) error {
+func (w *hallWish) readAreas(v *frame.Visit) error {
 	for i := range w.To.Areas {
 		area := &w.To.Areas[i]
 		field := "capacity:" + area.Key
@@ -171,20 +171,20 @@ func (w *hallWish) readAreas(v *desk.Visit) error {
 			return err
 		}
 		if places < 1 {
-			return desk.InvalidAt(field, "An area needs at least one place.")
+			return frame.InvalidAt(field, "An area needs at least one place.")
 		}
 		if int64(places) != area.Capacity {
 			area.Capacity, w.field = int64(places), field
 		}
 	}
 	if w.field == "" {
-		return desk.Invalid("These are the numbers that the seating plan has now.")
+		return frame.Invalid("These are the numbers that the seating plan has now.")
 	}
 	return nil
 }
 
-func (w *hallWish) readSeats(v *desk.Visit, e *catalog.Event) error {
-	names, err := desk.ReadHallNames(v, e)
+func (w *hallWish) readSeats(v *frame.Visit, e *catalog.Event) error {
+	names, err := frame.ReadHallNames(v, e)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (w *hallWish) readSeats(v *desk.Visit, e *catalog.Event) error {
 	gone := slices.Concat(names.Places.List(v.Field("seats")), names.Places.List(v.Field("tables")))
 	err = w.Remove(gone, names.Rows.List(v.Field("rows")))
 	if err == nil && len(w.Gone) == 0 {
-		return desk.InvalidAt("seats", "Name the seats or rows that cannot be used.")
+		return frame.InvalidAt("seats", "Name the seats or rows that cannot be used.")
 	}
 	return err
 }
@@ -215,7 +215,7 @@ type waitingDate struct {
 // newSeat is a sold seat, and the seat that its buyer would get.
 type newSeat struct{ Field, From, To, ToName string }
 
-func showHallChange(v *desk.Visit, c *planner.Change) (err error) {
+func showHallChange(v *frame.Visit, c *planner.Change) (err error) {
 	p := &hallProgress{IsOthers: c.Chart != "" && !v.Catalog.Charts.Has(c.Chart)}
 	for _, d := range ownDates(v, c) {
 		date := &waitingDate{Event: d.Event, Name: dateName(v, d), Refusal: refusalText(v, &d.Refusal), IsOver: d.IsOver}
@@ -238,16 +238,16 @@ func showHallChange(v *desk.Visit, c *planner.Change) (err error) {
 }
 
 // ownDates returns the dates of a change that the user's key is for.
-func ownDates(v *desk.Visit, c *planner.Change) []*planner.Date {
+func ownDates(v *frame.Visit, c *planner.Change) []*planner.Date {
 	return slices.DeleteFunc(slices.Clone(c.Dates), func(d *planner.Date) bool { return !v.IsFor(d.Event) })
 }
 
-func dateName(v *desk.Visit, d *planner.Date) string {
+func dateName(v *frame.Visit, d *planner.Date) string {
 	return strings.TrimSuffix(d.Name+", "+v.Date(d.Begins), ", ")
 }
 
 // nameNewSeats names a date's sold seats as its hall does, and their new seats as the new chart does.
-func nameNewSeats(v *desk.Visit, chart string, date *waitingDate) error {
+func nameNewSeats(v *frame.Visit, chart string, date *waitingDate) error {
 	from, err := v.Catalog.Event(v.R.Context(), date.Event, client.Strong())
 	if err != nil {
 		return err
@@ -266,12 +266,12 @@ func nameNewSeats(v *desk.Visit, chart string, date *waitingDate) error {
 }
 
 // namedHall returns the names of a chart.
-func namedHall(v *desk.Visit, name string) (*catalog.Event, error) {
+func namedHall(v *frame.Visit, name string) (*catalog.Event, error) {
 	return v.Catalog.WithChart(v.R.Context(), &catalog.Event{Event: client.Event{Chart: name}})
 }
 
 // stepHallChange goes on with the change that an event is part of, or gives it up.
-func stepHallChange(v *desk.Visit, e *catalog.Event) error {
+func stepHallChange(v *frame.Visit, e *catalog.Event) error {
 	// Every open page takes steps. With a stale copy of the change, one could resume a sale that must stay paused.
 	unlock, err := v.TakeTurn()
 	if err != nil {
@@ -300,7 +300,7 @@ func stepHallChange(v *desk.Visit, e *catalog.Event) error {
 }
 
 // goOnWith takes a step of a change, and says what became of the dates if it was the last.
-func goOnWith(v *desk.Visit, c *planner.Change, decision *planner.Decision) error {
+func goOnWith(v *frame.Visit, c *planner.Change, decision *planner.Decision) error {
 	hasEnded, err := v.Planner.Step(v.R.Context(), c, decision)
 	switch {
 	case err != nil:
@@ -312,7 +312,7 @@ func goOnWith(v *desk.Visit, c *planner.Change, decision *planner.Decision) erro
 }
 
 // outcomeOf returns in words what became of the user's dates.
-func outcomeOf(v *desk.Visit, c *planner.Change) string {
+func outcomeOf(v *frame.Visit, c *planner.Change) string {
 	var refusals, warnings, paused []string
 	dates := ownDates(v, c)
 	for _, d := range dates {
@@ -337,7 +337,7 @@ func outcomeOf(v *desk.Visit, c *planner.Change) string {
 }
 
 // refusalText returns in words why a date stays as it is; "" = nothing is refused.
-func refusalText(v *desk.Visit, r *planner.Refusal) string {
+func refusalText(v *frame.Visit, r *planner.Refusal) string {
 	var values []any
 	switch r.Reason {
 	case planner.ByCluster:

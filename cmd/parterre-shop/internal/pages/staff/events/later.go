@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 )
 
 // isForLater reports whether a form is for all later dates of the show, too.
-func isForLater(v *desk.Visit) bool { return v.R.FormValue("later") != "" }
+func isForLater(v *frame.Visit) bool { return v.R.FormValue("later") != "" }
 
 // laterDates returns the dates of an event's show that do not begin before it, and that the user can change.
-func laterDates(v *desk.Visit, e *catalog.Event) ([]*catalog.Event, error) {
+func laterDates(v *frame.Visit, e *catalog.Event) ([]*catalog.Event, error) {
 	all, err := v.AllEvents()
 	return slices.DeleteFunc(catalog.DatesOf(e, all), func(date *catalog.Event) bool {
 		return date.Key() == e.Key() || date.IsCancelled() || date.StartsAt == nil || catalog.CompareDates(date, e) < 0
@@ -24,13 +24,13 @@ func laterDates(v *desk.Visit, e *catalog.Event) ([]*catalog.Event, error) {
 // changeLike changes a date of a show. The model is the form's event as it is now.
 type changeLike func(model, date *catalog.Event) error
 
-// doneWithLater ends a form that has changed an event, as [desk.Visit.Done] does, with a translated note. If the
+// doneWithLater ends a form that has changed an event, as [frame.Visit.Done] does, with a translated note. If the
 // form asks for it, it first changes the later dates of the show. A date that is refused stays as it is.
-func doneWithLater(v *desk.Visit, e *catalog.Event, path, note string, change changeLike) error {
+func doneWithLater(v *frame.Visit, e *catalog.Event, path, note string, change changeLike) error {
 	if !isForLater(v) {
 		return v.Done(path, "%s", note)
 	}
-	model, err := desk.ReadEvent(v)
+	model, err := frame.ReadEvent(v)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func doneWithLater(v *desk.Visit, e *catalog.Event, path, note string, change ch
 }
 
 // notChanged explains why a date was not changed. Only a refusal proves that it is as it was.
-func notChanged(v *desk.Visit, date string, err error) string {
+func notChanged(v *frame.Visit, date string, err error) string {
 	why := v.Describe(err)
 	if why.Status >= http.StatusInternalServerError {
 		return v.T("Check whether %s was changed: %s", date, why.Text)
@@ -58,7 +58,7 @@ func notChanged(v *desk.Visit, date string, err error) string {
 }
 
 // fitSentences returns as many sentences as the note of a page can carry. Each begins with a space.
-func fitSentences(v *desk.Visit, sentences []string) (text string) {
+func fitSentences(v *frame.Visit, sentences []string) (text string) {
 	const most = 1200 // bytes; the note's cookie needs up to three for each
 	for i, sentence := range sentences {
 		if len(text)+len(sentence) > most {

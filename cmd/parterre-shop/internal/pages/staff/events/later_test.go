@@ -9,18 +9,18 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/internal/guard"
 )
 
 func TestADateWhoseChangePanicsFailsAloneAndIsNotCalledUnchanged(t *testing.T) {
-	server := &desk.Server{Log: slog.New(slog.DiscardHandler)}
-	v := &desk.Visit{Server: server, R: &http.Request{}, Words: &i18n.Words{Lang: "en"}}
+	server := &frame.Server{Log: slog.New(slog.DiscardHandler)}
+	v := &frame.Visit{Server: server, R: &http.Request{}, Words: &i18n.Words{Lang: "en"}}
 	errs := planner.Each(v.Log, []string{"panics", "refused", "changed"}, func(date string) error {
 		if date == "panics" {
 			panic("oh")
 		}
-		return map[string]error{"refused": desk.ErrNoPrices}[date]
+		return map[string]error{"refused": frame.ErrNoPrices}[date]
 	})
 	if !errors.Is(errs[0], guard.ErrPanic) || errs[2] != nil {
 		t.Fatal(errs)

@@ -9,17 +9,17 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/actors/chart/svg"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // answerMap forwards the requests of the map's script to a node, in the user's name: only the script's own paths, for
 // the event in the address. The allotment is in the path, since the script does not know of it.
-func answerMap(v *desk.Visit, e *catalog.Event) error {
+func answerMap(v *frame.Visit, e *catalog.Event) error {
 	path, event, hall := v.R.PathValue("path"), "events/"+e.Key(), "charts/"+e.Event.Chart
 	if !slices.Contains([]string{event, event + "/seats", event + "/live", hall + "/layout"}, path) {
-		return desk.Refuse(http.StatusNotFound, "Check the address.")
+		return frame.Refuse(http.StatusNotFound, "Check the address.")
 	}
 	v.Nodes.Proxy(func(r *httputil.ProxyRequest) {
 		r.Out.URL.Path, r.Out.URL.RawPath = "/v1/"+path, ""
@@ -34,13 +34,13 @@ func answerMap(v *desk.Visit, e *catalog.Event) error {
 }
 
 // drawMap draws the map for browsers without script.
-func drawMap(v *desk.Visit, e *catalog.Event) error {
+func drawMap(v *frame.Visit, e *catalog.Event) error {
 	ctx := v.R.Context()
 	drawing, err := catalog.ReadDrawing(ctx, v.Core, e.Event.Chart)
 	if err != nil {
 		return err
 	}
-	seats, err := v.Core.SeatMap(ctx, e.Key(), client.TakingFrom(cmp.Or(v.R.FormValue("show"), desk.OpenAllotment)))
+	seats, err := v.Core.SeatMap(ctx, e.Key(), client.TakingFrom(cmp.Or(v.R.FormValue("show"), frame.OpenAllotment)))
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/actors/currency"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -27,7 +27,7 @@ type newEventPage struct {
 	Chart, Currency string
 }
 
-func showNewEvent(v *desk.Visit, charts []catalog.Part) error {
+func showNewEvent(v *frame.Visit, charts []catalog.Part) error {
 	seller, err := v.Sale.Seller(v.R.Context())
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func showNewEvent(v *desk.Visit, charts []catalog.Part) error {
 }
 
 // makeEvent makes an event, and its hall if that is new. A form that is sent twice makes one event.
-func makeEvent(v *desk.Visit) error {
+func makeEvent(v *frame.Visit) error {
 	times, err := readZoneAndEnd(v, &catalog.Event{})
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func makeEvent(v *desk.Visit) error {
 }
 
 // clashOf returns a sentence about another event in the hall at the time of a new event, or "".
-func clashOf(v *desk.Visit, key string) (string, error) {
+func clashOf(v *frame.Visit, key string) (string, error) {
 	all, err := v.AllEvents()
 	at := slices.IndexFunc(all, func(e *catalog.Event) bool { return e.Key() == key })
 	if err != nil || at < 0 || all[at].StartsAt == nil {
@@ -123,18 +123,18 @@ func clashOf(v *desk.Visit, key string) (string, error) {
 }
 
 // readKind reads what a form makes. An extra gets a hall of its own, in which each place is one thing.
-func readKind(v *desk.Visit, settings *client.Settings, sent *upload) (shows.Kind, error) {
+func readKind(v *frame.Visit, settings *client.Settings, sent *upload) (shows.Kind, error) {
 	const unlimited = 1_000_000
 	kind := shows.Kind(v.R.FormValue("kind"))
 	if !slices.Contains([]shows.Kind{"", shows.Event, shows.Extra, shows.Donation, shows.GiftCard}, kind) {
-		return "", desk.ErrIncomplete
+		return "", frame.ErrIncomplete
 	}
 	if !kind.IsNoEvent() || sent.drawing != nil {
 		return kind, nil
 	}
 	stock, err := v.WholeField("stock", "“How many there are”")
 	if err == nil && stock > unlimited {
-		err = desk.InvalidAt("stock", "There can be at most a million.")
+		err = frame.InvalidAt("stock", "There can be at most a million.")
 	}
 	name := chart.Tidy(*settings.Name)
 	sent.drawing = &chart.Document{
@@ -145,7 +145,7 @@ func readKind(v *desk.Visit, settings *client.Settings, sent *upload) (shows.Kin
 }
 
 // placeOf returns the place of the last event in a hall, so that its address is typed once.
-func placeOf(v *desk.Visit, hall string) (place shows.Place, err error) {
+func placeOf(v *frame.Visit, hall string) (place shows.Place, err error) {
 	events, err := v.AllEvents()
 	for _, e := range catalog.SortByDate(events) {
 		if e.Event.Chart == hall {
@@ -155,41 +155,41 @@ func placeOf(v *desk.Visit, hall string) (place shows.Place, err error) {
 	return place, err
 }
 
-func newSettings(v *desk.Visit) (settings *client.Settings, price int64, err error) {
+func newSettings(v *frame.Visit) (settings *client.Settings, price int64, err error) {
 	name := v.Field("name")
 	if name == "" {
-		return nil, 0, desk.InvalidAt("name", "The event needs a name.")
+		return nil, 0, frame.InvalidAt("name", "The event needs a name.")
 	}
 	settings = &client.Settings{
 		Name: &name, Currency: strings.ToUpper(v.Field("currency")), State: v.R.FormValue("state"),
 	}
 	if !currency.Known(settings.Currency) {
-		return nil, 0, desk.InvalidAt("currency", "The currency must be its three letters, as EUR or CHF.")
+		return nil, 0, frame.InvalidAt("currency", "The currency must be its three letters, as EUR or CHF.")
 	}
 	if settings.StartsAt, err = readBeginning(v); err != nil {
 		return nil, 0, err
 	}
 	if price, err = i18n.ReadAmount(v.R.FormValue("price"), settings.Currency); err != nil {
-		return nil, 0, desk.InvalidAt("price", "The price %s. Enter 0 for free tickets.", err)
+		return nil, 0, frame.InvalidAt("price", "The price %s. Enter 0 for free tickets.", err)
 	}
 	return settings, price, nil
 }
 
 // readBeginning reads when a new event begins; nil = that is not known.
-func readBeginning(v *desk.Visit) (*time.Time, error) {
+func readBeginning(v *frame.Visit) (*time.Time, error) {
 	begins, err := v.TimeField("starts_at", "“Begins”")
 	switch {
 	case err != nil || begins.IsZero():
 		return nil, err
 	case begins.Before(time.Now()):
-		return nil, desk.InvalidAt("starts_at",
+		return nil, frame.InvalidAt("starts_at",
 			"“Begins” is in the past. Tickets cannot be sold for an event that has begun.")
 	}
 	return begins, nil
 }
 
 // priceForAll returns the same price in all categories of a chart.
-func priceForAll(v *desk.Visit, chart string, price int64) (map[string]int64, error) {
+func priceForAll(v *frame.Visit, chart string, price int64) (map[string]int64, error) {
 	drawing, err := catalog.ReadDrawing(v.R.Context(), v.Core, chart)
 	if err != nil {
 		return nil, err
@@ -202,7 +202,7 @@ func priceForAll(v *desk.Visit, chart string, price int64) (map[string]int64, er
 }
 
 // putEvent makes an event under a key that tells what and when it is. A second show of the day has its time, too.
-func putEvent(v *desk.Visit, settings *client.Settings, group string) (string, error) {
+func putEvent(v *frame.Visit, settings *client.Settings, group string) (string, error) {
 	name := keyOf(*settings.Name)
 	if group != "" {
 		name = keyOf(group) + ":" + name

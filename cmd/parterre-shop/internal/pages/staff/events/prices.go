@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -42,7 +42,7 @@ func feeFor(fees []client.Fee, per string) int {
 	return slices.IndexFunc(fees, func(f client.Fee) bool { return f.Per == per })
 }
 
-func showPrices(v *desk.Visit, e *catalog.Event) error {
+func showPrices(v *frame.Visit, e *catalog.Event) error {
 	const columns = 2 // at least
 	p := &pricesPage{Event: e, Types: append(slices.Clone(e.TicketTypes), client.TicketType{})}
 	p.Known = strings.Join(v.TypeKeys(), ", ")
@@ -61,7 +61,7 @@ func showPrices(v *desk.Visit, e *catalog.Event) error {
 
 // priceOf returns what a ticket type costs in a category; "" = no price is set. The first type costs the event's
 // prices.
-func priceOf(v *desk.Visit, e *catalog.Event, column int, category string) string {
+func priceOf(v *frame.Visit, e *catalog.Event, column int, category string) string {
 	if column >= max(1, len(e.TicketTypes)) {
 		return ""
 	}
@@ -78,7 +78,7 @@ func priceOf(v *desk.Visit, e *catalog.Event, column int, category string) strin
 	return ""
 }
 
-func setPrices(v *desk.Visit, e *catalog.Event) error {
+func setPrices(v *frame.Visit, e *catalog.Event) error {
 	version, err := v.SeenVersion()
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 }
 
 // warningText returns the cluster's warnings about a change in words. Each sentence begins with a space.
-func warningText(v *desk.Visit, warnings []string) (text string) {
+func warningText(v *frame.Visit, warnings []string) (text string) {
 	if slices.Contains(warnings, "reduced_above_full_price") {
 		text += " " + v.T("A reduced ticket type now costs more than the full price. Check the page “Prices”.")
 	}
@@ -148,7 +148,7 @@ func isPricedSeason(t client.TicketType) bool {
 
 // checkSeasons refuses a new ticket type of a season that could never be sold. For other new types of seasons, it
 // returns a sentence about the dates that need them, too.
-func checkSeasons(v *desk.Visit, e *catalog.Event, types []client.TicketType) (advice string, err error) {
+func checkSeasons(v *frame.Visit, e *catalog.Event, types []client.TicketType) (advice string, err error) {
 	for _, t := range types {
 		isKnown := slices.ContainsFunc(e.TicketTypes, func(had client.TicketType) bool { return had.Key == t.Key })
 		if isKnown || !catalog.IsSeason(t.Key) {
@@ -161,7 +161,7 @@ func checkSeasons(v *desk.Visit, e *catalog.Event, types []client.TicketType) (a
 		stored := all.Owner(t.Key)
 		if stored == nil && shows.Group(e.Key()) == e.Key() || stored != nil && !slices.Contains(stored.Events, e.Key()) {
 			column := slices.IndexFunc(v.R.PostForm["type"], func(name string) bool { return strings.TrimSpace(name) == t.Key })
-			return "", desk.InvalidAt("type#"+strconv.Itoa(column),
+			return "", frame.InvalidAt("type#"+strconv.Itoa(column),
 				"The name %s is for a subscription. Choose its performances under “Marketing”, “Subscriptions”.", t.Key)
 		}
 		advice = " " + v.T("The type %s is not copied. Add it to each other performance of its subscription.", t.Key)
@@ -171,7 +171,7 @@ func checkSeasons(v *desk.Visit, e *catalog.Event, types []client.TicketType) (a
 
 // readTypes reads the table: as many fields "type" as there are columns, and as many of each category. The first column
 // has the event's prices, and needs a name only if there are others.
-func readTypes(v *desk.Visit, e *catalog.Event) (prices map[string]int64, types []client.TicketType, err error) {
+func readTypes(v *frame.Visit, e *catalog.Event) (prices map[string]int64, types []client.TicketType, err error) {
 	types = []client.TicketType{}
 	for column, name := range v.R.PostForm["type"] {
 		t := client.TicketType{
@@ -195,7 +195,7 @@ func readTypes(v *desk.Visit, e *catalog.Event) (prices map[string]int64, types 
 		case t.Key != "" || column == 0:
 			types = append(types, t)
 		case len(t.Prices) > 0 && column >= len(e.TicketTypes): // else the type is to go
-			return nil, nil, desk.InvalidAt("type#"+strconv.Itoa(column), "A ticket type has prices and no name.")
+			return nil, nil, frame.InvalidAt("type#"+strconv.Itoa(column), "A ticket type has prices and no name.")
 		}
 	}
 	if len(types) > 0 && types[0].Key == "" {
@@ -209,7 +209,7 @@ func readTypes(v *desk.Visit, e *catalog.Event) (prices map[string]int64, types 
 
 // readColumn reads the prices of a ticket type. The first type needs a price in every category, so that nothing is
 // given away by mistake.
-func readColumn(v *desk.Visit, e *catalog.Event, column int) (map[string]int64, error) {
+func readColumn(v *frame.Visit, e *catalog.Event, column int) (map[string]int64, error) {
 	prices := map[string]int64{}
 	for _, c := range e.Categories {
 		text, name := "", cmp.Or(c.Name, c.Key)
@@ -221,7 +221,7 @@ func readColumn(v *desk.Visit, e *catalog.Event, column int) (map[string]int64, 
 		}
 		price, err := i18n.ReadAmount(text, e.Currency)
 		if err != nil {
-			return nil, desk.InvalidAt("price:"+c.Key+"#"+strconv.Itoa(column),
+			return nil, frame.InvalidAt("price:"+c.Key+"#"+strconv.Itoa(column),
 				"The price of %s %s. Enter 0 for free tickets.", name, err)
 		}
 		prices[c.Key] = price
@@ -230,12 +230,12 @@ func readColumn(v *desk.Visit, e *catalog.Event, column int) (map[string]int64, 
 }
 
 // readFees reads what an order and a ticket cost besides, unless they are free. Further fees stay as they are.
-func readFees(v *desk.Visit, e *catalog.Event) ([]client.Fee, error) {
+func readFees(v *frame.Visit, e *catalog.Event) ([]client.Fee, error) {
 	fees := append([]client.Fee{}, e.Fees...)
 	for _, f := range feeKeys {
 		amount, err := i18n.ReadAmount(cmp.Or(strings.TrimSpace(v.R.FormValue("fee:"+f.per)), "0"), e.Currency)
 		if err != nil {
-			return nil, desk.InvalidAt("fee:"+f.per, "The booking fee %s.", err)
+			return nil, frame.InvalidAt("fee:"+f.per, "The booking fee %s.", err)
 		}
 		switch i := feeFor(fees, f.per); {
 		case i >= 0 && amount == 0:

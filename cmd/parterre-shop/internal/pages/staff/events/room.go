@@ -10,7 +10,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -35,7 +35,7 @@ type roomPage struct {
 // usualPerAddress has room for the customers of a mobile network or a company, who share one address.
 const usualPerAddress = 200
 
-func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
+func showRoom(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &roomPage{Event: e, Link: v.Tickets.URL + "/room/" + e.Key(), KnowsAddresses: v.Clients.IsSetUp()}
 	if p.Room, err = readRoom(v, e); err != nil {
 		return err
@@ -66,7 +66,7 @@ func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
 }
 
 // readRoom returns an event's waiting room, or nil if it has none.
-func readRoom(v *desk.Visit, e *catalog.Event) (*client.Room, error) {
+func readRoom(v *frame.Visit, e *catalog.Event) (*client.Room, error) {
 	room, err := v.Core.Room(v.R.Context(), e.Key())
 	if client.CodeOf(err) == client.CodeUnknownRoom {
 		return nil, nil
@@ -75,20 +75,20 @@ func readRoom(v *desk.Visit, e *catalog.Event) (*client.Room, error) {
 }
 
 // setRoom creates a waiting room, or changes the settings that differ in the form.
-func setRoom(v *desk.Visit, e *catalog.Event) error {
+func setRoom(v *frame.Visit, e *catalog.Event) error {
 	room, err := readRoom(v, e)
 	if err != nil {
 		return err
 	}
 	if e.HasBallot && (room == nil || v.R.FormValue("mode") != "open") {
-		return desk.InvalidAt("mode", "A ballot sells this event, so it needs no waiting room.")
+		return frame.InvalidAt("mode", "A ballot sells this event, so it needs no waiting room.")
 	}
 	wanted, err := roomSettings(v, cmp.Or(room, &client.Room{}))
 	if err != nil {
 		return err
 	}
 	if room == nil && wanted.OpensAt != nil && time.Since(*wanted.OpensAt) > time.Minute {
-		return desk.InvalidAt("opens_at", "“Opens” is in the past. Leave it empty to open at once.")
+		return frame.InvalidAt("opens_at", "“Opens” is in the past. Leave it empty to open at once.")
 	}
 	if room == nil {
 		wanted.ShopURL = v.Tickets.URL + "/e/" + e.Key()
@@ -97,7 +97,7 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 		_, err = v.Core.PatchRoom(v.R.Context(), e.Key(), changed)
 	}
 	if client.CodeOf(err) == client.CodeRoomFixed {
-		return desk.Refuse(http.StatusConflict,
+		return frame.Refuse(http.StatusConflict,
 			"This room has opened, or visitors have joined it. For a new opening or draw, delete it and open another.")
 	}
 	if err == nil {
@@ -110,12 +110,12 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 }
 
 // roomSettings reads the form. The fields that the form of an earlier release lacks stay as they are.
-func roomSettings(v *desk.Visit, is *client.Room) (*client.RoomSettings, error) {
+func roomSettings(v *frame.Visit, is *client.Room) (*client.RoomSettings, error) {
 	s := &client.RoomSettings{Mode: v.R.FormValue("mode"), Join: cmp.Or(v.Field("join"), is.Join)}
 	perAddress, err := typed.Whole(cmp.Or(v.Field("max_per_address"), strconv.Itoa(is.MaxPerAddress)))
 	s.MaxPerAddress = int(perAddress)
 	if err != nil || perAddress < 0 || perAddress > waitroom.MaxPerAddress {
-		return nil, desk.InvalidAt("max_per_address", "“Places in line for one network” must be from 0 to 1,000,000.")
+		return nil, frame.InvalidAt("max_per_address", "“Places in line for one network” must be from 0 to 1,000,000.")
 	}
 	opens, err := v.TimeField("opens_at", "“Opens”")
 	if err != nil {
@@ -127,7 +127,7 @@ func roomSettings(v *desk.Visit, is *client.Room) (*client.RoomSettings, error) 
 	for field, into := range map[string]*int{"max_inside": &s.MaxInside, "admit_per_minute": &s.AdmitPerMinute} {
 		n, err := typed.Whole(v.Field(field))
 		if err != nil {
-			return nil, desk.InvalidAt(field, "The limits for admission must be numbers: “%s” %s.", v.Field(field), err)
+			return nil, frame.InvalidAt(field, "The limits for admission must be numbers: “%s” %s.", v.Field(field), err)
 		}
 		*into = int(n)
 	}
@@ -159,14 +159,14 @@ func roomChanges(is *client.Room, wanted *client.RoomSettings) map[string]any {
 	return changed
 }
 
-func pauseRoom(v *desk.Visit) error {
+func pauseRoom(v *frame.Visit) error {
 	if _, err := v.Core.PauseRoom(v.R.Context(), v.R.PathValue("event")); err != nil {
 		return err
 	}
 	return v.Done(v.EventPath("/room"), "Nobody is let in.")
 }
 
-func resumeRoom(v *desk.Visit) error {
+func resumeRoom(v *frame.Visit) error {
 	if _, err := v.Core.ResumeRoom(v.R.Context(), v.R.PathValue("event")); err != nil {
 		return err
 	}
@@ -174,10 +174,10 @@ func resumeRoom(v *desk.Visit) error {
 }
 
 // setShare opens an event's sale for a share of the visitors first.
-func setShare(v *desk.Visit, e *catalog.Event) error {
+func setShare(v *frame.Visit, e *catalog.Event) error {
 	percent, err := strconv.Atoi(typed.Trim(strings.TrimSuffix(v.Field("percent"), "%")))
 	if err != nil || percent < 1 || percent > shows.Everybody {
-		return desk.InvalidAt("percent", "“Share of visitors” must be a number from 1 to 100.")
+		return frame.InvalidAt("percent", "“Share of visitors” must be a number from 1 to 100.")
 	}
 	if err := v.Settings.SetShare(e.Key(), percent); err != nil {
 		return err

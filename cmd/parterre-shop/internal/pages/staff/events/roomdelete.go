@@ -5,13 +5,13 @@ import (
 	"net/http"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // deleteRoom deletes an event's waiting room after a question, so that another one can open and draw.
-func deleteRoom(v *desk.Visit, e *catalog.Event) error {
+func deleteRoom(v *frame.Visit, e *catalog.Event) error {
 	if !v.IsSure() {
 		return v.Ask(v.T("Delete the waiting room?"), v.T("Yes, delete it"),
 			v.T("Everybody who waits loses their place in line."),
@@ -31,12 +31,12 @@ func deleteRoom(v *desk.Visit, e *catalog.Event) error {
 
 // closeAndDelete deletes a room. It sends waiting visitors away only if the cluster can delete rooms, and the event is
 // not on sale.
-func closeAndDelete(v *desk.Visit, e *catalog.Event) error {
+func closeAndDelete(v *frame.Visit, e *catalog.Event) error {
 	ctx := v.R.Context()
 	err := v.Core.DeleteRoom(ctx, e.Key())
 	if client.CodeOf(err) == client.CodeInUse {
 		if e.State == "on_sale" {
-			return desk.Refuse(http.StatusConflict, "First pause the sale under “Overview”, so that nobody gets past the queue.")
+			return frame.Refuse(http.StatusConflict, "First pause the sale under “Overview”, so that nobody gets past the queue.")
 		}
 		if _, err = v.Core.CloseRoom(ctx, e.Key()); err == nil {
 			err = v.Core.DeleteRoom(ctx, e.Key())
@@ -46,10 +46,10 @@ func closeAndDelete(v *desk.Visit, e *catalog.Event) error {
 	case code == client.CodeUnknownRoom: // the form was sent twice
 		return nil
 	case code == client.CodeInUse:
-		return desk.Refuse(http.StatusConflict,
+		return frame.Refuse(http.StatusConflict,
 			"The room is closed now, but visitors are still inside. Delete it again in a few minutes.")
 	case planner.NeedsUpgrade(err):
-		return desk.Refuse(http.StatusConflict, "To delete a waiting room, your operator must first upgrade the cluster.")
+		return frame.Refuse(http.StatusConflict, "To delete a waiting room, your operator must first upgrade the cluster.")
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -19,79 +19,79 @@ var files embed.FS
 const eventRoute = "/staff/events/{event}"
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files,
-	desk.Get(desk.Planner, desk.Filtered, "/staff/new-event", desk.With(hallChoices, showNewEvent)),
-	desk.Submit(desk.Planner, desk.Filtered, "/staff/new-event", drawingForm, makeEvent),
-	desk.Get(desk.Reader, desk.OfEvent, eventRoute+"/map.svg", desk.WithEvent(drawMap)),
-	desk.Get(desk.Reader, desk.OfEvent, eventRoute+"/map/{allotment}/v1/{path...}", desk.WithEvent(answerMap)),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/prices", desk.WithEvent(showPrices)).Of(desk.EventVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/prices", pricesForm,
-		desk.WithEvent(setPrices)).Of(desk.EventVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/touts", desk.WithEvent(showTouts)).Of(toutsVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/touts", form.Small, desk.WithEvent(setTouts)).Of(toutsVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/allotments", desk.WithEvent(showAllotments)).Of(placesVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/allotments", placesForm,
-		desk.WithEvent(setAllotment)).Of(placesVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/allotments/{allotment}/open", form.Small,
-		desk.WithEvent(openAllotment)).Of(placesVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/times", desk.WithEvent(showTimes)).Of(timesVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/times", reasonForm, desk.WithEvent(setTimes)).Of(timesVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/room", desk.WithEvent(showRoom)).Of(roomVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room", form.Small, desk.WithEvent(setRoom)).Of(roomVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room/pause", form.Small, pauseRoom),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room/resume", form.Small, resumeRoom),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room/delete", form.Small,
-		desk.WithEvent(deleteRoom)).Of(roomVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/share", form.Small, desk.WithEvent(setShare)).Of(roomVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/cancel", desk.WithEvent(showCancel)).Of(cancelVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/cancel", reasonForm, desk.WithEvent(cancelEvent)).Of(cancelVersion),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/dates", desk.WithEvent(showDates)).Of(draftsVersion),
-	desk.Submit(desk.Planner, desk.OfShow, eventRoute+"/dates", datesForm, desk.WithEvent(makeDates)),
-	desk.Submit(desk.Planner, desk.OfShow, eventRoute+"/dates/sell", form.Small,
-		desk.WithEvent(sellDrafts)).Of(draftsVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/copy", form.Small, desk.WithEvent(copyShow)),
-	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/hall", desk.WithEvent(showHall)),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/hall", placesForm,
-		desk.WithEvent(beginHallChange)).Of(desk.EventVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/hall/step", desk.TicketsForm, desk.WithEvent(stepHallChange)),
-	desk.Handle(desk.Planner, desk.OfEvent, eventRoute+"/hall/editor/{file...}", chartJSON,
-		desk.WithEvent(editEventsHall)),
-	desk.Get(desk.Planner, desk.Filtered, "/staff/halls", desk.With(hallChoices, listHalls)),
-	desk.Handle(desk.Planner, desk.OfChart, "/staff/halls/{chart}/editor/{file...}", chartJSON, editHall),
-	desk.Handle(desk.Planner, desk.Filtered, "/staff/new-hall/{file...}", chartJSON, editHall),
+var Routes = frame.Area(files,
+	frame.Get(frame.Planner, frame.Filtered, "/staff/new-event", frame.With(hallChoices, showNewEvent)),
+	frame.Submit(frame.Planner, frame.Filtered, "/staff/new-event", drawingForm, makeEvent),
+	frame.Get(frame.Reader, frame.OfEvent, eventRoute+"/map.svg", frame.WithEvent(drawMap)),
+	frame.Get(frame.Reader, frame.OfEvent, eventRoute+"/map/{allotment}/v1/{path...}", frame.WithEvent(answerMap)),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/prices", frame.WithEvent(showPrices)).Of(frame.EventVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/prices", pricesForm,
+		frame.WithEvent(setPrices)).Of(frame.EventVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/touts", frame.WithEvent(showTouts)).Of(toutsVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/touts", form.Small, frame.WithEvent(setTouts)).Of(toutsVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/allotments", frame.WithEvent(showAllotments)).Of(placesVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/allotments", placesForm,
+		frame.WithEvent(setAllotment)).Of(placesVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/allotments/{allotment}/open", form.Small,
+		frame.WithEvent(openAllotment)).Of(placesVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/times", frame.WithEvent(showTimes)).Of(timesVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/times", reasonForm, frame.WithEvent(setTimes)).Of(timesVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/room", frame.WithEvent(showRoom)).Of(roomVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/room", form.Small, frame.WithEvent(setRoom)).Of(roomVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/room/pause", form.Small, pauseRoom),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/room/resume", form.Small, resumeRoom),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/room/delete", form.Small,
+		frame.WithEvent(deleteRoom)).Of(roomVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/share", form.Small, frame.WithEvent(setShare)).Of(roomVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/cancel", frame.WithEvent(showCancel)).Of(cancelVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/cancel", reasonForm, frame.WithEvent(cancelEvent)).Of(cancelVersion),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/dates", frame.WithEvent(showDates)).Of(draftsVersion),
+	frame.Submit(frame.Planner, frame.OfShow, eventRoute+"/dates", datesForm, frame.WithEvent(makeDates)),
+	frame.Submit(frame.Planner, frame.OfShow, eventRoute+"/dates/sell", form.Small,
+		frame.WithEvent(sellDrafts)).Of(draftsVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/copy", form.Small, frame.WithEvent(copyShow)),
+	frame.Get(frame.Planner, frame.OfEvent, eventRoute+"/hall", frame.WithEvent(showHall)),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/hall", placesForm,
+		frame.WithEvent(beginHallChange)).Of(frame.EventVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, eventRoute+"/hall/step", frame.TicketsForm, frame.WithEvent(stepHallChange)),
+	frame.Handle(frame.Planner, frame.OfEvent, eventRoute+"/hall/editor/{file...}", chartJSON,
+		frame.WithEvent(editEventsHall)),
+	frame.Get(frame.Planner, frame.Filtered, "/staff/halls", frame.With(hallChoices, listHalls)),
+	frame.Handle(frame.Planner, frame.OfChart, "/staff/halls/{chart}/editor/{file...}", chartJSON, editHall),
+	frame.Handle(frame.Planner, frame.Filtered, "/staff/new-hall/{file...}", chartJSON, editHall),
 )
 
 // The bodies that the routes take.
 var (
-	pricesForm  = form.Fields(desk.LongFormBytes)
-	datesForm   = form.Fields(desk.LongFormBytes).With(desk.LongText, "days")
-	placesForm  = form.Fields(desk.ListFormBytes).With(desk.LongList, "seats", "tables", "rows")
-	drawingForm = form.Upload(maxUpload).With(form.Text(maxUpload), keptField).With(desk.LongText, notesField)
+	pricesForm  = form.Fields(frame.LongFormBytes)
+	datesForm   = form.Fields(frame.LongFormBytes).With(frame.LongText, "days")
+	placesForm  = form.Fields(frame.ListFormBytes).With(frame.LongList, "seats", "tables", "rows")
+	drawingForm = form.Upload(maxUpload).With(form.Text(maxUpload), keptField).With(frame.LongText, notesField)
 	chartJSON   = form.Raw(chart.MaxDocumentBytes)
 )
 
 // The versions of the settings that the forms change.
 var (
-	timesVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
-		return fmt.Sprint(withoutPrices(e), ".", desk.Digest(e.ZoneName(), e.Lasts), ".", e.ReturnsUntil), nil
+	timesVersion = frame.VersionWithEvent(func(_ *frame.Visit, e *catalog.Event) (string, error) {
+		return fmt.Sprint(withoutPrices(e), ".", frame.Digest(e.ZoneName(), e.Lasts), ".", e.ReturnsUntil), nil
 	})
-	toutsVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
-		return desk.Digest(e.MaxPlacesPerBuyer), nil // the form says what each box was
+	toutsVersion = frame.VersionWithEvent(func(_ *frame.Visit, e *catalog.Event) (string, error) {
+		return frame.Digest(e.MaxPlacesPerBuyer), nil // the form says what each box was
 	})
-	cancelVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
+	cancelVersion = frame.VersionWithEvent(func(_ *frame.Visit, e *catalog.Event) (string, error) {
 		return withoutPrices(e), nil
 	})
-	roomVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
+	roomVersion = frame.VersionWithEvent(func(v *frame.Visit, e *catalog.Event) (string, error) {
 		share, err := v.Settings.Share(v.R.Context(), e.Key())
 		if err != nil {
 			return "", err
 		}
 		room, err := readRoom(v, e)
 		room = cmp.Or(room, &client.Room{})
-		return desk.Digest(share, room.Mode, room.OpensAt, room.MaxInside, room.AdmitPerMinute, room.Join,
+		return frame.Digest(share, room.Mode, room.OpensAt, room.MaxInside, room.AdmitPerMinute, room.Join,
 			room.MaxPerAddress), err
 	})
-	placesVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
+	placesVersion = frame.VersionWithEvent(func(v *frame.Visit, e *catalog.Event) (string, error) {
 		kept, err := v.Core.Allotments(v.R.Context(), e.Key(), client.Strong())
 		if err != nil {
 			return "", err
@@ -101,11 +101,11 @@ var (
 			versions[a.Allotment] = a.Version
 		}
 		delete(versions, catalog.Waiting) // the shop changes it by itself
-		return desk.Digest(versions), nil
+		return frame.Digest(versions), nil
 	})
-	draftsVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
-		dates, err := desk.ReadDatesOf(v, e)
-		return desk.Digest(planner.Drafts(dates)), err
+	draftsVersion = frame.VersionWithEvent(func(v *frame.Visit, e *catalog.Event) (string, error) {
+		dates, err := frame.ReadDatesOf(v, e)
+		return frame.Digest(planner.Drafts(dates)), err
 	})
 )
 
@@ -115,5 +115,5 @@ func withoutPrices(e *catalog.Event) string {
 	if !e.LivePrices {
 		return fmt.Sprint(e.Version)
 	}
-	return "0." + desk.Digest(e.Name, e.State, e.StartsAt, e.DoorsOpenAt, e.SaleOpensAt, e.SaleClosesAt)
+	return "0." + frame.Digest(e.Name, e.State, e.StartsAt, e.DoorsOpenAt, e.SaleOpensAt, e.SaleClosesAt)
 }

@@ -9,23 +9,23 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // readRows makes a hall of rows that are all alike, and of standing places before them; nil = none were asked for.
-func readRows(v *desk.Visit) (*chart.Document, error) {
+func readRows(v *frame.Visit) (*chart.Document, error) {
 	numbers := map[string]int64{}
 	for field, most := range map[string]int64{"rows": 500, "seats": 500, "standing": 1_000_000} {
 		n, err := typed.Whole(cmp.Or(v.Field(field), "0"))
 		if err != nil || n > most {
-			return nil, desk.InvalidAt(field, "The number of %s must be 0 to %s.", i18n.Label(field), most)
+			return nil, frame.InvalidAt(field, "The number of %s must be 0 to %s.", i18n.Label(field), most)
 		}
 		numbers[field] = n
 	}
 	rows, seats, standing := numbers["rows"], numbers["seats"], numbers["standing"]
 	if rows*seats == 0 && (v.Field("aisles") != "" || standing == 0 && rows+seats > 0) {
 		missing := map[bool]string{true: "rows", false: "seats"}[rows == 0]
-		return nil, desk.InvalidAt(missing, "Give both the number of rows and the seats in a row.")
+		return nil, frame.InvalidAt(missing, "Give both the number of rows and the seats in a row.")
 	}
 	aisles, err := readAisles(v.Field("aisles"), seats)
 	if err != nil || rows*seats+standing == 0 {
@@ -42,7 +42,7 @@ func readAisles(list string, seats int64) (map[int64]bool, error) {
 	for _, word := range strings.Fields(betweenAisles.ReplaceAllString(list, " ")) {
 		n, err := typed.Whole(word)
 		if err != nil || n < 1 || n >= seats {
-			return nil, desk.InvalidAt("aisles", "An aisle cannot follow “%s”. "+
+			return nil, frame.InvalidAt("aisles", "An aisle cannot follow “%s”. "+
 				"Type the number of the seat before each aisle, such as 7, 21. A row has %s seats.", word, seats)
 		}
 		aisles[n] = true
@@ -66,7 +66,7 @@ func simpleRow(count int64, aisles map[int64]bool, y float64) (seats chart.Seats
 	return seats
 }
 
-func simpleHall(v *desk.Visit, rows, seats, standing int64, aisles map[int64]bool) *chart.Document {
+func simpleHall(v *frame.Visit, rows, seats, standing int64, aisles map[int64]bool) *chart.Document {
 	const seated, floor = "seats", "standing"
 	d := &chart.Document{}
 	depth := 0.0

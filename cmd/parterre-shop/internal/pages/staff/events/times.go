@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -18,7 +18,7 @@ type timesPage struct {
 	Deadline string // for returns
 }
 
-func showTimes(v *desk.Visit, e *catalog.Event) error {
+func showTimes(v *frame.Visit, e *catalog.Event) error {
 	return v.Show("times", "Times", &timesPage{e, ownDeadline(v, e.ReturnsUntil)})
 }
 
@@ -35,7 +35,7 @@ type postponedPage struct {
 
 // setTimes sets an event's name and times. Where people have tickets for another date, it asks the user to confirm
 // first.
-func setTimes(v *desk.Visit, e *catalog.Event) error {
+func setTimes(v *frame.Visit, e *catalog.Event) error {
 	name, was, began := v.Field("name"), v.Date(e.StartsAt), v.Planner.Begins(e)
 	version, err := v.SeenVersion()
 	if err != nil {
@@ -120,16 +120,16 @@ func checkOpenings(to *client.Settings, from *client.Event) error {
 	}
 	switch {
 	case isSet(to.DoorsOpenAt) && isSet(begins) && to.DoorsOpenAt.After(*begins):
-		return desk.InvalidAt("doors_open_at", "“Doors open” must not be after “Begins”.")
+		return frame.InvalidAt("doors_open_at", "“Doors open” must not be after “Begins”.")
 	case isSet(to.SaleOpensAt) && isSet(closes) && !to.SaleOpensAt.Before(*closes):
-		return desk.InvalidAt("sale_opens_at",
+		return frame.InvalidAt("sale_opens_at",
 			"“Sale begins” must be before “Sale ends”, or before “Begins” if that is empty.")
 	}
 	return nil
 }
 
 // saveTimes stores the zone and the length of an event where they differ. An unchanged length stays its show's.
-func saveTimes(v *desk.Visit, e *catalog.Event, times shows.Times) error {
+func saveTimes(v *frame.Visit, e *catalog.Event, times shows.Times) error {
 	own := shows.Show{Times: times}
 	if times.Zone != e.Zone {
 		if err := v.Settings.SaveShow(own, e.Key(), shows.ZoneColumn); err != nil {
@@ -147,13 +147,13 @@ func saveTimes(v *desk.Visit, e *catalog.Event, times shows.Times) error {
 
 // readZoneAndEnd reads the zone and the length of an event from a form, whose other times are read in that zone
 // afterwards. An end that was not edited moves along with the beginning, and an event without a date keeps its length.
-func readZoneAndEnd(v *desk.Visit, e *catalog.Event) (times shows.Times, err error) {
+func readZoneAndEnd(v *frame.Visit, e *catalog.Event) (times shows.Times, err error) {
 	times = e.Times
 	zone, end := v.Field("zone"), v.Field("ends_at")
 	keepsEnd := !v.R.Form.Has("ends_at") || end == v.Local(e.EndsAt()) && v.Field("sure") == ""
 	if v.R.Form.Has("zone") {
 		if times.Zone, err = shows.ParseZone(zone); err != nil {
-			return times, desk.InvalidAt("zone",
+			return times, frame.InvalidAt("zone",
 				"%s is no time zone. Name a large town that has the same time, such as London.", zone)
 		}
 	}
@@ -171,9 +171,9 @@ func readZoneAndEnd(v *desk.Visit, e *catalog.Event) (times shows.Times, err err
 	case ends.IsZero():
 		times.Lasts = 0
 	case begins.IsZero() || lasts <= 0:
-		err = desk.InvalidAt("ends_at", "“Ends” must be after “Begins”.")
+		err = frame.InvalidAt("ends_at", "“Ends” must be after “Begins”.")
 	case lasts > shows.LongestEvent:
-		err = desk.InvalidAt("ends_at", "“Ends” must be at most 60 days after “Begins”.")
+		err = frame.InvalidAt("ends_at", "“Ends” must be at most 60 days after “Begins”.")
 	default:
 		times.Lasts = lasts
 	}
@@ -181,7 +181,7 @@ func readZoneAndEnd(v *desk.Visit, e *catalog.Event) (times shows.Times, err err
 }
 
 // askAboutBuyers shows what another date means for ticket holders, if there are any.
-func askAboutBuyers(v *desk.Visit, page *postponedPage) (isAsked bool, err error) {
+func askAboutBuyers(v *frame.Visit, page *postponedPage) (isAsked bool, err error) {
 	places, err := v.Core.Availability(v.R.Context(), page.Key())
 	if err != nil || places.Total.Sold == 0 {
 		return false, err
@@ -194,7 +194,7 @@ func askAboutBuyers(v *desk.Visit, page *postponedPage) (isAsked bool, err error
 
 // readTimes reads the times that the form changes. A form has no seconds, so they are ignored: editing the name must
 // not move the event.
-func readTimes(v *desk.Visit, to *client.Settings, from *client.Event) error {
+func readTimes(v *frame.Visit, to *client.Settings, from *client.Event) error {
 	for _, f := range []struct {
 		field, name string
 		is          *time.Time

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -13,11 +13,11 @@ import (
 // toutsPage has the settings that keep touts out. The route of the prices takes its fields, too.
 type toutsPage struct{ *catalog.Event }
 
-func showTouts(v *desk.Visit, e *catalog.Event) error {
+func showTouts(v *frame.Visit, e *catalog.Event) error {
 	return v.Show("touts", "Against touts", &toutsPage{e})
 }
 
-func setTouts(v *desk.Visit, e *catalog.Event) error {
+func setTouts(v *frame.Visit, e *catalog.Event) error {
 	ticked, err := readAgainstTouts(v, e)
 	if err != nil {
 		return err
@@ -34,7 +34,7 @@ func setTouts(v *desk.Visit, e *catalog.Event) error {
 }
 
 // saveLimits gives an event the form's limits, if it has others.
-func saveLimits(v *desk.Visit, e *catalog.Event) error {
+func saveLimits(v *frame.Visit, e *catalog.Event) error {
 	var limits client.Settings
 	if err := readLimits(v, e, &limits); err != nil || limits.MaxPlacesPerBuyer == nil {
 		return err
@@ -45,7 +45,7 @@ func saveLimits(v *desk.Visit, e *catalog.Event) error {
 
 // readLimits reads how many places a person and an order may have. It sets only what has changed, so later dates keep
 // their own limits. A form may lack either field.
-func readLimits(v *desk.Visit, e *catalog.Event, to *client.Settings) (err error) {
+func readLimits(v *frame.Visit, e *catalog.Event, to *client.Settings) (err error) {
 	perPerson, perOrder := e.MaxPlacesPerBuyer, e.MaxPlacesPerHold
 	if v.R.PostForm.Has("per_person") {
 		if perPerson, err = v.WholeField("per_person", "“Places for each person”"); err != nil {
@@ -53,7 +53,7 @@ func readLimits(v *desk.Visit, e *catalog.Event, to *client.Settings) (err error
 		}
 	}
 	if perPerson < 0 || perPerson > seatmap.MaxPlacesPerBuyer {
-		return desk.InvalidAt("per_person", "“Places for each person” must be empty, or 1 to %d.", seatmap.MaxPlacesPerBuyer)
+		return frame.InvalidAt("per_person", "“Places for each person” must be empty, or 1 to %d.", seatmap.MaxPlacesPerBuyer)
 	}
 	most := min(cmp.Or(perPerson, seatmap.MaxPlacesPerHold), seatmap.MaxPlacesPerHold)
 	if v.R.PostForm.Has("per_order") {
@@ -73,12 +73,12 @@ func (p *toutsPage) CanBind() bool { return p.IsBound || p.StartsAt != nil && !p
 
 // readBound reads whether the tickets of a show stay with their buyer. A box that the user has not touched changes
 // nothing, since a colleague may have changed it at another date. People who have bought or entered keep their terms.
-func readBound(v *desk.Visit, e *catalog.Event) (isBound bool, _ error) {
+func readBound(v *frame.Visit, e *catalog.Event) (isBound bool, _ error) {
 	isBound = v.Field("bound") != ""
 	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&toutsPage{Event: e}).CanBind() {
 		return e.IsBound, nil
 	}
-	if err := desk.CheckShow(v, e); err != nil || !isBound {
+	if err := frame.CheckShow(v, e); err != nil || !isBound {
 		return false, err
 	}
 	all, err := v.AllEvents()
@@ -86,7 +86,7 @@ func readBound(v *desk.Visit, e *catalog.Event) (isBound bool, _ error) {
 		sold, err := v.Gates.Attendance(v.R.Context(), date.Key())
 		b, unread := v.Ballots.Of(v.R.Context(), date.Key())
 		if err = cmp.Or(err, unread); err != nil || sold.Tickets > 0 || b != nil && b.Count > 0 {
-			return false, cmp.Or(err, desk.InvalidAt("bound", "Tickets can be bound only until the first sale or entry."))
+			return false, cmp.Or(err, frame.InvalidAt("bound", "Tickets can be bound only until the first sale or entry."))
 		}
 	}
 	return true, err
@@ -94,16 +94,16 @@ func readBound(v *desk.Visit, e *catalog.Event) (isBound bool, _ error) {
 
 // readKnownPayers reads whether the limits of a show leave out the payment methods that name no payer. As in readBound,
 // an untouched box changes nothing.
-func readKnownPayers(v *desk.Visit, e *catalog.Event) (areNeeded bool, _ error) {
+func readKnownPayers(v *frame.Visit, e *catalog.Event) (areNeeded bool, _ error) {
 	areNeeded = v.Field("known_payers") != ""
 	if areNeeded == (v.Field("had_known_payers") != "") || areNeeded == e.NeedsKnownPayers {
 		return e.NeedsKnownPayers, nil
 	}
-	return areNeeded, desk.CheckShow(v, e)
+	return areNeeded, frame.CheckShow(v, e)
 }
 
 // readAgainstTouts reads the two boxes.
-func readAgainstTouts(v *desk.Visit, e *catalog.Event) (ticked shows.Show, err error) {
+func readAgainstTouts(v *frame.Visit, e *catalog.Event) (ticked shows.Show, err error) {
 	if ticked.IsBound, err = readBound(v, e); err == nil {
 		ticked.NeedsKnownPayers, err = readKnownPayers(v, e)
 	}
@@ -111,7 +111,7 @@ func readAgainstTouts(v *desk.Visit, e *catalog.Event) (ticked shows.Show, err e
 }
 
 // saveAgainstTouts saves those of the two boxes that differ from the event's.
-func saveAgainstTouts(v *desk.Visit, e *catalog.Event, ticked shows.Show) error {
+func saveAgainstTouts(v *frame.Visit, e *catalog.Event, ticked shows.Show) error {
 	var changed []shows.Column
 	if ticked.IsBound != e.IsBound {
 		changed = append(changed, shows.BoundColumn)

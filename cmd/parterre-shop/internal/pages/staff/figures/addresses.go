@@ -1,9 +1,9 @@
 package figures
 
-import "github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 
 // addressTasks returns the warnings about proxies that hide customers. They have no link, since no page can mend that.
-func addressTasks(v *desk.Visit) (tasks []task) {
+func addressTasks(v *frame.Visit) (tasks []task) {
 	if !setsUp(v) {
 		return nil
 	}

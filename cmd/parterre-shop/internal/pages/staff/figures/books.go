@@ -10,7 +10,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -29,7 +29,7 @@ type booksPage struct {
 // emptyParts is how many more rates or tills can get a number at once.
 const emptyParts = 4
 
-func showBooks(v *desk.Visit) error {
+func showBooks(v *frame.Visit) error {
 	closed, err := v.Books.LastClosedDay(v.R.Context())
 	if err != nil {
 		return err
@@ -47,8 +47,8 @@ func showBooks(v *desk.Visit) error {
 }
 
 // closeBooks asks first. Then it reads the provider's movements, so that they count on their own days.
-func closeBooks(v *desk.Visit) error {
-	if err := v.NeedRole(desk.BoxOffice); err != nil { // an admin without it cannot see the books
+func closeBooks(v *frame.Visit) error {
+	if err := v.NeedRole(frame.BoxOffice); err != nil { // an admin without it cannot see the books
 		return err
 	}
 	day, err := v.DayField("until", "“Close the books up to”")
@@ -78,28 +78,28 @@ func closeBooks(v *desk.Visit) error {
 func closingError(err error) error {
 	switch {
 	case errors.Is(err, sale.ErrTooEarly):
-		return desk.InvalidAt("until", "A day can be closed one hour after its end at the earliest.")
+		return frame.InvalidAt("until", "A day can be closed one hour after its end at the earliest.")
 	case errors.Is(err, sale.ErrClosedLater):
-		return desk.InvalidAt("until", "The books are closed up to a later day already.")
+		return frame.InvalidAt("until", "The books are closed up to a later day already.")
 	case errors.Is(err, sale.ErrBooksInUse):
-		return desk.Refuse(http.StatusConflict, "The books are in use, as during a backup, and were not closed. Try again.")
+		return frame.Refuse(http.StatusConflict, "The books are in use, as during a backup, and were not closed. Try again.")
 	}
 	return err
 }
 
-func providerFailed(v *desk.Visit, err error) error {
+func providerFailed(v *frame.Visit, err error) error {
 	v.Log.Warn("the provider's fees, payouts or balance cannot be read", "error", err)
-	return desk.Refuse(http.StatusServiceUnavailable,
+	return frame.Refuse(http.StatusServiceUnavailable,
 		"The payment provider’s fees and payouts cannot be read, so nothing was done. Try again. If this lasts, the "+
 			"shop’s operator must put it right, or turn their booking off with --no-provider-fees. The reason: %s",
 		pay.Reason(err))
 }
 
 // readNumbers reads the rows of the form. The form of release 0.4.0 has one text instead.
-func readNumbers(v *desk.Visit) (string, error) {
+func readNumbers(v *frame.Visit) (string, error) {
 	accounts, parts, numbers := v.R.PostForm["account"], v.R.PostForm["part"], v.R.PostForm["number"]
 	if len(parts) != len(accounts) || len(numbers) != len(accounts) {
-		return "", desk.ErrIncomplete
+		return "", frame.ErrIncomplete
 	}
 	if len(accounts) == 0 {
 		return v.R.FormValue(journal.NumbersField), nil
@@ -111,7 +111,7 @@ func readNumbers(v *desk.Visit) (string, error) {
 	return journal.NumbersText(rows)
 }
 
-func saveNumbers(v *desk.Visit) error {
+func saveNumbers(v *frame.Visit) error {
 	text, err := readNumbers(v)
 	if err != nil {
 		return err
@@ -122,12 +122,12 @@ func saveNumbers(v *desk.Visit) error {
 	return v.Done(booksPath, "Saved.")
 }
 
-func numbersVersion(v *desk.Visit) (string, error) {
+func numbersVersion(v *frame.Visit) (string, error) {
 	numbers, err := v.Books.AccountNumbers(v.R.Context())
-	return desk.Digest(numbers), err
+	return frame.Digest(numbers), err
 }
 
-func journalTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+func journalTable(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 	if v.R.FormValue("as") == "xlsx" {
 		return b.Journal(ctx, q, reports.MaxLines)
 	}
@@ -137,7 +137,7 @@ func journalTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *repor
 // overdueReading is the age at which the daily reading of the provider's movements must have failed.
 const overdueReading = 2 * 24 * time.Hour
 
-func balancesTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+func balancesTable(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 	t, err := b.Balances(ctx, q)
 	if err != nil {
 		return nil, err
@@ -165,11 +165,11 @@ func balancesTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *repo
 const maxDownloadTime = 30 * time.Minute
 
 // streamJournal sends the journal as CSV or as a ledger file, while it is read.
-func streamJournal(v *desk.Visit, q *reports.Query, isLedger bool) (err error) {
+func streamJournal(v *frame.Visit, q *reports.Query, isLedger bool) (err error) {
 	ctx, cancel := context.WithTimeout(v.R.Context(), maxDownloadTime)
 	defer cancel()
 	if !isLedger {
-		return desk.StreamCSV(v, "journal", func(out io.Writer, d reports.Dialect) error {
+		return frame.StreamCSV(v, "journal", func(out io.Writer, d reports.Dialect) error {
 			return v.Books.WriteJournalCSV(ctx, q, out, d)
 		})
 	}
@@ -182,7 +182,7 @@ func streamJournal(v *desk.Visit, q *reports.Query, isLedger bool) (err error) {
 			return providerFailed(v, err)
 		}
 	}
-	return desk.SendFile(v, "books.journal", "text/plain; charset=utf-8", func(out io.Writer) error {
+	return frame.SendFile(v, "books.journal", "text/plain; charset=utf-8", func(out io.Writer) error {
 		return v.Books.WriteLedger(ctx, q, out, provider)
 	})
 }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/parterre/parterre/bench/report/plot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
-// Each chart is drawn for a phone and for a desk: letters are as large as they say.
+// Each chart is drawn for a phone and for a desktop: letters are as large as they say.
 var chartSizes = []plot.Size{
 	{Name: "narrow", Width: 340, Height: 220, Letter: 12}, {Name: "wide", Width: 700, Height: 260, Letter: 13},
 }
@@ -42,7 +42,7 @@ func whole(v float64) string {
 }
 
 // drawReport draws the column that a report is about, for each currency.
-func drawReport(v *desk.Visit, t *reports.Table) (all []figure) {
+func drawReport(v *frame.Visit, t *reports.Table) (all []figure) {
 	const most = 800 // columns that can be told apart on a wide screen
 	if t.Drawn == 0 {
 		return nil
@@ -80,7 +80,7 @@ func repeatNames(columns []plot.Column) bool {
 }
 
 // columnsOf returns a column for each row, and empty ones for days without a row.
-func columnsOf(v *desk.Visit, t *reports.Table, rows []reports.Row) (columns []plot.Column) {
+func columnsOf(v *frame.Visit, t *reports.Table, rows []reports.Row) (columns []plot.Column) {
 	for i, row := range rows {
 		if day, isDay := row.Cells[0].(reports.Day); isDay && i > 0 {
 			left := day - rows[i-1].Cells[0].(reports.Day) - 1
@@ -125,7 +125,7 @@ func (c *course) points() (points []plot.Point) {
 
 // drawCourses draws several sales in one chart, each up to the beginning of its event; nil = a sale has only just
 // begun.
-func drawCourses(v *desk.Visit, courses []*course) []figure {
+func drawCourses(v *frame.Visit, courses []*course) []figure {
 	chart := &plot.Chart{
 		ID: "course", Title: v.T("Tickets sold"), XTitle: v.T("days before the event"), YTitle: v.T("tickets sold"),
 		Desc: v.T("The tables have the numbers of this moment."),
@@ -148,7 +148,7 @@ func drawCourses(v *desk.Visit, courses []*course) []figure {
 }
 
 // drawLastDay draws what was sold in each of the last 24 hours.
-func drawLastDay(v *desk.Visit, all []reports.Sold, now time.Time, currency string) figure {
+func drawLastDay(v *frame.Visit, all []reports.Sold, now time.Time, currency string) figure {
 	const shown = 24
 	last := now.In(v.Tickets.Zone)
 	last = last.Add(-time.Duration(last.Minute()) * time.Minute).Truncate(time.Minute)

@@ -7,12 +7,12 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // A day without sales leaves a gap, and money of several currencies is not in one chart.
 func TestAReportIsDrawn(t *testing.T) {
-	v := &desk.Visit{Words: i18n.In("en", time.UTC)}
+	v := &frame.Visit{Words: i18n.In("en", time.UTC)}
 	table := &reports.Table{Columns: []any{"Day", "Takings"}, Drawn: 1, Rows: []reports.Row{
 		{Currency: "CHF", Cells: []any{reports.Day(20_000), reports.Money(-5)}},
 		{Currency: "JPY", Cells: []any{reports.Day(20_002), reports.Money(1250)}},

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
@@ -17,7 +17,7 @@ type homePage struct {
 	Today, Week recentSales
 	Next        *catalog.Event // on stage; nil = none has a date
 	Tasks       []task
-	Lists       []desk.Link
+	Lists       []frame.Link
 	Shows       []*showRow
 	Extras      []*showRow // add-ons, donations and gift cards
 	More        int        // how many shows come before the next page; 0 = there is none
@@ -67,17 +67,17 @@ const (
 )
 
 // showHome shows the events that the user may see. A key for the gate alone is led there.
-func showHome(v *desk.Visit) error {
+func showHome(v *frame.Visit) error {
 	if v.House.IsClosed && !v.R.Form.Has("list") && setsUp(v) {
 		return showReady(v)
 	}
-	if !v.Has(desk.Reader) && v.Has(desk.Gate) {
+	if !v.Has(frame.Reader) && v.Has(frame.Gate) {
 		return v.GoTo("/staff/gate/")
 	}
-	if !v.Has(desk.Reader) && v.Has(desk.Operator) {
+	if !v.Has(frame.Reader) && v.Has(frame.Operator) {
 		return showWarnings(v)
 	}
-	if err := v.NeedRole(desk.Reader); err != nil {
+	if err := v.NeedRole(frame.Reader); err != nil {
 		return err
 	}
 	skip, err := v.CountField("skip")
@@ -114,10 +114,10 @@ func showHome(v *desk.Visit) error {
 }
 
 // choose returns the events of the chosen list, extras last, and notes the other lists and the next event.
-func (p *homePage) choose(v *desk.Visit, all []*catalog.Event) (chosen []*catalog.Event) {
+func (p *homePage) choose(v *frame.Visit, all []*catalog.Event) (chosen []*catalog.Event) {
 	for _, list := range eventLists {
 		events := slices.DeleteFunc(slices.Clone(all), func(e *catalog.Event) bool { return !list.has(e) })
-		link := desk.Link{Path: "/staff/?list=" + list.key, Name: v.T(list.name), IsCurrent: list.key == p.List}
+		link := frame.Link{Path: "/staff/?list=" + list.key, Name: v.T(list.name), IsCurrent: list.key == p.List}
 		if list.key == "drafts" && len(events) > 0 {
 			link.Name = v.T("Drafts: %s", len(events))
 		}
@@ -141,7 +141,7 @@ func (p *homePage) choose(v *desk.Visit, all []*catalog.Event) (chosen []*catalo
 }
 
 // rowsOf returns a row for each event. The cluster has the places of those on sale, and the books have the rest.
-func rowsOf(v *desk.Visit, events []*catalog.Event) ([]*showRow, error) {
+func rowsOf(v *frame.Visit, events []*catalog.Event) ([]*showRow, error) {
 	stocks, err := v.Catalog.Stocks(v.R.Context(), "")
 	if err != nil {
 		return nil, err
@@ -166,7 +166,7 @@ func rowsOf(v *desk.Visit, events []*catalog.Event) ([]*showRow, error) {
 }
 
 // byShow adds up the dates of each show.
-func byShow(v *desk.Visit, dates []*showRow) (shows []*showRow) {
+func byShow(v *frame.Visit, dates []*showRow) (shows []*showRow) {
 	known := map[string]*showRow{}
 	for _, date := range dates {
 		scope := date.ShowScope() + " " + date.Currency
@@ -191,15 +191,15 @@ func byShow(v *desk.Visit, dates []*showRow) (shows []*showRow) {
 }
 
 // midnight returns the beginning of the day some days ago, in the shop's zone.
-func midnight(v *desk.Visit, daysAgo int) time.Time {
+func midnight(v *frame.Visit, daysAgo int) time.Time {
 	year, month, day := time.Now().In(v.Tickets.Zone).Date()
 	return journal.EndOf(time.Date(year, month, day-daysAgo-1, 0, 0, 0, 0, time.UTC), v.Tickets.Zone)
 }
 
 // ownEvents returns the query for all events of the user's key.
-func ownEvents(v *desk.Visit) *reports.Query { return &reports.Query{Allowed: v.Me.Events} }
+func ownEvents(v *frame.Visit) *reports.Query { return &reports.Query{Allowed: v.Me.Events} }
 
-func salesOfDays(v *desk.Visit, days int) (sales recentSales, err error) {
+func salesOfDays(v *frame.Visit, days int) (sales recentSales, err error) {
 	sums, err := v.Books.SumsSince(v.R.Context(), &reports.Query{Allowed: v.Me.Events, From: midnight(v, days-1)})
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		sales.Places += sums[currency].Places

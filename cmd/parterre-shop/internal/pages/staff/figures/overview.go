@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -16,7 +16,7 @@ import (
 // salePage is how an event sells.
 type salePage struct {
 	*catalog.Event
-	Map     *desk.EventMap
+	Map     *frame.EventMap
 	Buttons []stateChange
 	Free    client.Counts
 	Today   int64 // places sold
@@ -41,14 +41,14 @@ type pastEvent struct {
 	Sales *sales // at the same time before its start
 }
 
-func showSale(v *desk.Visit, e *catalog.Event) error {
+func showSale(v *frame.Visit, e *catalog.Event) error {
 	p := &salePage{Event: e, Buttons: stateChanges[e.State]}
 	free, err := v.Core.Availability(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}
 	p.Free = free.Total
-	if p.Map, err = desk.ReadMap(v, e); err != nil {
+	if p.Map, err = frame.ReadMap(v, e); err != nil {
 		return err
 	}
 	if err := p.readSales(v); err != nil {
@@ -58,15 +58,15 @@ func showSale(v *desk.Visit, e *catalog.Event) error {
 	if err := p.readShow(v); err != nil {
 		return err
 	}
-	if err := desk.WarnOfEvent(v, e); err != nil {
+	if err := frame.WarnOfEvent(v, e); err != nil {
 		return err
 	}
 	return v.Show("sale", "Overview", p)
 }
 
 // readShow reads the other dates of the event's show, and what needs the staff.
-func (p *salePage) readShow(v *desk.Visit) error {
-	dates, err := desk.ReadDatesOf(v, p.Event)
+func (p *salePage) readShow(v *frame.Visit) error {
+	dates, err := frame.ReadDatesOf(v, p.Event)
 	if err == nil && len(dates) > 1 {
 		p.Dates, err = rowsOf(v, dates)
 	}
@@ -79,7 +79,7 @@ func (p *salePage) readShow(v *desk.Visit) error {
 }
 
 // readSales reads what was sold, and draws it.
-func (p *salePage) readSales(v *desk.Visit) (err error) {
+func (p *salePage) readSales(v *frame.Visit) (err error) {
 	now := time.Now()
 	begins := *cmp.Or(p.StartsAt, &now)
 	sold, err := v.Books.Sold(v.R.Context(), p.Key())
@@ -102,7 +102,7 @@ func (p *salePage) readSales(v *desk.Visit) (err error) {
 
 // compare finds the earlier event that was chosen, and what it had sold at the same time before its start; nil = none
 // was chosen.
-func (p *salePage) compare(v *desk.Visit, near time.Duration) (_ *course, err error) {
+func (p *salePage) compare(v *frame.Visit, near time.Duration) (_ *course, err error) {
 	if p.Past, err = v.Books.PastEvents(v.R.Context(), ownEvents(v), &p.Event.Event); err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (p *salePage) compare(v *desk.Visit, near time.Duration) (_ *course, err er
 }
 
 // addTables puts side by side what is free, what was sold, and what had been sold of the earlier event.
-func (p *salePage) addTables(v *desk.Visit, free *client.Availability) {
+func (p *salePage) addTables(v *frame.Visit, free *client.Availability) {
 	p.Tables = append(p.Tables, p.categoryTable(v, free))
 	if len(p.TicketTypes) > 0 {
 		types := table{Head: append([]string{v.T("Ticket type")}, p.head(v)...)}
@@ -133,7 +133,7 @@ func (p *salePage) addTables(v *desk.Visit, free *client.Availability) {
 	}
 }
 
-func (p *salePage) categoryTable(v *desk.Visit, free *client.Availability) table {
+func (p *salePage) categoryTable(v *frame.Visit, free *client.Availability) table {
 	left := map[string]string{}
 	for i := range free.Categories {
 		left[free.Categories[i].Category] = fmt.Sprint(free.Categories[i].Free)
@@ -151,7 +151,7 @@ func (p *salePage) categoryTable(v *desk.Visit, free *client.Availability) table
 }
 
 // head names the columns of cells.
-func (p *salePage) head(v *desk.Visit) []string {
+func (p *salePage) head(v *frame.Visit) []string {
 	if p.Then == nil {
 		return []string{v.T("Sold"), p.Currency}
 	}
@@ -159,7 +159,7 @@ func (p *salePage) head(v *desk.Visit) []string {
 }
 
 // cells returns the places and money of a part of the sales, now and then.
-func (p *salePage) cells(v *desk.Visit, of func(*sales) reports.Sum) (cells []string) {
+func (p *salePage) cells(v *frame.Visit, of func(*sales) reports.Sum) (cells []string) {
 	all := []*sales{p.Now}
 	if p.Then != nil {
 		all = append(all, p.Then.Sales)
@@ -172,7 +172,7 @@ func (p *salePage) cells(v *desk.Visit, of func(*sales) reports.Sum) (cells []st
 }
 
 // allotmentTable returns what is left in each allotment, and what was sold from it.
-func (p *salePage) allotmentTable(v *desk.Visit) table {
+func (p *salePage) allotmentTable(v *frame.Visit) table {
 	free, held := map[string]string{}, map[string]string{}
 	for _, a := range p.Map.Allotments {
 		free[a.Allotment], held[a.Allotment] = fmt.Sprint(a.Free), fmt.Sprint(a.Held)
@@ -196,7 +196,7 @@ func (p *salePage) allotments() []string {
 		all[a.Allotment] = reports.Sum{}
 	}
 	names := slices.Sorted(maps.Keys(all))
-	if !slices.ContainsFunc(names, func(name string) bool { return name != "" && name != desk.OpenAllotment }) {
+	if !slices.ContainsFunc(names, func(name string) bool { return name != "" && name != frame.OpenAllotment }) {
 		return nil
 	}
 	return names
@@ -240,18 +240,18 @@ var stateChanges = map[string][]stateChange{
 }
 
 // stateVersion is the state alone, since an Overview stays open while prices and times change.
-var stateVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) { return e.State, nil })
+var stateVersion = frame.VersionWithEvent(func(_ *frame.Visit, e *catalog.Event) (string, error) { return e.State, nil })
 
 // setState takes one of the steps that the Overview offers in the event's state.
-func setState(v *desk.Visit, e *catalog.Event) error {
+func setState(v *frame.Visit, e *catalog.Event) error {
 	state := v.R.FormValue("state")
 	switch {
 	case state == e.State: // the form was sent twice
 		return v.Done(v.EventPath(""), "Now: %s.", v.State(state))
 	case !slices.ContainsFunc(stateChanges[e.State], func(step stateChange) bool { return step.State == state }):
-		return desk.ErrChanged
+		return frame.ErrChanged
 	case state == "on_sale" && len(e.Prices) == 0:
-		return desk.ErrNoPrices
+		return frame.ErrNoPrices
 	}
 	var isOvertaken bool
 	err := catalog.RetryIfChanged(func() error {
@@ -266,7 +266,7 @@ func setState(v *desk.Visit, e *catalog.Event) error {
 		return err
 	})
 	if isOvertaken {
-		return desk.ErrChanged
+		return frame.ErrChanged
 	}
 	if err != nil {
 		return err

@@ -5,7 +5,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
@@ -22,11 +22,11 @@ type readyPage struct {
 func (p *readyPage) Left() int { return len(p.Steps) - p.Done }
 
 // setsUp reports whether the user may do some step of the checklist.
-func setsUp(v *desk.Visit) bool {
-	return (v.Has(desk.Planner) || v.Has(desk.Operator)) && v.Covers(shows.All)
+func setsUp(v *frame.Visit) bool {
+	return (v.Has(frame.Planner) || v.Has(frame.Operator)) && v.Covers(shows.All)
 }
 
-func showReady(v *desk.Visit) (err error) {
+func showReady(v *frame.Visit) (err error) {
 	p := &readyPage{}
 	if p.Steps, err = v.House.Checklist(v.R.Context()); err != nil {
 		return err
@@ -46,7 +46,7 @@ func showReady(v *desk.Visit) (err error) {
 	return v.Show("ready", "Get ready to sell", p)
 }
 
-func openShop(v *desk.Visit) error {
+func openShop(v *frame.Visit) error {
 	if err := v.House.Open(v.R.Context()); err != nil {
 		return err
 	}
@@ -54,13 +54,13 @@ func openShop(v *desk.Visit) error {
 	return v.Done("/staff/", "Your shop is open. Customers can buy at %s.", v.Tickets.URL)
 }
 
-func preview(v *desk.Visit) error {
+func preview(v *frame.Visit) error {
 	v.SetCookie(cookies.Preview, v.Sessions.Preview(&v.User))
 	return v.GoTo("/")
 }
 
 // setupTasks returns the missing steps of the checklist that the user may do.
-func setupTasks(v *desk.Visit) (tasks []task, _ error) {
+func setupTasks(v *frame.Visit) (tasks []task, _ error) {
 	switch {
 	case !setsUp(v):
 		return nil, nil

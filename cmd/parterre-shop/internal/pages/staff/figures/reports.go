@@ -11,7 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
@@ -25,11 +25,11 @@ type report struct {
 }
 
 // scope returns the events that the key of a user with the report's role must be for.
-func (r *report) scope() desk.Scope {
+func (r *report) scope() frame.Scope {
 	if r.Key == "comparison" || r.IsOfBooks() {
-		return desk.OfShop
+		return frame.OfShop
 	}
-	return desk.Filtered
+	return frame.Filtered
 }
 
 // IsOfBooks reports whether it shows the journal's accounts. Their amounts stand far to the right, so a phone shows
@@ -40,78 +40,78 @@ func (r *report) IsOfBooks() bool {
 
 // check refuses a user with the report's role whose key is for too few events. Only the box office sees the orders
 // and invoices of some events.
-func (r *report) check(v *desk.Visit) error {
-	if r.scope() == desk.OfShop || (r.Key == "orders" || r.Key == "invoices") && !v.Has(desk.BoxOffice) {
+func (r *report) check(v *frame.Visit) error {
+	if r.scope() == frame.OfShop || (r.Key == "orders" || r.Key == "invoices") && !v.Has(frame.BoxOffice) {
 		return v.CheckShop()
 	}
 	return nil
 }
 
 // reportMaker makes a report from books that have the names of the user's events.
-type reportMaker func(context.Context, *desk.Visit, *reports.Books, *reports.Query) (*reports.Table, error)
+type reportMaker func(context.Context, *frame.Visit, *reports.Books, *reports.Query) (*reports.Table, error)
 
 func fromBooks(read func(*reports.Books, context.Context, *reports.Query) (*reports.Table, error)) reportMaker {
-	return func(ctx context.Context, _ *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+	return func(ctx context.Context, _ *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 		return read(b, ctx, q)
 	}
 }
 
 var allReports = []report{
 	{
-		"sales", "Sales by day", "Tickets, fees and refunds, for each day.", desk.Reader,
+		"sales", "Sales by day", "Tickets, fees and refunds, for each day.", frame.Reader,
 		fromBooks((*reports.Books).Sales),
 	},
 	{
 		"settlement", "Settlement",
 		"The revenue of each event, and the share that is owed to the organiser. Choose one event to see its categories.",
-		desk.Reader, fromBooks((*reports.Books).Settlement),
+		frame.Reader, fromBooks((*reports.Books).Settlement),
 	},
-	{"refunds", "Refunds", "Tickets that were returned or cancelled.", desk.Reader, fromBooks((*reports.Books).Refunds)},
-	{"no-shows", "No-shows", "Tickets that were not used.", desk.Reader, fromBooks((*reports.Books).NoShows)},
+	{"refunds", "Refunds", "Tickets that were returned or cancelled.", frame.Reader, fromBooks((*reports.Books).Refunds)},
+	{"no-shows", "No-shows", "Tickets that were not used.", frame.Reader, fromBooks((*reports.Books).NoShows)},
 	{
 		"allotments", "Allotments",
-		"What is free and held in each allotment now, and what was sold and taken from it.", desk.Reader,
-		func(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+		"What is free and held in each allotment now, and what was sold and taken from it.", frame.Reader,
+		func(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 			return b.Allotments(ctx, v.Core, q)
 		},
 	},
 	{
-		"giving-up", "Where customers give up", "How far customers got after they began a purchase.", desk.Reader,
+		"giving-up", "Where customers give up", "How far customers got after they began a purchase.", frame.Reader,
 		fromBooks((*reports.Books).GivingUp),
 	},
 	{
 		"payments", "Cash, cards and transfers",
-		"The money of tills, bank, gift cards and payment provider, for each day.", desk.Reader, paymentsTable,
+		"The money of tills, bank, gift cards and payment provider, for each day.", frame.Reader, paymentsTable,
 	},
 	{
-		"orders", "Orders with VAT", "For the accountant: each order with its VAT, and how it was paid.", desk.Reader,
+		"orders", "Orders with VAT", "For the accountant: each order with its VAT, and how it was paid.", frame.Reader,
 		fromBooks((*reports.Books).Orders),
 	},
 	{
-		"invoices", "Invoices with VAT", "For the accountant: each invoice and credit note with its VAT.", desk.Reader,
+		"invoices", "Invoices with VAT", "For the accountant: each invoice and credit note with its VAT.", frame.Reader,
 		fromBooks((*reports.Books).Invoices),
 	},
-	{"journal", "Journal", "For the accountant: each entry, with its accounts and its VAT.", desk.Reader, journalTable},
+	{"journal", "Journal", "For the accountant: each entry, with its accounts and its VAT.", frame.Reader, journalTable},
 	{
 		"journal-by-day", "Journal by day", "For the accountant: the entries, summed up for each day and pair of accounts.",
-		desk.Reader, fromBooks((*reports.Books).JournalByDay),
+		frame.Reader, fromBooks((*reports.Books).JournalByDay),
 	},
 	{
-		"balances", "Balances", "For the accountant: each account on a chosen day, and VAT by rate.", desk.Reader,
+		"balances", "Balances", "For the accountant: each account on a chosen day, and VAT by rate.", frame.Reader,
 		balancesTable,
 	},
 	{
-		"pivot", "Custom report", "Tickets or revenue by any two things, such as categories and days.", desk.Reader,
+		"pivot", "Custom report", "Tickets or revenue by any two things, such as categories and days.", frame.Reader,
 		pivotTable,
 	},
 	{
 		"comparison", "Reconciliation",
 		"Compares cluster, books and payment provider to the cent, purchase by purchase, and names those that differ.",
-		desk.Seller, compareMoney,
+		frame.Seller, compareMoney,
 	},
 }
 
-func listReports(v *desk.Visit) error {
+func listReports(v *frame.Visit) error {
 	var allowed []report
 	for _, r := range allReports {
 		if v.Has(r.role) && r.check(v) == nil {
@@ -126,7 +126,7 @@ const defaultDays = 28
 
 // readQuery reads what a form asks for. Without dates it takes the most recent days. The last day counts in full.
 // With 0 days it reads only the last day.
-func readQuery(v *desk.Visit, days int) (q *reports.Query, err error) {
+func readQuery(v *frame.Visit, days int) (q *reports.Query, err error) {
 	q = &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
 	q.From, q.Until = midnight(v, days-1), midnight(v, 0)
 	if v.R.FormValue("from") != "" {
@@ -139,7 +139,7 @@ func readQuery(v *desk.Visit, days int) (q *reports.Query, err error) {
 		q.From = q.Until
 	}
 	if err == nil && q.Until.Before(q.From) {
-		err = desk.InvalidAt("until", "“Until” is before “From”.")
+		err = frame.InvalidAt("until", "“Until” is before “From”.")
 	}
 	q.Until = journal.EndOf(q.Until, v.Tickets.Zone)
 	return q, err
@@ -158,19 +158,19 @@ type reportPage struct {
 }
 
 // HasEvents reports whether the report can be limited to some events.
-func (p *reportPage) HasEvents() bool { return p.scope() != desk.OfShop }
+func (p *reportPage) HasEvents() bool { return p.scope() != frame.OfShop }
 
 func (*reportPage) Dimensions() []reports.Dimension { return reports.Dimensions }
 
 func (*reportPage) Measures() []reports.Measure { return reports.Measures }
 
 // Cell returns a cell in the user's language.
-func (*reportPage) Cell(v *desk.Visit, row reports.Row, cell any) string {
+func (*reportPage) Cell(v *frame.Visit, row reports.Row, cell any) string {
 	return cellText(v, row, cell)
 }
 
 // Names returns the names of the columns in the user's language.
-func (p *reportPage) Names(v *desk.Visit) (names []string) {
+func (p *reportPage) Names(v *frame.Visit) (names []string) {
 	for _, column := range p.Columns {
 		names = append(names, v.Translate(column))
 	}
@@ -194,7 +194,7 @@ const (
 	comparePatience = 5 * time.Second
 )
 
-func showReport(v *desk.Visit, r *report) error {
+func showReport(v *frame.Visit, r *report) error {
 	days := defaultDays
 	switch r.Key {
 	case "comparison": // payment providers are slow to list what was long ago
@@ -216,7 +216,7 @@ func showReport(v *desk.Visit, r *report) error {
 	if err != nil {
 		return err
 	}
-	named, names := v.Books, desk.NewEventNames(v, events...)
+	named, names := v.Books, frame.NewEventNames(v, events...)
 	named.Names = names
 	table, err := r.make(ctx, v, &named, q)
 	p := &reportPage{report: r, Table: table, Query: q, Choice: readChoice(v)}
@@ -228,13 +228,13 @@ func showReport(v *desk.Visit, r *report) error {
 		p.Table, p.IsRefused = &reports.Table{Notes: []*i18n.Text{why}}, true
 		return v.ShowWithStatus(http.StatusUnprocessableEntity, "report", v.T(r.Name), p)
 	case errors.Is(err, reports.ErrNoChoice):
-		return desk.Invalid("There is no such sum.")
+		return frame.Invalid("There is no such sum.")
 	case err != nil:
 		return err
 	case as == "csv":
-		return desk.SendCSV(v, r.Key, table)
+		return frame.SendCSV(v, r.Key, table)
 	case as == "xlsx":
-		return desk.SendXLSX(v, r.Key, table)
+		return frame.SendXLSX(v, r.Key, table)
 	}
 	if err := named.NameEvents(ctx, table); err != nil {
 		return err
@@ -244,7 +244,7 @@ func showReport(v *desk.Visit, r *report) error {
 }
 
 // readChoice returns what the pivot table is to show.
-func readChoice(v *desk.Visit) reports.Choice {
+func readChoice(v *frame.Visit) reports.Choice {
 	c := reports.Choice{Rows: v.R.FormValue("rows"), Columns: v.R.FormValue("columns"), Measure: v.R.FormValue("sum")}
 	if c.Rows == "" {
 		c = reports.Choice{Rows: "category", Columns: "type", Measure: "takings"}
@@ -252,24 +252,24 @@ func readChoice(v *desk.Visit) reports.Choice {
 	return c
 }
 
-func paymentsTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+func paymentsTable(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 	if v.Covers(shows.All) { // the drawers' own money belongs to no event
 		q.Allowed = nil
 	}
 	return b.Payments(ctx, q)
 }
 
-func pivotTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+func pivotTable(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 	return b.Pivot(ctx, q, readChoice(v))
 }
 
-func compareMoney(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+func compareMoney(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
 	c := &reports.Comparison{Books: b, Sale: v.Sale, Patience: comparePatience}
 	return c.Since(ctx, q.From)
 }
 
 // offeredEvents returns the events of a report's filter: the recent ones, unless the user asks for all.
-func offeredEvents(v *desk.Visit) ([]*catalog.Event, error) {
+func offeredEvents(v *frame.Visit) ([]*catalog.Event, error) {
 	if v.R.FormValue("list") == "past" {
 		return v.Catalog.AllAndDeleted(v.R.Context())
 	}
@@ -277,7 +277,7 @@ func offeredEvents(v *desk.Visit) ([]*catalog.Event, error) {
 }
 
 // eventChoices returns what a report can be limited to: groups, events, and what the request names.
-func eventChoices(v *desk.Visit, offered []*catalog.Event, chosen string) (all []catalog.Part) {
+func eventChoices(v *frame.Visit, offered []*catalog.Event, chosen string) (all []catalog.Part) {
 	var events []catalog.Part
 	hasGroup := map[string]bool{}
 	for _, e := range catalog.SortByDate(offered) {
@@ -290,13 +290,13 @@ func eventChoices(v *desk.Visit, offered []*catalog.Event, chosen string) (all [
 	all = append(all, events...)
 	if chosen != "" && !slices.ContainsFunc(all, func(p catalog.Part) bool { return p.Key == chosen }) {
 		// A filter may have any text, so a failed read must not fail the report.
-		all = append(all, catalog.Part{Key: chosen, Name: desk.NewEventNames(v).Event(chosen)})
+		all = append(all, catalog.Part{Key: chosen, Name: frame.NewEventNames(v).Event(chosen)})
 	}
 	return all
 }
 
 // cellText returns a cell of a report in the user's language.
-func cellText(v *desk.Visit, row reports.Row, cell any) string {
+func cellText(v *frame.Visit, row reports.Row, cell any) string {
 	if amount, isMoney := cell.(reports.Money); isMoney {
 		return v.Money(int64(amount), row.Currency)
 	}

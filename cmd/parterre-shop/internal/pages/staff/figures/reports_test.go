@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -18,8 +18,8 @@ func TestAReportEndsTodayWhereTheClocksSkipMidnight(t *testing.T) {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		v := &desk.Visit{R: httptest.NewRequest(http.MethodGet, "/", http.NoBody)}
-		v.Server, v.Me = &desk.Server{Tickets: &ticket.Maker{Zone: zone}}, &client.Key{}
+		v := &frame.Visit{R: httptest.NewRequest(http.MethodGet, "/", http.NoBody)}
+		v.Server, v.Me = &frame.Server{Tickets: &ticket.Maker{Zone: zone}}, &client.Key{}
 		for day := 8; day <= 10; day++ { // 9 March began at 01:00
 			time.Sleep(time.Until(time.Date(2025, time.March, day, 12, 0, 0, 0, zone)))
 			q, err := readQuery(v, 1)

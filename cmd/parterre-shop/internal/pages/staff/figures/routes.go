@@ -5,35 +5,35 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 //go:embed pages
 var files embed.FS
 
 // numbersForm has the house's account numbers.
-var numbersForm = form.Fields(desk.LongFormBytes).With(form.Text(10_000), "numbers")
+var numbersForm = form.Fields(frame.LongFormBytes).With(form.Text(10_000), "numbers")
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files, append(reportRoutes(),
-	desk.Get(desk.AnyRole, desk.Filtered, "/staff/{$}", showHome),
-	desk.Submit(desk.Planner, desk.OfShop, "/staff/open", form.Small, openShop),
-	desk.Get(desk.BoxOffice, desk.OfShop, unsentPath, desk.With(readUnsent, showUnsent)),
-	desk.Submit(desk.BoxOffice, desk.OfShop, unsentPath, form.Small, desk.With(readUnsent, sendUnsent)),
-	desk.Get(desk.Planner, desk.OfShop, "/staff/preview", preview),
-	desk.Get(desk.Reader, desk.OfEvent, "/staff/events/{event}", desk.WithEvent(showSale)).Of(stateVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/state", form.Small,
-		desk.WithEvent(setState)).Of(stateVersion),
-	desk.Get(desk.Reader, desk.Filtered, "/staff/reports/{$}", listReports),
-	desk.Get(desk.BoxOffice, desk.OfShop, booksPath, showBooks).Of(numbersVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, booksPath, numbersForm, saveNumbers).Of(numbersVersion),
-	desk.Submit(desk.Manager, desk.OfShop, booksPath+"/close", form.Small, closeBooks).Guarded(securitylog.Books),
+var Routes = frame.Area(files, append(reportRoutes(),
+	frame.Get(frame.AnyRole, frame.Filtered, "/staff/{$}", showHome),
+	frame.Submit(frame.Planner, frame.OfShop, "/staff/open", form.Small, openShop),
+	frame.Get(frame.BoxOffice, frame.OfShop, unsentPath, frame.With(readUnsent, showUnsent)),
+	frame.Submit(frame.BoxOffice, frame.OfShop, unsentPath, form.Small, frame.With(readUnsent, sendUnsent)),
+	frame.Get(frame.Planner, frame.OfShop, "/staff/preview", preview),
+	frame.Get(frame.Reader, frame.OfEvent, "/staff/events/{event}", frame.WithEvent(showSale)).Of(stateVersion),
+	frame.Submit(frame.Planner, frame.OfEvent, "/staff/events/{event}/state", form.Small,
+		frame.WithEvent(setState)).Of(stateVersion),
+	frame.Get(frame.Reader, frame.Filtered, "/staff/reports/{$}", listReports),
+	frame.Get(frame.BoxOffice, frame.OfShop, booksPath, showBooks).Of(numbersVersion),
+	frame.Submit(frame.BoxOffice, frame.OfShop, booksPath, numbersForm, saveNumbers).Of(numbersVersion),
+	frame.Submit(frame.Manager, frame.OfShop, booksPath+"/close", form.Small, closeBooks).Guarded(securitylog.Books),
 )...)
 
-func reportRoutes() (all []desk.Route) {
+func reportRoutes() (all []frame.Route) {
 	for _, r := range allReports {
-		show := func(v *desk.Visit) error { return showReport(v, &r) }
-		all = append(all, desk.Get(r.role, r.scope(), "/staff/reports/"+r.Key, show))
+		show := func(v *frame.Visit) error { return showReport(v, &r) }
+		all = append(all, frame.Get(r.role, r.scope(), "/staff/reports/"+r.Key, show))
 	}
 	return all
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 )
 
@@ -17,9 +17,9 @@ type task struct{ About, Text, Path, Button string }
 const mostTasks = 5
 
 // shopTasks returns what needs the user in the whole shop.
-func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
-	if v.Has(desk.BoxOffice) {
-		if desk.MoneyBadge(v) != "" {
+func shopTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err error) {
+	if v.Has(frame.BoxOffice) {
+		if frame.MoneyBadge(v) != "" {
 			tasks = append(tasks, task{"", v.T("There are open items."), "/staff/money", v.T("See the open items")})
 		}
 		mails, err := lostMails(v, events)
@@ -45,7 +45,7 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 }
 
 // warningTasks returns the warnings about proxies, guarded settings and backups.
-func warningTasks(v *desk.Visit) ([]task, error) {
+func warningTasks(v *frame.Visit) ([]task, error) {
 	ofChanges, err := changeTasks(v)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func warningTasks(v *desk.Visit) ([]task, error) {
 }
 
 // showWarnings shows the first page of an admin who may see no events. Without warnings it leads to the page People.
-func showWarnings(v *desk.Visit) error {
+func showWarnings(v *frame.Visit) error {
 	warnings, err := warningTasks(v)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func showWarnings(v *desk.Visit) error {
 }
 
 // backupTasks returns a task for each warning about backups. The tasks have no link, since no page can mend that.
-func backupTasks(v *desk.Visit) (tasks []task, _ error) {
+func backupTasks(v *frame.Visit) (tasks []task, _ error) {
 	if !setsUp(v) {
 		return nil, nil
 	}
@@ -79,8 +79,8 @@ func backupTasks(v *desk.Visit) (tasks []task, _ error) {
 }
 
 // changeTasks points a manager to the recent changes of others. A user of an API key or a provider gets no mail.
-func changeTasks(v *desk.Visit) ([]task, error) {
-	if !v.Has(desk.Manager) {
+func changeTasks(v *frame.Visit) ([]task, error) {
+	if !v.Has(frame.Manager) {
 		return nil, nil
 	}
 	hasNews, err := v.People.Audit.HasNewsFor(v.R.Context(), v.Me.Key, time.Now().AddDate(0, 0, -7))
@@ -93,7 +93,7 @@ func changeTasks(v *desk.Visit) ([]task, error) {
 
 // lostMails returns a task for each order of a coming event whose address the mail server has refused, if the
 // user may open that order.
-func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
+func lostMails(v *frame.Visit, events []*catalog.Event) (tasks []task, err error) {
 	coming := map[string]*catalog.Event{}
 	for _, e := range events {
 		if !e.IsPast() {
@@ -118,8 +118,8 @@ func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 }
 
 // eventTasks returns what a planner has to do for some events.
-func eventTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
-	if !v.Has(desk.Planner) {
+func eventTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err error) {
+	if !v.Has(frame.Planner) {
 		return nil, nil
 	}
 	stocks, err := v.Catalog.Stocks(v.R.Context(), "")
@@ -149,7 +149,7 @@ func eventTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error
 }
 
 // ballotTasks returns a task for each ballot of some events that should have been drawn.
-func ballotTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, _ error) {
+func ballotTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, _ error) {
 	overdue, err := v.Ballots.Overdue(v.R.Context())
 	for _, e := range events {
 		if slices.Contains(overdue, e.Key()) {
@@ -161,7 +161,7 @@ func ballotTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, _ error)
 }
 
 // taskOf returns an event's most urgent task, whose path is below the event's. A task without a text is none.
-func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error) {
+func taskOf(v *frame.Visit, e *catalog.Event, stock *catalog.Stock) (task, error) {
 	switch {
 	case len(e.Prices) == 0:
 		return task{Text: v.T("It has no prices yet."), Path: "/prices", Button: v.T("Set the prices")}, nil
@@ -182,7 +182,7 @@ func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error)
 	return task{}, nil
 }
 
-func soldOutTask(v *desk.Visit, e *catalog.Event) (task, error) {
+func soldOutTask(v *frame.Visit, e *catalog.Event) (task, error) {
 	allotments, err := v.Catalog.Allotments(v.R.Context(), e.Key())
 	if err != nil {
 		return task{}, err

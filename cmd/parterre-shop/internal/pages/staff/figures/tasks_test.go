@@ -10,7 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -72,8 +72,8 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 	for allowed, want := range map[string]string{
 		"": "cat bob ann later mixed", "tour:*": "cat bob", "gala tour:b": "cat ann", "gala past": "ann later",
 	} {
-		v := &desk.Visit{
-			Server: &desk.Server{Books: reports.Books{Store: db}, Sale: &sale.Sale{Store: db}}, Words: i18n.In("en", time.UTC),
+		v := &frame.Visit{
+			Server: &frame.Server{Books: reports.Books{Store: db}, Sale: &sale.Sale{Store: db}}, Words: i18n.In("en", time.UTC),
 			R: httptest.NewRequest(http.MethodGet, "/", nil),
 		}
 		v.Me = &client.Key{KeySettings: client.KeySettings{Events: strings.Fields(allowed)}}

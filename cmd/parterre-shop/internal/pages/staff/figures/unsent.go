@@ -6,7 +6,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/newsletter"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
@@ -23,7 +23,7 @@ type unsentPage struct {
 func (p *unsentPage) Count() int { return len(p.ofOrders) + len(p.others) }
 
 // mailTasks returns a task while the mail server refuses the shop, and a task for the mails that were given up.
-func mailTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, _ error) {
+func mailTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, _ error) {
 	if v.CheckShop() != nil {
 		return nil, nil
 	}
@@ -47,7 +47,7 @@ func mailTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, _ error) {
 	return tasks, nil
 }
 
-func unsentMails(v *desk.Visit, events []*catalog.Event) (p *unsentPage, err error) {
+func unsentMails(v *frame.Visit, events []*catalog.Event) (p *unsentPage, err error) {
 	p, ctx, byKey := &unsentPage{}, v.R.Context(), map[string]*catalog.Event{}
 	for _, e := range events {
 		byKey[e.Key()] = e
@@ -68,7 +68,7 @@ func unsentMails(v *desk.Visit, events []*catalog.Event) (p *unsentPage, err err
 	return p, err
 }
 
-func readUnsent(v *desk.Visit) (*unsentPage, error) {
+func readUnsent(v *frame.Visit) (*unsentPage, error) {
 	events, err := v.ComingEvents(false)
 	if err != nil {
 		return nil, err
@@ -76,9 +76,9 @@ func readUnsent(v *desk.Visit) (*unsentPage, error) {
 	return unsentMails(v, events)
 }
 
-func showUnsent(v *desk.Visit, p *unsentPage) error { return v.Show("unsent", "Unsent emails", p) }
+func showUnsent(v *frame.Visit, p *unsentPage) error { return v.Show("unsent", "Unsent emails", p) }
 
-func sendUnsent(v *desk.Visit, p *unsentPage) error {
+func sendUnsent(v *frame.Visit, p *unsentPage) error {
 	queues := mailer.Queues{
 		Notice: notices.QueueAgain, Invitation: newsletter.QueueInvitationAgain, MemberLink: codes.QueueLinkAgain,
 	}

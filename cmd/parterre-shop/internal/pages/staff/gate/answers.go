@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	asked "github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
@@ -15,7 +15,7 @@ import (
 
 // answerBook has the answers at an event, and the questions whose answers the user may see.
 type answerBook struct {
-	v         *desk.Visit
+	v         *frame.Visit
 	event     string
 	questions asked.List
 	required  asked.List // also those that the user may not see
@@ -26,7 +26,7 @@ type answerBook struct {
 
 // answersAt reads the answers of an order's owner, or of all if order is "". It leaves out the questions that are not
 // for the gate, unless all is true.
-func answersAt(v *desk.Visit, e *catalog.Event, order string, all bool) (b *answerBook, err error) {
+func answersAt(v *frame.Visit, e *catalog.Event, order string, all bool) (b *answerBook, err error) {
 	b = &answerBook{v: v, event: e.Key(), isAsked: map[string]bool{}}
 	list, err := asked.Read(e.Questions)
 	b.required = slices.DeleteFunc(slices.Clone(list), func(q asked.Question) bool { return !q.Required })
@@ -49,7 +49,7 @@ func answersAt(v *desk.Visit, e *catalog.Event, order string, all bool) (b *answ
 }
 
 // addAnswers adds the answers to the valid tickets of a list, and returns their questions in words.
-func addAnswers(v *desk.Visit, e *catalog.Event, tickets []gateTicket, all bool) (labels []string, err error) {
+func addAnswers(v *frame.Visit, e *catalog.Event, tickets []gateTicket, all bool) (labels []string, err error) {
 	b, err := answersAt(v, e, "", all)
 	for i := range b.questions {
 		labels = append(labels, b.questions[i].Label(v.Words))
@@ -117,7 +117,7 @@ func (b *answerBook) line(purchase, name string) string {
 }
 
 // holderOf returns that line for a scanned ticket, and what it lacks. People come in even if answers cannot be read.
-func holderOf(v *desk.Visit, e *catalog.Event, s *checkin.Scan) (line, missing string) {
+func holderOf(v *frame.Visit, e *catalog.Event, s *checkin.Scan) (line, missing string) {
 	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
 	if isVoid := slices.Contains([]string{"cancelled", "changed", "split"}, s.Result); order == "" || isVoid || s.Offline {
 		return "", ""
@@ -133,8 +133,8 @@ func holderOf(v *desk.Visit, e *catalog.Event, s *checkin.Scan) (line, missing s
 }
 
 // mayFindHolders reports whether the user may look for the names on an event's tickets.
-func mayFindHolders(v *desk.Visit, e *catalog.Event) bool {
+func mayFindHolders(v *frame.Visit, e *catalog.Event) bool {
 	list, _ := asked.Read(e.Questions) // addAnswers reports an error
 	i := list.Index(asked.Name)
-	return i >= 0 && (list[i].Gate || v.Has(desk.BoxOffice))
+	return i >= 0 && (list[i].Gate || v.Has(frame.BoxOffice))
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-func listGateEvents(v *desk.Visit) error {
+func listGateEvents(v *frame.Visit) error {
 	events, err := v.Catalog.Coming(v.R.Context())
 	if err != nil {
 		return err
@@ -29,7 +29,7 @@ func listGateEvents(v *desk.Visit) error {
 }
 
 // gateEvent reads the event that the path names. The page leads to all that can be done with it.
-func gateEvent(v *desk.Visit) (*catalog.Event, error) {
+func gateEvent(v *frame.Visit) (*catalog.Event, error) {
 	return v.TieTo(v.Catalog.Event(v.R.Context(), v.R.PathValue("event")))
 }
 
@@ -42,9 +42,9 @@ type gatePage struct {
 	checkin.Attendance
 }
 
-func openGate(v *desk.Visit, e *catalog.Event) error { return showGate(v, e, nil) }
+func openGate(v *frame.Visit, e *catalog.Event) error { return showGate(v, e, nil) }
 
-func showGate(v *desk.Visit, e *catalog.Event, last *scanAnswer) (err error) {
+func showGate(v *frame.Visit, e *catalog.Event, last *scanAnswer) (err error) {
 	p := &gatePage{Event: e, Scan: rand.Text(), Gate: v.R.FormValue("gate"), Answer: last}
 	if p.Attendance, err = v.Gates.Attendance(v.R.Context(), e.Key()); err != nil {
 		return err
@@ -53,7 +53,7 @@ func showGate(v *desk.Visit, e *catalog.Event, last *scanAnswer) (err error) {
 }
 
 // letIn takes a code from the page's form, where there is no script.
-func letIn(v *desk.Visit, e *catalog.Event) error {
+func letIn(v *frame.Visit, e *catalog.Event) error {
 	form := v.R.FormValue
 	one := checkin.Scan{
 		ID: form("id"), Code: form("code"), Gate: form("gate"), Out: form("out") != "", Confirmed: form("confirmed") != "",
@@ -117,7 +117,7 @@ var gateWords = map[string][2]string{
 }
 
 // gateTexts returns gateWords in the user's language.
-func gateTexts(v *desk.Visit) map[string][2]string {
+func gateTexts(v *frame.Visit) map[string][2]string {
 	texts := map[string][2]string{}
 	for result, text := range gateWords {
 		texts[result] = [2]string{v.T(text[0]), v.T(text[1])}
@@ -126,7 +126,7 @@ func gateTexts(v *desk.Visit) map[string][2]string {
 }
 
 // gatePlace returns a ticket's place with its type, as stewards read it.
-func gatePlace(v *desk.Visit, e *catalog.Event, label string, isArea bool, ticketType string) string {
+func gatePlace(v *frame.Visit, e *catalog.Event, label string, isArea bool, ticketType string) string {
 	place := e.PlaceName(v.Words, label, isArea).String()
 	if ticketType != "" {
 		place += " · " + v.Type(ticketType)
@@ -138,14 +138,14 @@ const maxScanBytes = 1 << 20
 
 // takeScans takes scans from phones: a single scan that a steward waits for, or the offline scans of the last hours. An
 // empty list tests the connection.
-func takeScans(v *desk.Visit, e *catalog.Event) error {
+func takeScans(v *frame.Visit, e *catalog.Event) error {
 	var scans []checkin.Scan
 	err := json.Unmarshal(form.Bytes(v.R), &scans)
 	if _, is := errors.AsType[*json.SyntaxError](err); is {
 		return &form.Error{Status: http.StatusBadRequest}
 	}
 	if err != nil || len(scans) > client.MaxBatch {
-		return desk.Invalid("This is no list of at most 1,000 scans.")
+		return frame.Invalid("This is no list of at most 1,000 scans.")
 	}
 	answers, err := decideScans(v, e, scans)
 	if err != nil {
@@ -156,7 +156,7 @@ func takeScans(v *desk.Visit, e *catalog.Event) error {
 }
 
 // decideScans returns the answers to scans.
-func decideScans(v *desk.Visit, e *catalog.Event, scans []checkin.Scan) (answers []scanAnswer, err error) {
+func decideScans(v *frame.Visit, e *catalog.Event, scans []checkin.Scan) (answers []scanAnswer, err error) {
 	if err := v.Gates.Decide(v.R.Context(), v.Core, e.Key(), scans); err != nil {
 		return nil, err
 	}
@@ -174,7 +174,7 @@ func decideScans(v *desk.Visit, e *catalog.Event, scans []checkin.Scan) (answers
 }
 
 // eventsByMark returns title and date of the user's events by the marks that their codes have.
-func eventsByMark(v *desk.Visit) (map[string]string, error) {
+func eventsByMark(v *frame.Visit) (map[string]string, error) {
 	events, err := v.Catalog.Coming(v.R.Context())
 	names, inShop := map[string]string{}, v.At(nil)
 	for _, e := range events {
@@ -184,7 +184,7 @@ func eventsByMark(v *desk.Visit) (map[string]string, error) {
 }
 
 // unnamedEvent returns what stands for an event that eventsByMark lacks. For a key of all events, that event is over.
-func unnamedEvent(v *desk.Visit) string {
+func unnamedEvent(v *frame.Visit) string {
 	if !v.Catalog.Events.IsAll() {
 		return v.T("another event")
 	}
@@ -192,7 +192,7 @@ func unnamedEvent(v *desk.Visit) string {
 }
 
 // answerScan puts a scan's result into words.
-func answerScan(v *desk.Visit, e *catalog.Event, s *checkin.Scan, others map[string]string) scanAnswer {
+func answerScan(v *frame.Visit, e *catalog.Event, s *checkin.Scan, others map[string]string) scanAnswer {
 	t := &s.Ticket
 	place := ""
 	if label := cmp.Or(t.Seat, t.Table, t.Area); label != "" {

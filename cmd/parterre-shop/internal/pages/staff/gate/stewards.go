@@ -7,7 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -23,9 +23,9 @@ type stewardsPage struct {
 	IsOnLoan bool // the phones stop when the manager signs out
 }
 
-func showStewards(v *desk.Visit, e *catalog.Event) error { return listStewards(v, e, &stewardsPage{}) }
+func showStewards(v *frame.Visit, e *catalog.Event) error { return listStewards(v, e, &stewardsPage{}) }
 
-func listStewards(v *desk.Visit, e *catalog.Event, p *stewardsPage) (err error) {
+func listStewards(v *frame.Visit, e *catalog.Event, p *stewardsPage) (err error) {
 	if p.Phones, p.Until, err = v.Sessions.Phones(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ func listStewards(v *desk.Visit, e *catalog.Event, p *stewardsPage) (err error) 
 }
 
 // changeStewards shows a new code, ends the codes, or signs a phone out.
-func changeStewards(v *desk.Visit, e *catalog.Event) (err error) {
+func changeStewards(v *frame.Visit, e *catalog.Event) (err error) {
 	note := "The code signs nobody in any more."
 	switch {
 	case v.Field("do") == "code":
@@ -49,8 +49,8 @@ func changeStewards(v *desk.Visit, e *catalog.Event) (err error) {
 	return v.Done(v.R.URL.Path, note)
 }
 
-func showCode(v *desk.Visit, e *catalog.Event) error {
-	if err := v.NeedRole(desk.Gate); err != nil {
+func showCode(v *frame.Visit, e *catalog.Event) error {
+	if err := v.NeedRole(frame.Gate); err != nil {
 		return err
 	}
 	code, isOnLoan, err := v.Sessions.NewCode(v.R.Context(), &v.User, e.Key())
@@ -65,11 +65,11 @@ func showCode(v *desk.Visit, e *catalog.Event) error {
 }
 
 // join asks for a steward's name, and then signs the phone in.
-func join(v *desk.Visit) error {
+func join(v *frame.Visit) error {
 	code, err := v.Sessions.Code(v.R.Context(), v.R.PathValue("code"))
 	switch {
 	case errors.Is(err, session.ErrNoCode):
-		return desk.Refuse(http.StatusNotFound, "This code has ended. Ask the manager for a new one.")
+		return frame.Refuse(http.StatusNotFound, "This code has ended. Ask the manager for a new one.")
 	case err != nil:
 		return err
 	case v.R.Method == http.MethodPost:
@@ -82,7 +82,7 @@ func join(v *desk.Visit) error {
 	return v.Show("steward", "Sign in for check-in", e)
 }
 
-func signStewardIn(v *desk.Visit, code *session.Steward) error {
+func signStewardIn(v *frame.Visit, code *session.Steward) error {
 	secret, err := v.Sessions.Join(*code, v.Field("name"))
 	if err != nil {
 		return err

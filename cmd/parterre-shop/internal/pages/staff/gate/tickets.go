@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
@@ -33,7 +33,7 @@ type gateTicket struct {
 }
 
 // State returns a ticket's state in words, for the printed list.
-func (t *gateTicket) State(v *desk.Visit) string {
+func (t *gateTicket) State(v *frame.Visit) string {
 	switch {
 	case t.Void != "":
 		return v.T(gateWords[t.Void][0])
@@ -49,7 +49,7 @@ func (t *gateTicket) State(v *desk.Visit) string {
 
 // gateTickets returns the tickets that a text finds, or all if it is empty, and the questions of their answers. isFull
 // adds the buyers' names, and the answers that are not for the gate.
-func gateTickets(v *desk.Visit, e *catalog.Event, text string, isFull bool) ([]gateTicket, []string, error) {
+func gateTickets(v *frame.Visit, e *catalog.Event, text string, isFull bool) ([]gateTicket, []string, error) {
 	entries, err := v.Gates.List(v.R.Context(), &ordersearch.Query{
 		Text: text, Event: e, People: isFull, Holders: mayFindHolders(v, e),
 	})
@@ -86,10 +86,10 @@ type ticketsPage struct {
 	FindsNames   bool   // the user may look for any names
 }
 
-func listTickets(v *desk.Visit, e *catalog.Event) (err error) {
+func listTickets(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &ticketsPage{Event: e, Gate: v.R.FormValue("gate"), Wanted: v.Field("wanted"), Scan: rand.Text()}
-	p.FindsNames = v.Has(desk.BoxOffice) || mayFindHolders(v, e)
-	if p.Tickets, p.Questions, err = gateTickets(v, e, p.Wanted, v.Has(desk.BoxOffice)); err != nil {
+	p.FindsNames = v.Has(frame.BoxOffice) || mayFindHolders(v, e)
+	if p.Tickets, p.Questions, err = gateTickets(v, e, p.Wanted, v.Has(frame.BoxOffice)); err != nil {
 		return err
 	}
 	sortByPlace(p.Tickets)
@@ -97,8 +97,8 @@ func listTickets(v *desk.Visit, e *catalog.Event) (err error) {
 }
 
 // sendTicketsFile sends the list for a spreadsheet, in the format that the path ends with.
-func sendTicketsFile(v *desk.Visit, e *catalog.Event) error {
-	tickets, questions, err := gateTickets(v, e, "", v.Has(desk.BoxOffice))
+func sendTicketsFile(v *frame.Visit, e *catalog.Event) error {
+	tickets, questions, err := gateTickets(v, e, "", v.Has(frame.BoxOffice))
 	if err != nil {
 		return err
 	}
@@ -119,9 +119,9 @@ func sendTicketsFile(v *desk.Visit, e *catalog.Event) error {
 		table.Rows = append(table.Rows, reports.Row{Cells: cells})
 	}
 	if strings.HasSuffix(v.R.URL.Path, ".xlsx") {
-		return desk.SendXLSX(v, "tickets", table)
+		return frame.SendXLSX(v, "tickets", table)
 	}
-	return desk.SendCSV(v, "tickets", table)
+	return frame.SendCSV(v, "tickets", table)
 }
 
 // offlineList is all that a phone needs to decide without a connection.
@@ -144,7 +144,7 @@ type offlineList struct {
 	Layouts  *scancode.Layouts `json:"layouts,omitempty"`
 }
 
-func sendTicketsJSON(v *desk.Visit, e *catalog.Event) (err error) {
+func sendTicketsJSON(v *frame.Visit, e *catalog.Event) (err error) {
 	list := &offlineList{
 		Event: e.Key(), At: time.Now().UnixMilli(), Cancelled: e.State == "cancelled", Mark: ticket.Mark(e.Key()),
 		Key: v.Gates.PublicKey(), Words: gateTexts(v), Elsewhen: unnamedEvent(v),

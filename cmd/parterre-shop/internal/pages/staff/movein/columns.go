@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 type columnsPage struct {
@@ -16,7 +16,7 @@ type columnsPage struct {
 	Until string // the last day of reservations
 }
 
-func showColumns(v *desk.Visit, d *moving.Draft) error {
+func showColumns(v *frame.Visit, d *moving.Draft) error {
 	if d.Phase > moving.Checked {
 		return showDraft(v, d)
 	}
@@ -27,7 +27,7 @@ func showColumns(v *desk.Visit, d *moving.Draft) error {
 	return v.ShowTitled("move-columns", v.Translate(titles[moving.Choosing]), p)
 }
 
-func confirmColumns(v *desk.Visit, d *moving.Draft) error {
+func confirmColumns(v *frame.Visit, d *moving.Draft) error {
 	choices, until := d.Choices, d.ReserveUntil
 	if v.Field("unchanged") == "" {
 		var err error
@@ -47,12 +47,12 @@ func confirmColumns(v *desk.Visit, d *moving.Draft) error {
 	return workBriefly(v, d)
 }
 
-func readChoices(v *desk.Visit, d *moving.Draft) (moving.Choices, error) {
+func readChoices(v *frame.Visit, d *moving.Draft) (moving.Choices, error) {
 	choices := moving.Choices{Answers: map[string]string{}}
 	for i := range d.Columns {
 		field := movefile.Meaning(v.Field("column:" + strconv.Itoa(i)))
 		if field != "" && !slices.Contains(d.Kind.Meanings(), field) {
-			return choices, desk.ErrIncomplete
+			return choices, frame.ErrIncomplete
 		}
 		choices.Columns = append(choices.Columns, field)
 	}
@@ -62,7 +62,7 @@ func readChoices(v *desk.Visit, d *moving.Draft) (moving.Choices, error) {
 		if isOption {
 			choices.Answers[q.Key] = answer
 		} else if slices.Equal(choices.Columns, d.Choices.Columns) { // other columns may not raise the question
-			return choices, desk.InvalidAt("answer:"+q.Key, "Choose an answer.")
+			return choices, frame.InvalidAt("answer:"+q.Key, "Choose an answer.")
 		}
 	}
 	for address := range d.MailsOfMany() {
@@ -74,14 +74,14 @@ func readChoices(v *desk.Visit, d *moving.Draft) (moving.Choices, error) {
 }
 
 // readLastDay returns the last minute of the day until which unpaid subscriptions are reserved, or zero.
-func readLastDay(v *desk.Visit) (time.Time, error) {
+func readLastDay(v *frame.Visit) (time.Time, error) {
 	if v.Field("until") == "" {
 		return time.Time{}, nil
 	}
 	day, err := typed.Time(v.Field("until"), v.Zone())
 	end := day.AddDate(0, 0, 1).Add(-time.Minute)
 	if err != nil || !day.IsDay || end.Before(time.Now()) {
-		return end, desk.InvalidAt("until", "Reservations need a last day that has not passed.")
+		return end, frame.InvalidAt("until", "Reservations need a last day that has not passed.")
 	}
 	return end, nil
 }

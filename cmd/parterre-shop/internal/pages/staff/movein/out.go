@@ -8,17 +8,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moveout"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // sendExport sends one of the shop's three files. The security log has the download before its first byte is sent.
-func sendExport(v *desk.Visit) (err error) {
-	if err := v.NeedRole(desk.BoxOffice); err != nil {
+func sendExport(v *frame.Visit) (err error) {
+	if err := v.NeedRole(frame.BoxOffice); err != nil {
 		return err
 	}
 	ctx, kind := v.R.Context(), movefile.Kind(v.Field("kind"))
 	if moving.KindName(kind) == "" {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	export := &moveout.Files{Sale: v.Sale, Customers: v.Customers}
 	if export.Events, err = v.Catalog.NotPast(ctx); err != nil {
@@ -30,7 +30,7 @@ func sendExport(v *desk.Visit) (err error) {
 	if err := v.Change.Save(i18n.NewText("A file was downloaded: %s", moving.KindName(kind))); err != nil {
 		return err
 	}
-	return desk.StreamCSV(v, string(kind), func(out io.Writer, d reports.Dialect) error {
+	return frame.StreamCSV(v, string(kind), func(out io.Writer, d reports.Dialect) error {
 		return export.Write(ctx, kind, out, d)
 	})
 }

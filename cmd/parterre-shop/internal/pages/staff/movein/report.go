@@ -11,7 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -97,7 +97,7 @@ func (p *reportPage) Totals() map[string]*moving.Sum {
 	return totals
 }
 
-func sendFindings(v *desk.Visit, d *moving.Draft) error {
+func sendFindings(v *frame.Visit, d *moving.Draft) error {
 	all, err := v.Mover.Findings(v.R.Context(), d)
 	if err != nil {
 		return err
@@ -109,5 +109,5 @@ func sendFindings(v *desk.Visit, d *moving.Draft) error {
 		cells := []any{row, v.Translate(stateNames[f.State]), f.Name, f.Text, sale.ShortNumber(f.Purchase)}
 		table.Rows = append(table.Rows, reports.Row{Cells: cells})
 	}
-	return desk.SendCSV(v, "move-in", table)
+	return frame.SendCSV(v, "move-in", table)
 }

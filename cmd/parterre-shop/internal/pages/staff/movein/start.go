@@ -9,13 +9,13 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 type startPage struct {
 	Drafts  []*moving.Draft
 	Imports []moving.Import
-	visit   *desk.Visit
+	visit   *frame.Visit
 }
 
 // Name returns what the page calls a kind of file.
@@ -50,7 +50,7 @@ func (p *startPage) Contents(i moving.Import) string {
 	return cmp.Or(strings.Join(parts, " · "), v.T("It has added no order, gift card or customer."))
 }
 
-func showStart(v *desk.Visit) (err error) {
+func showStart(v *frame.Visit) (err error) {
 	p := &startPage{visit: v}
 	if p.Drafts, err = v.Mover.Drafts(v.R.Context(), v.Me.Key); err != nil {
 		return err
@@ -61,13 +61,13 @@ func showStart(v *desk.Visit) (err error) {
 	return v.Show("move-in", "Move in and out", p)
 }
 
-func upload(v *desk.Visit) error {
+func upload(v *frame.Visit) error {
 	kind := movefile.Kind(v.Field("kind"))
 	if moving.KindName(kind) == "" {
-		return desk.InvalidAt("kind", "Say what the file has.")
+		return frame.InvalidAt("kind", "Say what the file has.")
 	}
 	content, err := v.FileField("file")
-	if err := cmp.Or(err, v.NeedRole(desk.BoxOffice)); err != nil {
+	if err := cmp.Or(err, v.NeedRole(frame.BoxOffice)); err != nil {
 		return err
 	}
 	d, err := v.Mover.Upload(v.R.Context(), v.Me.Key, v.Lang, kind, content)
@@ -80,13 +80,13 @@ func upload(v *desk.Visit) error {
 	return v.GoTo(pathOf(d))
 }
 
-func takeBack(v *desk.Visit) error {
+func takeBack(v *frame.Visit) error {
 	all, err := v.Mover.Imports(v.R.Context())
 	at := slices.IndexFunc(all, func(i moving.Import) bool { return i.Name == v.Field("import") })
 	if err != nil || at < 0 {
-		return cmp.Or(err, desk.Invalid("This import is taken back already."))
+		return cmp.Or(err, frame.Invalid("This import is taken back already."))
 	}
-	if err := v.NeedRole(desk.BoxOffice); err != nil {
+	if err := v.NeedRole(frame.BoxOffice); err != nil {
 		return err
 	}
 	if i := all[at]; !v.IsSure() {
@@ -100,7 +100,7 @@ func takeBack(v *desk.Visit) error {
 }
 
 // askToTakeBack says what taking an import back will do, and asks for a confirmation.
-func askToTakeBack(v *desk.Visit, i moving.Import) error {
+func askToTakeBack(v *frame.Visit, i moving.Import) error {
 	p := &startPage{visit: v}
 	effects := []string{
 		p.Heading(i), p.Contents(i),

@@ -5,14 +5,14 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 // accept carries out the plan that an order's page has shown.
-func accept(v *desk.Visit, o *ticket.Order, chosen *way) error {
+func accept(v *frame.Visit, o *ticket.Order, chosen *way) error {
 	ticked := readTicks(v.R.PostForm, o)
 	if err := checkTicks(o, ticked); err != nil {
 		return err
@@ -25,7 +25,7 @@ func accept(v *desk.Visit, o *ticket.Order, chosen *way) error {
 		return moveSeats(v, o, wish)
 	}
 	wish.AllTheSame = v.Field("force") != ""
-	if err := v.NeedRole(desk.Gate); err != nil && wish.AllTheSame {
+	if err := v.NeedRole(frame.Gate); err != nil && wish.AllTheSame {
 		return err
 	}
 	// The forms of releases have no digest. They change the ticked tickets alone, after a question.
@@ -41,9 +41,9 @@ func accept(v *desk.Visit, o *ticket.Order, chosen *way) error {
 	case errors.Is(pl.Err(), sale.ErrNothingNew): // the same form again would propose the way back
 		return v.Done(orderPath(o.ID), "The tickets have these types already. Nothing more was changed.")
 	case pl.Err() != nil:
-		return desk.RefusePlan(v, o, pl)
+		return frame.RefusePlan(v, o, pl)
 	case digest != "" && digest != pl.Digest():
-		return desk.ErrPlanChanged
+		return frame.ErrPlanChanged
 	case wish.Kind == sale.ToExchange:
 		query := url.Values{"date": {pl.Tickets[0].Event}, "instead": {o.ID}, "exchanged": {pl.Key()}}
 		return v.GoTo("/staff/sell?" + query.Encode())
@@ -54,40 +54,40 @@ func accept(v *desk.Visit, o *ticket.Order, chosen *way) error {
 }
 
 // carryOut accepts a wish in the user's name, and explains a refusal.
-func carryOut(v *desk.Visit, o *ticket.Order, w sale.Wish, c sale.Consent) (*sale.Result, error) {
+func carryOut(v *frame.Visit, o *ticket.Order, w sale.Wish, c sale.Consent) (*sale.Result, error) {
 	c.Core = v.Core
 	r, err := v.Sale.Accept(v.R.Context(), o.Purchase, w, c)
 	switch {
 	case errors.Is(err, sale.ErrPlanChanged):
-		return nil, desk.ErrPlanChanged
+		return nil, frame.ErrPlanChanged
 	case errors.Is(err, sale.ErrNameTaken):
-		return nil, desk.ErrIncomplete
+		return nil, frame.ErrIncomplete
 	case err != nil && r != nil && r.Plan.Err() != nil:
-		return nil, desk.RefusePlan(v, o, r.Plan)
+		return nil, frame.RefusePlan(v, o, r.Plan)
 	}
 	return r, err
 }
 
 // actionFor returns the line of the history for a refund or a change of types.
-func actionFor(v *desk.Visit, o *ticket.Order, pl *sale.Plan) (*orderhistory.Action, error) {
+func actionFor(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*orderhistory.Action, error) {
 	tickets, sum := o.Planned(pl.Tickets), ""
 	if back := pl.Back.Total(); back > 0 {
 		sum = " (" + v.Money(back, pl.Currency) + ")"
 	}
 	if pl.Wish.Kind == sale.ToRefund {
-		return desk.ReadAction(v, "Refund: %s", desk.NameTickets(o, tickets)+sum)
+		return frame.ReadAction(v, "Refund: %s", frame.NameTickets(o, tickets)+sum)
 	}
 	priced := func(t sale.Ticket) string { return ticket.Join(" ", v.Type(t.Type), v.Amount(t.Price, pl.Currency)) }
 	var changes []string
 	for i := range tickets {
 		t := &tickets[i]
-		changes = append(changes, desk.NameTicket(o, t)+", "+priced(t.Ticket)+" → "+priced(pl.Becomes[t.Name]))
+		changes = append(changes, frame.NameTicket(o, t)+", "+priced(t.Ticket)+" → "+priced(pl.Becomes[t.Name]))
 	}
-	return desk.ReadAction(v, "Ticket type: %s", strings.Join(changes, "; "))
+	return frame.ReadAction(v, "Ticket type: %s", strings.Join(changes, "; "))
 }
 
 // changeWithMoney refunds tickets or changes their types, and says what has happened.
-func changeWithMoney(v *desk.Visit, o *ticket.Order, pl *sale.Plan) error {
+func changeWithMoney(v *frame.Visit, o *ticket.Order, pl *sale.Plan) error {
 	if err := v.Tickets.ReadEarlier(v.R.Context(), o, pl); err != nil {
 		return err
 	}
@@ -107,16 +107,16 @@ func changeWithMoney(v *desk.Visit, o *ticket.Order, pl *sale.Plan) error {
 }
 
 // passOn gives tickets to another person, and leads to that person's order.
-func passOn(v *desk.Visit, o *ticket.Order, pl *sale.Plan) (err error) {
+func passOn(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (err error) {
 	c := sale.Consent{Digest: pl.Digest(), NewID: v.Field("id")}
-	if c.Action, err = desk.ReadAction(v, "Passed on: %s", desk.NameTickets(o, o.Planned(pl.Tickets))); err != nil {
+	if c.Action, err = frame.ReadAction(v, "Passed on: %s", frame.NameTickets(o, o.Planned(pl.Tickets))); err != nil {
 		return err
 	}
 	if c.NewOwner, err = readPerson(v, "new_name", "new_mail"); err != nil {
 		return err
 	}
 	if c.NewID == "" {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	r, err := carryOut(v, o, pl.Wish, c)
 	if err != nil {

@@ -5,14 +5,14 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 const maxLogoBytes = 5 << 20
 
-var accountForm = form.Upload(maxLogoBytes).With(desk.Paragraph, "footer", "exemption")
+var accountForm = form.Upload(maxLogoBytes).With(frame.Paragraph, "footer", "exemption")
 
 // accountPage has what all invoices say of the house.
 type accountPage struct {
@@ -22,7 +22,7 @@ type accountPage struct {
 }
 
 // readAccount returns the account, which is empty until staff have saved it.
-func readAccount(v *desk.Visit) (*remittance.Account, error) {
+func readAccount(v *frame.Visit) (*remittance.Account, error) {
 	saved, err := v.House.Read(v.R.Context())
 	if err != nil {
 		return nil, err
@@ -30,7 +30,7 @@ func readAccount(v *desk.Visit) (*remittance.Account, error) {
 	return &saved.Seller, nil
 }
 
-func showAccount(v *desk.Visit) (err error) {
+func showAccount(v *frame.Visit) (err error) {
 	p := &accountPage{}
 	if p.Account, err = readAccount(v); err != nil {
 		return err
@@ -38,18 +38,18 @@ func showAccount(v *desk.Visit) (err error) {
 	if p.Next, p.Begin, err = v.Sale.NextNumber(v.R.Context(), &p.Numbering); err != nil {
 		return err
 	}
-	desk.WarnOfVATNumber(v, p.Account)
+	frame.WarnOfVATNumber(v, p.Account)
 	p.IBAN = remittance.InFours(p.IBAN)
 	return v.Show("account", "Bank account", p)
 }
 
 // saveAccount saves the fields that the form has. The form of an earlier version lacks some, which keep their values.
-func saveAccount(v *desk.Visit) error {
+func saveAccount(v *frame.Visit) error {
 	account, err := readAccount(v)
 	if err != nil {
 		return err
 	}
-	for _, read := range []func(*desk.Visit, *remittance.Account) error{readSeller, readIBAN, readNumbering, readLogo} {
+	for _, read := range []func(*frame.Visit, *remittance.Account) error{readSeller, readIBAN, readNumbering, readLogo} {
 		if err := read(v, account); err != nil {
 			return err
 		}
@@ -61,21 +61,21 @@ func saveAccount(v *desk.Visit) error {
 	return v.Done(accountPath, "The account is saved. It stands on all invoices from now on.")
 }
 
-func readSeller(v *desk.Visit, a *remittance.Account) error {
-	return desk.ReadSeller(v, a, v.R.Form.Has("tax_number"))
+func readSeller(v *frame.Visit, a *remittance.Account) error {
+	return frame.ReadSeller(v, a, v.R.Form.Has("tax_number"))
 }
 
-func readIBAN(v *desk.Visit, a *remittance.Account) (err error) {
+func readIBAN(v *frame.Visit, a *remittance.Account) (err error) {
 	switch a.IBAN, err = remittance.ReadIBAN(v.Field("iban")); {
 	case errors.Is(err, remittance.ErrQRIBAN):
-		return desk.InvalidAt("iban", "This is a QR-IBAN. Enter the ordinary IBAN of the same account.")
+		return frame.InvalidAt("iban", "This is a QR-IBAN. Enter the ordinary IBAN of the same account.")
 	case err != nil:
-		return desk.InvalidAt("iban", "This is no IBAN: a character is wrong or missing.")
+		return frame.InvalidAt("iban", "This is no IBAN: a character is wrong or missing.")
 	}
 	return nil
 }
 
-func readNumbering(v *desk.Visit, a *remittance.Account) error {
+func readNumbering(v *frame.Visit, a *remittance.Account) error {
 	if !v.R.Form.Has("prefix") {
 		return nil
 	}
@@ -85,18 +85,18 @@ func readNumbering(v *desk.Visit, a *remittance.Account) error {
 	}
 	switch a.Numbering, err = v.Sale.ReadNumbering(v.R.Context(), v.Field("prefix"), int64(first), &a.Numbering); {
 	case errors.Is(err, sale.ErrPrefix):
-		return desk.InvalidAt("prefix", "“Prefix” may have %s characters: A to Z, digits, {year} and - / . It must not "+
+		return frame.InvalidAt("prefix", "“Prefix” may have %s characters: A to Z, digits, {year} and - / . It must not "+
 			"begin with a sign or RF, nor end with a digit or the year.", sale.MaxPrefix)
 	case errors.Is(err, sale.ErrFirstTooHigh):
-		return desk.InvalidAt("first", "“First number” may have nine digits.")
+		return frame.InvalidAt("first", "“First number” may have nine digits.")
 	case errors.Is(err, sale.ErrSeriesBegun):
-		return desk.InvalidAt("first", "Invoices with this prefix exist, and their numbers go on without a gap. "+
+		return frame.InvalidAt("first", "Invoices with this prefix exist, and their numbers go on without a gap. "+
 			"Leave “First number” empty, or choose another prefix.")
 	}
 	return err
 }
 
-func readLogo(v *desk.Visit, a *remittance.Account) error {
+func readLogo(v *frame.Visit, a *remittance.Account) error {
 	if v.Field("no_logo") != "" {
 		a.Logo = ""
 	}
@@ -106,13 +106,13 @@ func readLogo(v *desk.Visit, a *remittance.Account) error {
 	}
 	picture, err := shows.ReadPicture(file)
 	if err != nil {
-		return desk.InvalidAt("logo", "The picture cannot be used: %s.", err)
+		return frame.InvalidAt("logo", "The picture cannot be used: %s.", err)
 	}
 	a.Logo, err = v.Sale.KeepLogo(picture)
 	return err
 }
 
-func accountVersion(v *desk.Visit) (string, error) {
+func accountVersion(v *frame.Visit) (string, error) {
 	account, err := readAccount(v)
-	return desk.Digest(account), err
+	return frame.Digest(account), err
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -33,7 +33,7 @@ func (t *openTransfer) Numbers() string {
 	return strings.Join(numbers, ", ")
 }
 
-func showBank(v *desk.Visit) error {
+func showBank(v *frame.Visit) error {
 	const ofPage = 100
 	skip, err := v.CountField("skip")
 	if err != nil {
@@ -71,7 +71,7 @@ type bankReport struct {
 }
 
 // readBankReport returns the report that the request names; nil = there is none.
-func readBankReport(v *desk.Visit) (*bankReport, error) {
+func readBankReport(v *frame.Visit) (*bankReport, error) {
 	r, err := v.Bank.Report(v.R.Context(), v.Field("read"))
 	if err != nil || r == nil {
 		return nil, err
@@ -82,7 +82,7 @@ func readBankReport(v *desk.Visit) (*bankReport, error) {
 	}, nil
 }
 
-func showBankRows(v *desk.Visit) error {
+func showBankRows(v *frame.Visit) error {
 	const ofPage = 500
 	skip, err := v.CountField("skip")
 	if err != nil {
@@ -93,7 +93,7 @@ func showBankRows(v *desk.Visit) error {
 		return err
 	}
 	if r == nil {
-		return desk.Refuse(http.StatusNotFound, "The rows of this file are not kept any more. Read the file again.")
+		return frame.Refuse(http.StatusNotFound, "The rows of this file are not kept any more. Read the file again.")
 	}
 	r.Shown = r.Lines[min(skip, len(r.Lines)):]
 	if len(r.Shown) > ofPage {
@@ -103,13 +103,13 @@ func showBankRows(v *desk.Visit) error {
 }
 
 // readBankFile reads a file, or keeps it until its columns are named. The form may name a layout that is to be changed.
-func readBankFile(v *desk.Visit) error {
+func readBankFile(v *frame.Visit) error {
 	content, err := v.FileField("file")
 	if err != nil {
 		return err
 	}
 	if len(content) == 0 {
-		return desk.InvalidAt("file", "Choose the file that you have downloaded from your bank.")
+		return frame.InvalidAt("file", "Choose the file that you have downloaded from your bank.")
 	}
 	layouts, err := v.Bank.Layouts(v.R.Context())
 	if err != nil {
@@ -117,7 +117,7 @@ func readBankFile(v *desk.Visit) error {
 	}
 	if i := slices.IndexFunc(layouts, func(l bankimport.Layout) bool { return l.Layout == v.Field("change") }); i >= 0 {
 		if layouts[i].ColumnsIn(content, layouts) == nil {
-			return desk.InvalidAt("file", "This file does not have these columns. Nothing was read.")
+			return frame.InvalidAt("file", "This file does not have these columns. Nothing was read.")
 		}
 		return askForColumns(v, content, layouts[i])
 	}
@@ -126,7 +126,7 @@ func readBankFile(v *desk.Visit) error {
 		return askForColumns(v, content)
 	}
 	if err != nil {
-		return desk.InvalidAt("file", "%s", faultOfFile(err))
+		return frame.InvalidAt("file", "%s", faultOfFile(err))
 	}
 	if unsure := bankimport.ToConfirm(file, layouts); len(unsure) > 0 {
 		return askForColumns(v, content, unsure...)
@@ -147,7 +147,7 @@ func faultOfFile(err error) *i18n.Text {
 	return text
 }
 
-func importFile(v *desk.Visit, file *bankfile.File) error {
+func importFile(v *frame.Visit, file *bankfile.File) error {
 	r, err := v.Bank.Read(v.R.Context(), file, v.Me.Key)
 	if err != nil {
 		return err
@@ -158,19 +158,19 @@ func importFile(v *desk.Visit, file *bankfile.File) error {
 }
 
 // bookTransfer books a listed transfer, unless it has got a warning since the form was shown.
-func bookTransfer(v *desk.Visit) error {
+func bookTransfer(v *frame.Visit) error {
 	needsCare, err := v.Bank.NeedsCare(v.R.Context(), v.Field("transfer"))
 	if err != nil {
 		return err
 	}
 	if needsCare && v.Field("unwarned") != "" {
-		return desk.Refuse(http.StatusConflict, "A later file has cast doubt on this payment. Look at the list again.")
+		return frame.Refuse(http.StatusConflict, "A later file has cast doubt on this payment. Look at the list again.")
 	}
 	switch err := v.Bank.Book(v.R.Context(), v.Field("transfer"), v.Field("invoices"), v.Me.Key); {
 	case errors.Is(err, bankimport.ErrNoInvoice):
-		return desk.InvalidAt("invoices", "Type the number of an invoice in this currency, or several numbers with commas.")
+		return frame.InvalidAt("invoices", "Type the number of an invoice in this currency, or several numbers with commas.")
 	case errors.Is(err, bankimport.ErrGone):
-		return desk.Refuse(http.StatusConflict, "This payment is booked or ignored already.")
+		return frame.Refuse(http.StatusConflict, "This payment is booked or ignored already.")
 	case err != nil:
 		return err
 	}
@@ -182,7 +182,7 @@ func bookTransfer(v *desk.Visit) error {
 }
 
 // bookingOutcome says what the booking of the form's transfer has done to some purchases. One may be named twice.
-func bookingOutcome(v *desk.Visit, purchases []*sale.Purchase) string {
+func bookingOutcome(v *frame.Visit, purchases []*sale.Purchase) string {
 	var amount, open, tooMuch int64
 	for i, p := range purchases {
 		if !slices.ContainsFunc(purchases[:i], func(other *sale.Purchase) bool { return other.ID == p.ID }) {
@@ -203,7 +203,7 @@ func bookingOutcome(v *desk.Visit, purchases []*sale.Purchase) string {
 	return outcome
 }
 
-func setAside(v *desk.Visit) error {
+func setAside(v *frame.Visit) error {
 	ids := v.R.PostForm["transfer"]
 	if !v.IsSure() {
 		return v.Ask(v.T("Ignore %s?", v.Count(len(ids), "payment")), v.T("Yes, ignore"),

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -48,9 +48,9 @@ func (c *moneyCase) Reason() string { return strings.ReplaceAll(c.Detail, "_", "
 func (c *moneyCase) Number() string { return sale.ShortNumber(c.Purchase) }
 
 // readSeats names the seats that the case's order has given back, so that staff know a customer by the ticket.
-func (c *moneyCase) readSeats(v *desk.Visit) error {
+func (c *moneyCase) readSeats(v *frame.Visit) error {
 	const most = 12
-	o, err := desk.ReadOrder(v, c.Purchase)
+	o, err := frame.ReadOrder(v, c.Purchase)
 	if _, isGone := errors.AsType[*i18n.Refusal](err); isGone {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (c *moneyCase) readSeats(v *desk.Visit) error {
 	var seats []string
 	for i := range ended {
 		if t := &ended[i]; t.Why == sale.WhyCancelled {
-			seats = append(seats, desk.NameTicket(o, &t.Ticket))
+			seats = append(seats, frame.NameTicket(o, &t.Ticket))
 		}
 	}
 	if len(seats) > most {
@@ -75,11 +75,11 @@ func (c *moneyCase) readSeats(v *desk.Visit) error {
 	return err
 }
 
-func showMoney(v *desk.Visit) error {
+func showMoney(v *frame.Visit) error {
 	only := v.Field("kind")
 	skip, err := v.CountField("skip")
 	if _, known := advices[only]; err != nil || only != "" && !known {
-		return desk.Refuse(http.StatusNotFound, "There is no such page of this list.")
+		return frame.Refuse(http.StatusNotFound, "There is no such page of this list.")
 	}
 	counts, err := v.Sale.CountCases(v.R.Context())
 	if err != nil {
@@ -100,7 +100,7 @@ func showMoney(v *desk.Visit) error {
 }
 
 // lostSeats says which seats a reservation has lost, and why.
-func lostSeats(v *desk.Visit, c *sale.Case) string {
+func lostSeats(v *frame.Visit, c *sale.Case) string {
 	places, isCancelled := c.Unreserved()
 	if isCancelled {
 		return v.T("Released, since the performance is cancelled: %s", places)
@@ -108,12 +108,12 @@ func lostSeats(v *desk.Visit, c *sale.Case) string {
 	return v.T("These seats could not be kept: %s", places)
 }
 
-func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
+func fillGroup(v *frame.Visit, g *caseGroup, skip int) error {
 	cases, err := v.Sale.OpenCases(v.R.Context(), g.Kind, skip, casesOfPage)
 	if err != nil {
 		return err
 	}
-	names := desk.NewEventNames(v) // its error is ignored: the list must work while the cluster does not answer
+	names := frame.NewEventNames(v) // its error is ignored: the list must work while the cluster does not answer
 	for i := range cases {
 		buyer, err := v.Sale.Buyer(v.R.Context(), cases[i].Purchase)
 		if err != nil {
@@ -141,7 +141,7 @@ func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 			if err != nil {
 				return err
 			}
-			c.Usual = desk.UsualMeans(p)
+			c.Usual = frame.UsualMeans(p)
 			if c.EndedCards, err = v.Sale.EndedCardsOf(v.R.Context(), p); err != nil {
 				return err
 			}
@@ -166,7 +166,7 @@ func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 const maxNote = 500
 
 // decideCase marks a case as settled, or schedules another request to the provider.
-func decideCase(v *desk.Visit) error {
+func decideCase(v *frame.Visit) error {
 	amount, err := seenAmount(v, "amount")
 	if err != nil {
 		return err
@@ -177,7 +177,7 @@ func decideCase(v *desk.Visit) error {
 		note, err = applyDecision(v, c)
 	}
 	if errors.Is(err, sale.ErrCaseChanged) {
-		return desk.Refuse(http.StatusConflict,
+		return frame.Refuse(http.StatusConflict,
 			"This has changed meanwhile, or is settled already. Open the page Open items again.")
 	}
 	if err != nil {
@@ -186,12 +186,12 @@ func decideCase(v *desk.Visit) error {
 	return v.Done(moneyPath, "%s", note)
 }
 
-func applyDecision(v *desk.Visit, c *sale.Case) (note string, err error) {
+func applyDecision(v *frame.Visit, c *sale.Case) (note string, err error) {
 	about, money, do := advices[c.Kind], v.Money(c.Amount, c.Currency), v.Field("do")
 	a := &orderhistory.Action{Who: v.Me.Key, Why: v.Field("note")}
 	switch {
 	case utf8.RuneCountInString(a.Why) > maxNote:
-		return "", desk.InvalidAt("note", "“Note” may have %s characters.", maxNote)
+		return "", frame.InvalidAt("note", "“Note” may have %s characters.", maxNote)
 	case do == "remove_account":
 		a.What = "Bank account for the refund removed"
 		return v.T("The bank account is removed. The customer is asked for another by email."),
@@ -201,7 +201,7 @@ func applyDecision(v *desk.Visit, c *sale.Case) (note string, err error) {
 		note = v.T("It was tried again. If it is still listed, it has not worked.")
 		return note, v.Sale.RetryCase(v.R.Context(), c, a)
 	case a.Why == "" && (do != "pay" || c.IsOwed()):
-		return "", desk.InvalidAt("note", "“Note” is empty. Write what was done, such as the day of the transfer.")
+		return "", frame.InvalidAt("note", "“Note” is empty. Write what was done, such as the day of the transfer.")
 	case do == "pay":
 		return payCase(v, c, sale.Bank, a.Why)
 	}

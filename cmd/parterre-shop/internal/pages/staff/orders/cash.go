@@ -1,7 +1,7 @@
 package orders
 
 import (
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -11,7 +11,7 @@ type inCash struct {
 	Rounded string // the same for people, without a sign; "" = it is the exact amount
 }
 
-func readInCash(v *desk.Visit, purchase, currency string, amount int64) (c inCash, err error) {
+func readInCash(v *frame.Visit, purchase, currency string, amount int64) (c inCash, err error) {
 	c.Cash, err = v.Sale.InCash(v.R.Context(), purchase, currency, amount)
 	if c.Cash != amount {
 		c.Rounded = v.Money(max(c.Cash, -c.Cash), currency)
@@ -21,17 +21,17 @@ func readInCash(v *desk.Visit, purchase, currency string, amount int64) (c inCas
 
 // readInvoicePayment sets the amount of a payment that staff have typed, and returns the sum that changes hands. All
 // that is outstanding may be typed exactly or rounded. Any other cash has been counted, and so is never rounded.
-func readInvoicePayment(v *desk.Visit, m *sale.Payment, outstanding int64) (handed int64, err error) {
+func readInvoicePayment(v *frame.Visit, m *sale.Payment, outstanding int64) (handed int64, err error) {
 	if m.Amount, err = readPaid(v, m.Currency); err != nil || m.Means != sale.Cash {
 		return m.Amount, err
 	}
-	all, err := desk.HandedBy(v, m.Means, m.Purchase, m.Currency, outstanding)
+	all, err := frame.HandedBy(v, m.Means, m.Purchase, m.Currency, outstanding)
 	if m.Amount == outstanding || m.Amount == all || err != nil {
 		m.Amount = outstanding
 		return all, err
 	}
 	if handed, err = v.Sale.InCash(v.R.Context(), m.Purchase, m.Currency, m.Amount); err == nil && handed != m.Amount {
-		err = desk.InvalidAt("amount", "Cash is rounded to the smallest coin. Take %s, and type that amount.",
+		err = frame.InvalidAt("amount", "Cash is rounded to the smallest coin. Take %s, and type that amount.",
 			v.Money(handed, m.Currency))
 	}
 	return handed, err

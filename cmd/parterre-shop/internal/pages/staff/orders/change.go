@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -87,7 +87,7 @@ func (c *change) tickOf(name string) (isTicked, follows bool) {
 func (c *change) IsRefused() bool { return len(c.Obstacles) > 0 && !c.MayForce && c.Fields == nil }
 
 // readChange plans what the form of an order's page asks for. It changes nothing.
-func readChange(v *desk.Visit, o *ticket.Order) (*change, error) {
+func readChange(v *frame.Visit, o *ticket.Order) (*change, error) {
 	form := v.R.PostForm
 	c := &change{Heading: v.T("Change tickets"), Typed: form, NewID: rand.Text()}
 	ticked := ticket.Only(o.Tickets, readTicks(form, o))
@@ -121,7 +121,7 @@ func readChange(v *desk.Visit, o *ticket.Order) (*change, error) {
 }
 
 // offerWays lists the ways that apply to any of some tickets.
-func (c *change) offerWays(v *desk.Visit, o *ticket.Order, tickets []ticket.Ticket) (err error) {
+func (c *change) offerWays(v *frame.Visit, o *ticket.Order, tickets []ticket.Ticket) (err error) {
 	var typed []sale.Ticket
 	for i := range tickets {
 		if t := &tickets[i]; len(t.Of.TicketTypes) > 1 && !t.Of.IsCancelled() {
@@ -149,7 +149,7 @@ func (c *change) addFields(o *ticket.Order, tickets []ticket.Ticket) {
 		t := &tickets[i]
 		f := changeField{Ticket: t, Number: i + 1, Label: t.PlaceName, Value: c.Typed.Get("seat:" + t.Name)}
 		if hasDates {
-			f.Label = desk.NameTicket(o, t)
+			f.Label = frame.NameTicket(o, t)
 		}
 		if c.Way == "type" {
 			f.Types = c.types[t.Name]
@@ -166,13 +166,13 @@ func (c *change) addFields(o *ticket.Order, tickets []ticket.Ticket) {
 }
 
 // readWish returns what the form asks for the ticked tickets, without "all the same".
-func readWish(v *desk.Visit, o *ticket.Order, kind sale.WishKind, ticked []string) (w sale.Wish, err error) {
+func readWish(v *frame.Visit, o *ticket.Order, kind sale.WishKind, ticked []string) (w sale.Wish, err error) {
 	w = sale.Wish{Kind: kind, ByStaff: true}
 	w.Covers = func(events []string) bool { return v.Catalog.Events.Covers(events) }
 	switch kind {
 	case sale.ToOtherSeats:
 		w.AreRegular = v.Field("regular") != ""
-		w.Allotments = desk.ShownAllotments(v)
+		w.Allotments = frame.ShownAllotments(v)
 		w.To, err = readNewSeats(v, ticket.Only(o.Tickets, ticked))
 	case sale.ToTicketType:
 		w.To = map[string]string{}
@@ -189,7 +189,7 @@ func readWish(v *desk.Visit, o *ticket.Order, kind sale.WishKind, ticked []strin
 }
 
 // plan works the plan out, and puts it into words.
-func (c *change) plan(v *desk.Visit, o *ticket.Order, kind sale.WishKind) error {
+func (c *change) plan(v *frame.Visit, o *ticket.Order, kind sale.WishKind) error {
 	if kind == sale.ToOtherSeats { // no money moves, and the fields themselves say what changes
 		c.View, c.Button = describeOtherSeats(v), v.T("Change the seats")
 		return nil
@@ -205,14 +205,14 @@ func (c *change) plan(v *desk.Visit, o *ticket.Order, kind sale.WishKind) error 
 		return err
 	}
 	c.Heading = cmp.Or(countTickets(v, o, o.Planned(c.Plan.Tickets)), c.Heading)
-	c.Obstacles = desk.ExplainObstacles(v, o, c.Plan)
+	c.Obstacles = frame.ExplainObstacles(v, o, c.Plan)
 	isFinal := func(x sale.Obstacle) bool {
 		return !errors.Is(x.Why, sale.ErrInside) && !errors.Is(x.Why, sale.ErrScansMissing)
 	}
 	if c.Plan.Err() != nil && kind != sale.ToTransfer && !slices.ContainsFunc(c.Plan.Obstacles, isFinal) {
-		c.MayForce = v.Has(desk.Gate)
+		c.MayForce = v.Has(frame.Gate)
 		if !c.MayForce {
-			c.Obstacles = append(c.Obstacles, v.T("Somebody with the role %s can do it all the same.", v.RoleName(desk.Gate)))
+			c.Obstacles = append(c.Obstacles, v.T("Somebody with the role %s can do it all the same.", v.RoleName(frame.Gate)))
 		}
 	}
 	c.Button = buttonFor(v, c.Plan)
@@ -221,7 +221,7 @@ func (c *change) plan(v *desk.Visit, o *ticket.Order, kind sale.WishKind) error 
 }
 
 // countTickets returns a text such as "2 tickets and 1 add-on".
-func countTickets(v *desk.Visit, o *ticket.Order, all []ticket.Ticket) string {
+func countTickets(v *frame.Visit, o *ticket.Order, all []ticket.Ticket) string {
 	tickets, addOns := 0, 0
 	for i := range all {
 		if o.IsAddOn(&all[i]) {

@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 const columnsPath = bankPath + "/columns"
@@ -84,7 +84,7 @@ type columnsPage struct {
 	named       bankfile.Columns // which the lists set
 }
 
-func askForColumns(v *desk.Visit, content []byte, changed ...bankimport.Layout) error {
+func askForColumns(v *frame.Visit, content []byte, changed ...bankimport.Layout) error {
 	id, err := v.Bank.KeepDraft(content, changed...)
 	if err != nil {
 		return err
@@ -92,13 +92,13 @@ func askForColumns(v *desk.Visit, content []byte, changed ...bankimport.Layout) 
 	return v.GoTo(columnsPath + "?draft=" + id)
 }
 
-func readColumns(v *desk.Visit) (*columnsPage, error) {
+func readColumns(v *frame.Visit) (*columnsPage, error) {
 	d, err := v.Bank.Draft(v.R.Context(), v.Field("draft"))
 	if err != nil {
 		return nil, err
 	}
 	if d == nil {
-		return nil, desk.Refuse(http.StatusNotFound, "This file is not kept any more. Choose it again under Bank import.")
+		return nil, frame.Refuse(http.StatusNotFound, "This file is not kept any more. Choose it again under Bank import.")
 	}
 	saved, err := v.Bank.Layouts(v.R.Context())
 	if err != nil {
@@ -214,7 +214,7 @@ func (p *columnsPage) addSenses(of bankfile.Meaning, known map[string]bankfile.S
 }
 
 // showColumns shows the first rows of each kind, so that a debit or a pending row is seen if the file has one.
-func showColumns(v *desk.Visit, p *columnsPage) error {
+func showColumns(v *frame.Visit, p *columnsPage) error {
 	const ofKind, most = 8, 100
 	shown := map[string]int{}
 	for i := 0; p.File != nil && i < len(p.File.Statements); i++ {
@@ -239,7 +239,7 @@ func showColumns(v *desk.Visit, p *columnsPage) error {
 }
 
 // nameColumns tries the form's meanings, or saves those whose rows staff have seen and reads the file.
-func nameColumns(v *desk.Visit, p *columnsPage) error {
+func nameColumns(v *frame.Visit, p *columnsPage) error {
 	switch do := v.Field("do"); {
 	case do == "save" && p.File != nil:
 		if err := v.Bank.SaveLayouts(p.Draft); err != nil {
@@ -252,12 +252,12 @@ func nameColumns(v *desk.Visit, p *columnsPage) error {
 		}
 		return v.Done(bankPath, "The file is deleted. Nothing was read.")
 	case do != "try" || p.Unsure == nil:
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	for _, l := range p.Lists {
 		chosen := v.Field(l.Field)
 		if !slices.ContainsFunc(l.Choices, func(c choice) bool { return c.Value == chosen }) {
-			return desk.InvalidAt(l.Field, "Choose from the list.")
+			return frame.InvalidAt(l.Field, "Choose from the list.")
 		}
 		l.set(chosen)
 	}
@@ -268,16 +268,16 @@ func nameColumns(v *desk.Visit, p *columnsPage) error {
 }
 
 // columnsVersion changes with the saved layouts and with those of the draft, so that staff save what they have seen.
-func columnsVersion(v *desk.Visit) (string, error) {
+func columnsVersion(v *frame.Visit) (string, error) {
 	saved, err := v.Bank.Layouts(v.R.Context())
 	if err != nil {
 		return "", err
 	}
 	d, err := v.Bank.Draft(v.R.Context(), v.Field("draft"))
-	return desk.Digest(saved, d), err
+	return frame.Digest(saved, d), err
 }
 
-func forgetColumns(v *desk.Visit) error {
+func forgetColumns(v *frame.Visit) error {
 	if err := v.Bank.ForgetLayout(v.Field("layout")); err != nil {
 		return err
 	}

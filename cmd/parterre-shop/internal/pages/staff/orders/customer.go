@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -53,7 +53,7 @@ type regularSeats struct {
 }
 
 // readBuyer reads who bought the order that the path names.
-func readBuyer(v *desk.Visit) (*customerPage, error) {
+func readBuyer(v *frame.Visit) (*customerPage, error) {
 	o, err := readOrder(v)
 	if err != nil {
 		return nil, err
@@ -66,13 +66,13 @@ func readBuyer(v *desk.Visit) (*customerPage, error) {
 		return &customerPage{Record: c}, err
 	}
 	if who.Mail == "" && (who.Name == "" || !v.SeesCustomers()) {
-		return nil, desk.Refuse(http.StatusNotFound,
+		return nil, frame.Refuse(http.StatusNotFound,
 			"Other orders are found by the email address, and this customer has none here.")
 	}
 	return &customerPage{Record: customers.NewRecord(who), Purchase: o.ID}, nil
 }
 
-func showCustomer(v *desk.Visit, p *customerPage) error {
+func showCustomer(v *frame.Visit, p *customerPage) error {
 	if err := cmp.Or(p.readOrders(v), p.readMailbox(v)); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func showCustomer(v *desk.Visit, p *customerPage) error {
 }
 
 // readMailbox reads what belongs to the customer's email.
-func (p *customerPage) readMailbox(v *desk.Visit) (err error) {
+func (p *customerPage) readMailbox(v *frame.Visit) (err error) {
 	if p.Mail == "" {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (p *customerPage) readMailbox(v *desk.Visit) (err error) {
 	return err
 }
 
-func (p *customerPage) findPurchases(v *desk.Visit) (ids []string, err error) {
+func (p *customerPage) findPurchases(v *frame.Visit) (ids []string, err error) {
 	switch {
 	case p.Version > 0:
 		ids, err = v.Customers.Purchases(v.R.Context(), p.Record, mostOrders)
@@ -110,7 +110,7 @@ func (p *customerPage) findPurchases(v *desk.Visit) (ids []string, err error) {
 	return ids, err
 }
 
-func (p *customerPage) readOrders(v *desk.Visit) error {
+func (p *customerPage) readOrders(v *frame.Visit) error {
 	ids, err := p.findPurchases(v)
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func nextVisit(o *ticket.Order) *time.Time {
 	return nil
 }
 
-func (p *customerPage) readRegularSeats(v *desk.Visit, o *ticket.Order, isRunning bool) error {
+func (p *customerPage) readRegularSeats(v *frame.Visit, o *ticket.Order, isRunning bool) error {
 	offers, err := v.Renewals(o.Purchase)
 	if err != nil || !isRunning && len(offers) == 0 {
 		return err
@@ -170,7 +170,7 @@ func (p *customerPage) readRegularSeats(v *desk.Visit, o *ticket.Order, isRunnin
 }
 
 // sumsOf returns the amounts paid for orders, less refunds, in each currency.
-func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
+func sumsOf(v *frame.Visit, orders []foundOrder) (sums []string) {
 	paid := map[string]int64{}
 	for _, o := range orders {
 		if o.Taken() > 0 {
@@ -184,9 +184,9 @@ func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
 }
 
 // endLetters opts a buyer out of letters, at the buyer's request to staff.
-func endLetters(v *desk.Visit, p *customerPage) error {
+func endLetters(v *frame.Visit, p *customerPage) error {
 	if p.Mail == "" {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	if !v.IsSure() {
 		return v.Ask(v.T("Unsubscribe %s?", p.Mail), v.T("Yes, unsubscribe"),

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -95,7 +95,7 @@ func rowsOf(evenings []*evening) (rows []*ticketRow) {
 }
 
 // addScanTimes notes when the scanned tickets were let in.
-func addScanTimes(v *desk.Visit, o *ticket.Order, evenings []*evening) error {
+func addScanTimes(v *frame.Visit, o *ticket.Order, evenings []*evening) error {
 	var used []sale.Ticket
 	for _, row := range rowsOf(evenings) {
 		if row.IsUsed {
@@ -112,7 +112,7 @@ func addScanTimes(v *desk.Visit, o *ticket.Order, evenings []*evening) error {
 }
 
 // addNewSeats names the seats for which tickets were exchanged, as far as the user may see their events.
-func addNewSeats(v *desk.Visit, o *ticket.Order, evenings []*evening) (err error) {
+func addNewSeats(v *frame.Visit, o *ticket.Order, evenings []*evening) (err error) {
 	byExchange := map[string]map[string]sale.NewTicket{}
 	for _, row := range rowsOf(evenings) {
 		if row.Successor != "" && byExchange[row.Successor] == nil {
@@ -149,14 +149,14 @@ func readTicks(form url.Values, o *ticket.Order) []string {
 	return names
 }
 
-var errTicketsGone = desk.Invalid("This order does not have all these tickets. If you pressed twice, the first press " +
+var errTicketsGone = frame.Invalid("This order does not have all these tickets. If you pressed twice, the first press " +
 	"may have worked: see the order’s history.")
 
 // checkTicks refuses a form that names no ticket, or any that is not valid.
 func checkTicks(o *ticket.Order, names []string) error {
 	switch {
 	case len(names) == 0:
-		return desk.Invalid("Choose at least one ticket.")
+		return frame.Invalid("Choose at least one ticket.")
 	case !ticket.HasAll(o.Tickets, names):
 		return errTicketsGone
 	}

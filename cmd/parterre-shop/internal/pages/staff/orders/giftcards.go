@@ -3,7 +3,7 @@ package orders
 import (
 	"net/http"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -11,7 +11,7 @@ import (
 
 // keepOwnGiftCodes leaves an order only those codes of gift cards that the user has just made. It refuses an order that
 // has nothing else to print.
-func keepOwnGiftCodes(v *desk.Visit, o *ticket.Order) error {
+func keepOwnGiftCodes(v *frame.Visit, o *ticket.Order) error {
 	hasHidden := false
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
@@ -30,14 +30,14 @@ func keepOwnGiftCodes(v *desk.Visit, o *ticket.Order) error {
 	}
 
 	if hasHidden && !o.HasCodes() {
-		return desk.Refuse(http.StatusForbidden, "A gift card is printed only by the person who has just made its code. "+
+		return frame.Refuse(http.StatusForbidden, "A gift card is printed only by the person who has just made its code. "+
 			"Send it by email, or open the card and give it a new code.")
 	}
 	return nil
 }
 
 // printNote returns what the button Print does with an order's gift cards; "" = it has none to print.
-func printNote(v *desk.Visit, o *ticket.Order) (string, error) {
+func printNote(v *frame.Visit, o *ticket.Order) (string, error) {
 	note := ""
 	for i := range o.Tickets {
 		card := o.Tickets[i].Gift
@@ -61,7 +61,7 @@ func printNote(v *desk.Visit, o *ticket.Order) (string, error) {
 
 // sendGiftCards sends an order with gift cards. The sale replaces their codes if another mailbox had them. The first
 // address of an order could be the user's own, too, so that also needs new codes, unless the user has just made them.
-func sendGiftCards(v *desk.Visit, o *ticket.Order, former, address string, action *orderhistory.Action) error {
+func sendGiftCards(v *frame.Visit, o *ticket.Order, former, address string, action *orderhistory.Action) error {
 	var others []*codes.Code
 	if former == "" {
 		var err error

@@ -6,7 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -14,7 +14,7 @@ import (
 
 // historyOf returns what buyer, shop and staff did with an order, and what became of its tickets. The newest
 // line comes first.
-func historyOf(v *desk.Visit, o *ticket.Order, ended []ticket.Ended) ([]orderhistory.Action, error) {
+func historyOf(v *frame.Visit, o *ticket.Order, ended []ticket.Ended) ([]orderhistory.Action, error) {
 	done, err := v.Sale.History().Of(v.R.Context(), o.ID)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ var whyEnded = map[string]i18n.Label{
 
 // endOf returns the line of the history that says how a ticket has ended.
 func endOf(o *ticket.Order, t *ticket.Ended) orderhistory.Action {
-	a := orderhistory.Action{At: t.At.UnixMilli(), What: whyEnded[t.Why], Values: []any{desk.NameTicket(o, &t.Ticket)}}
+	a := orderhistory.Action{At: t.At.UnixMilli(), What: whyEnded[t.Why], Values: []any{frame.NameTicket(o, &t.Ticket)}}
 	if t.IsCancelled {
 		a.What = "%s was cancelled"
 	}
@@ -55,7 +55,7 @@ func endOf(o *ticket.Order, t *ticket.Ended) orderhistory.Action {
 }
 
 // mailTrouble returns a sentence on why mails do not reach an address; "" = the shop knows of no reason.
-func mailTrouble(v *desk.Visit, address string) (string, error) {
+func mailTrouble(v *frame.Visit, address string) (string, error) {
 	if address == "" {
 		return "", nil
 	}
@@ -70,7 +70,7 @@ func mailTrouble(v *desk.Visit, address string) (string, error) {
 	return "", err
 }
 
-func explainRefusal(v *desk.Visit, r *mailer.Refusal) string {
+func explainRefusal(v *frame.Visit, r *mailer.Refusal) string {
 	text := "The last email to this address was put off on %s (%s). The shop tries each email for five days. If the " +
 		"customer cannot wait, enter another address under “Send by email” in the order."
 	if r.IsOfAddress() {

@@ -4,16 +4,16 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/einvoice"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 // withInvoice reads the invoice that the path names for a handler, also if its event was deleted since.
-func withInvoice(handle func(*desk.Visit, *ticket.Invoice) error) func(*desk.Visit) error {
-	return func(v *desk.Visit) error {
-		number, p, err := desk.ReadInvoiceOwner(v)
+func withInvoice(handle func(*frame.Visit, *ticket.Invoice) error) func(*frame.Visit) error {
+	return func(v *frame.Visit) error {
+		number, p, err := frame.ReadInvoiceOwner(v)
 		if err != nil {
 			return err
 		}
@@ -25,7 +25,7 @@ func withInvoice(handle func(*desk.Visit, *ticket.Invoice) error) func(*desk.Vis
 	}
 }
 
-func sendInvoice(v *desk.Visit, i *ticket.Invoice) error {
+func sendInvoice(v *frame.Visit, i *ticket.Invoice) error {
 	file, err := v.Tickets.InvoicePDF(v.R.Context(), i)
 	if err != nil {
 		return err
@@ -33,21 +33,21 @@ func sendInvoice(v *desk.Visit, i *ticket.Invoice) error {
 	return sendBytes(v, i.FileName(), "application/pdf", file)
 }
 
-func sendEInvoice(v *desk.Visit, i *ticket.Invoice) error {
+func sendEInvoice(v *frame.Visit, i *ticket.Invoice) error {
 	if why := i.WhyNoXML(); why != nil {
-		return desk.Refuse(http.StatusNotFound, "%s", why)
+		return frame.Refuse(http.StatusNotFound, "%s", why)
 	}
 	return sendBytes(v, i.XMLName(), einvoice.MediaType, i.XML())
 }
 
-func sendBytes(v *desk.Visit, name, kind string, file []byte) error {
-	return desk.SendFile(v, name, kind, func(out io.Writer) error {
+func sendBytes(v *frame.Visit, name, kind string, file []byte) error {
+	return frame.SendFile(v, name, kind, func(out io.Writer) error {
 		_, err := out.Write(file)
 		return err
 	})
 }
 
-func showInvoice(v *desk.Visit, i *ticket.Invoice) error {
+func showInvoice(v *frame.Visit, i *ticket.Invoice) error {
 	return v.ShowTitled("invoice", i.Title(), i)
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -24,15 +24,15 @@ const (
 // newInvoicePage asks who gets an invoice for an order that is paid.
 type newInvoicePage struct {
 	*ticket.Order
-	desk.InvoiceForm
+	frame.InvoiceForm
 	ReplacesImported bool
 }
 
-func showNewInvoice(v *desk.Visit, o *ticket.Order) error {
+func showNewInvoice(v *frame.Visit, o *ticket.Order) error {
 	if !o.CanGetInvoice() {
 		return v.GoTo(orderPath(o.ID) + "/pay?ask=invoice")
 	}
-	f, err := desk.ReadInvoiceForm(v, o.Purchase)
+	f, err := frame.ReadInvoiceForm(v, o.Purchase)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func showNewInvoice(v *desk.Visit, o *ticket.Order) error {
 	return v.Show("new-invoice", "Invoice", &newInvoicePage{o, f, replacesImported})
 }
 
-func makeInvoice(v *desk.Visit, o *ticket.Order) error {
+func makeInvoice(v *frame.Visit, o *ticket.Order) error {
 	if o.Step == sale.Cart { // releases sent a cart's invoice here
 		http.Redirect(v.W, v.R, orderPath(o.ID)+"/pay?pay=invoice", http.StatusTemporaryRedirect)
 		return nil
@@ -51,44 +51,44 @@ func makeInvoice(v *desk.Visit, o *ticket.Order) error {
 	if !o.CanGetInvoice() { // the form may have come twice
 		return v.GoTo(orderPath(o.ID))
 	}
-	to, err := desk.PostalAddress(v, &remittance.Address{})
+	to, err := frame.PostalAddress(v, &remittance.Address{})
 	if err != nil {
 		return err
 	}
 	if err := v.Sale.AskForInvoice(v.R.Context(), o.Purchase, to); err != nil {
-		return desk.InvoiceError(err)
+		return frame.InvoiceError(err)
 	}
 	return v.Done(orderPath(o.ID), "The invoice is made.")
 }
 
-func showRecipient(v *desk.Visit, o *ticket.Order) error {
+func showRecipient(v *frame.Visit, o *ticket.Order) error {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
 	if err != nil || len(all) == 0 {
-		return cmp.Or[error](err, desk.Refuse(http.StatusNotFound, "There is no such invoice."))
+		return cmp.Or[error](err, frame.Refuse(http.StatusNotFound, "There is no such invoice."))
 	}
 	return v.Show("readdress", "Correct the invoice’s address", all.Last().To)
 }
 
-var recipientVersion = desk.VersionWith(readOrder, func(v *desk.Visit, o *ticket.Order) (string, error) {
+var recipientVersion = frame.VersionWith(readOrder, func(v *frame.Visit, o *ticket.Order) (string, error) {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
 	if len(all) == 0 {
 		return "", err
 	}
-	return desk.Digest(all.Last().To), err
+	return frame.Digest(all.Last().To), err
 })
 
-func readdress(v *desk.Visit, o *ticket.Order) error {
+func readdress(v *frame.Visit, o *ticket.Order) error {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
 	if err != nil || len(all) == 0 {
-		return cmp.Or(err, desk.InvoiceError(sale.ErrNoInvoice))
+		return cmp.Or(err, frame.InvoiceError(sale.ErrNoInvoice))
 	}
-	to, err := desk.PostalAddress(v, &all.Last().To)
+	to, err := frame.PostalAddress(v, &all.Last().To)
 	if err != nil {
 		return err
 	}
 	action := &orderhistory.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
 	if err := v.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
-		return desk.InvoiceError(err)
+		return frame.InvoiceError(err)
 	}
 	return v.Done(orderPath(o.ID), "The newest invoice has this address.")
 }
@@ -103,7 +103,7 @@ type invoicesPage struct {
 	LacksExemption bool
 }
 
-func showInvoices(v *desk.Visit) (err error) {
+func showInvoices(v *frame.Visit) (err error) {
 	const ofPage = 50
 	below, err := v.CountField("below")
 	if err != nil {
@@ -131,14 +131,14 @@ func showInvoices(v *desk.Visit) (err error) {
 }
 
 // waitLonger gives more time for an invoice, unless its day has changed since staff saw it.
-func waitLonger(v *desk.Visit, o *ticket.Order) (done string, err error) {
+func waitLonger(v *frame.Visit, o *ticket.Order) (done string, err error) {
 	due := o.PayUntil
 	if seen := v.Field("due"); seen == "" || seen == strconv.FormatInt(due, 10) || due == 0 {
 		due, err = v.Sale.WaitLonger(v.R.Context(), o.Purchase,
 			&orderhistory.Action{Who: v.Me.Key, What: "More time for paying"})
 	}
 	if errors.Is(err, sale.ErrNoMoreTime) {
-		return "", desk.Invalid(
+		return "", frame.Invalid(
 			"The performance is too near for more time. Send the tickets now, or book a payment by hand.")
 	}
 	return v.T("The invoice is now due on %s.", v.OnDay(due)), err

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -32,7 +32,7 @@ type listedOrder struct {
 // listPatience is how long the list waits for the tickets of all its orders. The search above it must stay usable.
 const listPatience = 5 * time.Second
 
-func readList(v *desk.Visit) (*orderList, error) {
+func readList(v *frame.Visit) (*orderList, error) {
 	filter, err := readFilter(v)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func readList(v *desk.Visit) (*orderList, error) {
 }
 
 // standingOf says whether an order is paid. It returns "" for an order that has neither tickets nor a debt.
-func standingOf(v *desk.Visit, p *sale.Purchase, hasTickets bool) string {
+func standingOf(v *frame.Visit, p *sale.Purchase, hasTickets bool) string {
 	switch {
 	case p.Outstanding > 0:
 		return v.T("Unpaid: %s", v.Money(p.Outstanding, p.Currency))
@@ -85,13 +85,13 @@ func standingOf(v *desk.Visit, p *sale.Purchase, hasTickets bool) string {
 	return v.T("Paid")
 }
 
-func readFilter(v *desk.Visit) (f ordersearch.Filter, _ error) {
+func readFilter(v *frame.Visit) (f ordersearch.Filter, _ error) {
 	f = ordersearch.Filter{Events: v.Catalog.Events, Event: v.Field("date"), State: ordersearch.State(v.Field("state"))}
 	if f.State != ordersearch.AnyState && f.State != ordersearch.Reserved && f.State != ordersearch.Unpaid {
-		return f, desk.ErrIncomplete
+		return f, frame.ErrIncomplete
 	}
 	if f.Event != "" && !v.IsFor(f.Event) {
-		return f, desk.ErrOtherEvents
+		return f, frame.ErrOtherEvents
 	}
 	if v.Field("day") != "" {
 		day, err := v.DayField("day", "“Day of sale”")
@@ -107,7 +107,7 @@ func readFilter(v *desk.Visit) (f ordersearch.Filter, _ error) {
 }
 
 // withChosen adds the event of the list's filter to the events that its form offers, since that event may be past.
-func withChosen(v *desk.Visit, events []*catalog.Event, key string) ([]*catalog.Event, error) {
+func withChosen(v *frame.Visit, events []*catalog.Event, key string) ([]*catalog.Event, error) {
 	if key == "" || slices.ContainsFunc(events, func(e *catalog.Event) bool { return e.Key() == key }) {
 		return events, nil
 	}

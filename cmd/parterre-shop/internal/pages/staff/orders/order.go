@@ -7,7 +7,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -17,12 +17,12 @@ import (
 func orderPath(id string) string { return "/staff/orders/" + id }
 
 // readOrder reads the order that the path names.
-func readOrder(v *desk.Visit) (*ticket.Order, error) {
-	return desk.ReadOrder(v, v.R.PathValue("purchase"))
+func readOrder(v *frame.Visit) (*ticket.Order, error) {
+	return frame.ReadOrder(v, v.R.PathValue("purchase"))
 }
 
 // progressOf returns an order's state in words.
-func progressOf(v *desk.Visit, o *ticket.Order) string {
+func progressOf(v *frame.Visit, o *ticket.Order) string {
 	switch {
 	case len(o.WithPast()) > 0:
 		return v.Count(len(o.WithPast()), "ticket")
@@ -68,7 +68,7 @@ func (p *orderPage) PlacesOf(l *sale.Line) (names []string) {
 }
 
 // showOrder shows an order, with the plan for what its form has ticked.
-func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
+func showOrder(v *frame.Visit, o *ticket.Order) (err error) {
 	p := &orderPage{Order: o, Progress: progressOf(v, o)}
 	if p.Buyer, err = v.Sale.BuyerOf(o.Purchase); err != nil {
 		return err
@@ -105,11 +105,11 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 }
 
 // readPerson reads the person that a form names. The mail address is optional.
-func readPerson(v *desk.Visit, name, mail string) (who sale.Person, err error) {
+func readPerson(v *frame.Visit, name, mail string) (who sale.Person, err error) {
 	who = sale.Person{Name: v.Field(name), Mail: v.Field(mail)}
 	switch {
 	case who.Name == "":
-		err = desk.InvalidAt(name, "The customer’s name is missing.")
+		err = frame.InvalidAt(name, "The customer’s name is missing.")
 	case who.Mail != "":
 		who.Mail, err = v.MailField(mail)
 	}
@@ -117,7 +117,7 @@ func readPerson(v *desk.Visit, name, mail string) (who sale.Person, err error) {
 }
 
 // helpBuyer carries out the button that was pressed on an order's page.
-func helpBuyer(v *desk.Visit, o *ticket.Order) error {
+func helpBuyer(v *frame.Visit, o *ticket.Order) error {
 	do := v.Field("do")
 	if do == "send" {
 		return sendAgain(v, o)
@@ -131,19 +131,19 @@ func helpBuyer(v *desk.Visit, o *ticket.Order) error {
 	case wayCalled(do) != nil:
 		return accept(v, o, wayCalled(do))
 	}
-	return desk.ErrIncomplete
+	return frame.ErrIncomplete
 }
 
 // checkOut checks tickets out. The order's page of releases up to 0.4.0 had a button for that.
-func checkOut(v *desk.Visit, o *ticket.Order) error {
-	if err := v.NeedRole(desk.Gate); err != nil {
+func checkOut(v *frame.Visit, o *ticket.Order) error {
+	if err := v.NeedRole(frame.Gate); err != nil {
 		return err
 	}
 	tickets := v.R.PostForm["ticket"]
 	if err := checkTicks(o, tickets); err != nil {
 		return err
 	}
-	action, err := desk.ReadAction(v, "Checked out: %s", desk.NameTickets(o, ticket.Only(o.Tickets, tickets)))
+	action, err := frame.ReadAction(v, "Checked out: %s", frame.NameTickets(o, ticket.Only(o.Tickets, tickets)))
 	if err != nil {
 		return err
 	}
@@ -161,10 +161,10 @@ func checkOut(v *desk.Visit, o *ticket.Order) error {
 	return v.Done(orderPath(o.ID), "They are checked out, and can come in again.")
 }
 
-var errNotSold = desk.Refuse(http.StatusNotFound, "This order was not completed, so it has no tickets.")
+var errNotSold = frame.Refuse(http.StatusNotFound, "This order was not completed, so it has no tickets.")
 
 // showSend asks where the tickets are to be sent.
-func showSend(v *desk.Visit, o *ticket.Order) error {
+func showSend(v *frame.Visit, o *ticket.Order) error {
 	if o.SoldAt == 0 {
 		return errNotSold
 	}
@@ -172,11 +172,11 @@ func showSend(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	v.FormVersion = desk.Digest(who.Mail)
+	v.FormVersion = frame.Digest(who.Mail)
 	return v.Show("send", "Send by email", &foundOrder{Order: o, Buyer: who})
 }
 
-func sendAgain(v *desk.Visit, o *ticket.Order) error {
+func sendAgain(v *frame.Visit, o *ticket.Order) error {
 	if o.SoldAt == 0 {
 		return errNotSold
 	}
@@ -192,12 +192,12 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 	if address != who.Mail {
 		what = "Tickets sent to another address"
 	}
-	action, err := desk.ReadAction(v, what)
+	action, err := frame.ReadAction(v, what)
 	if err != nil {
 		return err
 	}
-	seen := v.Field(desk.VersionField)
-	if seen != "" && seen != desk.Digest(who.Mail) && address != who.Mail && !v.IsSure() {
+	seen := v.Field(frame.VersionField)
+	if seen != "" && seen != frame.Digest(who.Mail) && address != who.Mail && !v.IsSure() {
 		return v.Ask(v.T("Send the tickets to %s?", address), v.T("Yes, send them"),
 			v.T("The order’s email was changed to %s meanwhile. The link and the codes that went there will end.", who.Mail))
 	}
@@ -207,7 +207,7 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 	return send(v, o, address, action, sale.Author{Key: v.Me.Key})
 }
 
-func send(v *desk.Visit, o *ticket.Order, address string, action *orderhistory.Action, by sale.Author) error {
+func send(v *frame.Visit, o *ticket.Order, address string, action *orderhistory.Action, by sale.Author) error {
 	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action, by); err != nil {
 		return err
 	}
@@ -215,17 +215,17 @@ func send(v *desk.Visit, o *ticket.Order, address string, action *orderhistory.A
 }
 
 // warnOfOrder warns of the characters that paper lacks in what an order's tickets say, and in its buyer's name.
-func warnOfOrder(v *desk.Visit, o *ticket.Order, buyer string) {
+func warnOfOrder(v *frame.Visit, o *ticket.Order, buyer string) {
 	texts := []string{buyer}
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		texts = append(texts, t.Of.Title(), t.PlaceName, o.Details(t))
 	}
-	desk.WarnOfCharacters(v, texts...)
+	frame.WarnOfCharacters(v, texts...)
 }
 
 // printOrder sends an order's tickets in its buyer's language, also while answers to questions are missing.
-func printOrder(v *desk.Visit, o *ticket.Order) error {
+func printOrder(v *frame.Visit, o *ticket.Order) error {
 	if o.SoldAt == 0 {
 		return errNotSold
 	}
@@ -239,11 +239,11 @@ func printOrder(v *desk.Visit, o *ticket.Order) error {
 	}
 	pdf, err := v.Tickets.TillPDF(v.R.Context(), o)
 	v.AllowOwnFrames() // the till prints from a frame
-	return desk.SendPDF(v, pdf, err)
+	return frame.SendPDF(v, pdf, err)
 }
 
 // readAnswers reads the order that the path names, with answers that can all be changed.
-func readAnswers(v *desk.Visit) (*ticket.Order, error) {
+func readAnswers(v *frame.Visit) (*ticket.Order, error) {
 	o, err := readOrder(v)
 	if err == nil {
 		o.ForStaff()
@@ -251,28 +251,28 @@ func readAnswers(v *desk.Visit) (*ticket.Order, error) {
 	return o, err
 }
 
-func showAnswers(v *desk.Visit, o *ticket.Order) error {
+func showAnswers(v *frame.Visit, o *ticket.Order) error {
 	return v.Show("answers", "Names and answers", o)
 }
 
-var answersVersion = desk.VersionWith(readAnswers, func(_ *desk.Visit, o *ticket.Order) (string, error) {
+var answersVersion = frame.VersionWith(readAnswers, func(_ *frame.Visit, o *ticket.Order) (string, error) {
 	answers := map[string]string{}
 	for _, f := range o.Forms {
 		for _, field := range f.Fields {
 			answers[field.Name] = field.Answer
 		}
 	}
-	return desk.Digest(answers), nil
+	return frame.Digest(answers), nil
 })
 
-func saveAnswers(v *desk.Visit, o *ticket.Order) error {
+func saveAnswers(v *frame.Visit, o *ticket.Order) error {
 	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm,
 		&orderhistory.Action{Who: v.Me.Key, What: "Answers changed"})
 	if err != nil {
 		return err
 	}
 	if problem != nil {
-		return desk.InvalidAt(problem.Field, "%s", problem.Text)
+		return frame.InvalidAt(problem.Field, "%s", problem.Text)
 	}
 	if len(o.Understood) > 0 {
 		return showAnswers(v, o)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -34,7 +34,7 @@ type orderMoney struct {
 func (*orderMoney) NumberOf(id string) string { return sale.ShortNumber(id) }
 
 // readMoney reads an order's money, for its page.
-func readMoney(v *desk.Visit, o *ticket.Order) (m *orderMoney, err error) {
+func readMoney(v *frame.Visit, o *ticket.Order) (m *orderMoney, err error) {
 	m = &orderMoney{Order: o, NewID: rand.Text()}
 	if m.Rows, err = paymentRows(v, o.Payments); err != nil {
 		return nil, err
@@ -80,10 +80,10 @@ func (m *orderMoney) WaitsForDebit() bool {
 }
 
 // UsualMeans returns the way in which money most likely moves for the order: as it did last.
-func (m *orderMoney) UsualMeans() string { return desk.UsualMeans(m.Purchase) }
+func (m *orderMoney) UsualMeans() string { return frame.UsualMeans(m.Purchase) }
 
 // moveMoney does what a form of an order's page asks about money.
-func moveMoney(v *desk.Visit, o *ticket.Order) error {
+func moveMoney(v *frame.Visit, o *ticket.Order) error {
 	var err error
 	done, a := "", &orderhistory.Action{Who: v.Me.Key}
 	switch v.Field("do") {
@@ -101,10 +101,10 @@ func moveMoney(v *desk.Visit, o *ticket.Order) error {
 		a.What, done = "Tickets sent before the invoice was paid", v.T("The tickets are on their way.")
 		err = v.Sale.ShowCodes(v.R.Context(), o.Purchase, a)
 	default:
-		err = desk.ErrIncomplete
+		err = frame.ErrIncomplete
 	}
 	if errors.Is(err, sale.ErrCaseChanged) || errors.Is(err, sale.ErrNotOwed) {
-		return desk.ErrSumChanged
+		return frame.ErrSumChanged
 	}
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func moveMoney(v *desk.Visit, o *ticket.Order) error {
 	return v.Done(orderPath(o.ID), "%s", done)
 }
 
-func payCaseOf(v *desk.Visit, o *ticket.Order) (done string, err error) {
+func payCaseOf(v *frame.Visit, o *ticket.Order) (done string, err error) {
 	amount, err := seenAmount(v, "amount")
 	if err != nil {
 		return "", err
@@ -122,13 +122,13 @@ func payCaseOf(v *desk.Visit, o *ticket.Order) (done string, err error) {
 		return "", err
 	}
 	if c.Purchase != o.ID || c.IsOwed() { // those need a note, on the page Money
-		return "", desk.ErrIncomplete
+		return "", frame.ErrIncomplete
 	}
-	return payCase(v, c, desk.UsualMeans(o.Purchase), "")
+	return payCase(v, c, frame.UsualMeans(o.Purchase), "")
 }
 
 // payCase books the money of a case, by the means that the form names.
-func payCase(v *desk.Visit, c *sale.Case, usual, note string) (done string, err error) {
+func payCase(v *frame.Visit, c *sale.Case, usual, note string) (done string, err error) {
 	means, till, err := readMeans(v, usual)
 	if err != nil {
 		return "", err
@@ -137,7 +137,7 @@ func payCase(v *desk.Visit, c *sale.Case, usual, note string) (done string, err 
 	if c.Kind == sale.CaseMissing {
 		what = "Paid: %s"
 	}
-	handed, err := desk.HandedBy(v, means, c.Purchase, c.Currency, c.Due())
+	handed, err := frame.HandedBy(v, means, c.Purchase, c.Currency, c.Due())
 	if err != nil {
 		return "", err
 	}
@@ -145,7 +145,7 @@ func payCase(v *desk.Visit, c *sale.Case, usual, note string) (done string, err 
 	return v.Translate(a.Text()), v.Sale.PayCase(v.R.Context(), c, means, till, a)
 }
 
-func payInvoice(v *desk.Visit, o *ticket.Order) (done string, err error) {
+func payInvoice(v *frame.Visit, o *ticket.Order) (done string, err error) {
 	m := sale.Payment{ID: o.ID + "/" + v.Field("id"), Purchase: o.ID, Currency: o.Currency}
 	outstanding, err := seenAmount(v, "outstanding")
 	if err != nil {

@@ -5,19 +5,19 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 // describePlan puts a plan into words for staff.
-func describePlan(v *desk.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanView, error) {
+func describePlan(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanView, error) {
 	view := o.Describe(pl)
 	payer, err := v.Sale.Find(v.R.Context(), cmp.Or(pl.Payer, o.ID))
 	if err != nil {
 		return nil, err
 	}
-	name, err := desk.NamePayer(v, o, payer.ID)
+	name, err := frame.NamePayer(v, o, payer.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -25,7 +25,7 @@ func describePlan(v *desk.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanVi
 	case sale.ToExchange:
 		view.AddSum(v.T("Pays for the new ones"), "", pl.Worth, pl.Currency)
 		var payees string
-		payees, err = desk.NamePayees(v, o, pl.Payees(), sale.Ways.Total)
+		payees, err = frame.NamePayees(v, o, pl.Payees(), sale.Ways.Total)
 		if payees != "" {
 			view.Say(v.T("A surplus goes back to the person who paid: %s.", payees))
 		}
@@ -42,12 +42,12 @@ func describePlan(v *desk.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanVi
 }
 
 // describeMoney adds who gets what back, and in which way.
-func describeMoney(v *desk.Visit, o *ticket.Order, view *ticket.PlanView, pl *sale.Plan, payer *sale.Purchase) error {
+func describeMoney(v *frame.Visit, o *ticket.Order, view *ticket.PlanView, pl *sale.Plan, payer *sale.Purchase) error {
 	for _, payee := range pl.Payees() {
 		if payee.Total() == 0 {
 			continue
 		}
-		name, err := desk.NamePayer(v, o, payee.Purchase)
+		name, err := frame.NamePayer(v, o, payee.Purchase)
 		if err != nil {
 			return err
 		}
@@ -59,13 +59,13 @@ func describeMoney(v *desk.Visit, o *ticket.Order, view *ticket.PlanView, pl *sa
 	if view.Sums == nil && pl.Err() == nil {
 		view.Say(v.T("No money goes back."))
 	}
-	view.Say(desk.TellTooOld(v, pl.Back, pl.Currency))
-	view.Say(desk.TellBlocked(v, pl.Back, pl.Currency))
-	view.Say(desk.TellSum(v, "Taken back by the bank: %s", payer.ChargedBack, pl.Currency))
+	view.Say(frame.TellTooOld(v, pl.Back, pl.Currency))
+	view.Say(frame.TellBlocked(v, pl.Back, pl.Currency))
+	view.Say(frame.TellSum(v, "Taken back by the bank: %s", payer.ChargedBack, pl.Currency))
 	if pl.IsHeld {
 		view.Say(v.T("The money does not go back by itself. It will wait on the page Open items."))
 	}
-	if pl.Back.AtTill == 0 || desk.UsualMeans(payer) != sale.Cash {
+	if pl.Back.AtTill == 0 || frame.UsualMeans(payer) != sale.Cash {
 		return nil
 	}
 	cash, err := readInCash(v, payer.ID, pl.Currency, -pl.ToGiveBack)
@@ -76,7 +76,7 @@ func describeMoney(v *desk.Visit, o *ticket.Order, view *ticket.PlanView, pl *sa
 }
 
 // describeRenewal adds the seats that the order's subscriptions can still renew afterwards.
-func describeRenewal(v *desk.Visit, o *ticket.Order, view *ticket.PlanView, pl *sale.Plan) error {
+func describeRenewal(v *frame.Visit, o *ticket.Order, view *ticket.PlanView, pl *sale.Plan) error {
 	for _, l := range o.Lines {
 		if !l.IsSeason() {
 			continue
@@ -97,7 +97,7 @@ func describeRenewal(v *desk.Visit, o *ticket.Order, view *ticket.PlanView, pl *
 }
 
 // describeOtherSeats returns the plan that all changes of seats have.
-func describeOtherSeats(v *desk.Visit) *ticket.PlanView {
+func describeOtherSeats(v *frame.Visit) *ticket.PlanView {
 	return &ticket.PlanView{
 		Words:   v.Words,
 		Heading: v.Words.T("plan_ends"),
@@ -107,7 +107,7 @@ func describeOtherSeats(v *desk.Visit) *ticket.PlanView {
 }
 
 // buttonFor returns the text of the button that accepts a plan.
-func buttonFor(v *desk.Visit, pl *sale.Plan) string {
+func buttonFor(v *frame.Visit, pl *sale.Plan) string {
 	switch kind, back := pl.Wish.Kind, pl.Back.Total(); {
 	case kind == sale.ToExchange:
 		return v.T("Choose the new tickets at the till")
@@ -126,7 +126,7 @@ func buttonFor(v *desk.Visit, pl *sale.Plan) string {
 }
 
 // tellResult returns what a refund or a change of types has really done. It counts tickets, since a cookie carries it.
-func tellResult(v *desk.Visit, o *ticket.Order, r *sale.Result) (string, error) {
+func tellResult(v *frame.Visit, o *ticket.Order, r *sale.Result) (string, error) {
 	var said []string
 	tell := func(text string, tickets []sale.Ticket) {
 		if len(tickets) > 0 {
@@ -145,7 +145,7 @@ func tellResult(v *desk.Visit, o *ticket.Order, r *sale.Result) (string, error) 
 	money, err := tellMoved(v, r)
 	said = append(said, cmp.Or(money, v.T("No money goes back.")))
 	if r.Payer.ID == o.ID && r.Back.AtTill+r.Back.ByBank > r.Payer.ToGiveBack() {
-		said = append(said, desk.TellSum(v, "Of that, %s are booked on the earlier order.",
+		said = append(said, frame.TellSum(v, "Of that, %s are booked on the earlier order.",
 			r.Payer.ToEarlier()-o.ToEarlier()+r.Plan.EarlierWorth, o.Currency))
 	}
 	if money != "" && r.Payer.ID != o.ID {
@@ -161,7 +161,7 @@ func tellResult(v *desk.Visit, o *ticket.Order, r *sale.Result) (string, error) 
 }
 
 // tellUnfinished returns what a change has not done, or not yet; "" = it is complete.
-func tellUnfinished(v *desk.Visit, o *ticket.Order, r *sale.Result) string {
+func tellUnfinished(v *frame.Visit, o *ticket.Order, r *sale.Result) string {
 	var said []string
 	if len(r.Stayed) > 0 {
 		stayed := i18n.NewText(notDone[r.Plan.Wish.Kind], countTickets(v, o, o.Planned(r.Stayed)))
@@ -174,12 +174,12 @@ func tellUnfinished(v *desk.Visit, o *ticket.Order, r *sale.Result) string {
 }
 
 // tellMoved returns where the money of a change has gone, and what staff have to do about it.
-func tellMoved(v *desk.Visit, r *sale.Result) (_ string, err error) {
+func tellMoved(v *frame.Visit, r *sale.Result) (_ string, err error) {
 	currency, atTill := r.Plan.Currency, r.Back.AtTill
 	if atTill > 0 && r.Payer.ToGiveBack() >= atTill {
-		atTill, err = desk.HandedBy(v, desk.UsualMeans(r.Payer), r.Payer.ID, currency, -r.Payer.ToGiveBack())
+		atTill, err = frame.HandedBy(v, frame.UsualMeans(r.Payer), r.Payer.ID, currency, -r.Payer.ToGiveBack())
 	}
-	say := func(text string, amount int64) string { return desk.TellSum(v, text, amount, currency) }
+	say := func(text string, amount int64) string { return frame.TellSum(v, text, amount, currency) }
 	return ticket.Join(" ",
 		say("%s are refunded to the customer’s payment method.", r.Back.ByProvider),
 		say("%s are back on the gift card.", r.Back.ToGiftCards),
@@ -188,7 +188,7 @@ func tellMoved(v *desk.Visit, r *sale.Result) (_ string, err error) {
 		say("%s have not gone back. The page Open items says what to do.", r.Waiting),
 		say("%s were not paid, and are no longer owed.", r.Plan.OwesLess),
 		say("The customer has to pay %s more.", r.Plan.ToPay),
-		desk.TellTooOld(v, r.Back, currency),
-		desk.TellBlocked(v, r.Back, currency),
+		frame.TellTooOld(v, r.Back, currency),
+		frame.TellBlocked(v, r.Back, currency),
 	), err
 }

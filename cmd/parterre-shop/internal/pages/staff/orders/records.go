@@ -9,7 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -19,7 +19,7 @@ const (
 )
 
 var (
-	errNoRecord = desk.Refuse(http.StatusNotFound, "There is no such customer. The record may have been deleted.")
+	errNoRecord = frame.Refuse(http.StatusNotFound, "There is no such customer. The record may have been deleted.")
 	recordID    = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 )
 
@@ -29,9 +29,9 @@ type customersPage struct {
 	customers.Found
 }
 
-func showCustomers(v *desk.Visit) error { return v.Show("customers", "Customers", &customersPage{}) }
+func showCustomers(v *frame.Visit) error { return v.Show("customers", "Customers", &customersPage{}) }
 
-func findCustomers(v *desk.Visit) (err error) {
+func findCustomers(v *frame.Visit) (err error) {
 	p := &customersPage{Text: v.Field("text")}
 	if p.Found, err = v.Customers.Search(v.R.Context(), p.Text); err != nil {
 		return err
@@ -40,12 +40,12 @@ func findCustomers(v *desk.Visit) (err error) {
 }
 
 // showNewRecord shows an empty record. Its form names the ID, so a form that comes twice makes one record.
-func showNewRecord(v *desk.Visit) error {
+func showNewRecord(v *frame.Visit) error {
 	return showCustomer(v, &customerPage{Record: customers.NewRecord(sale.Person{})})
 }
 
 // readRecord reads the record that the path names.
-func readRecord(v *desk.Visit) (*customerPage, error) {
+func readRecord(v *frame.Visit) (*customerPage, error) {
 	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
 	if err != nil || c == nil {
 		return nil, cmp.Or(err, errNoRecord)
@@ -54,14 +54,14 @@ func readRecord(v *desk.Visit) (*customerPage, error) {
 }
 
 // saveRecord changes a record, or makes one if the form has the version 0.
-func saveRecord(v *desk.Visit) error {
+func saveRecord(v *frame.Visit) error {
 	c := &customers.Record{ID: v.R.PathValue("customer"), Details: customers.Details{
 		Name: v.Field("name"), Mail: v.Field("mail"), Phone: v.Field("phone"), Address: v.Field("address"),
 		Note: v.Field("note"), Number: v.Field("number"),
 	}}
 	seen, err := v.SeenVersion()
 	if err != nil || !recordID.MatchString(c.ID) {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	c.Version = int64(seen)
 	if seen == 0 { // a refused form comes back with the same ID
@@ -71,7 +71,7 @@ func saveRecord(v *desk.Visit) error {
 	}
 	err = v.Customers.Save(v.R.Context(), c)
 	if errors.Is(err, customers.ErrChanged) {
-		return desk.ErrChanged
+		return frame.ErrChanged
 	}
 	if err == nil && v.Field("order") != "" {
 		err = v.Sale.NameRecord(v.Field("order"), c.ID)
@@ -82,7 +82,7 @@ func saveRecord(v *desk.Visit) error {
 	return v.Done(customersPath+"/"+c.ID, "Saved.")
 }
 
-func recordVersion(v *desk.Visit) (string, error) {
+func recordVersion(v *frame.Visit) (string, error) {
 	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
 	if c == nil {
 		return "0", err
@@ -90,7 +90,7 @@ func recordVersion(v *desk.Visit) (string, error) {
 	return strconv.FormatInt(c.Version, 10), err
 }
 
-func deleteRecord(v *desk.Visit, p *customerPage) error {
+func deleteRecord(v *frame.Visit, p *customerPage) error {
 	if !v.IsSure() {
 		who, err := v.Customers.NameForErasing(v.R.Context(), p.Record)
 		if err != nil {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -16,7 +16,7 @@ const maxTransfers = 10_000
 func (g *caseGroup) HasTransfers() bool { return g.Kind == sale.CaseTooOld }
 
 // warnAbout returns what staff must check before they make a transfer, or "".
-func warnAbout(v *desk.Visit, t *sale.RefundTransfer) string {
+func warnAbout(v *frame.Visit, t *sale.RefundTransfer) string {
 	var warnings []string
 	if t.Listed > 0 {
 		warnings = append(warnings, v.T("Up to %s may have been transferred from an earlier list. Check your bank account.",
@@ -36,7 +36,7 @@ func warnAbout(v *desk.Visit, t *sale.RefundTransfer) string {
 }
 
 // warnAboutOrder works like warnAbout, for the transfer that a purchase may await.
-func warnAboutOrder(v *desk.Visit, id string) (string, error) {
+func warnAboutOrder(v *frame.Visit, id string) (string, error) {
 	cases, err := v.Sale.CasesOf(v.R.Context(), id)
 	i := slices.IndexFunc(cases, func(c sale.Case) bool { return c.NeedsAccount() })
 	if err != nil || i < 0 {
@@ -52,7 +52,7 @@ func warnAboutOrder(v *desk.Visit, id string) (string, error) {
 // sendTransfers sends the refunds that staff transfer, as a file for spreadsheets. The IBAN of a row with a warning
 // is in a column of its own, so that an import at a bank does not pay it. A mere restart has a third column, which staff
 // can copy whole without passing over the other warnings.
-func sendTransfers(v *desk.Visit) error {
+func sendTransfers(v *frame.Visit) error {
 	transfers, err := v.Sale.ListRefundTransfers(v.R.Context(), maxTransfers)
 	if err != nil {
 		return err
@@ -82,5 +82,5 @@ func sendTransfers(v *desk.Visit) error {
 		}
 		table.Rows = append(table.Rows, reports.Row{Currency: t.Currency, Cells: cells})
 	}
-	return desk.SendCSV(v, "transfers", table)
+	return frame.SendCSV(v, "transfers", table)
 }

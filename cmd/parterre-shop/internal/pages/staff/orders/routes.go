@@ -6,7 +6,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
@@ -16,67 +16,67 @@ var files embed.FS
 const orderRoute = "/staff/orders/{purchase}"
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files,
-	desk.Get(desk.BoxOffice, desk.Filtered, "/staff/orders", showSearch),
-	desk.Submit(desk.BoxOffice, desk.Filtered, "/staff/orders", desk.ScanForm, search), // a form keeps names out of logs
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute, withOrder(showOrder)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute, desk.TicketsForm, withOrder(helpBuyer)),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/send", withOrder(showSend)),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/tickets.pdf", withOrder(printOrder)),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/answers", desk.With(readAnswers, showAnswers)).Of(answersVersion),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/answers", answersForm,
-		desk.With(readAnswers, saveAnswers)).Of(answersVersion),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/invoice", withOrder(showNewInvoice)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/invoice", notedForm, withOrder(makeInvoice)),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/recipient", withOrder(showRecipient)).Of(recipientVersion),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/recipient", form.Small,
+var Routes = frame.Area(files,
+	frame.Get(frame.BoxOffice, frame.Filtered, "/staff/orders", showSearch),
+	frame.Submit(frame.BoxOffice, frame.Filtered, "/staff/orders", frame.ScanForm, search), // a form keeps names out of logs
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute, withOrder(showOrder)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute, frame.TicketsForm, withOrder(helpBuyer)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/send", withOrder(showSend)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/tickets.pdf", withOrder(printOrder)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/answers", frame.With(readAnswers, showAnswers)).Of(answersVersion),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/answers", answersForm,
+		frame.With(readAnswers, saveAnswers)).Of(answersVersion),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/invoice", withOrder(showNewInvoice)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/invoice", notedForm, withOrder(makeInvoice)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/recipient", withOrder(showRecipient)).Of(recipientVersion),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/recipient", form.Small,
 		withOrder(readdress)).Of(recipientVersion),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/seats/{event}", withOrder(showSeats)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/seats/{event}", desk.TicketsForm, withOrder(changeSeats)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/money", notedForm, withOrder(moveMoney)),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", desk.With(readBuyer, showCustomer)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", form.Small, desk.With(readBuyer, endLetters)),
-	desk.Get(desk.BoxOffice, desk.OfShop, customersPath, showCustomers),
-	desk.Submit(desk.BoxOffice, desk.OfShop, customersPath, form.Small, findCustomers),
-	desk.Get(desk.BoxOffice, desk.OfShop, customersPath+"/new", showNewRecord),
-	desk.Get(desk.BoxOffice, desk.OfShop, recordRoute, desk.With(readRecord, showCustomer)).Of(recordVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute, recordForm, saveRecord).Of(recordVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute+"/delete", form.Small, desk.With(readRecord, deleteRecord)),
-	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute+"/unsubscribe", form.Small, desk.With(readRecord, endLetters)),
-	desk.Get(desk.BoxOffice, desk.OfShop, tillPath, showTill),
-	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/name", form.Small, nameTill),
-	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/cash", notedForm, moveCash),
-	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/swap", form.Small, swapMeans),
-	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/close", notedForm, closeTill),
-	desk.Get(desk.BoxOffice, desk.OfShop, tillPath+"/closings/{closing}", showClosing),
-	desk.Get(desk.BoxOffice, desk.OfShop, moneyPath, showMoney),
-	desk.Submit(desk.BoxOffice, desk.OfShop, moneyPath+"/transfers.csv", form.Small, sendTransfers),
-	desk.Submit(desk.BoxOffice, desk.OfShop, moneyPath, notedForm, decideCase),
-	desk.Get(desk.BoxOffice, desk.OfShop, invoicesPath, showInvoices),
-	desk.Get(desk.BoxOffice, desk.OfInvoice, invoicesPath+"/{number}", withInvoice(sendInvoice)),
-	desk.Get(desk.BoxOffice, desk.OfInvoice, invoicesPath+"/{number}/xml", withInvoice(sendEInvoice)),
-	desk.Get(desk.BoxOffice, desk.OfInvoice, invoicesPath+"/{number}/page", withInvoice(showInvoice)),
-	desk.Get(desk.BoxOffice, desk.OfShop, bankPath, showBank),
-	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath, bankForm, readBankFile),
-	desk.Get(desk.BoxOffice, desk.OfShop, bankPath+"/rows", showBankRows),
-	desk.Get(desk.BoxOffice, desk.OfShop, columnsPath, desk.With(readColumns, showColumns)).Of(columnsVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, columnsPath, form.Small,
-		desk.With(readColumns, nameColumns)).Of(columnsVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/forget", form.Small, forgetColumns),
-	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/book", form.Small, bookTransfer),
-	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/aside", form.Small, setAside),
-	desk.Get(desk.Manager, desk.OfShop, accountPath, showAccount).Of(accountVersion).Guarded(securitylog.Account),
-	desk.Submit(desk.Manager, desk.OfShop, accountPath, accountForm, saveAccount).Of(accountVersion).Guarded(securitylog.Account),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/seats/{event}", withOrder(showSeats)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/seats/{event}", frame.TicketsForm, withOrder(changeSeats)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/money", notedForm, withOrder(moveMoney)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/buyer", frame.With(readBuyer, showCustomer)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/buyer", form.Small, frame.With(readBuyer, endLetters)),
+	frame.Get(frame.BoxOffice, frame.OfShop, customersPath, showCustomers),
+	frame.Submit(frame.BoxOffice, frame.OfShop, customersPath, form.Small, findCustomers),
+	frame.Get(frame.BoxOffice, frame.OfShop, customersPath+"/new", showNewRecord),
+	frame.Get(frame.BoxOffice, frame.OfShop, recordRoute, frame.With(readRecord, showCustomer)).Of(recordVersion),
+	frame.Submit(frame.BoxOffice, frame.OfShop, recordRoute, recordForm, saveRecord).Of(recordVersion),
+	frame.Submit(frame.BoxOffice, frame.OfShop, recordRoute+"/delete", form.Small, frame.With(readRecord, deleteRecord)),
+	frame.Submit(frame.BoxOffice, frame.OfShop, recordRoute+"/unsubscribe", form.Small, frame.With(readRecord, endLetters)),
+	frame.Get(frame.BoxOffice, frame.OfShop, tillPath, showTill),
+	frame.Submit(frame.BoxOffice, frame.OfShop, tillPath+"/name", form.Small, nameTill),
+	frame.Submit(frame.BoxOffice, frame.OfShop, tillPath+"/cash", notedForm, moveCash),
+	frame.Submit(frame.BoxOffice, frame.OfShop, tillPath+"/swap", form.Small, swapMeans),
+	frame.Submit(frame.BoxOffice, frame.OfShop, tillPath+"/close", notedForm, closeTill),
+	frame.Get(frame.BoxOffice, frame.OfShop, tillPath+"/closings/{closing}", showClosing),
+	frame.Get(frame.BoxOffice, frame.OfShop, moneyPath, showMoney),
+	frame.Submit(frame.BoxOffice, frame.OfShop, moneyPath+"/transfers.csv", form.Small, sendTransfers),
+	frame.Submit(frame.BoxOffice, frame.OfShop, moneyPath, notedForm, decideCase),
+	frame.Get(frame.BoxOffice, frame.OfShop, invoicesPath, showInvoices),
+	frame.Get(frame.BoxOffice, frame.OfInvoice, invoicesPath+"/{number}", withInvoice(sendInvoice)),
+	frame.Get(frame.BoxOffice, frame.OfInvoice, invoicesPath+"/{number}/xml", withInvoice(sendEInvoice)),
+	frame.Get(frame.BoxOffice, frame.OfInvoice, invoicesPath+"/{number}/page", withInvoice(showInvoice)),
+	frame.Get(frame.BoxOffice, frame.OfShop, bankPath, showBank),
+	frame.Submit(frame.BoxOffice, frame.OfShop, bankPath, bankForm, readBankFile),
+	frame.Get(frame.BoxOffice, frame.OfShop, bankPath+"/rows", showBankRows),
+	frame.Get(frame.BoxOffice, frame.OfShop, columnsPath, frame.With(readColumns, showColumns)).Of(columnsVersion),
+	frame.Submit(frame.BoxOffice, frame.OfShop, columnsPath, form.Small,
+		frame.With(readColumns, nameColumns)).Of(columnsVersion),
+	frame.Submit(frame.BoxOffice, frame.OfShop, bankPath+"/forget", form.Small, forgetColumns),
+	frame.Submit(frame.BoxOffice, frame.OfShop, bankPath+"/book", form.Small, bookTransfer),
+	frame.Submit(frame.BoxOffice, frame.OfShop, bankPath+"/aside", form.Small, setAside),
+	frame.Get(frame.Manager, frame.OfShop, accountPath, showAccount).Of(accountVersion).Guarded(securitylog.Account),
+	frame.Submit(frame.Manager, frame.OfShop, accountPath, accountForm, saveAccount).Of(accountVersion).Guarded(securitylog.Account),
 )
 
 // The bodies that the routes take.
 var (
-	notedForm   = form.Small.With(desk.Paragraph, "why", "note")
-	recordForm  = form.Small.With(desk.Paragraph, "address", "note")
-	answersForm = form.Fields(desk.ListFormBytes).With(desk.LongText, "*") // named after events and tickets
-	bankForm    = form.Upload(bankfile.MaxFile + 4096)                     // the rest is for its fields
+	notedForm   = form.Small.With(frame.Paragraph, "why", "note")
+	recordForm  = form.Small.With(frame.Paragraph, "address", "note")
+	answersForm = form.Fields(frame.ListFormBytes).With(frame.LongText, "*") // named after events and tickets
+	bankForm    = form.Upload(bankfile.MaxFile + 4096)                       // the rest is for its fields
 )
 
-func withOrder(do func(*desk.Visit, *ticket.Order) error) desk.Handler {
-	return desk.With(readOrder, do)
+func withOrder(do func(*frame.Visit, *ticket.Order) error) frame.Handler {
+	return frame.With(readOrder, do)
 }

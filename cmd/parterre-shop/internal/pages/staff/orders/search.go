@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
@@ -29,7 +29,7 @@ type foundOrder struct {
 	Progress string
 }
 
-func showSearch(v *desk.Visit) (err error) {
+func showSearch(v *frame.Visit) (err error) {
 	p := &searchPage{}
 	if !v.IsFramed() {
 		if p.List, err = readList(v); err != nil {
@@ -39,7 +39,7 @@ func showSearch(v *desk.Visit) (err error) {
 	return showFound(v, p)
 }
 
-func showFound(v *desk.Visit, p *searchPage) (err error) {
+func showFound(v *frame.Visit, p *searchPage) (err error) {
 	p.HasPast = v.R.FormValue("list") == "past"
 	list := v.Catalog.NotPast
 	if p.HasPast {
@@ -55,10 +55,10 @@ func showFound(v *desk.Visit, p *searchPage) (err error) {
 	return v.Show("orders", "Orders", p)
 }
 
-func search(v *desk.Visit) error {
+func search(v *frame.Visit) error {
 	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event")}
 	if p.Text == "" {
-		return desk.InvalidAt("text", "Type what the customer tells you, such as the name.")
+		return frame.InvalidAt("text", "Type what the customer tells you, such as the name.")
 	}
 	ids, err := findPurchases(v, p.Text, p.Event)
 	if err != nil {
@@ -80,7 +80,7 @@ func search(v *desk.Visit) error {
 }
 
 // findPurchases finds purchases at an event, where one is chosen and has matches, and else in all events.
-func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) {
+func findPurchases(v *frame.Visit, text, event string) (ids []string, err error) {
 	if event != "" && v.IsFor(event) {
 		e, err := v.Catalog.EventOrDeleted(v.R.Context(), event)
 		if err != nil {
@@ -96,9 +96,9 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 }
 
 // visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.
-func visibleOrders(v *desk.Visit, ids []string) (found []foundOrder, others int64, err error) {
+func visibleOrders(v *frame.Visit, ids []string) (found []foundOrder, others int64, err error) {
 	for _, id := range ids {
-		o, err := desk.ReadOrder(v, id)
+		o, err := frame.ReadOrder(v, id)
 		if _, isHidden := errors.AsType[*i18n.Refusal](err); isHidden {
 			others++
 			continue

@@ -4,40 +4,40 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 // seatsPage gives a buyer other seats, which staff pick on the seating plan.
 type seatsPage struct {
-	Map    *desk.EventMap
+	Map    *frame.EventMap
 	Order  *ticket.Order
 	Change *change
 }
 
 // seatsAt returns the tickets for seats of the event that the path names.
-func seatsAt(v *desk.Visit, o *ticket.Order) []ticket.Ticket {
+func seatsAt(v *frame.Visit, o *ticket.Order) []ticket.Ticket {
 	return slices.DeleteFunc(slices.Clone(o.Tickets), func(t ticket.Ticket) bool {
 		return t.Event != v.R.PathValue("event") || t.Kind != "seat"
 	})
 }
 
-func showSeats(v *desk.Visit, o *ticket.Order) error {
+func showSeats(v *frame.Visit, o *ticket.Order) error {
 	e, err := v.Catalog.Event(v.R.Context(), v.R.PathValue("event"))
 	if err != nil {
 		return err
 	}
 	p := &seatsPage{Order: o, Change: &change{View: describeOtherSeats(v)}}
 	p.Change.addFields(o, seatsAt(v, o))
-	if p.Map, err = desk.ReadMap(v, e); err != nil {
+	if p.Map, err = frame.ReadMap(v, e); err != nil {
 		return err
 	}
 	return v.ShowTitled("seats", v.T("Other seats: %s", o.TitleAndDay(e)), p)
 }
 
 // readNewSeats returns the seats that the form names for some tickets, by ticket.
-func readNewSeats(v *desk.Visit, tickets []ticket.Ticket) (map[string]string, error) {
+func readNewSeats(v *frame.Visit, tickets []ticket.Ticket) (map[string]string, error) {
 	seats := map[string]string{}
 	for i := range tickets {
 		t := &tickets[i]
@@ -45,24 +45,24 @@ func readNewSeats(v *desk.Visit, tickets []ticket.Ticket) (map[string]string, er
 		if v.Field(field) == "" {
 			continue
 		}
-		names, err := desk.ReadHallNames(v, t.Of)
+		names, err := frame.ReadHallNames(v, t.Of)
 		if err != nil {
 			return nil, err
 		}
-		labels, err := desk.LabelSpoken(v, t.Of, field, []string{v.Field(field)})
+		labels, err := frame.LabelSpoken(v, t.Of, field, []string{v.Field(field)})
 		if err != nil {
 			return nil, err
 		}
 		seats[t.Name] = names.Places.Spell(labels[0])
 	}
 	if len(seats) == 0 {
-		return nil, desk.Invalid("Name the new seat of at least one ticket.")
+		return nil, frame.Invalid("Name the new seat of at least one ticket.")
 	}
 	return seats, nil
 }
 
 // changeSeats takes the form below the seating plan.
-func changeSeats(v *desk.Visit, o *ticket.Order) error {
+func changeSeats(v *frame.Visit, o *ticket.Order) error {
 	for field, typed := range v.R.PostForm {
 		if name, is := strings.CutPrefix(field, "seat:"); is && typed[0] != "" && !ticket.HasAll(o.Tickets, []string{name}) {
 			return errTicketsGone
@@ -76,15 +76,15 @@ func changeSeats(v *desk.Visit, o *ticket.Order) error {
 }
 
 // moveSeats changes seats in the user's name, so the rules for the shop's key do not apply.
-func moveSeats(v *desk.Visit, o *ticket.Order, wish sale.Wish) error {
+func moveSeats(v *frame.Visit, o *ticket.Order, wish sale.Wish) error {
 	var moves []string
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		if seat := wish.To[t.Name]; seat != "" && (seat != t.Place || wish.AreRegular) {
-			moves = append(moves, desk.NameTicket(o, t)+" → "+o.PlaceName(t.Of, seat, false))
+			moves = append(moves, frame.NameTicket(o, t)+" → "+o.PlaceName(t.Of, seat, false))
 		}
 	}
-	action, err := desk.ReadAction(v, "Other seats: %s", strings.Join(moves, ", "))
+	action, err := frame.ReadAction(v, "Other seats: %s", strings.Join(moves, ", "))
 	if err != nil {
 		return err
 	}

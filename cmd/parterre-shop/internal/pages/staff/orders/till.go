@@ -11,18 +11,18 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 const tillPath = "/staff/till"
 
-func rememberTill(v *desk.Visit, name string) { v.SetCookie(cookies.Till, url.QueryEscape(name)) }
+func rememberTill(v *frame.Visit, name string) { v.SetCookie(cookies.Till, url.QueryEscape(name)) }
 
-func nameTill(v *desk.Visit) error {
+func nameTill(v *frame.Visit) error {
 	name := typed.Name(v.Field("till"))
-	if !desk.IsTillName(name) {
-		return desk.InvalidAt("till", "A till needs a name of at most %s characters.", desk.MaxTillName)
+	if !frame.IsTillName(name) {
+		return frame.InvalidAt("till", "A till needs a name of at most %s characters.", frame.MaxTillName)
 	}
 	rememberTill(v, name)
 	v.SetCookie(cookies.TillWaives, url.QueryEscape(v.Field("waives")))
@@ -50,7 +50,7 @@ type paymentRow struct {
 	CanSwap         bool
 }
 
-func paymentRows(v *desk.Visit, all sale.Payments) (rows []paymentRow, err error) {
+func paymentRows(v *frame.Visit, all sale.Payments) (rows []paymentRow, err error) {
 	isValid := map[string]bool{}
 	for _, m := range all.Valid() {
 		isValid[m.ID] = true
@@ -77,7 +77,7 @@ func paymentRows(v *desk.Visit, all sale.Payments) (rows []paymentRow, err error
 }
 
 // differenceOf returns by how much a closing's cash was wrong, in words.
-func differenceOf(v *desk.Visit, closing *sale.Payment) string {
+func differenceOf(v *frame.Visit, closing *sale.Payment) string {
 	switch {
 	case closing.Amount < 0:
 		return v.T("%s are missing.", v.Money(-closing.Amount, closing.Currency))
@@ -97,13 +97,13 @@ type tillPage struct {
 }
 
 // Difference returns by how much a closing's cash was wrong, in words.
-func (*tillPage) Difference(v *desk.Visit, closing *sale.Payment) string {
+func (*tillPage) Difference(v *frame.Visit, closing *sale.Payment) string {
 	return differenceOf(v, closing)
 }
 
-func showTill(v *desk.Visit) (err error) {
+func showTill(v *frame.Visit) (err error) {
 	const closingsOfPage = 60
-	ctx, p := v.R.Context(), &tillPage{Till: desk.TillOf(v), Waives: desk.TillWaives(v)}
+	ctx, p := v.R.Context(), &tillPage{Till: frame.TillOf(v), Waives: frame.TillWaives(v)}
 	currencies, err := v.Sale.TillCurrencies(ctx, p.Till)
 	if err != nil {
 		return err
@@ -129,36 +129,36 @@ func showTill(v *desk.Visit) (err error) {
 }
 
 // readPaid reads the field “Amount”, which must be more than 0.
-func readPaid(v *desk.Visit, currency string) (int64, error) {
+func readPaid(v *frame.Visit, currency string) (int64, error) {
 	amount, err := v.AmountField("amount", "“Amount”", currency)
 	if err == nil && amount == 0 {
-		err = desk.InvalidAt("amount", "“Amount” must be more than 0.")
+		err = frame.InvalidAt("amount", "“Amount” must be more than 0.")
 	}
 	return amount, err
 }
 
 // seenAmount reads a sum that stood on a form's page.
-func seenAmount(v *desk.Visit, field string) (int64, error) {
+func seenAmount(v *frame.Visit, field string) (int64, error) {
 	amount, err := strconv.ParseInt(v.Field(field), 10, 64)
 	if err != nil {
-		return 0, desk.ErrIncomplete
+		return 0, frame.ErrIncomplete
 	}
 	return amount, nil
 }
 
 // drawerRow returns the row that a form of the till's page begins. The form names its till: another tab may have given
 // the browser another name since.
-func drawerRow(v *desk.Visit, kind string) (m sale.Payment, err error) {
+func drawerRow(v *frame.Visit, kind string) (m sale.Payment, err error) {
 	const longestID = 40
 	id := v.Field("id")
 	m = sale.Payment{ID: kind + "-" + id, Currency: v.Field("currency"), Till: v.Field("drawer"), Who: v.Me.Key}
-	if id == "" || len(id) > longestID || len(m.Currency) != len("CHF") || !desk.IsTillName(m.Till) {
-		err = desk.ErrIncomplete
+	if id == "" || len(id) > longestID || len(m.Currency) != len("CHF") || !frame.IsTillName(m.Till) {
+		err = frame.ErrIncomplete
 	}
 	return m, err
 }
 
-func moveCash(v *desk.Visit) error {
+func moveCash(v *frame.Visit) error {
 	m, err := drawerRow(v, "cash")
 	if err != nil {
 		return err
@@ -168,13 +168,13 @@ func moveCash(v *desk.Visit) error {
 	}
 	note, money, done := v.Field("note"), v.Money(m.Amount, m.Currency), "%s are paid in."
 	if utf8.RuneCountInString(note) > maxNote {
-		return desk.InvalidAt("note", "“Note” may have %s characters.", maxNote)
+		return frame.InvalidAt("note", "“Note” may have %s characters.", maxNote)
 	}
 	if v.Field("do") == "out" {
 		m.Amount, done = -m.Amount, "%s are paid out."
 	}
 	if err := v.Sale.MoveCash(m, note); errors.Is(err, sale.ErrNotInDrawer) {
-		return desk.InvalidAt("amount", "The drawer has less than %s. Correct the amount, or first book the missing "+
+		return frame.InvalidAt("amount", "The drawer has less than %s. Correct the amount, or first book the missing "+
 			"cash with “Paid in”.", money)
 	} else if err != nil {
 		return err
@@ -182,10 +182,10 @@ func moveCash(v *desk.Visit) error {
 	return v.Done(tillPath, done, money)
 }
 
-func swapMeans(v *desk.Visit) error {
+func swapMeans(v *frame.Visit) error {
 	err := v.Sale.SwapMeans(v.Field("payment"), v.Me.Key)
 	if errors.Is(err, sale.ErrClosed) {
-		return desk.Refuse(http.StatusConflict, "The till was closed since this payment, and a closing never changes.")
+		return frame.Refuse(http.StatusConflict, "The till was closed since this payment, and a closing never changes.")
 	}
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func swapMeans(v *desk.Visit) error {
 	return v.Done(tillPath, "The payment is corrected.")
 }
 
-func closeTill(v *desk.Visit) error {
+func closeTill(v *frame.Visit) error {
 	closing, err := drawerRow(v, "closing")
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func closeTill(v *desk.Visit) error {
 	}
 	err = v.Sale.CloseTill(closing, counted, expected)
 	if errors.Is(err, sale.ErrSumChanged) {
-		return desk.Refuse(http.StatusConflict, "Cash has moved at this till meanwhile. Count again.")
+		return frame.Refuse(http.StatusConflict, "Cash has moved at this till meanwhile. Count again.")
 	}
 	if err != nil {
 		return err
@@ -221,11 +221,11 @@ func closeTill(v *desk.Visit) error {
 	return v.Done(tillPath+"/closings/"+url.PathEscape(closing.ID), "The till is closed.")
 }
 
-func showClosing(v *desk.Visit) (err error) {
+func showClosing(v *frame.Visit) (err error) {
 	var d drawerView
 	d.Drawer, err = v.Sale.ClosedDrawer(v.R.Context(), v.R.PathValue("closing"))
 	if errors.Is(err, sale.ErrNotFound) {
-		return desk.Refuse(http.StatusNotFound, "There is no such closing.")
+		return frame.Refuse(http.StatusNotFound, "There is no such closing.")
 	}
 	if err != nil {
 		return err
@@ -237,13 +237,13 @@ func showClosing(v *desk.Visit) (err error) {
 }
 
 // readMeans reads how staff have moved money, and at which till. Without a choice it is the usual means.
-func readMeans(v *desk.Visit, usual string) (means, till string, err error) {
+func readMeans(v *frame.Visit, usual string) (means, till string, err error) {
 	means = cmp.Or(v.Field("means"), usual)
 	switch means {
 	case sale.Cash, sale.Terminal:
-		return means, desk.TillOf(v), nil
+		return means, frame.TillOf(v), nil
 	case sale.Bank:
 		return means, "", nil
 	}
-	return "", "", desk.ErrIncomplete
+	return "", "", frame.ErrIncomplete
 }

@@ -7,19 +7,19 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
 const maxSites = 50
 
-func showBranding(v *desk.Visit, p *housePage) error { return v.Show("branding", "Branding", p) }
+func showBranding(v *frame.Visit, p *housePage) error { return v.Show("branding", "Branding", p) }
 
-func saveBranding(v *desk.Visit, p *housePage) (err error) {
+func saveBranding(v *frame.Visit, p *housePage) (err error) {
 	values := shopsettings.Values{}
 	for _, f := range []struct {
 		name string
-		read func(*desk.Visit, *housePage) (string, error)
+		read func(*frame.Visit, *housePage) (string, error)
 	}{{shopsettings.Colour, readColour}, {shopsettings.EmbedIn, readSites}, {shopsettings.Logo, readLogo}} {
 		if !p.isFree(f.name) {
 			continue
@@ -31,12 +31,12 @@ func saveBranding(v *desk.Visit, p *housePage) (err error) {
 	return doneAt(v, v.R.URL.Path, v.House.Save(v.R.Context(), values))
 }
 
-func readColour(v *desk.Visit, _ *housePage) (string, error) {
+func readColour(v *frame.Visit, _ *housePage) (string, error) {
 	switch colour := strings.ToLower(v.Field(shopsettings.Colour)); {
 	case !shows.IsColour(colour):
-		return "", desk.InvalidAt(shopsettings.Colour, "Enter a colour such as #14532d.")
+		return "", frame.InvalidAt(shopsettings.Colour, "Enter a colour such as #14532d.")
 	case !shows.IsDark(colour):
-		return "", desk.InvalidAt(shopsettings.Colour, "White letters cannot be read on this colour. Choose a darker one.")
+		return "", frame.InvalidAt(shopsettings.Colour, "White letters cannot be read on this colour. Choose a darker one.")
 	default:
 		return colour, nil
 	}
@@ -45,10 +45,10 @@ func readColour(v *desk.Visit, _ *housePage) (string, error) {
 // browsersOrigin matches an origin that a browser can send.
 var browsersOrigin = regexp.MustCompile(`^https?://([a-z0-9-]+(\.[a-z0-9-]+)+|localhost)(:\d+)?$`)
 
-func readSites(v *desk.Visit, _ *housePage) (string, error) {
-	sites := strings.Fields(strings.NewReplacer(",", " ", ";", " ").Replace(desk.PlainLines(v.Field(shopsettings.EmbedIn))))
+func readSites(v *frame.Visit, _ *housePage) (string, error) {
+	sites := strings.Fields(strings.NewReplacer(",", " ", ";", " ").Replace(frame.PlainLines(v.Field(shopsettings.EmbedIn))))
 	if len(sites) > maxSites {
-		return "", desk.InvalidAt(shopsettings.EmbedIn, "There may be at most %s sites.", maxSites)
+		return "", frame.InvalidAt(shopsettings.EmbedIn, "There may be at most %s sites.", maxSites)
 	}
 	for i, site := range sites {
 		address := typed.Unquote(site)
@@ -57,13 +57,13 @@ func readSites(v *desk.Visit, _ *housePage) (string, error) {
 		}
 		sites[i] = shows.Origin(address)
 		if !browsersOrigin.MatchString(sites[i]) || strings.Contains(site, "@") {
-			return "", desk.InvalidAt(shopsettings.EmbedIn, "“%s” is not the address of a site, such as https://www.theatre.example.", site)
+			return "", frame.InvalidAt(shopsettings.EmbedIn, "“%s” is not the address of a site, such as https://www.theatre.example.", site)
 		}
 	}
 	return strings.Join(sites, "\n"), nil
 }
 
-func readLogo(v *desk.Visit, p *housePage) (string, error) {
+func readLogo(v *frame.Visit, p *housePage) (string, error) {
 	switch file, err := v.FileField(shopsettings.Logo); {
 	case err != nil || file == nil && v.Field("no_logo") != "":
 		return "", err
@@ -71,7 +71,7 @@ func readLogo(v *desk.Visit, p *housePage) (string, error) {
 		return p.Value(shopsettings.Logo), nil
 	default:
 		if file, err = shows.ReadLogo(file); err != nil {
-			return "", desk.InvalidAt(shopsettings.Logo, "The picture cannot be used: %s.", err)
+			return "", frame.InvalidAt(shopsettings.Logo, "The picture cannot be used: %s.", err)
 		}
 		return base64.StdEncoding.EncodeToString(file), nil
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
@@ -19,7 +19,7 @@ type coinField struct {
 }
 
 // readCoinFields returns a field for each currency that an event has, or that is rounded.
-func readCoinFields(v *desk.Visit) (fields []coinField, err error) {
+func readCoinFields(v *frame.Visit) (fields []coinField, err error) {
 	coins, err := v.Settings.ReadCoins(v.R.Context())
 	if err != nil {
 		return nil, err
@@ -33,11 +33,11 @@ func readCoinFields(v *desk.Visit) (fields []coinField, err error) {
 	return fields, err
 }
 
-func showCoins(v *desk.Visit, fields []coinField) error {
+func showCoins(v *frame.Visit, fields []coinField) error {
 	return v.Show("coins", "Cash rounding", fields)
 }
 
-func saveCoins(v *desk.Visit, fields []coinField) error {
+func saveCoins(v *frame.Visit, fields []coinField) error {
 	coins := shows.Coins{}
 	for _, f := range fields {
 		field := "coin:" + f.Currency
@@ -46,7 +46,7 @@ func saveCoins(v *desk.Visit, fields []coinField) error {
 		}
 		coin, err := strconv.ParseInt(v.Field(field), 10, 64)
 		if err != nil || !slices.Contains(f.Sizes, coin) {
-			return desk.InvalidAt(field, "Choose the smallest coin for %s from the list.", f.Currency)
+			return frame.InvalidAt(field, "Choose the smallest coin for %s from the list.", f.Currency)
 		}
 		coins[f.Currency] = coin
 	}
@@ -56,7 +56,7 @@ func saveCoins(v *desk.Visit, fields []coinField) error {
 	return v.Done(coinsPath, "Saved.")
 }
 
-func coinsVersion(v *desk.Visit) (string, error) {
+func coinsVersion(v *frame.Visit) (string, error) {
 	coins, err := v.Settings.ReadCoins(v.R.Context())
-	return desk.Digest(coins), err
+	return frame.Digest(coins), err
 }

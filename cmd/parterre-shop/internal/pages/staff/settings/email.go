@@ -5,7 +5,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 const emailPath = "/staff/email"
@@ -17,7 +17,7 @@ type emailPage struct {
 	To      string // the user's address; "" = the user is no person
 }
 
-func showEmail(v *desk.Visit, p *housePage) (err error) {
+func showEmail(v *frame.Visit, p *housePage) (err error) {
 	page := &emailPage{housePage: p}
 	if sender := p.Value(shopsettings.Sender); v.Field("dns") != "" && sender != "" {
 		if page.Records, err = v.House.Records(v.R.Context(), sender); err != nil {
@@ -34,7 +34,7 @@ func showEmail(v *desk.Visit, p *housePage) (err error) {
 	return v.Show("email", "Email", page)
 }
 
-func saveEmail(v *desk.Visit, p *housePage) error {
+func saveEmail(v *frame.Visit, p *housePage) error {
 	password := v.R.PostFormValue(shopsettings.PasswordField)
 	err := v.House.SaveMail(v.R.Context(), v.Change, p.saved, shopsettings.Mail{
 		Host: v.Field(shopsettings.MailHost), User: v.Field(shopsettings.MailUser), Password: password,
@@ -42,7 +42,7 @@ func saveEmail(v *desk.Visit, p *housePage) error {
 	}, v.T("Test email from %s", v.Shop), v.T("The shop at %s can send emails.", v.Tickets.URL))
 	// A refusal at the user name may ask to leave the password out.
 	if why, is := errors.AsType[*i18n.Refusal](err); is && password != "" && why.Field != shopsettings.MailUser {
-		return desk.InvalidAt(why.Field, "%s Type the password again, since the page does not keep it.", why.Text)
+		return frame.InvalidAt(why.Field, "%s Type the password again, since the page does not keep it.", why.Text)
 	}
 	if err != nil {
 		return err

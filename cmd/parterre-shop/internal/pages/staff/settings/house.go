@@ -7,7 +7,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // housePage is a page with settings of the whole shop.
@@ -25,9 +25,9 @@ func (p *housePage) Source(name string) string { return p.given.Of(name) }
 
 func (p *housePage) isFree(name string) bool { return p.Source(name) == "" }
 
-func readHouse(v *desk.Visit) (*housePage, error) {
-	if v.R.Method == http.MethodPost && v.Field(desk.VersionField) == "" {
-		return nil, desk.ErrIncomplete
+func readHouse(v *frame.Visit) (*housePage, error) {
+	if v.R.Method == http.MethodPost && v.Field(frame.VersionField) == "" {
+		return nil, frame.ErrIncomplete
 	}
 	saved, err := v.House.Read(v.R.Context())
 	if err != nil {
@@ -36,31 +36,31 @@ func readHouse(v *desk.Visit) (*housePage, error) {
 	return &housePage{saved, v.House.Given, saved.Seller}, nil
 }
 
-type houseHandler = func(*desk.Visit, *housePage) error
+type houseHandler = func(*frame.Visit, *housePage) error
 
 // houseRoutes returns the routes of a page and its form, whose version is that of some settings.
-func houseRoutes(role, path string, body form.Body, show, save houseHandler, names ...string) []desk.Route {
-	version := desk.VersionWith(readHouse, func(_ *desk.Visit, p *housePage) (string, error) {
+func houseRoutes(role, path string, body form.Body, show, save houseHandler, names ...string) []frame.Route {
+	version := frame.VersionWith(readHouse, func(_ *frame.Visit, p *housePage) (string, error) {
 		if path == organisationPath {
-			return desk.Digest(p.saved.VersionOf(names...), p.Seller), nil
+			return frame.Digest(p.saved.VersionOf(names...), p.Seller), nil
 		}
-		return desk.Digest(p.saved.VersionOf(names...)), nil
+		return frame.Digest(p.saved.VersionOf(names...)), nil
 	})
-	return []desk.Route{
-		desk.Get(role, desk.OfShop, path, desk.With(readHouse, show)).Of(version),
-		desk.Submit(role, desk.OfShop, path, body, desk.With(readHouse, save)).Of(version),
+	return []frame.Route{
+		frame.Get(role, frame.OfShop, path, frame.With(readHouse, show)).Of(version),
+		frame.Submit(role, frame.OfShop, path, body, frame.With(readHouse, save)).Of(version),
 	}
 }
 
 // done ends a form unless saving has failed. A closed shop goes back to its checklist.
-func done(v *desk.Visit, err error) error {
+func done(v *frame.Visit, err error) error {
 	if v.House.IsClosed {
 		return doneAt(v, "/staff/", err)
 	}
 	return doneAt(v, v.R.URL.Path, err)
 }
 
-func doneAt(v *desk.Visit, path string, err error) error {
+func doneAt(v *frame.Visit, path string, err error) error {
 	if err != nil {
 		return err
 	}
@@ -69,14 +69,14 @@ func doneAt(v *desk.Visit, path string, err error) error {
 }
 
 // readTexts reads pasted texts of at most so many bytes into values.
-func (p *housePage) readTexts(v *desk.Visit, values shopsettings.Values, most int, names ...string) error {
+func (p *housePage) readTexts(v *frame.Visit, values shopsettings.Values, most int, names ...string) error {
 	for _, name := range names {
 		if !p.isFree(name) || !v.R.Form.Has(name) {
 			continue
 		}
-		values[name] = i18n.Tidy(desk.PlainLines(v.Field(name)))
+		values[name] = i18n.Tidy(frame.PlainLines(v.Field(name)))
 		if len(values[name]) > most {
-			return desk.InvalidAt(name, "The text may have at most %s kB.", most/1000)
+			return frame.InvalidAt(name, "The text may have at most %s kB.", most/1000)
 		}
 	}
 	return nil

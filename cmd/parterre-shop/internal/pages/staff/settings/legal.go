@@ -5,7 +5,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // legalPage has the legal texts in each language, first in the user's.
@@ -34,12 +34,12 @@ func legalFields() (names []string) {
 	return names
 }
 
-func showLegal(v *desk.Visit, p *housePage) error {
+func showLegal(v *frame.Visit, p *housePage) error {
 	others := slices.DeleteFunc(slices.Clone(i18n.Languages), func(lang string) bool { return lang == v.Lang })
 	return v.Show("legal", "Legal texts", &legalPage{p, append([]string{v.Lang}, others...), shopsettings.LegalTexts})
 }
 
-func saveLegal(v *desk.Visit, p *housePage) error {
+func saveLegal(v *frame.Visit, p *housePage) error {
 	values := shopsettings.Values{}
 	if err := p.readTexts(v, values, shopsettings.MaxTextBytes, legalFields()...); err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
@@ -21,13 +21,13 @@ const (
 // SellerLines returns the seller's address.
 func (p *housePage) SellerLines() []string { return p.Seller.Letter(p.Seller.Country) }
 
-func showOrganisation(v *desk.Visit, p *housePage) error {
-	desk.WarnOfCharacters(v, v.Shop, v.Seller())
-	desk.WarnOfVATNumber(v, &p.Seller)
+func showOrganisation(v *frame.Visit, p *housePage) error {
+	frame.WarnOfCharacters(v, v.Shop, v.Seller())
+	frame.WarnOfVATNumber(v, &p.Seller)
 	return v.Show("organisation", "Organisation", p)
 }
 
-func saveOrganisation(v *desk.Visit, p *housePage) error {
+func saveOrganisation(v *frame.Visit, p *housePage) error {
 	values := shopsettings.Values{shopsettings.Name: strings.Join(strings.Fields(typed.Name(v.Field(shopsettings.Name))), " ")}
 	// Once there is an IBAN, only a manager's page has the seller's fields.
 	hasSeller := p.Seller.IBAN == "" || v.R.Form.Has("to_name")
@@ -37,19 +37,19 @@ func saveOrganisation(v *desk.Visit, p *housePage) error {
 	}
 	for _, field := range names {
 		if n := utf8.RuneCountInString(typed.Name(v.Field(field))); p.isFree(field) && (n == 0 || n > maxName) {
-			return desk.InvalidAt(field, "The name must have 1 to %s characters.", maxName)
+			return frame.InvalidAt(field, "The name must have 1 to %s characters.", maxName)
 		}
 	}
 	if p.isFree(shopsettings.Zone) {
 		zone, _ := shows.ParseZone(v.Field(shopsettings.Zone))
 		if zone == nil {
-			return desk.InvalidAt(shopsettings.Zone, "Enter a time zone such as Europe/Zurich.")
+			return frame.InvalidAt(shopsettings.Zone, "Enter a time zone such as Europe/Zurich.")
 		}
 		values[shopsettings.Zone] = zone.String()
 	}
 	values[shopsettings.Imprint] = p.Value(shopsettings.Imprint) // its row publishes the seller
 	if hasSeller {
-		if err := desk.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""); err != nil {
+		if err := frame.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""); err != nil {
 			return err
 		}
 	}
@@ -58,9 +58,9 @@ func saveOrganisation(v *desk.Visit, p *housePage) error {
 	if err != nil {
 		return err
 	}
-	save := func(v *desk.Visit) error { return v.House.SaveWith(v.R.Context(), v.Change, values, &p.Seller) }
+	save := func(v *frame.Visit) error { return v.House.SaveWith(v.R.Context(), v.Change, values, &p.Seller) }
 	if shopsettings.ChangesPayee(&p.saved.Seller, &p.Seller) {
-		err = v.Guard(desk.Manager, securitylog.Account, save)
+		err = v.Guard(frame.Manager, securitylog.Account, save)
 	} else {
 		err = save(v)
 	}

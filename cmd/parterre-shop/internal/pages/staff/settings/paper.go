@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -25,13 +25,13 @@ type paperPage struct {
 // vatField is the rate of a category.
 type vatField struct{ Field, Name, Percent string }
 
-func showPaper(v *desk.Visit) (err error) {
-	scope := v.R.FormValue(desk.ChoiceField)
+func showPaper(v *frame.Visit) (err error) {
+	scope := v.R.FormValue(frame.ChoiceField)
 	page := &paperPage{Scope: scope}
 	if page.Layout, err = v.Settings.ReadLayout(v.R.Context(), scope); err != nil {
 		return err
 	}
-	desk.WarnOfCharacters(v, page.Layout.Terms, page.Layout.Sponsor, v.Seller())
+	frame.WarnOfCharacters(v, page.Layout.Terms, page.Layout.Sponsor, v.Seller())
 	categories, err := findScopes(v, page)
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func showPaper(v *desk.Visit) (err error) {
 
 // findScopes lists the scopes that the user may choose, and returns the categories of the chosen scope if it is an
 // event.
-func findScopes(v *desk.Visit, page *paperPage) (categories []catalog.Part, err error) {
+func findScopes(v *frame.Visit, page *paperPage) (categories []catalog.Part, err error) {
 	events, err := v.AllEvents()
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func findScopes(v *desk.Visit, page *paperPage) (categories []catalog.Part, err 
 			if err != nil {
 				return nil, err
 			}
-			if err := desk.WarnOfEvent(v, described); err != nil {
+			if err := frame.WarnOfEvent(v, described); err != nil {
 				return nil, err
 			}
 			categories, v.About = described.Categories, described
@@ -73,7 +73,7 @@ func findScopes(v *desk.Visit, page *paperPage) (categories []catalog.Part, err 
 }
 
 // vatFields returns a field for the default rate, and a field for each category of an event.
-func vatFields(v *desk.Visit, scope string, categories []catalog.Part) ([]vatField, error) {
+func vatFields(v *frame.Visit, scope string, categories []catalog.Part) ([]vatField, error) {
 	rates, err := v.Settings.ReadRates(v.R.Context(), scope)
 	if err != nil {
 		return nil, err
@@ -98,15 +98,15 @@ func vatFields(v *desk.Visit, scope string, categories []catalog.Part) ([]vatFie
 // maxPictureBytes bounds an uploaded picture.
 const maxPictureBytes = 10 << 20
 
-func savePaper(v *desk.Visit) error {
-	scope := v.R.FormValue(desk.ChoiceField)
+func savePaper(v *frame.Visit) error {
+	scope := v.R.FormValue(frame.ChoiceField)
 	rates, err := formRates(v, scope)
 	if err != nil {
 		return err
 	}
 	paper, isValid := shows.ParsePaper(v.Field("till_paper"))
 	if !isValid {
-		return desk.InvalidAt("till_paper", "Enter A4, or width and height in millimetres, from 50 x 80 to 300 x 300.")
+		return frame.InvalidAt("till_paper", "Enter A4, or width and height in millimetres, from 50 x 80 to 300 x 300.")
 	}
 	layout := &shows.Layout{
 		Colour: v.Field("colour"), Terms: v.R.FormValue("terms"), Sponsor: v.R.FormValue("sponsor"), TillPaper: paper,
@@ -115,7 +115,7 @@ func savePaper(v *desk.Visit) error {
 		return err
 	}
 	if err := layout.Check(); err != nil {
-		return desk.Invalid("%s", err)
+		return frame.Invalid("%s", err)
 	}
 	if err := v.Settings.SaveLayout(layout, scope, rates); err != nil {
 		return err
@@ -127,7 +127,7 @@ func savePaper(v *desk.Visit) error {
 }
 
 // formRates reads the rates for which the page of a scope has fields.
-func formRates(v *desk.Visit, scope string) (shows.Rates, error) {
+func formRates(v *frame.Visit, scope string) (shows.Rates, error) {
 	categories, err := findScopes(v, &paperPage{Scope: scope})
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func formRates(v *desk.Visit, scope string) (shows.Rates, error) {
 		}
 		rate, err := shows.ParseRate(text)
 		if err != nil {
-			return nil, desk.InvalidAt(f.Field, "“%s” is not a percentage with at most two decimals, such as 8.1.", text)
+			return nil, frame.InvalidAt(f.Field, "“%s” is not a percentage with at most two decimals, such as 8.1.", text)
 		}
 		rates[strings.TrimPrefix(f.Field, "vat:")] = rate
 	}
@@ -152,7 +152,7 @@ func formRates(v *desk.Visit, scope string) (shows.Rates, error) {
 }
 
 // takePicture reads the uploaded picture. Without an upload the old picture stays, unless the form removes it.
-func takePicture(v *desk.Visit, layout *shows.Layout, scope string) error {
+func takePicture(v *frame.Visit, layout *shows.Layout, scope string) error {
 	content, err := v.FileField("picture")
 	if err != nil {
 		return err
@@ -165,14 +165,14 @@ func takePicture(v *desk.Visit, layout *shows.Layout, scope string) error {
 		return err
 	}
 	if layout.Picture, err = shows.ReadPicture(content); err != nil {
-		return desk.InvalidAt("picture", "The picture cannot be used: %s.", err)
+		return frame.InvalidAt("picture", "The picture cannot be used: %s.", err)
 	}
 	return nil
 }
 
 // sendSample shows how a ticket looks.
-func sendSample(v *desk.Visit) (err error) {
-	scope := v.R.FormValue(desk.ChoiceField)
+func sendSample(v *frame.Visit) (err error) {
+	scope := v.R.FormValue(frame.ChoiceField)
 	var e *catalog.Event
 	if scope != shows.All {
 		e, err = v.Catalog.Event(v.R.Context(), scope)
@@ -181,14 +181,14 @@ func sendSample(v *desk.Visit) (err error) {
 		return err
 	}
 	pdf, err := v.Tickets.Sample(v.R.Context(), v.Words, scope, e, strings.HasSuffix(v.R.URL.Path, "/till.pdf"))
-	return desk.SendPDF(v, pdf, err)
+	return frame.SendPDF(v, pdf, err)
 }
 
-func paperVersion(v *desk.Visit) (string, error) {
-	layout, err := v.Settings.ReadLayout(v.R.Context(), v.R.FormValue(desk.ChoiceField))
+func paperVersion(v *frame.Visit) (string, error) {
+	layout, err := v.Settings.ReadLayout(v.R.Context(), v.R.FormValue(frame.ChoiceField))
 	if err != nil {
 		return "", err
 	}
-	rates, err := v.Settings.ReadRates(v.R.Context(), v.R.FormValue(desk.ChoiceField))
-	return desk.Digest(layout, rates), err
+	rates, err := v.Settings.ReadRates(v.R.Context(), v.R.FormValue(frame.ChoiceField))
+	return frame.Digest(layout, rates), err
 }

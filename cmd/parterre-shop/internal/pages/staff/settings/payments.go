@@ -4,7 +4,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 // mostTestOrders is how many test orders the page links to.
@@ -17,9 +17,9 @@ type paymentsPage struct {
 	FirstTests []string
 }
 
-func hasTestKey(v *desk.Visit) bool { return v.Sale.Pay != nil && v.Sale.Pay.IsTest() }
+func hasTestKey(v *frame.Visit) bool { return v.Sale.Pay != nil && v.Sale.Pay.IsTest() }
 
-func showPayments(v *desk.Visit, p *housePage) (err error) {
+func showPayments(v *frame.Visit, p *housePage) (err error) {
 	var tests []string
 	if hasTestKey(v) || v.House.IsClosed || v.Field("tests") != "" { // it reads all orders of coming events
 		if tests, err = v.House.TestOrders(v.R.Context()); err != nil {
@@ -33,10 +33,10 @@ func showPayments(v *desk.Visit, p *housePage) (err error) {
 	return v.Show("payments", "Payments", &paymentsPage{p, len(tests), tests[:min(len(tests), mostTestOrders)]})
 }
 
-func savePayments(v *desk.Visit, p *housePage) error {
+func savePayments(v *frame.Visit, p *housePage) error {
 	switch how, key := v.Field(shopsettings.Payments), typed.Unquote(v.Field(shopsettings.KeyField)); {
 	case !p.isFree(shopsettings.Payments), how != shopsettings.Online && how != shopsettings.Offline:
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	case how == shopsettings.Offline && key == "":
 		return done(v, v.House.TurnPaymentsOff(v.R.Context(), v.Change, p.saved))
 	default: // refunds may need a new key while payments are off

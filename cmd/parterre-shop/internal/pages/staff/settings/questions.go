@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	asked "github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
@@ -31,8 +31,8 @@ func (p *questionsPage) Choices(lang string) string {
 	return strings.Join(p.Edited.Texts[lang].Choices, "\n")
 }
 
-func readQuestions(v *desk.Visit) (*questionsPage, error) {
-	e, err := desk.ReadEvent(v)
+func readQuestions(v *frame.Visit) (*questionsPage, error) {
+	e, err := frame.ReadEvent(v)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func readQuestions(v *desk.Visit) (*questionsPage, error) {
 	return p, err
 }
 
-func showQuestions(v *desk.Visit, p *questionsPage) error {
+func showQuestions(v *frame.Visit, p *questionsPage) error {
 	if i := p.List.Index(v.R.FormValue("question")); i >= 0 {
 		p.Edited = p.List[i]
 	} else {
@@ -57,13 +57,13 @@ func showQuestions(v *desk.Visit, p *questionsPage) error {
 	return v.Show("questions", "Questions", p)
 }
 
-func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
+func changeQuestions(v *frame.Visit, p *questionsPage) (err error) {
 	i, scope := p.List.Index(v.R.FormValue("question")), p.Scope
 	switch do := v.R.FormValue("do"); {
 	case do == "own":
 		scope = p.Key()
 	case do == "shared" && p.DateOf == "": // a single event has no other questions to go back to
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	case do == "shared":
 		if !v.IsSure() {
 			return v.Ask(v.T("Ask the event’s questions again?"), v.T("Ask the event’s questions"),
@@ -87,13 +87,13 @@ func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
 		}
 	}
 	if len(p.List) > asked.MaxQuestions {
-		return desk.Invalid("An event can have at most %s questions. Remove one first.", asked.MaxQuestions)
+		return frame.Invalid("An event can have at most %s questions. Remove one first.", asked.MaxQuestions)
 	}
 	return saveQuestions(v, p, scope, p.List.Column())
 }
 
-func saveQuestions(v *desk.Visit, p *questionsPage, scope, column string) error {
-	if err := v.CheckCovers(scope, desk.ErrOtherEvents); err != nil && scope != p.Key() {
+func saveQuestions(v *frame.Visit, p *questionsPage, scope, column string) error {
+	if err := v.CheckCovers(scope, frame.ErrOtherEvents); err != nil && scope != p.Key() {
 		return err
 	}
 	if err := v.Settings.SaveShow(shows.Show{Questions: column}, scope, shows.QuestionsColumn); err != nil {
@@ -104,13 +104,13 @@ func saveQuestions(v *desk.Visit, p *questionsPage, scope, column string) error 
 
 // takeQuestion puts the form's question at a position of the list, or at its end. A question keeps its kind, and what
 // it is asked for, since answers may exist.
-func takeQuestion(v *desk.Visit, p *questionsPage, i int) error {
+func takeQuestion(v *frame.Visit, p *questionsPage, i int) error {
 	q := asked.Question{ID: v.Field("question"), Kind: v.Field("kind"), For: v.Field("for")}
 	if i >= 0 {
 		q = p.List[i]
 	} else if q.ID == "" || q.ID == asked.Name || q.For != asked.ForTicket && q.For != asked.ForOrder ||
 		!slices.Contains([]string{asked.Text, asked.Choice, asked.YesNo}, q.Kind) {
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	}
 	q.Required, q.Gate, q.Texts = v.Field("required") != "", v.Field("gate") != "", map[string]asked.Wording{}
 	label, choices := "", 0
@@ -120,17 +120,17 @@ func takeQuestion(v *desk.Visit, p *questionsPage, i int) error {
 		case err != nil:
 			return err
 		case len(w.Choices) > 0 && q.Kind != asked.Choice:
-			return desk.InvalidAt("choices_"+lang, "Only a choice has a list. Choose that kind, or empty the list.")
+			return frame.InvalidAt("choices_"+lang, "Only a choice has a list. Choose that kind, or empty the list.")
 		case len(w.Choices) > 0 && choices > 0 && len(w.Choices) != choices:
-			return desk.InvalidAt("choices_"+lang, "Each language needs the same %s lines, in the same order.", choices)
+			return frame.InvalidAt("choices_"+lang, "Each language needs the same %s lines, in the same order.", choices)
 		}
 		q.Texts[lang], label, choices = w, cmp.Or(label, w.Label), cmp.Or(choices, len(w.Choices))
 	}
 	switch {
 	case label == "" && q.Kind != asked.Name:
-		return desk.InvalidAt("label_"+v.Lang, "Write the question in at least one language.")
+		return frame.InvalidAt("label_"+v.Lang, "Write the question in at least one language.")
 	case choices == 0 && q.Kind == asked.Choice:
-		return desk.InvalidAt("choices_"+v.Lang, "Write what customers can choose, one on each line.")
+		return frame.InvalidAt("choices_"+v.Lang, "Write what customers can choose, one on each line.")
 	case i >= 0:
 		p.List[i] = q
 	default:
@@ -140,22 +140,22 @@ func takeQuestion(v *desk.Visit, p *questionsPage, i int) error {
 }
 
 // wordingIn reads the form's fields of one language.
-func wordingIn(v *desk.Visit, lang string) (asked.Wording, error) {
+func wordingIn(v *frame.Visit, lang string) (asked.Wording, error) {
 	const tooLong = "This may have at most %s characters on a line."
 	w := asked.Wording{Label: asked.Clean(v.R.FormValue("label_" + lang))}
 	if utf8.RuneCountInString(w.Label) > asked.MaxLabel {
-		return w, desk.InvalidAt("label_"+lang, tooLong, asked.MaxLabel)
+		return w, frame.InvalidAt("label_"+lang, tooLong, asked.MaxLabel)
 	}
 	for line := range strings.Lines(v.R.FormValue("choices_" + lang)) {
 		line = asked.Clean(line)
 		switch {
 		case line == "":
 		case utf8.RuneCountInString(line) > asked.MaxLabel:
-			return w, desk.InvalidAt("choices_"+lang, tooLong, asked.MaxLabel)
+			return w, frame.InvalidAt("choices_"+lang, tooLong, asked.MaxLabel)
 		case slices.Contains(w.Choices, line):
-			return w, desk.InvalidAt("choices_"+lang, "“%s” is on the list twice.", line)
+			return w, frame.InvalidAt("choices_"+lang, "“%s” is on the list twice.", line)
 		case len(w.Choices) == asked.MaxChoices:
-			return w, desk.InvalidAt("choices_"+lang, "A list can have at most %s lines.", asked.MaxChoices)
+			return w, frame.InvalidAt("choices_"+lang, "A list can have at most %s lines.", asked.MaxChoices)
 		default:
 			w.Choices = append(w.Choices, line)
 		}

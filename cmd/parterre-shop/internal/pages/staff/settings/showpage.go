@@ -11,7 +11,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
@@ -53,7 +53,7 @@ type languageTexts struct {
 	Of         map[string]string // by field
 }
 
-func showTexts(v *desk.Visit, e *catalog.Event) error {
+func showTexts(v *frame.Visit, e *catalog.Event) error {
 	own, err := v.Settings.ReadShow(v.R.Context(), e.Key())
 	if err != nil {
 		return err
@@ -77,13 +77,13 @@ func showTexts(v *desk.Visit, e *catalog.Event) error {
 }
 
 // setTexts stores the page of a show. Nothing is stored if a field or a picture is refused.
-func setTexts(v *desk.Visit, e *catalog.Event) error {
+func setTexts(v *frame.Visit, e *catalog.Event) error {
 	sent, err := readAbout(v)
 	if err != nil {
 		return err
 	}
-	if v.R.FormValue(desk.VersionField) == "" && sent.Checksum() != e.Checksum() { // the form replaces all texts
-		return desk.ErrChanged
+	if v.R.FormValue(frame.VersionField) == "" && sent.Checksum() != e.Checksum() { // the form replaces all texts
+		return frame.ErrChanged
 	}
 	if err := changePictures(v, e); err != nil {
 		return err
@@ -95,7 +95,7 @@ func setTexts(v *desk.Visit, e *catalog.Event) error {
 }
 
 // saveAbout stores the note at the date, the place where the form says, and all else at the show.
-func saveAbout(v *desk.Visit, e *catalog.Event, sent *shows.Show) error {
+func saveAbout(v *frame.Visit, e *catalog.Event, sent *shows.Show) error {
 	show, date := *sent, shows.Show{}
 	forShow, forDate := []shows.Column{shows.AgeColumn}, []shows.Column{shows.PlaceColumn}
 	if v.R.FormValue("away") != "" && e.DateOf != "" {
@@ -118,12 +118,12 @@ func saveAbout(v *desk.Visit, e *catalog.Event, sent *shows.Show) error {
 	return v.Settings.SaveShow(show, e.ShowScope(), shows.TextsColumn, forShow...)
 }
 
-func readAbout(v *desk.Visit) (sh *shows.Show, err error) {
+func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 	sh = &shows.Show{Texts: shows.Texts{}}
 	read := func(field string, most int) string {
 		text := plainText(v.R.FormValue(field), most == maxText)
 		if length := utf8.RuneCountInString(text); err == nil && length > most {
-			err = desk.InvalidAt(field, "This text has %s characters, and may have %s.", length, most)
+			err = frame.InvalidAt(field, "This text has %s characters, and may have %s.", length, most)
 		}
 		return text
 	}
@@ -145,9 +145,9 @@ func readAbout(v *desk.Visit) (sh *shows.Show, err error) {
 	minutes, err := v.WholeField("minutes", "The length")
 	switch {
 	case sh.Age > maxAge:
-		err = desk.InvalidAt("age", "The age must be at most %s.", maxAge)
+		err = frame.InvalidAt("age", "The age must be at most %s.", maxAge)
 	case minutes > int(shows.LongestEvent/time.Minute):
-		err = desk.InvalidAt("minutes", "An event can last at most 60 days.")
+		err = frame.InvalidAt("minutes", "An event can last at most 60 days.")
 	}
 	sh.Lasts = time.Duration(minutes) * time.Minute
 	return sh, err
@@ -161,7 +161,7 @@ var (
 
 // plainText returns a pasted text as it is stored. Each heading is a paragraph of its own.
 func plainText(text string, hasLines bool) string {
-	text = lineEnds.ReplaceAllString(desk.PlainLines(text), "")
+	text = lineEnds.ReplaceAllString(frame.PlainLines(text), "")
 	if !hasLines {
 		return typed.Trim(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\t' }), " "))
 	}
@@ -169,24 +169,24 @@ func plainText(text string, hasLines bool) string {
 }
 
 // changePictures adds, removes and orders the pictures of an event's show as the form says.
-func changePictures(v *desk.Visit, e *catalog.Event) error {
+func changePictures(v *frame.Visit, e *catalog.Event) error {
 	var files []*multipart.FileHeader
 	if v.R.MultipartForm != nil {
 		files = v.R.MultipartForm.File["pictures"]
 	}
-	tooMany := desk.InvalidAt("pictures", "An event can have at most %s pictures.", shows.MaxPictures)
+	tooMany := frame.InvalidAt("pictures", "An event can have at most %s pictures.", shows.MaxPictures)
 	if len(files) > shows.MaxPictures {
 		return tooMany
 	}
 	var added []*shows.Upload
 	for _, file := range files {
-		content, err := desk.ReadFile(file)
+		content, err := frame.ReadFile(file)
 		if err != nil {
 			return err
 		}
 		picture, err := shows.ReadUpload(content)
 		if err != nil {
-			return desk.InvalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
+			return frame.InvalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
 		}
 		added = append(added, picture)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 type logPage struct {
@@ -14,7 +14,7 @@ type logPage struct {
 	Older      int    // how many entries the next page skips; 0 = there is none
 }
 
-func showLog(v *desk.Visit) error {
+func showLog(v *frame.Visit) error {
 	skip, err := v.CountField("skip")
 	if err != nil {
 		return err

@@ -2,12 +2,12 @@ package team
 
 import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 type passkeysPage struct{ Passkeys []staffaccounts.Passkey }
 
-func listPasskeys(v *desk.Visit) error {
+func listPasskeys(v *frame.Visit) error {
 	all, err := v.People.Passkeys(v.R.Context(), v.Person)
 	if err != nil {
 		return err
@@ -15,15 +15,15 @@ func listPasskeys(v *desk.Visit) error {
 	return v.Show("passkeys", "Your passkeys", &passkeysPage{all})
 }
 
-func sendChallenge(v *desk.Visit) error {
+func sendChallenge(v *frame.Visit) error {
 	challenge, err := v.People.ChallengeToAdd(v.R.Context(), v.Person)
 	if err != nil {
 		return err
 	}
-	return desk.SendChallenge(v, challenge)
+	return frame.SendChallenge(v, challenge)
 }
 
-func addPasskey(v *desk.Visit) error {
+func addPasskey(v *frame.Visit) error {
 	err := v.People.AddPasskey(v.R.Context(), v.Change, v.Field("name"), v.Field("state"), v.Field("answer"))
 	if err != nil {
 		return err
@@ -32,14 +32,14 @@ func addPasskey(v *desk.Visit) error {
 	return v.Done(passkeysPath, "The passkey is added.")
 }
 
-func removePasskey(v *desk.Visit) error {
+func removePasskey(v *frame.Visit) error {
 	if err := v.People.RemovePasskey(v.R.Context(), v.Change, v.Field("passkey")); err != nil {
 		return err
 	}
 	return v.Done(passkeysPath, "The passkey is removed, and you are signed out on your other devices.")
 }
 
-func resetPasskeys(v *desk.Visit, p *staffaccounts.Person) error {
+func resetPasskeys(v *frame.Visit, p *staffaccounts.Person) error {
 	if !v.IsSure() {
 		return v.Ask(v.T("Reset the passkeys of %s?", p.Name), v.T("Reset the passkeys"), p.Mail,
 			v.T("This signs the person out everywhere. The mailbox alone then gives all of the person’s rights."),

@@ -7,12 +7,12 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 type peoplePage struct {
-	Roles  []desk.RoleBox
+	Roles  []frame.RoleBox
 	People []*staffaccounts.Person
 	Keys   []client.Key // that are nobody's
 }
@@ -29,17 +29,17 @@ func (*peoplePage) Initials(name string) (letters string) {
 // Time returns a time that is stored in milliseconds.
 func (*peoplePage) Time(milliseconds int64) *time.Time { return new(time.UnixMilli(milliseconds)) }
 
-func listPeople(v *desk.Visit) error {
+func listPeople(v *frame.Visit) error {
 	all, keys, err := v.People.List(v.R.Context(), &v.User)
 	if err != nil {
 		return err
 	}
-	return v.Show("people", "People", &peoplePage{desk.RoleBoxes, all, keys})
+	return v.Show("people", "People", &peoplePage{frame.RoleBoxes, all, keys})
 }
 
 type personPage struct {
 	*staffaccounts.Person
-	Roles          []desk.RoleBox
+	Roles          []frame.RoleBox
 	HasMail        bool
 	MayInviteAgain bool
 	Passkeys       []staffaccounts.Passkey
@@ -49,20 +49,20 @@ type personPage struct {
 
 // IsTicked reports whether a role's box is ticked at first. Most people who are invited are cashiers.
 func (p *personPage) IsTicked(role string) bool {
-	return p.Has(role) || p.ID == "" && slices.Contains([]string{desk.BoxOffice, desk.Gate, desk.Reader}, role)
+	return p.Has(role) || p.ID == "" && slices.Contains([]string{frame.BoxOffice, frame.Gate, frame.Reader}, role)
 }
 
-func showInvitation(v *desk.Visit) error {
-	page := &personPage{Person: &staffaccounts.Person{}, Roles: desk.RoleBoxes, HasMail: v.People.HasMail()}
+func showInvitation(v *frame.Visit) error {
+	page := &personPage{Person: &staffaccounts.Person{}, Roles: frame.RoleBoxes, HasMail: v.People.HasMail()}
 	return v.Show("person", "Invite someone", page)
 }
 
-func readPerson(v *desk.Visit) (*staffaccounts.Person, error) {
+func readPerson(v *frame.Visit) (*staffaccounts.Person, error) {
 	return v.People.Read(v.R.Context(), &v.User, v.R.PathValue("person"))
 }
 
-func showPerson(v *desk.Visit, p *staffaccounts.Person) (err error) {
-	page := &personPage{Person: p, Roles: desk.RoleBoxes, HasMail: v.People.HasMail()}
+func showPerson(v *frame.Visit, p *staffaccounts.Person) (err error) {
+	page := &personPage{Person: p, Roles: frame.RoleBoxes, HasMail: v.People.HasMail()}
 	if page.Invitation, err = v.People.InvitationOf(v.R.Context(), &v.User, p); err != nil {
 		return err
 	}
@@ -79,11 +79,11 @@ func showPerson(v *desk.Visit, p *staffaccounts.Person) (err error) {
 	return v.ShowTitled("person", p.Name, page)
 }
 
-func readDetails(v *desk.Visit) staffaccounts.Details {
+func readDetails(v *frame.Visit) staffaccounts.Details {
 	return staffaccounts.Details{Name: v.Field("name"), Roles: v.R.PostForm["role"]}
 }
 
-func invite(v *desk.Visit) (err error) {
+func invite(v *frame.Visit) (err error) {
 	d := readDetails(v)
 	if d.Mail, err = v.MailField("mail"); err != nil {
 		return err
@@ -95,7 +95,7 @@ func invite(v *desk.Visit) (err error) {
 	return showInvited(v, p.ID)
 }
 
-func inviteAgain(v *desk.Visit) error {
+func inviteAgain(v *frame.Visit) error {
 	id := v.R.PathValue("person")
 	if err := v.People.InviteAgain(v.R.Context(), v.Change, id); err != nil {
 		return err
@@ -103,7 +103,7 @@ func inviteAgain(v *desk.Visit) error {
 	return showInvited(v, id)
 }
 
-func showInvited(v *desk.Visit, id string) error {
+func showInvited(v *frame.Visit, id string) error {
 	v.Log.Info("a person was invited", "key", id, "by", v.Me.Key)
 	if !v.People.HasMail() {
 		return v.Done(peoplePath+"/"+id, "The shop sends no email yet. Copy the link, and hand it over yourself.")
@@ -114,16 +114,16 @@ func showInvited(v *desk.Visit, id string) error {
 	return v.Done(peoplePath+"/"+id, "The invitation is on its way.")
 }
 
-func edit(v *desk.Visit) error {
+func edit(v *frame.Visit) error {
 	id, d := v.R.PathValue("person"), readDetails(v)
-	if err := v.People.Edit(v.R.Context(), v.Change, id, v.Field(desk.VersionField), d); err != nil {
+	if err := v.People.Edit(v.R.Context(), v.Change, id, v.Field(frame.VersionField), d); err != nil {
 		return err
 	}
 	v.Log.Info("a person was changed", "key", id, "roles", d.Roles, "by", v.Me.Key)
 	return v.Done(peoplePath, "Saved.")
 }
 
-func remove(v *desk.Visit, p *staffaccounts.Person) error {
+func remove(v *frame.Visit, p *staffaccounts.Person) error {
 	if !v.IsSure() {
 		return v.Ask(v.T("Remove %s?", p.Name), v.T("Remove"), p.Mail,
 			v.T("This signs the person out everywhere. Earlier sales keep the name."))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 //go:embed pages
@@ -18,26 +18,26 @@ const (
 	passkeysPath = "/staff/passkeys"
 )
 
-var passkeyForm = form.Small.With(desk.Paragraph, "state", "answer")
+var passkeyForm = form.Small.With(frame.Paragraph, "state", "answer")
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files, slices.Concat(peopleRoutes, passkeyRoutes)...)
+var Routes = frame.Area(files, slices.Concat(peopleRoutes, passkeyRoutes)...)
 
-var peopleRoutes = desk.Guarded(securitylog.People,
-	desk.Get(desk.Operator, desk.OfShop, peoplePath, listPeople),
-	desk.Get(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", showInvitation),
-	desk.Submit(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", form.Small, invite),
-	desk.Get(desk.Operator, desk.OfShop, personRoute, desk.With(readPerson, showPerson)),
-	desk.Submit(desk.Operator, desk.OfShop, personRoute, form.Small, edit),
-	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/invitation", form.Small, inviteAgain),
-	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/remove", form.Small, desk.With(readPerson, remove)),
-	desk.Get(desk.Manager, desk.OfShop, securitylog.Path, showLog),
+var peopleRoutes = frame.Guarded(securitylog.People,
+	frame.Get(frame.Operator, frame.OfShop, peoplePath, listPeople),
+	frame.Get(frame.Operator, frame.OfShop, peoplePath+"/new/{$}", showInvitation),
+	frame.Submit(frame.Operator, frame.OfShop, peoplePath+"/new/{$}", form.Small, invite),
+	frame.Get(frame.Operator, frame.OfShop, personRoute, frame.With(readPerson, showPerson)),
+	frame.Submit(frame.Operator, frame.OfShop, personRoute, form.Small, edit),
+	frame.Submit(frame.Operator, frame.OfShop, personRoute+"/invitation", form.Small, inviteAgain),
+	frame.Submit(frame.Operator, frame.OfShop, personRoute+"/remove", form.Small, frame.With(readPerson, remove)),
+	frame.Get(frame.Manager, frame.OfShop, securitylog.Path, showLog),
 )
 
-var passkeyRoutes = desk.Guarded(securitylog.Passkeys,
-	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/passkeys", form.Small, desk.With(readPerson, resetPasskeys)),
-	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath, listPasskeys),
-	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath+"/challenge", sendChallenge),
-	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath, passkeyForm, addPasskey),
-	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath+"/remove", form.Small, removePasskey),
+var passkeyRoutes = frame.Guarded(securitylog.Passkeys,
+	frame.Submit(frame.Operator, frame.OfShop, personRoute+"/passkeys", form.Small, frame.With(readPerson, resetPasskeys)),
+	frame.Get(frame.AnyRole, frame.Filtered, passkeysPath, listPasskeys),
+	frame.Get(frame.AnyRole, frame.Filtered, passkeysPath+"/challenge", sendChallenge),
+	frame.Submit(frame.AnyRole, frame.Filtered, passkeysPath, passkeyForm, addPasskey),
+	frame.Submit(frame.AnyRole, frame.Filtered, passkeysPath+"/remove", form.Small, removePasskey),
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -17,13 +17,13 @@ import (
 )
 
 // findCart reads a purchase. A purchase that has not begun has no step.
-func findCart(v *desk.Visit, id string) (*sale.Purchase, error) {
+func findCart(v *frame.Visit, id string) (*sale.Purchase, error) {
 	p, err := v.Sale.Find(v.R.Context(), id)
 	switch {
 	case errors.Is(err, sale.ErrNotFound):
 		return &sale.Purchase{ID: id, Language: v.Lang}, nil
 	case err == nil && !v.Catalog.Events.Covers(p.Events()):
-		return nil, desk.ErrNoOrder
+		return nil, frame.ErrNoOrder
 	}
 	return p, err
 }
@@ -78,7 +78,7 @@ type giftCard struct {
 }
 
 // readCart reads the cart that the address or else the browser names. If that has ended, the next cart gets its name.
-func (s *screen) readCart(v *desk.Visit) error {
+func (s *screen) readCart(v *frame.Visit) error {
 	id := s.State.Get("cart")
 	if cookie, err := v.R.Cookie(cookies.TillCart.Name); err == nil && id == "" {
 		id, _ = url.QueryUnescape(cookie.Value) // another program's cookie names no cart
@@ -91,7 +91,7 @@ func (s *screen) readCart(v *desk.Visit) error {
 	isOtherExchange := err == nil && !isNamed && instead != "" && p.Request.Instead != "" &&
 		(p.Request.Instead != instead || p.Request.Exchanged != s.State.Get("exchanged"))
 	isPutBack := err == nil && !isNamed && p.IsReserved() // the next customer's seats must not join it
-	if errors.Is(err, desk.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange || isPutBack {
+	if errors.Is(err, frame.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange || isPutBack {
 		s.State.Del("ask")
 		if isNamed { // the next cart is for somebody else
 			s.State.Del("customer")
@@ -112,7 +112,7 @@ func (s *screen) readCart(v *desk.Visit) error {
 	return cmp.Or(err, s.readExchange(v))
 }
 
-func readBasket(v *desk.Visit, p *sale.Purchase) (b *basket, err error) {
+func readBasket(v *frame.Visit, p *sale.Purchase) (b *basket, err error) {
 	ctx := v.R.Context()
 	b = &basket{Purchase: p, Fees: p.Amount + p.Discount, IsStuck: p.Step != "" && p.Step != sale.Cart}
 	if p.Step == "" {
@@ -141,7 +141,7 @@ func readBasket(v *desk.Visit, p *sale.Purchase) (b *basket, err error) {
 }
 
 // add lists the places of a line under its date.
-func (b *basket) add(v *desk.Visit, l *sale.Line) error {
+func (b *basket) add(v *frame.Visit, l *sale.Line) error {
 	e, err := v.Catalog.Event(v.R.Context(), l.Event)
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func (b *basket) add(v *desk.Visit, l *sale.Line) error {
 }
 
 // creditFor returns the money that staff would have to give back for the order that a cart replaces, if it is enough.
-func creditFor(v *desk.Visit, p *sale.Purchase) (*sale.Case, error) {
+func creditFor(v *frame.Visit, p *sale.Purchase) (*sale.Case, error) {
 	if p.Request.Instead == "" || p.ToPay() <= 0 {
 		return nil, nil
 	}
@@ -205,12 +205,12 @@ type lastSale struct {
 
 type note struct{ Value, Name string }
 
-func readLast(v *desk.Visit, id string) (*lastSale, error) {
+func readLast(v *frame.Visit, id string) (*lastSale, error) {
 	if id == "" {
 		return nil, nil
 	}
-	o, err := desk.ReadOrder(v, id)
-	if errors.Is(err, desk.ErrNoOrder) { // another user has signed in
+	o, err := frame.ReadOrder(v, id)
+	if errors.Is(err, frame.ErrNoOrder) { // another user has signed in
 		return nil, nil
 	}
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -22,13 +22,13 @@ import (
 const mostPlaces = 1000
 
 var (
-	errChanged = desk.Refuse(http.StatusConflict, "The cart has changed meanwhile. This is how it is now.")
-	errEnded   = desk.Refuse(http.StatusConflict, "That cart was sold or cleared, or its time has run out.")
+	errChanged = frame.Refuse(http.StatusConflict, "The cart has changed meanwhile. This is how it is now.")
+	errEnded   = frame.Refuse(http.StatusConflict, "That cart was sold or cleared, or its time has run out.")
 )
 
 // visit is a form of the till with its cart.
 type visit struct {
-	*desk.Visit
+	*frame.Visit
 	cart  *sale.Purchase
 	next  url.Values // the state of the screen that follows
 	apart string     // as in screen
@@ -36,11 +36,11 @@ type visit struct {
 
 // withCart gives a handler the cart that its form names. A refusal comes back on the till, below the one field unless
 // it is about another.
-func withCart(do func(*visit) error) desk.Handler {
-	return func(d *desk.Visit) (err error) {
+func withCart(do func(*visit) error) frame.Handler {
+	return func(d *frame.Visit) (err error) {
 		v := &visit{Visit: d}
 		if v.Field("cart") == "" {
-			return desk.ErrIncomplete
+			return frame.ErrIncomplete
 		}
 		if v.cart, err = findCart(d, v.Field("cart")); err != nil {
 			return err
@@ -53,7 +53,7 @@ func withCart(do func(*visit) error) desk.Handler {
 			return err
 		}
 		r := v.Describe(err)
-		wrong, _ := errors.AsType[*i18n.Refusal](desk.InvalidAt("text", "%s", r.Text))
+		wrong, _ := errors.AsType[*i18n.Refusal](frame.InvalidAt("text", "%s", r.Text))
 		wrong.Status = r.Status
 		return wrong
 	}
@@ -143,14 +143,14 @@ func (v *visit) change(do func() error) error {
 	}
 	switch own, _ := errors.AsType[*client.Problem](err); {
 	case own != nil && own.Detail == "" && own.Code == client.CodeLimitReached:
-		return desk.Refuse(own.Status,
+		return frame.Refuse(own.Status,
 			"This event has reached a limit, and waiting does not help. Your operator finds the remedy in the shop’s log.")
 	case own != nil && own.Detail == "" && own.Code != client.CodeAlreadyInside: // the shop has turned a line down
-		return desk.Refuse(own.Status, "%s", v.Why(own.Code))
+		return frame.Refuse(own.Status, "%s", v.Why(own.Code))
 	case errors.Is(err, sale.ErrNoCart), errors.Is(err, sale.ErrNotFound):
 		return errEnded
 	case errors.Is(err, sale.ErrCartFull):
-		return desk.Invalid("The cart is full. Sell it, and begin another one.")
+		return frame.Invalid("The cart is full. Sell it, and begin another one.")
 	case err != nil:
 		return err
 	}
@@ -173,12 +173,12 @@ func (v *visit) press(is func(*key) bool, count func(*key) int, isApart bool) er
 	}
 	at := slices.IndexFunc(keys, is)
 	if at < 0 {
-		return desk.Invalid("There is no such button.")
+		return frame.Invalid("There is no such button.")
 	}
 	k, n := keys[at], count(keys[at])
 	switch {
 	case n < 1 || n > mostPlaces:
-		return desk.Invalid("A cart may have 1 to %s tickets of a kind.", mostPlaces)
+		return frame.Invalid("A cart may have 1 to %s tickets of a kind.", mostPlaces)
 	case n == k.Count && isOpen(v.cart): // the form has come twice
 		return v.goOn()
 	}
@@ -203,7 +203,7 @@ func (v *visit) press(is func(*key) bool, count func(*key) int, isApart bool) er
 			return err
 		}
 		v.apart = fmt.Sprint(n, " ", k.ID, " apart")
-		return desk.Refuse(http.StatusConflict, "There are not enough free seats side by side.")
+		return frame.Refuse(http.StatusConflict, "There are not enough free seats side by side.")
 	})
 }
 
@@ -236,7 +236,7 @@ func want(l *sale.Line, category, area string, counts map[string]int) {
 
 // rechoose puts a line into the cart in place of others. A form that comes twice gives it the same name.
 func (v *visit) rechoose(old []*sale.Line, l *sale.Line) error {
-	l.ID = desk.Digest(v.Field("id"), versionOf(v.cart), l)
+	l.ID = frame.Digest(v.Field("id"), versionOf(v.cart), l)
 	isNew := v.cart.Step == ""
 	if isNew && v.Field("instead") != "" {
 		x, err := v.namedExchange()
@@ -247,7 +247,7 @@ func (v *visit) rechoose(old []*sale.Line, l *sale.Line) error {
 		v.cart.Replace(x.Old.Purchase, x.Plan)
 	}
 	err := v.Sale.Rechoose(v.R.Context(), v.Core, v.cart, old, l)
-	if err == nil && isNew && desk.TillWaives(v.Visit) {
+	if err == nil && isNew && frame.TillWaives(v.Visit) {
 		err = v.Sale.WaiveFee(v.R.Context(), v.cart.ID, true, v.Me.Key)
 	}
 	return err
@@ -261,10 +261,10 @@ func (v *visit) pick() error {
 	}
 	places, err := readPlaces(v.Visit, o)
 	if err != nil || len(places) == 0 {
-		return cmp.Or(err, desk.InvalidAt("places", "Tap seats on the seating plan, or type them."))
+		return cmp.Or(err, frame.InvalidAt("places", "Tap seats on the seating plan, or type them."))
 	}
-	allotments := desk.ShownAllotments(v.Visit)
-	l := o.newLine(desk.Digest(o.ID, allotments), allotments)
+	allotments := frame.ShownAllotments(v.Visit)
+	l := o.newLine(frame.Digest(o.ID, allotments), allotments)
 	old := linesIn(v.cart, l.AtCounter)
 	var had []client.Place
 	for _, line := range old {

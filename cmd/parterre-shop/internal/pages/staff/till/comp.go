@@ -3,7 +3,7 @@ package till
 import (
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -14,11 +14,11 @@ func (v *visit) giveAway() error {
 	case err != nil:
 		return err
 	case buysCard:
-		return desk.Invalid("A free gift card would be worth nothing. Give one away under Marketing, Gift cards.")
+		return frame.Invalid("A free gift card would be worth nothing. Give one away under Marketing, Gift cards.")
 	case p.Payments.Sum() > 0:
-		return desk.Invalid("A gift card has paid a part of this. Take it out of the cart first.")
+		return frame.Invalid("A gift card has paid a part of this. Take it out of the cart first.")
 	case slices.ContainsFunc(p.Lines, (*sale.Line).IsSeason):
-		return desk.Invalid("A subscription cannot be a comp.")
+		return frame.Invalid("A subscription cannot be a comp.")
 	case !v.IsSure():
 		return v.Ask(v.T("Issue these tickets as comps?"), v.T("Yes, issue comps"),
 			v.T("The customer pays nothing instead of %s.", v.Money(p.Amount, p.Currency)))
@@ -32,7 +32,7 @@ func (v *visit) giveAway() error {
 		return err
 	}
 	if p.ToPay() > 0 {
-		return desk.Invalid("The tickets are comps now, but this event’s fees are also for free " +
+		return frame.Invalid("The tickets are comps now, but this event’s fees are also for free " +
 			"tickets. That ends for later sales once a planner saves the page Prices again.")
 	}
 	return v.checkOut(sale.Terminal) // there is nothing to book

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -17,7 +17,7 @@ type chosenCustomer struct {
 }
 
 // readChosen returns the customer with such an ID, or nil if there is none that the user may see.
-func readChosen(v *desk.Visit, id string) (*chosenCustomer, error) {
+func readChosen(v *frame.Visit, id string) (*chosenCustomer, error) {
 	if id == "" {
 		return nil, nil
 	}
@@ -25,7 +25,7 @@ func readChosen(v *desk.Visit, id string) (*chosenCustomer, error) {
 		return &chosenCustomer{Record: c}, err
 	}
 	p, err := findCart(v, id)
-	if errors.Is(err, desk.ErrNoOrder) {
+	if errors.Is(err, frame.ErrNoOrder) {
 		return nil, nil
 	}
 	if err != nil || p.Step == "" {
@@ -41,7 +41,7 @@ func readChosen(v *desk.Visit, id string) (*chosenCustomer, error) {
 }
 
 // readChosen puts the chosen customer on the cart and into the dialog.
-func (s *screen) readChosen(v *desk.Visit) (err error) {
+func (s *screen) readChosen(v *frame.Visit) (err error) {
 	if s.Chosen, err = readChosen(v, s.State.Get("customer")); err != nil || s.Chosen == nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (v *visit) refuseCustomerNumber(code string) error {
 	if c == nil {
 		return err
 	}
-	return desk.Invalid(
+	return frame.Invalid(
 		"“%s” is both a code and a customer number. For the code, type # before it. For the customer, type the name.", code)
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -27,7 +27,7 @@ var presses = regexp.MustCompile(`^(?:(\d+) *\* *)?(\d{1,2})$`)
 // enter carries out what was typed or scanned into the one field. No text takes money.
 func (v *visit) enter(text string) error {
 	if utf8.RuneCountInString(text) > mostTyped {
-		return desk.Invalid("The field takes at most %s characters.", mostTyped)
+		return frame.Invalid("The field takes at most %s characters.", mostTyped)
 	}
 	found := presses.FindStringSubmatch(text)
 	if v.Field("view") == "dates" { // a text that finds no date may be a gift card or a name, which no address must have
@@ -43,7 +43,7 @@ func (v *visit) enter(text string) error {
 	case found != nil:
 		times, _ := strconv.Atoi(cmp.Or(found[1], "1")) // too many digits give the largest number
 		if times < 1 || times > 99 {
-			return desk.Invalid("A button can be pressed 1 to 99 times at once.")
+			return frame.Invalid("A button can be pressed 1 to 99 times at once.")
 		}
 		number, _ := strconv.Atoi(found[2])
 		return v.press(func(k *key) bool { return k.Number == number }, func(k *key) int { return k.Count + times }, false)
@@ -55,7 +55,7 @@ func (v *visit) enter(text string) error {
 		return err
 	}
 	if c == nil {
-		return v.lookUp(text, desk.Invalid("“%s” is no code, gift card, ticket or customer.", text))
+		return v.lookUp(text, frame.Invalid("“%s” is no code, gift card, ticket or customer.", text))
 	}
 	if err := v.refuseCustomerNumber(text); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (v *visit) enter(text string) error {
 		if err := v.refuseOldOrderNumber(text); err != nil {
 			return err
 		}
-		return v.lookUp(text, desk.Invalid("“%s” is no ticket or customer. If it is a gift card, type # before it.", text))
+		return v.lookUp(text, frame.Invalid("“%s” is no ticket or customer. If it is a gift card, type # before it.", text))
 	}
 	return v.change(func() error { return v.redeem(c) })
 }
@@ -75,7 +75,7 @@ func (v *visit) refuseOldOrderNumber(code string) error {
 	if p == nil || err != nil {
 		return err
 	}
-	return desk.Invalid(
+	return frame.Invalid(
 		"“%s” is both a gift card and an order. For the card, type # before it. For the order, search under Orders.", code)
 }
 
@@ -101,7 +101,7 @@ func (v *visit) lookUp(text string, notFound error) error {
 func (v *visit) tender(text string) error {
 	last, err := readLast(v.Visit, v.Field("last"))
 	if err != nil || last == nil || last.Means != sale.Cash {
-		return cmp.Or(err, desk.Invalid("The last sale was not paid in cash."))
+		return cmp.Or(err, frame.Invalid("The last sale was not paid in cash."))
 	}
 	given, err := v.readTendered(text, last.Sum, last.Currency)
 	if err != nil {
@@ -114,10 +114,10 @@ func (v *visit) tender(text string) error {
 func (v *visit) readTendered(text string, sum int64, currency string) (string, error) {
 	given, err := i18n.ReadAmount(text, currency)
 	if err != nil {
-		return "", desk.Invalid("%s %s.", i18n.Label("“Tendered”"), err)
+		return "", frame.Invalid("%s %s.", i18n.Label("“Tendered”"), err)
 	}
 	if given < sum {
-		return "", desk.Invalid("%s are missing.", v.Money(sum-given, currency))
+		return "", frame.Invalid("%s are missing.", v.Money(sum-given, currency))
 	}
 	return strconv.FormatInt(given, 10), nil
 }
@@ -148,19 +148,19 @@ func (v *visit) counts(c *codes.Code) bool {
 func (v *visit) redeem(c *codes.Code) error {
 	switch {
 	case v.cart.Step == "":
-		return desk.Invalid("Choose the tickets first, and then the code or gift card.")
+		return frame.Invalid("Choose the tickets first, and then the code or gift card.")
 	case c.Kind == codes.GiftCard:
 		return v.useGiftCard(c.Text)
 	case c.ID == v.cart.Code:
 		return nil
 	case c.HasEnded():
-		return desk.Invalid("%s", v.Words.Note("code_ended"))
+		return frame.Invalid("%s", v.Words.Note("code_ended"))
 	case !c.HasBegun():
-		return desk.Invalid("%s", v.Words.Note("code_early"))
+		return frame.Invalid("%s", v.Words.Note("code_early"))
 	case c.IsUsedUp():
-		return desk.Invalid("%s", v.Words.Note("code_used_up"))
+		return frame.Invalid("%s", v.Words.Note("code_used_up"))
 	case !v.counts(c):
-		return desk.Invalid("%s", v.Words.Note("code_elsewhere"))
+		return frame.Invalid("%s", v.Words.Note("code_elsewhere"))
 	}
 	return v.useCode(c.ID)
 }
@@ -169,7 +169,7 @@ func (v *visit) redeem(c *codes.Code) error {
 func (v *visit) useCode(id string) error {
 	err := v.Sale.UseCode(v.R.Context(), v.cart, id)
 	if errors.Is(err, sale.ErrCodeNeeded) {
-		return desk.Invalid("These seats need the code of the old tickets. Sell free tickets without an exchange.")
+		return frame.Invalid("These seats need the code of the old tickets. Sell free tickets without an exchange.")
 	}
 	return err
 }
@@ -177,9 +177,9 @@ func (v *visit) useCode(id string) error {
 func (v *visit) useGiftCard(text string) error {
 	switch err := v.Sale.PayByGiftCard(v.cart.ID, text, v.Me.Key); {
 	case errors.Is(err, sale.ErrCardEmpty):
-		return desk.Invalid("There is no such gift card, or it has no money in this currency.")
+		return frame.Invalid("There is no such gift card, or it has no money in this currency.")
 	case errors.Is(err, sale.ErrCardForCard):
-		return desk.Invalid("A gift card cannot pay for a gift card.")
+		return frame.Invalid("A gift card cannot pay for a gift card.")
 	default:
 		return err
 	}

@@ -1,7 +1,7 @@
 package till
 
 import (
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -16,8 +16,8 @@ type exchange struct {
 }
 
 // planExchange plans the exchange of tickets of an order. It returns a refused plan together with its refusal.
-func planExchange(v *desk.Visit, order string, w sale.Wish) (*exchange, error) {
-	old, err := desk.ReadOrder(v, order)
+func planExchange(v *frame.Visit, order string, w sale.Wish) (*exchange, error) {
+	old, err := frame.ReadOrder(v, order)
 	if err != nil {
 		return nil, err
 	}
@@ -26,7 +26,7 @@ func planExchange(v *desk.Visit, order string, w sale.Wish) (*exchange, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &exchange{Plan: pl, Old: old}, desk.RefusePlan(v, old, pl)
+	return &exchange{Plan: pl, Old: old}, frame.RefusePlan(v, old, pl)
 }
 
 // namedExchange plans the exchange that the form names.
@@ -44,7 +44,7 @@ func (v *visit) joinExchange() error {
 }
 
 // readExchange reads the cart's exchange, or else the one that the address brings along.
-func (s *screen) readExchange(v *desk.Visit) (err error) {
+func (s *screen) readExchange(v *frame.Visit) (err error) {
 	b := s.Cart
 	var beganMillis int64
 	if r := &b.Request; r.Instead != "" {
@@ -69,13 +69,13 @@ func (s *screen) readExchange(v *desk.Visit) (err error) {
 	b.ByShop, b.ByHand = backByShop(ways), backByHand(ways)
 	x.View = x.Old.Describe(x.Plan)
 	x.View.Stays = nil // the order's page has said so, and the cart needs the room
-	x.View.Say(desk.TellTooOld(v, ways, x.Currency))
-	x.View.Say(desk.TellBlocked(v, ways, x.Currency))
+	x.View.Say(frame.TellTooOld(v, ways, x.Currency))
+	x.View.Say(frame.TellBlocked(v, ways, x.Currency))
 	payees := x.PayeesOf(b.Surplus())
-	if x.PayeesByShop, err = desk.NamePayees(v, x.Old, payees, backByShop); err != nil {
+	if x.PayeesByShop, err = frame.NamePayees(v, x.Old, payees, backByShop); err != nil {
 		return err
 	}
-	x.PayeesByHand, err = desk.NamePayees(v, x.Old, payees, backByHand)
+	x.PayeesByHand, err = frame.NamePayees(v, x.Old, payees, backByHand)
 	return err
 }
 

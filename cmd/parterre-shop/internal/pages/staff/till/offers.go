@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/httpapi/client"
@@ -27,16 +27,16 @@ type offer struct {
 	isAddOn        bool
 }
 
-func offerOf(v *desk.Visit, e *catalog.Event) *offer {
+func offerOf(v *frame.Visit, e *catalog.Event) *offer {
 	return &offer{Event: e, ID: e.Key(), Name: e.Title(), When: dayOf(v, e)}
 }
 
-func seasonOffer(v *desk.Visit, s *season.Season) *offer {
+func seasonOffer(v *frame.Visit, s *season.Season) *offer {
 	return &offer{s.AsEvent(), s, s.Path(), v.Type(s.Types[0]), v.Count(len(s.Events), "performance"), false}
 }
 
 // daysUntil returns in how many days of the calendar an event begins. An event without a date counts as today's.
-func daysUntil(v *desk.Visit, e *catalog.Event) int {
+func daysUntil(v *frame.Visit, e *catalog.Event) int {
 	if e.StartsAt == nil {
 		return 0
 	}
@@ -45,7 +45,7 @@ func daysUntil(v *desk.Visit, e *catalog.Event) int {
 	return int(day(at).Sub(day(time.Now().In(at.Location()))) / (24 * time.Hour))
 }
 
-func dayOf(v *desk.Visit, e *catalog.Event) string {
+func dayOf(v *frame.Visit, e *catalog.Event) string {
 	if e.StartsAt == nil {
 		return ""
 	}
@@ -59,7 +59,7 @@ func dayOf(v *desk.Visit, e *catalog.Event) string {
 }
 
 // readOffer reads the date or the season with an ID.
-func readOffer(v *desk.Visit, id string) (*offer, error) {
+func readOffer(v *frame.Visit, id string) (*offer, error) {
 	if !strings.HasPrefix(id, "/") {
 		e, err := v.Catalog.Event(v.R.Context(), id, client.Strong())
 		if err != nil {
@@ -72,7 +72,7 @@ func readOffer(v *desk.Visit, id string) (*offer, error) {
 	seasons, err := v.Catalog.Seasons(v.R.Context())
 	s := season.At(seasons, id)
 	if s == nil {
-		return nil, cmp.Or(err, desk.Invalid("This subscription is not on sale."))
+		return nil, cmp.Or(err, frame.Invalid("This subscription is not on sale."))
 	}
 	o := seasonOffer(v, s)
 	o.Event, err = v.Catalog.WithChart(v.R.Context(), o.Event)
@@ -80,12 +80,12 @@ func readOffer(v *desk.Visit, id string) (*offer, error) {
 }
 
 // isPast reports whether a date has ended. A date without a known end lasts until midnight, and waits for late comers.
-func isPast(v *desk.Visit, e *catalog.Event) bool {
+func isPast(v *frame.Visit, e *catalog.Event) bool {
 	return e.HasEnded() || e.Lasts == 0 && daysUntil(v, e) < 0 && time.Since(*e.StartsAt) >= lateComers
 }
 
 // readDays returns today's and tomorrow's dates, and the key of the date that begins next; "" = there is none.
-func readDays(v *desk.Visit) (days []*offer, next string, err error) {
+func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
 	for _, e := range events {
 		isNear := e.StartsAt != nil && daysUntil(v, e) <= 1
@@ -110,7 +110,7 @@ func readDays(v *desk.Visit) (days []*offer, next string, err error) {
 }
 
 // findOffers returns the seasons, dates and add-ons whose names and days have all words of a text.
-func findOffers(v *desk.Visit, text string) (found []*offer, err error) {
+func findOffers(v *frame.Visit, text string) (found []*offer, err error) {
 	seasons, err := v.Catalog.Seasons(v.R.Context())
 	if err != nil {
 		return nil, err

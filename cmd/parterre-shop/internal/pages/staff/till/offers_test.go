@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -13,7 +13,7 @@ import (
 func TestALateShowWaitsForLateComersAfterMidnight(t *testing.T) {
 	now := time.Now()
 	atMidnight := time.FixedZone("", -int(now.Unix()%(24*60*60)))
-	v := &desk.Visit{Words: i18n.In("en", atMidnight)}
+	v := &frame.Visit{Words: i18n.In("en", atMidnight)}
 	for since, want := range map[time.Duration]bool{10 * time.Minute: false, 40 * time.Minute: true} {
 		if got := isPast(v, &catalog.Event{Event: client.Event{StartsAt: new(now.Add(-since))}}); got != want {
 			t.Errorf("after %s, past is %v", since, got)
@@ -22,7 +22,7 @@ func TestALateShowWaitsForLateComersAfterMidnight(t *testing.T) {
 }
 
 func TestTheSearchFindsADay(t *testing.T) {
-	v := &desk.Visit{Words: i18n.In("en", time.UTC)}
+	v := &frame.Visit{Words: i18n.In("en", time.UTC)}
 	on := func(day int) *offer {
 		start := time.Date(2027, 2, day, 19, 30, 0, 0, time.UTC)
 		return &offer{Event: &catalog.Event{Event: client.Event{StartsAt: &start}}, Name: "Orwell’s 1984"}

@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -26,11 +26,11 @@ type customer struct {
 	Language string
 	Phone    string
 	Until    *time.Time // the deadline of a reservation
-	desk.InvoiceForm
+	frame.InvoiceForm
 }
 
 // readCustomer fills the dialog in with the buyer of the order that is exchanged.
-func readCustomer(v *desk.Visit, b *basket) (c *customer, err error) {
+func readCustomer(v *frame.Visit, b *basket) (c *customer, err error) {
 	c = &customer{Language: b.Language}
 	if b.Step == sale.Cart {
 		c.For = v.Field("ask")
@@ -40,7 +40,7 @@ func readCustomer(v *desk.Visit, b *basket) (c *customer, err error) {
 		c.Person, err = v.Sale.Buyer(v.R.Context(), b.Instead.Old.ID)
 	}
 	if c.For == "invoice" && err == nil {
-		c.InvoiceForm, err = desk.ReadInvoiceForm(v, b.Purchase)
+		c.InvoiceForm, err = frame.ReadInvoiceForm(v, b.Purchase)
 	}
 	return c, err
 }
@@ -65,20 +65,20 @@ func pay(v *visit) error {
 	case way == sale.Gift:
 		return v.change(func() error { return v.useGiftCard(v.Field("card")) })
 	case v.isStale(), seen != strconv.FormatInt(v.cart.ToPay(), 10) && (seen != "" || way != "invoice"):
-		return v.soldNothing(desk.ErrSumChanged)
+		return v.soldNothing(frame.ErrSumChanged)
 	case v.Field("instead") != v.cart.Request.Instead && v.Field("instead") != "":
-		return desk.Invalid("The exchange is not in the cart yet.")
+		return frame.Invalid("The exchange is not in the cart yet.")
 	case v.Field("places") != "":
 		return errNotAdded()
 	case v.hasSomeTicked():
-		return desk.Invalid("Some seats are ticked. Press Pay ticked seats first, or remove the ticks.")
+		return frame.Invalid("Some seats are ticked. Press Pay ticked seats first, or remove the ticks.")
 	}
 	if _, _, err := v.buyer(); err != nil {
 		return err
 	}
 	if areHeld, err := v.Sale.CheckHolds(v.R.Context(), v.cart); err != nil || !areHeld {
 		err = cmp.Or(err, v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key))
-		return cmp.Or(err, v.soldNothing(desk.Invalid("Some seats are not held any more.")))
+		return cmp.Or(err, v.soldNothing(frame.Invalid("Some seats are not held any more.")))
 	}
 	if way == "free" {
 		return v.giveAway()
@@ -87,7 +87,7 @@ func pay(v *visit) error {
 }
 
 func errNotAdded() error {
-	return desk.InvalidAt("places", "These seats are not in the cart yet. Add them, or take them off the seating plan.")
+	return frame.InvalidAt("places", "These seats are not in the cart yet. Add them, or take them off the seating plan.")
 }
 
 // taken returns the sum that staff have taken before they pressed Cash or Card.
@@ -102,7 +102,7 @@ func (v *visit) soldNothing(why error) error {
 	if v.taken() <= 0 {
 		return why
 	}
-	return desk.Refuse(http.StatusConflict, "%s Nothing is booked. If you have taken %s, hand it back.",
+	return frame.Refuse(http.StatusConflict, "%s Nothing is booked. If you have taken %s, hand it back.",
 		v.Describe(why).Text, v.Money(v.taken(), v.cart.Currency))
 }
 
@@ -130,7 +130,7 @@ func (v *visit) action() (a *orderhistory.Action, err error) {
 	if cmp.Or(v.cart.Request.Instead, v.Field("instead")) == "" {
 		return &orderhistory.Action{Who: v.Me.Key, What: sale.ActionChosen}, nil
 	}
-	return desk.ReadAction(v.Visit, sale.ActionExchanged)
+	return frame.ReadAction(v.Visit, sale.ActionExchanged)
 }
 
 // checkOut sells the cart, or makes a link for paying.
@@ -140,19 +140,19 @@ func (v *visit) checkOut(way string) error {
 	if err != nil {
 		return err
 	}
-	paid, given := &sale.Payment{ID: v.paymentID(), Means: way, Till: desk.TillOf(v.Visit), Amount: p.ToPay()}, ""
+	paid, given := &sale.Payment{ID: v.paymentID(), Means: way, Till: frame.TillOf(v.Visit), Amount: p.ToPay()}, ""
 	switch way {
 	case "invoice":
 		return v.invoice(who, action)
 	case sale.Credit:
 		c, err := creditFor(v.Visit, p)
 		if err != nil || c == nil {
-			return cmp.Or(err, desk.ErrSumChanged)
+			return cmp.Or(err, frame.ErrSumChanged)
 		}
 		return v.end(way, "", v.Sale.CheckoutWithCredit(ctx, p, who, c, action))
 	case "link":
 		if who.Name == "" {
-			return desk.InvalidAt("name", "The customer’s name is missing.")
+			return frame.InvalidAt("name", "The customer’s name is missing.")
 		}
 		paid = nil
 		if minutes, _ := strconv.Atoi(v.Field("minutes")); minutes > 0 { // empty = the event's default
@@ -160,12 +160,12 @@ func (v *visit) checkOut(way string) error {
 		}
 	case sale.Cash:
 		var due int64
-		if due, err = desk.HandedBy(v.Visit, way, p.ID, p.Currency, p.ToPay()); err == nil && v.Field("given") != "" {
+		if due, err = frame.HandedBy(v.Visit, way, p.ID, p.Currency, p.ToPay()); err == nil && v.Field("given") != "" {
 			given, err = v.readTendered(v.Field("given"), due, p.Currency) // from a release's form
 		}
 	case sale.Terminal:
 	default:
-		err = desk.ErrIncomplete
+		err = frame.ErrIncomplete
 	}
 	if err != nil {
 		return err
@@ -174,7 +174,7 @@ func (v *visit) checkOut(way string) error {
 }
 
 func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {
-	to, err := desk.PostalAddress(v.Visit, &remittance.Address{})
+	to, err := frame.PostalAddress(v.Visit, &remittance.Address{})
 	if err != nil {
 		return err
 	}
@@ -188,7 +188,7 @@ func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {
 	}
 
 	who.Name = cmp.Or(who.Name, to.Name)
-	return v.end("invoice", "", desk.InvoiceError(v.Sale.CheckoutByInvoice(v.R.Context(), v.cart, who, to, billing, a)))
+	return v.end("invoice", "", frame.InvoiceError(v.Sale.CheckoutByInvoice(v.R.Context(), v.cart, who, to, billing, a)))
 }
 
 // askAboutHandOver asks whether an invoice is to be made without an email address.
@@ -212,13 +212,13 @@ func (v *visit) askAboutHandOver(billing string) error {
 func (v *visit) end(way, tendered string, failed error) error {
 	switch {
 	case errors.Is(failed, sale.ErrSumChanged):
-		return v.soldNothing(desk.ErrSumChanged)
+		return v.soldNothing(frame.ErrSumChanged)
 	case errors.Is(failed, sale.ErrEventOver):
-		return desk.Invalid("A performance in this cart is over or cancelled. Remove it, or take this sum in another way.")
+		return frame.Invalid("A performance in this cart is over or cancelled. Remove it, or take this sum in another way.")
 	case errors.Is(failed, sale.ErrOffline):
-		return desk.Invalid("The shop takes no online payments. Take this sum in another way.")
+		return frame.Invalid("The shop takes no online payments. Take this sum in another way.")
 	case errors.Is(failed, sale.ErrTooSmall):
-		return desk.Invalid("The smallest online payment is %s. Take this sum in another way.",
+		return frame.Invalid("The smallest online payment is %s. Take this sum in another way.",
 			v.Money(v.Sale.Least(v.cart.Currency), v.cart.Currency))
 	case failed != nil:
 		return failed

@@ -8,19 +8,19 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // readPlaces reads the places that a form names. A place without a ticket type gets the first.
-func readPlaces(v *desk.Visit, o *offer) (places []client.Place, err error) {
-	names, err := desk.ReadHallNames(v, o.Event)
+func readPlaces(v *frame.Visit, o *offer) (places []client.Place, err error) {
+	names, err := frame.ReadHallNames(v, o.Event)
 	if err != nil {
 		return nil, err
 	}
 	isKnown, kinds := func(text string) bool { return readPlace(names, text).isKnown }, o.Types()
-	items, err := desk.LabelSpoken(v, o.Event, "places", names.Places.Split(v.R.FormValue("places"), isKnown))
+	items, err := frame.LabelSpoken(v, o.Event, "places", names.Places.Split(v.R.FormValue("places"), isKnown))
 	if err != nil {
 		return nil, err
 	}
@@ -33,9 +33,9 @@ func readPlaces(v *desk.Visit, o *offer) (places []client.Place, err error) {
 		quantity, err := strconv.Atoi(typed.Trim(p.quantity))
 		switch {
 		case !slices.Contains(kinds, place.Type):
-			return nil, desk.InvalidAt("places", "“%s” has a ticket type that is not sold here.", text)
+			return nil, frame.InvalidAt("places", "“%s” has a ticket type that is not sold here.", text)
 		case p.isArea && (err != nil || quantity < 1 || quantity > mostPlaces):
-			return nil, desk.InvalidAt("places", "“%s” must begin with a number.", text)
+			return nil, frame.InvalidAt("places", "“%s” must begin with a number.", text)
 		case p.isArea:
 			place.Area, place.Quantity = label, quantity
 		case slices.ContainsFunc(o.Tables, func(t catalog.Part) bool { return t.Key == label }):
@@ -56,7 +56,7 @@ type namedPlace struct {
 }
 
 // readPlace reads such a text. The signs * and = are part of a label where the chart has that label.
-func readPlace(n *desk.HallNames, text string) namedPlace {
+func readPlace(n *frame.HallNames, text string) namedPlace {
 	for end := len(text); end > 0; end = strings.LastIndex(text[:end], "=") {
 		p := namedPlace{label: text[:end], kind: strings.TrimPrefix(text[end:], "="), isKnown: true}
 		if !n.Places.Has(p.label) {
@@ -75,8 +75,8 @@ func readPlace(n *desk.HallNames, text string) namedPlace {
 }
 
 // seatExamples returns a text with both ways to type a seat of an offer; "" = it has no seats.
-func seatExamples(v *desk.Visit, o *offer) (string, error) {
-	names, err := desk.ReadHallNames(v, o.Event)
+func seatExamples(v *frame.Visit, o *offer) (string, error) {
+	names, err := frame.ReadHallNames(v, o.Event)
 	if err != nil || len(o.Sections) == 0 {
 		return "", err
 	}

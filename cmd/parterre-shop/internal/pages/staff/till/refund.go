@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -19,7 +19,7 @@ type refund struct {
 }
 
 // refundOf returns the money that staff have to give back for an order; nil = there is none.
-func refundOf(v *desk.Visit, order string) (*sale.Case, error) {
+func refundOf(v *frame.Visit, order string) (*sale.Case, error) {
 	cases, err := v.Sale.CasesOf(v.R.Context(), order)
 	for i := range cases {
 		if cases[i].Kind == sale.CaseGiveBack {
@@ -31,9 +31,9 @@ func refundOf(v *desk.Visit, order string) (*sale.Case, error) {
 
 // readRefund reads the refund of the order that was exchanged. If an earlier exchange paid for that order, the refund
 // may be due on the order before it.
-func (l *lastSale) readRefund(v *desk.Visit, order string) error {
+func (l *lastSale) readRefund(v *frame.Visit, order string) error {
 	old, err := findCart(v, order)
-	if errors.Is(err, desk.ErrNoOrder) { // it has other events than the user's
+	if errors.Is(err, frame.ErrNoOrder) { // it has other events than the user's
 		return nil
 	}
 	if err != nil {
@@ -41,7 +41,7 @@ func (l *lastSale) readRefund(v *desk.Visit, order string) error {
 	}
 	r := &l.Refund
 	if l.CreditFrom() != l.Request.Instead || old.CreditFrom() != old.Request.Instead || r.Payer != "" {
-		if r.Payer, err = desk.NamePayer(v, l.Order, old.ID); err != nil {
+		if r.Payer, err = frame.NamePayer(v, l.Order, old.ID); err != nil {
 			return err
 		}
 	}
@@ -57,7 +57,7 @@ func (l *lastSale) readRefund(v *desk.Visit, order string) error {
 	r.Due, err = refundOf(v, old.ID)
 	if r.Due != nil {
 		r.InCash, err = v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
-		r.InCash, r.Usual = -r.InCash, desk.UsualMeans(old)
+		r.InCash, r.Usual = -r.InCash, frame.UsualMeans(old)
 	} else if err == nil && old.ToEarlier() > 0 {
 		return l.readRefund(v, old.CreditFrom())
 	}
@@ -68,7 +68,7 @@ func (l *lastSale) readRefund(v *desk.Visit, order string) error {
 func (v *visit) refund() error {
 	last, err := readLast(v.Visit, v.Field("last"))
 	if err != nil || last == nil || last.Refund.Due == nil {
-		return cmp.Or(err, desk.ErrSumChanged)
+		return cmp.Or(err, frame.ErrSumChanged)
 	}
 	c := last.Refund.Due
 	for means, sum := range map[string]int64{sale.Cash: last.Refund.InCash, sale.Terminal: c.Amount} {
@@ -76,12 +76,12 @@ func (v *visit) refund() error {
 			continue
 		}
 		a := &orderhistory.Action{Who: v.Me.Key, What: "Given back: %s", Values: []any{v.Money(sum, c.Currency)}}
-		if err = v.Sale.PayCase(v.R.Context(), c, means, desk.TillOf(v.Visit), a); err == nil {
+		if err = v.Sale.PayCase(v.R.Context(), c, means, frame.TillOf(v.Visit), a); err == nil {
 			return v.goOn()
 		}
 	}
 	if err == nil || errors.Is(err, sale.ErrCaseChanged) {
-		return desk.ErrSumChanged
+		return frame.ErrSumChanged
 	}
 	return err
 }

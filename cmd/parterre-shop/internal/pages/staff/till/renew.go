@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/renewal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -19,7 +19,7 @@ type renewalButton struct {
 }
 
 // readRenewals returns the buttons for what a customer can renew, and the cart does not have yet.
-func readRenewals(v *desk.Visit, c *chosenCustomer, cart *sale.Purchase) (buttons []renewalButton, _ error) {
+func readRenewals(v *frame.Visit, c *chosenCustomer, cart *sale.Purchase) (buttons []renewalButton, _ error) {
 	ids, err := purchasesOf(v, c)
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func readRenewals(v *desk.Visit, c *chosenCustomer, cart *sale.Purchase) (button
 			return nil, err
 		}
 		for _, o := range offers {
-			if slot := desk.Digest(o.Key()); len(linesIn(cart, slot)) == 0 {
+			if slot := frame.Digest(o.Key()); len(linesIn(cart, slot)) == 0 {
 				buttons = append(buttons, renewalButton{o, slot, v.Type(o.Next.Types[0])})
 			}
 		}
@@ -43,7 +43,7 @@ func readRenewals(v *desk.Visit, c *chosenCustomer, cart *sale.Purchase) (button
 }
 
 // purchasesOf returns the order by which a customer was chosen, and the newest others that the user may see.
-func purchasesOf(v *desk.Visit, c *chosenCustomer) (ids []string, err error) {
+func purchasesOf(v *frame.Visit, c *chosenCustomer) (ids []string, err error) {
 	if v.SeesCustomers() {
 		ids, err = v.Customers.Purchases(v.R.Context(), c.Record, mostOrdersRead)
 	}
@@ -61,15 +61,15 @@ func (v *visit) renew() error {
 	}
 	c, err := readChosen(v.Visit, v.Field("customer"))
 	if err != nil || c == nil {
-		return cmp.Or(err, desk.ErrIncomplete)
+		return cmp.Or(err, frame.ErrIncomplete)
 	}
 	buttons, err := readRenewals(v.Visit, c, v.cart)
 	at := slices.IndexFunc(buttons, func(b renewalButton) bool { return b.Slot == slot })
 	if at < 0 {
-		return cmp.Or(err, desk.Invalid("These seats are renewed already, or are no longer kept."))
+		return cmp.Or(err, frame.Invalid("These seats are renewed already, or are no longer kept."))
 	}
 	b := buttons[at]
-	l := seasonOffer(v.Visit, b.Next).newLine(slot, []string{b.Allotment, desk.OpenAllotment})
+	l := seasonOffer(v.Visit, b.Next).newLine(slot, []string{b.Allotment, frame.OpenAllotment})
 	l.Choice.Season.Seats = b.Seats
 	return v.change(func() error { return v.rechoose(nil, l) })
 }

@@ -11,32 +11,32 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-var errPaid = desk.Refuse(http.StatusConflict, "This order is paid already, or its payment is under way.")
+var errPaid = frame.Refuse(http.StatusConflict, "This order is paid already, or its payment is under way.")
 
 // reservationRefusal returns what staff read for an error about a reservation, or nil for any other error.
 func reservationRefusal(err error) error {
 	switch {
 	case errors.Is(err, sale.ErrDeadlinePassed):
-		return desk.InvalidAt("until", "This deadline has passed.")
+		return frame.InvalidAt("until", "This deadline has passed.")
 	case errors.Is(err, sale.ErrDeadlineLate):
-		return desk.InvalidAt("until", "Seats can be kept until the performance begins, or for a year if it has no date.")
+		return frame.InvalidAt("until", "Seats can be kept until the performance begins, or for a year if it has no date.")
 	case errors.Is(err, sale.ErrBegun):
-		return desk.Invalid("A performance in this cart has begun or is cancelled, so it cannot be reserved.")
+		return frame.Invalid("A performance in this cart has begun or is cancelled, so it cannot be reserved.")
 	case errors.Is(err, sale.ErrEarlierDate):
-		return desk.Invalid("This performance is before the reserved one. Press Clear cart, and sell it separately.")
+		return frame.Invalid("This performance is before the reserved one. Press Clear cart, and sell it separately.")
 	case errors.Is(err, sale.ErrReservedExchange):
-		return desk.Invalid("An exchange cannot be part of a reservation.")
+		return frame.Invalid("An exchange cannot be part of a reservation.")
 	case errors.Is(err, sale.ErrReserved):
-		return desk.Invalid("This cart is a reservation now. It is paid at the till or by invoice.")
+		return frame.Invalid("This cart is a reservation now. It is paid at the till or by invoice.")
 	case errors.Is(err, sale.ErrMayNotReserve):
-		return desk.Invalid("The shop’s key lacks the role box_office, so it cannot keep seats. Ask your operator.")
+		return frame.Invalid("The shop’s key lacks the role box_office, so it cannot keep seats. Ask your operator.")
 	case errors.Is(err, sale.ErrCancelling):
-		return desk.Invalid("A performance of this reservation is being cancelled. Its seats are released unless that is undone.")
+		return frame.Invalid("A performance of this reservation is being cancelled. Its seats are released unless that is undone.")
 	case errors.Is(err, sale.ErrPaid):
 		return errPaid
 	case errors.Is(err, sale.ErrNoCart):
@@ -59,7 +59,7 @@ func (v *visit) reserve() error {
 	case v.Field("places") != "":
 		return errNotAdded()
 	case v.Field("name") == "":
-		return desk.InvalidAt("name", "The customer’s name is missing.")
+		return frame.InvalidAt("name", "The customer’s name is missing.")
 	}
 	until, err := v.deadline()
 	if err != nil {
@@ -120,10 +120,10 @@ func (v *visit) putBack() error {
 }
 
 // take opens a reservation, or an order that waits for its link, on the screen with a state.
-func take(v *desk.Visit, id string, state url.Values) error {
+func take(v *frame.Visit, id string, state url.Values) error {
 	p, err := findCart(v, id)
 	if err != nil || p.Step == "" {
-		return cmp.Or(err, desk.ErrNoOrder)
+		return cmp.Or(err, frame.ErrNoOrder)
 	}
 	if err := v.Sale.TakeToTill(v.R.Context(), id); err != nil {
 		return cmp.Or(reservationRefusal(err), err)
@@ -131,10 +131,10 @@ func take(v *desk.Visit, id string, state url.Values) error {
 	return v.GoTo(link(state, "cart", id, "date", p.Event, "view", "", "show", "", "customer", ""))
 }
 
-func takeOrder(v *desk.Visit) error { return take(v, v.R.PathValue("purchase"), url.Values{}) }
+func takeOrder(v *frame.Visit) error { return take(v, v.R.PathValue("purchase"), url.Values{}) }
 
 // release ends a reservation, or an order that waits for its link, after a question, and leads to a page.
-func release(v *desk.Visit, p *sale.Purchase, next string) error {
+func release(v *frame.Visit, p *sale.Purchase, next string) error {
 	if p.Step == "" || !p.Request.ByStaff {
 		return errEnded
 	}
@@ -149,7 +149,7 @@ func release(v *desk.Visit, p *sale.Purchase, next string) error {
 	return v.GoTo(next)
 }
 
-func releaseOrder(v *desk.Visit) error {
+func releaseOrder(v *frame.Visit) error {
 	p, err := findCart(v, v.R.PathValue("purchase"))
 	if err != nil {
 		return err
@@ -187,21 +187,21 @@ func (v *visit) splitOff() error {
 	case errors.Is(err, sale.ErrAllTicked):
 		return v.goOn()
 	case errors.Is(err, sale.ErrNoneTicked):
-		return desk.Invalid("Tick the seats that are paid now.")
+		return frame.Invalid("Tick the seats that are paid now.")
 	case errors.Is(err, sale.ErrHoldTicked):
-		return desk.Invalid(
+		return frame.Invalid(
 			"Of seats that were chosen together, one must stay unticked. Untick one, or take the money for the whole reservation.")
 	case errors.Is(err, sale.ErrSeasonTicked):
-		return desk.Invalid(
+		return frame.Invalid(
 			"A subscription cannot be paid separately. Untick its seats, or take the money for the whole reservation.")
 	case errors.Is(err, sale.ErrNotSplit):
-		return desk.Invalid(
+		return frame.Invalid(
 			"Not all ticked seats could be separated. Press Clear cart, and look at this customer’s reservations again.")
 	case err != nil:
 		return err
 	}
 	if p, err := findCart(v.Visit, id); err != nil || sale.GivenUp.Has(p.Step) {
-		return cmp.Or(err, desk.Invalid("Some seats are not held any more."))
+		return cmp.Or(err, frame.Invalid("Some seats are not held any more."))
 	}
 	return v.openSplit(id)
 }
@@ -224,7 +224,7 @@ func (v *visit) openSplit(id string) error {
 func (v *visit) dropReserved(tick sale.Tick) error {
 	err := v.Sale.ReleaseSome(v.R.Context(), v.cart.ID, v.cart.Version(), []sale.Tick{tick})
 	if errors.Is(err, sale.ErrAllTicked) {
-		return desk.Invalid("This is the last seat of the reservation. Press Release to end it.")
+		return frame.Invalid("This is the last seat of the reservation. Press Release to end it.")
 	}
 	return err
 }
@@ -235,5 +235,5 @@ func (v *visit) paymentID() string {
 	if v.cart.ReservedUntil == 0 {
 		return ""
 	}
-	return v.cart.ID + "/" + desk.Digest(v.Field("id"))
+	return v.cart.ID + "/" + frame.Digest(v.Field("id"))
 }

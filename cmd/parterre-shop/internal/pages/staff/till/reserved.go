@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -30,7 +30,7 @@ type reservations struct {
 }
 
 // readReservations reads the reservation that is open, or else those that can be opened.
-func (s *screen) readReservations(v *desk.Visit) (err error) {
+func (s *screen) readReservations(v *frame.Visit) (err error) {
 	switch {
 	case s.Cart.IsReserved():
 		err = s.readOpenReservation(v)
@@ -51,7 +51,7 @@ func (s *screen) readReservations(v *desk.Visit) (err error) {
 	return err
 }
 
-func (s *screen) readOpenReservation(v *desk.Visit) (err error) {
+func (s *screen) readOpenReservation(v *frame.Visit) (err error) {
 	r := &reservation{Purchase: s.Cart.Purchase}
 	s.Reserved.Open = r
 	if r.For, err = v.Sale.BuyerOf(r.Purchase); err != nil || s.Chosen != nil {
@@ -66,7 +66,7 @@ func (s *screen) readOpenReservation(v *desk.Visit) (err error) {
 }
 
 // listReservations lists the reservations of the chosen customer, or else of the chosen date.
-func (s *screen) listReservations(v *desk.Visit) (err error) {
+func (s *screen) listReservations(v *frame.Visit) (err error) {
 	var ids []string
 	if s.Chosen != nil {
 		ids, err = purchasesOf(v, s.Chosen)
@@ -77,10 +77,10 @@ func (s *screen) listReservations(v *desk.Visit) (err error) {
 		return err
 	}
 	s.Reserved.IsCut = len(ids) > mostListed
-	names := desk.NewEventNames(v)
+	names := frame.NewEventNames(v)
 	for _, id := range ids[:min(len(ids), mostListed)] {
 		p, err := findCart(v, id)
-		if errors.Is(err, desk.ErrNoOrder) || err == nil && !p.IsReserved() {
+		if errors.Is(err, frame.ErrNoOrder) || err == nil && !p.IsReserved() {
 			continue
 		}
 		if err != nil {

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 // retired gives a request of a release's selling pages the fields that the till has for the parts of its path.
-func retired(do desk.Handler) desk.Handler {
-	return func(v *desk.Visit) error {
+func retired(do frame.Handler) frame.Handler {
+	return func(v *frame.Visit) error {
 		event, purchase, id := v.R.PathValue("event"), v.R.PathValue("purchase"), v.Field("id")
 		v.R.Form.Set("date", event)
 		v.R.Form.Set("cart", purchase)
@@ -31,7 +31,7 @@ func retired(do desk.Handler) desk.Handler {
 	}
 }
 
-func goToTill(v *desk.Visit) error {
+func goToTill(v *frame.Visit) error {
 	return v.GoTo(link(stateOf(v), "ask", v.Field("ask"), "tendered", v.Field("given")))
 }
 
@@ -40,7 +40,7 @@ func goToTill(v *desk.Visit) error {
 func sellAtOnce(v *visit) error {
 	o, err := readOffer(v.Visit, v.Field("date"))
 	if err != nil || len(o.Prices) == 0 {
-		return cmp.Or(err, desk.ErrNoPrices)
+		return cmp.Or(err, frame.ErrNoPrices)
 	}
 	l, err := readWanted(v.Visit, o)
 	if err != nil {
@@ -55,11 +55,11 @@ func sellAtOnce(v *visit) error {
 	case v.cart.Step == sale.Hold:
 		return sale.ErrBusy
 	case v.cart.Step != "" && !v.cart.Request.ByStaff: // the browser has named a buyer's cart
-		return desk.ErrIncomplete
+		return frame.ErrIncomplete
 	case !isSame && isOpen(v.cart):
 		err = v.rechoose(v.cart.Lines, l)
 	case !isSame:
-		if v.cart, err = findCart(v.Visit, desk.Digest(v.cart.ID)); err == nil {
+		if v.cart, err = findCart(v.Visit, frame.Digest(v.cart.ID)); err == nil {
 			return sellAtOnce(v)
 		}
 	}
@@ -74,7 +74,7 @@ func sellAtOnce(v *visit) error {
 }
 
 // readWanted reads either named places, or a number of the best seats or of an area's places.
-func readWanted(v *desk.Visit, o *offer) (*sale.Line, error) {
+func readWanted(v *frame.Visit, o *offer) (*sale.Line, error) {
 	places, err := readPlaces(v, o)
 	if err != nil {
 		return nil, err
@@ -93,12 +93,12 @@ func readWanted(v *desk.Visit, o *offer) (*sale.Line, error) {
 		}
 	}
 	where := v.Field("category")
-	l := o.newLine(desk.Digest(o.ID, places, counts, where), desk.ShownAllotments(v)).Naming("", places)
+	l := o.newLine(frame.Digest(o.ID, places, counts, where), frame.ShownAllotments(v)).Naming("", places)
 	switch area, isArea := strings.CutPrefix(where, "area:"); {
 	case len(places) > 0 && len(counts) > 0:
-		return nil, desk.Invalid("Name the seats, or say how many the customer wants, but not both.")
+		return nil, frame.Invalid("Name the seats, or say how many the customer wants, but not both.")
 	case len(places) == 0 && len(counts) == 0:
-		return nil, desk.Invalid("Name the seats, or say how many the customer wants.")
+		return nil, frame.Invalid("Name the seats, or say how many the customer wants.")
 	case len(counts) > 0 && isArea:
 		want(l, "", area, counts)
 	case len(counts) > 0:

@@ -4,7 +4,7 @@ import (
 	"embed"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 //go:embed pages
@@ -17,27 +17,27 @@ const (
 )
 
 // Routes are the lines of this area's routes. All but the first four are those of releases.
-var Routes = desk.Area(files,
-	desk.Get(desk.BoxOffice, desk.Filtered, tillPath, ifReady(showTill)),
-	desk.Submit(desk.BoxOffice, desk.Filtered, tillPath, tillForm, ifReady(withCart(answer))),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/take", form.Small, ifReady(takeOrder)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/release", form.Small, releaseOrder),
-	desk.Get(desk.BoxOffice, desk.OfEvent, eventRoute, retired(goToTill)),
-	desk.Submit(desk.BoxOffice, desk.OfEvent, eventRoute, desk.TicketsForm, ifReady(retired(withCart(sellAtOnce)))),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", retired(goToTill)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", desk.TicketsForm,
+var Routes = frame.Area(files,
+	frame.Get(frame.BoxOffice, frame.Filtered, tillPath, ifReady(showTill)),
+	frame.Submit(frame.BoxOffice, frame.Filtered, tillPath, tillForm, ifReady(withCart(answer))),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/take", form.Small, ifReady(takeOrder)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/release", form.Small, releaseOrder),
+	frame.Get(frame.BoxOffice, frame.OfEvent, eventRoute, retired(goToTill)),
+	frame.Submit(frame.BoxOffice, frame.OfEvent, eventRoute, frame.TicketsForm, ifReady(retired(withCart(sellAtOnce)))),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/exchange/{event}", retired(goToTill)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/exchange/{event}", frame.TicketsForm,
 		retired(withCart(sellAtOnce))),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", retired(goToTill)),
-	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", form.Small.With(desk.Paragraph, "why", "note"),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/pay", retired(goToTill)),
+	frame.Submit(frame.BoxOffice, frame.OfOrder, orderRoute+"/pay", form.Small.With(frame.Paragraph, "why", "note"),
 		retired(withCart(pay))),
-	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/sold", retired(goToTill)),
+	frame.Get(frame.BoxOffice, frame.OfOrder, orderRoute+"/sold", retired(goToTill)),
 )
 
-var tillForm = form.Small.With(desk.Paragraph, "why").With(desk.LongText, "places")
+var tillForm = form.Small.With(frame.Paragraph, "why").With(frame.LongText, "places")
 
 // ifReady keeps a new shop from beginning a sale whose receipt would lack the seller or the VAT.
-func ifReady(do desk.Handler) desk.Handler {
-	return func(v *desk.Visit) error {
+func ifReady(do frame.Handler) frame.Handler {
+	return func(v *frame.Visit) error {
 		if err := v.House.CheckTill(v.R.Context()); err != nil {
 			return err
 		}

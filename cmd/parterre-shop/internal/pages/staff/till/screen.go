@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -21,7 +21,7 @@ type screen struct {
 	Days     []*offer
 	Found    []*offer // among the other dates
 	Offer    *offer   // nil = nothing is on sale
-	Map      *desk.EventMap
+	Map      *frame.EventMap
 	Examples string // of how a seat is typed
 	Left     int64  // free places
 	Bands    []*band
@@ -40,7 +40,7 @@ var stateFields = []string{
 	"cart", "last", "instead", "exchanged", "date", "view", "find", "show", "tendered", "ask", "customer",
 }
 
-func stateOf(v *desk.Visit) url.Values {
+func stateOf(v *frame.Visit) url.Values {
 	state := url.Values{}
 	for _, field := range stateFields {
 		state.Set(field, v.Field(field))
@@ -73,10 +73,10 @@ func (s *screen) Seen() string { return versionOf(s.Cart.Purchase) }
 // View returns what the left side shows.
 func (s *screen) View() string { return s.State.Get("view") }
 
-func showTill(v *desk.Visit) error { return show(v, &screen{}) }
+func showTill(v *frame.Visit) error { return show(v, &screen{}) }
 
 // show fills in the rest of a screen, and draws it.
-func show(v *desk.Visit, s *screen) (err error) {
+func show(v *frame.Visit, s *screen) (err error) {
 	s.State, s.NewID = stateOf(v), rand.Text()
 	if err := s.readCart(v); err != nil {
 		return err
@@ -97,7 +97,7 @@ func show(v *desk.Visit, s *screen) (err error) {
 	return v.Show("sell", "Till", s)
 }
 
-func (s *screen) readOffers(v *desk.Visit) (err error) {
+func (s *screen) readOffers(v *frame.Visit) (err error) {
 	var next string
 	if s.Days, next, err = readDays(v); err != nil {
 		return err
@@ -119,7 +119,7 @@ func (s *screen) readOffers(v *desk.Visit) (err error) {
 		s.Found, err = findOffers(v, s.State.Get("find"))
 		return err
 	}
-	if s.Map, err = desk.ReadMap(v, s.Offer.Event); err != nil {
+	if s.Map, err = frame.ReadMap(v, s.Offer.Event); err != nil {
 		return err
 	}
 	if s.View() == "plan" {
@@ -131,7 +131,7 @@ func (s *screen) readOffers(v *desk.Visit) (err error) {
 		return err
 	}
 	free, err := v.Core.Availability(v.R.Context(), s.Offer.Key(), client.Strong(),
-		client.TakingFrom(desk.ShownAllotments(v)...))
+		client.TakingFrom(frame.ShownAllotments(v)...))
 	if err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (s *screen) readOffers(v *desk.Visit) (err error) {
 }
 
 // Plan returns the map without its own links to allotments.
-func (s *screen) Plan() *desk.EventMap {
+func (s *screen) Plan() *frame.EventMap {
 	m := *s.Map
 	m.Allotments = nil
 	return &m
@@ -208,17 +208,17 @@ func (b *band) count(free *client.Availability) {
 }
 
 // readBands returns the buttons of an offer and of its add-ons, with what a cart has of each.
-func readBands(v *desk.Visit, o *offer, cart *sale.Purchase) (bands []*band, err error) {
+func readBands(v *frame.Visit, o *offer, cart *sale.Purchase) (bands []*band, err error) {
 	if len(o.Prices) == 0 {
 		return nil, nil
 	}
 	number := 0
 	add := func(b *band, k key, category string) {
-		k.slot = desk.Digest(k.of.ID, k.category, k.area, k.allotments)
+		k.slot = frame.Digest(k.of.ID, k.category, k.area, k.allotments)
 		for _, k.kind = range k.of.Types() {
 			number++
 			n := k
-			n.ID, n.Number = desk.Digest(k.slot, k.kind), number
+			n.ID, n.Number = frame.Digest(k.slot, k.kind), number
 			n.Price, n.Count = v.Amount(k.of.Price(k.kind, category), k.of.Currency), countsIn(cart, k.slot)[k.kind]
 			if k.kind != "" && (k.Name == "" || len(k.of.Types()) > 1) {
 				n.Name = ticket.Join(" · ", k.Name, v.Type(k.kind))
@@ -230,17 +230,17 @@ func readBands(v *desk.Visit, o *offer, cart *sale.Purchase) (bands []*band, err
 	chart := o.NamedIn(v.Lang)
 	for _, c := range chart.SeatedCategories() {
 		bands = append(bands, &band{Name: cmp.Or(c.Name, c.Key), Color: c.Color, category: c.Key})
-		add(bands[len(bands)-1], key{of: o, category: c.Key, allotments: desk.ShownAllotments(v)}, c.Key)
+		add(bands[len(bands)-1], key{of: o, category: c.Key, allotments: frame.ShownAllotments(v)}, c.Key)
 	}
 	for _, a := range chart.Areas {
 		bands = append(bands, &band{Name: cmp.Or(a.Name, a.Key), area: a.Key})
-		add(bands[len(bands)-1], key{of: o, area: a.Key, allotments: desk.ShownAllotments(v)}, a.Category)
+		add(bands[len(bands)-1], key{of: o, area: a.Key, allotments: frame.ShownAllotments(v)}, a.Category)
 	}
 	extras, err := v.Catalog.Extras(v.R.Context(), o.Event)
 	addOns := &band{Name: v.T("Add-ons"), IsAddOns: true}
 	for _, e := range extras {
 		for _, a := range e.Areas {
-			k := key{Name: e.Title(), of: offerOf(v, e), area: a.Key, allotments: []string{desk.OpenAllotment}}
+			k := key{Name: e.Title(), of: offerOf(v, e), area: a.Key, allotments: []string{frame.OpenAllotment}}
 			k.of.isAddOn = true
 			if len(e.Areas) > 1 {
 				k.Name = ticket.Join(" · ", k.Name, e.AreaName(a.Key))

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
 var (
@@ -24,7 +24,7 @@ var searchedLayouts = []string{
 
 // fits reports whether each word of a search is in an offer's name or day. A number counts only as a whole, and is an
 // hour only with its minutes.
-func (o *offer) fits(v *desk.Visit, search string) bool {
+func (o *offer) fits(v *frame.Visit, search string) bool {
 	text := o.Name + " " + o.When
 	if o.StartsAt != nil {
 		text += " " + v.Date(o.StartsAt) + " " + strings.Fields(v.Words.T("weekdays"))[v.Words.Local(o.StartsAt).Weekday()]

@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -124,9 +124,9 @@ func TestGuardRecordsARouteWhoseHandlerDoesNot(t *testing.T) {
 	m := e2e.OpenTeam(t)
 	parts, err := m.Build(m.DB)
 	e2e.Succeeds(t, err)
-	save := func(v *desk.Visit) error { return v.GoTo(m.Shop + securitylog.Path) }
-	route := desk.Submit(desk.Operator, desk.OfShop, "/staff/new", form.Small, save).Guarded(securitylog.Payments)
-	front := httptest.NewServer(parts.Office.Serve(desk.Area(fstest.MapFS{}, route)))
+	save := func(v *frame.Visit) error { return v.GoTo(m.Shop + securitylog.Path) }
+	route := frame.Submit(frame.Operator, frame.OfShop, "/staff/new", form.Small, save).Guarded(securitylog.Payments)
+	front := httptest.NewServer(parts.Office.Serve(frame.Area(fstest.MapFS{}, route)))
 	defer front.Close()
 	m.Olga.Take(m.Olga.HTTP.PostForm(front.URL+"/staff/new", nil))
 	isReportedTo(m, "The form at /staff/new was saved.", "Olga")

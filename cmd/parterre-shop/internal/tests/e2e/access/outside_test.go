@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/signin"
@@ -27,16 +27,16 @@ func TestAfterSigningOutTheProviderAsksForAPassword(t *testing.T) {
 	s := e2e.OpenAt(t, shoptest.StartNode(t, verifier.Check), func(c *app.Config) {
 		c.Staff.Issuer, c.Staff.Client = provider.URL, "parterre"
 	})
-	desk := e2e.NewBuyer(t)
+	browser := e2e.NewBuyer(t)
 	signIn := func(want string) {
 		t.Helper()
-		desk.Get(s.Shop + "/staff/sign-in/provider").Sees("oidc:u-81")
+		browser.Get(s.Shop + "/staff/sign-in/provider").Sees("oidc:u-81")
 		if page, _ := provider.Asked(); page.Get("prompt") != want {
 			t.Errorf("the provider was asked with %v, want the prompt %q", page, want)
 		}
 	}
 	signIn("")
-	desk.Send("Sign out", url.Values{})
+	browser.Send("Sign out", url.Values{})
 	signIn("login")
 	signIn("")
 }
@@ -44,10 +44,10 @@ func TestAfterSigningOutTheProviderAsksForAPassword(t *testing.T) {
 // Zendesk sends a webhook again after a 503 only if Retry-After is below 60 (developer.zendesk.com, "Creating and
 // monitoring webhooks").
 func TestZendeskIsAskedToRetry(t *testing.T) {
-	desk := httptest.NewServer(http.NotFoundHandler())
-	defer desk.Close()
+	helpDesk := httptest.NewServer(http.NotFoundHandler())
+	defer helpDesk.Close()
 	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) {
-		c.HelpDesk = &helpdesk.Account{URL: desk.URL, Secret: "s"}
+		c.HelpDesk = &support.Account{URL: helpDesk.URL, Secret: "s"}
 	})
 	anna := e2e.NewBuyer(t).Buy(s, "anna", "1")
 	body := strings.NewReader(`{"ticket": 81, "mail": "anna@buyer.test"}`)

@@ -15,11 +15,11 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
@@ -46,7 +46,7 @@ func stillCopy(t *testing.T, s *e2e.Street) (address string, db *store.Store, se
 	c := &app.Config{
 		URL: s.URL, Name: s.Name, Endpoints: []string{node}, Log: s.Log, Zone: s.Zone, Returns: s.Returns,
 		Provider:   &stripe.Client{URL: node, WebhookSecret: s.Bank.WebhookSecret, HTTP: http.DefaultClient},
-		MailServer: s.MailServer, From: s.From, HelpDesk: &helpdesk.Account{URL: node, Secret: "desk"},
+		MailServer: s.MailServer, From: s.From, HelpDesk: &support.Account{URL: node, Secret: "desk"},
 	}
 	core, err := cli.Client("test", c.Endpoints, "")
 	if err != nil {
@@ -318,12 +318,12 @@ func (w *walk) tryBuyers(route site.Route) {
 }
 
 // refusals returns the statuses with which a staff's route may refuse a user; nil = the user may use it.
-func (w *walk) refusals(u *walker, route desk.Route) []int {
-	if route.Role == desk.Manager { // this shop has one organiser
-		route.Role = desk.Operator
+func (w *walk) refusals(u *walker, route frame.Route) []int {
+	if route.Role == frame.Manager { // this shop has one organiser
+		route.Role = frame.Operator
 	}
 	switch {
-	case route.Role == desk.Everybody, route.Role == "help_desk" && u.header != "":
+	case route.Role == frame.Everybody, route.Role == "help_desk" && u.header != "":
 		return nil
 	case u.roles == nil && strings.HasPrefix(route.Pattern, "GET "):
 		return []int{http.StatusSeeOther} // to the sign-in
@@ -331,16 +331,16 @@ func (w *walk) refusals(u *walker, route desk.Route) []int {
 		return []int{http.StatusUnauthorized}
 	case route.Role != "any" && !slices.Contains(u.roles, route.Role):
 		return []int{http.StatusForbidden}
-	case route.Role == desk.AnyRole && route.Guard != "": // only a person has passkeys
+	case route.Role == frame.AnyRole && route.Guard != "": // only a person has passkeys
 		return []int{http.StatusForbidden}
 	}
 	isFor := u.event == ""
 	switch route.Scope {
-	case desk.Filtered:
+	case frame.Filtered:
 		isFor = true
-	case desk.OfEvent, desk.OfShow, desk.OfOrder, desk.OfInvoice:
+	case frame.OfEvent, frame.OfShow, frame.OfOrder, frame.OfInvoice:
 		isFor = isFor || u.event == shoptest.Event
-	case desk.OfCodes, desk.OfChart, desk.OfChoice, desk.OfShop:
+	case frame.OfCodes, frame.OfChart, frame.OfChoice, frame.OfShop:
 	default:
 		w.Fatalf("%s: the test does not know the scope %q", route.Pattern, route.Scope)
 	}
@@ -350,7 +350,7 @@ func (w *walk) refusals(u *walker, route desk.Route) []int {
 	return []int{http.StatusForbidden, http.StatusNotFound}
 }
 
-func (w *walk) tryStaff(route desk.Route) {
+func (w *walk) tryStaff(route frame.Route) {
 	method, pattern := split(route.Pattern)
 	path := e2e.FillWildcards(pattern, w.valid)[0]
 	for _, u := range w.walkers {
@@ -360,7 +360,7 @@ func (w *walk) tryStaff(route desk.Route) {
 			w.send(u, method, "/staff/nothing", brokenBodies[0], http.StatusNotFound)
 		case want == nil:
 			w.tryLimits(u, method, path, route.Body)
-		case route.Scope == desk.OfChoice: // the form names the event
+		case route.Scope == frame.OfChoice: // the form names the event
 			w.send(u, method, path+"?for=booth", wholeForm("sure=yes"), want...)
 		default:
 			w.send(u, method, path, wholeForm("sure=yes"), want...)
@@ -423,7 +423,7 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	w.send(w.walkers[0], "POST", "/nothing", brokenBodies[0], http.StatusNotFound)
 	refusesFiles(t, w.shop)
 
-	served := slices.Concat(storefront.Mux(w.server).Patterns(), (&desk.Server{}).Serve(staff.AllRoutes()).Patterns())
+	served := slices.Concat(storefront.Mux(w.server).Patterns(), (&frame.Server{}).Serve(staff.AllRoutes()).Patterns())
 	slices.Sort(served)
 	slices.Sort(declared)
 	if !slices.Equal(served, declared) || len(served) < 200 {

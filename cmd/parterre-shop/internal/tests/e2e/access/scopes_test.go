@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -78,7 +78,7 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 		if !hasMethod {
 			method, pattern = "GET", route.Pattern
 		}
-		if route.Scope != desk.NoEvents && route.Scope != desk.Filtered {
+		if route.Scope != frame.NoEvents && route.Scope != frame.Filtered {
 			path := e2e.FillWildcards(pattern, others)[0] + "?for=tour"
 			r, err := http.NewRequestWithContext(t.Context(), method, s.Shop+path, nil)
 			if err != nil {
@@ -88,7 +88,7 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 				t.Errorf("%s %s: %d", method, path, got)
 			}
 		}
-		if method != "GET" || route.Scope == desk.NoEvents {
+		if method != "GET" || route.Scope == frame.NoEvents {
 			continue
 		}
 		path := e2e.FillWildcards(pattern, own)[0] + "?for=" + shoptest.Parking

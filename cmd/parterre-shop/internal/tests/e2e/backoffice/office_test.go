@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/support"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
@@ -269,9 +269,9 @@ func TestAHelpDesk(t *testing.T) {
 		notes <- r.URL.Path + " " + string(text)
 	}))
 	defer tickets.Close()
-	const desk = "https://theatre.zendesk.com"
+	const helpDesk = "https://theatre.zendesk.com"
 	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) {
-		c.Frames, c.HelpDesk = []string{desk}, &helpdesk.Account{URL: tickets.URL, Secret: "s"}
+		c.Frames, c.HelpDesk = []string{helpDesk}, &support.Account{URL: tickets.URL, Secret: "s"}
 	})
 	anna := e2e.NewBuyer(t).Buy(s, "anna", "2")
 	for _, c := range []struct {
@@ -304,7 +304,7 @@ func TestAHelpDesk(t *testing.T) {
 		if err != nil || answer.Body.Close() != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(answer.Header.Get("Content-Security-Policy"), "frame-ancestors "+desk) != allowed {
+		if strings.Contains(answer.Header.Get("Content-Security-Policy"), "frame-ancestors "+helpDesk) != allowed {
 			t.Errorf("%s: %v", path, answer.Header)
 		}
 	}

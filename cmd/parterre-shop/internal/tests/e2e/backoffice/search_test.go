@@ -27,7 +27,7 @@ func findsAtGate(b *e2e.PlainBrowser, text string) string {
 	return strings.Join(places, " ")
 }
 
-func TestTicketsAreFoundAtTheGateAsAtTheDesk(t *testing.T) {
+func TestTicketsAreFoundAtTheGateAsInTheOffice(t *testing.T) {
 	s := e2e.Open(t)
 	books := s.OpenBooks(t)
 	o := s.SignIn(t, "/staff/orders", s.Key(t, "olga", "box_office", "gate"))
@@ -44,7 +44,7 @@ func TestTicketsAreFoundAtTheGateAsAtTheDesk(t *testing.T) {
 			}
 			o.Take(o.HTTP.PostForm(s.Shop+"/staff/orders", url.Values{"text": {text}, "event": {event}}))
 			if !strings.HasSuffix(o.At.Path, id) {
-				t.Errorf("at the desk %q does not find the order", text)
+				t.Errorf("in the office %q does not find the order", text)
 			}
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
-// inAllLanguages checks a page on a phone and on a desk, and ends on the phone in English with all parts open.
+// inAllLanguages checks a page on a phone and on a desktop, and ends on the phone in English with all parts open.
 func inAllLanguages(l *e2e.Lottery, p *phone, name, path string) {
 	for _, lang := range []string{"de", "fr", "en"} {
 		p.visit(l.Shop + "/language/" + lang + "?to=" + url.QueryEscape(path))

@@ -22,12 +22,12 @@ import (
 	"github.com/parterre/parterre/internal/testing/browsertest"
 )
 
-var phoneSize, deskSize = [2]int64{390, 844}, [2]int64{1280, 800}
+var phoneSize, desktopSize = [2]int64{390, 844}, [2]int64{1280, 800}
 
 // sizes returns the sizes that a test has chosen, or with -all-looks those of a phone and a desktop.
 func sizes(chosen ...[2]int64) [][2]int64 {
 	if *browsertest.AllLooks {
-		return [][2]int64{phoneSize, deskSize}
+		return [][2]int64{phoneSize, desktopSize}
 	}
 	return chosen
 }
@@ -86,7 +86,7 @@ func (p *phone) goToMap(address string) {
 }
 
 func TestBrowserTheMapKeepsItsSizeAndShowsWholePrices(t *testing.T) {
-	onScreens(t, sizes(phoneSize, deskSize), func(t *testing.T, s *e2e.Street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize, desktopSize), func(t *testing.T, s *e2e.Street, p *phone, width string) {
 		for _, l := range []struct{ lang, fee, total, onward string }{
 			{"de", "+ CHF 3.50 pro Bestellung", "CHF 187.50", "Weiter"},
 			{"fr", "+ 3,50 CHF par commande", "187,50 CHF", "Continuer"},
@@ -193,7 +193,7 @@ func TestBrowserMembersSeeWhatTheyCanHaveAtTheirPrice(t *testing.T) {
 }
 
 func TestBrowserEveryHoldIsShownSomewhere(t *testing.T) {
-	onScreens(t, sizes(deskSize), func(t *testing.T, s *e2e.Street, p *phone, _ string) {
+	onScreens(t, sizes(desktopSize), func(t *testing.T, s *e2e.Street, p *phone, _ string) {
 		event := s.Shop + "/e/" + e2e.Studio
 		p.goToMap(event)
 		p.touchButton("Best seats")

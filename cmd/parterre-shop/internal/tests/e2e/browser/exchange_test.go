@@ -14,7 +14,7 @@ import (
 )
 
 func TestBrowserAnExchangeKeepsTheTypesOnTheMap(t *testing.T) {
-	onScreens(t, [][2]int64{phoneSize, deskSize}, func(t *testing.T, s *e2e.Street, p *phone, width string) {
+	onScreens(t, [][2]int64{phoneSize, desktopSize}, func(t *testing.T, s *e2e.Street, p *phone, width string) {
 		s.OpenMatinee(t)
 		types := url.Values{"type:adult": {"2"}, "type:child": {"2"}}
 		anna := e2e.NewBuyer(t).Get(s.Shop+"/e/"+e2e.Matinee).Send("type:adult", types).Pay("anna")

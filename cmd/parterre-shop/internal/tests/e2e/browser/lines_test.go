@@ -11,7 +11,7 @@ import (
 
 // A buyer takes seats from the maps of two dates, and pays once. On a phone, Pay is on the screen from the start.
 func TestBrowserOneCartForTwoDates(t *testing.T) {
-	onScreens(t, sizes(phoneSize, deskSize), func(t *testing.T, s *e2e.Street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize, desktopSize), func(t *testing.T, s *e2e.Street, p *phone, width string) {
 		h := &e2e.House{Street: s}
 		a, b := h.PutDates(t, "night")
 		s.SellDonations(t)

@@ -85,7 +85,7 @@ func showToOthers(t *testing.T, s *e2e.Street) string {
 // Both seats are aimed at before the first click, as a hand does it.
 func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
 	t.Parallel()
-	screens := [][2]int64{{320, 568}, phoneSize, deskSize}
+	screens := [][2]int64{{320, 568}, phoneSize, desktopSize}
 	if *browsertest.AllLooks {
 		screens = append(screens, [2]int64{768, 1024}, [2]int64{1920, 1080})
 	}

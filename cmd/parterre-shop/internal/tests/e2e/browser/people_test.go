@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
-// onPhoneAndDesk runs a test on a phone, and with -all-looks on a desktop, too, each with a shop of its own.
-func onPhoneAndDesk(
+// onPhoneAndDesktop runs a test on a phone, and with -all-looks on a desktop, too, each with a shop of its own.
+func onPhoneAndDesktop(
 	t *testing.T, openShop func(*testing.T) *e2e.Street, test func(*testing.T, *e2e.Street, *phone, string),
 ) {
 	t.Parallel()
@@ -38,7 +38,7 @@ func (b *phoneBrowser) reads(text string) {
 
 // Staff give an event its zone and end, a buyer passes a ticket on, and the friend is found at the gate.
 func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
-	onPhoneAndDesk(t, e2e.OpenInZurich, func(t *testing.T, s *e2e.Street, p *phone, width string) {
+	onPhoneAndDesktop(t, e2e.OpenInZurich, func(t *testing.T, s *e2e.Street, p *phone, width string) {
 		const when = "1 May 2030, 19:30–22:15 (London time)"
 		b := &phoneBrowser{p, s.Shop}
 		b.signIn("/staff/events/"+shoptest.Event+"/times", s.Key(t, "olga", "planner", "box_office", "gate"))
@@ -79,7 +79,7 @@ func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
 }
 
 func TestBrowserScannersOfAnyCountryWithAndWithoutConnection(t *testing.T) {
-	onPhoneAndDesk(t, e2e.Open, func(t *testing.T, s *e2e.Street, p *phone, width string) {
+	onPhoneAndDesktop(t, e2e.Open, func(t *testing.T, s *e2e.Street, p *phone, width string) {
 		signer, ways := s.OpenBooks(t).TicketSigner, e2e.Mistypings()
 		anna := e2e.NewBuyer(t).Choose(s, "1").Pay("anna")
 		old := anna.Tickets()[0]

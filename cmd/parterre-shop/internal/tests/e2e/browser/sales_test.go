@@ -38,10 +38,10 @@ const figaro = "tour:figaro"
 // An opera is sold by telephone, beside a help desk, to some visitors first, and to members.
 func TestBrowserAroundASale(t *testing.T) {
 	var shop string
-	desk := newDesk(t, &shop)
+	helpDesk := newHelpDesk(t, &shop)
 	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) {
 		shop = withCertificate(t, c.URL)
-		c.URL, c.Frames = shop, []string{desk}
+		c.URL, c.Frames = shop, []string{helpDesk}
 	})
 	openOpera(t, s)
 	openFigaro(t, s)
@@ -51,7 +51,7 @@ func TestBrowserAroundASale(t *testing.T) {
 	b := &phoneBrowser{phoneIn(t, browsertest.Alone(t, chromedp.IgnoreCertErrors)), shop}
 	b.signIn("/staff/events/"+mozart+"/sell", key)
 	b.sellByTelephone(s)
-	b.helpBesideATicket(desk, key)
+	b.helpBesideATicket(helpDesk, key)
 	b.keepReports(db)
 	b.openForSome()
 	b.readAsSearchEngines()
@@ -74,7 +74,7 @@ func withCertificate(t *testing.T, shop string) (address string) {
 	return front.URL
 }
 
-const deskPage = `<!doctype html>
+const helpDeskPage = `<!doctype html>
 <html lang="en"><title>Ticket 81</title>
 <style>
 body { display: flex; gap: 2rem; margin: 1.5rem; font: 1.1rem/1.6 system-ui, sans-serif }
@@ -86,11 +86,11 @@ iframe { width: 26rem; height: 46rem; border: 1px solid #bbb; border-radius: .5r
 <p>Carl Muster</p></main>
 <iframe title="Orders" src="%s/staff/orders#carl@buyer.test"></iframe></html>`
 
-// newDesk starts a help desk that shows a ticket, and beside it the search of a shop.
-func newDesk(t *testing.T, shop *string) (origin string) {
+// newHelpDesk starts a help desk that shows a ticket, and beside it the search of a shop.
+func newHelpDesk(t *testing.T, shop *string) (origin string) {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = fmt.Fprintf(w, deskPage, *shop)
+		_, _ = fmt.Fprintf(w, helpDeskPage, *shop)
 	}))
 	t.Cleanup(server.Close)
 	return strings.Replace(server.URL, "127.0.0.1", "localhost", 1) // for browsers this is another site
@@ -143,9 +143,9 @@ func (b *phoneBrowser) delay(link string) {
 }
 
 // helpBesideATicket looks into a frame on another site. There staff sign in anew, and the buyer's order opens by itself.
-func (b *phoneBrowser) helpBesideATicket(desk, key string) {
+func (b *phoneBrowser) helpBesideATicket(helpDesk, key string) {
 	b.t.Helper()
-	b.do(chromedp.EmulateViewport(1000, 800), chromedp.Navigate(desk))
+	b.do(chromedp.EmulateViewport(1000, 800), chromedp.Navigate(helpDesk))
 	frame := b.frame()
 	frame.Fill("API key", key)
 	frame.Press("Sign in")
