@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// firstPause and longestPause bound the wait before the next attempt; a change of leader cuts it short. Half of
+	// firstPause and maxPause bound the wait before the next attempt; a change of leader cuts it short. Half of
 	// each pause is random, so that waiting commands do not all come back at once.
-	firstPause   = 4 * time.Millisecond
-	longestPause = 250 * time.Millisecond
+	firstPause = 4 * time.Millisecond
+	maxPause   = 250 * time.Millisecond
 	// maxForward is the deadline of a Many, or of a forwarded attempt, whose caller has set none.
 	maxForward = 30 * time.Second
 )
@@ -271,7 +271,7 @@ func (n *Node) changes(part *partition) changes {
 
 // pause waits before the next attempt: until the leader changes, but not for long.
 func (m *Many) pause(ctx context.Context, c changes) {
-	d := min(firstPause<<min(m.pauses, 16), longestPause)
+	d := min(firstPause<<min(m.pauses, 16), maxPause)
 	m.pauses++
 	start := time.Now()
 	timer := time.NewTimer(d/2 + link.Jitter(d/2))

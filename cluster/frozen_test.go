@@ -18,8 +18,8 @@ type pingsOnly struct {
 }
 
 func (c pingsOnly) Write(b []byte) (int, error) {
-	const longestPing = 20
-	if len(b) > longestPing && c.frozen() {
+	const maxPing = 20
+	if len(b) > maxPing && c.frozen() {
 		return len(b), nil
 	}
 	return c.Conn.Write(b)

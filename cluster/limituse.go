@@ -82,12 +82,12 @@ func (n *Node) registerLimits() []actors.LimitUse {
 		now = time.UnixMilli(n.clock.Millis())
 	}
 	keys, keyBytes := n.Access().State().Needed(now)
-	names, mostNames := members.names()
+	names, maxNames := members.names()
 	return []actors.LimitUse{
 		{Name: "api_keys", Used: int64(keys), Max: access.MaxKeys},
 		{Name: "api_key_bytes", Used: int64(keyBytes), Max: access.MaxKeyBytes},
 		{Name: "voters", Used: int64(len(members.voters())), Max: MaxMembers},
 		{Name: "members", Used: int64(len(members.Members)), Max: maxMembers},
-		{Name: "member_names", Used: int64(names), Max: int64(mostNames)},
+		{Name: "member_names", Used: int64(names), Max: int64(maxNames)},
 	}
 }

@@ -21,9 +21,9 @@ const (
 	csvPiece = 64 << 10
 	// csvPause is the pause between two pieces, as a multiple of the time to make one. An export is not urgent and must
 	// not delay holds, especially while the processors are busy.
-	csvPause      = 10
-	leastCSVPause = 4 * time.Millisecond
-	mostCSVPause  = 100 * time.Millisecond
+	csvPause    = 10
+	minCSVPause = 4 * time.Millisecond
+	maxCSVPause = 100 * time.Millisecond
 )
 
 // Columns of the files; prices are in minor units, as everywhere.
@@ -82,7 +82,7 @@ func (w *politeWriter) Write(b []byte) (int, error) {
 		return 0, err
 	}
 	n, err := w.ResponseWriter.Write(b)
-	time.Sleep(min(max(leastCSVPause, pause), mostCSVPause))
+	time.Sleep(min(max(minCSVPause, pause), maxCSVPause))
 	w.begun = time.Now()
 	return n, err
 }

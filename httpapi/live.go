@@ -20,15 +20,15 @@ import (
 const (
 	liveRoute       = "/v1/events/:event/live"
 	headerLastEvent = "Last-Event-ID"
-	// leastLivePause is the shortest time between two messages about a seat map. Each follower at the node adds
+	// minLivePause is the shortest time between two messages about a seat map. Each follower at the node adds
 	// livePausePerFollower, so that the cost of writing does not grow with the crowd.
-	leastLivePause       = 100 * time.Millisecond
-	livePausePerFollower = leastLivePause / 500
+	minLivePause         = 100 * time.Millisecond
+	livePausePerFollower = minLivePause / 500
 	// lateFactor multiplies the delay in waking the followers, to give the next pause. A delay means that the processors
 	// are busy, and holds have priority.
 	lateFactor = 10
-	// mostLivePause limits the pause.
-	mostLivePause = 5 * time.Second
+	// maxLivePause limits the pause.
+	maxLivePause = 5 * time.Second
 	// followersAtOnce is how many followers are woken together, so that holds do not wait behind a whole crowd.
 	followersAtOnce = 64
 	// moreThanMap is how far an event's retained messages may exceed the size of its seat states.
@@ -193,8 +193,8 @@ func (a *api) runLive(m *liveMap) {
 	sent, late := time.Now(), time.Duration(0)
 	for m.over.Err() == nil {
 		followers := int(a.classes[classLive].atWork.Load())
-		pause := max(leastLivePause, time.Duration(followers)*livePausePerFollower)
-		pause = max(pause, min(lateFactor*late, mostLivePause))
+		pause := max(minLivePause, time.Duration(followers)*livePausePerFollower)
+		pause = max(pause, min(lateFactor*late, maxLivePause))
 		state := m.state.Load()
 		view, err := a.newestView(m)
 		if err != nil || view.Revision() < state.view.Revision() {

@@ -17,14 +17,14 @@ var shortKeyHeader = regexp.MustCompile(`(?i)^(x[-_.]?)?idem(po?)?[-_.]?(key|id|
 
 // resemblesKeyHeader reports whether a header's name has a form of the word "idempotent", even with two slips.
 func resemblesKeyHeader(name string) bool {
-	const longestName = 64
+	const maxName = 64
 	switch name {
 	case "Accept", "Accept-Encoding", "Authorization", "Content-Length", "Content-Type", "User-Agent", headerPass:
 		return false // this saves usual requests the search
 	case headerReplayed:
 		return false
 	}
-	return shortKeyHeader.MatchString(name) || len(name) <= longestName && slipsFromKeyStem(name) <= 2
+	return shortKeyHeader.MatchString(name) || len(name) <= maxName && slipsFromKeyStem(name) <= 2
 }
 
 // slipsFromKeyStem returns the least edit distance between "idempoten" and any run of a name's letters (P. Sellers,

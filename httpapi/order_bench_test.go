@@ -24,7 +24,7 @@ import (
 const (
 	hallRows, seatsPerRow = 180, 40
 	buyersPerEvent        = 1_000
-	longestPipeline       = 50
+	maxPipeline           = 50
 )
 
 // BenchmarkOrder measures a hold of two seats and its confirmation over TCP, at a whole node. Up to buyersPerEvent
@@ -34,7 +34,7 @@ func BenchmarkOrder(b *testing.B) {
 		name    string
 		prepare func(*benchSale)
 	}{{"plain", func(*benchSale) {}}, {"room", (*benchSale).addRoom}, {"tour", (*benchSale).addTour}} {
-		for _, together := range []int{1, longestPipeline} {
+		for _, together := range []int{1, maxPipeline} {
 			b.Run(fmt.Sprintf("%s/together=%d", sale.name, together), func(b *testing.B) {
 				s := newBenchSale(b)
 				b.ReportAllocs()
@@ -143,14 +143,14 @@ func (s *benchSale) addTour() {
 
 // enter gives each buyer a pass of a room.
 func (s *benchSale) enter(room string) {
-	for first := 0; first < buyersPerEvent; first += longestPipeline {
-		for i := range longestPipeline {
+	for first := 0; first < buyersPerEvent; first += maxPipeline {
+		for i := range maxPipeline {
 			s.send("POST", s.path+room+"/visitors", "", `{"buyer":"b-`+strconv.Itoa(first+i)+`"}`)
 		}
-		for _, token := range s.receiveAll(longestPipeline, "token") {
+		for _, token := range s.receiveAll(maxPipeline, "token") {
 			s.send("POST", s.path+room+"/visitors/me/enter", "Parterre-Visitor: "+token+"\r\n", "")
 		}
-		for i, pass := range s.receiveAll(longestPipeline, "pass") {
+		for i, pass := range s.receiveAll(maxPipeline, "pass") {
 			s.passes[first+i] = "Parterre-Pass: " + pass + "\r\n"
 		}
 	}

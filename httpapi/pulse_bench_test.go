@@ -53,14 +53,14 @@ func (s *benchSale) makeStadium(number, seats int) {
 
 // orderPairs holds and confirms two seats for each of some buyers.
 func (s *benchSale) orderPairs(first, buyers int) {
-	for from := first; from < first+buyers; from += longestPipeline {
-		for i := from; i < from+longestPipeline; i++ {
+	for from := first; from < first+buyers; from += maxPipeline {
+		for i := from; i < from+maxPipeline; i++ {
 			const hold = `{"buyer":"b-%d","seats":["A-%d-%d","A-%[2]d-%[4]d"]}`
 			s.send("POST", s.path+"/holds", "", fmt.Sprintf(hold, i, 2*i/seatsPerRow, 2*i%seatsPerRow+1, 2*i%seatsPerRow+2))
 		}
-		for _, hold := range s.receiveAll(longestPipeline, "hold") {
+		for _, hold := range s.receiveAll(maxPipeline, "hold") {
 			s.send("POST", s.path+"/orders", "", `{"hold":"`+hold+`"}`)
 		}
-		s.receiveAll(longestPipeline, "order")
+		s.receiveAll(maxPipeline, "order")
 	}
 }

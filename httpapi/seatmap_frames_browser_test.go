@@ -25,7 +25,7 @@ var rounds = flag.Int("rounds", 0, "measure so often how smoothly a stadium move
 
 const (
 	slowdown = 4   // a phone's processor, as Chromium's own tools take it
-	leastFPS = 0.6 // of the empty page's
+	minFPS   = 0.6 // of the empty page's
 )
 
 // firstPaint notes when the map is there, in milliseconds since the page was asked for.
@@ -89,8 +89,8 @@ func TestFramesOfAStadium(t *testing.T) {
 		"first painted after %.0f ms; the page's thread works %.1f ms a frame",
 		slowdown, *rounds, median(stadium), median(empty), part, median(first), median(busy))
 	t.Logf("frames/s %.1f, empty %.1f, first %.0f", stadium, empty, first)
-	if part < leastFPS {
-		t.Errorf("want %.1f at least", leastFPS)
+	if part < minFPS {
+		t.Errorf("want %.1f at least", minFPS)
 	}
 }
 

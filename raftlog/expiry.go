@@ -81,7 +81,7 @@ const (
 	steerTicks = 5   // expiry ticks between adjustments: half a second
 	steerRooms = 256 // rooms per adjustment
 	fullRate   = 1_000
-	leastRate  = 50  // thousandths: steering never stops a room
+	minRate    = 50  // thousandths: steering never stops a room
 	rateUp     = 50  // thousandths, added when the cluster keeps up
 	rateDown   = 700 // thousandths, multiplied when it does not
 	// The cluster counts as overloaded when more than 1/fullQueue of the proposer's queue is used, however fast entries
@@ -156,7 +156,7 @@ func (s *steerer) append(commands []command.Command) []command.Command {
 	for _, room := range s.machine.SteeredRooms(steerRooms) {
 		next := min(room.Pressure+rateUp, fullRate)
 		if full || p99 > room.Target {
-			next = max(room.Pressure*rateDown/1_000, leastRate)
+			next = max(room.Pressure*rateDown/1_000, minRate)
 		}
 		if next != room.Pressure {
 			commands = append(commands, command.Command{

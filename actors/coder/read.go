@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// mostEmptyReads is the number of consecutive empty reads that counts as the end of a reader.
-const mostEmptyReads = 100
+// maxEmptyReads is the number of consecutive empty reads that counts as the end of a reader.
+const maxEmptyReads = 100
 
 // fill reads ahead into the empty buffer. It reports false at the end, and after a fault.
 func (c *Coder) fill() bool {
@@ -17,7 +17,7 @@ func (c *Coder) fill() bool {
 			return false
 		}
 		c.end, c.over = c.r.Read(c.buffer)
-		if c.end == 0 && c.over == nil && tries == mostEmptyReads {
+		if c.end == 0 && c.over == nil && tries == maxEmptyReads {
 			c.over = io.ErrNoProgress
 		}
 	}

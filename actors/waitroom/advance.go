@@ -99,7 +99,7 @@ func (r *Room) callNext() {
 	}
 	n = min(n, r.searchersAllowed())
 	if r.presenceChecks {
-		n = min(n, callMost)
+		n = min(n, maxCall)
 	}
 	if r.config.AdmitPerMinute > 0 {
 		n = min(n, r.pace.ready())

@@ -15,7 +15,7 @@ const (
 	pollsPerSecond = 15_000
 )
 
-const longestWait = 30 * 24 * 3600 // seconds; a longer wait is reported as unknown
+const maxWait = 30 * 24 * 3600 // seconds; a longer wait is reported as unknown
 
 // estimate fills in how long it takes until the call, with its error band, and when to ask again.
 //
@@ -84,7 +84,7 @@ func (p *View) wait(s *Status, lane uint8) {
 		return
 	}
 	seconds, _ := bits.Div64(hi, lo, perMinute*mine)
-	if seconds > longestWait {
+	if seconds > maxWait {
 		return
 	}
 	// Thousandths of the wait.

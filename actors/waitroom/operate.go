@@ -36,7 +36,7 @@ func (r *Room) setPressure(pressure uint32) {
 	if pressure == 0 {
 		return
 	}
-	pressure = min(max(pressure, leastPressure), fullPressure)
+	pressure = min(max(pressure, minPressure), fullPressure)
 	if pressure != r.pace.pressure {
 		r.pace.pressure = pressure
 		r.revision++

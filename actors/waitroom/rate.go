@@ -15,13 +15,13 @@ type pace struct {
 }
 
 const (
-	fullPressure  = 1_000
-	leastPressure = 10 // thousandths: pressure never stops the room completely
-	perCall       = 60_000 * fullPressure
-	burstMillis   = 1_000 // at most this much time's calls may come at once, but at least one call
-	tickMillis    = 300   // a call may be this late without delaying later calls
-	// longestFill bounds what one fill counts, so that nothing overflows: 16 hours.
-	longestFill = 60_000_000
+	fullPressure = 1_000
+	minPressure  = 10 // thousandths: pressure never stops the room completely
+	perCall      = 60_000 * fullPressure
+	burstMillis  = 1_000 // at most this much time's calls may come at once, but at least one call
+	tickMillis   = 300   // a call may be this late without delaying later calls
+	// maxFill bounds what one fill counts, so that nothing overflows: 16 hours.
+	maxFill = 60_000_000
 )
 
 // speed returns the credit per millisecond.
@@ -36,7 +36,7 @@ func (r *Room) pressure() uint32 {
 }
 
 func (p *pace) fill(nowMillis int64, speed uint64) {
-	elapsed := uint64(min(max(nowMillis-p.atMillis, 0), longestFill))
+	elapsed := uint64(min(max(nowMillis-p.atMillis, 0), maxFill))
 	p.credit = min(p.credit+elapsed*speed, max(perCall+speed*tickMillis, speed*burstMillis))
 	p.atMillis = nowMillis
 }

@@ -50,7 +50,7 @@ func (r *Room) verifyScalars() error {
 	switch {
 	case r.phase < PhaseBefore || r.phase > PhaseSaleOff:
 		return broken("phase %d", r.phase)
-	case r.pace.pressure < leastPressure || r.pace.pressure > fullPressure:
+	case r.pace.pressure < minPressure || r.pace.pressure > fullPressure:
 		return broken("pressure %d", r.pace.pressure)
 	case r.pace.credit > perCall+MaxPerMinute*fullPressure*burstMillis:
 		return broken("credit %d", r.pace.credit)

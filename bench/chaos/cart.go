@@ -240,7 +240,7 @@ func (c *cart) deliver(ctx context.Context, d delivery, node int) {
 		}
 		node = (node + 1) % len(c.load.endpoints)
 		conn.Move(c.load.endpoints[node])
-		sleep(ctx, longestPause)
+		sleep(ctx, maxPause)
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// A fault has leastClients, and up to 50 more by its strength.
-	leastClients = 50
+	// A fault has minClients, and up to 50 more by its strength.
+	minClients = 50
 	// clientPatience bounds a client's way to the point at which it stops. The node may be frozen.
 	clientPatience = 2 * time.Second
 )
@@ -34,7 +34,7 @@ func (w *world) breakClients(ctx context.Context, f Fault) (string, error) {
 	rand.New(rand.NewPCG(uint64(f.Pick), 0)).Shuffle(len(clients), func(i, j int) {
 		clients[i], clients[j] = clients[j], clients[i]
 	})
-	clients = clients[:leastClients+f.Strength/20]
+	clients = clients[:minClients+f.Strength/20]
 	arriving, cancel := context.WithTimeout(ctx, clientPatience)
 	defer cancel()
 	var all sync.WaitGroup

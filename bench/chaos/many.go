@@ -11,7 +11,7 @@ import (
 
 // How batches and streams are used.
 const (
-	batchMost      = 12 // operations in one batch
+	maxBatch       = 12 // operations in one batch
 	batchRests     = 3  // the pause between batches, as a multiple of the pause between single requests
 	streamShoppers = 6  // shoppers on one stream
 	streamPatience = 3 * time.Second
@@ -36,7 +36,7 @@ func (l *load) batches(ctx context.Context, i int) {
 	s, api := l.newShopper("b", i), l.client(i)
 	defer api.Close()
 	for s.rest(ctx, batchRests) {
-		calls := make([]*call, 1+s.random.IntN(batchMost))
+		calls := make([]*call, 1+s.random.IntN(maxBatch))
 		for i := range calls {
 			calls[i] = s.next(true)
 		}

@@ -12,7 +12,7 @@ import (
 
 const (
 	probePercent = 4 // purchases that try each way past a guard
-	largestParty = 6
+	maxParty     = 6
 )
 
 // purchase is what a seller does for one buyer of a show.
@@ -124,7 +124,7 @@ func (p *purchase) holdChosen() *call {
 	return c
 }
 
-func (p *purchase) anyParty() int { return 1 + p.random.IntN(largestParty) }
+func (p *purchase) anyParty() int { return 1 + p.random.IntN(maxParty) }
 
 func (p *purchase) bestOfAllotment(c *call, count int) *client.BestAvailable {
 	c.op.Flags |= history.FlagNarrowed

@@ -15,7 +15,7 @@ import (
 // Settings of a show's rooms.
 const (
 	seatsPerVisitor = 150 // gives the number of visitors that each room has at a time
-	leastVisitors   = 24
+	minVisitors     = 24
 	enterSeconds    = 10
 	idleSeconds     = 30
 	staySeconds     = 120
@@ -65,7 +65,7 @@ func (sh *show) addRoom(ctx context.Context, name string) (*room, error) {
 	sh.terms.Rooms = append(sh.terms.Rooms, name)
 	r := &room{
 		show: sh, api: s.api, name: name, number: uint32(len(sh.terms.Rooms)), inLine: uint32(len(s.visits.Rooms)),
-		visitors: max(leastVisitors, s.hall.Seats()/seatsPerVisitor),
+		visitors: max(minVisitors, s.hall.Seats()/seatsPerVisitor),
 	}
 	settings := client.RoomSettings{
 		Mode: "random", OpensAt: new(time.Now().Add(12 * time.Hour)), Allotments: []string{r.allotment()},

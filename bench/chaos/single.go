@@ -15,7 +15,7 @@ const (
 	patience         = 12 * time.Second // time to wait for a decision; then the outcome is recorded as it is
 	impatientPercent = 3                // calls that are given up after one attempt, as when a page is closed
 	repeatPercent    = 4                // decided writes that are repeated with the same key
-	longestPause     = 300 * time.Millisecond
+	maxPause         = 300 * time.Millisecond
 )
 
 // requestTimeouts are how long a connection waits for an answer; workers differ.
@@ -90,7 +90,7 @@ func (w *single) attempt(c *call) (pause time.Duration, decided bool) {
 	if w.random.IntN(2) == 0 {
 		w.move()
 	}
-	return min(max(answer.RetryAfter, 20*time.Millisecond), longestPause), false
+	return min(max(answer.RetryAfter, 20*time.Millisecond), maxPause), false
 }
 
 // move switches to the next node.

@@ -12,9 +12,9 @@ import (
 
 // How a visitor waits.
 const (
-	shortestPoll  = 100 * time.Millisecond
+	minPoll       = 100 * time.Millisecond
 	pollPerPlace  = 4 * time.Millisecond
-	longestPoll   = time.Second
+	maxPoll       = time.Second
 	certainEvery  = 2 * time.Second
 	certainWithin = 500 * time.Millisecond
 )
@@ -79,7 +79,7 @@ func (v *visitor) wait(ctx context.Context, shown *client.Visitor) bool {
 		if shown.Place != nil {
 			v.Place, v.Placed = *shown.Place, true
 		}
-		pause := shortestPoll
+		pause := minPoll
 		switch shown.State {
 		case client.VisitorReady:
 			return true
@@ -90,13 +90,13 @@ func (v *visitor) wait(ctx context.Context, shown *client.Visitor) bool {
 				pause += time.Duration(*shown.Ahead) * pollPerPlace
 			}
 		default:
-			pause, certain = longestPoll, time.Now()
+			pause, certain = maxPoll, time.Now()
 		}
 		if isPresent && time.Since(certain) > certainEvery {
 			isPresent = time.Since(certain) < 2*certainEvery && v.noteWaiting(ctx)
 			certain = time.Now()
 		}
-		sleep(ctx, min(pause, longestPoll))
+		sleep(ctx, min(pause, maxPoll))
 		var err error
 		if shown, err = v.api().Visitor(ctx, v.room.show.name, v.token, v.room.option()); !v.succeeded(err) {
 			return false

@@ -26,12 +26,12 @@ type memory struct {
 
 var errBroken = errors.New("broken")
 
-// mostInMemory is more than so slow a peer sells to the tests' clients.
-const mostInMemory = 20_000
+// maxInMemory is more than so slow a peer sells to the tests' clients.
+const maxInMemory = 20_000
 
 func newMemory(name string, modes ...peers.Mode) *memory {
 	if len(modes) == 0 {
-		modes = []peers.Mode{{Name: "plain", Title: "plain", Transport: report.Single, MostPerSecond: mostInMemory}}
+		modes = []peers.Mode{{Name: "plain", Title: "plain", Transport: report.Single, MostPerSecond: maxInMemory}}
 	}
 	return &memory{
 		delay: 500 * time.Microsecond,

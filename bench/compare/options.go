@@ -61,13 +61,13 @@ type Options struct {
 // Durations that belong to a measurement.
 const (
 	warmUpShare = 5 // the warm-up takes the duration divided by this
-	warmUpMost  = 500 * time.Millisecond
-	trialMost   = time.Second
+	maxWarmUp   = 500 * time.Millisecond
+	maxTrial    = time.Second
 	// openLoopTimes is how many times longer an open loop is measured: its percentiles want many orders.
 	openLoopTimes = 2
 )
 
-func (o *Options) warmUp() time.Duration { return min(o.Duration/warmUpShare, warmUpMost) }
+func (o *Options) warmUp() time.Duration { return min(o.Duration/warmUpShare, maxWarmUp) }
 
 // minEvents and maxEvents bound how many events a measurement gets.
 const (

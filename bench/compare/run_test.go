@@ -118,7 +118,7 @@ func TestOurOwnFailureEndsTheRun(t *testing.T) {
 func TestThePoolThatDidBestInATrialIsUsed(t *testing.T) {
 	m := newMemory(
 		"pooled",
-		peers.Mode{Name: "p", Transport: report.Single, MostPerSecond: mostInMemory, Pools: []int{1, 2, 64}},
+		peers.Mode{Name: "p", Transport: report.Single, MostPerSecond: maxInMemory, Pools: []int{1, 2, 64}},
 	)
 	o := options(t, System{Peer: m})
 	o.Works, o.Clients = []Work{Chosen}, []int{4}
@@ -133,7 +133,7 @@ func TestThePoolThatDidBestInATrialIsUsed(t *testing.T) {
 }
 
 func TestAFamilySharesOneTrial(t *testing.T) {
-	mode := peers.Mode{Name: "p", Transport: report.Single, MostPerSecond: mostInMemory, Pools: []int{1, 2}}
+	mode := peers.Mode{Name: "p", Transport: report.Single, MostPerSecond: maxInMemory, Pools: []int{1, 2}}
 	older, newer, stranger := newMemory("older", mode), newMemory("newer", mode), newMemory("stranger", mode)
 	o := options(t, System{Peer: older, Family: "f"}, System{Peer: newer, Family: "f"}, System{Peer: stranger})
 	o.Works, o.Clients, o.Rounds = []Work{Chosen}, []int{4}, 1
@@ -146,7 +146,7 @@ func TestAFamilySharesOneTrial(t *testing.T) {
 }
 
 func TestCasesHaveRatesAndEventsOfTheirOwn(t *testing.T) {
-	plain := peers.Mode{Name: "plain", Transport: report.Single, MostPerSecond: mostInMemory}
+	plain := peers.Mode{Name: "plain", Transport: report.Single, MostPerSecond: maxInMemory}
 	many := plain
 	many.Name, many.Only = "many", peers.Special
 	cases := []Case{
@@ -285,7 +285,7 @@ func TestErrorsOfARunNameTheCell(t *testing.T) {
 }
 
 func TestOnlySystemsWithTheSameClientsAndTLSArePaired(t *testing.T) {
-	light := peers.Mode{Name: "light", Transport: report.Single, MostPerSecond: mostInMemory}
+	light := peers.Mode{Name: "light", Transport: report.Single, MostPerSecond: maxInMemory}
 	ordinary := light
 	ordinary.Name, ordinary.System, ordinary.Ordinary = "ordinary", "ordinary", true
 	encrypted := newMemory("encrypted", light, ordinary)

@@ -75,7 +75,7 @@ func (t *turn) tuneNodes(ctx context.Context) (err error) {
 func (t *turn) try(ctx context.Context, c *Cell, with tuning, title string) (float64, error) {
 	m, err := t.measure(ctx, measurement{
 		mode: c.Mode, work: c.Work, clients: c.Clients, tuning: with,
-		duration: min(t.o.Duration, trialMost), warmUp: t.o.warmUp() / 2,
+		duration: min(t.o.Duration, maxTrial), warmUp: t.o.warmUp() / 2,
 	})
 	if err != nil {
 		return 0, err

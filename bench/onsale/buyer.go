@@ -22,10 +22,10 @@ type buyer struct {
 
 // Most buyers want seats together, some want standing places, and a few want a table.
 const (
-	smallestParty, largestParty = 2, 4
-	standingPercent             = 10
-	tablePercent                = 1
-	soldOutPause                = 50 * time.Millisecond
+	smallestParty, maxParty = 2, 4
+	standingPercent         = 10
+	tablePercent            = 1
+	soldOutPause            = 50 * time.Millisecond
 	// zipf is the exponent of the rows' popularity. Real sales show 1, but package rand needs more than 1.
 	zipf = 1.1
 )
@@ -60,7 +60,7 @@ func (b *buyer) wants(ctx context.Context, o *many.Order) bool {
 
 // selection returns the buyer's choice and its number of places, which is 0 if the map shows nothing free.
 func (b *buyer) selection() (client.Selection, int) {
-	seen, party := b.maps.seen.Load(), smallestParty+b.random.IntN(largestParty-smallestParty+1)
+	seen, party := b.maps.seen.Load(), smallestParty+b.random.IntN(maxParty-smallestParty+1)
 	dice := b.random.IntN(100)
 	ways := []func(*view, int) (client.Selection, int){b.seats, b.standing, b.table}
 	if dice < tablePercent {

@@ -119,7 +119,7 @@ func (s *Sale) linger(ctx context.Context, o *many.Order, share float64) {
 	if s.Lasts == 0 {
 		return
 	}
-	const meanParty = (smallestParty + largestParty) / 2
+	const meanParty = (smallestParty + maxParty) / 2
 	purchases := max(1, float64(s.Arena.Places())/float64(meanParty*s.Buyers))
 	scatter := 0.5 + s.buyers[o.Number-1].random.Float64()
 	select {

@@ -172,15 +172,15 @@ func (m *Measured) Add(o *Measured) {
 	m.Order.Merge(o.Order)
 }
 
-// longestMicros is the largest value of a histogram. Longer times are recorded as this value.
-const longestMicros = 60_000_000
+// maxMicros is the largest value of a histogram. Longer times are recorded as this value.
+const maxMicros = 60_000_000
 
 // NewHistogram returns a histogram for 1 µs to 60 s with three digits.
-func NewHistogram() *hdrhistogram.Histogram { return hdrhistogram.New(1, longestMicros, 3) }
+func NewHistogram() *hdrhistogram.Histogram { return hdrhistogram.New(1, maxMicros, 3) }
 
 // Record puts a latency into a histogram of NewHistogram.
 func Record(h *hdrhistogram.Histogram, d time.Duration) {
-	_ = h.RecordValue(min(max(1, d.Microseconds()), longestMicros)) // it is in range
+	_ = h.RecordValue(min(max(1, d.Microseconds()), maxMicros)) // it is in range
 }
 
 // Outcome is the result of a party's hold.

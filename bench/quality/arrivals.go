@@ -32,10 +32,10 @@ const (
 	waveMillis = 2 * ttlMillis // a hold made at a wave's last moment has expired when the next one begins
 	maxWaves   = 24
 	// firstDemand is the demand of the first wave, in halls. Each further wave asks for nextDemand of the previous one,
-	// which is more than the seats that come back, and has at least leastParties.
-	firstDemand  = 1.2
-	nextDemand   = 0.6
-	leastParties = 60
+	// which is more than the seats that come back, and has at least minParties.
+	firstDemand = 1.2
+	nextDemand  = 0.6
+	minParties  = 60
 
 	payMedianMillis = 90_000
 	paySigma        = 0.8428 // 95 % within four times the median
@@ -46,7 +46,7 @@ func arrivals(seats int, seed uint64) (out []party) {
 	random := rand.New(rand.NewPCG(seed, 3))
 	demand := firstDemand * float64(seats) / meanSize
 	for wave := range maxWaves {
-		parties := max(leastParties, int(demand))
+		parties := max(minParties, int(demand))
 		for i := range parties {
 			out = append(out, party{
 				atMillis: int64(wave)*waveMillis + int64(i)*ttlMillis/int64(parties), size: size(random), outcome: outcomeOf(random, wave == 0),

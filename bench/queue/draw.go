@@ -25,13 +25,13 @@ func (l *Line) Draw() Draw {
 	return Uniformity(arrived, place)
 }
 
-// leastEach is the smallest expected count per cell for which the chi-square test is valid.
-const leastEach = 5
+// minEach is the smallest expected count per cell for which the chi-square test is valid.
+const minEach = 5
 
 // Uniformity tests whether two series are independent.
 func Uniformity(x, y []int64) Draw {
 	d := Draw{Visits: len(x), Freedom: (parts - 1) * (parts - 1), P: 1}
-	if len(x) < leastEach*parts*parts {
+	if len(x) < minEach*parts*parts {
 		return d
 	}
 	a, b := order(x), order(y)

@@ -74,7 +74,7 @@ func (r *Result) Judge(budgets Budgets) (line string, err error) {
 // p99 returns the 99th percentile of some operations' latency, or why there is none. An action that was given up counts
 // as slower than all others.
 func (r *Result) p99(ops []operation) (p99 time.Duration, lack string) {
-	decided, givenUp := hdrhistogram.New(1, longestMicros, wholeDigits), int64(0)
+	decided, givenUp := hdrhistogram.New(1, maxMicros, wholeDigits), int64(0)
 	for _, op := range ops {
 		decided.Merge(merged(&r.measure.operations[op].intended))
 		givenUp += r.measure.operations[op].givenUp

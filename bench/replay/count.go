@@ -157,7 +157,7 @@ func (m *measure) skip(noneFree bool) {
 
 // merged returns one histogram for all phases.
 func merged(byPhase *[phases]*hdrhistogram.Histogram) *hdrhistogram.Histogram {
-	all := hdrhistogram.New(1, longestMicros, wholeDigits)
+	all := hdrhistogram.New(1, maxMicros, wholeDigits)
 	for _, h := range byPhase {
 		if h != nil {
 			all.Merge(h)

@@ -13,9 +13,9 @@ import (
 
 // Bounds of histograms, in microseconds, and their digits: three for the whole, two for a second.
 const (
-	longestMicros = 600_000_000
-	wholeDigits   = 3
-	secondDigits  = 2
+	maxMicros    = 600_000_000
+	wholeDigits  = 3
+	secondDigits = 2
 	// tooLong is the latency that the first minute's aim counts as slow.
 	tooLong = time.Second
 	// lateFrom is the delay from which an action counts as sent late by the generator.
@@ -72,13 +72,13 @@ type Skipped struct {
 
 func newHistogram(h **hdrhistogram.Histogram, digits int) *hdrhistogram.Histogram {
 	if *h == nil {
-		*h = hdrhistogram.New(1, longestMicros, digits)
+		*h = hdrhistogram.New(1, maxMicros, digits)
 	}
 	return *h
 }
 
 func record(h *hdrhistogram.Histogram, nanos int64) {
-	_ = h.RecordValue(min(max(1, nanos/1000), longestMicros)) // within its bounds by construction
+	_ = h.RecordValue(min(max(1, nanos/1000), maxMicros)) // within its bounds by construction
 }
 
 // sample is one attempt that got an answer.

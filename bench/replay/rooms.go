@@ -40,7 +40,7 @@ const (
 const (
 	placesPerEntry = 800
 	usualStay      = 3 * time.Minute
-	leastInside    = 20
+	minInside      = 20
 )
 
 // DefaultRooms returns rooms of a mode that leave all numbers to the replay.
@@ -68,7 +68,7 @@ func (r *Rooms) Check(s Speed) error {
 // complete fills in the defaults and the values that depend on the speed.
 func (r *Rooms) complete(s Speed, places int64) {
 	r.PerMinute = cmp.Or(r.PerMinute, max(60, places*60/placesPerEntry))
-	r.MaxInside = cmp.Or(r.MaxInside, max(leastInside, r.PerMinute*int64(usualStay/time.Minute)))
+	r.MaxInside = cmp.Or(r.MaxInside, max(minInside, r.PerMinute*int64(usualStay/time.Minute)))
 	if r.Before < 0 {
 		r.Before = 0
 		if r.Mode == Random {
@@ -76,16 +76,16 @@ func (r *Rooms) complete(s Speed, places int64) {
 		}
 	}
 	seconds := func(d time.Duration) int64 {
-		return max(leastLimitSeconds, int64((s.shorten(d)+time.Second-1)/time.Second))
+		return max(minLimitSeconds, int64((s.shorten(d)+time.Second-1)/time.Second))
 	}
-	r.enterWithin, r.idle, r.stays = max(seconds(r.EnterWithin), leastCallSeconds), seconds(r.Idle), seconds(r.Stay)
+	r.enterWithin, r.idle, r.stays = max(seconds(r.EnterWithin), minCallSeconds), seconds(r.Idle), seconds(r.Stay)
 	r.perMinute = max(1, int64(float64(r.PerMinute)*float64(s)))
 }
 
 // A room's shortest time limits at any speed, since answers and polls do not get faster.
 const (
-	leastLimitSeconds = 10
-	leastCallSeconds  = 20 // a room waits this long for a visitor's next poll
+	minLimitSeconds = 10
+	minCallSeconds  = 20 // a room waits this long for a visitor's next poll
 )
 
 // roomSetup is the time allowed for setting up the rooms. It delays the replay's start.

@@ -14,8 +14,8 @@ const (
 
 // Bounds on poll_after_seconds.
 const (
-	leastPoll = 100 * time.Millisecond
-	mostPoll  = time.Minute
+	minPoll = 100 * time.Millisecond
+	maxPoll = time.Minute
 )
 
 // One in againShare visitors with an acknowledged order tries to enter again, which must be refused.
@@ -129,7 +129,7 @@ func (d *admission) noteStanding(v *visitor, s *standing, sent, now int64) {
 	default:
 		d.waits(v, s, sent, now)
 	}
-	pause := min(max(time.Duration(s.PollAfterSeconds)*time.Second, leastPoll), mostPoll)
+	pause := min(max(time.Duration(s.PollAfterSeconds)*time.Second, minPoll), maxPoll)
 	// Vary the pause by a quarter, as the page does, so that a crowd does not poll in step.
 	spread := int64(v.shopper*0x9e3779b97f4a7c15>>40&0xff) - 128
 	d.schedule(v, now+int64(pause)+int64(pause)/4*spread/128)
@@ -153,7 +153,7 @@ func (d *admission) refused(v *visitor, code string, now int64) {
 	switch code {
 	case "not_called": // this node lags behind the one that showed the call, or the call was withdrawn
 		v.state = waitingInLine
-		d.schedule(v, now+int64(leastPoll))
+		d.schedule(v, now+int64(minPoll))
 	case "call_lapsed", "session_ended":
 		v.visit.End = queue.Expired
 		v.state, v.token = joining, nil

@@ -13,8 +13,8 @@ import (
 const (
 	// noise is the ratio up to which two figures of single runs count as the same.
 	noise = 1.2
-	// leastRequests is how many requests an operation needs for a comparison: fewer have no p99.
-	leastRequests = 100
+	// minRequests is how many requests an operation needs for a comparison: fewer have no p99.
+	minRequests = 100
 )
 
 // WriteDiff writes in plain words how a replay differs from an earlier one. Each run must hold one replay. If the
@@ -115,7 +115,7 @@ func latencyTable(w io.Writer, a, b *Replay) (verdict []string) {
 	compared := 0
 	for _, operation := range (&Replay{Curves: slices.Concat(a.Curves, b.Curves)}).operations() {
 		x, y, name := a.whole(operation), b.whole(operation), operationLabel(operation)
-		if x == nil || y == nil || min(x.Count, y.Count) < leastRequests {
+		if x == nil || y == nil || min(x.Count, y.Count) < minRequests {
 			few = append(few, name)
 			continue
 		}
@@ -139,7 +139,7 @@ func latencyTable(w io.Writer, a, b *Replay) (verdict []string) {
 			verdict = append(verdict, beginning+strings.Join(names, ", ")+".")
 		}
 	}
-	say(fmt.Sprintf("Not compared, with fewer than %d answers in a run: ", leastRequests), few)
+	say(fmt.Sprintf("Not compared, with fewer than %d answers in a run: ", minRequests), few)
 	say("The new run is slower in: ", slower)
 	say("The new run is faster in: ", faster)
 	switch {

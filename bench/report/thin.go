@@ -15,15 +15,15 @@ func peaks(points []plot.Point, most int) (kept []plot.Point) {
 	return kept
 }
 
-// A pause is a gap if it is longer than both leastGapSeconds and gapShare of the line.
+// A pause is a gap if it is longer than both minGapSeconds and gapShare of the line.
 const (
-	leastGapSeconds = 1.5
-	gapShare        = 0.05
+	minGapSeconds = 1.5
+	gapShare      = 0.05
 )
 
 // withGaps interrupts a line where nothing was measured for a while.
 func withGaps(points []plot.Point) (line []plot.Point) {
-	longest := max(leastGapSeconds, gapShare*(points[len(points)-1].X-points[0].X))
+	longest := max(minGapSeconds, gapShare*(points[len(points)-1].X-points[0].X))
 	for i, p := range points {
 		if i > 0 && p.X-points[i-1].X > longest {
 			line = append(line, plot.Point{X: p.X, Y: math.NaN()})

@@ -9,8 +9,8 @@ import (
 const (
 	// toleratedPercent is the share of late requests, or of differing answers, up to which there is no warning.
 	toleratedPercent = 1
-	// leastP is the probability below which a room's draw is doubted.
-	leastP = 0.001
+	// minP is the probability below which a room's draw is doubted.
+	minP = 0.001
 )
 
 // warnings returns the sentences that stand before all figures, with failures first.
@@ -75,7 +75,7 @@ func (r *Replay) warnings() (list []para) {
 	if r.Differing.many() {
 		list = append(list, para{sentence(r.Differing.String()), doubt})
 	}
-	if m := r.Room; m != nil && m.Draw != nil && m.Draw.Visits > 0 && m.Draw.P < leastP {
+	if m := r.Room; m != nil && m.Draw != nil && m.Draw.Visits > 0 && m.Draw.P < minP {
 		list = append(list, para{"The waiting room's draw is unlikely to be random: p = " + Number(m.Draw.P) + ".", doubt})
 	}
 	return list

@@ -31,11 +31,11 @@ func (g *generator) paymentFate(e errand) Fate {
 
 // Bounds on the actions that follow a hold.
 const (
-	marginSeconds     = 1   // before the deadline, for actions that must be in time
-	mostLateSeconds   = 20  // after the deadline, for late actions
-	leastSpareSeconds = 5   // least time until the other devices' holds are given back
-	mostSpareSeconds  = 30  // most time until then
-	giving            = 0.5 // share of declined payments whose shop releases the hold
+	marginSeconds   = 1   // before the deadline, for actions that must be in time
+	maxLateSeconds  = 20  // after the deadline, for late actions
+	minSpareSeconds = 5   // least time until the other devices' holds are given back
+	maxSpareSeconds = 30  // most time until then
+	giving          = 0.5 // share of declined payments whose shop releases the hold
 )
 
 // follow schedules the fate of a hold, starting at the first click for it.
@@ -54,13 +54,13 @@ func (g *generator) follow(e errand, fate Fate) {
 		}
 		g.later(toPay, e.slot, 0, min(checkout+g.payment.seconds(g.throw(e.shopper, forPayment, e.slot, 0)), limit))
 	case FateLate:
-		after := marginSeconds + float64(g.throw(e.shopper, forLate, e.slot, 0)*mostLateSeconds)
+		after := marginSeconds + float64(g.throw(e.shopper, forLate, e.slot, 0)*maxLateSeconds)
 		g.later(toPay, e.slot, 0, float64(g.p.HoldTTLSeconds)+after)
 	}
 }
 
 func spareSeconds(u float64) float64 {
-	return leastSpareSeconds + float64(u*(mostSpareSeconds-leastSpareSeconds))
+	return minSpareSeconds + float64(u*(maxSpareSeconds-minSpareSeconds))
 }
 
 // redraws is how often a time that is too long is drawn again before the limit is taken.

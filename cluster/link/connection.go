@@ -306,7 +306,7 @@ func (l *connection) reset(s connectionState, cause error) {
 
 // pause waits before another dial. It returns false if the client was closed.
 func (c *Client) pause(failures int) bool {
-	longest := min(firstPause<<min(failures, 16), longestPause)
+	longest := min(firstPause<<min(failures, 16), maxPause)
 	t := time.NewTimer(longest/2 + Jitter(longest/2))
 	defer t.Stop()
 	select {

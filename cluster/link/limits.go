@@ -43,9 +43,9 @@ const (
 	// writeTimeout bounds one write of a flush, 34 MiB at the most.
 	writeTimeout = 15 * time.Second
 	dialTimeout  = time.Second
-	// The pause before the n-th redial is a random part of min(firstPause·2ⁿ, longestPause), at least half of it.
-	firstPause   = 20 * time.Millisecond
-	longestPause = time.Second
+	// The pause before the n-th redial is a random part of min(firstPause·2ⁿ, maxPause), at least half of it.
+	firstPause = 20 * time.Millisecond
+	maxPause   = time.Second
 	// A connection that lasted steadyAfter counts as stable, and is redialled at once.
 	steadyAfter = time.Second
 )

@@ -132,7 +132,7 @@ func TestRedialsPauseLongerAndLonger(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		_ = c.Close()
 		for i := range len(dials) - 1 {
-			pause, longest := dials[i+1].Sub(dials[i]), min(firstPause<<i, longestPause)
+			pause, longest := dials[i+1].Sub(dials[i]), min(firstPause<<i, maxPause)
 			if pause < longest/2 || pause > longest {
 				t.Errorf("pause %d took %v, want %v to %v", i, pause, longest/2, longest)
 			}

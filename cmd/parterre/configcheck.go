@@ -140,10 +140,10 @@ func (c *serveConfig) checkNumbers() (errs []error) {
 
 func (c *serveConfig) checkTimes() (errs []error) {
 	for flag, d := range map[string]struct{ is, least time.Duration }{
-		"raft-heartbeat": {c.RaftHeartbeat, leastRaftTime}, "raft-election": {c.RaftElection, leastRaftTime},
-		"raft-lease": {c.RaftLease, leastRaftTime}, "raft-commit": {c.RaftCommit, time.Millisecond},
+		"raft-heartbeat": {c.RaftHeartbeat, minRaftTime}, "raft-election": {c.RaftElection, minRaftTime},
+		"raft-lease": {c.RaftLease, minRaftTime}, "raft-commit": {c.RaftCommit, time.Millisecond},
 		"request-timeout": {c.RequestTimeout, time.Millisecond}, "record-file-age": {c.RecordFileAge, time.Millisecond},
-		"changes-age": {c.ChangesAge, time.Second}, "archive-interval": {c.ArchiveInterval, leastArchiveInterval},
+		"changes-age": {c.ChangesAge, time.Second}, "archive-interval": {c.ArchiveInterval, minArchiveInterval},
 		"drain-timeout": {c.DrainTimeout, time.Millisecond}, "drain-delay": {c.DrainDelay, 0},
 	} {
 		if d.is < d.least {
@@ -179,11 +179,11 @@ func (c *serveConfig) checkLists() []error {
 	return errs
 }
 
-// leastArchiveInterval is a lower bound because each interval creates an object in the archive.
-const leastArchiveInterval = 100 * time.Millisecond
+// minArchiveInterval is a lower bound because each interval creates an object in the archive.
+const minArchiveInterval = 100 * time.Millisecond
 
-// leastRaftTime is the shortest of these timeouts that Raft takes.
-const leastRaftTime = 5 * time.Millisecond
+// minRaftTime is the shortest of these timeouts that Raft takes.
+const minRaftTime = 5 * time.Millisecond
 
 // checkAddress requires a host:port whose port is a number or a known service.
 func checkAddress(addr string) error {

@@ -21,7 +21,7 @@ var freezes = flag.Int("freezes", 0, "freeze a node so many times for 20 s, and 
 const (
 	longFreeze  = 20 * time.Second
 	shortFreeze = 3 * time.Second // enough for the node to say that it was paused
-	longestWait = 2 * time.Second
+	maxWait     = 2 * time.Second
 )
 
 // TestAFrozenNodeHoldsNoShopUp freezes the leader and a follower in turn. The shops' attempts never time out, so they
@@ -45,7 +45,7 @@ func TestAFrozenNodeHoldsNoShopUp(t *testing.T) {
 		waits := shops.close()
 		t.Logf("%2d: %s, %-8s longest waits: %v", round+1, p.Nodes[at].Name, role, waits)
 		for kind, wait := range waits {
-			if *freezes > 0 && wait > longestWait {
+			if *freezes > 0 && wait > maxWait {
 				t.Errorf("round %d: %s: a wait of %v", round+1, kind, wait)
 			}
 		}

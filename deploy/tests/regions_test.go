@@ -23,7 +23,7 @@ var (
 const (
 	// The delays between regions, each way.
 	nearDelay, farDelay = 10 * time.Millisecond, 40 * time.Millisecond
-	longestPause        = 5 * time.Second
+	maxPause            = 5 * time.Second
 )
 
 // regions is a cluster from `setup --regions`. Buyers reach each node without delay, unless it is cut off.
@@ -86,7 +86,7 @@ func (r *regions) awaitLeader(name string, least, most time.Duration) {
 }
 
 func (r *regions) checkSale(sale *steadySale, pauses ...time.Duration) {
-	if pause := slices.Max(pauses); pause > longestPause {
+	if pause := slices.Max(pauses); pause > maxPause {
 		r.t.Errorf("sales have paused for %s", pause)
 	}
 	for i, h := range r.hosts {

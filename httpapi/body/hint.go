@@ -5,12 +5,12 @@ import "strings"
 // Hint returns what to add to the refusal of an unknown word: the known word that was probably meant, or else the
 // known words. It returns "" if no word is known.
 func Hint(word string, known []string) string {
-	const mostListed = 20
+	const maxListed = 20
 	if meant := nearest(word, known); meant != "" {
 		return "; did you mean " + meant + "?"
 	}
-	if len(known) > mostListed {
-		return "; choose from " + strings.Join(known[:mostListed], ", ") + ", …"
+	if len(known) > maxListed {
+		return "; choose from " + strings.Join(known[:maxListed], ", ") + ", …"
 	}
 	if len(known) > 0 {
 		return "; choose from " + strings.Join(known, ", ")

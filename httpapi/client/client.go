@@ -109,7 +109,7 @@ func New(o Options) (*Client, error) {
 	if c.http == nil {
 		c.own = newTransport(o.ConnectionsPerNode)
 		c.own.TLSClientConfig = o.TLS
-		c.own.DialTLSContext = (&handshakes{network: c.own, turn: longestTurn, patience: turnPatience}).dial
+		c.own.DialTLSContext = (&handshakes{network: c.own, turn: maxTurn, patience: turnPatience}).dial
 		c.http = &http.Client{Transport: c.own}
 	}
 	patient := *c.http

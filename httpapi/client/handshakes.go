@@ -15,8 +15,8 @@ import (
 const (
 	// handshakesAtOnce is how many connections with TLS the calls open to one node at a time.
 	handshakesAtOnce = 2
-	// longestTurn ends the turn of a handshake that mostly waits, since its node is far away or a packet was lost.
-	longestTurn = 25 * time.Millisecond
+	// maxTurn ends the turn of a handshake that mostly waits, since its node is far away or a packet was lost.
+	maxTurn = 25 * time.Millisecond
 	// turnPatience bounds the wait for a turn.
 	turnPatience = 500 * time.Millisecond
 )

@@ -13,12 +13,12 @@ import (
 // fresh memory costs more than reusing collected memory.
 const Headroom = 64 << 20
 
-const leastGCPercent, mostGCPercent = 100, 2_000
+const minGCPercent, maxGCPercent = 100, 2_000
 
 // gcPercent returns the GOGC value that triggers a collection after the headroom or after the live heap has doubled,
 // whichever is later.
 func gcPercent(live, headroom uint64) int {
-	return int(min(max(100*headroom/max(live, 1), leastGCPercent), mostGCPercent))
+	return int(min(max(100*headroom/max(live, 1), minGCPercent), maxGCPercent))
 }
 
 // Start adjusts the pace to the live heap after each collection, until stop is called. It does nothing if GOGC is set.

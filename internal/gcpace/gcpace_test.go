@@ -14,11 +14,11 @@ func TestTheGarbageCollectorsPaceLeavesHeadroom(t *testing.T) {
 		live uint64
 		want int
 	}{
-		{0, mostGCPercent},
-		{mib, mostGCPercent},
+		{0, maxGCPercent},
+		{mib, maxGCPercent},
 		{64 * mib, 400},
 		{256 * mib, 100},
-		{4096 * mib, leastGCPercent},
+		{4096 * mib, minGCPercent},
 	} {
 		if got := gcPercent(c.live, 256*mib); got != c.want {
 			t.Errorf("%d MiB live: %d, want %d", c.live/mib, got, c.want)

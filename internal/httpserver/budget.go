@@ -3,10 +3,10 @@ package httpserver
 import "fmt"
 
 const (
-	// leastFiles is the lowest limit on open files with which a program starts.
-	leastFiles = 192
-	// mostFiles bounds the budget of a process without a limit.
-	mostFiles = 1 << 20
+	// minFiles is the lowest limit on open files with which a program starts.
+	minFiles = 192
+	// maxFiles bounds the budget of a process without a limit.
+	maxFiles = 1 << 20
 )
 
 // Budget divides the files that a process may open. The program first takes the files for its own use and for its
@@ -19,8 +19,8 @@ func OpenFiles() (*Budget, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the limit on open files: %w", err)
 	}
-	b := NewBudget(int(min(limit, mostFiles)))
-	return b, b.Require(leastFiles, "this program")
+	b := NewBudget(int(min(limit, maxFiles)))
+	return b, b.Require(minFiles, "this program")
 }
 
 // NewBudget returns a budget of limit files.

@@ -20,7 +20,7 @@
 //	waiting     for the client: it is idle, or the rest of a request is missing, or an answer is not read
 //	streaming   a live stream waits for news: server-sent events, or a handler that called Streams
 //
-// A full port closes the connection that has waited longest, once it has waited for leastWait. If there is none, and
+// A full port closes the connection that has waited longest, once it has waited for minWait. If there is none, and
 // streams have more than half of the port, it closes the oldest stream. It never closes a deciding connection. The
 // newcomer waits meanwhile, and is refused only if the port has had no room for fullPatience.
 //

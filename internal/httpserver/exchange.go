@@ -96,7 +96,7 @@ func (x *exchange) end(r *http.Request) {
 // state returns the exchange's state at a time, and for how long it has been waiting.
 func (x *exchange) state(at time.Duration) (state, time.Duration) {
 	switch {
-	case x.out.calls > 0 && (!x.streams || at-x.out.begun >= leastWait):
+	case x.out.calls > 0 && (!x.streams || at-x.out.begun >= minWait):
 		return waiting, x.out.waited + at - x.out.begun
 	case x.streams && (x.idle == nil || x.in.calls > 0 && x.idle()):
 		return streaming, 0

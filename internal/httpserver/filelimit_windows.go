@@ -1,4 +1,4 @@
 package httpserver
 
 // fileLimit returns the largest budget, since Windows has no limit on open files.
-func fileLimit() (uint64, error) { return mostFiles, nil }
+func fileLimit() (uint64, error) { return maxFiles, nil }

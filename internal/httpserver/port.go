@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// leastWait is how long a connection waits for its client before it may have to make room. Without it, stalled
+	// minWait is how long a connection waits for its client before it may have to make room. Without it, stalled
 	// clients that reconnect would push out a buyer between connecting and sending.
-	leastWait = 250 * time.Millisecond
+	minWait = 250 * time.Millisecond
 	// fullPatience is how long newcomers wait for room. Then they are refused at once, and can try another server.
 	fullPatience = time.Second
 	roomPoll     = 5 * time.Millisecond
@@ -125,7 +125,7 @@ func (p *port) admit(s *Slot) bool {
 		case added:
 			p.fullSince = 0
 			return true
-		case victim != nil && victim.cutAfter(state, leastWait):
+		case victim != nil && victim.cutAfter(state, minWait):
 			p.cut.Inc()
 			continue
 		case !p.crowded(): // one address is at its limit, and must not make the other addresses wait
@@ -174,7 +174,7 @@ func (among slots) victim() (*Slot, state) {
 		state, waited := s.state(at)
 		of := &oldest[state]
 		of.count++
-		if waited >= max(of.waited, leastWait) {
+		if waited >= max(of.waited, minWait) {
 			of.slot, of.waited = s, waited
 		}
 		compared++

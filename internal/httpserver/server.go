@@ -124,7 +124,7 @@ func (s *Server) Shutdown(ctx context.Context) {
 			unfinished = int(s.port.open.Load())
 			finished()
 		case <-poll.C:
-			if now()-begun >= leastWait { // a handler may first end its stream with a last word
+			if now()-begun >= minWait { // a handler may first end its stream with a last word
 				s.port.cutAll(streaming, 0)
 			}
 			if now()-begun >= drainPatience {

@@ -28,8 +28,8 @@ const (
 	flushBytes = 1 << 20
 	// maxSpare is the largest buffer that is kept for reuse.
 	maxSpare = 4 << 20
-	// mostPending is how much may be buffered for a slow disk before the apply goroutine blocks.
-	mostPending = 8 << 20
+	// maxPending is how much may be buffered for a slow disk before the apply goroutine blocks.
+	maxPending = 8 << 20
 )
 
 // Options are a journal's settings; zero = default.
@@ -152,7 +152,7 @@ func (j *Journal) Append(index uint64, nowMillis int64, changes []byte) {
 	if waits >= flushBytes {
 		j.wakeWriter()
 	}
-	if waits >= mostPending {
+	if waits >= maxPending {
 		j.flush()
 	}
 }

@@ -14,11 +14,11 @@ type start struct {
 }
 
 // Before returns a position shortly before a log time, from which the journal is complete. It goes back no further than
-// a gap, or about mostBytes. All entries that are newer than fromMillis follow the position.
-func (j *Journal) Before(millis, mostBytes int64) (after uint64, fromMillis int64, err error) {
+// a gap, or about maxBytes. All entries that are newer than fromMillis follow the position.
+func (j *Journal) Before(millis, maxBytes int64) (after uint64, fromMillis int64, err error) {
 	j.flush()
 	j.mu.Lock()
-	starts := j.newestStarts(mostBytes)
+	starts := j.newestStarts(maxBytes)
 	after, fromMillis, err = j.last, j.lastMillis, j.err
 	j.mu.Unlock()
 	if err != nil || len(starts) == 0 {
@@ -32,12 +32,12 @@ func (j *Journal) Before(millis, mostBytes int64) (after uint64, fromMillis int6
 	return found.index, fromMillis, err
 }
 
-// newestStarts returns the starts after the last gap and within about mostBytes of the end, the newest first. mu is
+// newestStarts returns the starts after the last gap and within about maxBytes of the end, the newest first. mu is
 // held.
-func (j *Journal) newestStarts(mostBytes int64) (starts []start) {
+func (j *Journal) newestStarts(maxBytes int64) (starts []start) {
 	for i, f := range slices.Backward(j.files) {
 		for _, s := range slices.Backward(append([]spot{{f.base, headerBytes}}, f.spots...)) {
-			if f.bytes-s.offset > mostBytes && len(starts) > 0 {
+			if f.bytes-s.offset > maxBytes && len(starts) > 0 {
 				return starts
 			}
 			if s.offset < f.bytes {
@@ -47,7 +47,7 @@ func (j *Journal) newestStarts(mostBytes int64) (starts []start) {
 		if i > 0 && j.files[i-1].end < f.base {
 			break
 		}
-		mostBytes -= f.bytes
+		maxBytes -= f.bytes
 	}
 	return starts
 }

@@ -12,11 +12,11 @@ func TestBeforeFindsATimeWithinItsBytes(t *testing.T) {
 		j.Append(index, int64(index)*1000, make([]byte, spotBytes))
 		j.flush()
 	}
-	check := func(millis, mostBytes int64, want uint64) {
+	check := func(millis, maxBytes int64, want uint64) {
 		t.Helper()
-		after, fromMillis, err := j.Before(millis, mostBytes)
+		after, fromMillis, err := j.Before(millis, maxBytes)
 		if after != want || fromMillis != int64(want+1)*1000 || err != nil {
-			t.Errorf("before %d within %d bytes: %d at %d, want %d (%v)", millis, mostBytes, after, fromMillis, want, err)
+			t.Errorf("before %d within %d bytes: %d at %d, want %d (%v)", millis, maxBytes, after, fromMillis, want, err)
 		}
 	}
 	check(0, DefaultKeepBytes, 0)

@@ -28,8 +28,8 @@ var members = []string{"e1", "e2", "e3"}
 // connections are the numbers of connections that are tried.
 var connections = []int{1, 4, 16}
 
-// mostPerSecond is far above any measured rate.
-const mostPerSecond = 15_000
+// maxPerSecond is far above any measured rate.
+const maxPerSecond = 15_000
 
 const debianPackage = "etcd-server"
 
@@ -41,7 +41,7 @@ type Peer struct {
 
 // Facts describes etcd's setup and guarantees.
 func (p Peer) Facts() peers.Facts {
-	behindWeb := web.Mode("etcd's client", mostPerSecond, connections)
+	behindWeb := web.Mode("etcd's client", maxPerSecond, connections)
 	return peers.Facts{
 		Name: "etcd", Title: "etcd, three nodes", Copies: 2, TLS: p.TLS, TriesProcessors: true,
 		Durability: "answered when the log entry is fsynced on two of three nodes and applied",
@@ -50,7 +50,7 @@ func (p Peer) Facts() peers.Facts {
 			"three processes, quota-backend-bytes=8GiB, no automatic compaction", "requests go to the leader, plain text",
 		},
 		Modes: roads.Complete(peers.Mode{
-			Name: Txn, Title: "one transaction a step", Transport: report.Single, MostPerSecond: mostPerSecond,
+			Name: Txn, Title: "one transaction a step", Transport: report.Single, MostPerSecond: maxPerSecond,
 			Pools: connections,
 		}, behindWeb, web.WithOrdinaryClients(behindWeb)),
 	}

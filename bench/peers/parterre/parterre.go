@@ -36,10 +36,10 @@ const (
 
 // Upper bounds of orders per second, far above any measured rate.
 const (
-	mostByHTTP     = 40_000
-	mostByBatch16  = 100_000
-	mostByStream64 = 100_000
-	mostByMany     = 250_000
+	maxByHTTP     = 40_000
+	maxByBatch16  = 100_000
+	maxByStream64 = 100_000
+	maxByMany     = 250_000
 )
 
 // streams are the numbers of streams that are tried for the clients that share them.
@@ -108,30 +108,30 @@ var modes = []peers.Mode{
 	single(HTTP, "HTTP, one request a step", ""),
 	single(HTTPSpread, "HTTP, events spread over the partitions", peers.Special),
 	{
-		Name: Batch16, Title: "batches of 16 operations", Transport: report.Batch, MostPerSecond: mostByBatch16,
+		Name: Batch16, Title: "batches of 16 operations", Transport: report.Batch, MostPerSecond: maxByBatch16,
 		Width: 16, Clients: 16, Only: "chosen",
 	},
 	{
-		Name: Batch256, Title: "batches of 256 operations", Transport: report.Batch, MostPerSecond: mostByMany,
+		Name: Batch256, Title: "batches of 256 operations", Transport: report.Batch, MostPerSecond: maxByMany,
 		Width: 256, Clients: 16, Only: "chosen",
 	},
 	{
 		Name: Stream64, Title: "stream, one operation outstanding a client", Transport: report.Stream,
-		MostPerSecond: mostByStream64, Clients: 64, Pools: streams, Only: "chosen",
+		MostPerSecond: maxByStream64, Clients: 64, Pools: streams, Only: "chosen",
 	},
 	{
 		Name: Stream4096, Title: "stream, 4,096 operations outstanding", Transport: report.Stream,
-		MostPerSecond: mostByMany, Width: 64, Clients: 64, Pools: streams, Only: "chosen",
+		MostPerSecond: maxByMany, Width: 64, Clients: 64, Pools: streams, Only: "chosen",
 	},
 	pipeline.Mode,
 	{
 		Name: HTTPStay, Title: "HTTP, one request a step", System: "clients that stay", Transport: report.Single,
-		MostPerSecond: mostByHTTP, Only: "chosen",
+		MostPerSecond: maxByHTTP, Only: "chosen",
 	},
 }
 
 func single(name, title, only string) peers.Mode {
-	return peers.Mode{Name: name, Title: title, Transport: report.Single, MostPerSecond: mostByHTTP, Only: only}
+	return peers.Mode{Name: name, Title: title, Transport: report.Single, MostPerSecond: maxByHTTP, Only: only}
 }
 
 // generations distinguishes the events of each Fresh within the process.

@@ -17,10 +17,10 @@ const (
 )
 
 // Mode returns the mode of a peer that this server reaches through a library.
-func Mode(library string, mostPerSecond int, pools []int) peers.Mode {
+func Mode(library string, maxPerSecond int, pools []int) peers.Mode {
 	return peers.Mode{
 		Name: Name, Title: "net/http and " + library, System: "behind net/http and " + library, Transport: report.Single,
-		MostPerSecond: mostPerSecond, Pools: pools, Web: true,
+		MostPerSecond: maxPerSecond, Pools: pools, Web: true,
 	}
 }
 

@@ -129,10 +129,10 @@ func (n *nodes) replica(i int) cluster.ReplicaStatus {
 // compareHashes adds entries until the voter logs the hash of its state, and checks that the gateway has that hash, too.
 func (n *nodes) compareHashes() {
 	n.t.Helper()
-	const mostEntries = 100_000
+	const maxEntries = 100_000
 	for applied := n.replica(voter).Applied; n.replica(voter).HashIndex < applied; {
-		if n.replica(voter).Applied > applied+mostEntries {
-			n.t.Fatalf("the voter has logged no hash in %d entries", mostEntries)
+		if n.replica(voter).Applied > applied+maxEntries {
+			n.t.Fatalf("the voter has logged no hash in %d entries", maxEntries)
 		}
 		n.must(n.Node(voter).ReadBarrier(n.t.Context(), "any"))
 	}

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	patience     = 3 * time.Minute
-	firstPause   = 10 * time.Millisecond
-	longestPause = 150 * time.Millisecond
+	patience   = 3 * time.Minute
+	firstPause = 10 * time.Millisecond
+	maxPause   = 150 * time.Millisecond
 )
 
 // Until waits for a condition, and fails with its last state if it never holds. Each look at a page costs processor
@@ -20,5 +20,5 @@ func Until(t testing.TB, what string, done func() (ok bool, state string)) {
 	poll.Until(t, func() error {
 		ok, state := done()
 		return poll.Expect(ok, "waiting for %s: %s", what, state)
-	}, poll.Pauses(firstPause, longestPause))
+	}, poll.Pauses(firstPause, maxPause))
 }

@@ -20,7 +20,7 @@ var described = regexp.MustCompile(
 // a sample.
 func Metrics(t *testing.T, program string, registries ...*prometheus.Registry) {
 	t.Helper()
-	const mostDescs = 10_000
+	const maxDescs = 10_000
 	rows, labelName := map[string]string{}, regexp.MustCompile(`(\w+)(?:="[^"]*")?`)
 	for _, registry := range registries {
 		families, err := registry.Gather()
@@ -29,7 +29,7 @@ func Metrics(t *testing.T, program string, registries ...*prometheus.Registry) {
 		for _, family := range families {
 			kinds[family.GetName()] = strings.ToLower(family.GetType().String())
 		}
-		descs := make(chan *prometheus.Desc, mostDescs)
+		descs := make(chan *prometheus.Desc, maxDescs)
 		registry.Describe(descs)
 		close(descs)
 		for desc := range descs {

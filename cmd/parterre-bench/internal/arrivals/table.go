@@ -106,8 +106,8 @@ func (t *tally) isEven() bool {
 
 // isSparse reports whether the times are as far apart as a monitor's.
 func (t *tally) isSparse() bool {
-	const shortestSeconds = 5
-	return t.last-t.first >= shortestSeconds*int64(len(t.bySecond)-1)
+	const minSeconds = 5
+	return t.last-t.first >= minSeconds*int64(len(t.bySecond)-1)
 }
 
 func unclosed(line int) error {

@@ -29,7 +29,7 @@ type OpenFiles struct {
 
 // moreMail returns how many mail connections a shop may have beyond those in filesPerShop.
 func (c *Config) moreMail() int {
-	return max(0, min(c.mailWorkers, jobs.MostWorkers)-jobs.UsualWorkers)
+	return max(0, min(c.mailWorkers, jobs.MaxWorkers)-jobs.UsualWorkers)
 }
 
 // DivideFiles returns the shares of this process with so many shops and further mail connections, or an error if it may

@@ -24,22 +24,22 @@ const (
 	// missedTableCounts is for how long a table that was not found counts as a failure of the database.
 	missedTableCounts = 30 * time.Second
 
-	mostSilentSeconds = 10      // of a database that works
-	leastFreeBytes    = 1 << 20 // of a disk that is not full
+	maxSilentSeconds = 10      // of a database that works
+	minFreeBytes     = 1 << 20 // of a disk that is not full
 )
 
 // newWatch creates the observer of this shop. Without provider or mail server a shop stays ready: tickets, till and
 // gates still work, and another shop would have the same trouble.
 func (r *running) newWatch(metrics prometheus.Registerer) *telemetry.Watch {
 	tryDatabase := func(context.Context) error {
-		if r.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
+		if r.freeBytes() < minFreeBytes { // the pulse changes nothing, so it needs no room
 			return errors.New("the disk of the database is full")
 		}
 		if r.db.MissedTableWithin(missedTableCounts) {
 			return errors.New("the database does not find a table (SQLSTATE 42P01): " +
 				"if pg_dump or pg_restore ran through a pooler, restart the pooler")
 		}
-		if r.pulse.SilentSeconds() > mostSilentSeconds {
+		if r.pulse.SilentSeconds() > maxSilentSeconds {
 			return errors.New("the database takes no write")
 		}
 		return nil

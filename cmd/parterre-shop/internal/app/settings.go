@@ -137,8 +137,8 @@ func (s *Settings) Load(secret func(string) string) (err error) {
 	s.Provider, s.former, err = s.Payments.read(secret)
 	note("", err)
 	s.MailServer = secret(MailVariable)
-	if s.mailWorkers < 1 || s.mailWorkers > jobs.MostWorkers {
-		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, jobs.MostWorkers))
+	if s.mailWorkers < 1 || s.mailWorkers > jobs.MaxWorkers {
+		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, jobs.MaxWorkers))
 	}
 	if s.Zone, err = time.LoadLocation(s.ZoneName); err != nil {
 		note("--time-zone: ", fmt.Errorf("%w: write a name such as Europe/Zurich", err))

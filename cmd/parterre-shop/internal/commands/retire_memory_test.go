@@ -115,7 +115,7 @@ func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 
 func TestRetiredEventsLeaveTheNodesMemory(t *testing.T) {
 	t.Parallel()
-	const mostRatio = 1.2
+	const maxRatio = 1.2
 	var running, restarted [2]nodeMemory
 	t.Run("only the others", func(t *testing.T) { running[0], restarted[0] = sellAndRetire(t, 20) })
 	t.Run("all", func(t *testing.T) { running[1], restarted[1] = sellAndRetire(t, 1) })
@@ -125,7 +125,7 @@ func TestRetiredEventsLeaveTheNodesMemory(t *testing.T) {
 		"resident set after a restart": restarted[1].resident / restarted[0].resident,
 	} {
 		t.Logf("%s: %.2f times", what, ratio)
-		if !(ratio <= mostRatio) {
+		if !(ratio <= maxRatio) {
 			t.Errorf("the %s is too large", what)
 		}
 	}

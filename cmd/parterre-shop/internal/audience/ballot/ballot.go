@@ -17,8 +17,8 @@ import (
 
 // The limits of a ballot.
 const (
-	MostEntries = 1_000_000
-	MostDates   = 20
+	MaxEntries = 1_000_000
+	MaxDates   = 20
 )
 
 // Ballots runs all ballots of a shop.
@@ -65,7 +65,7 @@ type Ballot struct {
 }
 
 // IsFull reports whether the ballot takes no further entry.
-func (b *Ballot) IsFull() bool { return b.Count >= MostEntries }
+func (b *Ballot) IsFull() bool { return b.Count >= MaxEntries }
 
 // IsClosed reports whether the count is fixed and public.
 func (b *Ballot) IsClosed() bool { return b.Phase == Review || b.Phase == Sealed || b.Phase == Drawn }

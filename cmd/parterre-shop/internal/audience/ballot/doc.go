@@ -11,5 +11,5 @@
 // Invariant: name, count and round, from which the ranks follow, are fixed an hour before the round appears. Ranks are
 // computed and never stored, so a draw writes one row. A restored database takes count and round from the marks.
 //
-// Limits: [MostEntries] and [MostDates]. Work on many entries is written in portions, between the buyers' writes.
+// Limits: [MaxEntries] and [MaxDates]. Work on many entries is written in portions, between the buyers' writes.
 package ballot

@@ -153,7 +153,7 @@ func (s *Ballots) Entry(ctx context.Context, link string) (*Entry, error) {
 // Numbered returns the entry with a number, or nil.
 func (s *Ballots) Numbered(ctx context.Context, b *Ballot, number uint64) (*Entry, error) {
 	ids, err := s.Post.Store.Texts(ctx, `select entry from entries where ballot = $1 and number > 0 and number = $2`,
-		b.Name, min(number, MostEntries+1))
+		b.Name, min(number, MaxEntries+1))
 	if err != nil || len(ids) == 0 {
 		return nil, err
 	}
@@ -210,7 +210,7 @@ func (s *Ballots) Confirm(ctx context.Context, e *Entry) error {
 		switch {
 		case err != nil:
 			return err
-		case b.Phase != Open, number > MostEntries:
+		case b.Phase != Open, number > MaxEntries:
 			return b.takesEntries()
 		case counted != "" && number > b.Count:
 			return ErrEntered

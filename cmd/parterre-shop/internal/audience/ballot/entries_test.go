@@ -113,10 +113,10 @@ func TestBadFormsAndLimits(t *testing.T) {
 	w.is("too early", w.Enter(w.ctx, w.ballot(), b), ErrNotOpen)
 	w.at(usual.Opens.Add(time.Hour))
 	beyond := w.ask(b)
-	w.ok(errors.Join(w.db.ExecTx(`update ballots set count = $1`, MostEntries-1), w.Confirm(w.ctx, last)))
+	w.ok(errors.Join(w.db.ExecTx(`update ballots set count = $1`, MaxEntries-1), w.Confirm(w.ctx, last)))
 	w.is("confirming", w.Confirm(w.ctx, beyond), ErrFull)
 	w.is("entering", w.Enter(w.ctx, w.ballot(), a), ErrFull)
-	w.is("count", w.ballot().Count, MostEntries)
+	w.is("count", w.ballot().Count, MaxEntries)
 }
 
 func TestMembersOnly(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	leastGroup = 10 // entries
-	mostGroups = 50 // of each kind, beside those with entries that are set aside
+	minGroup  = 10 // entries
+	maxGroups = 50 // of each kind, beside those with entries that are set aside
 )
 
 // largeProviders have so many users that a shared domain means nothing.
@@ -69,7 +69,7 @@ func (s *Ballots) Groups(ctx context.Context, b *Ballot) (all []Group, err error
 			min(created), max(created) from (select *, `+likeness+` as alike from entries where ballot = $1 and number > 0) e
 			where alike != '' and alike in (select `+likeness+` from entries where ballot = $1 and number > 0
 				group by 1 having count(*) >= $3)
-			group by alike order by 4 desc, 3 desc, 1`, b.Name, kind, leastGroup) {
+			group by alike order by 4 desc, 3 desc, 1`, b.Name, kind, minGroup) {
 			g := Group{Kind: kind}
 			if err := scan(&g.ID, &g.sample, &g.Size, &g.Counting, &g.Aside, &g.Domains, &g.Origins, &g.Names,
 				&g.LeastPlaces, &g.MostPlaces, &g.First, &g.Last); err != nil {
@@ -79,7 +79,7 @@ func (s *Ballots) Groups(ctx context.Context, b *Ballot) (all []Group, err error
 				all = append(all, g)
 			} else {
 				untouched++
-				if untouched <= mostGroups {
+				if untouched <= maxGroups {
 					all = append(all, g)
 				}
 			}

@@ -36,8 +36,8 @@ func tell(tx *sql.Tx, template, event string, due int64, entries ...string) (err
 // Mails returns the queue of the entries' mails.
 func (s *Ballots) Mails() *jobs.Queue {
 	return &jobs.Queue{
-		Store: s.Post.Store, Table: "entry_mails", Key: "mail", Do: s.send, Log: s.Log, Pause: mailer.LongestPause,
-		Tries: mailer.MostTries, IsEager: s.Post.IsSending,
+		Store: s.Post.Store, Table: "entry_mails", Key: "mail", Do: s.send, Log: s.Log, Pause: mailer.MaxPause,
+		Tries: mailer.MaxTries, IsEager: s.Post.IsSending,
 	}
 }
 

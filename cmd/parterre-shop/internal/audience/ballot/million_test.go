@@ -86,12 +86,12 @@ func TestALargeBallot(t *testing.T) {
 
 func TestAGroupThatCountsAsOneStaysListedAmongMany(t *testing.T) {
 	w := newWorld(t)
-	w.fill((mostGroups + 2) * leastGroup)
-	w.ok(w.db.ExecTx(`update entries set domain = cast(number % $1 as text)`, mostGroups+2))
+	w.fill((maxGroups + 2) * minGroup)
+	w.ok(w.db.ExecTx(`update entries set domain = cast(number % $1 as text)`, maxGroups+2))
 	w.at(usual.Closes)
 	first := got(w.Groups(w.ctx, w.ballot()))[0].ID
 	w.ok(w.CountAsOne(w.ctx, w.ballot(), first, "planner"))
 	groups := got(w.Groups(w.ctx, w.ballot()))
-	w.is("groups", len(groups), mostGroups+1)
+	w.is("groups", len(groups), maxGroups+1)
 	w.is("it can be restored", slices.ContainsFunc(groups, func(g Group) bool { return g.ID == first }), true)
 }

@@ -69,7 +69,7 @@ func (s *Ballots) members(ctx context.Context, b *Ballot, group string) (countin
 			aside = append(aside, number)
 		}
 	}
-	if size < leastGroup {
+	if size < minGroup {
 		return nil, nil, errChanged
 	}
 	return counting, aside, b.takesReview()

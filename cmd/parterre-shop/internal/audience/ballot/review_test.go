@@ -52,7 +52,7 @@ func TestGroupsCountAsOneAndAreRestored(t *testing.T) {
 
 func TestSubdomainsFormOneGroup(t *testing.T) {
 	w := newWorld(t)
-	for i := range leastGroup {
+	for i := range minGroup {
 		w.enter(1, fmt.Sprintf("box%c.farm.example", 'a'+i))
 	}
 	if groups := got(w.Groups(w.ctx, w.ballot())); len(groups) != 1 || groups[0].Label != "farm.example" {

@@ -24,9 +24,9 @@ type Settings struct {
 }
 
 const (
-	leastReview    = 2 * time.Hour      // from the closing to the draw
-	leastSale      = 3 * 24 * time.Hour // from the draw to the first date
-	mostOfferHours = 24
+	minReview     = 2 * time.Hour      // from the closing to the draw
+	minSale       = 3 * 24 * time.Hour // from the draw to the first date
+	maxOfferHours = 24
 )
 
 var (
@@ -124,15 +124,15 @@ func (s *Ballots) checkDate(ctx context.Context, listed *catalog.Event) error {
 // check refuses settings that contradict each other, or the dates.
 func (to *Settings) check(dates []*catalog.Event) error {
 	switch {
-	case len(dates) == 0 || len(dates) > MostDates:
-		return i18n.NewText("A ballot needs 1 to %s coming dates. This show has %s.", MostDates, len(dates)).At("")
+	case len(dates) == 0 || len(dates) > MaxDates:
+		return i18n.NewText("A ballot needs 1 to %s coming dates. This show has %s.", MaxDates, len(dates)).At("")
 	case !to.Closes.After(to.Opens):
 		return i18n.NewText("The ballot must close after it opens.").At("closes")
-	case to.Draws.Sub(to.Closes) < leastReview:
+	case to.Draws.Sub(to.Closes) < minReview:
 		return i18n.NewText("The draw must be at least 2 hours after the closing.").At("draws")
-	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < leastSale:
+	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < minSale:
 		return tooLate.At("draws")
-	case to.OfferHours < 1 || to.OfferHours > mostOfferHours:
+	case to.OfferHours < 1 || to.OfferHours > maxOfferHours:
 		return i18n.NewText("An offer must last 1 to 24 hours.").At("offer_hours")
 	}
 	return nil
@@ -144,7 +144,7 @@ func (s *Ballots) CheckStart(ctx context.Context, event string, to *time.Time) e
 		return nil
 	}
 	b, err := s.Of(ctx, event)
-	if err == nil && b != nil && b.Phase != Drawn && to.Sub(b.Draws) < leastSale {
+	if err == nil && b != nil && b.Phase != Drawn && to.Sub(b.Draws) < minSale {
 		return tooLate.At("starts_at")
 	}
 	return err

@@ -80,7 +80,7 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	w.date("undated", "", func(s *client.Settings) { s.StartsAt = nil })
 	w.date("room", "", nil)
 	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "fifo", OpensAt: &draws}))
-	for i := range MostDates + 1 {
+	for i := range MaxDates + 1 {
 		w.date(fmt.Sprint("run-", i), "/run", nil)
 	}
 	for event, why := range map[string]string{

@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-const mostNameLetters = 200
+const maxNameLetters = 200
 
 // drawable are the places that a ballot offers. The box office sells wheelchair places.
 const drawable = catalog.Ordinary | catalog.Restricted | catalog.Standing
@@ -83,7 +83,7 @@ func (c *Choices) check(w *Wish) (faults Faults, dates string) {
 		faults["places"] = "entry_bad_places"
 	}
 	w.Name = strings.Join(strings.Fields(w.Name), " ")
-	if !strings.ContainsFunc(w.Name, unicode.IsLetter) || utf8.RuneCountInString(w.Name) > mostNameLetters {
+	if !strings.ContainsFunc(w.Name, unicode.IsLetter) || utf8.RuneCountInString(w.Name) > maxNameLetters {
 		faults["name"] = "entry_bad_name"
 	}
 	return faults, dates

@@ -29,7 +29,7 @@ func (s *search) candidates(ctx context.Context, withBoth string, words []wordKe
 	}
 	read := func(a, b wordKeys) (ids []string, err error) {
 		err = s.Store.ReadMany(ctx, func(db store.Querier) (err error) { // PostgreSQL's JIT would take 200 ms
-			rows := store.RowsIn(ctx, db, withBoth, a[0], a[1], b[0], b[1], mostCompared)
+			rows := store.RowsIn(ctx, db, withBoth, a[0], a[1], b[0], b[1], maxCompared)
 			ids, err = store.All(rows, func(id *string) []any { return []any{id} })
 			return err
 		})
@@ -38,7 +38,7 @@ func (s *search) candidates(ctx context.Context, withBoth string, words []wordKe
 	var all []counted
 	for _, keys := range slices.Backward(words) { // of two common words, the last name is mostly rarer
 		rows, err := read(keys, keys)
-		if err != nil || len(rows) <= MostFound || len(words) == 1 {
+		if err != nil || len(rows) <= MaxFound || len(words) == 1 {
 			return rows, err
 		}
 		all = append(all, counted{keys, rows})
@@ -53,11 +53,11 @@ func (s *search) candidates(ctx context.Context, withBoth string, words []wordKe
 // readings returns the words for which an index is asked: first the long ones. Then comes each short word joined to the
 // next, since "Mc Donald" also means McDonald.
 func readings(wanted []nameindex.Word) [][]nameindex.Word {
-	isShort := func(w nameindex.Word) bool { return len([]rune(w[0])) < fewestLetters }
+	isShort := func(w nameindex.Word) bool { return len([]rune(w[0])) < minLetters }
 	all := [][]nameindex.Word{slices.DeleteFunc(slices.Clone(wanted), isShort)}
 	for i := 1; i < len(wanted); i++ {
 		joined := nameindex.Word{wanted[i-1][0] + wanted[i][0], wanted[i-1][1] + wanted[i][1]}
-		if len([]rune(wanted[i-1][0])) <= fewestLetters && !isShort(joined) {
+		if len([]rune(wanted[i-1][0])) <= minLetters && !isShort(joined) {
 			all = append(all, []nameindex.Word{joined})
 		}
 	}

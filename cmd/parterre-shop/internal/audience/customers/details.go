@@ -10,12 +10,12 @@ import (
 
 // The most characters of a record's fields.
 const (
-	MostName    = 100
-	MostMail    = 254
-	MostPhone   = 60
-	MostAddress = 300
-	MostNote    = 500
-	MostNumber  = 40
+	MaxName    = 100
+	MaxMail    = 254
+	MaxPhone   = 60
+	MaxAddress = 300
+	MaxNote    = 500
+	MaxNumber  = 40
 )
 
 // Details are the fields of a record. It needs a name or an email.
@@ -39,12 +39,12 @@ type field struct {
 
 func (d *Details) fields() []field {
 	return []field{
-		{"name", "Name", &d.Name, MostName, plainName},
-		{"mail", "Email", &d.Mail, MostMail, strings.ToLower},
-		{"phone", "Telephone", &d.Phone, MostPhone, lastDigits},
-		{"address", "Address", &d.Address, MostAddress, strings.ToLower},
-		{"note", "Note", &d.Note, MostNote, strings.ToLower},
-		{"number", "Customer number", &d.Number, MostNumber, plainNumber},
+		{"name", "Name", &d.Name, MaxName, plainName},
+		{"mail", "Email", &d.Mail, MaxMail, strings.ToLower},
+		{"phone", "Telephone", &d.Phone, MaxPhone, lastDigits},
+		{"address", "Address", &d.Address, MaxAddress, strings.ToLower},
+		{"note", "Note", &d.Note, MaxNote, strings.ToLower},
+		{"number", "Customer number", &d.Number, MaxNumber, plainNumber},
 	}
 }
 

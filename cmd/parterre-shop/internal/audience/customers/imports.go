@@ -39,8 +39,8 @@ type Outcome struct {
 	StaysUnsubscribed bool     // the entry consents, but an earlier no wins
 }
 
-// mostTries is how often an entry is compared again, because others write its record at the same time.
-const mostTries = 10
+// maxTries is how often an entry is compared again, because others write its record at the same time.
+const maxTries = 10
 
 // Preview returns what [Records.Bring] would do, and writes nothing.
 func (r *Records) Preview(ctx context.Context, e Entry) (Outcome, error) {
@@ -55,7 +55,7 @@ func (r *Records) Bring(ctx context.Context, importName string, e Entry) (Outcom
 		if err == nil && len(writes) > 0 {
 			err = r.Store.Tx(store.InOrder(writes...))
 		}
-		if !errors.Is(err, ErrChanged) || try == mostTries {
+		if !errors.Is(err, ErrChanged) || try == maxTries {
 			return outcome, err
 		}
 	}

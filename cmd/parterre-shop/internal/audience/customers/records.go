@@ -100,7 +100,7 @@ func (r *Records) Find(ctx context.Context, id string) (*Record, error) {
 // WithMail returns the records that have an email, given as its hash.
 func (r *Records) WithMail(ctx context.Context, mailHash []byte) ([]*Record, error) {
 	return r.collect(r.Store.Rows(ctx, selectRecords+`where mail_hash = $1 order by customer limit $2`,
-		mailHash, mostCompared))
+		mailHash, maxCompared))
 }
 
 // withWord returns the records that the index has for a text.
@@ -109,7 +109,7 @@ func (r *Records) withWord(ctx context.Context, kind, text string) ([]*Record, e
 		return nil, nil
 	}
 	return r.collect(r.Store.Rows(ctx, selectRecords+`where customer in (
-		select customer from customer_words where word = $1 limit $2)`, r.word(kind, text), mostCompared))
+		select customer from customer_words where word = $1 limit $2)`, r.word(kind, text), maxCompared))
 }
 
 // Of returns the record that a purchase names, or else one with its buyer's email. It returns nil if there is none.
@@ -233,7 +233,7 @@ func (r *Records) Remember(ctx context.Context, chosen string, d Details) (*Reco
 	}
 	switch both := d.Phone + ", " + c.Phone; {
 	case d.Phone == "" || c.hasPhone(d.Phone):
-	case c.Phone == "" || len(both) > MostPhone:
+	case c.Phone == "" || len(both) > MaxPhone:
 		c.Phone = d.Phone
 	default:
 		c.Phone = both

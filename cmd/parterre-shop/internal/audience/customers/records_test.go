@@ -129,10 +129,10 @@ func TestBuyersWithoutARecordAreFoundOnce(t *testing.T) {
 	o.sell(sale.Person{Name: "Carl Keller"})
 	o.finds("kel", "Zoe Keller", "Ben Keller")
 	o.finds("ben@buyer.test", "Ben Keller")
-	for i := range MostFound {
+	for i := range MaxFound {
 		o.add(Details{Name: fmt.Sprint("Keller ", i)})
 	}
-	if found, err := o.Search(t.Context(), "kel"); err != nil || len(found.Hits) != MostFound || !found.IsCut {
+	if found, err := o.Search(t.Context(), "kel"); err != nil || len(found.Hits) != MaxFound || !found.IsCut {
 		t.Errorf("%+v, %v", found, err)
 	}
 }
@@ -142,7 +142,7 @@ func TestWrongAndStaleDetailsChangeNothing(t *testing.T) {
 	c := o.add(Details{Name: "Anna", Number: "7"})
 	for field, d := range map[string]Details{
 		"name": {Phone: "1"}, "mail": {Mail: "anna at home"}, "number": {Name: "Ben", Number: "007"},
-		"note": {Name: "Ben", Note: strings.Repeat("x", MostNote+1)},
+		"note": {Name: "Ben", Note: strings.Repeat("x", MaxNote+1)},
 	} {
 		err := o.Save(t.Context(), &Record{ID: rand.Text(), Details: d})
 		if wrong, is := errors.AsType[*i18n.Refusal](err); !is || wrong.Field != field {

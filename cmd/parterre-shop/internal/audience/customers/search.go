@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	// MostFound is how many customers a search returns.
-	MostFound = 20
-	// mostCompared is how many candidates of one kind are unsealed.
-	mostCompared = 3000
+	// MaxFound is how many customers a search returns.
+	MaxFound = 20
+	// maxCompared is how many candidates of one kind are unsealed.
+	maxCompared = 3000
 )
 
 // Hit is a record, or a buyer who has none.
@@ -52,13 +52,13 @@ func (r *Records) Search(ctx context.Context, text string) (Found, error) {
 		}
 		slices.SortFunc(s.Hits[before:], func(a, b Hit) int { return strings.Compare(a.Title(), b.Title()) })
 		if s.isFull() {
-			return Found{Hits: s.Hits[:MostFound], IsCut: true}, nil
+			return Found{Hits: s.Hits[:MaxFound], IsCut: true}, nil
 		}
 	}
 	return s.Found, nil
 }
 
-func (s *search) isFull() bool { return len(s.Hits) > MostFound }
+func (s *search) isFull() bool { return len(s.Hits) > MaxFound }
 
 func (s *search) add(c *Record) {
 	if !s.isFull() && !slices.ContainsFunc(s.Hits, func(h Hit) bool { return h.ID == c.ID }) {
@@ -121,7 +121,7 @@ func (s *search) longestBeginning(word string) int64 {
 // byKeys adds the candidates for some keys that have all wanted words in their names.
 func (s *search) byKeys(ctx context.Context, words []wordKeys, wanted []nameindex.Word) error {
 	ids, err := s.candidates(ctx, recordsWithBoth, words)
-	s.IsCut = s.IsCut || len(ids) == mostCompared
+	s.IsCut = s.IsCut || len(ids) == maxCompared
 	for batch := range store.Batches(ids) {
 		records, err := s.collect(s.Store.Rows(ctx, selectRecords+`where customer`+store.InBatch, batch...))
 		for _, c := range records {
@@ -148,7 +148,7 @@ func (s *search) buyersByName(ctx context.Context, text string) error {
 		words = append(words, nameindex.KeysOf(s.Store.Keys, w))
 	}
 	ids, err := s.candidates(ctx, buyersWithBoth, words)
-	s.IsCut = s.IsCut || len(ids) == mostCompared
+	s.IsCut = s.IsCut || len(ids) == maxCompared
 	for batch := range store.Batches(ids) {
 		addresses, err := s.addressesOf(ctx, batch, wanted)
 		if err == nil {

@@ -22,15 +22,15 @@ const (
 )
 
 const (
-	// fewestLetters is how many letters of a name find a record.
-	fewestLetters = 3
+	// minLetters is how many letters of a name find a record.
+	minLetters = 3
 	// phoneDigits is how many digits at its end find a telephone number, whichever prefix it was written with.
 	phoneDigits = 7
 )
 
 // beginningLengths are the lengths at which words are indexed. Thousands of names begin with the same three letters,
 // and a common name such as Schmid begins many longer ones. A search walks all rows of its longest beginning.
-var beginningLengths = []int{fewestLetters, 4, 6, 9}
+var beginningLengths = []int{minLetters, 4, 6, 9}
 
 // word returns a key of the index. Two texts may share one, so readers compare what they find.
 func (r *Records) word(kind, text string) int64 {

@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// largestWriteBytes is how much of a mail's text the server must take within one time limit.
-	largestWriteBytes = 128 << 10
-	// largestBufferBytes bounds a buffer that is used for another mail.
-	largestBufferBytes = 1 << 20
+	// maxWriteBytes is how much of a mail's text the server must take within one time limit.
+	maxWriteBytes = 128 << 10
+	// maxBufferBytes bounds a buffer that is used for another mail.
+	maxBufferBytes = 1 << 20
 )
 
 // buffers hold only zeros while they wait. The garbage collector frees the idle ones.
@@ -26,7 +26,7 @@ func wipe(b *bytes.Buffer) {
 
 func release(b *bytes.Buffer) {
 	wipe(b)
-	if b.Cap() <= largestBufferBytes {
+	if b.Cap() <= maxBufferBytes {
 		buffers.Put(b)
 	}
 }
@@ -59,7 +59,7 @@ func (c *session) writeData(m *mail.Msg) error {
 		return err
 	}
 	frameData(data, text.Bytes())
-	for piece := range slices.Chunk(data.Bytes(), largestWriteBytes) {
+	for piece := range slices.Chunk(data.Bytes(), maxWriteBytes) {
 		if _, err := c.Text.W.Write(piece); err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ func TestDotsAndLongLinesArriveAsTheyWereWritten(t *testing.T) {
 		box := &fakesmtp.Mailbox{}
 		o := newOffice(t, box, start)
 		o.Tickets = &ticket.Maker{}
-		long, file := strings.Repeat(".", 5000), bytes.Repeat([]byte("\r\n.\r\n"), largestWriteBytes/2)
+		long, file := strings.Repeat(".", 5000), bytes.Repeat([]byte("\r\n.\r\n"), maxWriteBytes/2)
 		m := NewMail(i18n.In("en", time.UTC), "Dots")
 		m.Say("a\n.\n..b\r.\rc", long, "The end")
 		m.Attach(File{"a.pdf", PDFType, file})

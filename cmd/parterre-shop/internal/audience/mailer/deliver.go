@@ -18,10 +18,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 )
 
-// LongestPause and MostTries bound how a mail is tried again that cannot be written, as while no node answers.
+// MaxPause and MaxTries bound how a mail is tried again that cannot be written, as while no node answers.
 const (
-	LongestPause = 10 * time.Minute
-	MostTries    = 5 * 24 * 6
+	MaxPause = 10 * time.Minute
+	MaxTries = 5 * 24 * 6
 )
 
 // writeLimit is for writing one mail with its PDF files. A busy shop needs longer for a large order than a step has.
@@ -32,7 +32,7 @@ const writeLimit = 2 * time.Minute
 // no other mail either.
 var deferrals = []time.Duration{10 * time.Second, time.Minute, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute}
 
-const mostDeferrals = 5 * 24 * 2
+const maxDeferrals = 5 * 24 * 2
 
 // Read returns the address in a text, if the shop can send there.
 func (p *Post) Read(ctx context.Context, text string) (string, error) {
@@ -133,7 +133,7 @@ func (p *Post) Deliver(
 	next := jobs.Next{Wait: max(pause, deferrals[min(t.Tries, len(deferrals)-1)])}
 	t.Tries++
 	failsAlone := f.isOfMailbox || p.Server.pause.hasTakenWithin(next.Wait)
-	if f.Kind == Refused || t.Tries >= mostDeferrals && failsAlone {
+	if f.Kind == Refused || t.Tries >= maxDeferrals && failsAlone {
 		next.Step = jobs.Failed
 	}
 	if f.Kind != Blocked && f.code() != 0 || next.Step == jobs.Failed {

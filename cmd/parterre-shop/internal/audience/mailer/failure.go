@@ -74,13 +74,13 @@ type pause struct {
 }
 
 const (
-	firstPause         = time.Second
-	longestWhenAway    = 30 * time.Second
-	longestWhenRefused = 5 * time.Minute
+	firstPause     = time.Second
+	maxWhenAway    = 30 * time.Second
+	maxWhenRefused = 5 * time.Minute
 )
 
-// mostUnexplained is the number of mails in a row whose refusal shows that the server means the shop.
-const mostUnexplained = 3
+// maxUnexplained is the number of mails in a row whose refusal shows that the server means the shop.
+const maxUnexplained = 3
 
 // weigh makes an unexplained refusal Blocked once several mails in a row have got one. A single mail that a filter
 // dislikes must not hold up the others, however often it is tried.
@@ -94,7 +94,7 @@ func (p *pause) weigh(err error, isFirstTry bool) {
 		if isFirstTry {
 			p.unexplained++
 		}
-		if p.unexplained >= mostUnexplained {
+		if p.unexplained >= maxUnexplained {
 			f.Kind, f.isGuessed = Blocked, true
 		}
 	}
@@ -139,9 +139,9 @@ func (p *pause) note(began time.Time, err error) time.Duration {
 	case !is || f.Kind == Refused || f.Kind == Deferred && f.code() != 0:
 		p.why, p.length = nil, 0
 	case p.why == nil || !began.Before(p.since): // mails that fail together count once
-		longest := longestWhenAway
+		longest := maxWhenAway
 		if f.code() >= permanent {
-			longest = longestWhenRefused
+			longest = maxWhenRefused
 		}
 		p.why, p.length, p.since = f, min(max(2*p.length, firstPause), longest), time.Now()
 		p.until = p.since.Add(p.length)

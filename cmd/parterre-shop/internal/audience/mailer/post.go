@@ -54,7 +54,7 @@ const MailOrders = "orders"
 // Queue returns the queue of mails, for the caller to sweep.
 func (p *Post) Queue() *jobs.Queue {
 	q := sale.MailQueue(p.Store)
-	q.Do, q.Log, q.Pause, q.Tries, q.Workers = p.send, p.Log, LongestPause, MostTries, p.Workers
+	q.Do, q.Log, q.Pause, q.Tries, q.Workers = p.send, p.Log, MaxPause, MaxTries, p.Workers
 	q.IsEager = p.IsSending
 	return q
 }

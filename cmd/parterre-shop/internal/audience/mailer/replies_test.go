@@ -41,7 +41,7 @@ func TestAnHourOfRefusalsCostsNoMailAndDoublesNone(t *testing.T) {
 			for i := range buyers {
 				task := &jobs.Task{}
 				if i == 0 { // its five days end during the outage
-					task.Tries = mostDeferrals - 1
+					task.Tries = maxDeferrals - 1
 				}
 				sending.Go(func() { p.deliverToTheEnd(t, task, fmt.Sprint(i, "@buyer.test")) })
 				time.Sleep(time.Hour / buyers)
@@ -68,12 +68,12 @@ func TestAMailThatFailsAloneHoldsUpNoOtherAndEnds(t *testing.T) {
 	o := newOffice(t, box, "smtp://")
 	o.deliver(t.Context(), &jobs.Task{}, "ben@buyer.test")
 	box.Set(fakesmtp.Suspicious)
-	for range 2 * mostUnexplained {
+	for range 2 * maxUnexplained {
 		if next := o.deliver(t.Context(), task, to); next.Step != "" || !o.IsSending() {
 			t.Fatalf("%+v, %v", next, o.Server.Trouble())
 		}
 	}
-	task.Tries = mostDeferrals - 1
+	task.Tries = maxDeferrals - 1
 	if next := o.deliver(t.Context(), task, to); next.Step != jobs.Failed || o.refusal(to).ForGood {
 		t.Errorf("%+v, %+v", next, o.refusal(to))
 	}
@@ -134,7 +134,7 @@ func TestOddAddressesHoldUpNoNewMail(t *testing.T) {
 			return next.Step
 		}
 		box.Refuse(new(fakesmtp.Refusals["RFC 5321, policy"])) // IONOS says this of an unknown address
-		for i := range mostUnexplained {
+		for i := range maxUnexplained {
 			try(fmt.Sprint(i, "@odd.test"))
 		}
 		box.Refuse(nil)

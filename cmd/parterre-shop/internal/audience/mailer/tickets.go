@@ -47,7 +47,7 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 		m.Headline = o.T("gift_mail")
 	}
 	m.Headline = ticket.Join(", ", m.Headline, shown(who.Name))
-	if len(o.Tickets) <= mostCards {
+	if len(o.Tickets) <= maxCards {
 		m.Preview = o.T("mail_preview")
 	}
 	if o.T("mail_hello") == i18n.In(o.Lang, nil).T("mail_hello") { // an organiser's own greeting stays
@@ -107,12 +107,12 @@ func (m *Mail) LeadTo(o *ticket.Order, link string) {
 	m.Button(o.T(lead), o.T("mail_tickets_button"), link)
 }
 
-// mostCards is how many tickets a mail shows with their codes. More would make it so long that Gmail cuts it off.
-const mostCards = 24
+// maxCards is how many tickets a mail shows with their codes. More would make it so long that Gmail cuts it off.
+const maxCards = 24
 
 // Tickets adds a card for each ticket of an order, with its code. Many tickets are listed without codes.
 func (m *Mail) Tickets(o *ticket.Order, tickets []ticket.Ticket) (err error) {
-	if len(tickets) > mostCards {
+	if len(tickets) > maxCards {
 		m.Say(listOf(tickets))
 		return nil
 	}

@@ -48,7 +48,7 @@ const (
 	addressColumn = "member" // for which addresses are sealed
 	// linkPause is the shortest time between two mails with the link to one address.
 	linkPause = 5 * time.Minute
-	mostTries = 24
+	maxTries  = 24
 )
 
 // nameOf returns a member's name that does not reveal the address.
@@ -138,14 +138,14 @@ func (l *List) Addresses(ctx context.Context) ([]string, error) {
 	return l.unseal(ctx, `select member, mail from members where since <= $1 and until > $1`, jobs.Now())
 }
 
-// mostRefused is how many addresses Refused returns.
-const mostRefused = 200
+// maxRefused is how many addresses Refused returns.
+const maxRefused = 200
 
 // Refused returns the addresses of members for which the mail server refused the last mail, the latest first.
 func (l *List) Refused(ctx context.Context) (addresses []string, err error) {
 	const query = `select m.member, m.mail from refused_addresses r join members m on m.mail_hash = r.mail_hash
 		where m.until > $1 order by r.at desc limit $2`
-	return l.unseal(ctx, query, jobs.Now(), mostRefused)
+	return l.unseal(ctx, query, jobs.Now(), maxRefused)
 }
 
 // unseal returns the addresses that a query for members and their mail finds.
@@ -160,7 +160,7 @@ func (l *List) unseal(ctx context.Context, query string, args ...any) (addresses
 // Queue returns the queue of the mails with the link. They are sent slowly, because a whole club may join at once.
 func (l *List) Queue() *jobs.Queue {
 	q := codes.MemberQueue(l.Post.Store)
-	q.Do, q.Log, q.Pause, q.Tries = l.send, l.Log, time.Hour, mostTries
+	q.Do, q.Log, q.Pause, q.Tries = l.send, l.Log, time.Hour, maxTries
 	return q
 }
 

@@ -149,7 +149,7 @@ func (l *Letters) Invited(ctx context.Context, event string) (s Sent, err error)
 func (l *Letters) Invitations() *jobs.Queue {
 	return &jobs.Queue{
 		Store: l.Post.Store, Table: "room_invitations", Key: "guest", Do: l.sendInvitation, Log: l.Log,
-		Pause: longestPause, Tries: mostTries,
+		Pause: maxPause, Tries: maxTries,
 	}
 }
 

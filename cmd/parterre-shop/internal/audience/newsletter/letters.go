@@ -115,8 +115,8 @@ func (l *Letters) Try(ctx context.Context, letter *Letter, address, language str
 
 // A mail that cannot be written is given up after half a day.
 const (
-	longestPause = time.Hour
-	mostTries    = 24
+	maxPause = time.Hour
+	maxTries = 24
 )
 
 // whilePaused is how long a mail waits while letters are paused after a recovery.
@@ -125,8 +125,8 @@ const whilePaused = 10 * time.Minute
 // Queue returns the queue of the letters' mails, which are sent slowly.
 func (l *Letters) Queue() *jobs.Queue {
 	return &jobs.Queue{
-		Store: l.Post.Store, Table: "letter_mails", Key: "mail", Do: l.send, Log: l.Log, Pause: longestPause,
-		Tries: mostTries,
+		Store: l.Post.Store, Table: "letter_mails", Key: "mail", Do: l.send, Log: l.Log, Pause: maxPause,
+		Tries: maxTries,
 	}
 }
 

@@ -93,11 +93,11 @@ func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 // AfterDraw puts a ballot's entries in line. Once the first offers are mailed, it tells the others their ranks.
 func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Duration, err error) {
 	if len(b.Dates) == 0 {
-		return longestPause, nil
+		return maxPause, nil
 	}
 	p, err := n.Ballots.ProgressAt(ctx, b.Dates[0])
 	if err != nil || p.Told >= b.Count {
-		return longestPause, err
+		return maxPause, err
 	}
 	if !p.IsLined {
 		err = n.Ballots.LineUp(ctx, b, n.join)
@@ -134,12 +134,12 @@ func (n *Notify) join(tx *sql.Tx, e *ballot.Entry) error {
 
 func joined(e *ballot.Entry) int64 { return e.Ballot.Draws.UnixMilli() + int64(e.Rank) }
 
-// MostAhead bounds how many entries StandingOf reads at a date.
-const MostAhead = 10_000
+// MaxAhead bounds how many entries StandingOf reads at a date.
+const MaxAhead = 10_000
 
 // Standing says where an entry is in line.
 type Standing struct {
-	// Ahead counts the earlier entries that want its category, at its best date. It is MostAhead if so many of any
+	// Ahead counts the earlier entries that want its category, at its best date. It is MaxAhead if so many of any
 	// category are earlier, and -1 if the entry is not in line.
 	Ahead   int64
 	Reached int64 // the highest rank that has had an offer at its dates
@@ -154,7 +154,7 @@ func (n *Notify) StandingOf(ctx context.Context, e *ballot.Entry) (Standing, err
 			else count(*) filter (where offer = '' and category = $3) end
 			from (select s.offer, s.category`+entered+` and s.created < $2 order by s.created limit $4) first)
 			from watched_events where event = $1 and exists (select 1 from subscribers where entry != '' and entry = $5)`,
-			event, joined(e), e.Category, MostAhead, e.ID).Scan(&reached, &ahead)
+			event, joined(e), e.Category, MaxAhead, e.ID).Scan(&reached, &ahead)
 		if store.Optional(err) != nil {
 			return s, err
 		}

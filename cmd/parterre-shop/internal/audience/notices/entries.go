@@ -77,7 +77,7 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 		}
 		err = l.Post.Store.QueryRowContext(ctx, nextEntry, l.event.Key(), w.Category, w.Quantity, w.rank, progress.Lined).
 			Scan(&w.id, &w.language, &w.entry, &w.rank)
-		if errors.Is(err, sql.ErrNoRows) || r.failures[w.Wish] >= mostTries {
+		if errors.Is(err, sql.ErrNoRows) || r.failures[w.Wish] >= maxTries {
 			firsts, err = firsts[1:], store.Optional(err)
 		}
 	}

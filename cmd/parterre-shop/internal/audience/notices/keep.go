@@ -19,8 +19,8 @@ const (
 	listPause = 10 * time.Second
 	// allKept stands in place of the time since which an event is sold out, once the allotment has all places.
 	allKept = -1
-	// mostKept stands there while some special places are on sale.
-	mostKept = -2
+	// maxKept stands there while some special places are on sale.
+	maxKept = -2
 )
 
 // list is the state of an event's waiting list.
@@ -119,10 +119,10 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	switch {
 	case l.list.hasPlain || open.Total.Sold == 0:
 		l.list.soldOutAt = 0
-	case l.list.soldOutAt == 0, l.list.soldOutAt == mostKept && special == nil:
+	case l.list.soldOutAt == 0, l.list.soldOutAt == maxKept && special == nil:
 		l.list.soldOutAt = l.now.UnixMilli()
 	case l.list.soldOutAt == allKept && special != nil:
-		l.list.soldOutAt = mostKept
+		l.list.soldOutAt = maxKept
 	}
 	isDue := l.list.kept != "" && l.list.kept != keptFor(l.event)
 	if begins := time.UnixMilli(l.list.soldOutAt).Add(CartTime(l.event)); l.list.soldOutAt > 0 {
@@ -144,7 +144,7 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	}
 	l.list = (list{keeps: true, soldOutAt: allKept, kept: keptFor(l.event)})
 	if special != nil {
-		l.list.soldOutAt = mostKept
+		l.list.soldOutAt = maxKept
 	}
 	return nil
 }

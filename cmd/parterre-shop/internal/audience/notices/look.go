@@ -20,7 +20,7 @@ const (
 	// remindBefore is how long before an event its buyers are reminded. That mail brings bound tickets' codes.
 	remindBefore = ticket.CodesBefore
 	// An event is checked after each change that the cluster reports. The pauses catch changes that it did not report.
-	longestPause = 6 * time.Hour
+	maxPause = 6 * time.Hour
 )
 
 // shortestPause returns how soon an event may be looked at again.
@@ -61,7 +61,7 @@ type look struct {
 
 // look finds the notices that an event needs, and their recipients. It is safe to run at any time and to repeat.
 func (n *Notify) look(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
-	l := &look{Notify: n, now: time.Now(), next: longestPause, isResold: t.Step == stepResold}
+	l := &look{Notify: n, now: time.Now(), next: maxPause, isResold: t.Step == stepResold}
 	err := n.Post.Store.QueryRowContext(ctx, `select cancelled = 1, starts_at, hall, differs_at, reminded,
 		public_start, previous_start, sold_out_at, kept, ballot, reached from watched_events where event = $1`, t.ID).
 		Scan(&l.known.isCancelled, &l.known.startsAt, &l.known.hall, &l.differsAt, &l.reminded,

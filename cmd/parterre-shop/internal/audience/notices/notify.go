@@ -50,8 +50,8 @@ func (n *Notify) events() *jobs.Queue {
 
 func (n *Notify) notices() *jobs.Queue {
 	return &jobs.Queue{
-		Store: n.Post.Store, Table: "notices", Key: "notice", Do: n.send, Log: n.Log, Pause: mailer.LongestPause,
-		Tries: mailer.MostTries, IsEager: n.Post.IsSending,
+		Store: n.Post.Store, Table: "notices", Key: "notice", Do: n.send, Log: n.Log, Pause: mailer.MaxPause,
+		Tries: mailer.MaxTries, IsEager: n.Post.IsSending,
 	}
 }
 
@@ -66,7 +66,7 @@ func (n *Notify) Run(ctx context.Context) {
 		if err := task.Run(n.learn); err != nil {
 			n.Log.Warn("looking for new events failed", "error", err)
 		}
-		_ = jobs.Sleep(ctx, longestPause)
+		_ = jobs.Sleep(ctx, maxPause)
 	}
 }
 

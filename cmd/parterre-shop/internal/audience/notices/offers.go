@@ -153,8 +153,8 @@ type round struct {
 	began    time.Time
 }
 
-// mostTries is how many offers for one wish may fail in a round.
-const mostTries = 3
+// maxTries is how many offers for one wish may fail in a round.
+const maxTries = 3
 
 // offeredFrom are the allotments whose places the line gets.
 var offeredFrom = []string{catalog.Waiting, "open"}
@@ -190,10 +190,10 @@ func (l *look) offerInOrder(ctx context.Context, r *round) error {
 
 // serve offers a person the places that fit, if there are any. It reports whether the round goes on.
 func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ error) {
-	for ; r.failures[to.Wish] < mostTries; r.failures[to.Wish]++ {
+	for ; r.failures[to.Wish] < maxTries; r.failures[to.Wish]++ {
 		places := to.choose(l.event, r.free)
 		if len(places.Tickets)+len(places.Areas) == 0 {
-			r.failures[to.Wish] = mostTries
+			r.failures[to.Wish] = maxTries
 			break
 		}
 		p, err := l.offer(ctx, to, places)

@@ -37,14 +37,14 @@ type notice struct {
 	unsentMillis int64  // of the subscriber
 }
 
-// longestUnsent is how long the mails of a person's offers may be put off in all, and cost no turn. It outlasts a daily
+// maxUnsent is how long the mails of a person's offers may be put off in all, and cost no turn. It outlasts a daily
 // quota, however short the offers are.
-const longestUnsent = 48 * time.Hour
+const maxUnsent = 48 * time.Hour
 
 // countsAsSent reports whether an offer costs the turn, although its mail has failed. Otherwise an address that never
 // takes mail would keep seats for good.
 func (x *notice) countsAsSent(f *mailer.Failure) bool {
-	return f.IsAboutMailbox() || x.unsentMillis >= longestUnsent.Milliseconds() && f.Kind != mailer.Unavailable
+	return f.IsAboutMailbox() || x.unsentMillis >= maxUnsent.Milliseconds() && f.Kind != mailer.Unavailable
 }
 
 // lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm
@@ -53,11 +53,11 @@ var lives = map[string]time.Duration{
 	topicTurn: 5 * time.Minute, topicSeats: time.Hour, newsReminder: remindBefore, newsOffer: 24 * time.Hour,
 }
 
-// longestLife is how long push services keep a notice for a device that is switched off.
-const longestLife = 7 * 24 * time.Hour
+// maxLife is how long push services keep a notice for a device that is switched off.
+const maxLife = 7 * 24 * time.Hour
 
 func (x *notice) life() time.Duration {
-	return cmp.Or(lives[x.template], longestLife)
+	return cmp.Or(lives[x.template], maxLife)
 }
 
 // send sends a notice, whatever its step.
@@ -238,7 +238,7 @@ func (n *Notify) sendToDevice(ctx context.Context, t *jobs.Task, x *notice) (job
 		Body: x.words.T("news_"+x.template+"_text") + "\n" + x.words.Date(x.of.StartsAt),
 	}, x.life())
 	switch busy, isBusy := errors.AsType[*busyError](err); {
-	case isBusy && t.Tries < mailer.MostTries:
+	case isBusy && t.Tries < mailer.MaxTries:
 		t.Tries++
 		next = jobs.Next{Wait: busy.wait}
 	case errors.Is(err, errDeviceGone):

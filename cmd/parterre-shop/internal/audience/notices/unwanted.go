@@ -43,7 +43,7 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	}
 	l.next = l.shortestPause()
 	if l.list.soldOutAt == allKept {
-		l.list.soldOutAt = mostKept
+		l.list.soldOutAt = maxKept
 	}
 	return nil
 }

@@ -19,10 +19,10 @@ const (
 	maxAnswerBytes = 1 << 20
 
 	// A request is repeated only while a visitor's handshake can wait for it.
-	mostRetries  = 5
-	longestRetry = 10 * time.Second
-	// longestWait bounds what the authority can ask for.
-	longestWait = 7 * 24 * time.Hour
+	maxRetries = 5
+	maxRetry   = 10 * time.Second
+	// maxWait bounds what the authority can ask for.
+	maxWait = 7 * 24 * time.Hour
 
 	// Let's Encrypt pauses a name after 1,152 failed checks in a row. So after manyOrders without a certificate, each
 	// failure is followed by restAfterMany. That begins after otherPortTime, in which autocert tries the other port.
@@ -92,7 +92,7 @@ func (a *authority) note(address string, answer *http.Response, d *document) {
 		a.orderURL = d.NewOrder
 	case strings.HasSuffix(d.Type, ":badNonce"): // the request is repeated at once
 	case answer.StatusCode >= http.StatusBadRequest:
-		if wait := retryAfter(answer); wait > longestRetry {
+		if wait := retryAfter(answer); wait > maxRetry {
 			a.restFrom, a.restUntil = time.Now(), time.Now().Add(wait)
 		}
 		a.report("the authority refused a request", strings.TrimSpace(answer.Status+" "+d.Detail))
@@ -130,17 +130,17 @@ func (a *authority) report(message, why string) {
 func retryAfter(answer *http.Response) time.Duration {
 	text := answer.Header.Get("Retry-After")
 	if at, err := http.ParseTime(text); err == nil {
-		return min(time.Until(at), longestWait)
+		return min(time.Until(at), maxWait)
 	}
 	seconds, _ := strconv.ParseUint(text, 10, 32) // 0 without the header
-	return min(time.Duration(seconds)*time.Second, longestWait)
+	return min(time.Duration(seconds)*time.Second, maxWait)
 }
 
 // backOff returns the pause before a failed request is repeated; 0 = it is not repeated.
 func backOff(failures int, _ *http.Request, answer *http.Response) time.Duration {
 	wait := retryAfter(answer)
 	isPaused := answer.StatusCode == http.StatusTooManyRequests && wait == 0
-	if isPaused || wait > longestRetry || failures > mostRetries {
+	if isPaused || wait > maxRetry || failures > maxRetries {
 		return 0
 	}
 	return max(wait, time.Duration(failures)*time.Second)

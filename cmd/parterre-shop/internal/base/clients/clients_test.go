@@ -59,7 +59,7 @@ func TestFindingsComeAndGo(t *testing.T) {
 			w.Refused("proxy")
 		}
 		finds(Findings{keptRefusals, "192.0.2.50", false}, 1)
-		for range leastUnknown {
+		for range minUnknown {
 			w.SawUnknown(netip.IPv6Loopback())
 		}
 		finds(Findings{keptRefusals, "192.0.2.50", true}, 2)

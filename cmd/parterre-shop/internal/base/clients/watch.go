@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	window        = 10 * time.Minute // for which a finding lasts, and between two warnings in the log
-	keptRefusals  = 200
-	leastRefusals = 5
-	leastUnknown  = 20 // in a row, since staff may buy from the house's own network
+	window       = 10 * time.Minute // for which a finding lasts, and between two warnings in the log
+	keptRefusals = 200
+	minRefusals  = 5
+	minUnknown   = 20 // in a row, since staff may buy from the house's own network
 )
 
 // Watch notices when one address causes most refusals, and when customers have no known address. An origin is the
@@ -75,7 +75,7 @@ func (w *Watch) Refused(origin string) {
 		w.refusals = w.refusals[1:]
 	}
 	w.refusals = append(w.refusals, refusal{origin, time.Now()})
-	if count := w.findCrowded(); count >= leastRefusals && time.Since(w.warnedCrowded) > window {
+	if count := w.findCrowded(); count >= minRefusals && time.Since(w.warnedCrowded) > window {
 		w.warnedCrowded = time.Now()
 		w.Log.Warn("one address causes most refusals, and the staff's first page names it: "+
 			"if it is a proxy's, name it and all other proxies in --trusted-proxies", "refusals", count)
@@ -104,8 +104,8 @@ func (w *Watch) findCrowded() int {
 func (w *Watch) Findings() Findings {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	f := Findings{IsBlind: w.unknownInARow >= leastUnknown && time.Since(w.lastUnknown) <= window}
-	if count := w.findCrowded(); count >= leastRefusals {
+	f := Findings{IsBlind: w.unknownInARow >= minUnknown && time.Since(w.lastUnknown) <= window}
+	if count := w.findCrowded(); count >= minRefusals {
 		f.Refusals, f.Network = count, w.crowdedNetwork
 	}
 	return f

@@ -15,7 +15,7 @@ const freeBytes = 1 << 20
 //
 // Nothing waits for room: half-read bodies would wait for each other.
 type Budget struct {
-	ownBytes, mostBytes int64 // of each shop: without and with borrowing
+	ownBytes, maxBytes int64 // of each shop: without and with borrowing
 
 	mu           sync.Mutex // also guards the shares and their bodies
 	reserveBytes int64      // that are left
@@ -24,7 +24,7 @@ type Budget struct {
 // NewBudget returns the budget of so many shops.
 func NewBudget(largestBytes int64, shops int) *Budget {
 	own := 2 * largestBytes / int64(shops)
-	return &Budget{ownBytes: own, mostBytes: max(own, largestBytes), reserveBytes: 2 * largestBytes}
+	return &Budget{ownBytes: own, maxBytes: max(own, largestBytes), reserveBytes: 2 * largestBytes}
 }
 
 // Share is one shop's part of a Budget.
@@ -66,7 +66,7 @@ func (s *Share) hasRoom(bytes int64) bool {
 // roomLocked returns how many more bytes the shop can have now.
 func (s *Share) roomLocked() int64 {
 	b := s.budget
-	return min(b.mostBytes-s.usedBytes, max(0, b.ownBytes-s.usedBytes)+b.reserveBytes)
+	return min(b.maxBytes-s.usedBytes, max(0, b.ownBytes-s.usedBytes)+b.reserveBytes)
 }
 
 // borrowedLocked returns how many bytes the shop has from the reserve.

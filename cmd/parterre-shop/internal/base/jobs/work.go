@@ -39,7 +39,7 @@ const (
 // How many rows Sweep works on at once. A sweep would find no rows for more workers.
 const (
 	UsualWorkers = 16
-	MostWorkers  = sweepRows
+	MaxWorkers   = sweepRows
 )
 
 // Task is a row that a worker has claimed.

@@ -18,8 +18,8 @@ import (
 
 const (
 	timeLimit = 8 * time.Second
-	mostBytes = 16 << 20 // of an answer
-	mostText  = 300      // of one that explains an error
+	maxBytes  = 16 << 20 // of an answer
+	maxText   = 300      // of one that explains an error
 )
 
 // Request is a request, and where its answer goes.
@@ -51,12 +51,12 @@ func (r *Request) Do(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, mostBytes))
+	text, err := io.ReadAll(io.LimitReader(answer.Body, maxBytes))
 	switch {
 	case err != nil:
 		return err
 	case answer.StatusCode/100 != 2:
-		return &Refusal{answer.StatusCode, string(text[:min(len(text), mostText)])}
+		return &Refusal{answer.StatusCode, string(text[:min(len(text), maxText)])}
 	case r.Answer == nil:
 		return nil
 	}

@@ -16,8 +16,8 @@ const (
 	busyFor = time.Second
 	// restFactor is how many times as long as it has worked the background rests while the shop is busy.
 	restFactor = 2
-	// longestRest bounds that, since a transaction may have waited rather than worked.
-	longestRest = time.Second
+	// maxRest bounds that, since a transaction may have waited rather than worked.
+	maxRest = time.Second
 )
 
 // turns lets work in the background give way.
@@ -35,7 +35,7 @@ func (s *Store) Background(ctx context.Context, do func(*sql.Tx) error) error {
 	defer t.mu.Unlock()
 	if urgent := t.urgent.Load(); urgent != nil && time.Since(*urgent) < busyFor {
 		select {
-		case <-time.After(min(restFactor*t.worked, longestRest)):
+		case <-time.After(min(restFactor*t.worked, maxRest)):
 		case <-ctx.Done():
 		}
 	}
@@ -66,6 +66,6 @@ func (s *Store) InPortions(
 func (s *Store) Beside(ctx context.Context, do func(*sql.Tx) error) error {
 	began := time.Now()
 	err := s.Background(ctx, do)
-	time.Sleep(min(restFactor*time.Since(began), longestRest))
+	time.Sleep(min(restFactor*time.Since(began), maxRest))
 	return err
 }

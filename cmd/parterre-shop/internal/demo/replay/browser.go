@@ -178,9 +178,9 @@ func (b *browser) giveBack(order string) {
 	}
 }
 
-// longestRefresh is the longest refresh, in seconds, of a page that waits for the shop. Pages with a longer refresh
+// maxRefresh is the longest refresh, in seconds, of a page that waits for the shop. Pages with a longer refresh
 // only count down.
-const longestRefresh = 5
+const maxRefresh = 5
 
 // pagePatience is how long people look at a page that says that it goes on soon.
 const pagePatience = 2 * time.Minute
@@ -192,7 +192,7 @@ func (b *browser) await(shown *page, what *regexp.Regexp) string {
 			return found
 		}
 		seconds, err := strconv.Atoi(find(refresh, shown.text))
-		if err != nil || seconds > longestRefresh || time.Now().After(end) || !b.sleep(time.Duration(seconds)*time.Second) {
+		if err != nil || seconds > maxRefresh || time.Now().After(end) || !b.sleep(time.Duration(seconds)*time.Second) {
 			return ""
 		}
 		shown = b.get("", shown.at.String())

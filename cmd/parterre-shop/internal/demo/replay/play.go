@@ -83,7 +83,7 @@ func (p *player) play(next func(*trace.Record) error) error {
 	unfinished := map[uint64]*shopper{}
 	end, err := p.dispatch(next, unfinished)
 	left := max(0, end-time.Since(p.began))
-	defer time.AfterFunc(left+max(leastLastWait, time.Duration(float64(lastWait)/p.Speed)), leave).Stop()
+	defer time.AfterFunc(left+max(minLastWait, time.Duration(float64(lastWait)/p.Speed)), leave).Stop()
 	p.acting.Wait()
 	for _, s := range unfinished {
 		s.noteCart()

@@ -47,8 +47,8 @@ const linePatience = 30 * time.Minute
 
 // lastWait is how long people still wait after the last one has come: the rest of the evening shows nothing new.
 const (
-	lastWait      = time.Minute
-	leastLastWait = 30 * time.Second // at any speed: browsers do not ask any faster
+	lastWait    = time.Minute
+	minLastWait = 30 * time.Second // at any speed: browsers do not ask any faster
 )
 
 // mustQueue reports whether the shopper has to pass an event's waiting room at a time.

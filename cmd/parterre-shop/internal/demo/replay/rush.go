@@ -13,8 +13,8 @@ import (
 // Party is how many tickets a buyer in a rush wants.
 const Party = 3
 
-// MostAtOnce bounds the buyers who act at the same time. Each takes two connections.
-const MostAtOnce = connections / 2
+// MaxAtOnce bounds the buyers who act at the same time. Each takes two connections.
+const MaxAtOnce = connections / 2
 
 // Buyers are people who follow each other without a pause. Their numbers give them their mail and network addresses.
 type Buyers struct {

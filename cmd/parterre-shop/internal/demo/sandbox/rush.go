@@ -57,11 +57,11 @@ type rushed struct {
 
 // Limits of a run.
 const (
-	mostPurchases = 1_000_000
-	mostMinutes   = 60
-	mostDelay     = 5 * time.Second
-	// mostPerMinute is how many purchases the seats of a run by minutes suffice for.
-	mostPerMinute = 15_000
+	maxPurchases = 1_000_000
+	maxMinutes   = 60
+	maxDelay     = 5 * time.Second
+	// maxPerMinute is how many purchases the seats of a run by minutes suffice for.
+	maxPerMinute = 15_000
 )
 
 // Values of --provider-limit.
@@ -137,24 +137,24 @@ func NewRush(std cli.Streams) *cobra.Command {
 
 func (r *rushed) checkFlags() error {
 	switch {
-	case r.purchases < 1 || r.purchases > mostPurchases:
-		return fmt.Errorf("--purchases must be 1 to %d", mostPurchases)
-	case r.warmUp < 0 || r.warmUp > mostPurchases:
-		return fmt.Errorf("--warm-up must be 0 to %d", mostPurchases)
-	case r.history.Purchases < 0 || r.history.Purchases > mostPurchases:
-		return fmt.Errorf("--earlier-purchases must be 0 to %d", mostPurchases)
-	case r.history.Events < 0 || r.history.Events > mostPastEvents:
-		return fmt.Errorf("--past-events must be 0 to %d", mostPastEvents)
-	case !(r.minutes >= 0 && r.minutes <= mostMinutes):
-		return fmt.Errorf("--minutes must be 0 to %d", mostMinutes)
-	case r.buyers < 1 || r.buyers > replay.MostAtOnce:
-		return fmt.Errorf("--buyers must be 1 to %d", replay.MostAtOnce)
-	case r.providerDelay < 0 || r.providerDelay > mostDelay:
-		return fmt.Errorf("--provider-delay must be 0 to %s", mostDelay)
-	case r.mailDelay < 0 || r.mailDelay > mostDelay:
-		return fmt.Errorf("--mail-delay must be 0 to %s", mostDelay)
-	case r.mailWorkers < 0 || r.mailWorkers > jobs.MostWorkers:
-		return fmt.Errorf("--mail-workers must be 1 to %d", jobs.MostWorkers)
+	case r.purchases < 1 || r.purchases > maxPurchases:
+		return fmt.Errorf("--purchases must be 1 to %d", maxPurchases)
+	case r.warmUp < 0 || r.warmUp > maxPurchases:
+		return fmt.Errorf("--warm-up must be 0 to %d", maxPurchases)
+	case r.history.Purchases < 0 || r.history.Purchases > maxPurchases:
+		return fmt.Errorf("--earlier-purchases must be 0 to %d", maxPurchases)
+	case r.history.Events < 0 || r.history.Events > maxPastEvents:
+		return fmt.Errorf("--past-events must be 0 to %d", maxPastEvents)
+	case !(r.minutes >= 0 && r.minutes <= maxMinutes):
+		return fmt.Errorf("--minutes must be 0 to %d", maxMinutes)
+	case r.buyers < 1 || r.buyers > replay.MaxAtOnce:
+		return fmt.Errorf("--buyers must be 1 to %d", replay.MaxAtOnce)
+	case r.providerDelay < 0 || r.providerDelay > maxDelay:
+		return fmt.Errorf("--provider-delay must be 0 to %s", maxDelay)
+	case r.mailDelay < 0 || r.mailDelay > maxDelay:
+		return fmt.Errorf("--mail-delay must be 0 to %s", maxDelay)
+	case r.mailWorkers < 0 || r.mailWorkers > jobs.MaxWorkers:
+		return fmt.Errorf("--mail-workers must be 1 to %d", jobs.MaxWorkers)
 	case r.limit != usualLimit && r.limit != raisedLimit:
 		return fmt.Errorf("--provider-limit must be %s or %s", usualLimit, raisedLimit)
 	}
@@ -162,7 +162,7 @@ func (r *rushed) checkFlags() error {
 		return fmt.Errorf("--json: %w", err)
 	}
 	if r.minutes > 0 {
-		r.purchases = 1 + int(r.minutes*mostPerMinute)
+		r.purchases = 1 + int(r.minutes*maxPerMinute)
 	}
 	if r.history.Purchases > 0 { // they belong to past events
 		r.history.Events = max(1, r.history.Events)

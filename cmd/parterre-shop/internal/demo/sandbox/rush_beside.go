@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	mostRounds = 100
+	maxRounds = 100
 	// A run with delays has so many times the buyers, who mostly wait. It has more purchases, too, since the cores are
 	// idle while its last buyers wait.
 	delayedBuyers, delayedPurchases = 16, 6
@@ -40,8 +40,8 @@ func (c *comparison) checkFlags(f *pflag.FlagSet) error {
 		return errors.New("--rounds needs --beside")
 	case c.beside != "" && f.Changed("postgres"):
 		return errors.New("give --beside or --postgres, not both: each run needs a new database")
-	case c.rounds < 1 || c.rounds > mostRounds:
-		return fmt.Errorf("--rounds must be 1 to %d", mostRounds)
+	case c.rounds < 1 || c.rounds > maxRounds:
+		return fmt.Errorf("--rounds must be 1 to %d", maxRounds)
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func (c *comparison) turns() []turn {
 		turns = append(turns, turn{rush.WithoutAttachments, c.usual.node, linked})
 	}
 	if delayed.providerDelay+delayed.mailDelay > 0 {
-		delayed.buyers = min(delayed.buyers*delayedBuyers, replay.MostAtOnce)
+		delayed.buyers = min(delayed.buyers*delayedBuyers, replay.MaxAtOnce)
 		delayed.purchases *= delayedPurchases
 		prompt := delayed // more buyers share more commits, which would hide what the delays cost
 		prompt.providerDelay, prompt.mailDelay = 0, 0

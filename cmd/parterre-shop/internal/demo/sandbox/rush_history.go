@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	mostPastEvents = 50_000
+	maxPastEvents = 50_000
 	// datesOfPastShow is how many past events are dates of one show.
 	datesOfPastShow = 20
 	// settleLimit bounds the shop's work on the past events.

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	mostWaiting = 100_000
-	// mostStreams is how many visitors' streams three nodes take. Further visitors poll.
-	mostStreams = 3 * 16_384
+	maxWaiting = 100_000
+	// maxStreams is how many visitors' streams three nodes take. Further visitors poll.
+	maxStreams = 3 * 16_384
 	// spareFiles are for everything but the streams.
 	spareFiles = 1280
 )
@@ -30,12 +30,12 @@ const (
 // checkRoom checks the flags for the waiting room, and refuses more streams than this machine can keep open.
 func (r *rushed) checkRoom() error {
 	switch {
-	case r.waiting < 0 || r.waiting > mostWaiting:
-		return fmt.Errorf("--waiting must be 0 to %d", mostWaiting)
+	case r.waiting < 0 || r.waiting > maxWaiting:
+		return fmt.Errorf("--waiting must be 0 to %d", maxWaiting)
 	case r.streams != toNodes && r.streams != toShop:
 		return fmt.Errorf("--streams must be %s or %s", toNodes, toShop)
-	case r.stay < 0 || r.stay > mostMinutes*time.Minute:
-		return fmt.Errorf("--stay must be 0 to %d minutes", mostMinutes)
+	case r.stay < 0 || r.stay > maxMinutes*time.Minute:
+		return fmt.Errorf("--stay must be 0 to %d minutes", maxMinutes)
 	}
 	files, err := httpserver.OpenFiles()
 	if err != nil {
@@ -45,7 +45,7 @@ func (r *rushed) checkRoom() error {
 	if r.streams == toShop {
 		most = min(most/filesPerClient, localPorts()-spareFiles)
 	}
-	if min(r.waiting, mostStreams) > max(0, most) {
+	if min(r.waiting, maxStreams) > max(0, most) {
 		return fmt.Errorf("--waiting: this machine allows %d visitors with --streams %s: give fewer, or raise "+
 			"ulimit -Hn and net.ipv4.ip_local_port_range", max(0, most), r.streams)
 	}

@@ -16,8 +16,8 @@ import (
 // rushedShow is the show of the example's season that a rush buys further dates of.
 const rushedShow = "mozart:giovanni"
 
-// mostDates bounds the dates of a run.
-const mostDates = 500
+// maxDates bounds the dates of a run.
+const maxDates = 500
 
 // buyersPerDate returns how many buyers fill two thirds of the hall. In a fuller hall, seats may not be side by side.
 func (r *rushed) buyersPerDate() int { return r.seats * 2 / 3 / replay.Party }
@@ -28,8 +28,8 @@ func (r *rushed) checkSeats() error {
 	switch {
 	case r.seats < venue.MinSeats || r.seats > venue.MaxSeats:
 		return fmt.Errorf("--seats must be %d to %d", venue.MinSeats, venue.MaxSeats)
-	case r.dates() > mostDates:
-		return fmt.Errorf("the run needs more than %d dates of this hall: give more --seats", mostDates)
+	case r.dates() > maxDates:
+		return fmt.Errorf("the run needs more than %d dates of this hall: give more --seats", maxDates)
 	}
 	return nil
 }

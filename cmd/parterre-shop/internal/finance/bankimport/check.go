@@ -65,8 +65,8 @@ func (im Import) check(ctx context.Context, t *transfer, who string) error {
 	return im.Sale.Store.Tx(func(tx *sql.Tx) error { return t.decide(tx, stateOpen, why) })
 }
 
-// mostPayments bounds the payments that files book for one purchase, since each transfer reads them all.
-const mostPayments = 50
+// maxPayments bounds the payments that files book for one purchase, since each transfer reads them all.
+const maxPayments = 50
 
 // objection returns why a credit is not booked for its purchases as they are now; unchecked = nothing speaks against
 // it. One for several purchases must pay them exactly, or their shares would be a guess.
@@ -77,7 +77,7 @@ func objection(t *transfer, purchases []sale.Purchase) reason {
 		if slices.ContainsFunc(p.Payments, func(m sale.Payment) bool { return m.IsBankByHand() && m.Amount > 0 }) {
 			return paidByHand
 		}
-		if len(p.Payments) >= mostPayments {
+		if len(p.Payments) >= maxPayments {
 			return tooMany
 		}
 		open += max(0, p.Outstanding)

@@ -116,8 +116,8 @@ func (s *sighting) rivalKeys() []key {
 	return slices.Concat(s.nameKeys(), s.purchaseKeys(), s.dayKeys(byPurchase, ""))
 }
 
-// mostRivals bounds the transfers of a list with which a row is compared.
-const mostRivals = 50
+// maxRivals bounds the transfers of a list with which a row is compared.
+const maxRivals = 50
 
 // free yields the transfers of some lists that no row of the statement has taken, and nil where it cuts a list short.
 func (k *known) free(keys []key) iter.Seq[*transfer] {
@@ -132,7 +132,7 @@ func (k *known) free(keys []key) iter.Seq[*transfer] {
 					continue
 				}
 				count++
-				if count > mostRivals {
+				if count > maxRivals {
 					t = nil
 				}
 				if !yield(t) {
@@ -215,7 +215,7 @@ func (k *known) hasRival(t *transfer) bool {
 	}
 	for _, s := range t.sightings {
 		for _, at := range s.rivalKeys() {
-			if len(k.by[at]) > mostRivals || slices.ContainsFunc(k.by[at], isRival) {
+			if len(k.by[at]) > maxRivals || slices.ContainsFunc(k.by[at], isRival) {
 				return true
 			}
 		}

@@ -71,8 +71,8 @@ type Draft struct {
 	content string
 }
 
-// mostDrafts bounds the files that wait. A new one pushes the oldest out.
-const mostDrafts = 5
+// maxDrafts bounds the files that wait. A new one pushes the oldest out.
+const maxDrafts = 5
 
 // KeepDraft keeps a file, sealed, for use within [personaldata.BankDraft]. Tried are layouts to change or to confirm.
 func (im Import) KeepDraft(content []byte, tried ...Layout) (id string, err error) {
@@ -80,7 +80,7 @@ func (im Import) KeepDraft(content []byte, tried ...Layout) (id string, err erro
 	sealed := im.Sale.Store.Seal(string(content), "draft", id)
 	return id, im.Sale.Store.Tx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`delete from bank_drafts where draft not in (select draft from bank_drafts order by at desc
-			limit $1)`, mostDrafts-1)
+			limit $1)`, maxDrafts-1)
 		if err == nil {
 			_, err = tx.Exec(`insert into bank_drafts (draft, at, content, tried) values ($1, $2, $3, $4)`,
 				id, jobs.Now(), sealed, im.seal(tried, "tried", id))
@@ -146,14 +146,14 @@ func (d *Draft) Preview(saved []Layout) *Preview {
 	return p
 }
 
-// mostAnswers bounds the answers that a preview offers to change.
-const mostAnswers = 100
+// maxAnswers bounds the answers that a preview offers to change.
+const maxAnswers = 100
 
 // askedIn returns the phrases in a file's statements of one layout, each once. The file may be nil.
 func askedIn(file *bankfile.File, layout string) (all []bankfile.Phrase) {
 	for i := 0; file != nil && i < len(file.Statements); i++ {
 		for _, p := range file.Statements[i].Asked {
-			if file.Statements[i].AskedOf == layout && len(all) < mostAnswers &&
+			if file.Statements[i].AskedOf == layout && len(all) < maxAnswers &&
 				!slices.ContainsFunc(all, func(other bankfile.Phrase) bool { return other.Key == p.Key }) {
 				all = append(all, p)
 			}

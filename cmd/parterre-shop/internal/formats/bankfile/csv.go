@@ -212,7 +212,7 @@ func (l *layout) wordsOf(r *Record) (found []string) {
 // with a day and an amount needs the bank's words for the first or the last balance, and the file must have a first.
 func (l *layout) isBalance(r *Record) bool {
 	found := l.wordsOf(r)
-	if len(found) == 0 || len(found[0]) > 2*longestWord || mentionsReference.MatchString(strings.Join(found, " ")) {
+	if len(found) == 0 || len(found[0]) > 2*maxWord || mentionsReference.MatchString(strings.Join(found, " ")) {
 		return false
 	}
 	if len(r.filled()) == 2 && isFigure(r.cell(l.column(OfBalance))) && countDigits(found[0]) == 0 {

@@ -122,7 +122,7 @@ func (c *csvReader) readPayment(p *posting) (err error) {
 	default:
 		p.State = Booked
 	}
-	if len(p.texts) == 1 && len(p.texts[0]) <= longestWord && p.Payer == "" {
+	if len(p.texts) == 1 && len(p.texts[0]) <= maxWord && p.Payer == "" {
 		if label := terms.Plain(p.texts[0]); terms.BalanceLabel.MatchString(label) &&
 			!mentionsReference.MatchString(p.texts[0]) ||
 			terms.TotalLabel.MatchString(label) {

@@ -33,7 +33,7 @@ func (c *csvReader) currency() string {
 // or leave them out.
 func (c *csvReader) isTotal(r *Record) bool {
 	c.tries++
-	if r.hasDay() || c.tries > mostTitleRows {
+	if r.hasDay() || c.tries > maxTitleRows {
 		return false
 	}
 	for _, least := range []State{Unknown, Booked} {

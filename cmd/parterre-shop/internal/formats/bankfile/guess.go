@@ -49,7 +49,7 @@ func (t *table) mayHoldKinds(column int, hasText bool) bool {
 	}
 	return t.isEmpty(column) || values != nil && (hasText || 2*len(values) <= len(t.dated)) &&
 		!slices.ContainsFunc(values, func(value string) bool {
-			return hasCents(value) || countDigits(value) >= fewestDigits || mentionsReference.MatchString(value)
+			return hasCents(value) || countDigits(value) >= minDigits || mentionsReference.MatchString(value)
 		})
 }
 
@@ -169,9 +169,9 @@ func hasSign(value string) bool {
 	return is && (f.isNegative || value[0] == '+')
 }
 
-func isState(value string) bool { return len(value) <= longestWord && stateOf(value) != "" }
+func isState(value string) bool { return len(value) <= maxWord && stateOf(value) != "" }
 
-func isDirection(value string) bool { return len(value) <= longestWord && directionOf(value) != "" }
+func isDirection(value string) bool { return len(value) <= maxWord && directionOf(value) != "" }
 
 func saysNotBooked(value string) bool { return isState(value) && stateOf(value) != MeansBooked }
 

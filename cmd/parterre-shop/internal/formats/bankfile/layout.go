@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	mostValues  = 12 // of a column that may hold directions or states
-	longestWord = 40 // bytes of such a value
-	mostSamples = 8
+	maxValues  = 12 // of a column that may hold directions or states
+	maxWord    = 40 // bytes of such a value
+	maxSamples = 8
 )
 
 // layout is how a table is read.
@@ -161,7 +161,7 @@ func (t *table) values(column int) (values []string) {
 	for _, r := range t.dated {
 		if value := valueOf(r.cell(column)); !slices.Contains(values, value) {
 			values = append(values, value)
-			if len(values) > mostValues || len(value) > longestWord {
+			if len(values) > maxValues || len(value) > maxWord {
 				return nil
 			}
 		}
@@ -234,7 +234,7 @@ func (t *table) senses(
 			l.doubts = append(l.doubts,
 				i18n.NewText("It is not certain what “%s” means in the column “%s”.", short(value), t.title(l.column(m))))
 		}
-		if len(asked) > mostValues {
+		if len(asked) > maxValues {
 			break
 		}
 	}
@@ -319,7 +319,7 @@ func (t *table) samples(columns []Column) (samples [][]string) {
 	for i, r := range t.dated {
 		isNew := false
 		for column, c := range columns {
-			if c.Values != nil && len(c.Values) <= mostSamples/2 {
+			if c.Values != nil && len(c.Values) <= maxSamples/2 {
 				key := fmt.Sprint(column, " ", valueOf(r.cell(column)))
 				isNew, seen[key] = isNew || !seen[key], true
 			}
@@ -330,7 +330,7 @@ func (t *table) samples(columns []Column) (samples [][]string) {
 				cells[column] = fmt.Sprintf("%.*s", maxName, joined(r.cell(column)))
 			}
 			samples = append(samples, cells)
-			if len(samples) == mostSamples {
+			if len(samples) == maxSamples {
 				break
 			}
 		}

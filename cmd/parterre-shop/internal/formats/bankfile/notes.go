@@ -100,7 +100,7 @@ func (n *notes) read(r *Record) error {
 	case terms.BookedTitle.MatchString(label) && (len(values) == 0 || n.isAmongRows):
 		n.isPending = false
 	case terms.AccountLabel.MatchString(label) && !n.isIBAN && findIBAN(strings.Join(values, ";")) == "":
-		isNumber := func(text string) bool { return countDigits(text) >= fewestDigits && !terms.IsDay(text) }
+		isNumber := func(text string) bool { return countDigits(text) >= minDigits && !terms.IsDay(text) }
 		if at := slices.IndexFunc(values, isNumber); at >= 0 {
 			if label == n.accountLabel && n.account != accountOf(values[at]) {
 				return errTwoAccounts

@@ -54,8 +54,8 @@ func (p Phrase) Senses() (senses []Sense) {
 	return append(senses, MeansNothing, MeansListAll)
 }
 
-// mostPhrases bounds the open phrases of a form, and also the answered ones. Further open ones come in the next form.
-const mostPhrases = 40
+// maxPhrases bounds the open phrases of a form, and also the answered ones. Further open ones come in the next form.
+const maxPhrases = 40
 
 // interpreter goes through the phrases of a file whose rows are read.
 type interpreter struct {
@@ -92,7 +92,7 @@ func (in *interpreter) ask(p Phrase, gist string) Sense {
 	if !slices.Contains(p.Senses(), sense) {
 		sense, count = "", &in.open
 	}
-	if !in.seen[p.Key] && *count < mostPhrases {
+	if !in.seen[p.Key] && *count < maxPhrases {
 		in.seen[p.Key], in.Asked = true, append(in.Asked, p)
 		*count++
 	}

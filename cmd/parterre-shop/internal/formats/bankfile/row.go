@@ -148,13 +148,13 @@ func (r *Row) IsOf(number string) bool {
 	}
 	if strings.Contains(r.Account, "*") {
 		fits, _ := path.Match(strings.ReplaceAll(r.Account, "*", "?"), number) // a wrong pattern fits nothing
-		return fits && countDigits(r.Account) >= fewestDigits
+		return fits && countDigits(r.Account) >= minDigits
 	}
 	return slices.ContainsFunc(besideNumber.Split(r.Account, -1), func(part string) bool { return endsIn(number, part) })
 }
 
-// fewestDigits is how many digits tell accounts apart.
-const fewestDigits = 5
+// minDigits is how many digits tell accounts apart.
+const minDigits = 5
 
 // endsIn reports whether an IBAN ends in the groups of digits of an account's number, as DE.. 1002 0030 0001 2345 67
 // does in 10020030/1234567. Only zeros may stand between them. Behind them a German IBAN may have two zeros, and
@@ -170,5 +170,5 @@ func endsIn(number, account string) bool {
 		pattern = `^(\d{8})?0*` + digits + `(00)?$`
 	}
 	fits, _ := regexp.MatchString(pattern, rest) // the pattern is valid, since it has digits only
-	return fits && len(strings.Join(groups, "")) >= fewestDigits
+	return fits && len(strings.Join(groups, "")) >= minDigits
 }

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	mostTitleRows = 40  // above the heading, with the account's name and balance
-	mostColumns   = 100 // that a heading names
+	maxTitleRows = 40  // above the heading, with the account's name and balance
+	maxColumns   = 100 // that a heading names
 )
 
 // table is a CSV file, cut into cells.
@@ -30,7 +30,7 @@ func (f *File) readTable(text string) (*table, error) {
 	for _, separator := range []byte(";,\t|") {
 		s := &splitter{rest: text, separator: separator}
 		var first []*Record
-		for len(first) <= mostTitleRows {
+		for len(first) <= maxTitleRows {
 			r, _ := s.next() // a line may be too long with this separator only
 			if r == nil {
 				break
@@ -61,7 +61,7 @@ func (f *File) readTable(text string) (*table, error) {
 func (r *Record) isHeading() bool {
 	const longest = 60
 	var hasDay, hasMoney bool
-	for column := range min(len(r.Cells), mostColumns) {
+	for column := range min(len(r.Cells), maxColumns) {
 		if name := r.cell(column); name != "" && len(name) <= longest && (name[0] < '0' || name[0] > '9') {
 			if rank, _ := terms.ReadHeading(name); rank >= 0 {
 				m := meaningOf(rank)
@@ -69,11 +69,11 @@ func (r *Record) isHeading() bool {
 			}
 		}
 	}
-	return hasDay && hasMoney && len(r.Cells) <= mostColumns && !r.hasDay()
+	return hasDay && hasMoney && len(r.Cells) <= maxColumns && !r.hasDay()
 }
 
 func (r *Record) hasDay() bool {
-	for column := range min(len(r.Cells), mostColumns) {
+	for column := range min(len(r.Cells), maxColumns) {
 		if terms.IsDay(r.cell(column)) {
 			return true
 		}
@@ -91,7 +91,7 @@ func (r *Record) isSummary(row *Record) bool {
 // findRows returns the first line that has a day and a number, and how many cells such lines have.
 func findRows(records []*Record) (top, cells int) {
 	for i, r := range slices.Backward(records) {
-		if r.Width > mostColumns || !r.hasDay() || cells > 0 && r.isSummary(records[top]) {
+		if r.Width > maxColumns || !r.hasDay() || cells > 0 && r.isSummary(records[top]) {
 			continue
 		}
 		label, _ := r.label()
@@ -106,7 +106,7 @@ func findRows(records []*Record) (top, cells int) {
 // findHeading returns the last line above a row that has only words, and enough of them; -1 = there is none.
 func findHeading(above []*Record, row *Record) int {
 	for i, r := range slices.Backward(above) {
-		if names := r.filled(); r.Width >= len(row.Cells) && 2*len(names) > len(row.Cells) && len(r.Cells) <= mostColumns &&
+		if names := r.filled(); r.Width >= len(row.Cells) && 2*len(names) > len(row.Cells) && len(r.Cells) <= maxColumns &&
 			!r.hasDay() && !slices.ContainsFunc(names, isFigure) {
 			return i
 		}
@@ -137,8 +137,8 @@ func (f *File) readRecords(t *table, text string, start int) error {
 		t.narrowest = min(cmp.Or(t.narrowest, r.Width), r.Width)
 		t.dated = append(t.dated, r)
 		if t.heading.Line == 0 {
-			t.width = min(t.dated[0].Width, mostColumns)
-		} else if len(r.Cells) <= min(t.heading.Width, mostColumns) { // it may fill a column without a name
+			t.width = min(t.dated[0].Width, maxColumns)
+		} else if len(r.Cells) <= min(t.heading.Width, maxColumns) { // it may fill a column without a name
 			t.width = max(t.width, len(r.Cells))
 		}
 	}

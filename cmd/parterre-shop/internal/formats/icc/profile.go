@@ -5,14 +5,14 @@ const MaxProfileBytes = 16 << 20
 
 // ReadProfile returns the space of an ICC profile; nil = the profile is malformed, or of another kind.
 func ReadProfile(file []byte) *Space {
-	const header, mostTags, tagBytes = 128, 1000, 12
+	const header, maxTags, tagBytes = 128, 1000, 12
 	if len(file) < header || string(file[36:40]) != "acsp" {
 		return nil
 	}
 	channels, isLab := map[string]int{"GRAY": 1, "RGB ": 3, "CMYK": 4}[string(file[16:20])], string(file[20:24]) == "Lab "
 	r := &reader{file, new(bool)}
 	tags := map[string]int64{}
-	for i := range min(r.from(header).number(4), mostTags) {
+	for i := range min(r.from(header).number(4), maxTags) {
 		entry := r.from(header + 4 + i*tagBytes)
 		tags[string(entry.take(4))] = entry.number(4)
 	}

@@ -5,8 +5,8 @@
 // fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. Latin
 // texts need no shaper (latin.go).
 //
-// All documents share a cache of at most [mostOutlines] compressed outlines. Documents with the same [Fonts] also reuse
-// the lines of the texts that [Document.Share] names, up to [mostSharedBytes]. No other text is cached beyond its
+// All documents share a cache of at most [maxOutlines] compressed outlines. Documents with the same [Fonts] also reuse
+// the lines of the texts that [Document.Share] names, up to [maxSharedBytes]. No other text is cached beyond its
 // document.
 //
 // Fonts are tried in this order: Go's own, which is part of the program; the organiser's folder; the system's folders.

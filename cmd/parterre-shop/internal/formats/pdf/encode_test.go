@@ -72,10 +72,10 @@ func TestOnlySharedLinesAreKeptAndTheyStayWithTheirFonts(t *testing.T) {
 func TestSharedLinesAreBounded(t *testing.T) {
 	fonts := &Fonts{}
 	for i := range 6 {
-		d, text := New(fonts, 20, About{}), strconv.Itoa(i)+strings.Repeat("abc\n", i*mostSharedBytes/16)
+		d, text := New(fonts, 20, About{}), strconv.Itoa(i)+strings.Repeat("abc\n", i*maxSharedBytes/16)
 		d.Share(text)
 		d.WidthOf(text, plain)
-		if size := len(strings.Join(fonts.Kept(), "")); size == 0 || size > mostSharedBytes {
+		if size := len(strings.Join(fonts.Kept(), "")); size == 0 || size > maxSharedBytes {
 			t.Errorf("%d bytes are kept", size)
 		}
 	}

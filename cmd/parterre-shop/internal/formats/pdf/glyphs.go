@@ -70,8 +70,8 @@ func (g *glyphs) embed(d *Document) string {
 	return strings.Join(entries, " ")
 }
 
-// mostOutlines is enough for all letters of a Chinese shop. An outline has some hundred bytes.
-const mostOutlines = 8192
+// maxOutlines is enough for all letters of a Chinese shop. An outline has some hundred bytes.
+const maxOutlines = 8192
 
 type outlineKey struct {
 	font *font.Font
@@ -79,7 +79,7 @@ type outlineKey struct {
 }
 
 // outlines has the compressed drawings of recent glyphs, for all documents. It has parts of fonts only, and no text.
-var outlines, _ = lru.New[outlineKey, *procedure](mostOutlines) // the size is valid
+var outlines, _ = lru.New[outlineKey, *procedure](maxOutlines) // the size is valid
 
 // procedure draws a glyph. It never changes.
 type procedure struct {

@@ -87,9 +87,9 @@ type pen struct {
 	x, y     float64 // where a reader puts the string's next glyph
 }
 
-// mostDrift is how many points a glyph may be from its place, since a file's widths are rounded. It is a quarter of a
+// maxDrift is how many points a glyph may be from its place, since a file's widths are rounded. It is a quarter of a
 // dot at 600 dots an inch.
-const mostDrift = 0.03
+const maxDrift = 0.03
 
 // write ends the string, and writes operators.
 func (p *pen) write(operators string) {
@@ -106,7 +106,7 @@ func (p *pen) show(number, width int, x, y float64) {
 		p.write("/F")
 		p.out = append(strconv.AppendFloat(appendNumbers(p.out, font), p.size, 'f', -1, 64), " Tf\n"...)
 	}
-	if !p.inString || y != p.y || math.Abs(x-p.x) > mostDrift {
+	if !p.inString || y != p.y || math.Abs(x-p.x) > maxDrift {
 		p.write("1 0 0 1 ")
 		p.out = append(appendLengths(p.out, x, y), "Tm <"...)
 		p.inString, p.x, p.y = true, x, y

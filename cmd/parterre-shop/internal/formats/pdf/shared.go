@@ -19,8 +19,8 @@ func (d *Document) Share(texts ...string) {
 // publicText is a text that was passed to [Document.Share]. No other code makes one.
 type publicText string
 
-// mostSharedBytes bounds the texts whose lines are kept. Their lines take about 50 times as much memory.
-const mostSharedBytes = 32 << 10
+// maxSharedBytes bounds the texts whose lines are kept. Their lines take about 50 times as much memory.
+const maxSharedBytes = 32 << 10
 
 // sharedLines has the lines of public texts. It begins anew when it is full.
 type sharedLines struct {
@@ -43,12 +43,12 @@ func (s *sharedLines) of(text publicText, style Style, t *typesetter) []line {
 }
 
 func (s *sharedLines) keep(key textKey, lines []line) {
-	if len(key.text) > mostSharedBytes {
+	if len(key.text) > maxSharedBytes {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.lines == nil || s.bytes+len(key.text) > mostSharedBytes {
+	if s.lines == nil || s.bytes+len(key.text) > maxSharedBytes {
 		s.lines, s.bytes = map[textKey][]line{}, 0
 	}
 	s.lines[key] = lines

@@ -120,8 +120,8 @@ func keyOf(text string, style Style) textKey {
 	return textKey{text, style.Size, style.Width, style.Bold}
 }
 
-// mostKnown is how many texts a typesetter keeps the lines of.
-const mostKnown = 256
+// maxKnown is how many texts a typesetter keeps the lines of.
+const maxKnown = 256
 
 // lines returns the lines of a text. The caller must not change them.
 func (t *typesetter) lines(text string, style Style) []line {
@@ -134,7 +134,7 @@ func (t *typesetter) lines(text string, style Style) []line {
 	key := keyOf(text, style)
 	lines, isKnown := t.known[key]
 	if !isKnown {
-		if t.known == nil || len(t.known) == mostKnown {
+		if t.known == nil || len(t.known) == maxKnown {
 			t.known = map[textKey][]line{}
 		}
 		lines = t.set(text, style)

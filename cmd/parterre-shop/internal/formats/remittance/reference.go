@@ -41,8 +41,8 @@ var (
 	goesOn = regexp.MustCompile(`^(\pL|[.,:/'’-]\d)`)
 )
 
-// mostReferences bounds what a text can cost.
-const mostReferences = 20
+// maxReferences bounds what a text can cost.
+const maxReferences = 20
 
 // References returns the valid references in a text that begin a word and end one, as programs write them. People and
 // banks put spaces anywhere, and other numbers may follow, so a reference may end at each space. If its check digits
@@ -57,7 +57,7 @@ func References(text string) (found []string) {
 			written = strings.TrimRight(written, "0123456789")
 		}
 		for _, digits := range validBeginnings(written) {
-			if len(found) < mostReferences && !slices.Contains(found, "RF"+digits) {
+			if len(found) < maxReferences && !slices.Contains(found, "RF"+digits) {
 				found = append(found, "RF"+digits)
 			}
 		}

@@ -45,11 +45,11 @@ func (s *Slip) SwissCode() string {
 // EPCCode returns the text of the code for a SEPA transfer (European Payments Council, EPC069-12): version 2, which
 // needs no BIC, in UTF-8. The payee loses its last letters if the code would have more bytes than banks read.
 func (s *Slip) EPCCode() string {
-	const mostBytes = 331
+	const maxBytes = 331
 	head := "BCD\n002\n1\nSCT\n\n"
 	tail := strings.Join([]string{"", s.To.IBAN, "EUR" + s.amount(), "", s.Reference}, "\n")
 	payee := strings.Join(strings.Fields(s.To.Name), " ")
-	return head + strings.ToValidUTF8(payee[:min(len(payee), mostBytes-len(head)-len(tail))], "") + tail
+	return head + strings.ToValidUTF8(payee[:min(len(payee), maxBytes-len(head)-len(tail))], "") + tail
 }
 
 var (

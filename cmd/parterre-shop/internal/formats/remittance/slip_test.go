@@ -9,7 +9,7 @@ import (
 )
 
 func TestTheEPCCodeNamesThePayeeInAnyScript(t *testing.T) {
-	const mostBytes = 331
+	const maxBytes = 331
 	slip := &remittance.Slip{Amount: 999_999_999_99, Currency: "EUR", Reference: "RF18539007547034000000000"}
 	slip.To.IBAN = "MT84MALT011000012345MTLCAST001S"
 	for name, want := range map[string]string{
@@ -19,7 +19,7 @@ func TestTheEPCCodeNamesThePayeeInAnyScript(t *testing.T) {
 		slip.To.Name = name
 		code := slip.EPCCode()
 		if lines := strings.Split(code, "\n"); lines[5] != want || lines[6] != slip.To.IBAN ||
-			len(code) > mostBytes || !utf8.ValidString(code) {
+			len(code) > maxBytes || !utf8.ValidString(code) {
 			t.Errorf("%d bytes: %q", len(code), code)
 		}
 	}

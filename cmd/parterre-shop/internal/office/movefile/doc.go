@@ -7,6 +7,6 @@
 // Invariants: each line gives a [Row], with or without an error, unless it is a title, a heading or a sum. A cell with
 // two meanings is an error until the layout chooses one. Each error is a text for staff.
 //
-// Limits: [MostBytes], [MostRows], [MostTicketRows] and [MostColumns]. A table keeps only its text, and cuts it anew
+// Limits: [MaxBytes], [MaxRows], [MaxTicketRows] and [MaxColumns]. A table keeps only its text, and cuts it anew
 // for each reading. Time is linear in that text.
 package movefile

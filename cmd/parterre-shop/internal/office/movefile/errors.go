@@ -8,9 +8,9 @@ var (
 	errNoText = i18n.NewText("This is not a CSV file. Export the list as CSV from the old system.")
 	errNoRows = i18n.NewText("The file has no rows below its heading.")
 	errLarge  = i18n.NewText("A file can have %s MB, %s rows and %s columns. Export it in parts.",
-		MostBytes>>20, MostRows, MostColumns)
+		MaxBytes>>20, MaxRows, MaxColumns)
 	errManyTickets = i18n.NewText("A file of tickets can have %s rows. "+
-		"Sort it by order number first, and then divide it between two orders.", MostTicketRows)
+		"Sort it by order number first, and then divide it between two orders.", MaxTicketRows)
 	errLayout = i18n.NewText("These choices do not fit the file. Choose its columns again.")
 )
 
@@ -32,7 +32,7 @@ var (
 	errConsent   = i18n.NewText("is neither yes, no nor a day in the past")
 	errDayOrder  = i18n.NewText("could mean two days: choose whether the day or the month comes first")
 	errOtherTime = i18n.NewText("differs from the time in the performance's date: import only one of the two columns")
-	errQuantity  = i18n.NewText("is not a whole number from 1 to %s", mostQuantity)
+	errQuantity  = i18n.NewText("is not a whole number from 1 to %s", maxQuantity)
 	errBarcode   = i18n.NewText("is too short or too long for a barcode")
 	errBarcodes  = i18n.NewText("does not have one barcode for each ticket: export a row for each ticket")
 	errCurrency  = i18n.NewText("is not the code of a currency, such as EUR")

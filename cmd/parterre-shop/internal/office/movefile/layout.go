@@ -124,7 +124,7 @@ var datedColumns = []Meaning{Date, ReservedUntil, Expiry, Newsletter, Unsubscrib
 // HasDates reports whether a layout reads a date from any row.
 func (t *Table) HasDates(l Layout) bool {
 	for value := range t.valuesOf(l, datedColumns...) {
-		if len(value) <= longestDate && isDate(value) {
+		if len(value) <= maxDate && isDate(value) {
 			return true
 		}
 	}
@@ -145,7 +145,7 @@ func (t *Table) valuesOf(l Layout, meanings ...Meaning) map[string]bool {
 	values := map[string]bool{}
 	for r := range t.records {
 		for column, m := range l.Meanings {
-			if slices.Contains(meanings, m) && len(values) < MostRows {
+			if slices.Contains(meanings, m) && len(values) < MaxRows {
 				values[valueAt(r, column)] = true
 			}
 		}
@@ -157,7 +157,7 @@ func (t *Table) valuesOf(l Layout, meanings ...Meaning) map[string]bool {
 func dayOrderOf(values map[string]bool) string {
 	var order pastedlist.DayOrder
 	for value := range values {
-		if len(value) <= longestDate && strings.ContainsAny(value, "/-") {
+		if len(value) <= maxDate && strings.ContainsAny(value, "/-") {
 			order.Learn(value)
 		}
 	}

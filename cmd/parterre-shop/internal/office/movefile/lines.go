@@ -28,9 +28,9 @@ func (t *Table) sortLines() error {
 		switch filled := filledOf(r); {
 		case r.IsTooLong:
 			return i18n.NewText("Row %s is too long. Look for a quotation mark that is not closed.", r.Line)
-		case t.kind == Tickets && count > MostTicketRows+mostTitleRows:
+		case t.kind == Tickets && count > MaxTicketRows+maxTitleRows:
 			return errManyTickets
-		case count > MostRows+mostTitleRows:
+		case count > MaxRows+maxTitleRows:
 			return errLarge
 		case t.isHeading(r):
 			t.beginPart(r, titles)
@@ -42,7 +42,7 @@ func (t *Table) sortLines() error {
 			return i18n.NewText("Row %s begins a table with other columns. Put each table into a file of its own.", r.Line)
 		case isSumOrNote(filled):
 			t.leaveOut(r)
-		case len(filled) == 1 && len(titles) < mostTitleRows && t.mayBeTitle(r, filled[0]):
+		case len(filled) == 1 && len(titles) < maxTitleRows && t.mayBeTitle(r, filled[0]):
 			titles = append(titles, r)
 			if voidTitle.MatchString(filled[0]) {
 				t.voidTitles[r.Line] = shorten(filled[0])
@@ -67,7 +67,7 @@ func (t *Table) beginPart(heading bankfile.Record, titles []bankfile.Record) {
 
 func (t *Table) leaveOut(r bankfile.Record) {
 	t.skipped[r.Line] = true
-	if text := textOf(r); len(t.LeftOut) < mostLeftOut && text != "" && !slices.Contains(t.LeftOut, text) {
+	if text := textOf(r); len(t.LeftOut) < maxLeftOut && text != "" && !slices.Contains(t.LeftOut, text) {
 		t.LeftOut = append(t.LeftOut, text)
 	}
 }

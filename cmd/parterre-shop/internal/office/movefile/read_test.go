@@ -268,7 +268,7 @@ func BenchmarkTickets(b *testing.B) {
 }
 
 func TestOnlyTicketsHaveTheLowerLimitOfRows(t *testing.T) {
-	file := []byte("Name;Price\n" + strings.Repeat("Anna;1\n", MostTicketRows+mostTitleRows))
+	file := []byte("Name;Price\n" + strings.Repeat("Anna;1\n", MaxTicketRows+maxTitleRows))
 	for kind, want := range map[Kind]error{Tickets: errManyTickets, Customers: nil} {
 		if _, err := Open(kind, file); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", kind, err, want)

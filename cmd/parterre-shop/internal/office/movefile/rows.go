@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 )
 
-const mostQuantity = 1000
+const maxQuantity = 1000
 
 // Row is a customer, some tickets or a gift card.
 type Row struct {
@@ -211,7 +211,7 @@ func (r *reader) readQuantity() {
 	}
 	number, ok := typed.ReadNumber(text)
 	quantity, isWhole := number.Scaled(0)
-	if !ok || !isWhole || number.Doubt != 0 || quantity < 1 || quantity > mostQuantity {
+	if !ok || !isWhole || number.Doubt != 0 || quantity < 1 || quantity > maxQuantity {
 		r.refuse(r.layout.column(Quantity), errQuantity)
 		return
 	}

@@ -14,18 +14,18 @@ import (
 
 // The limits of a file.
 const (
-	MostBytes   = 32 << 20
-	MostRows    = 200_000
-	MostColumns = 200
-	// MostTicketRows is lower, since a preview has all rows of tickets in memory to join them into orders.
-	MostTicketRows = 60_000
+	MaxBytes   = 32 << 20
+	MaxRows    = 200_000
+	MaxColumns = 200
+	// MaxTicketRows is lower, since a preview has all rows of tickets in memory to join them into orders.
+	MaxTicketRows = 60_000
 )
 
 const (
-	mostTitleRows = 40 // above a heading
-	mostSamples   = 3
-	mostLeftOut   = 20
-	longestQuote  = 80 // characters of a cell in a message
+	maxTitleRows = 40 // above a heading
+	maxSamples   = 3
+	maxLeftOut   = 20
+	maxQuote     = 80 // characters of a cell in a message
 )
 
 // Table is a file whose heading is found. Several goroutines may read it at once.
@@ -58,7 +58,7 @@ func Open(kind Kind, content []byte) (*Table, error) {
 	if kind.Meanings() == nil {
 		return nil, errKind
 	}
-	if len(content) > MostBytes {
+	if len(content) > MaxBytes {
 		return nil, errLarge
 	}
 	text := bytes.TrimRight(typed.Text(content), "\x00\x1a") // old programs mark a file's end
@@ -67,7 +67,7 @@ func Open(kind Kind, content []byte) (*Table, error) {
 	}
 	t := &Table{kind: kind, text: string(text), skipped: map[int]bool{}, voidTitles: map[int]string{}}
 	t.findHeading()
-	if t.heading.Width > MostColumns {
+	if t.heading.Width > MaxColumns {
 		return nil, errLarge
 	}
 	t.Columns = make([]Column, t.heading.Width)
@@ -109,7 +109,7 @@ func (t *Table) headingWith(separator byte) (heading bankfile.Record, mostKnown 
 	for r := range bankfile.Records(t.text, separator) {
 		seen++
 		hasValues := slices.ContainsFunc(r.Cells, isValue)
-		if seen > mostTitleRows || hasValues && mostKnown > 1 {
+		if seen > maxTitleRows || hasValues && mostKnown > 1 {
 			break
 		}
 		known := t.countKnown(r)
@@ -175,7 +175,7 @@ func (t *Table) survey() error {
 const keptDigits = 15
 
 func (c *Column) add(value string) {
-	if len(c.Samples) < mostSamples && value != "" && !slices.Contains(c.Samples, value) {
+	if len(c.Samples) < maxSamples && value != "" && !slices.Contains(c.Samples, value) {
 		if short := shorten(value); !slices.Contains(c.Samples, short) {
 			c.Samples = append(c.Samples, short)
 		}
@@ -232,7 +232,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 
 func shorten(text string) string {
 	text = oneLine(text)
-	if short := fmt.Sprintf("%.*s", longestQuote, text); short != text {
+	if short := fmt.Sprintf("%.*s", maxQuote, text); short != text {
 		return short + "…"
 	}
 	return text

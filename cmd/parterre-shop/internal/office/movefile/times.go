@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	longestDate    = 200  // bytes
-	mostRemembered = 5000 // dates of one reading; a season's rows repeat a few hundred
+	maxDate       = 200  // bytes
+	maxRemembered = 5000 // dates of one reading; a season's rows repeat a few hundred
 )
 
 var errNoDate = i18n.NewText("is not a day, such as 2027-03-05")
@@ -22,7 +22,7 @@ type reading struct {
 
 // moment reads a day or a time, in the layout's order of day and month.
 func (r *reader) moment(text string) (pastedlist.Moment, error) {
-	if len(text) > longestDate {
+	if len(text) > maxDate {
 		return pastedlist.Moment{}, errNoDate
 	}
 	if at, err := time.Parse(time.DateTime, text); err == nil { // the usual form of consents, which all differ
@@ -38,7 +38,7 @@ func (r *reader) moment(text string) (pastedlist.Moment, error) {
 	if read.err != nil && said == "" && isDate(text) {
 		read.err = errDayOrder
 	}
-	if len(r.moments) < mostRemembered {
+	if len(r.moments) < maxRemembered {
 		r.moments[text] = read
 	}
 	return read.Moment, read.err

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// mostTickets is how many tickets a file may stand for, with its quantities and the evenings of its subscriptions.
-	mostTickets = 120_000
+	// maxTickets is how many tickets a file may stand for, with its quantities and the evenings of its subscriptions.
+	maxTickets = 120_000
 	// An outline names so many unknown ticket types, and so many other titles of a performance.
 	shownTypes, shownTitles = 20, 3
 )
@@ -68,8 +68,8 @@ func (m *Mover) ordersOf(
 	for row := range rows {
 		r := g.read(row)
 		count += len(r.tickets) * len(r.events)
-		if count+len(g.voidCodes) > mostTickets {
-			return nil, i18n.NewText("The file has more than %s tickets. Export it in parts.", mostTickets).At("")
+		if count+len(g.voidCodes) > maxTickets {
+			return nil, i18n.NewText("The file has more than %s tickets. Export it in parts.", maxTickets).At("")
 		}
 		key, err := g.findKey(ctx, m.Sale, row, &r)
 		if err != nil {

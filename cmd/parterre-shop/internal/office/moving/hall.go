@@ -110,8 +110,8 @@ func (h *hall) addWhole(s spot, names []string) {
 const (
 	rowWords  = `(?:row|reihe|rangee)`
 	seatWords = `(?:seat|platz|sitz|sitzplatz|place|siege|fauteuil)`
-	// mostSeatWords is the length of the longest cell that is cut into section, row and seat.
-	mostSeatWords = 12
+	// maxSeatWords is the length of the longest cell that is cut into section, row and seat.
+	maxSeatWords = 12
 )
 
 var (
@@ -189,7 +189,7 @@ func (h *hall) inOneCell(section, text string) (found []spot) {
 		}
 	}
 	words := strings.Fields(text)
-	if len(words) > mostSeatWords {
+	if len(words) > maxSeatWords {
 		return nil
 	}
 	for seatAt := range words {

@@ -29,7 +29,7 @@ func (all party) with(who customers.Details) party {
 		if known.Name == "" || len(who.Name) > len(known.Name) && nameindex.Agree(known.Name, who.Name) {
 			known.Name = who.Name
 		}
-	case len(all) <= mostInHousehold:
+	case len(all) <= maxInHousehold:
 		return append(all, who)
 	}
 	return all
@@ -48,7 +48,7 @@ func (p *placeholders) findHouseholds(rows iter.Seq[*movefile.Row], buyers map[s
 		together := parties[key].with(who)
 		parties[key] = together
 		isAbsent := func(buyer customers.Details) bool { return !together.has(&buyer) }
-		if len(together) > 1 && len(together) <= mostInHousehold && !slices.ContainsFunc(buyers[number], isAbsent) {
+		if len(together) > 1 && len(together) <= maxInHousehold && !slices.ContainsFunc(buyers[number], isAbsent) {
 			p.households[number] = together
 		}
 	}

@@ -242,7 +242,7 @@ var refusals = map[string]i18n.Label{
 
 // noteRefusal fails an item for an error that concerns only its order, and returns any other error.
 func (p *portion) noteRefusal(it *item, err error) error {
-	if errors.Is(err, sale.ErrBusy) && p.Waits >= mostWaits {
+	if errors.Is(err, sale.ErrBusy) && p.Waits >= maxWaits {
 		p.fail(it, it.Row, errStillBusy)
 		return nil
 	}

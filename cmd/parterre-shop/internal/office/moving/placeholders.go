@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// mostInHousehold is how many names may share an email.
-	mostInHousehold = 6
+	// maxInHousehold is how many names may share an email.
+	maxInHousehold = 6
 	// shownPlaceholders is how many of the emails, and how many of the numbers, an outline names.
 	shownPlaceholders = 20
 )
@@ -64,7 +64,7 @@ func (m *Mover) findPlaceholders(ctx context.Context, d *Draft, rows iter.Seq[*m
 }
 
 func (p *placeholders) hasMail(address string) bool {
-	return len(p.names[strings.ToLower(address)]) > mostInHousehold
+	return len(p.names[strings.ToLower(address)]) > maxInHousehold
 }
 
 // personOf returns a customer's name and number, and the email unless it is a placeholder.

@@ -41,8 +41,8 @@ const (
 	askCodes, random               = "codes", "random"
 )
 
-// mostStatuses is how many different values a column of statuses may have.
-const mostStatuses = 40
+// maxStatuses is how many different values a column of statuses may have.
+const maxStatuses = 40
 
 var (
 	dayOptions = []Option{
@@ -137,7 +137,7 @@ func (c *Choices) survey(rows iter.Seq[*movefile.Row]) (statuses []string, hasQu
 	seen := map[string]bool{}
 	for row := range rows {
 		hasQuantities = hasQuantities || row.Quantity > 1
-		if key := askStatus(row.Status); c.hasStatus(row) && !seen[key] && len(statuses) <= mostStatuses {
+		if key := askStatus(row.Status); c.hasStatus(row) && !seen[key] && len(statuses) <= maxStatuses {
 			seen[key] = true
 			statuses = append(statuses, row.Status)
 		}
@@ -148,9 +148,9 @@ func (c *Choices) survey(rows iter.Seq[*movefile.Row]) (statuses []string, hasQu
 func (d *Draft) askAboutStatuses(statuses []string) (all []Question, _ error) {
 	for _, status := range statuses {
 		q := Question{Key: askStatus(status), Options: statusOptions}
-		if len(all) == mostStatuses {
+		if len(all) == maxStatuses {
 			return nil, i18n.NewText("The column of the status has more than %s different values. Choose another column.",
-				mostStatuses).At("")
+				maxStatuses).At("")
 		}
 		q.Text = d.say(i18n.NewText("Rows with the status “%s”", shorten(status)))
 		if status == "" {

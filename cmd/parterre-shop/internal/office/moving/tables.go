@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	mostDrafts = 10  // a new draft replaces the draft that has rested for the longest time
-	partItems  = 100 // in one part
-	filePart   = -1  // has the file as it was uploaded
+	maxDrafts = 10  // a new draft replaces the draft that has rested for the longest time
+	partItems = 100 // in one part
+	filePart  = -1  // has the file as it was uploaded
 
 	// The names for which values are sealed. A new format needs a new number in formatVersion.
 	sealedDraft, sealedPart = "move draft", "move part"
@@ -93,7 +93,7 @@ func ForgetDrafts(ctx context.Context, db *store.Store, log *slog.Logger) {
 func (m *Mover) insertDraft(d *Draft) func(*sql.Tx) error {
 	return store.InOrder(
 		store.Statement(`delete from move_drafts
-			where draft = $1 or draft not in (select draft from move_drafts order by at desc limit $2)`, d.ID, mostDrafts-1),
+			where draft = $1 or draft not in (select draft from move_drafts order by at desc limit $2)`, d.ID, maxDrafts-1),
 		m.writeDraft(d, `insert into move_drafts (draft, at, format, state) values ($1, $2, $3, $4)`))
 }
 

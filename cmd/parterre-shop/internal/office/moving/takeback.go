@@ -125,7 +125,7 @@ func (p *portion) takeOrderBack(ctx context.Context, it *item) error {
 	switch err := p.Sale.TakeBack(ctx, it.ID, p.Who); {
 	case errors.Is(err, sale.ErrTouched):
 		p.note(it, Kept, 0, i18n.NewText("This order was changed, scanned, refunded or paid since.")).Purchase = it.ID
-	case errors.Is(err, sale.ErrBusy) && p.Waits >= mostWaits:
+	case errors.Is(err, sale.ErrBusy) && p.Waits >= maxWaits:
 		p.note(it, Kept, 0, errStillBusy).Purchase = it.ID
 	case err != nil:
 		return err

@@ -21,8 +21,8 @@ const (
 	overtime = 20 * time.Second
 	// workers is how many items are under way at once. They mostly wait for commits.
 	workers = 4
-	// mostWaits is how often a part is repeated for a busy order, as after a crash, before that order is listed.
-	mostWaits = 12
+	// maxWaits is how often a part is repeated for a busy order, as after a crash, before that order is listed.
+	maxWaits = 12
 )
 
 var errStillBusy = i18n.NewText("The shop is still working on this order. Try again in a few minutes.")

@@ -152,7 +152,7 @@ func (h *house) inRowsOf100(rows, sold int) {
 
 func TestAChangeAlsoGivesTheSeatsThatItDoesNotList(t *testing.T) {
 	h := newHouse(t)
-	h.inRowsOf100(4, mostListed+50)
+	h.inRowsOf100(4, maxListed+50)
 	c := h.step(Decision{}, false, "paused")
 	now, err := h.Progress(t.Context(), c, c.Dates[0])
 	h.must(err)

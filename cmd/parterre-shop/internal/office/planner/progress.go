@@ -26,8 +26,8 @@ type Progress struct {
 // SeatField returns the name under which a user chooses another seat for a sold seat of a date.
 func SeatField(event, sold string) string { return "seat:" + event + " " + sold }
 
-// mostListed is how many new seats of a date can be changed by hand.
-const mostListed = 200
+// maxListed is how many new seats of a date can be changed by hand.
+const maxListed = 200
 
 // Progress finds the holds that a date waits for, and tries the move if there are none. A refusal lists nothing: the
 // next step names it, and resumes the sale.
@@ -51,7 +51,7 @@ func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progres
 	}
 	if now.Carts+len(now.Offers) == 0 {
 		tried, _, _ := p.tryMove(ctx, d.Event, c.request(d))
-		now.Digest, now.More = digestOf(tried), max(0, len(tried)-mostListed)
+		now.Digest, now.More = digestOf(tried), max(0, len(tried)-maxListed)
 		now.Reseated = tried[:len(tried)-now.More]
 	}
 	return now, nil
@@ -67,7 +67,7 @@ func (p *Planner) newSeats(
 	}
 	labels := drawing.Labels()
 	names, known, places := chart.NewNames(labels), setOf(labels), map[string]string{}
-	for _, r := range tried[:min(len(tried), mostListed)] {
+	for _, r := range tried[:min(len(tried), maxListed)] {
 		field := SeatField(d.Event, r.From)
 		seat := names.Spell(typed[field])
 		if !known[seat] || slices.Contains(c.Block.Seats, seat) {

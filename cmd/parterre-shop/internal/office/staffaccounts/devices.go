@@ -34,11 +34,11 @@ func allowSyncing(stored *webauthn.Credential, answered protocol.AuthenticatorFl
 
 // refusePasskey logs why an answer was refused, and returns the error for the user.
 func (s *People) refusePasskey(person string, why error) error {
-	const mostLetters = 300 // the reason may quote the answer
+	const maxLetters = 300 // the reason may quote the answer
 	reason := why.Error()
 	if detailed, is := errors.AsType[*protocol.Error](why); is && detailed.DevInfo != "" {
 		reason += ": " + detailed.DevInfo
 	}
-	s.Log.Info("a passkey was not accepted", "key", person, "why", fmt.Sprintf("%.*s", mostLetters, reason))
+	s.Log.Info("a passkey was not accepted", "key", person, "why", fmt.Sprintf("%.*s", maxLetters, reason))
 	return errPasskey
 }

@@ -16,7 +16,7 @@ import (
 
 const (
 	maxWebhook = 64 << 10
-	mostNoted  = 10
+	maxNoted   = 10
 )
 
 // answerHelpDesk adds a note with the requester's orders to a new ticket. Zendesk and Freshdesk send the body that is
@@ -58,7 +58,7 @@ func noteOn(ctx context.Context, s *frame.Server, mail string) (string, error) {
 		return "", err
 	}
 	var lines []string
-	for _, id := range ids[:min(len(ids), mostNoted)] {
+	for _, id := range ids[:min(len(ids), maxNoted)] {
 		o, err := s.Tickets.Order(ctx, id, "en")
 		if client.CodeOf(err) == client.CodeUnknownEvent { // the cluster has lost it
 			continue

@@ -16,14 +16,14 @@ import (
 const MinBuyers = 10
 
 const (
-	mostNamed   = 3 // shows on a page
+	maxNamed    = 3 // shows on a page
 	freshOthers = time.Hour
-	// mostPatience is how long a visitor waits whose request refreshes the cache. Other visitors do not wait.
-	mostPatience = 2 * time.Second
+	// maxPatience is how long a visitor waits whose request refreshes the cache. Other visitors do not wait.
+	maxPatience = 2 * time.Second
 	// lastOrders of a show are enough to know where its buyers go. More would take seconds.
 	lastOrders = 5000
-	// mostOthers is how many other shows are cached for a show. Most of them may be past.
-	mostOthers = 500
+	// maxOthers is how many other shows are cached for a show. Most of them may be past.
+	maxOthers = 500
 )
 
 // Also finds the other shows that a show's buyers went to. It uses orders only, and stores nothing.
@@ -71,7 +71,7 @@ func (a *Also) Recommend(ctx context.Context, from catalog.Public, booked []stri
 		}
 	}
 	slices.SortStableFunc(found, func(one, other *catalog.Production) int { return sums[other] - sums[one] })
-	return found[:min(len(found), mostNamed)]
+	return found[:min(len(found), maxNamed)]
 }
 
 // inCommon returns the cached numbers of a show's buyers who have booked other shows.
@@ -82,7 +82,7 @@ func (a *Also) inCommon(ctx context.Context, show string) map[string]int {
 		return had.buyers
 	}
 	a.known.Store(show, others{had.buyers, time.Now()})
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), mostPatience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxPatience)
 	defer cancel()
 	buyers, err := a.read(ctx, show)
 	if err != nil {
@@ -108,7 +108,7 @@ func (a *Also) read(ctx context.Context, show string) (map[string]int, error) {
 		where theirs.state = 'confirmed'
 		group by 1 having count(distinct buyers.mail_hash) >= $2 order by 2 desc, 1 limit $4`
 	buyers := map[string]int{}
-	for scan := range a.Store.Rows(ctx, query, show, MinBuyers, lastOrders, mostOthers, a.Store.HashMail("")) {
+	for scan := range a.Store.Rows(ctx, query, show, MinBuyers, lastOrders, maxOthers, a.Store.HashMail("")) {
 		var other string
 		var count int
 		if err := scan(&other, &count); err != nil {

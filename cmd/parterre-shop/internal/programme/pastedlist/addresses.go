@@ -102,7 +102,7 @@ func Addresses(text string, most int) (*List[string], error) {
 			first = wrong
 		} else if is {
 			first.More = append(first.More, wrong.Text)
-			if len(first.More) == mostLeftOut {
+			if len(first.More) == maxLeftOut {
 				break
 			}
 		}
@@ -146,14 +146,14 @@ func (t *table) doubtParts(r row) {
 // address stays.
 func (t *table) dropAboveAddresses() {
 	top := slices.IndexFunc(t.rows, func(r row) bool { return strings.Contains(r.text, "@") })
-	if top <= 0 || top > mostTitleRows || t.labels != nil {
+	if top <= 0 || top > maxTitleRows || t.labels != nil {
 		return
 	}
 	sample := t.rows[top]
 	column := slices.IndexFunc(sample.cells, func(cell string) bool { return strings.Contains(cell, "@") })
 	for i, r := range slices.Backward(t.rows[:top]) {
 		switch label := r.cell(max(column, 0)); {
-		case len(r.cells) > mostColumns || slices.ContainsFunc(r.cells, mistyped.MatchString):
+		case len(r.cells) > maxColumns || slices.ContainsFunc(r.cells, mistyped.MatchString):
 			return
 		case len(r.filled()) > 1 && len(sample.cells) > 1 && i == top-1 && !lacking.MatchString(label):
 			t.heading, t.labels = r, labelsOf(r)

@@ -176,14 +176,14 @@ type dateLine struct {
 }
 
 func (t *table) dateLines() (lines []dateLine) {
-	var isOther [mostColumns]bool
+	var isOther [maxColumns]bool
 	for column, label := range t.labels {
 		isOther[column] = otherTime.MatchString(label) && !bothTimes.MatchString(label)
 	}
 	for _, r := range t.rows {
 		var cells []string
 		for column, cell := range r.cells {
-			if column >= mostColumns || !isOther[column] || cancelled.MatchString(cell) {
+			if column >= maxColumns || !isOther[column] || cancelled.MatchString(cell) {
 				plain := strings.ToLower(norm.NFKC.String(typed.Unquote(cell)))
 				cells = append(cells, strings.ReplaceAll(plain, "\u2010", "-")) // a word processor's hyphen
 			} else if strings.ContainsFunc(cell, unicode.IsLetter) || clock.MatchString(cell) {

@@ -421,7 +421,7 @@ func nameIn(cell string) string {
 		cell = address.ReplaceAllString(recipients.ReplaceAllString(cell, ""), "")
 	}
 	cell = around.ReplaceAllString(cell, "")
-	if label, rest, has := strings.Cut(cell, ": "); has && len(label) <= longestLabel &&
+	if label, rest, has := strings.Cut(cell, ": "); has && len(label) <= maxLabel &&
 		partOf(strings.ToLower(label)) >= whole {
 		cell = rest
 	}

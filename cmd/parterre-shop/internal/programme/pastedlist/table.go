@@ -48,19 +48,19 @@ const (
 	// The limits of a list leave room for titles, and for the other columns of a spreadsheet.
 	listBytes, bytesPerValue = 32 << 10, 500
 	listCells, cellsPerValue = 2000, 40
-	mostBytes, mostRows      = 2 << 20, 50_000
+	maxBytes, maxRows        = 2 << 20, 50_000
 
-	mostTitleRows = 20   // above a heading
-	mostColumns   = 100  // of a heading
-	longestLabel  = 60   // bytes
-	longestTitle  = 4000 // bytes of a title or a heading
-	mostLeftOut   = 20
-	longestQuote  = 100 // characters of a user's text in a message
+	maxTitleRows = 20   // above a heading
+	maxColumns   = 100  // of a heading
+	maxLabel     = 60   // bytes
+	maxTitle     = 4000 // bytes of a title or a heading
+	maxLeftOut   = 20
+	maxQuote     = 100 // characters of a user's text in a message
 )
 
 func shorten(text string) string {
-	if letters := []rune(question.Clean(text[:min(len(text), 8*longestQuote)])); len(letters) > longestQuote {
-		return string(letters[:longestQuote]) + "…"
+	if letters := []rune(question.Clean(text[:min(len(text), 8*maxQuote)])); len(letters) > maxQuote {
+		return string(letters[:maxQuote]) + "…"
 	}
 	return question.Clean(text)
 }
@@ -115,7 +115,7 @@ func (t *table) isShifted(r row) bool {
 }
 
 func (t *table) leaveOut(text string) {
-	if len(t.leftOut) < mostLeftOut {
+	if len(t.leftOut) < maxLeftOut {
 		text = shorten(text)
 		if text != "" && !slices.Contains(t.leftOut, text) {
 			t.leftOut = append(t.leftOut, text)
@@ -145,7 +145,7 @@ var (
 
 // readTable cuts a list that should have at most some values.
 func readTable(text string, most int, of content) (*table, error) {
-	if len(text) > min(listBytes+most*bytesPerValue, mostBytes) {
+	if len(text) > min(listBytes+most*bytesPerValue, maxBytes) {
 		return nil, ErrTooLong
 	}
 	text = lineBreaks.Replace(string(typed.Text([]byte(text))))
@@ -153,7 +153,7 @@ func readTable(text string, most int, of content) (*table, error) {
 	for _, end := range "\n\t;,|" {
 		cells += strings.Count(text, string(end))
 	}
-	if cells > listCells+most*cellsPerValue || strings.Count(text, "\n") > mostRows {
+	if cells > listCells+most*cellsPerValue || strings.Count(text, "\n") > maxRows {
 		return nil, ErrTooLong
 	}
 	t, seen := &table{separator: separatorOf(text, of)}, 0
@@ -185,17 +185,17 @@ func readTable(text string, most int, of content) (*table, error) {
 }
 
 func (r row) matches(line *regexp.Regexp) bool {
-	return len(r.text) <= longestTitle && line.MatchString(r.text)
+	return len(r.text) <= maxTitle && line.MatchString(r.text)
 }
 
 func (r row) isNote() bool {
-	return len(r.text) <= longestTitle && note.MatchString(question.Clean(r.text))
+	return len(r.text) <= maxTitle && note.MatchString(question.Clean(r.text))
 }
 
 // isTitle reports whether a row announces a list, or a part of it.
 func (r row) isTitle() bool {
 	filled := r.filled()
-	return len(filled) == 1 && len(filled[0]) <= longestTitle && title.MatchString(filled[0])
+	return len(filled) == 1 && len(filled[0]) <= maxTitle && title.MatchString(filled[0])
 }
 
 // separatorOf returns what parts the cells of a list. Without a heading, a comma with a space behind it parts no cells,
@@ -223,7 +223,7 @@ func findHeading(text string, separator byte, of content) (found int, heading ro
 	found, above := -1, -1
 	for r := range rowsOf(text[:min(len(text), listBytes)], separator) {
 		above++
-		if above > mostTitleRows || len(r.cells) > mostColumns || len(r.text) > longestTitle {
+		if above > maxTitleRows || len(r.cells) > maxColumns || len(r.text) > maxTitle {
 			break
 		}
 		switch filled := r.filled(); {
@@ -246,7 +246,7 @@ var aside = regexp.MustCompile(`\(.*?\)|\[.*?\]`)
 func labelsOf(r row) []string {
 	labels := make([]string, len(r.cells))
 	for i, cell := range r.cells {
-		if len(cell) <= longestLabel && !strings.Contains(cell, "@") {
+		if len(cell) <= maxLabel && !strings.Contains(cell, "@") {
 			isMark := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 			labels[i] = strings.Join(strings.FieldsFunc(strings.ToLower(aside.ReplaceAllString(cell, "")), isMark), " ")
 		}

@@ -17,16 +17,16 @@ import (
 )
 
 const (
-	mostPixels = 80_000_000
-	// mostDecoded bounds the bytes that a decoder takes for a picture, however small its file is. An ordinary JPEG fits
+	maxPixels = 80_000_000
+	// maxDecoded bounds the bytes that a decoder takes for a picture, however small its file is. An ordinary JPEG fits
 	// with all pixels, a PNG with 32 million, and a progressive JPEG, a PNG of 16 bits or a lossless WebP with 16 million.
-	mostDecoded = 128 << 20
+	maxDecoded = 128 << 20
 	// A large file, such as a poster for the printer, may take decodedPerByte more for each of its bytes, up to
-	// mostDecodedOfLarge.
-	decodedPerByte     = 100
-	mostDecodedOfLarge = 384 << 20
-	// mostScans bounds how often a progressive JPEG makes the decoder go over its pixels. Encoders write about 10 scans.
-	mostScans = 24
+	// maxDecodedOfLarge.
+	decodedPerByte    = 100
+	maxDecodedOfLarge = 384 << 20
+	// maxScans bounds how often a progressive JPEG makes the decoder go over its pixels. Encoders write about 10 scans.
+	maxScans = 24
 )
 
 // The reasons for refusing a picture that need no values.
@@ -50,8 +50,8 @@ func checkPicture(file []byte) (size image.Config, format string, err error) {
 	case kind == "":
 		err = errNoPicture
 	case slices.Contains([]string{"jpeg", "png", "webp"}, strings.ToLower(kind)):
-		const shortestHeader = 30
-		err = reasonFor(err, errors.Is(err, io.ErrUnexpectedEOF) || len(file) < shortestHeader)
+		const minHeader = 30
+		err = reasonFor(err, errors.Is(err, io.ErrUnexpectedEOF) || len(file) < minHeader)
 	default:
 		err = i18n.NewText("the file is in the format %s: open it, and save or export it as JPEG or PNG", kind)
 	}
@@ -92,11 +92,11 @@ func checkCost(file []byte, format string, size image.Config) error {
 	}
 	const margin = 32 // decoders fill whole blocks, and keep some rows beside the picture
 	width, height := float64(size.Width), float64(size.Height)
-	allowed := min(mostDecoded+decodedPerByte*float64(len(file)), mostDecodedOfLarge)
-	if width*height <= mostPixels && (width+margin)*(height+margin)*perPixel <= allowed {
+	allowed := min(maxDecoded+decodedPerByte*float64(len(file)), maxDecodedOfLarge)
+	if width*height <= maxPixels && (width+margin)*(height+margin)*perPixel <= allowed {
 		return nil
 	}
-	fitting := min(mostPixels, 0.95*mostDecoded/perPixel)
+	fitting := min(maxPixels, 0.95*maxDecoded/perPixel)
 	return i18n.NewText("the picture has too many pixels (%s × %s): make it smaller than %s million pixels",
 		size.Width, size.Height, max(1, int(fitting/1e6)))
 }
@@ -142,7 +142,7 @@ func jpegCost(file []byte) (perPixel float64, isSlow bool) {
 			}
 			perPixel = float64(samples) / float64(max(1, wide*high))
 			if marker == progressive {
-				perPixel, scansLeft = 5*perPixel, mostScans // each sample has a coefficient of 4 bytes, too
+				perPixel, scansLeft = 5*perPixel, maxScans // each sample has a coefficient of 4 bytes, too
 			}
 			if data[5] == 4 || data[6] == 'R' { // CMYK and RGB are converted into a second picture
 				converted = 4

@@ -16,9 +16,9 @@ const A4 Paper = "A4"
 
 // The limits of a ticket printer's paper, in millimetres. It may be upright or across.
 const (
-	LeastShortSide = 50
-	LeastLongSide  = 80
-	MostSide       = 300
+	MinShortSide = 50
+	MinLongSide  = 80
+	MaxSide      = 300
 )
 
 var paperSides = regexp.MustCompile(`^([\d.,]+)(?:mm)?(?:[x×*]|by|mal|sur)([\d.,]+)(?:mm)?$`)
@@ -34,7 +34,7 @@ func ParsePaper(text string) (_ Paper, isValid bool) {
 		return "", false
 	}
 	width, height := readMillimetres(sides[1]), readMillimetres(sides[2])
-	if long := max(width, height); min(width, height) < LeastShortSide || long < LeastLongSide || long > MostSide {
+	if long := max(width, height); min(width, height) < MinShortSide || long < MinLongSide || long > MaxSide {
 		return "", false
 	}
 	return Paper(fmt.Sprintf("%g x %g", width, height)), true

@@ -154,9 +154,9 @@ func (a *Analytics) Run(ctx context.Context) {
 }
 
 func (a *Analytics) queue() *jobs.Queue {
-	const longestPause = 10 * time.Minute
+	const maxPause = 10 * time.Minute
 	return &jobs.Queue{
-		Store: a.Store, Table: "analytics", Key: "message", Do: a.send, Log: a.Log, Pause: longestPause,
+		Store: a.Store, Table: "analytics", Key: "message", Do: a.send, Log: a.Log, Pause: maxPause,
 	}
 }
 

@@ -14,14 +14,14 @@ var currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
 
 // Check tells staff why an invoice has no e-invoice; nil = it has one.
 func Check(i *sale.Invoice) *i18n.Text {
-	const mostDecimals, lowestRate = 2, 50 // the standard's rules take a lower rate for 0
+	const maxDecimals, lowestRate = 2, 50 // the standard's rules take a lower rate for 0
 	isTooLow := func(t sale.Tax) bool { return t.Rate < lowestRate }
 	switch {
 	case len(i.Lines) == 0:
 		return i18n.NewText("A reminder has no e-invoice.")
 	case i.IsRestored:
 		return i18n.NewText("There is no e-invoice: this invoice was reconstructed after a restore.")
-	case !currencyCode.MatchString(i.Currency) || i18n.Decimals(i.Currency) > mostDecimals:
+	case !currencyCode.MatchString(i.Currency) || i18n.Decimals(i.Currency) > maxDecimals:
 		return i18n.NewText("There is no e-invoice: its standard cannot state amounts in %s.", i.Currency)
 	case slices.ContainsFunc(i.Taxes(), isTooLow):
 		return i18n.NewText("There is no e-invoice: its standard knows no rate of VAT below half a percent.")

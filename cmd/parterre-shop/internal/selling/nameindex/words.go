@@ -15,7 +15,7 @@ type Word [2]string
 
 func (w Word) plus(next Word) Word { return Word{w[0] + next[0], w[1] + next[1]} }
 
-const mostNameWords = 12
+const maxNameWords = 12
 
 // WordsOf returns the words of a name. Hyphens and apostrophes separate words, and each Chinese character is a word.
 func WordsOf(name string) (words []Word) {
@@ -24,7 +24,7 @@ func WordsOf(name string) (words []Word) {
 		short, long = append(short, w[0]...), append(long, w[1]...)
 	}
 	end := func() {
-		if len(short)+len(long) > 0 && len(words) < mostNameWords {
+		if len(short)+len(long) > 0 && len(words) < maxNameWords {
 			words = append(words, Word{string(short), string(long)})
 		}
 		short, long = short[:0], long[:0]

@@ -39,13 +39,13 @@ type Listed struct {
 }
 
 const (
-	// mostChecked ends a page early if so many orders were read, since most had events outside the filter.
-	mostChecked = 400
-	// mostCandidates leaves room for the orders that share the millisecond in which a page ends.
-	mostCandidates = mostChecked + 200
+	// maxChecked ends a page early if so many orders were read, since most had events outside the filter.
+	maxChecked = 400
+	// maxCandidates leaves room for the orders that share the millisecond in which a page ends.
+	maxCandidates = maxChecked + 200
 )
 
-// List returns the newest [MostFound] orders, and those of the same millisecond as the last. It also returns the
+// List returns the newest [MaxFound] orders, and those of the same millisecond as the last. It also returns the
 // BeforeMillis of the next page, or 0 if there is none.
 func List(ctx context.Context, s *sale.Sale, f Filter) (page []Listed, nextMillis int64, _ error) {
 	all, err := f.candidates(ctx, s.Store)
@@ -53,7 +53,7 @@ func List(ctx context.Context, s *sale.Sale, f Filter) (page []Listed, nextMilli
 		return nil, 0, err
 	}
 	for i, c := range all {
-		if (len(page) >= MostFound || i >= mostChecked) && c.atMillis < all[i-1].atMillis {
+		if (len(page) >= MaxFound || i >= maxChecked) && c.atMillis < all[i-1].atMillis {
 			return page, all[i-1].atMillis, nil
 		}
 		p, err := s.Find(ctx, c.id)
@@ -116,7 +116,7 @@ func (f *Filter) waiting(ctx context.Context, s *store.Store, condition string) 
 
 // read returns the newest rows of a query that are within the filter's time and events. Its values begin at $4.
 func (f *Filter) read(ctx context.Context, s *store.Store, query string, values ...any) ([]candidate, error) {
-	values = append([]any{f.SinceMillis, cmp.Or(f.BeforeMillis, math.MaxInt64), mostCandidates}, values...)
+	values = append([]any{f.SinceMillis, cmp.Or(f.BeforeMillis, math.MaxInt64), maxCandidates}, values...)
 	inScope := `event = ''` // no event has that name
 	if f.Events.IsAll() {
 		inScope = `true`

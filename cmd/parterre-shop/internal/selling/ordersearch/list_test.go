@@ -39,7 +39,7 @@ func TestThePagesOfTheListHaveEachOrderOnce(t *testing.T) {
 		seen := map[string]bool{}
 		for isFirst := true; isFirst || f.BeforeMillis > 0; isFirst = false {
 			page, next, err := ordersearch.List(t.Context(), shop, f)
-			if err != nil || len(page) > ordersearch.MostFound+2 {
+			if err != nil || len(page) > ordersearch.MaxFound+2 {
 				t.Fatalf("a page has %d orders: %v", len(page), err)
 			}
 			for i, o := range page {

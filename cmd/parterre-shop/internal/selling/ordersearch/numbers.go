@@ -58,7 +58,7 @@ func byPurchaseNumber(ctx context.Context, s *sale.Sale, text string) (hits []Hi
 			last += strings.Repeat("Z", idLetters-shortLetters)
 		}
 		ids, err := s.Store.Texts(ctx, `select purchase from purchases where purchase between $1 and $2
-			order by purchase limit $3`, first, last, MostFound)
+			order by purchase limit $3`, first, last, MaxFound)
 		if err != nil {
 			return nil, err
 		}

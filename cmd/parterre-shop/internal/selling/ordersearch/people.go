@@ -24,7 +24,7 @@ func byMail(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, err error)
 		for scan := range s.Store.Rows(ctx, `select p.purchase, p.event from people
 			join purchases p on p.purchase = people.purchase where mail_hash = $1 `+where, values...) {
 			var id, event string
-			if err := scan(&id, &event); err != nil || q.Event == nil && len(hits) == MostFound {
+			if err := scan(&id, &event); err != nil || q.Event == nil && len(hits) == MaxFound {
 				return hits, err
 			}
 			if q.Events.Has(event) {
@@ -62,13 +62,13 @@ func byName(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 		if how := nameindex.FitOfName(name, wanted); how != nameindex.FitsNot && q.Events.Has(event) {
 			found[how] = append(found[how], Hit{Owner: id})
 		}
-		if q.Event == nil && len(found[nameindex.FitsWholly]) == MostFound {
+		if q.Event == nil && len(found[nameindex.FitsWholly]) == MaxFound {
 			break
 		}
 	}
 	hits := append(found[nameindex.FitsWholly], found[nameindex.FitsPartly]...)
 	if q.Event == nil {
-		hits = hits[:min(len(hits), MostFound)]
+		hits = hits[:min(len(hits), MaxFound)]
 	}
 	return hits, nil
 }
@@ -92,7 +92,7 @@ func byHolder(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, err erro
 	}
 	slices.SortFunc(hits, func(a, b Hit) int { return strings.Compare(b.Ticket, a.Ticket) }) // the newest first
 	if q.Event == nil {
-		hits = hits[:min(len(hits), MostFound)]
+		hits = hits[:min(len(hits), MaxFound)]
 	}
 	return hits, err
 }

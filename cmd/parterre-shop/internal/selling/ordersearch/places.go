@@ -14,9 +14,9 @@ import (
 
 // byPlace finds tickets of an event by their places, their types, or a piece of their names.
 func byPlace(ctx context.Context, s *sale.Sale, q *Query) (map[nameindex.Fit][]Hit, error) {
-	const shortestPiece = 6 // of a ticket's name; shorter ones are in many by chance
+	const minPiece = 6 // of a ticket's name; shorter ones are in many by chance
 	wanted, piece := placeParts(q.Text), scancode.Digits(q.Text)
-	isPiece := len(piece) >= shortestPiece && strings.ContainsFunc(q.Text, unicode.IsDigit)
+	isPiece := len(piece) >= minPiece && strings.ContainsFunc(q.Text, unicode.IsDigit)
 	found, fits := map[nameindex.Fit][]Hit{}, map[[2]string]nameindex.Fit{}
 	const query = `select o.buyer, t.order_id, t.ticket, t.place, t.ticket_type, t.cancelled_at is not null
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id

@@ -13,8 +13,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// MostFound is how many purchases a search in all events finds at most.
-const MostFound = 50
+// MaxFound is how many purchases a search in all events finds at most.
+const MaxFound = 50
 
 // Query is what a staff member looks for, in the office or at a gate.
 type Query struct {

@@ -186,7 +186,7 @@ const (
 	version = "1"
 	purpose = "record"
 	// An order's metadata has 16 names with values of 200 characters. Four names are left for others.
-	MostNames, longestValue = 12, 200
+	MaxNames, maxValue = 12, 200
 )
 
 // ErrTooLarge says that even a shortened record has no room.
@@ -209,9 +209,9 @@ func (r Record) Metadata(keys *store.Keys) (client.Metadata, error) {
 		}
 		text := keys.Link(purpose, version+base64.RawURLEncoding.EncodeToString([]byte(packed.String())))
 		switch {
-		case len(text) <= MostNames*longestValue:
+		case len(text) <= MaxNames*maxValue:
 			m := client.Metadata{}
-			for value := range slices.Chunk([]byte(text), longestValue) {
+			for value := range slices.Chunk([]byte(text), maxValue) {
 				m[Name(len(m))] = string(value)
 			}
 			return m, nil

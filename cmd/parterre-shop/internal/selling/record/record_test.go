@@ -66,14 +66,14 @@ func TestARecordOfVersion1IsReadOnlyWithItsSignature(t *testing.T) {
 func TestALargeRecordKeepsItsLineAndItsNewestInvoice(t *testing.T) {
 	r := wholeRecord()
 	r.Lines[1].Event = strings.Repeat("x", 128)
-	r.Lines, r.Invoices = slices.Repeat(r.Lines[1:], sale.MostLines), slices.Repeat(r.Invoices, 200)
+	r.Lines, r.Invoices = slices.Repeat(r.Lines[1:], sale.MaxLines), slices.Repeat(r.Invoices, 200)
 	r.Invoices[199].Number = 999
 	m, err := r.Metadata(keysOf(t, "A"))
-	if err != nil || len(m) > record.MostNames {
+	if err != nil || len(m) > record.MaxNames {
 		t.Fatal(len(m), err)
 	}
 	got, _ := record.Read(keysOf(t, "A"), m)
-	if len(got.Lines) != sale.MostLines || got.Lines[r.Own] == nil || got.Invoices[len(got.Invoices)-1].Number != 999 {
+	if len(got.Lines) != sale.MaxLines || got.Lines[r.Own] == nil || got.Invoices[len(got.Invoices)-1].Number != 999 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -248,7 +248,7 @@ func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.Hol
 	if err != nil {
 		return r, err
 	}
-	const mostAllotments = 16 // of a request
+	const maxAllotments = 16 // of a request
 	for _, isGuess := range []bool{false, true} {
 		for _, a := range all.Allotments {
 			has := func(t *copied) bool {
@@ -259,7 +259,7 @@ func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.Hol
 			}
 		}
 	}
-	r.Allotments = r.Allotments[:min(len(r.Allotments), mostAllotments)]
+	r.Allotments = r.Allotments[:min(len(r.Allotments), maxAllotments)]
 	return r, nil
 }
 

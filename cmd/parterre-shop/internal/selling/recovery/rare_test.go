@@ -242,7 +242,7 @@ func restoreLargeCart(t *testing.T, days int, refunded int64) {
 	d := newDisaster(t)
 	d.backUpDatabase()
 	var lines []*sale.Line
-	for i := range sale.MostLines {
+	for i := range sale.MaxLines {
 		event := strings.Repeat("x", 30+i)
 		d.PutEvent(t, event, 1000)
 		lines = append(lines, saletest.BestOf(event, 1))

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	mostDays = 36_500
+	maxDays  = 36_500
 	runEvery = 6 * time.Hour
 	// portion is after how many events the open purchases are read again.
 	portion = 100
@@ -26,8 +26,8 @@ const (
 
 // CheckDays returns an error if events cannot be retired that many days after their end.
 func CheckDays(days int) error {
-	if days < catalog.KeptDays || days > mostDays {
-		return fmt.Errorf("%d is not a number of days from %d to %d", days, catalog.KeptDays, mostDays)
+	if days < catalog.KeptDays || days > maxDays {
+		return fmt.Errorf("%d is not a number of days from %d to %d", days, catalog.KeptDays, maxDays)
 	}
 	return nil
 }

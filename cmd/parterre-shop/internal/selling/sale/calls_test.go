@@ -54,7 +54,7 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 
 // The counts are those of the whole process, so this test does not run beside others.
 func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
-	const mostStatements, mostTransactions = 30, 9
+	const maxStatements, maxTransactions = 30, 9
 	w, ctx := saletest.NewWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "p1"}
 	c.LimitOf = (&catalog.Catalog{Core: c.Core, Store: c.Store}).LimitOf // the event has none
@@ -68,7 +68,7 @@ func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
 	c.Must(c.LookAtPayment(ctx, c.ID))
 	statements, transactions = sqlcount.Statements.Load()-statements, sqlcount.Transactions.Load()-transactions
 	t.Log(statements, "statements in", transactions, "transactions")
-	if step := c.Now().Step; step != jobs.Done || statements > mostStatements || transactions > mostTransactions {
+	if step := c.Now().Step; step != jobs.Done || statements > maxStatements || transactions > maxTransactions {
 		t.Errorf("%s after %d statements in %d transactions", step, statements, transactions)
 	}
 }

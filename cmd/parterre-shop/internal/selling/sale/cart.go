@@ -20,8 +20,8 @@ const (
 // ReasonExchangeCurrency says that the old tickets of an exchange were paid in another currency.
 const ReasonExchangeCurrency = "exchange_currency"
 
-// mostStaffPlaces is how many places of one date a cart from staff may have.
-const mostStaffPlaces = 1000
+// maxStaffPlaces is how many places of one date a cart from staff may have.
+const maxStaffPlaces = 1000
 
 // fillCart writes the prices, the fee and the deadline of all lines into the cart, which then waits for the buyer. A
 // line that the buyer may not have is turned down.
@@ -92,21 +92,21 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			if counts[event] == l.Count() { // the core has checked a single hold
 				continue
 			}
-			if most, err := s.mostPlaces(ctx, p, l, event); err != nil || counts[event] > most {
+			if most, err := s.maxPlaces(ctx, p, l, event); err != nil || counts[event] > most {
 				return l, ReasonTooMany, err
 			}
 		}
 	}
-	if about := p.about(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > mostAboutBytes {
+	if about := p.about(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxAboutBytes {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
 	return nil, "", nil
 }
 
-// mostPlaces returns how many places of an event a cart may have with a line, which may have the limit of a code.
-func (s *Sale) mostPlaces(ctx context.Context, p *Purchase, l *Line, event string) (int, error) {
+// maxPlaces returns how many places of an event a cart may have with a line, which may have the limit of a code.
+func (s *Sale) maxPlaces(ctx context.Context, p *Purchase, l *Line, event string) (int, error) {
 	if p.Request.ByStaff {
-		return mostStaffPlaces, nil
+		return maxStaffPlaces, nil
 	}
 	e, err := s.Core.Event(ctx, event)
 	if err != nil {

@@ -9,11 +9,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// longestHold is the longest extension that the core allows.
-const longestHold = 24 * time.Hour
+// maxHold is the longest extension that the core allows.
+const maxHold = 24 * time.Hour
 
-// longestCart is how long after a cart's beginning a new line may still keep the other lines held.
-const longestCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
+// maxCart is how long after a cart's beginning a new line may still keep the other lines held.
+const maxCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
 // deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline.
@@ -26,7 +26,7 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
 		}
 		if isNew[l] && !l.IsExtra && p.PayUntil > 0 {
-			wanted = max(wanted, min(l.Until, p.Created+longestCart.Milliseconds()))
+			wanted = max(wanted, min(l.Until, p.Created+maxCart.Milliseconds()))
 		}
 	}
 	if p.IsReserved() {
@@ -104,7 +104,7 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) err
 	if p.IsReserved() {
 		return ErrReserved
 	}
-	seconds := int(math.Ceil(min(long, longestHold).Seconds()))
+	seconds := int(math.Ceil(min(long, maxHold).Seconds()))
 	for _, l := range p.Lines {
 		err := l.extend(ctx, s.Core, seconds, true, "")
 		if client.CodeOf(err) == client.CodeNotAllowed {

@@ -63,7 +63,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 			return p.turnDown(l, why), nil
 		case lacksPass(err):
 			return p.turnDown(l, client.CodePassRequired), nil
-		case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < mostTries:
+		case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < maxTries:
 			return s.chooseAgain(ctx, p, l)
 		case isHopeless(err), err != nil && l.Until == 0 && p.PayUntil > 0 && t.Tries >= triesForAddition:
 			return p.turnDown(l, why), nil

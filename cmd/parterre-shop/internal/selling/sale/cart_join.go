@@ -12,8 +12,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// MostLines is how many lines a cart may have.
-const MostLines = 20
+// MaxLines is how many lines a cart may have.
+const MaxLines = 20
 
 // Errors of a change that leaves a cart as it was.
 var (
@@ -120,7 +120,7 @@ func (p *Purchase) apply(tx *sql.Tx, c *Change) (next string, err error) {
 		switch {
 		case p.Has(l):
 			continue
-		case staying == MostLines:
+		case staying == MaxLines:
 			return "", ErrCartFull
 		case l.HasCodeRights && c.Code != p.Code: // the uses of the cart's code must not pay for another code's places
 			return "", ErrOtherCode

@@ -11,7 +11,7 @@
 // These are the usual steps. purchase_steps.go has all of them, with one table of their moves and traits. A condition on several
 // steps asks for a [Trait].
 //
-// A purchase is a list of at most [MostLines] lines. A [Line] is one hold of the core, or one for each event of a season.
+// A purchase is a list of at most [MaxLines] lines. A [Line] is one hold of the core, or one for each event of a season.
 // The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot
 // be held leaves the cart. Rows of release 0.3.0 are read as lines (purchase_old_rows.go).
 //

@@ -18,8 +18,8 @@ import (
 const (
 	keyPrefix = "~"
 	forceMark = "_"
-	// mostNumbers is how many tickets a group lists if it could count them instead. A record has little room.
-	mostNumbers = 8
+	// maxNumbers is how many tickets a group lists if it could count them instead. A record has little room.
+	maxNumbers = 8
 )
 
 // isReleasedKey reports whether a key has the form of release 0.4.0 or an earlier one.
@@ -46,7 +46,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 				continue
 			}
 			key += "," + groupOf(l, event)
-			if len(ticked) == len(where(pl.valid, isHere)) && (l.IsSeason() || len(ticked) > mostNumbers) {
+			if len(ticked) == len(where(pl.valid, isHere)) && (l.IsSeason() || len(ticked) > maxNumbers) {
 				key += "-" + strconv.Itoa(len(ticked))
 				continue
 			}

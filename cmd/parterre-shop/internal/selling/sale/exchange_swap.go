@@ -13,8 +13,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// mostClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
-const mostClaims = 24
+// maxClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
+const maxClaims = 24
 
 // claimOld judges an exchange for the last time, and halts the old purchase if it has not changed since. So no other
 // exchange and no return gets the same tickets.
@@ -22,7 +22,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 	var halting []rowState
 	for _, id := range p.halts() {
 		seen, err := s.readState(ctx, id)
-		if err == nil && !seen.isFree && t.Tries >= mostClaims {
+		if err == nil && !seen.isFree && t.Tries >= maxClaims {
 			return p.undo(ReasonNotExchanged), nil
 		}
 		if err != nil || !seen.isFree {

@@ -44,7 +44,7 @@ type PlaceAt struct{ Event, Label string }
 // Reasons why an old order cannot be imported, besides those of a cart and the codes of the core.
 const (
 	ReasonBelowFee = "below_fee"        // a price does not cover the event's fees per ticket
-	ReasonTooOften = "too_many_imports" // the order was taken back [MostImports] times
+	ReasonTooOften = "too_many_imports" // the order was taken back [MaxImports] times
 )
 
 // ImportRefusal says why one order cannot be imported. Nothing of it is sold or held.
@@ -57,8 +57,8 @@ func (r *ImportRefusal) Error() string {
 	return fmt.Sprintf("sale: the order cannot be imported: %s at %q", r.Reason, r.Event)
 }
 
-// MostImports is how often one order can be imported and taken back. Each time it gets another purchase.
-const MostImports = 16
+// MaxImports is how often one order can be imported and taken back. Each time it gets another purchase.
+const MaxImports = 16
 
 // Import sells or reserves all places of an old order, or none. An order that the shop has only gets what its buyer
 // lacks. It returns an [ImportRefusal] if the order cannot be had, and ErrBusy if the order is still under way.
@@ -93,7 +93,7 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 // purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is left.
 func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
 	const idLength = 26
-	ids := make([]string, MostImports)
+	ids := make([]string, MaxImports)
 	for i := range ids {
 		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // no typed code has a space
 		ids[i] = base32.StdEncoding.EncodeToString(hash)[:idLength]

@@ -61,17 +61,17 @@ func (pl *OldPlace) isValid() bool {
 	return hasEvents && pl.Price >= 0 && pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area)
 }
 
-// MostOldLines is how many performances and subscriptions a paid old order may have.
-const MostOldLines = 100
+// MaxOldLines is how many performances and subscriptions a paid old order may have.
+const MaxOldLines = 100
 
 // linesFor returns a line for each performance and each subscription of an old order.
 func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ error) {
 	if o.Key == "" || o.Import == "" || len(o.Places) == 0 {
 		return nil, errors.New("sale: an old order needs a key, the name of its import, and places")
 	}
-	most := MostOldLines
+	most := MaxOldLines
 	if o.ReserveUntil > 0 {
-		most = MostLines
+		most = MaxLines
 	}
 	for _, place := range o.Places {
 		if !place.isValid() {
@@ -88,7 +88,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 		if len(lines) > most {
 			return nil, &ImportRefusal{Reason: ReasonCartFull}
 		}
-		if len(lines[at].Old) > mostStaffPlaces {
+		if len(lines[at].Old) > maxStaffPlaces {
 			return nil, &ImportRefusal{place.Events[0], ReasonTooMany}
 		}
 	}

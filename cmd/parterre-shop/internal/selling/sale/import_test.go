@@ -175,7 +175,7 @@ func TestARefusedImportLeavesNothingAndCanBeMended(t *testing.T) {
 	h := openNewHouse(t)
 	last := shoptest.Season[len(shoptest.Season)-1]
 	h.Imports(t, saletest.OldOrder("1", saletest.OldSeat(last, "A-1-1", 3000)))
-	for range sale.MostImports + 1 {
+	for range sale.MaxImports + 1 {
 		h.refuses(h.mixedOrder("2", "A-1-1"), sale.ImportRefusal{Event: last, Reason: client.CodeSeatUnavailable})
 	}
 	cheap := saletest.OldOrder("2", saletest.OldParking(100), saletest.OldSeat("a", "A-1-1", 200))

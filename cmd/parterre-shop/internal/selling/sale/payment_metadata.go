@@ -11,8 +11,8 @@ import (
 
 // The provider keeps a purchase's holds with its payment, so that a row that a backup lacks can be written again.
 
-// mostAboutBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
-const mostAboutBytes = 15_000
+// maxAboutBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
+const maxAboutBytes = 15_000
 
 // aboutLine is what the provider keeps of a line besides its parts.
 type aboutLine struct {

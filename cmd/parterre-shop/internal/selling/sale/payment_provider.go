@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// longestLook is the longest pause between two looks at a payment.
-	longestLook = time.Hour
+	// maxLook is the longest pause between two looks at a payment.
+	maxLook = time.Hour
 	// hintedLook is the shortest one while webhooks come.
 	hintedLook = 2 * time.Minute
 	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the places.
@@ -84,7 +84,7 @@ func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 	if time.Since(time.UnixMilli(s.hinted.Load())) < hintedLook {
 		least = max(least, hintedLook)
 	}
-	wait, left := min(max(least, age), longestLook), time.Until(time.UnixMilli(holdEnds))
+	wait, left := min(max(least, age), maxLook), time.Until(time.UnixMilli(holdEnds))
 	for _, moment := range []time.Duration{left - lastLook, left + s.Grace} {
 		if moment > 0 {
 			return min(wait, moment)

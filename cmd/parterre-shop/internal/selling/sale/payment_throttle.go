@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	// longestLine bounds the wait for a payment page.
-	longestLine = time.Hour
+	// maxLine bounds the wait for a payment page.
+	maxLine = time.Hour
 	// crowdedPause is the pause of a purchase whose turn has come, after the provider refused it as one too many.
 	crowdedPause = time.Second
-	// mostPauses is how often a purchase's places are kept for longer in one step.
-	mostPauses = 100
+	// maxPauses is how often a purchase's places are kept for longer in one step.
+	maxPauses = 100
 	// keptForRead is how long places are kept beyond a pause, while their payment cannot be read.
 	keptForRead = time.Minute
 )
@@ -54,7 +54,7 @@ func (l *turns) join(now time.Time, wasRefused bool) time.Duration {
 	wait := l.last.Sub(now)
 	switch {
 	case wait > 0:
-		wait = min(wait+l.rate.Gap(), longestLine)
+		wait = min(wait+l.rate.Gap(), maxLine)
 	case wasRefused:
 		wait = crowdedPause
 	default:
@@ -68,7 +68,7 @@ func (l *turns) join(now time.Time, wasRefused bool) time.Duration {
 // some time after it.
 func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
 	t.Tries++
-	if t.Tries <= mostPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
+	if t.Tries <= maxPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
 		if err := s.KeepFor(ctx, p, wait+after); err != nil {
 			return jobs.Next{}, err
 		}

@@ -349,7 +349,7 @@ func TestAnExtraLeavesWithItsDate(t *testing.T) {
 func TestALostCartOfManyLinesIsRecovered(t *testing.T) {
 	w, ctx := saletest.NewWorld(t), t.Context()
 	lines := []*sale.Line{{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice}}
-	for i := 1; i < sale.MostLines; i++ {
+	for i := 1; i < sale.MaxLines; i++ {
 		event := fmt.Sprintf("%s%02d", strings.Repeat("x", 126), i)
 		w.PutEvent(t, event, 1000)
 		err := saletest.PatchEvent(ctx, w.NewShop(t, http.DefaultTransport).Core, event, saletest.OrderFee)

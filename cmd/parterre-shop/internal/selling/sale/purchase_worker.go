@@ -28,7 +28,7 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 		t.Found = p
 	}
 	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
-	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
+	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= maxRefusals {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(ctx, p, pay.Reason(err))
 	}
@@ -60,9 +60,9 @@ func (s *Sale) findFor(ctx context.Context, t *jobs.Task) (*Purchase, error) {
 	return p, err
 }
 
-// mostRefusals is how often the provider may refuse a step before a person is asked. A single refusal often only means
+// maxRefusals is how often the provider may refuse a step before a person is asked. A single refusal often only means
 // that the payment changed after it was read.
-const mostRefusals = 8
+const maxRefusals = 8
 
 func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	if p.hasEndedInOutage(t) {

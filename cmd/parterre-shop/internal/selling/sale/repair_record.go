@@ -233,7 +233,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *re
 		if err != nil || !isMine {
 			return cmp.Or(err, ErrBusy)
 		}
-		for i := len(m); i < record.MostNames; i++ { // the old record may be longer
+		for i := len(m); i < record.MaxNames; i++ { // the old record may be longer
 			m[record.Name(i)] = ""
 		}
 		first := sold.of[p.Lines[r.Own]][0]
@@ -291,7 +291,7 @@ func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
 	}
 	for _, m := range all {
 		delete(m, lastInvoiceName)
-		for i := 0; i < record.MostNames && len(m) > 0; i++ {
+		for i := 0; i < record.MaxNames && len(m) > 0; i++ {
 			delete(m, record.Name(i))
 		}
 	}

@@ -63,8 +63,8 @@ func (p *Purchase) IsSeason() bool {
 	return len(chosen) == 1 && chosen[0].IsSeason()
 }
 
-// mostTries bounds how often seats are chosen again because other buyers were faster.
-const mostTries = 8
+// maxTries bounds how often seats are chosen again because other buyers were faster.
+const maxTries = 8
 
 // chooseSeats chooses the best seats that are free at all events. They are written down before they are held. The more
 // often others were faster, the more seats it considers, since all buyers want the same seats.

@@ -15,7 +15,7 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	const (
 		pictureTop, pictureHeight = 36, 80
 		titleSize, amountSize     = 26, 48
-		greetingSize, mostLines   = 16, 6
+		greetingSize, maxLines    = 16, 6
 		codeTop, gap              = 208, 8
 	)
 	picture, err := m.Cut(ctx, t.Of.Banner(), image.Pt(width, pictureHeight))
@@ -38,7 +38,7 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	c.say(t.Of.TitleIn(o.Lang), titleSize, true, 1)
 	c.say(o.Money(t.Gift.Amount, t.Gift.Currency), amountSize, true, 1)
 	c.y += gap / 2
-	c.say(t.Greeting, greetingSize, false, mostLines)
+	c.say(t.Greeting, greetingSize, false, maxLines)
 
 	s.Box(margin, codeTop-gap, width, ruleWidth, black)
 	c = &column{s, margin, width - codeSide - gap, codeTop}

@@ -155,7 +155,7 @@ func Unticked(offered, ticked []string) []string {
 
 // staying returns a line for each event whose tickets a plan leaves alone. Of many events, the later ones share a line.
 func (o *Order) staying(pl *sale.Plan) (lines []string) {
-	const mostLines = 4
+	const maxLines = 4
 	var events []*catalog.Event
 	counts, left := map[*catalog.Event]int{}, 0
 	for i := range o.Tickets {
@@ -170,7 +170,7 @@ func (o *Order) staying(pl *sale.Plan) (lines []string) {
 		left++
 	}
 	for i, e := range events {
-		if i == mostLines-1 && len(events) > mostLines {
+		if i == maxLines-1 && len(events) > maxLines {
 			return append(lines, o.T("plan_more", left))
 		}
 		lines = append(lines, strconv.Itoa(counts[e])+" × "+o.TitleAndDay(e))

@@ -43,8 +43,8 @@ type Paste struct {
 	understood     string   // says what was read
 }
 
-// fewestPasted is the number of tickets from which a list of names is offered.
-const fewestPasted = 4
+// minPasted is the number of tickets from which a list of names is offered.
+const minPasted = 4
 
 // ask adds the questions of an order's events, and keeps back the codes of tickets that lack a required answer.
 func (m *Maker) ask(ctx context.Context, o *Order) error {
@@ -129,7 +129,7 @@ func (o *Order) offerPastes() {
 			}
 			p := byEvent[f.Event]
 			p.Fields = append(p.Fields, field)
-			if len(p.Fields) == fewestPasted {
+			if len(p.Fields) == minPasted {
 				o.Pastes = append(o.Pastes, p)
 			}
 		}

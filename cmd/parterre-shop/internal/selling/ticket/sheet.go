@@ -80,7 +80,7 @@ func (c *column) say(text string, size float64, bold bool, lines int) {
 
 // paragraphs writes a heading and texts below it. Without any text it writes nothing.
 func (c *column) paragraphs(title string, texts ...string) {
-	const mostLines, gap = 6, 2
+	const maxLines, gap = 6, 2
 	if Join("", texts...) == "" {
 		return
 	}
@@ -88,7 +88,7 @@ func (c *column) paragraphs(title string, texts ...string) {
 	for _, text := range texts {
 		if text != "" {
 			c.y += gap
-			c.say(text, body-1, false, mostLines)
+			c.say(text, body-1, false, maxLines)
 		}
 	}
 }

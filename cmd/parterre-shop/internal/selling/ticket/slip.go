@@ -65,12 +65,12 @@ func (c *billColumn) line(text string, size float64, isBold bool) {
 // field writes a heading with its values. A long value takes a second line, and is cut after that, or where the
 // receipt's amount begins.
 func (c *billColumn) field(heading string, values ...string) {
-	const mostLines = 2
+	const maxLines = 2
 	isAboveAmount := c.left < receiptWidth && c.y < amountTop
 	c.line(heading, c.size-2, true)
 	for _, value := range values {
 		lines := c.BreakForHelvetica(remittance.Latin(value), pdf.Style{Size: c.size, Width: c.width})
-		for _, text := range lines[:min(len(lines), mostLines)] {
+		for _, text := range lines[:min(len(lines), maxLines)] {
 			if !isAboveAmount || c.y < amountTop {
 				c.line(text, c.size, false)
 			}

@@ -52,7 +52,7 @@ type stock struct {
 
 // newStock begins a file for a ticket printer, or returns nil if the paper is A4.
 func (m *Maker) newStock(paper shows.Paper, about pdf.About) *stock {
-	const largestScale = 1.7
+	const maxScale = 1.7
 	const narrowRoll, narrowMargin, rollMargin = 57, 3.5, 5.0 // a roll of 58 mm is printed on 48
 	width, height, isStock := paper.Size()
 	if !isStock {
@@ -60,7 +60,7 @@ func (m *Maker) newStock(paper shows.Paper, about pdf.About) *stock {
 	}
 	short, long := min(width, height), max(width, height)
 	s := &stock{Document: pdf.NewOfSize(m.Fonts, width, height, about), width: width, height: height, margin: rollMargin}
-	s.scale = min(short/shows.LeastShortSide, long/shows.LeastLongSide, largestScale)
+	s.scale = min(short/shows.MinShortSide, long/shows.MinLongSide, maxScale)
 	if short < narrowRoll {
 		s.margin = narrowMargin
 	}
@@ -69,11 +69,11 @@ func (m *Maker) newStock(paper shows.Paper, about pdf.About) *stock {
 
 // stockText is a text with its measures on the smallest paper.
 type stockText struct {
-	text      string
-	size      float64
-	isBold    bool
-	mostLines int
-	above     float64 // empty space
+	text     string
+	size     float64
+	isBold   bool
+	maxLines int
+	above    float64 // empty space
 }
 
 // The sizes of letters on the smallest paper, in points, and the space between groups of texts.
@@ -85,8 +85,8 @@ func (m *Maker) drawOnStock(s *stock, o *Order, t *Ticket, layout *shows.Layout)
 		return err
 	}
 	texts := []stockText{
-		{text: m.Shop, size: stockSmall, mostLines: 1},
-		{text: t.Of.TitleIn(o.Lang), size: stockLarge, isBold: true, mostLines: 2},
+		{text: m.Shop, size: stockSmall, maxLines: 1},
+		{text: t.Of.TitleIn(o.Lang), size: stockLarge, isBold: true, maxLines: 2},
 	}
 	caption, name := o.T("order_number", o.Number()), t.Name
 	if t.Gift != nil { // it is given away, so nothing on it tells of the order
@@ -94,7 +94,7 @@ func (m *Maker) drawOnStock(s *stock, o *Order, t *Ticket, layout *shows.Layout)
 	} else {
 		texts = append(texts, ticketTexts(o, t)...)
 	}
-	texts = append(texts, stockText{text: layout.Sponsor, size: stockFine, mostLines: 2, above: stockGap})
+	texts = append(texts, stockText{text: layout.Sponsor, size: stockFine, maxLines: 2, above: stockGap})
 	s.drawPage(texts, code, caption, name)
 	return nil
 }
@@ -108,32 +108,32 @@ func ticketTexts(o *Order, t *Ticket) []stockText {
 		}
 	}
 	return []stockText{
-		{text: facts.When, size: stockMedium, isBold: true, mostLines: 2},
-		{text: Join(" · ", facts.Doors, facts.Place.Name), size: stockSmall, mostLines: 2},
-		{text: section, size: stockMedium, isBold: true, mostLines: 2, above: stockGap},
-		{text: seat, size: stockLarge, isBold: true, mostLines: 2},
-		{text: Join(" · ", t.Holder, t.Named.Special), size: stockSmall, isBold: true, mostLines: 2},
-		{text: o.Details(t), size: stockSmall, mostLines: 2},
+		{text: facts.When, size: stockMedium, isBold: true, maxLines: 2},
+		{text: Join(" · ", facts.Doors, facts.Place.Name), size: stockSmall, maxLines: 2},
+		{text: section, size: stockMedium, isBold: true, maxLines: 2, above: stockGap},
+		{text: seat, size: stockLarge, isBold: true, maxLines: 2},
+		{text: Join(" · ", t.Holder, t.Named.Special), size: stockSmall, isBold: true, maxLines: 2},
+		{text: o.Details(t), size: stockSmall, maxLines: 2},
 	}
 }
 
 func (m *Maker) giftTexts(o *Order, t *Ticket) []stockText {
 	return []stockText{
-		{text: o.Money(t.Gift.Amount, t.Gift.Currency), size: stockLarge, isBold: true, mostLines: 1},
-		{text: t.Code, size: stockMedium, isBold: true, mostLines: 2, above: stockGap},
-		{text: o.T("gift_redeem", m.host()), size: stockSmall, mostLines: 5, above: stockGap},
+		{text: o.Money(t.Gift.Amount, t.Gift.Currency), size: stockLarge, isBold: true, maxLines: 1},
+		{text: t.Code, size: stockMedium, isBold: true, maxLines: 2, above: stockGap},
+		{text: o.T("gift_redeem", m.host()), size: stockSmall, maxLines: 5, above: stockGap},
 	}
 }
 
 // drawPage draws the code below the texts, or beside them on paper that lies across. Caption and name follow it.
 func (s *stock) drawPage(texts []stockText, code *qrcode.Code, caption, name string) {
 	const (
-		leastCodeSide = 25
-		quietModules  = 4
-		dot           = 25.4 / 203 // of the usual thermal printer; modules of whole dots stay sharp
+		minCodeSide  = 25
+		quietModules = 4
+		dot          = 25.4 / 203 // of the usual thermal printer; modules of whole dots stay sharp
 	)
 	s.AddPage()
-	module := math.Ceil(leastCodeSide*s.scale/float64(code.Size)/dot) * dot
+	module := math.Ceil(minCodeSide*s.scale/float64(code.Size)/dot) * dot
 	side, quiet := module*float64(code.Size), module*quietModules
 	rim, inner := max(s.margin, quiet), s.width-2*s.margin
 	foot := s.style(stockText{size: stockFine}, s.scale, inner)
@@ -163,11 +163,11 @@ func (s *stock) style(t stockText, scale, width float64) pdf.Style {
 // writeAll writes texts from the top of the page, as large as they fit above bottom. If the smallest letters are not
 // enough, the texts that are not bold lose their further lines.
 func (s *stock) writeAll(texts []stockText, width, bottom float64) {
-	const step, leastScale = 0.95, 0.6
+	const step, minScale = 0.95, 0.6
 	scale := s.scale
 	heightOf := func(t stockText) float64 {
 		style := s.style(t, scale, width)
-		return min(s.HeightOf(t.text, style), float64(t.mostLines)*style.LineHeight)
+		return min(s.HeightOf(t.text, style), float64(t.maxLines)*style.LineHeight)
 	}
 	fit := func() bool {
 		end := s.margin
@@ -176,12 +176,12 @@ func (s *stock) writeAll(texts []stockText, width, bottom float64) {
 		}
 		return end <= bottom
 	}
-	for scale > leastScale && !fit() {
+	for scale > minScale && !fit() {
 		scale *= step
 	}
 	for i := 0; i < len(texts) && !fit(); i++ {
 		if !texts[i].isBold {
-			texts[i].mostLines = 1
+			texts[i].maxLines = 1
 		}
 	}
 	y := s.margin

@@ -194,10 +194,10 @@ var refusals = []error{
 // the request, which it writes down before its first call.
 func (m *Storm) act(do func(*sale.Sale) error) (isTaken bool) {
 	m.T.Helper()
-	const mostCalls = 8
+	const maxCalls = 8
 	c, ended := &Crash{Answered: m.kills.IntN(2) == 0}, make(chan error, 1)
 	if m.kills.IntN(4) > 0 { // else it lives, since some steps need more calls
-		c.Call = 1 + m.kills.IntN(mostCalls)
+		c.Call = 1 + m.kills.IntN(maxCalls)
 	}
 	shop := m.NewShop(m.T, c)
 	go func() {

@@ -81,11 +81,11 @@ func checkReach(v *frame.Visit, addresses []string) error {
 	return nil
 }
 
-const mostAddresses = 10_000 // buyers wait while these are written
+const maxAddresses = 10_000 // buyers wait while these are written
 
 // readAddresses reads a pasted list of mail addresses.
 func readAddresses(v *frame.Visit, field string) (*pastedlist.List[string], error) {
-	list, err := pastedlist.Addresses(v.R.FormValue(field), mostAddresses)
+	list, err := pastedlist.Addresses(v.R.FormValue(field), maxAddresses)
 	if err == nil && v.Field("preview") != "" {
 		err = list.Doubt
 	}
@@ -98,7 +98,7 @@ func readAddresses(v *frame.Visit, field string) (*pastedlist.List[string], erro
 	case isWrong:
 		return nil, frame.InvalidAt(field, unreachableInList, wrong.Text, wrong.Err)
 	case err != nil:
-		return nil, frame.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
+		return nil, frame.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", maxAddresses)
 	case len(list.Values) == 0:
 		return nil, frame.InvalidAt(field, "Type at least one email address.")
 	}

@@ -109,10 +109,10 @@ func keepSeats(v *frame.Visit, all []*season.Season) error {
 	}
 	done := v.T("%s kept for “%s” until %s.", v.Count(len(seats), "seat"), seasonName(v, next), v.Date(until))
 	if len(shared) > 0 {
-		const mostNamed = 20
+		const maxNamed = 20
 		return v.Done("/staff/renewal",
 			"%s Several subscribers can renew these seats, so agree with them who does before you write to all: %s",
-			done, frame.NewEventNames(v).Seats(events[0], shared[:min(len(shared), mostNamed)]))
+			done, frame.NewEventNames(v).Seats(events[0], shared[:min(len(shared), maxNamed)]))
 	}
 	return v.Done("/staff/renewal", "%s Write to the subscribers now: their orders’ pages offer them the seats.", done)
 }

@@ -23,7 +23,7 @@ import (
 // maxUpload bounds a form with a drawing.
 const maxUpload = 32 << 20
 
-const mostItems = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
+const maxItems = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
 
 // chooseHall returns the chart that a form for an event chooses: its drawing, a few rows, or a stored chart.
 func chooseHall(v *frame.Visit, event string, drawing *chart.Document) (name string, err error) {
@@ -91,8 +91,8 @@ func checkDrawing(file []byte) error {
 	case !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || bytes.HasPrefix(text, []byte(`{\rtf`)):
 		return frame.InvalidAt("drawing", "The file is no seating plan from the editor, seats.io or pretix. "+
 			"Choose the JSON file that one of them has saved, or draw the plan in the editor.")
-	case form.Items(text) > mostItems && importer.FormatOf(text) != importer.Chart:
-		return frame.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
+	case form.Items(text) > maxItems && importer.FormatOf(text) != importer.Chart:
+		return frame.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", maxItems)
 	}
 	return nil
 }

@@ -179,9 +179,9 @@ func (p *reportPage) Names(v *frame.Visit) (names []string) {
 
 // IsLong reports whether a cell is a key that may be broken anywhere, as a voucher is.
 func (*reportPage) IsLong(cell any) bool {
-	const longestWhole = 16
+	const maxWhole = 16
 	key, _ := cell.(string)
-	return len(key) > longestWhole && !strings.Contains(key, " ")
+	return len(key) > maxWhole && !strings.Contains(key, " ")
 }
 
 // LastDay returns the last day that the report covers.

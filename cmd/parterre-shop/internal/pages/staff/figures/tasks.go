@@ -13,8 +13,8 @@ import (
 // task is something that needs the staff, with the link that leads to it.
 type task struct{ About, Text, Path, Button string }
 
-// mostTasks is how many tasks of a kind a page shows.
-const mostTasks = 5
+// maxTasks is how many tasks of a kind a page shows.
+const maxTasks = 5
 
 // shopTasks returns what needs the user in the whole shop.
 func shopTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err error) {
@@ -102,7 +102,7 @@ func lostMails(v *frame.Visit, events []*catalog.Event) (tasks []task, err error
 	}
 	isComing := func(event string) bool { return coming[event] != nil }
 	ids, err := v.Books.LostMails(v.R.Context(), isComing)
-	for i := 0; i < len(ids) && len(tasks) < mostTasks; i++ {
+	for i := 0; i < len(ids) && len(tasks) < maxTasks; i++ {
 		p, err := v.Sale.Find(v.R.Context(), ids[i])
 		if err != nil {
 			return nil, err
@@ -130,7 +130,7 @@ func eventTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err erro
 		return nil, err
 	}
 	for _, e := range events {
-		if len(tasks) >= mostTasks {
+		if len(tasks) >= maxTasks {
 			break
 		}
 		if e.IsPast() || e.IsOver() || e.IsCancelled() {

@@ -13,8 +13,8 @@ import (
 const (
 	// recentDays is for how long everyday lists have a past event.
 	recentDays = 90
-	// mostSingleReads is after how many events it is cheaper to read all events at once.
-	mostSingleReads = 100
+	// maxSingleReads is after how many events it is cheaper to read all events at once.
+	maxSingleReads = 100
 )
 
 // RecentEvents works like AllEvents, without the events that are long past.
@@ -51,7 +51,7 @@ func (n *EventNames) find(ctx context.Context, key string) *catalog.Event {
 		return e
 	}
 	n.reads++
-	if n.reads == mostSingleReads {
+	if n.reads == maxSingleReads {
 		var all []*catalog.Event
 		all, n.Err = n.Catalog.AllAndDeleted(ctx)
 		n.add(all)

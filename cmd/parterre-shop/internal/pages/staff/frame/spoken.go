@@ -8,11 +8,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 )
 
-// mostSpokenParts is how many parts with commas between them name a seat: floor, section, row and seat.
-const mostSpokenParts = 4
+// maxSpokenParts is how many parts with commas between them name a seat: floor, section, row and seat.
+const maxSpokenParts = 4
 
-// mostSpokenSeats is how many seats a list may name in words.
-const mostSpokenSeats = 1000
+// maxSpokenSeats is how many seats a list may name in words.
+const maxSpokenSeats = 1000
 
 // spokenSeats finds the seats of an event by their names on tickets, such as "Stalls, Row 6, Seat 7".
 type spokenSeats struct {
@@ -23,7 +23,7 @@ type spokenSeats struct {
 
 // LabelSpoken replaces the items of a field's list that name a seat in words with that seat's label.
 func LabelSpoken(v *Visit, e *catalog.Event, field string, items []string) (labelled []string, _ error) {
-	if len(items) > mostSpokenSeats*mostSpokenParts || !i18n.HasWords(strings.Join(items, " "), v.Words.T("seat")) {
+	if len(items) > maxSpokenSeats*maxSpokenParts || !i18n.HasWords(strings.Join(items, " "), v.Words.T("seat")) {
 		return items, nil
 	}
 	drawing, err := ReadDrawing(v.R.Context(), v, e)
@@ -60,7 +60,7 @@ func (s spokenSeats) nameOf(label string) string {
 // firstIn returns the labels that fit the first items of a list, and how many items those are. If none fits, it returns
 // the first item.
 func (s spokenSeats) firstIn(items []string) (found []string, taken int) {
-	for taken = 1; taken <= min(len(items), mostSpokenParts); taken++ {
+	for taken = 1; taken <= min(len(items), maxSpokenParts); taken++ {
 		text, _, _ := strings.Cut(strings.Join(items[:taken], " "), "=")
 		for _, label := range s.labels[lastWord(text)] {
 			if label == text {

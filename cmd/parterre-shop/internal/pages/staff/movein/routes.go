@@ -32,4 +32,4 @@ var Routes = frame.Area(files,
 	frame.Get(frame.BoxOffice, frame.OfShop, draftPath+"/list.csv", withDraft(sendFindings)),
 )
 
-var fileForm = form.Upload(movefile.MostBytes + 4096) // the rest is for its fields
+var fileForm = form.Upload(movefile.MaxBytes + 4096) // the rest is for its fields

@@ -19,8 +19,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
-// mostOrders is how many of a record's orders its page lists.
-const mostOrders = 200
+// maxOrders is how many of a record's orders its page lists.
+const maxOrders = 200
 
 // usualLength is how long a performance without a known end stays among the coming ones.
 const usualLength = 3 * time.Hour
@@ -99,11 +99,11 @@ func (p *customerPage) readMailbox(v *frame.Visit) (err error) {
 func (p *customerPage) findPurchases(v *frame.Visit) (ids []string, err error) {
 	switch {
 	case p.Version > 0:
-		ids, err = v.Customers.Purchases(v.R.Context(), p.Record, mostOrders)
-		p.IsCut = len(ids) == mostOrders
+		ids, err = v.Customers.Purchases(v.R.Context(), p.Record, maxOrders)
+		p.IsCut = len(ids) == maxOrders
 	case p.Mail != "":
 		ids, err = ordersearch.Search(v.R.Context(), v.Sale, p.Mail, v.Catalog.Events...)
-		p.IsCut = len(ids) == ordersearch.MostFound
+		p.IsCut = len(ids) == ordersearch.MaxFound
 	case p.Purchase != "":
 		ids = []string{p.Purchase}
 	}

@@ -67,7 +67,7 @@ func search(v *frame.Visit) error {
 	if p.Found, p.Others, err = visibleOrders(v, ids); err != nil {
 		return err
 	}
-	p.IsCut = len(ids) >= ordersearch.MostFound
+	p.IsCut = len(ids) >= ordersearch.MaxFound
 	for i, o := range p.Found {
 		if p.Found[i].Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
 			return err
@@ -89,7 +89,7 @@ func findPurchases(v *frame.Visit, text, event string) (ids []string, err error)
 		hits, err := ordersearch.LookUp(v.R.Context(), v.Sale, &ordersearch.Query{Text: text, Event: e, People: true})
 		ids = ordersearch.OwnersOf(hits)
 		if err != nil || len(ids) > 0 {
-			return ids[:min(len(ids), ordersearch.MostFound)], err
+			return ids[:min(len(ids), ordersearch.MaxFound)], err
 		}
 	}
 	return ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)

@@ -149,10 +149,10 @@ func seenAmount(v *frame.Visit, field string) (int64, error) {
 // drawerRow returns the row that a form of the till's page begins. The form names its till: another tab may have given
 // the browser another name since.
 func drawerRow(v *frame.Visit, kind string) (m sale.Payment, err error) {
-	const longestID = 40
+	const maxID = 40
 	id := v.Field("id")
 	m = sale.Payment{ID: kind + "-" + id, Currency: v.Field("currency"), Till: v.Field("drawer"), Who: v.Me.Key}
-	if id == "" || len(id) > longestID || len(m.Currency) != len("CHF") || !frame.IsTillName(m.Till) {
+	if id == "" || len(id) > maxID || len(m.Currency) != len("CHF") || !frame.IsTillName(m.Till) {
 		err = frame.ErrIncomplete
 	}
 	return m, err

@@ -7,8 +7,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
 )
 
-// mostTestOrders is how many test orders the page links to.
-const mostTestOrders = 20
+// maxTestOrders is how many test orders the page links to.
+const maxTestOrders = 20
 
 // paymentsPage also has the test orders whose tickets are valid.
 type paymentsPage struct {
@@ -30,7 +30,7 @@ func showPayments(v *frame.Visit, p *housePage) (err error) {
 		v.Warning = v.T("The key is for tests: tickets are valid, but no money moves.")
 	}
 	p.Seller.IBAN = remittance.InFours(p.Seller.IBAN)
-	return v.Show("payments", "Payments", &paymentsPage{p, len(tests), tests[:min(len(tests), mostTestOrders)]})
+	return v.Show("payments", "Payments", &paymentsPage{p, len(tests), tests[:min(len(tests), maxTestOrders)]})
 }
 
 func savePayments(v *frame.Visit, p *housePage) error {

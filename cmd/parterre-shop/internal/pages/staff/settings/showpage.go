@@ -146,7 +146,7 @@ func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 	switch {
 	case sh.Age > maxAge:
 		err = frame.InvalidAt("age", "The age must be at most %s.", maxAge)
-	case minutes > int(shows.LongestEvent/time.Minute):
+	case minutes > int(shows.MaxEvent/time.Minute):
 		err = frame.InvalidAt("minutes", "An event can last at most 60 days.")
 	}
 	sh.Lasts = time.Duration(minutes) * time.Minute

@@ -18,8 +18,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// mostPlaces is how many places of one button a cart may have.
-const mostPlaces = 1000
+// maxPlaces is how many places of one button a cart may have.
+const maxPlaces = 1000
 
 var (
 	errChanged = frame.Refuse(http.StatusConflict, "The cart has changed meanwhile. This is how it is now.")
@@ -177,8 +177,8 @@ func (v *visit) press(is func(*key) bool, count func(*key) int, isApart bool) er
 	}
 	k, n := keys[at], count(keys[at])
 	switch {
-	case n < 1 || n > mostPlaces:
-		return frame.Invalid("A cart may have 1 to %s tickets of a kind.", mostPlaces)
+	case n < 1 || n > maxPlaces:
+		return frame.Invalid("A cart may have 1 to %s tickets of a kind.", maxPlaces)
 	case n == k.Count && isOpen(v.cart): // the form has come twice
 		return v.goOn()
 	}

@@ -19,15 +19,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-const mostTyped = 300 // characters
+const maxTyped = 300 // characters
 
 // presses matches a button's number, maybe after how often it is to be pressed.
 var presses = regexp.MustCompile(`^(?:(\d+) *\* *)?(\d{1,2})$`)
 
 // enter carries out what was typed or scanned into the one field. No text takes money.
 func (v *visit) enter(text string) error {
-	if utf8.RuneCountInString(text) > mostTyped {
-		return frame.Invalid("The field takes at most %s characters.", mostTyped)
+	if utf8.RuneCountInString(text) > maxTyped {
+		return frame.Invalid("The field takes at most %s characters.", maxTyped)
 	}
 	found := presses.FindStringSubmatch(text)
 	if v.Field("view") == "dates" { // a text that finds no date may be a gift card or a name, which no address must have

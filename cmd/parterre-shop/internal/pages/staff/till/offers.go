@@ -15,8 +15,8 @@ import (
 const (
 	// lateComers is how long after its start a date stays chosen.
 	lateComers = 30 * time.Minute
-	mostDays   = 5  // on top of the screen
-	mostFound  = 40 // among the other dates
+	maxDays    = 5  // on top of the screen
+	maxFound   = 40 // among the other dates
 )
 
 // offer is a date, a season or an add-on.
@@ -89,7 +89,7 @@ func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
 	for _, e := range events {
 		isNear := e.StartsAt != nil && daysUntil(v, e) <= 1
-		if next != "" && (!isNear || len(days) >= mostDays) {
+		if next != "" && (!isNear || len(days) >= maxDays) {
 			break
 		}
 		if !e.IsAnnounced() || e.IsCancelled() || isPast(v, e) {
@@ -106,7 +106,7 @@ func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 			next = e.Key()
 		}
 	}
-	return days[max(0, len(days)-mostDays):], next, err
+	return days[max(0, len(days)-maxDays):], next, err
 }
 
 // findOffers returns the seasons, dates and add-ons whose names and days have all words of a text.
@@ -125,7 +125,7 @@ func findOffers(v *frame.Visit, text string) (found []*offer, err error) {
 		}
 	}
 	found = slices.DeleteFunc(found, func(o *offer) bool { return !o.fits(v, text) })
-	return found[:min(len(found), mostFound)], err
+	return found[:min(len(found), maxFound)], err
 }
 
 // Types returns the ticket types that staff can sell. It has one empty type if the event has none.

@@ -34,7 +34,7 @@ func readPlaces(v *frame.Visit, o *offer) (places []client.Place, err error) {
 		switch {
 		case !slices.Contains(kinds, place.Type):
 			return nil, frame.InvalidAt("places", "“%s” has a ticket type that is not sold here.", text)
-		case p.isArea && (err != nil || quantity < 1 || quantity > mostPlaces):
+		case p.isArea && (err != nil || quantity < 1 || quantity > maxPlaces):
 			return nil, frame.InvalidAt("places", "“%s” must begin with a number.", text)
 		case p.isArea:
 			place.Area, place.Quantity = label, quantity

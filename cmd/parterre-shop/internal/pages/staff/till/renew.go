@@ -9,8 +9,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// mostOrdersRead is how many of a customer's newest orders are searched for subscriptions.
-const mostOrdersRead = 50
+// maxOrdersRead is how many of a customer's newest orders are searched for subscriptions.
+const maxOrdersRead = 50
 
 // renewalButton puts a subscriber's regular seats for the next season into the cart.
 type renewalButton struct {
@@ -45,7 +45,7 @@ func readRenewals(v *frame.Visit, c *chosenCustomer, cart *sale.Purchase) (butto
 // purchasesOf returns the order by which a customer was chosen, and the newest others that the user may see.
 func purchasesOf(v *frame.Visit, c *chosenCustomer) (ids []string, err error) {
 	if v.SeesCustomers() {
-		ids, err = v.Customers.Purchases(v.R.Context(), c.Record, mostOrdersRead)
+		ids, err = v.Customers.Purchases(v.R.Context(), c.Record, maxOrdersRead)
 	}
 	if c.Purchase != "" && !slices.Contains(ids, c.Purchase) {
 		ids = append(ids, c.Purchase)

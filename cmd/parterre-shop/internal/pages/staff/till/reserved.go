@@ -11,8 +11,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// mostListed is how many reservations of a date the till lists.
-const mostListed = 100
+// maxListed is how many reservations of a date the till lists.
+const maxListed = 100
 
 // reservation is a reservation as the till shows it.
 type reservation struct {
@@ -71,14 +71,14 @@ func (s *screen) listReservations(v *frame.Visit) (err error) {
 	if s.Chosen != nil {
 		ids, err = purchasesOf(v, s.Chosen)
 	} else if s.Offer != nil {
-		ids, err = v.Sale.ReservationIDs(v.R.Context(), s.Offer.Key(), "", mostListed+1)
+		ids, err = v.Sale.ReservationIDs(v.R.Context(), s.Offer.Key(), "", maxListed+1)
 	}
 	if err != nil {
 		return err
 	}
-	s.Reserved.IsCut = len(ids) > mostListed
+	s.Reserved.IsCut = len(ids) > maxListed
 	names := frame.NewEventNames(v)
-	for _, id := range ids[:min(len(ids), mostListed)] {
+	for _, id := range ids[:min(len(ids), maxListed)] {
 		p, err := findCart(v, id)
 		if errors.Is(err, frame.ErrNoOrder) || err == nil && !p.IsReserved() {
 			continue

@@ -109,7 +109,7 @@ func (s *screen) readOffers(v *frame.Visit) (err error) {
 	} else {
 		s.State.Set("date", id)
 		if !slices.ContainsFunc(s.Days, func(o *offer) bool { return o.ID == id }) {
-			s.Days = append(s.Days[:min(len(s.Days), mostDays-1)], s.Offer)
+			s.Days = append(s.Days[:min(len(s.Days), maxDays-1)], s.Offer)
 		}
 	}
 	if s.Offer != nil {

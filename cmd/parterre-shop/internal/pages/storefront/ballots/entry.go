@@ -79,7 +79,7 @@ func readOffer(v *site.Visit, page *entryPage) error {
 func (p *entryPage) IsPastEntry() bool { return p.Entry.Number > 0 }
 
 // KnowsAhead reports whether all people before the entry were counted.
-func (p *entryPage) KnowsAhead() bool { return p.Ahead >= 0 && p.Ahead < notices.MostAhead }
+func (p *entryPage) KnowsAhead() bool { return p.Ahead >= 0 && p.Ahead < notices.MaxAhead }
 
 // Dots returns the classes of the dots that picture the line. In a long line, a dot stands for several ranks.
 func (p *entryPage) Dots() []string {

@@ -71,8 +71,8 @@ func (a *area) start(v *site.Visit, event *catalog.Event) error {
 	return a.beginCart(v, p)
 }
 
-// mostPlaces bounds the requested places of a kind. The core allows fewer, but the shop adds them up before it asks.
-const mostPlaces = 1000
+// maxPlaces bounds the requested places of a kind. The core allows fewer, but the shop adds them up before it asks.
+const maxPlaces = 1000
 
 // choose reads the form: how many of each type, and where: in a category ("category:1"), standing ("area:Floor"), or
 // around a wheelchair place ("wheelchair").
@@ -80,7 +80,7 @@ func choose(r *http.Request, ticketTypes []string, request *client.HoldRequest) 
 	kind, key, _ := strings.Cut(r.FormValue("where"), ":")
 	count := func(field string) int {
 		n, _ := strconv.Atoi(r.FormValue(field)) // empty = 0
-		return min(max(n, 0), mostPlaces)
+		return min(max(n, 0), maxPlaces)
 	}
 	types := map[string]int{}
 	for _, name := range ticketTypes {

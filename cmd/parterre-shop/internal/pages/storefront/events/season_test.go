@@ -51,7 +51,7 @@ func TestASeasonRequestHasOnlySeasonTicketTypes(t *testing.T) {
 		},
 		"more than there are numbers": {
 			url.Values{"type:season": {"9223372036854775807"}, "type:season-child": {"9223372036854775807"}},
-			best(map[string]int{"season": mostPlaces, "season-child": mostPlaces}), nil,
+			best(map[string]int{"season": maxPlaces, "season-child": maxPlaces}), nil,
 		},
 		"standing": {
 			url.Values{"type:season-child": {"1"}, "where": {"area:Floor"}},

@@ -24,7 +24,7 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 		return nil, nil
 	}
 	ctx, has := v.R.Context(), page.TraitsIn("")
-	list := &waitingList{IsSoldOut: page.Left.IsEmpty(), Most: site.MostWished(page.Event)}
+	list := &waitingList{IsSoldOut: page.Left.IsEmpty(), Most: site.MaxWished(page.Event)}
 	if has.Has(catalog.Ordinary | catalog.Restricted) {
 		list.Options = notices.OptionsOf(has | catalog.Apart)
 	}

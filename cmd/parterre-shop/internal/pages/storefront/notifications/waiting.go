@@ -16,7 +16,7 @@ func readWish(v *site.Visit, e *catalog.Event) (w notices.Wish, wrong string) {
 	w.Category = v.R.FormValue("category")
 	isKnown := slices.ContainsFunc(e.Categories, func(c catalog.Part) bool { return c.Key == w.Category })
 	quantity, err := typed.Whole(cmp.Or(v.R.FormValue("quantity"), "1"))
-	if err != nil || quantity < 1 || quantity > int64(site.MostWished(e)) || w.Category != "" && !isKnown {
+	if err != nil || quantity < 1 || quantity > int64(site.MaxWished(e)) || w.Category != "" && !isKnown {
 		return w, "wish"
 	}
 	wheelchairs, err := typed.Whole(cmp.Or(v.R.FormValue("wheelchairs"), "0"))

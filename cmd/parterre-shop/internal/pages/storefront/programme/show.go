@@ -118,15 +118,15 @@ type calendarDay struct {
 
 // calendar returns the next months of a show that has too many dates to take in as a list.
 func calendar(v *site.Visit, show *catalog.Production, offers *offers) (months []calendarMonth) {
-	const fewestDates, mostMonths = 5, 6
-	for i := 0; len(show.Dates) >= fewestDates && i < len(show.Dates) && show.Dates[i].StartsAt != nil; {
+	const minDates, maxMonths = 5, 6
+	for i := 0; len(show.Dates) >= minDates && i < len(show.Dates) && show.Dates[i].StartsAt != nil; {
 		e, end := show.Dates[i], i+1
 		for end < len(show.Dates) && show.Dates[end].StartsAt != nil && isSameDay(v, e, show.Dates[end]) {
 			end++
 		}
 		at := v.Local(e.StartsAt)
 		if len(months) == 0 || months[len(months)-1].key != monthOf(v, e) {
-			if len(months) == mostMonths {
+			if len(months) == maxMonths {
 				break
 			}
 			months = append(months, calendarMonth{Name: v.MonthAndYear(e.StartsAt), key: monthOf(v, e), firstWeek: weekOf(at)})

@@ -92,7 +92,7 @@ func IsAtBoxOffice(s *Server, e *catalog.Event, types []string) bool {
 }
 
 // A gift card's own amount is from a fifth of its price to ten times that price.
-const leastGiftDivisor, mostGiftFactor = 5, 10
+const minGiftDivisor, maxGiftFactor = 5, 10
 
 // GiftRange returns the amounts that the buyer may name for a gift card; 0 = the card has its price only. A name with a
 // digit probably says the amount already.
@@ -105,7 +105,7 @@ func GiftRange(v *Visit, e *catalog.Event) (least, most int64, _ error) {
 		return 0, 0, err
 	}
 	usual := e.Price("", e.Areas[0].Category)
-	return max(1, usual/leastGiftDivisor), usual * mostGiftFactor, nil
+	return max(1, usual/minGiftDivisor), usual * maxGiftFactor, nil
 }
 
 // Lack returns the key of the text that says why no place is free; "" = some are.
@@ -124,7 +124,7 @@ func Lack(left *catalog.Stock) string {
 // ReadProgramme reads the shows and goods that the visitor may see.
 func ReadProgramme(v *Visit) (*catalog.Programme, error) { return v.Catalog.Programme(v.R.Context()) }
 
-// MostWished returns how many places a person may wait for. An offer has no code, and so not a code's limit.
-func MostWished(e *catalog.Event) int {
+// MaxWished returns how many places a person may wait for. An offer has no code, and so not a code's limit.
+func MaxWished(e *catalog.Event) int {
 	return min(e.MaxPlacesPerHold, cmp.Or(e.MaxPlacesPerBuyer, e.MaxPlacesPerHold))
 }

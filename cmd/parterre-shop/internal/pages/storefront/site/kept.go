@@ -13,7 +13,7 @@ import (
 )
 
 // A shop keeps so many finished parts, of at most so many bytes each.
-const mostKeptParts, mostKeptBytes = 128, 32 << 10
+const maxKeptParts, maxKeptBytes = 128, 32 << 10
 
 // keptTemplates have no function that reads the clock.
 var keptTemplates = template.Must(template.New("").Funcs(template.FuncMap{"link": link, "next": next}).
@@ -69,7 +69,7 @@ func (k *keptParts) render(name partName, from *published) (template.HTML, error
 		return "", err
 	}
 	part := keptPart{from, template.HTML(text.String())} // html/template has escaped it
-	if len(part.html) <= mostKeptBytes {
+	if len(part.html) <= maxKeptBytes {
 		k.keep(name, part)
 	}
 	return part.html, nil
@@ -85,7 +85,7 @@ func (k *keptParts) find(name partName) keptPart {
 func (k *keptParts) keep(name partName, part keptPart) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.parts == nil || len(k.parts) == mostKeptParts {
+	if k.parts == nil || len(k.parts) == maxKeptParts {
 		k.parts = map[partName]keptPart{}
 	}
 	k.parts[name] = part

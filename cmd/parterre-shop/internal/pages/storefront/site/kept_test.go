@@ -65,16 +65,16 @@ func TestAKeptPartIsRenderedOnce(t *testing.T) {
 
 func TestKeptPartsAreBounded(t *testing.T) {
 	kept, a := &keptParts{}, aboutConcert()
-	for i := range mostKeptParts {
+	for i := range maxKeptParts {
 		a.Event.Event.Event = fmt.Sprint(i)
 		allKept(t, kept, a)
 	}
 	a = aboutConcert()
-	a.Wording.Text.Text = strings.Repeat("x", mostKeptBytes)
+	a.Wording.Text.Text = strings.Repeat("x", maxKeptBytes)
 	if !strings.Contains(allKept(t, kept, a), a.Wording.Text.Text) {
 		t.Error("a long text is not shown")
 	}
-	if len(kept.parts) > mostKeptParts || kept.find(partName{"event_story", "en", "concert"}).from != nil {
+	if len(kept.parts) > maxKeptParts || kept.find(partName{"event_story", "en", "concert"}).from != nil {
 		t.Errorf("%d parts are kept, or the long one is", len(kept.parts))
 	}
 }

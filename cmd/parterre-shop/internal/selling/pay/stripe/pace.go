@@ -14,8 +14,8 @@ import (
 const (
 	// pacedFor is for how long after a refusal calls are spaced. Then they find out whether the limit is higher.
 	pacedFor = 10 * time.Second
-	// longestTurn bounds the wait of a call for its turn.
-	longestTurn = 2 * time.Second
+	// maxTurn bounds the wait of a call for its turn.
+	maxTurn = 2 * time.Second
 )
 
 // pace spaces calls of a kind evenly once the provider has refused one as too many. Bursts with pauses between them
@@ -42,7 +42,7 @@ func (p *pace) turn(now time.Time) (wait time.Duration, found bool) {
 		return 0, true
 	}
 	wait = max(0, p.next.Sub(now))
-	if wait > longestTurn {
+	if wait > maxTurn {
 		return 0, false
 	}
 	p.next = now.Add(wait + p.rate.Gap())

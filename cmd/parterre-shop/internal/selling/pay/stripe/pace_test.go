@@ -41,7 +41,7 @@ func TestCallsAreSpacedAfterARefusal(t *testing.T) {
 	waits(reads, 0)
 	waits(reads, 0)
 	reads.note(now, &Error{Status: http.StatusTooManyRequests})
-	for wait := time.Duration(0); wait <= longestTurn; wait += new(pay.Rate).Gap() {
+	for wait := time.Duration(0); wait <= maxTurn; wait += new(pay.Rate).Gap() {
 		waits(s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_2"), wait)
 		waits(s.paceOf(http.MethodPost, "/v1/checkout/sessions"), 0)
 	}

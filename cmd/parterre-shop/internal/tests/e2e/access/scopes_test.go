@@ -196,7 +196,7 @@ func TestOrdersOfOtherEventsDoNotUseUpTheSearch(t *testing.T) {
 	olga := s.SignIn(t, "/staff/", s.Key(t, "olga", "box_office"))
 	olga.SellsTo("Anna Meier", "meier@buyer.test", "A-1-1")
 	olga.SellsTo("Beat Meier", "meier@buyer.test", "A-1-2")
-	for i := range ordersearch.MostFound {
+	for i := range ordersearch.MaxFound {
 		olga.Take(olga.HTTP.PostForm(s.Shop+"/staff/events/"+shoptest.Parking+"/sell", url.Values{
 			"id": {rand.Text()}, "category": {"area:Parking"}, "quantity": {"1"}, "pay": {"till"},
 			"name": {fmt.Sprint("Otto Meier ", i)}, "mail": {"meier@buyer.test"},

@@ -54,37 +54,37 @@ func TestSlowUploadsCountWhatHasArrivedAndOnlyInTheirShop(t *testing.T) {
 	cleo, gina := planner(o.City, "cleo", "tour:*"), planner(o.Gala, "gina", "gala:*")
 	pictures := o.City.Shop + "/staff/events/" + shoptest.Event + "/page"
 	for range 3 {
-		stalls(cleo.Buyer, pictures, app.LargestStaffBytes, 40_000)
+		stalls(cleo.Buyer, pictures, app.MaxStaffBytes, 40_000)
 	}
-	large := stalls(cleo.Buyer, pictures, app.LargestStaffBytes, 3<<20)
-	page := announcesUntil(cleo.Buyer, pictures, app.LargestStaffBytes, http.StatusServiceUnavailable)
+	large := stalls(cleo.Buyer, pictures, app.MaxStaffBytes, 3<<20)
+	page := announcesUntil(cleo.Buyer, pictures, app.MaxStaffBytes, http.StatusServiceUnavailable)
 	if !strings.Contains(page, "busy with other large files") {
 		t.Errorf("the refusal: %s", page)
 	}
-	stalls(gina.Buyer, o.Gala.Shop+"/staff/events/"+e2e.Ball+"/page", app.LargestStaffBytes, 3<<20)
+	stalls(gina.Buyer, o.Gala.Shop+"/staff/events/"+e2e.Ball+"/page", app.MaxStaffBytes, 3<<20)
 	e2e.Succeeds(t, large.Close())
-	announcesUntil(cleo.Buyer, pictures, app.LargestStaffBytes, http.StatusContinue)
+	announcesUntil(cleo.Buyer, pictures, app.MaxStaffBytes, http.StatusContinue)
 }
 
 func TestCustomersLargeAnswersAreBoundedTogether(t *testing.T) {
 	s := e2e.Open(t)
 	anna := e2e.NewBuyer(t).Choose(s, "1")
 	answers := s.Shop + anna.At.Path + "/answers"
-	stalls(anna, answers, app.LargestCustomerBytes, 7<<20)
-	second := stalls(anna, answers, app.LargestCustomerBytes, 7<<20)
-	announcesUntil(anna, answers, app.LargestCustomerBytes, http.StatusServiceUnavailable)
+	stalls(anna, answers, app.MaxCustomerBytes, 7<<20)
+	second := stalls(anna, answers, app.MaxCustomerBytes, 7<<20)
+	announcesUntil(anna, answers, app.MaxCustomerBytes, http.StatusServiceUnavailable)
 	e2e.Succeeds(t, second.Close())
-	announcesUntil(anna, answers, app.LargestCustomerBytes, http.StatusContinue)
+	announcesUntil(anna, answers, app.MaxCustomerBytes, http.StatusContinue)
 }
 
 func TestEveryBodyFitsIntoAShopsShare(t *testing.T) {
 	for _, route := range staff.AllRoutes() {
-		if route.Body.Bytes > app.LargestStaffBytes {
+		if route.Body.Bytes > app.MaxStaffBytes {
 			t.Errorf("%s takes more than largestStaffBytes", route.Pattern)
 		}
 	}
 	for _, route := range storefront.AllRoutes(&site.Server{}) {
-		if route.Body.Bytes > app.LargestCustomerBytes {
+		if route.Body.Bytes > app.MaxCustomerBytes {
 			t.Errorf("%s takes more than largestCustomerBytes", route.Pattern)
 		}
 	}

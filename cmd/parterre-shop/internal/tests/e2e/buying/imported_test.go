@@ -40,7 +40,7 @@ func TestImportsAreTakenBackWhileTheCopierFollows(t *testing.T) {
 	h.PutShows(t, "a", "b")
 	shop := h.SellingAlone(h.DB, h.UsualChoices(nil)).Sale
 	order := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3000), saletest.OldSeat("b", "A-1-1", 3000))
-	for range sale.MostImports {
+	for range sale.MaxImports {
 		got, err := shop.Import(t.Context(), order)
 		e2e.Succeeds(t, err)
 		e2e.Succeeds(t, shop.TakeBack(t.Context(), got.ID, "olga"))

@@ -255,7 +255,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		}
 		_, err := h.Core.PatchEvent(t.Context(), b, client.Settings{MaxPlacesPerHold: new(50)})
 		e2e.Succeeds(t, err)
-		for range sale.MostLines - 1 {
+		for range sale.MaxLines - 1 {
 			h.Cart(kim, b, "adult", "1")
 		}
 		kim.Get(h.Shop + "/e/" + b)
@@ -270,7 +270,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		_, err := h.Core.PatchEvent(t.Context(), b, client.Settings{MaxPlacesPerHold: new(50)})
 		e2e.Succeeds(t, err)
 		kai := e2e.NewBuyer(t).Choose(h.Street, "1")
-		for range sale.MostLines - 1 {
+		for range sale.MaxLines - 1 {
 			h.Cart(kai, b, "adult", "1")
 		}
 		extra := url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {"1"}}
