@@ -25,8 +25,11 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	}
 	result, err := s.decide()
 	answer := &result.Answer
-	if err != nil || !s.c.Request.SpendsKey(answer.Code) {
+	if err != nil {
 		return result, err
+	}
+	if !s.c.Request.SpendsKey(answer.Code) {
+		return result, nil
 	}
 	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
 	if answer.Code == seatmap.CodeIdempotencyMismatch { // only an event knew that the key is spent
@@ -75,8 +78,12 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 	bought := s.spent.code == seatmap.CodeOK
 	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
 	if bought && sameRequest || !bought && s.c.Request.Reference != "" {
-		if result, found, err := s.readOrders(bought); found || err != nil {
+		result, found, err := s.readOrders(bought)
+		if err != nil {
 			return result, err
+		}
+		if found {
+			return result, nil
 		}
 	}
 	if sameRequest && !bought {
@@ -101,8 +108,12 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 		return result, false, nil
 	case bought && !sameRequest:
 	case bought || !sameRequest || s.c.Request.Reference != "": // without a reference, only the key names the payment
-		if result, paid, err = s.readOrders(bought); paid || err != nil {
+		result, paid, err = s.readOrders(bought)
+		if err != nil {
 			return result, paid, err
+		}
+		if paid {
+			return result, paid, nil
 		}
 	}
 	if bought {

@@ -270,8 +270,11 @@ func (a *api) nextPage(ctx context.Context, f *changeReader, w *writer, media st
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
 	for empty := len(w.Bytes); ; {
-		if err := f.read(w, media); err != nil || len(w.Bytes) > empty || ctx.Err() != nil || a.isDraining() {
+		if err := f.read(w, media); err != nil {
 			return err
+		}
+		if len(w.Bytes) > empty || ctx.Err() != nil || a.isDraining() {
+			return nil
 		}
 		a.waitForChange(ctx, f)
 	}

@@ -30,8 +30,11 @@ func (a *api) postMove(r *request) {
 
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
 		result, err := a.node.MoveEvent(ctx, c)
-		if err != nil || !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
+		if err != nil {
 			return result, err
+		}
+		if !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
+			return result, nil
 		}
 		// The key of a dry run is remembered, but its report is not. It changes nothing, so it can run again.
 		c.Request.Key, c.Request.CallerKey = r.who.digest(madeKey()), false

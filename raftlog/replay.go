@@ -100,8 +100,11 @@ func (r *Replay) Bootstrap(c Config, following []LogEntry) (err error) {
 	if err := stores.Stable.SetUint64([]byte("CurrentTerm"), term); err != nil {
 		return fmt.Errorf("raftlog: bootstrap: %w", err)
 	}
-	if err := r.writeSnapshot(stores.Snapshots, c.Members, index, term); err != nil || len(following) == 0 {
+	if err := r.writeSnapshot(stores.Snapshots, c.Members, index, term); err != nil {
 		return err
+	}
+	if len(following) == 0 {
+		return nil
 	}
 	logs := make([]*raft.Log, len(following))
 	for i := range following {

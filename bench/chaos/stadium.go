@@ -93,8 +93,11 @@ func sellUnderFaults(ctx context.Context, r *runner, s *stadium) error {
 	})
 	both.Go(func() error {
 		for {
-			if err := s.sellShow(ctx); err != nil || s.isEnding.Load() {
+			if err := s.sellShow(ctx); err != nil {
 				return err
+			}
+			if s.isEnding.Load() {
+				return nil
 			}
 		}
 	})

@@ -107,8 +107,11 @@ func (w *world) upgrade(ctx context.Context, f Fault) (hit string, err error) {
 			err = w.drainAndRestart(ctx, n)
 			w.unlock(n)
 		}
-		if err != nil || !sleep(ctx, lockPause) {
+		if err != nil {
 			return hit, err
+		}
+		if !sleep(ctx, lockPause) {
+			return hit, nil
 		}
 	}
 }

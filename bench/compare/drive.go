@@ -70,8 +70,12 @@ func (c *caller) run(ctx, stop context.Context) error {
 		if !ok {
 			return nil
 		}
-		if more, err := c.order(ctx, intended); err != nil || !more {
+		more, err := c.order(ctx, intended)
+		if err != nil {
 			return err
+		}
+		if !more {
+			return nil
 		}
 	}
 	return nil

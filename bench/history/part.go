@@ -117,8 +117,11 @@ func (r *Run) clock(slack time.Duration) (Clock, error) {
 		}
 		return true
 	})
-	if err != nil || !c.Measured {
+	if err != nil {
 		return c, err
+	}
+	if !c.Measured {
+		return c, nil
 	}
 	if apart := least - most; apart > 2*slack {
 		return c, fmt.Errorf("%w: those of part %s are %s apart. Either the cluster gave a wrong deadline, or a clock "+

@@ -158,8 +158,11 @@ func (t *target) orders(ctx context.Context, e *Event) (orderList, error) {
 	}
 	for path := "/orders"; ; path = "/orders?after=" + url.QueryEscape(next) {
 		err := t.call(ctx, &wire.Request{Method: wire.Get, Path: slices.Concat(e.path, []byte(path))}, readPage)
-		if err != nil || next == "" {
+		if err != nil {
 			return list, err
+		}
+		if next == "" {
+			return list, nil
 		}
 	}
 }

@@ -113,8 +113,11 @@ type wire struct {
 func (c *wire) Read(b []byte) (int, error) {
 	for {
 		n, err := c.Conn.Read(b)
-		if err != nil || !c.dead.Load() {
+		if err != nil {
 			return n, err
+		}
+		if !c.dead.Load() {
+			return n, nil
 		}
 	}
 }

@@ -180,8 +180,11 @@ func (f *filling) describe() string {
 func snapshotBytes(n *nodes.Node) (total int64, err error) {
 	newest := map[string]fs.FileInfo{} // by the partition's directory
 	err = filepath.WalkDir(n.Dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.Name() != "state.bin" {
+		if err != nil {
 			return err
+		}
+		if entry.Name() != "state.bin" {
+			return nil
 		}
 		info, err := entry.Info()
 		if err != nil {

@@ -160,8 +160,11 @@ func runOrders(ctx context.Context, c *ordersConfig, w many.Work, std cli.Stream
 			}
 		}
 	}
-	if err := printOrders(c, setups, measured, std); err != nil || !c.best {
+	if err := printOrders(c, setups, measured, std); err != nil {
 		return err
+	}
+	if !c.best {
+		return nil
 	}
 	return printRatios(setups, measured, std)
 }

@@ -120,8 +120,11 @@ func (a *arrivalsConfig) finish(f *pflag.FlagSet) (err error) {
 // readArrivals puts the curve of --arrivals into the parameters, and tells the user what was read.
 func (c *traceConfig) readArrivals(ctx context.Context, f *pflag.FlagSet, report io.Writer) error {
 	a, p := &c.arrivals, &c.parameters
-	if err := a.finish(f); err != nil || len(a.files) == 0 {
+	if err := a.finish(f); err != nil {
 		return err
+	}
+	if len(a.files) == 0 {
+		return nil
 	}
 	if err := a.checkFiles(c.out); err != nil {
 		return err

@@ -244,8 +244,11 @@ func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err err
 	if c.tlsCost {
 		write = func(w io.Writer, _ *report.Run) error { return c.writeTLSCost(w, result) }
 	}
-	if err := write(std.Out, &run); err != nil || c.report == "" {
+	if err := write(std.Out, &run); err != nil {
 		return err
+	}
+	if c.report == "" {
+		return nil
 	}
 	if err := report.Write(c.report, &run); err != nil {
 		return err

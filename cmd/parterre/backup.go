@@ -191,8 +191,11 @@ const snapshotPoll = 100 * time.Millisecond
 func (c *backupConfig) reached(before *client.ClusterStatus, keys *disk.Keys) (bool, error) {
 	for _, p := range before.Partitions {
 		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.data, p.Partition), keys)
-		if err != nil || meta == nil {
+		if err != nil {
 			return false, err
+		}
+		if meta == nil {
+			return false, nil
 		}
 		_ = content.Close() // it was only read
 		for _, r := range p.Replicas {

@@ -216,8 +216,11 @@ func (a backupAddress) claim(ctx context.Context, node server.Settings, key *age
 		return place, err
 	}
 	owner, err := a.checkOwner(ctx, place, node, key)
-	if err != nil || owner == offsite.ThisInstallation {
+	if err != nil {
 		return place, err
+	}
+	if owner == offsite.ThisInstallation {
+		return place, nil
 	}
 	return place, a.failure(place.Claim(ctx, key))
 }

@@ -53,8 +53,11 @@ func (c *changesConfig) show(cmd *cobra.Command, std cli.Streams) error {
 		return err
 	}
 	if c.out != "" {
-		if err := writeImage(c.out, std, p.chart, p.finish()); err != nil || c.out == "-" {
+		if err := writeImage(c.out, std, p.chart, p.finish()); err != nil {
 			return err
+		}
+		if c.out == "-" {
+			return nil
 		}
 	}
 	counts := p.counts(at)

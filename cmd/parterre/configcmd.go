@@ -92,8 +92,11 @@ func (c *serveConfig) check(f *pflag.FlagSet, std cli.Streams) error {
 // buckets, since their credentials may exist only where the node runs.
 func (c *serveConfig) tryArchive() error {
 	o, err := c.archiveOptions(nil)
-	if err != nil || !strings.HasPrefix(c.Archive, "file:") {
+	if err != nil {
 		return err
+	}
+	if !strings.HasPrefix(c.Archive, "file:") {
+		return nil
 	}
 	if err := archive.Try(context.Background(), o.Store); err != nil {
 		return wrong("archive", "%w", err)

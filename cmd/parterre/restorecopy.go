@@ -149,8 +149,11 @@ func (c *openedCopy) mayFollow(other, named archive.Cluster) bool {
 // replaced.
 func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bool, error) {
 	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, "")
-	if err != nil || isReplaced {
+	if err != nil {
 		return false, err
+	}
+	if isReplaced {
+		return false, nil
 	}
 	if c.names(id) { // the restore reports all that is wrong with it
 		return true, nil

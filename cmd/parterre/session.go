@@ -113,8 +113,11 @@ func renew(ctx context.Context) (*session, error) {
 		return nil, err
 	}
 	s, err := readSession()
-	if err != nil || time.Until(s.ExpiresAt) >= renewBefore { // another command has done it
+	if err != nil {
 		return s, err
+	}
+	if time.Until(s.ExpiresAt) >= renewBefore { // another command has done it
+		return s, nil
 	}
 	provider, config, err := s.provider(ctx)
 	if err != nil {

@@ -56,11 +56,17 @@ func (s *settingUp) willEncrypt(ctx context.Context) (bool, error) {
 // checkEncryption returns an error if the node must not encrypt its archive at the address of --backup.
 func (s *settingUp) checkEncryption(ctx context.Context) error {
 	encrypts, err := s.willEncrypt(ctx)
-	if err != nil || !encrypts {
+	if err != nil {
 		return err
 	}
-	if err := s.checkCanContinueArchive(ctx); err != nil || s.node.EncryptsArchive() {
+	if !encrypts {
+		return nil
+	}
+	if err := s.checkCanContinueArchive(ctx); err != nil {
 		return err
+	}
+	if s.node.EncryptsArchive() {
+		return nil
 	}
 
 	seen, err := s.api.Cluster(ctx)

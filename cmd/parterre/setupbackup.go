@@ -112,8 +112,11 @@ func (s *settingUp) runBackupStep(ctx context.Context) error {
 
 // checkBackup returns all that keeps this host from using the address of --backup.
 func (s *settingUp) checkBackup(ctx context.Context) error {
-	if err := server.CheckNoRestore(); err != nil || s.backup == "" {
+	if err := server.CheckNoRestore(); err != nil {
 		return err
+	}
+	if s.backup == "" {
+		return nil
 	}
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
@@ -277,11 +280,17 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 	if address.isSet() && !s.node.EncryptsArchive() {
 		fmt.Fprintf(s.out, "Warning: %s.\n", server.PlainArchiveWarning)
 	}
-	if err := printRecoveryKey(s.out); err != nil || !address.isSet() || !server.Exists(server.RecoveryRecipient) {
+	if err := printRecoveryKey(s.out); err != nil {
 		return err
 	}
-	if err := s.beginSending(ctx, address); err != nil || s.backup == "" {
+	if !address.isSet() || !server.Exists(server.RecoveryRecipient) {
+		return nil
+	}
+	if err := s.beginSending(ctx, address); err != nil {
 		return err
+	}
+	if s.backup == "" {
+		return nil
 	}
 	if !server.Exists(server.RecoveryKey) {
 		fmt.Fprintln(s.out, "A restore needs the current recovery key: check that you have it. It is in "+server.RecoveryKey+

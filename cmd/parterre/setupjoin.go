@@ -155,8 +155,11 @@ func addEnvironment(variables map[string]string) error {
 	own, err := server.ReadVariables(server.Environment)
 	added := maps.Clone(variables)
 	maps.DeleteFunc(added, func(name, _ string) bool { return own[name] != "" })
-	if err != nil || len(added) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(added) == 0 {
+		return nil
 	}
 	return server.SetVariables(server.Environment, added)
 }

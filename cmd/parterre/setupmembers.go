@@ -192,8 +192,11 @@ func (r roster) describe(own string) string {
 func (s *settingUp) invite(ctx context.Context) error {
 	members, err := s.roster(ctx)
 	nodes := len(members.voters) + len(members.caughtUp)
-	if err != nil || nodes >= 3 {
+	if err != nil {
 		return err
+	}
+	if nodes >= 3 {
+		return nil
 	}
 	var token enrol.Token
 	err = server.Await(ctx, func(ctx context.Context) (err error) {

@@ -156,8 +156,11 @@ func (s *settingUp) checkDataUsable() error {
 // checkReady returns the first reason why the node is not ready.
 func (s *settingUp) checkReady(ctx context.Context) error {
 	readiness, err := s.api.Ready(ctx)
-	if err != nil || readiness.Status == "ready" {
+	if err != nil {
 		return err
+	}
+	if readiness.Status == "ready" {
+		return nil
 	}
 	for _, check := range readiness.Checks {
 		if !check.OK {

@@ -252,8 +252,11 @@ func (r *restoring) report(ctx context.Context) error {
 		return nil
 	}
 	r.printAddress()
-	if err := r.invite(ctx); err != nil || !hasShop {
+	if err := r.invite(ctx); err != nil {
 		return err
+	}
+	if !hasShop {
+		return nil
 	}
 	fmt.Fprintln(r.out, "Then run `sudo parterre setup` here again: it gives the shop all three addresses.")
 	return nil

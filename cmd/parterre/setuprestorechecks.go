@@ -168,8 +168,11 @@ func newestOfEach(names []offsite.Name, count int) (newest []offsite.Name) {
 // server's node cannot be asked, since it listens only on its own machine.
 func (r *restoring) checkShopIsOff(ctx context.Context) error {
 	shop, err := url.Parse(r.content.ShopURL)
-	if err != nil || shop.Scheme != "https" {
+	if err != nil {
 		return err
+	}
+	if shop.Scheme != "https" {
+		return nil
 	}
 	hosts := []string{shop.Hostname()}
 	for _, address := range r.content.Addresses {

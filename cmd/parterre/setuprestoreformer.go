@@ -51,8 +51,11 @@ func (r *restoring) beginSuccession(ctx context.Context) error {
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
 		return err
 	}
-	if err := r.restore.checkNotReplaced(ctx, r.node); err != nil || r.progress.IsReplacing {
+	if err := r.restore.checkNotReplaced(ctx, r.node); err != nil {
 		return err
+	}
+	if r.progress.IsReplacing {
+		return nil
 	}
 	return r.restore.failure(s.MarkUnfinished(ctx, s.key, s.own.ID))
 }
@@ -115,8 +118,11 @@ func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
 	}
 	former := path.Base(path.Dir(r.progress.Copy))
 	members, err := r.roster(ctx)
-	if err != nil || former == r.node["node"] {
+	if err != nil {
 		return err
+	}
+	if former == r.node["node"] {
+		return nil
 	}
 	for _, m := range members.voters {
 		if m.Node == former && m.Reachable {

@@ -32,8 +32,11 @@ func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := r.unpackShop(ctx); err != nil || peerHost(r.former().node) == peerHost(r.node) {
+	if err := r.unpackShop(ctx); err != nil {
 		return err
+	}
+	if peerHost(r.former().node) == peerHost(r.node) {
+		return nil
 	}
 	if err := r.set(server.Settings{"trusted-proxies": r.movedProxies(r.node)}); err != nil {
 		return err
@@ -84,8 +87,11 @@ func writeForShop(file string, content io.Reader) error {
 // cluster through a load balancer stays as it is.
 func (r *restoring) pointShopAtNode() error {
 	shop, err := server.ReadSettings(server.ShopSettings)
-	if err != nil || !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.former().node["http"]) {
+	if err != nil {
 		return err
+	}
+	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.former().node["http"]) {
+		return nil
 	}
 	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(r.node["http"])})
 }

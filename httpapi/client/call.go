@@ -122,8 +122,11 @@ func (c *Client) do(ctx context.Context, method, path string, in, out any, optio
 	}
 	*k.meta = Meta{Key: k.key}
 	body, err := c.run(ctx, k)
-	if err != nil || k.file != nil && k.file.written > 0 {
+	if err != nil {
 		return err
+	}
+	if k.file != nil && k.file.written > 0 {
+		return nil
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw, out = body, new(json.RawMessage)

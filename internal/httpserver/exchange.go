@@ -160,8 +160,11 @@ func (x *exchange) Write(b []byte) (written int, err error) {
 		n, err := x.ResponseWriter.Write(b[written:min(written+pieceBytes, len(b))])
 		x.endWrite(n)
 		written += n
-		if written == len(b) || err != nil {
+		if err != nil {
 			return written, err
+		}
+		if written == len(b) {
+			return written, nil
 		}
 	}
 }

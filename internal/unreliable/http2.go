@@ -88,8 +88,12 @@ func readHTTP2(from io.Reader, whole bool) (a Answer, _ error) {
 		}
 		switch f := frame.(type) {
 		case *http2.MetaHeadersFrame:
-			if a.Status, err = strconv.Atoi(f.PseudoValue("status")); err != nil || !whole || f.StreamEnded() {
+			a.Status, err = strconv.Atoi(f.PseudoValue("status"))
+			if err != nil {
 				return a, err
+			}
+			if !whole || f.StreamEnded() {
+				return a, nil
 			}
 		case *http2.DataFrame:
 			a.BodyBytes += int64(len(f.Data()))

@@ -108,8 +108,11 @@ type buffered struct {
 func CheckKeys(ctx context.Context, from Store, cluster string, partition uint32) (hasObjects bool, _ error) {
 	dir := partitionDir(cluster, partition)
 	hasObjects, err := openNewest(ctx, from, dir+"/snapshot") // that list is much shorter
-	if hasObjects || err != nil {
+	if err != nil {
 		return hasObjects, err
+	}
+	if hasObjects {
+		return hasObjects, nil
 	}
 	return openNewest(ctx, from, dir+"/log")
 }
@@ -117,8 +120,11 @@ func CheckKeys(ctx context.Context, from Store, cluster string, partition uint32
 // openNewest opens the newest object in a partition's directory "log" or "snapshot", and reports whether there is one.
 func openNewest(ctx context.Context, from Store, dir string) (exists bool, _ error) {
 	names, _, err := listOwn(ctx, from, dir, "")
-	if err != nil || len(names) == 0 {
+	if err != nil {
 		return false, err
+	}
+	if len(names) == 0 {
+		return false, nil
 	}
 
 	object, err := getPlain(ctx, from, dir+"/"+names[len(names)-1])

@@ -132,8 +132,11 @@ func (s *segments) checkEnd(ctx context.Context) error {
 		dir = "snapshot" // nothing follows it yet
 	}
 	names, err := s.list(ctx, s.access, dir, fmt.Sprintf("%020d", s.end.last))
-	if err != nil || len(names) > 0 {
+	if err != nil {
 		return err
+	}
+	if len(names) > 0 {
+		return nil
 	}
 	s.metrics.gaps.Inc()
 	return fmt.Errorf("archive: its objects up to entry %d have disappeared: starting it again", s.end.last)
@@ -179,8 +182,11 @@ func (s *segments) checkMayBePlain(ctx context.Context) error {
 
 	_, err := attempt(ctx, s.access, accessLimit, func(ctx context.Context) (bool, error) {
 		hasBegun, err := openNewest(ctx, s.Store, s.dir("snapshot")) // without a snapshot, compare opens a segment
-		if hasBegun || err != nil {
+		if err != nil {
 			return false, err
+		}
+		if hasBegun {
+			return false, nil
 		}
 
 		for _, id := range s.Ancestors {
@@ -203,8 +209,11 @@ func (s *segments) knownEnd(ctx context.Context) (uint64, error) {
 		return archived, nil
 	}
 	names, err := s.list(ctx, s.access, "snapshot", "")
-	if err != nil || len(names) == 0 {
+	if err != nil {
 		return 0, err
+	}
+	if len(names) == 0 {
+		return 0, nil
 	}
 	newest, err := parseSnapshot(names[len(names)-1])
 	if err != nil {
@@ -247,8 +256,11 @@ func (s *segments) describe(ctx context.Context) error {
 		return nil
 	}
 	now, err := s.Describe().encode()
-	if err != nil || bytes.Equal(now, s.described) {
+	if err != nil {
 		return err
+	}
+	if bytes.Equal(now, s.described) {
+		return nil
 	}
 	if err := s.put(ctx, s.access, s.Cluster+"/"+clusterFile, now); err != nil {
 		return err
@@ -279,8 +291,11 @@ func (s *segments) rest(ctx context.Context) error {
 // log does not reach back to the archive's end.
 func (s *segments) ship(ctx context.Context) (full bool, err error) {
 	entries, err := s.Replica.Committed(s.end.last+1, segmentBytes)
-	if err != nil || len(entries) == 0 {
+	if err != nil {
 		return false, err
+	}
+	if len(entries) == 0 {
+		return false, nil
 	}
 	next, content, err := pack(s.end, entries)
 	if err != nil {

@@ -222,8 +222,11 @@ func (s *Shipper) dir(name string) string {
 // shipSnapshot ships and returns the replica's newest snapshot. It returns nil if that ends before atLeast.
 func (s *Shipper) shipSnapshot(ctx context.Context, a access, atLeast uint64) (*snapshot, error) {
 	meta, content, err := s.Replica.NewestSnapshot()
-	if err != nil || meta == nil {
+	if err != nil {
 		return nil, err
+	}
+	if meta == nil {
+		return nil, nil
 	}
 	defer content.Close() // even if a hung store is still reading it
 	if meta.Index < atLeast {

@@ -15,8 +15,11 @@ import (
 // Deprecated: call raftlog.Bootstrap, which returns raftlog.ErrHasState.
 func HasState(dir string) (has bool, err error) {
 	kind, err := readKind(dir)
-	if kind == "" || err != nil {
+	if err != nil {
 		return false, err
+	}
+	if kind == "" {
+		return false, nil
 	}
 	o, err := Options{Dir: dir, Kind: kind}.withDefaults()
 	if err != nil {

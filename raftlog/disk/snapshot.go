@@ -275,8 +275,11 @@ func NewestSnapshot(dir string, keys *Keys) (*raft.SnapshotMeta, io.ReadCloser, 
 	}
 	dir = filepath.Join(dir, snapshotsDir)
 	names, err := snapshotNames(dir)
-	if err != nil || len(names) == 0 {
+	if err != nil {
 		return nil, nil, err
+	}
+	if len(names) == 0 {
+		return nil, nil, nil
 	}
 	meta, content, err := openVerified(filepath.Join(dir, names[0].name))
 	if err != nil {

@@ -28,8 +28,11 @@ import (
 //   - The name of a segment that was made just before the crash may not be on the disk yet.
 func repairWAL(dir string, meta types.MetaStore) error {
 	state, err := meta.Load(dir)
-	if err != nil || len(state.Segments) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(state.Segments) == 0 {
+		return nil
 	}
 	newest := &state.Segments[len(state.Segments)-1]
 	file, err := os.OpenFile(filepath.Join(dir, segment.FileName(*newest)), os.O_RDWR, 0)
@@ -44,8 +47,11 @@ func repairWAL(dir string, meta types.MetaStore) error {
 	if err == nil {
 		err = clearBetween(file, end.offset, written)
 	}
-	if err = errors.Join(err, file.Close(), SyncDir(dir)); err != nil || end.indexStart == 0 {
+	if err = errors.Join(err, file.Close(), SyncDir(dir)); err != nil {
 		return err
+	}
+	if end.indexStart == 0 {
+		return nil
 	}
 	return beginSegment(meta, state, end)
 }

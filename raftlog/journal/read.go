@@ -57,8 +57,11 @@ func (j *Journal) Read(after uint64, visit func(Entry) bool) (next uint64, err e
 	}
 	for next = after; ; {
 		part, err := j.partAfter(next)
-		if err != nil || part == nil {
+		if err != nil {
 			return next, err
+		}
+		if part == nil {
+			return next, nil
 		}
 		enough := false
 		next, enough, err = part.read(next, j.key, visit)
@@ -67,8 +70,11 @@ func (j *Journal) Read(after uint64, visit func(Entry) bool) (next uint64, err e
 				continue
 			}
 		}
-		if err != nil || enough {
+		if err != nil {
 			return next, err
+		}
+		if enough {
+			return next, nil
 		}
 		next = part.end
 	}

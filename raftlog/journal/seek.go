@@ -21,8 +21,11 @@ func (j *Journal) Before(millis, maxBytes int64) (after uint64, fromMillis int64
 	starts := j.newestStarts(maxBytes)
 	after, fromMillis, err = j.last, j.lastMillis, j.err
 	j.mu.Unlock()
-	if err != nil || len(starts) == 0 {
+	if err != nil {
 		return after, fromMillis, err
+	}
+	if len(starts) == 0 {
+		return after, fromMillis, nil
 	}
 	found := starts[sort.Search(len(starts)-1, func(i int) bool {
 		at, err := starts[i].millis()

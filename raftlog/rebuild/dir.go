@@ -86,8 +86,11 @@ func (d *Dir) last() (index, term uint64, err error) {
 		return index, entry.Term, err
 	}
 	snapshots, err := d.Snapshots()
-	if err != nil || len(snapshots) == 0 {
+	if err != nil {
 		return 0, 0, err
+	}
+	if len(snapshots) == 0 {
+		return 0, 0, nil
 	}
 	return snapshots[0].Index, snapshots[0].Term, nil
 }

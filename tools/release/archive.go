@@ -100,8 +100,11 @@ var ownImage = regexp.MustCompile(`\bparterre:\d+\.\d+\.\d+`)
 func (r *release) writeArchives() error {
 	deploy := tree{}
 	err := fs.WalkDir(os.DirFS("."), "deploy", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || path.Ext(name) == ".go" {
+		if err != nil {
 			return err
+		}
+		if entry.IsDir() || path.Ext(name) == ".go" {
+			return nil
 		}
 		info, err := os.Stat(name)
 		if err != nil {

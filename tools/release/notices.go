@@ -71,8 +71,11 @@ func (c *component) identify(text []byte) error {
 // readComments adds the licences in the comments of a source file below top.
 func (c *component) readComments(top, path string) error {
 	source, err := os.ReadFile(path)
-	if err != nil || !hasGrant(source) {
+	if err != nil {
 		return err
+	}
+	if !hasGrant(source) {
+		return nil
 	}
 	name := path[len(top)+1:]
 	for _, text := range comment.FindAll(source, -1) {

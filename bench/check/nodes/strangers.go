@@ -92,8 +92,11 @@ func madeByOthers(
 	}
 	for after, revision := (client.After{}), uint64(0); revision < now.Revision; {
 		page, err := api.EventChanges(ctx, event, after)
-		if err != nil || page.Next == after.Position {
+		if err != nil {
 			return made, err
+		}
+		if page.Next == after.Position {
+			return made, nil
 		}
 		for i := range page.Changes {
 			c := &page.Changes[i]

@@ -48,8 +48,11 @@ func (c *client) Hold(ctx context.Context, p *peers.Party) error {
 			return nil
 		}
 		err := c.claim(ctx, p, nil)
-		if err != nil || p.Outcome == peers.Held || !best {
+		if err != nil {
 			return err
+		}
+		if p.Outcome == peers.Held || !best {
+			return nil
 		}
 	}
 }
@@ -82,8 +85,12 @@ func (c *client) claim(ctx context.Context, p *peers.Party, over *expired) error
 	if over != nil {
 		return nil // somebody else was faster
 	}
-	if over, err = c.expired(ctx, p, answer); err != nil || over == nil {
+	over, err = c.expired(ctx, p, answer)
+	if err != nil {
 		return err
+	}
+	if over == nil {
+		return nil
 	}
 	return c.claim(ctx, p, over)
 }

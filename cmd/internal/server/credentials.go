@@ -54,8 +54,11 @@ func LoadCredentials() error {
 // FindCredentials gives this process the credentials for a backup address. It asks for them if neither the process nor
 // the node has any.
 func (p Prompt) FindCredentials(ctx context.Context, address string) error {
-	if err := LoadCredentials(); err != nil || !strings.HasPrefix(address, "s3://") {
+	if err := LoadCredentials(); err != nil {
 		return err
+	}
+	if !strings.HasPrefix(address, "s3://") {
+		return nil
 	}
 	missing := fmt.Errorf("the bucket needs credentials: type them in, or export %s and %s, and use sudo -E",
 		accessKeyVariable, secretKeyVariable)

@@ -60,8 +60,11 @@ func Set(path string, changes Settings) error {
 		}
 	}
 	file, err := os.Stat(path)
-	if err != nil || text == string(before) {
+	if err != nil {
 		return err
+	}
+	if text == string(before) {
+		return nil
 	}
 	if err := checkReadsAs(path, text, want); err != nil {
 		return err

@@ -89,8 +89,11 @@ type lostMoves struct{ lost, since []ticketMove }
 // moves again.
 func (c *Copier) mendLostMoves(ctx context.Context, event string, mend func(*rows, lostMoves) error) error {
 	copied, err := c.copiedMoves(ctx, event)
-	if err != nil || len(copied) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(copied) == 0 {
+		return nil
 	}
 	for o, err := range c.API.AllOrders(ctx, event, client.ListQuery{Limit: listLimit}, client.Strong()) {
 		if err != nil {

@@ -87,8 +87,11 @@ func (c *Copier) compare(ctx context.Context, event string, e *rejoinEvent) (*co
 // compareOrders compares all orders of an event, except those of a deleted namesake.
 func (c *Copier) compareOrders(ctx context.Context, found *comparison, e *rejoinEvent) error {
 	copied, err := readOrders(ctx, c.DB, found.event)
-	if err != nil || len(copied) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(copied) == 0 {
+		return nil
 	}
 	var firstKept time.Time // when the oldest surviving order was held: a restore loses only later orders
 	if e.isListed {

@@ -238,8 +238,11 @@ func (c *Copier) storePage(ctx context.Context, partition int, position string, 
 			return c.closeGap(ctx, gap)
 		}
 		rest = rest[n:]
-		if err != nil || len(rest) == 0 {
+		if err != nil {
 			return err
+		}
+		if len(rest) == 0 {
+			return nil
 		}
 	}
 }
@@ -285,8 +288,11 @@ func (c *Copier) closeGap(ctx context.Context, gap *gapError) error {
 	}
 	return c.store(ctx, func(r *rows) error { // it was deleted meanwhile, so only the following changes are left
 		p, err := r.lockProgress(gap.event)
-		if err != nil || p.orders >= gap.revision-1 { // another copier has closed the gap
+		if err != nil {
 			return err
+		}
+		if p.orders >= gap.revision-1 { // another copier has closed the gap
+			return nil
 		}
 		return r.deleted(gap.event, gap.revision-1, time.Now().UTC())
 	})

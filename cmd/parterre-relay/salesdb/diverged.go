@@ -60,8 +60,11 @@ func (c *Copier) checkHistory(ctx context.Context) error {
 		}
 		return c.checkLastEntries(ctx, p)
 	})
-	if err != nil || !hasPosition {
+	if err != nil {
 		return err
+	}
+	if !hasPosition {
+		return nil
 	}
 	return c.checkRevisions(ctx)
 }
@@ -144,8 +147,11 @@ func checkCopied(ctx context.Context, db rowReader, c *client.Change) error {
 	var at sql.Null[Time]
 	err := db.QueryRowContext(ctx, `select max(at) from changes where event = $1 and revision = $2 and type != $3`,
 		c.Event, int64(c.Revision), ChangesMissing).Scan(&at)
-	if err != nil || !at.Valid || at.V.Equal(c.At) {
+	if err != nil {
 		return err
+	}
+	if !at.Valid || at.V.Equal(c.At) {
+		return nil
 	}
 	var differs bool
 	err = db.QueryRowContext(ctx, `select exists (select 1 from events e where event = $1 and state != 'deleted'

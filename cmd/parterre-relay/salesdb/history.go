@@ -37,8 +37,11 @@ func (c *Copier) Preview(ctx context.Context) error {
 func (c *Copier) ends(ctx context.Context, partitions int) (map[int]string, error) {
 	ends := map[int]string{}
 	for e, err := range c.API.AllEvents(ctx) {
-		if err != nil || len(ends) == partitions {
+		if err != nil {
 			return ends, err
+		}
+		if len(ends) == partitions {
+			return ends, nil
 		}
 		if _, isKnown := ends[int(e.Partition)]; !isKnown {
 			var meta client.Meta
@@ -67,8 +70,11 @@ func (c *Copier) previewPartition(ctx context.Context, partition int, end int64)
 		if err == nil {
 			err = c.inspectChanges(ctx, page.Changes)
 		}
-		if err != nil || logIndex(page.Next) >= end || page.Next == after.Position {
+		if err != nil {
 			return err
+		}
+		if logIndex(page.Next) >= end || page.Next == after.Position {
+			return nil
 		}
 		after.Position = page.Next
 	}
@@ -219,8 +225,12 @@ func ForgetEvent(ctx context.Context, tx *sql.Tx, event string) error {
 	if err := r.countEvent(event); err != nil {
 		return err
 	}
-	if p, err := r.progressOf(event); err != nil || p.isDeleted || p.orders < 0 {
+	p, err := r.progressOf(event)
+	if err != nil {
 		return err
+	}
+	if p.isDeleted || p.orders < 0 {
+		return nil
 	}
 	if err := r.endEvent(event); err != nil {
 		return err

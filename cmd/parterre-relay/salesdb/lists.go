@@ -69,8 +69,11 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 	}
 	return c.store(ctx, func(r *rows) error {
 		p, err := r.lockProgress(event)
-		if err != nil || *p != *before && p.orders >= int64(e.Revision) { // another copier has overtaken the list
+		if err != nil {
 			return err
+		}
+		if *p != *before && p.orders >= int64(e.Revision) { // another copier has overtaken the list
+			return nil
 		}
 		if p.isDeleted { // a namesake that a restore has lost may have higher revisions
 			if err := r.rewind(event, int64(e.Revision)-1); err != nil { // the notice of the gap needs a revision, too

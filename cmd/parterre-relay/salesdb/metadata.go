@@ -61,8 +61,11 @@ func (r *rows) writeMetadata() error {
 		err := r.tx.QueryRowContext(r.ctx, `select exists (select 1 from order_metadata)
 			or (select 1 from changes where metadata_of is not null order by event, metadata_of limit 1) is not null`).
 			Scan(&r.anyMetadata)
-		if err != nil || !r.anyMetadata {
+		if err != nil {
 			return err
+		}
+		if !r.anyMetadata {
+			return nil
 		}
 	}
 	for _, event := range slices.Sorted(maps.Keys(noted)) {

@@ -99,8 +99,11 @@ func (r *rows) begin(p *progress, c *client.Change) error {
 		}
 		var createdAt sql.Null[Time]
 		err := r.tx.QueryRowContext(r.ctx, `select `+lastCreation, p.event).Scan(&createdAt)
-		if err != nil || !createdAt.V.Before(c.At) { // both the change and the event's deletion are stored
+		if err != nil {
 			return err
+		}
+		if !createdAt.V.Before(c.At) { // both the change and the event's deletion are stored
+			return nil
 		}
 		p.orders, p.changes = before, before // a restored cluster has never known the earlier event
 		return r.rewind(p.event, before)
@@ -160,8 +163,11 @@ func (r *rows) noteMissing(partition int, seen int64) error {
 	}
 	err := eachRow(r.ctx, r.tx, add, `select event, revision, changes_revision from events
 		where partition_number = $1 and changes_revision < revision and listed_at <= $2`, partition, seen)
-	if err != nil || !hasFound {
+	if err != nil {
 		return err
+	}
+	if !hasFound {
+		return nil
 	}
 	return r.exec(`update events set changes_revision = revision
 		where partition_number = $1 and changes_revision < revision and listed_at <= $2`, partition, seen)

@@ -13,8 +13,11 @@ import (
 // former changes cannot move it.
 func (r *rows) rewind(event string, revision int64) error {
 	p, err := r.progressOf(event)
-	if err != nil || p.changes <= revision {
+	if err != nil {
 		return err
+	}
+	if p.changes <= revision {
+		return nil
 	}
 	err = r.exec(`insert into rewinds (event, number, first_revision, last_revision)
 		values ($1, (select count(*) + 1 from rewinds where event = $1), $2, $3)`, event, revision+1, p.changes)
@@ -60,8 +63,11 @@ func (c *Copier) rewindLost(ctx context.Context, event string, last changeStamp)
 		var copiedAt sql.Null[Time]
 		err = r.tx.QueryRowContext(ctx, `select max(at) from changes where event = $1 and revision = $2`,
 			event, last.revision).Scan(&copiedAt)
-		if err != nil || p.changes == revision && (last.at.IsZero() || copiedAt.V.Equal(last.at)) {
+		if err != nil {
 			return err
+		}
+		if p.changes == revision && (last.at.IsZero() || copiedAt.V.Equal(last.at)) {
+			return nil
 		}
 		return r.rewind(event, revision-1)
 	})

@@ -135,8 +135,12 @@ func (r *rows) move(partition int, from, to string, until *time.Time) error {
 	if err != nil {
 		return err
 	}
-	if n, err := result.RowsAffected(); err != nil || n == 1 {
+	n, err := result.RowsAffected()
+	if err != nil {
 		return err
+	}
+	if n == 1 {
+		return nil
 	}
 	return errMoved
 }

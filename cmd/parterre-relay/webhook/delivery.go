@@ -49,8 +49,11 @@ func (d *delivery) run(ctx context.Context) {
 // round begins to send what is due, as far as there are slots.
 func (d *delivery) round(ctx context.Context) error {
 	reason, begun, err := d.positions.offReason(ctx)
-	if err != nil || !begun {
+	if err != nil {
 		return err
+	}
+	if !begun {
+		return nil
 	}
 	d.showOff(reason)
 	if reason != "" {

@@ -143,8 +143,11 @@ func (p *positions) endFailure(ctx context.Context) error {
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil
 	}
-	if err != nil || time.Since(since) < longFailure {
+	if err != nil {
 		return err
+	}
+	if time.Since(since) < longFailure {
+		return nil
 	}
 	_, err = p.db.ExecContext(ctx, `update webhook_positions set retry_at = null
 		where endpoint = $1 and retry_at is not null`, p.endpoint)

@@ -41,8 +41,11 @@ type answer struct {
 
 func (d *delivery) takeTurn(ctx context.Context, event string) error {
 	stored, err := d.positions.load(ctx, event)
-	if err != nil || stored.isPaused() && !stored.mayOvertake {
+	if err != nil {
 		return err
+	}
+	if stored.isPaused() && !stored.mayOvertake {
+		return nil
 	}
 	t := &turn{
 		delivery: d, event: event, stored: stored, answers: make(chan answer, cap(d.requestSlots)),

@@ -89,8 +89,11 @@ func (t *tracked) lags() bool {
 
 func readUpToViews(j *journal.Journal, events []*tracked) error {
 	end, err := readOnce(j, events)
-	if err != nil || !slices.ContainsFunc(events, (*tracked).lags) {
+	if err != nil {
 		return err
+	}
+	if !slices.ContainsFunc(events, (*tracked).lags) {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), entryWait)
 	defer cancel()

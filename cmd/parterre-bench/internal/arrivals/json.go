@@ -119,8 +119,11 @@ func (w *walker) readEntry(line int) error {
 	from, valueBytes, before := len(w.fields), len(w.values), w.entries
 	defer func() { w.fields, w.values = w.fields[:from], w.values[:valueBytes] }()
 	isTuple := w.decoder.PeekKind() != '{'
-	if err := w.readValue(noName, noName, from); err != nil || w.entries > before {
+	if err := w.readValue(noName, noName, from); err != nil {
 		return err
+	}
+	if w.entries > before {
+		return nil
 	}
 	e := entry{line: line, fields: w.fields[from:], labels: w.fields[:from], isTuple: isTuple}
 	if e.withKey("timestamps") != none {

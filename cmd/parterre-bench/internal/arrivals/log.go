@@ -114,8 +114,11 @@ func (l *logReader) checkEvenness() error {
 func (l *logReader) takeLine(number int, line []byte, wrappers int) (isTaken bool, err error) {
 	if start := jsonAt(line); start != none {
 		isTaken, err := l.walkers[wrappers].readLine(l, number, line[:start], line[start:], wrappers)
-		if isTaken || err != nil || start == 0 {
+		if err != nil {
 			return isTaken, err
+		}
+		if isTaken || start == 0 {
+			return isTaken, nil
 		}
 	}
 	e := l.entryOf(line)
@@ -216,8 +219,11 @@ func (l *logReader) take(e *entry) error {
 		return nil
 	}
 	at, ok, err := l.timeOf(e.line, e.time)
-	if !ok || err != nil {
+	if err != nil {
 		return err
+	}
+	if !ok {
+		return nil
 	}
 	if count != none {
 		return l.takeCount(e, at, count)

@@ -138,8 +138,11 @@ func (t *table) take(r row) error {
 		return t.takeK6Request(r.line, text)
 	default:
 		at, ok, err := t.timeOf(r.line, text)
-		if !ok || err != nil {
+		if err != nil {
 			return err
+		}
+		if !ok {
+			return nil
 		}
 		return t.addRow(r, at)
 	}

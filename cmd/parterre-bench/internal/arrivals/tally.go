@@ -82,8 +82,11 @@ func (t *tally) timeOf(line int, text string) (at time.Time, ok bool, err error)
 // addOne counts one arrival at a time that is still text.
 func (t *tally) addOne(line int, text string) error {
 	at, ok, err := t.timeOf(line, text)
-	if !ok || err != nil {
+	if err != nil {
 		return err
+	}
+	if !ok {
+		return nil
 	}
 	return t.add(line, at, 1)
 }

@@ -49,8 +49,11 @@ func Export(ctx context.Context, out io.Writer, file io.ReadSeeker) error {
 	if errors.Is(err, trace.ErrTruncated) {
 		return cmp.Or(lines.Encode(definition{LeftOut: trace.OmitsEnd}), err)
 	}
-	if err != nil || trailer.Dropped == 0 && trailer.LeftOut == 0 {
+	if err != nil {
 		return err
+	}
+	if trailer.Dropped == 0 && trailer.LeftOut == 0 {
+		return nil
 	}
 	return lines.Encode(definition{Dropped: trailer.Dropped, LeftOut: trailer.LeftOut})
 }

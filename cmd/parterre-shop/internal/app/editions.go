@@ -116,8 +116,11 @@ func (all *Editions) refresh(ctx context.Context) error {
 	defer all.building.Unlock()
 	last := all.Now()
 	version, err := shopsettings.Version(ctx, all.db) // first, so that an edition is never older than its version
-	if err != nil || last != nil && last.version == version {
+	if err != nil {
 		return err
+	}
+	if last != nil && last.version == version {
+		return nil
 	}
 	e := &Edition{version: version, replaced: make(chan struct{})}
 	if e.choices, err = all.Choose(ctx, all.db, all.db.Keys, all.ofFiles); err != nil {

@@ -71,8 +71,12 @@ func (r *rotation) reseal(ctx context.Context, keys *store.Keys) error {
 	if err != nil {
 		return err
 	}
-	if late, err := personaldata.Reseal(ctx, db); err != nil || late == 0 {
+	late, err := personaldata.Reseal(ctx, db)
+	if err != nil {
 		return err
+	}
+	if late == 0 {
+		return nil
 	}
 	return errors.New("a shop still seals with an older key: restart it with the new file, and run this again")
 }

@@ -12,8 +12,11 @@ import (
 // them, so this is needed even if it agrees with the database.
 func (c *recovering) endSignIns(ctx context.Context, db *store.Store) error {
 	count, err := (&staffaccounts.People{Store: db}).Count(ctx)
-	if err != nil || count == 0 {
+	if err != nil {
 		return err
+	}
+	if count == 0 {
+		return nil
 	}
 	fmt.Fprintln(c.out, "Check Settings, People: a restore undoes changes there.")
 	switch {

@@ -54,8 +54,11 @@ func (c *Copy) AddAs(userName, name, file string) error {
 func (c *Copy) AddSettings(dir string, skips func(file string) bool) error {
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		file := filepath.Join(dir, name)
-		if err != nil || name == "." || skips(file) {
+		if err != nil {
 			return err
+		}
+		if name == "." || skips(file) {
+			return nil
 		}
 		if target, err := os.Stat(file); err == nil && target.IsDir() && !entry.IsDir() {
 			c.LinkedDirectories = append(c.LinkedDirectories, file)

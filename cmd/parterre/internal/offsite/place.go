@@ -122,8 +122,11 @@ func (p Place) MarkReplaced(ctx context.Context, key *age.X25519Recipient, clust
 func (p Place) IsReplaced(ctx context.Context, key *age.X25519Recipient, cluster, node string) (bool, error) {
 	name, proof := replacedNote(key, cluster, node)
 	text, err := p.readNote(ctx, name)
-	if text == proof || err != nil || node == "" {
+	if err != nil {
 		return text == proof, err
+	}
+	if text == proof || node == "" {
+		return text == proof, nil
 	}
 	return p.IsReplaced(ctx, key, cluster, "")
 }

@@ -130,8 +130,11 @@ func (s *Ballots) Named(ctx context.Context, name string) (*Ballot, error) {
 // Of returns the ballot of an event, or nil.
 func (s *Ballots) Of(ctx context.Context, event string) (*Ballot, error) {
 	names, err := s.Post.Store.Texts(ctx, `select ballot from ballot_dates where event = $1`, event)
-	if err != nil || len(names) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(names) == 0 {
+		return nil, nil
 	}
 	return s.Named(ctx, names[0])
 }

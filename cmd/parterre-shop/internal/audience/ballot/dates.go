@@ -65,8 +65,11 @@ func (s *Ballots) followDates(ctx context.Context, b *Ballot) (isOver, hasMore b
 func (s *Ballots) tellCancelled(ctx context.Context, tx *sql.Tx, b *Ballot, d date, upTo uint64) error {
 	isMine, err := store.Changed(tx.Exec(`update ballot_dates set told = $3 where event = $1 and told = $2`,
 		d.event, d.told, upTo))
-	if err != nil || !isMine {
+	if err != nil {
 		return err
+	}
+	if !isMine {
+		return nil
 	}
 	ids, err := store.All(store.RowsIn(ctx, tx, `select entry from entries where ballot = $1 and number > 0
 		and number between $2 and $3 and state in ('in', 'aside', 'offered') and `+store.Contains("dates", "$4"),

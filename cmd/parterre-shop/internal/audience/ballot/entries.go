@@ -154,8 +154,11 @@ func (s *Ballots) Entry(ctx context.Context, link string) (*Entry, error) {
 func (s *Ballots) Numbered(ctx context.Context, b *Ballot, number uint64) (*Entry, error) {
 	ids, err := s.Post.Store.Texts(ctx, `select entry from entries where ballot = $1 and number > 0 and number = $2`,
 		b.Name, min(number, MaxEntries+1))
-	if err != nil || len(ids) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(ids) == 0 {
+		return nil, nil
 	}
 	return s.ByID(ctx, ids[0])
 }

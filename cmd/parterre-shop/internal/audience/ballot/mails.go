@@ -50,8 +50,11 @@ func (s *Ballots) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 		return obsolete, err
 	}
 	e, err := s.ByID(ctx, id)
-	if err != nil || e == nil {
+	if err != nil {
 		return obsolete, err
+	}
+	if e == nil {
+		return obsolete, nil
 	}
 	date, err := s.Post.Tickets.Catalog.EventOrDeleted(ctx, cmp.Or(slices.Concat([]string{event}, e.Dates,
 		e.Ballot.allDates())...))

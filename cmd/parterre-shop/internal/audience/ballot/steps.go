@@ -46,8 +46,11 @@ func (s *Ballots) Look(ctx context.Context, name string) error {
 
 func (s *Ballots) step(ctx context.Context, t *jobs.Task) (next jobs.Next, err error) {
 	b, err := s.Named(ctx, t.ID)
-	if err != nil || b == nil {
+	if err != nil {
 		return jobs.Next{Step: jobs.Done}, err
+	}
+	if b == nil {
+		return jobs.Next{Step: jobs.Done}, nil
 	}
 	isOver, hasMore, err := s.followDates(ctx, b)
 	next.Wait = lookPause

@@ -38,8 +38,11 @@ func (s *search) candidates(ctx context.Context, withBoth string, words []wordKe
 	var all []counted
 	for _, keys := range slices.Backward(words) { // of two common words, the last name is mostly rarer
 		rows, err := read(keys, keys)
-		if err != nil || len(rows) <= MaxFound || len(words) == 1 {
+		if err != nil {
 			return rows, err
+		}
+		if len(rows) <= MaxFound || len(words) == 1 {
+			return rows, nil
 		}
 		all = append(all, counted{keys, rows})
 	}

@@ -191,8 +191,11 @@ func (r *Records) takeBack(ctx context.Context, importName string, c *Record) (i
 			isRemoved, err = store.Changed(tx.Exec(`delete from customers where customer = $1 and version = $2
 				and not exists (select 1 from people where customer = $1)`, c.ID, c.Version))
 		}
-		if err != nil || isRemoved {
+		if err != nil {
 			return err
+		}
+		if isRemoved {
+			return nil
 		}
 		return r.write(tx, c)
 	})

@@ -103,8 +103,11 @@ func (s *search) byBeginnings(ctx context.Context, text string) error {
 		for _, w := range reading {
 			words = append(words, wordKeys{s.longestBeginning(w[0]), s.longestBeginning(w[1])})
 		}
-		if err := s.byKeys(ctx, words, wanted); err != nil || s.isFull() {
+		if err := s.byKeys(ctx, words, wanted); err != nil {
 			return err
+		}
+		if s.isFull() {
+			return nil
 		}
 	}
 	return nil
@@ -129,8 +132,11 @@ func (s *search) byKeys(ctx context.Context, words []wordKeys, wanted []nameinde
 				s.add(c)
 			}
 		}
-		if err != nil || s.isFull() {
+		if err != nil {
 			return err
+		}
+		if s.isFull() {
+			return nil
 		}
 	}
 	return err
@@ -154,8 +160,11 @@ func (s *search) buyersByName(ctx context.Context, text string) error {
 		if err == nil {
 			err = s.addAddresses(ctx, addresses)
 		}
-		if err != nil || s.isFull() {
+		if err != nil {
 			return err
+		}
+		if s.isFull() {
+			return nil
 		}
 	}
 	return err

@@ -26,8 +26,11 @@ func (p *Post) claimDebt(ctx context.Context, q *queued, r *report) error {
 	}
 	err := p.Store.QueryRowContext(ctx, `select exists (select 1 from mails
 		where purchase = $1 and template = $2 and due is not null)`, r.paid.ID, sale.MailOwed).Scan(&r.isDebtTold)
-	if err != nil || r.isDebtTold {
+	if err != nil {
 		return err
+	}
+	if r.isDebtTold {
+		return nil
 	}
 	isFirst, err := sale.Claim(p.Store, debtOf(r.paid), q.id, r.paid.ID, 0)
 	r.isDebtTold = !isFirst
@@ -61,8 +64,11 @@ func (p *Post) claimMove(ctx context.Context, q *queued, r *report) error {
 			where event = $1 and hall not in ($2, ''))
 		or exists (select 1 from notices where due is not null and event = $1 and purchase = $3 and template = 'hall')`,
 		e.Key(), hallOf(e), q.purchase).Scan(&isNews)
-	if err != nil || !isNews {
+	if err != nil {
 		return err
+	}
+	if !isNews {
+		return nil
 	}
 	if e.Layout != r.events[e.Key()].Layout {
 		return errors.New("post: the event's new hall is not in the cache yet") // the mail is tried again

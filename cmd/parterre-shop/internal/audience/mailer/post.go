@@ -78,8 +78,11 @@ const ordersPause = 5 * time.Minute
 // SendOrders queues a mail with a link to all orders of an address, if it has any.
 func (p *Post) SendOrders(ctx context.Context, address string) error {
 	purchases, err := p.Tickets.Sale.OfMail(ctx, p.Store.HashMail(address))
-	if err != nil || len(purchases) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(purchases) == 0 {
+		return nil
 	}
 	return p.Store.Tx(func(tx *sql.Tx) error {
 		id := fmt.Sprintf("%s.orders.%d", purchases[0].ID, jobs.Now()/ordersPause.Milliseconds())

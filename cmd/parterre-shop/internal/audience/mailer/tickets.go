@@ -36,8 +36,12 @@ var banner = image.Pt(13, 5)
 
 // welcome gives the first mail of an order the show's picture, and a headline that greets the buyer by name.
 func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error) {
-	if m.Picture, err = p.Tickets.Cut(ctx, o.Next().Banner(), banner); err != nil || !o.HasAllCodes() {
+	m.Picture, err = p.Tickets.Cut(ctx, o.Next().Banner(), banner)
+	if err != nil {
 		return err
+	}
+	if !o.HasAllCodes() {
+		return nil
 	}
 	who, err := p.Tickets.Sale.BuyerOf(o.Purchase)
 	m.Headline = o.T("tickets")

@@ -93,8 +93,11 @@ func (l *Letters) Send(letter *Letter) error {
 		isNew, err := store.Insert(tx, `insert into letters (letter, created, who, readers, event, subject, body, language)
 			values ($1, $2, $3, $4, $5, $6, $7, $8)`,
 			letter.ID, jobs.Now(), letter.Who, letter.To, letter.Event, letter.Subject, letter.Body, letter.Language)
-		if err != nil || !isNew {
+		if err != nil {
 			return err
+		}
+		if !isNew {
+			return nil
 		}
 		query, args := letter.readers([]any{letter.ID, jobs.Now()})
 		_, err = tx.Exec(`insert into letter_mails (mail, step, due, created, letter, mail_hash)
@@ -132,8 +135,12 @@ func (l *Letters) Queue() *jobs.Queue {
 
 // send sends a letter's mail. It is the queue's only step.
 func (l *Letters) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
-	if isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store); isPaused || err != nil {
+	isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store)
+	if err != nil {
 		return jobs.Next{Wait: whilePaused}, err
+	}
+	if isPaused {
+		return jobs.Next{Wait: whilePaused}, nil
 	}
 	letter, address, language, err := l.read(ctx, t.ID)
 	if errors.Is(err, sql.ErrNoRows) { // they said no, were erased, or never gave an address
@@ -164,8 +171,11 @@ func (l *Letters) pathFor(ctx context.Context, address, purchase string) (string
 		return "", err
 	}
 	who, err := l.Post.Tickets.Sale.BuyerOf(p)
-	if err != nil || !strings.EqualFold(who.Mail, address) {
+	if err != nil {
 		return "", err
+	}
+	if !strings.EqualFold(who.Mail, address) {
+		return "", nil
 	}
 	return l.Post.Tickets.PathOf(p), nil
 }

@@ -84,8 +84,12 @@ func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 	if len(kept) == 0 {
 		return err
 	}
-	if e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong()); err != nil || e.HasClosed() {
+	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
+	if err != nil {
 		return err
+	}
+	if e.HasClosed() {
+		return nil
 	}
 	return i18n.NewText("The ballot keeps these seats until its first offers are out.").At("")
 }
@@ -96,8 +100,11 @@ func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 		return maxPause, nil
 	}
 	p, err := n.Ballots.ProgressAt(ctx, b.Dates[0])
-	if err != nil || p.Told >= b.Count {
+	if err != nil {
 		return maxPause, err
+	}
+	if p.Told >= b.Count {
+		return maxPause, nil
 	}
 	if !p.IsLined {
 		err = n.Ballots.LineUp(ctx, b, n.join)

@@ -158,8 +158,11 @@ func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) er
 // Entrant returns the only person who can buy the offer of a ballot, or nobody if the entry was erased.
 func (n *Notify) Entrant(ctx context.Context, p *sale.Purchase) (sale.Person, error) {
 	e, err := n.Ballots.ByID(ctx, p.Request.Entry)
-	if err != nil || e == nil {
+	if err != nil {
 		return sale.Person{}, err
+	}
+	if e == nil {
+		return sale.Person{}, nil
 	}
 	return sale.Person{Name: e.Name, Mail: e.Address}, nil
 }

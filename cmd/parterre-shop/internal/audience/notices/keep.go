@@ -155,12 +155,18 @@ func (n *Notify) readOpen(
 	ctx context.Context, e *catalog.Event,
 ) (open *client.Availability, special *client.AllottedPlaces, err error) {
 	open, err = n.Post.Tickets.Sale.Core.Availability(ctx, e.Key(), client.Strong())
-	if err != nil || open.Total.Free == 0 || !e.MayAllBeSpecial(open.Total.Free) {
+	if err != nil {
 		return open, nil, err
 	}
+	if open.Total.Free == 0 || !e.MayAllBeSpecial(open.Total.Free) {
+		return open, nil, nil
+	}
 	free, err := n.Post.Tickets.Catalog.Vacancies(ctx, e, client.Strong())
-	if err != nil || free.Traits().Has(catalog.Plain) || len(free.Seats)+len(free.Tables) == 0 {
+	if err != nil {
 		return open, nil, err
+	}
+	if free.Traits().Has(catalog.Plain) || len(free.Seats)+len(free.Tables) == 0 {
+		return open, nil, nil
 	}
 	return open, placesOf(free), nil
 }
@@ -210,8 +216,11 @@ func (n *Notify) openAllotment(ctx context.Context, e *catalog.Event, name strin
 // places, since the event may be sold again before the next look.
 func (l *look) endList(ctx context.Context) error {
 	if l.event.IsCancelled() {
-		if err := l.EndOffers(ctx, l.event.Key()); err != nil || l.stage != noBallot {
+		if err := l.EndOffers(ctx, l.event.Key()); err != nil {
 			return err
+		}
+		if l.stage != noBallot {
+			return nil
 		}
 	}
 	if l.list.kept != "" {
@@ -233,15 +242,21 @@ func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events where event = $1
 		and case ballot when $2 then exists (select 1 from ballot_dates where event = $1) else kept != '' end)`,
 		event, ballotKeeps).Scan(&hasBegun)
-	if err != nil || !hasBegun {
+	if err != nil {
 		return err
+	}
+	if !hasBegun {
+		return nil
 	}
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
 	if err == nil && mayReopen(e) {
 		_, err = n.keepUntilReopening(ctx, e)
 	}
-	if err != nil || !HasList(e) {
+	if err != nil {
 		return err
+	}
+	if !HasList(e) {
+		return nil
 	}
 	if e.HasBallot {
 		return n.allot(ctx, e, nil)

@@ -54,8 +54,11 @@ func (l *look) tidyLine(ctx context.Context) error {
 		and (p.sold_at > 0 or p.step = 'failed'
 			or p.step in ` + sale.StepsWith(sale.AwaitingMoney) + ` and p.reason = $2)`
 	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key(), sale.ReasonOfferEnded)
-	if err != nil || len(ended) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(ended) == 0 {
+		return nil
 	}
 	var writes []func(*sql.Tx) error
 	for _, id := range ended {
@@ -92,8 +95,12 @@ func (n *Notify) isUnasked(ctx context.Context, offer string) (bool, error) {
 
 // DeclineText returns the key of the text that says what follows from a no to an offer.
 func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) {
-	if stays, err := n.isUnasked(ctx, offer); stays || err != nil {
+	stays, err := n.isUnasked(ctx, offer)
+	if err != nil {
 		return "offer_no_stay", err
+	}
+	if stays {
+		return "offer_no_stay", nil
 	}
 	return "offer_no_text", nil
 }
@@ -117,8 +124,11 @@ func (l *look) serveLine(ctx context.Context) error {
 	if isUnderWay || isEnding {
 		l.next = l.shortestPause()
 	}
-	if err != nil || !waits && l.stage == noBallot || isUnderWay {
+	if err != nil {
 		return err
+	}
+	if !waits && l.stage == noBallot || isUnderWay {
+		return nil
 	}
 	l.until(l.now.Add(listPause))
 	if !l.event.OnSale() || l.event.OpensAt() != nil {
@@ -176,8 +186,11 @@ func (l *look) offerInOrder(ctx context.Context, r *round) error {
 		people, err := store.All(rows, func(w *waiter) []any {
 			return append([]any{&w.id, &w.language, &w.created}, w.fields()...)
 		})
-		if err != nil || len(people) == 0 {
+		if err != nil {
 			return err
+		}
+		if len(people) == 0 {
+			return nil
 		}
 		for _, last = range people {
 			if goesOn, err := l.serve(ctx, r, &last); !goesOn {

@@ -104,8 +104,11 @@ const (
 func (n pushed) fit() ([]byte, error) {
 	for {
 		text, err := json.Marshal(n)
-		if err != nil || len(text) <= textBytes {
+		if err != nil {
 			return text, err
+		}
+		if len(text) <= textBytes {
+			return text, nil
 		}
 		longer := &n.Body
 		if len(n.Title) > len(n.Body) {

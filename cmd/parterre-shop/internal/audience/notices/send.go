@@ -138,8 +138,11 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 		err = n.checkCache(ctx, x)
 	}
 	x.words = n.Post.Tickets.Words(lang)
-	if err != nil || x.purchase == "" {
+	if err != nil {
 		return err
+	}
+	if x.purchase == "" {
+		return nil
 	}
 	if x.template == newsOffer {
 		return n.prepareOffer(ctx, x)
@@ -153,8 +156,11 @@ func (n *Notify) checkCancellation(ctx context.Context, x *notice) error {
 	var isResumed bool
 	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events
 		where event = $1 and cancelled = 0)`, x.event).Scan(&isResumed)
-	if err != nil || !isResumed {
+	if err != nil {
 		return err
+	}
+	if !isResumed {
+		return nil
 	}
 	if len(x.tickets) > 0 {
 		return errNeedless

@@ -20,8 +20,11 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
 		return nil
 	}
-	if err != nil || isEmpty(free) || !l.list.hasPlain && !(Wish{}).leavesAny(l.event, free) {
+	if err != nil {
 		return err
+	}
+	if isEmpty(free) || !l.list.hasPlain && !(Wish{}).leavesAny(l.event, free) {
+		return nil
 	}
 	wishes, err := store.All(l.Post.Store.Rows(ctx, `select distinct `+wishColumns+` from subscribers s
 		where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and not `+hasBought, l.event.Key()), (*Wish).fields)

@@ -36,16 +36,22 @@ func (l *look) offerSeats(ctx context.Context) error {
 	before, waiting, last := l.now.Add(-sameAgain).UnixMilli(), 0, int64(0)
 	err := l.Post.Store.QueryRowContext(ctx, `select count(*), (select coalesce(max(told), 0) from subscribers
 		where event = $1 and topic = 'seats')`+wanting, l.event.Key(), before).Scan(&waiting, &last)
-	if err != nil || waiting == 0 || !l.event.OnSale() {
+	if err != nil {
 		return err
+	}
+	if waiting == 0 || !l.event.OnSale() {
+		return nil
 	}
 	if next := time.UnixMilli(last).Add(nextPause); l.now.Before(next) {
 		l.until(next)
 		return nil
 	}
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong())
-	if err != nil || free.Count()+int64(len(free.Tables)) == 0 {
+	if err != nil {
 		return err
+	}
+	if free.Count()+int64(len(free.Tables)) == 0 {
+		return nil
 	}
 	has := free.Traits()
 	suitsAll := has.Has(catalog.Plain) || !l.event.TraitsIn("").Has(catalog.Plain) ||
@@ -84,8 +90,11 @@ func (l *look) announceTurns(ctx context.Context) error {
 	waiting := 0
 	err := l.Post.Store.QueryRowContext(ctx, `select count(*) from subscribers
 		where event = $1 and topic = 'turn' and told = 0`, l.event.Key()).Scan(&waiting)
-	if err != nil || waiting == 0 {
+	if err != nil {
 		return err
+	}
+	if waiting == 0 {
+		return nil
 	}
 	room, err := l.Post.Tickets.Catalog.Core.Room(ctx, l.event.Key())
 	if client.CodeOf(err) == client.CodeUnknownRoom { // there is none any more

@@ -59,12 +59,18 @@ func (d *HelpDesk) NoteOnce(ctx context.Context, ticket string, write func(conte
 	ctx = context.WithoutCancel(ctx)
 	_, err, _ := d.noting.Do(ticket, func() (any, error) {
 		noted, err := d.Store.Texts(ctx, `select ticket from noted_tickets where ticket = $1`, ticket)
-		if err != nil || len(noted) > 0 {
+		if err != nil {
 			return nil, err
 		}
+		if len(noted) > 0 {
+			return nil, nil
+		}
 		note, err := write(ctx)
-		if err != nil || note == "" {
+		if err != nil {
 			return nil, err
+		}
+		if note == "" {
+			return nil, nil
 		}
 		if err := d.addNote(ctx, ticket, note); err != nil {
 			return nil, err

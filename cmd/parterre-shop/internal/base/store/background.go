@@ -55,8 +55,11 @@ func (s *Store) InPortions(
 ) (hasMore bool, err error) {
 	for began := time.Now(); ; {
 		err = s.Background(ctx, func(tx *sql.Tx) (err error) { hasMore, err = do(tx); return err })
-		if err != nil || !hasMore || time.Since(began) > limit {
+		if err != nil {
 			return hasMore, err
+		}
+		if !hasMore || time.Since(began) > limit {
+			return hasMore, nil
 		}
 	}
 }

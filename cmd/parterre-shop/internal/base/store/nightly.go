@@ -26,8 +26,11 @@ func ExpectBackup(ctx context.Context, database string) error {
 // BackupAge returns the time since [ExpectBackup]; 0 = no backup is expected.
 func (s *Store) BackupAge(ctx context.Context) (time.Duration, error) {
 	var at int64
-	if err := s.QueryRowContext(ctx, `select backed_up from shop`).Scan(&at); err != nil || at == 0 {
+	if err := s.QueryRowContext(ctx, `select backed_up from shop`).Scan(&at); err != nil {
 		return 0, err
+	}
+	if at == 0 {
+		return 0, nil
 	}
 	return time.Since(time.UnixMilli(at)), nil
 }

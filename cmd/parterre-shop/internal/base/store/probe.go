@@ -103,8 +103,11 @@ func Peek(ctx context.Context, url string, keys *Keys, column string, read func(
 	}
 	defer func() { _ = db.Close() }()
 	o, err := readOwner(ctx, db, IsPostgres(url))
-	if err != nil || o.name == "" || !slices.Contains(o.columns, column) {
+	if err != nil {
 		return err
+	}
+	if o.name == "" || !slices.Contains(o.columns, column) {
+		return nil
 	}
 	if err = o.check(ctx, keys); err == nil {
 		read(db)

@@ -83,8 +83,11 @@ const settleTime = 2 * time.Minute
 func Agree(ctx context.Context, core *client.Client, bank *fakestripe.Provider, events ...string) (t *Totals, err error) {
 	for end := time.Now().Add(settleTime); ; {
 		t, err = Compare(ctx, core, bank, nil, nil, events...)
-		if err != nil || len(t.Differences) == 0 || time.Now().After(end) {
+		if err != nil {
 			return t, err
+		}
+		if len(t.Differences) == 0 || time.Now().After(end) {
+			return t, nil
 		}
 		if err := jobs.Sleep(ctx, time.Second); err != nil {
 			return t, err

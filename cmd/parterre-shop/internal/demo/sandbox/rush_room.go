@@ -81,8 +81,11 @@ func (r *rushed) measureRoom(ctx context.Context) error {
 	result, err := replay.Stand(ctx, r.options(), r.waiting, servers, func(line *replay.Line) error {
 		for end := time.Now().Add(r.stay); ; {
 			room.Visitors, room.Streams = line.Count()
-			if err := r.meter.NoteMemory(room.Bytes); err != nil || !time.Now().Before(end) {
+			if err := r.meter.NoteMemory(room.Bytes); err != nil {
 				return err
+			}
+			if !time.Now().Before(end) {
+				return nil
 			}
 			if err := jobs.Sleep(ctx, time.Second); err != nil {
 				return err

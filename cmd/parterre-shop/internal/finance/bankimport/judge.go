@@ -93,8 +93,11 @@ func (im Import) judge(ctx context.Context, h *house, r *bankfile.Row) (*transfe
 	}
 	named, hasOthers, err := im.invoicesIn(ctx, t.about.Text)
 	isUndoing := r.IsDebit && (r.IsReversal || undoes.MatchString(r.Text))
-	if err != nil || r.IsDebit && len(named) == 0 && !isUndoing && r.Doubt != wasCancelled {
+	if err != nil {
 		return nil, err
+	}
+	if r.IsDebit && len(named) == 0 && !isUndoing && r.Doubt != wasCancelled {
+		return nil, nil
 	}
 	switch {
 	case r.Doubt != "":

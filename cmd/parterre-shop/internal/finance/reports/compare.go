@@ -283,8 +283,11 @@ func (c *comparing) readPaymentsAt(ctx context.Context, provider pay.Provider) e
 func (c *comparing) lost(ctx context.Context, money *pay.Payment) (*account, error) {
 	var known int
 	err := c.Store.QueryRowContext(ctx, `select count(*) from purchases where purchase = $1`, money.Purchase).Scan(&known)
-	if err != nil || known > 0 {
+	if err != nil {
 		return nil, err
+	}
+	if known > 0 {
+		return nil, nil
 	}
 	a := &account{purchase: money.Purchase, currency: strings.ToUpper(money.Currency)}
 	c.accounts[money.Purchase] = a

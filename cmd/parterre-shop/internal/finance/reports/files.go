@@ -130,8 +130,11 @@ func (t *Table) WriteXLSX(out io.Writer) error {
 		return err
 	}
 	err := fs.WalkDir(workbook, "workbook", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		if err != nil {
 			return err
+		}
+		if d.IsDir() {
+			return nil
 		}
 		text, err := workbook.ReadFile(path)
 		return errors.Join(err, write(strings.TrimPrefix(path, "workbook/"), string(text)))

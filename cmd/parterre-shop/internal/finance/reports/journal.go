@@ -207,8 +207,11 @@ func (b *Books) noteState(ctx context.Context, q *Query, t *Table) error {
 // LastClosedDay returns the day up to which the books are closed, as 2027-03-01; "" = they were never closed.
 func (b *Books) LastClosedDay(ctx context.Context) (string, error) {
 	var until int64
-	if err := b.Store.QueryRowContext(ctx, `select closed_until from shop`).Scan(&until); err != nil || until == 0 {
+	if err := b.Store.QueryRowContext(ctx, `select closed_until from shop`).Scan(&until); err != nil {
 		return "", err
+	}
+	if until == 0 {
+		return "", nil
 	}
 	days, err := journal.ReadCalendar(ctx, b.Store, b.Zone)
 	return Day(days.Day(until - 1)).String(), err

@@ -20,8 +20,11 @@ func (s *Setup) backupStep(ctx context.Context, step string) error {
 
 // checkBackup tries the backup address, if there is one.
 func (s *Setup) checkBackup(ctx context.Context) error {
-	if err := server.CheckNoRestore(); err != nil || s.Backup == "" {
+	if err := server.CheckNoRestore(); err != nil {
 		return err
+	}
+	if s.Backup == "" {
+		return nil
 	}
 	prompt := server.Prompt{In: bufio.NewReader(s.In), Out: s.Out}
 	if err := prompt.FindCredentials(ctx, s.Backup); err != nil {

@@ -205,8 +205,11 @@ func (r *Restore) carryOut(ctx context.Context) error {
 func (r *Restore) replaceDatabase() error {
 	const note = "Run parterre-shop restore again: it deletes this file.\n"
 	err := server.Write(r.Database+unfinishedSuffix, note, r.owner, 0o600)
-	if err != nil || !server.Exists(r.Database+stagedSuffix) {
+	if err != nil {
 		return err
+	}
+	if !server.Exists(r.Database + stagedSuffix) {
+		return nil
 	}
 	old, err := os.MkdirTemp(filepath.Dir(r.Database), "old.")
 	if err != nil {

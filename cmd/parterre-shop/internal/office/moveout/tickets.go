@@ -177,8 +177,11 @@ func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
 
 func (f *Files) sendReservation(ctx context.Context, id string, events map[string]*catalog.Event, send send) error {
 	p, err := f.Sale.Find(ctx, id)
-	if err != nil || !p.IsReserved() {
+	if err != nil {
 		return err
+	}
+	if !p.IsReserved() {
+		return nil
 	}
 	o, err := f.orderOf(ctx, p)
 	if err != nil {

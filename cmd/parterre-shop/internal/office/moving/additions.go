@@ -25,8 +25,11 @@ func (p *portion) noteAddition(ctx context.Context, purchase string, who sale.Pe
 	has, err := p.Sale.Buyer(ctx, purchase)
 	adds := func(old, given string) int { return store.Bit(old == "" && given != "") }
 	name, mail, record := adds(has.Name, who.Name), adds(has.Mail, who.Mail), adds(has.Customer, who.Customer)
-	if err != nil || name+mail+record == 0 {
+	if err != nil {
 		return err
+	}
+	if name+mail+record == 0 {
+		return nil
 	}
 	return p.Sale.Store.ExecTx(`insert into move_additions (added_by, purchase, has_name, has_mail, has_record)
 		values ($1, $2, $3, $4, $5) on conflict do nothing`, p.ID, purchase, name, mail, record)

@@ -62,8 +62,12 @@ func (p *portion) noteOtherBuyer(ctx context.Context, it *item, here sale.Person
 
 // bringOnlyBarcodes imports the barcodes of an order whose buyer stays as it is here.
 func (p *portion) bringOnlyBarcodes(ctx context.Context, it *item) error {
-	if exists, err := p.Sale.HasImport(ctx, it.Order.Key); err != nil || !exists {
+	exists, err := p.Sale.HasImport(ctx, it.Order.Key)
+	if err != nil {
 		return err
+	}
+	if !exists {
+		return nil
 	}
 	imported, err := p.Sale.Import(ctx, p.oldOrder(it))
 	if err != nil {

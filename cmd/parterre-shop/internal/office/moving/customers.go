@@ -96,8 +96,11 @@ func (p *portion) checkCustomer(ctx context.Context, it *item) error {
 	if it.State == New {
 		p.noteCustomer(it, outcome)
 	}
-	if err != nil || outcome.State == customers.New {
+	if err != nil {
 		return err
+	}
+	if outcome.State == customers.New {
+		return nil
 	}
 	it.ID = outcome.ID
 	const query = `select name from move_imports where kind = $2 and name = (select imported from customers where customer = $1)`

@@ -92,8 +92,11 @@ func (m *Mover) currencies(ctx context.Context) (all []string, _ error) {
 			all = append(all, e.Currency)
 		}
 	}
-	if err != nil || len(all) > 0 {
+	if err != nil {
 		return all, err
+	}
+	if len(all) > 0 {
+		return all, nil
 	}
 	seller, err := m.Sale.Seller(ctx)
 	if err != nil {

@@ -51,8 +51,11 @@ func (p *portion) checkOrder(ctx context.Context, it *item) error {
 		it.State = Here
 		err = p.checkBarcodes(ctx, it)
 	}
-	if err != nil || it.Customer == nil {
+	if err != nil {
 		return err
+	}
+	if it.Customer == nil {
+		return nil
 	}
 	if err := p.compareBuyer(ctx, it); err != nil {
 		return err
@@ -71,8 +74,12 @@ func (p *portion) checkVoidOrder(ctx context.Context, it *item) error {
 }
 
 func (p *portion) checkNewOrder(ctx context.Context, it *item) error {
-	if isUnderWay, err := p.Sale.HasImport(ctx, it.Order.Key); err != nil || isUnderWay { // it may hold its seats
+	isUnderWay, err := p.Sale.HasImport(ctx, it.Order.Key)
+	if err != nil {
 		return err
+	}
+	if isUnderWay { // it may hold its seats
+		return nil
 	}
 	switch isOwn, err := p.isOwnOrder(ctx, it.Order); {
 	case err != nil:
@@ -199,13 +206,20 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 		return sale.Person{}, nil
 	}
 	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail}
-	if isNeedless, err := p.wouldDoubleRecord(ctx, it); err != nil || isNeedless {
+	isNeedless, err := p.wouldDoubleRecord(ctx, it)
+	if err != nil {
 		return who, err
+	}
+	if isNeedless {
+		return who, nil
 	}
 	outcome, err := p.bringCustomer(ctx, it)
 	who.Customer = outcome.ID
-	if err != nil || who.Name != "" && who.Mail != "" {
+	if err != nil {
 		return who, err
+	}
+	if who.Name != "" && who.Mail != "" {
+		return who, nil
 	}
 	record, err := p.Customers.Find(ctx, outcome.ID)
 	if record != nil && (!slices.Contains(outcome.Differs, "name") || nameindex.Agree(record.Name, who.Name)) {
@@ -221,8 +235,11 @@ func (p *portion) wouldDoubleRecord(ctx context.Context, it *item) (bool, error)
 		return false, nil
 	}
 	here, err := p.Sale.Buyer(ctx, it.ID)
-	if err != nil || here.Customer == "" {
+	if err != nil {
 		return false, err
+	}
+	if here.Customer == "" {
+		return false, nil
 	}
 	outcome, err := p.Customers.Preview(ctx, *it.Customer)
 	return outcome.State == customers.New, err

@@ -49,8 +49,11 @@ func (m *Mover) Work(ctx context.Context, d *Draft, limit time.Duration) error {
 				d.Waits++
 				return m.save(d)
 			}
-			if err != nil || time.Since(began) >= limit {
+			if err != nil {
 				return err
+			}
+			if time.Since(began) >= limit {
+				return nil
 			}
 		}
 		return nil

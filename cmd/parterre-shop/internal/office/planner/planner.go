@@ -102,8 +102,11 @@ func (p *Planner) PutEvent(
 		}
 		// The core also accepts the settings with which an event was made that has moved to another time since.
 		e, err := p.core.Event(ctx, key, client.Strong())
-		if err != nil || SameTime(e.StartsAt, settings.StartsAt) {
+		if err != nil {
 			return key, err
+		}
+		if SameTime(e.StartsAt, settings.StartsAt) {
+			return key, nil
 		}
 	}
 	return "", errEventExists
@@ -116,8 +119,11 @@ func (p *Planner) freshKey(ctx context.Context, name, ending string) (string, er
 		var wasUsed bool
 		err := p.Store.QueryRowContext(ctx, `select exists (select 1 from events where event = $1 and state = 'deleted')
 			or exists (select 1 from retired_events where event = $1)`, key).Scan(&wasUsed)
-		if err != nil || !wasUsed {
+		if err != nil {
 			return key, err
+		}
+		if !wasUsed {
+			return key, nil
 		}
 		key = fmt.Sprintf("%s-%d%s", name, number, ending)
 	}

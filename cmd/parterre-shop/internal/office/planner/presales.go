@@ -77,8 +77,11 @@ func (p *Planner) readRooms(ctx context.Context, event string) (rooms []client.R
 // earlyAllotments returns the allotments that open before an event's sale, and are not released yet.
 func (p *Planner) earlyAllotments(ctx context.Context, event string) (names []string, _ error) {
 	e, err := p.core.Event(ctx, event, client.Strong())
-	if err != nil || e.SaleOpensAt == nil {
+	if err != nil {
 		return nil, err
+	}
+	if e.SaleOpensAt == nil {
+		return nil, nil
 	}
 	all, err := p.core.Allotments(ctx, event, client.Strong())
 	if err != nil {
@@ -99,8 +102,11 @@ func (p *Planner) StuckAllotments(ctx context.Context, e *catalog.Event) (names 
 	if client.CodeOf(err) == client.CodeUnknownRoom {
 		return nil, nil
 	}
-	if err != nil || room.Mode == noQueue || room.OpensAt == nil || room.OpensAt.Before(time.Now()) {
+	if err != nil {
 		return nil, err
+	}
+	if room.Mode == noQueue || room.OpensAt == nil || room.OpensAt.Before(time.Now()) {
+		return nil, nil
 	}
 	all, err := p.core.Allotments(ctx, e.Key(), client.Strong())
 	if err != nil {
@@ -126,8 +132,11 @@ func (p *Planner) StuckAllotments(ctx context.Context, e *catalog.Event) (names 
 // rest. It changes only PresalesRoom, and only while that has no queue.
 func (p *Planner) FreePresales(ctx context.Context, event string) error {
 	is, err := p.ReadPresales(ctx, event)
-	if err != nil || is.room != nil && is.room.Mode != noQueue {
+	if err != nil {
 		return err
+	}
+	if is.room != nil && is.room.Mode != noQueue {
+		return nil
 	}
 	wanted := slices.Concat(is.Free, is.Stopped)
 	wanted = wanted[:min(len(wanted), waitroom.MaxAllotments)]

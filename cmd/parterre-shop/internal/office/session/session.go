@@ -191,8 +191,11 @@ func hashOf(secret string) string {
 // providers treat a second use of a refresh token as theft.
 func (s *Sessions) token(ctx context.Context, session string) (*oidc.Token, Origin, error) {
 	token, origin, err := s.read(ctx, session)
-	if err != nil || !s.endsSoon(token) {
+	if err != nil {
 		return token, origin, err
+	}
+	if !s.endsSoon(token) {
+		return token, origin, nil
 	}
 	renewed, err, _ := s.renewing.Do(session, func() (any, error) {
 		return s.renew(context.WithoutCancel(ctx), session) // the others need it though this browser leaves
@@ -246,8 +249,11 @@ func (s *Sessions) endsSoon(token *oidc.Token) bool {
 // renew exchanges a session's token for a new one, unless another request has just done it.
 func (s *Sessions) renew(ctx context.Context, session string) (*oidc.Token, error) {
 	token, _, err := s.read(ctx, session)
-	if err != nil || !s.endsSoon(token) {
+	if err != nil {
 		return token, err
+	}
+	if !s.endsSoon(token) {
+		return token, nil
 	}
 	renewed, err := s.Provider.Renew(ctx, token)
 	if err != nil { // another shop program may have done it, or the provider is away

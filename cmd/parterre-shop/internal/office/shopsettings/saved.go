@@ -122,8 +122,11 @@ func (s *Saved) IsClosed() bool { return s.Values[state] == closed }
 // BeginClosed closes a new shop until staff open it. It leaves a shop alone that was opened, or has sold.
 func BeginClosed(ctx context.Context, db *store.Store) error {
 	var last sql.NullInt64
-	if err := db.QueryRowContext(ctx, `select max(created) from purchases`).Scan(&last); err != nil || last.Valid {
+	if err := db.QueryRowContext(ctx, `select max(created) from purchases`).Scan(&last); err != nil {
 		return err
+	}
+	if last.Valid {
+		return nil
 	}
 	return writeOnce(db, state, closed)
 }
@@ -133,8 +136,11 @@ func KeepFirstZone(ctx context.Context, db *store.Store, zone *time.Location) er
 	var isDue bool
 	err := db.QueryRowContext(ctx, `select invoices > 0 and not exists (select 1 from settings where name = $1) from shop`,
 		FirstZone).Scan(&isDue)
-	if err != nil || !isDue {
+	if err != nil {
 		return err
+	}
+	if !isDue {
+		return nil
 	}
 	return writeOnce(db, FirstZone, zone.String())
 }

@@ -56,8 +56,11 @@ func (s *People) AskForMail(ctx context.Context, address, to, language string, f
 		if err := lockRow(p)(tx); err != nil {
 			return err
 		}
-		if err := tx.QueryRow(recent, p.ID, since).Scan(&sent); err != nil || sent >= maxMails {
+		if err := tx.QueryRow(recent, p.ID, since).Scan(&sent); err != nil {
 			return err
+		}
+		if sent >= maxMails {
+			return nil
 		}
 		if !s.admitsMail(from, p) {
 			return nil
@@ -99,8 +102,11 @@ func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, erro
 	var wrong int
 	err := s.Store.QueryRowContext(ctx, `select coalesce(sum(daily_guesses), 0) from staff_links
 		where person = $1 and created > $2`, p.ID, max(p.Seen, jobs.Now()-guessTime.Milliseconds())).Scan(&wrong)
-	if err != nil || wrong >= maxDailyGuesses {
+	if err != nil {
 		return nil, err
+	}
+	if wrong >= maxDailyGuesses {
+		return nil, nil
 	}
 	links, err := s.links(ctx, `kind = 'sign-in' and person = $2`, p.ID)
 	daily := 1 // the try counts once towards the daily limit, however many mails are open

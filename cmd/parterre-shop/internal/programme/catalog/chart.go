@@ -45,8 +45,11 @@ var wheelchairMark = regexp.MustCompile(`"accessible"\s*:\s*true`)
 func readChart(drawing []byte) (*Chart, error) {
 	c := &Chart{HasWheelchair: wheelchairMark.Match(drawing), spots: spotsOf(drawing, "")}
 	c.compile = sync.OnceValue(func() *seating { return seatingOf(drawing) })
-	if err := json.Unmarshal(drawing, c); err != nil || !bytes.Contains(drawing, []byte(`"translations"`)) {
+	if err := json.Unmarshal(drawing, c); err != nil {
 		return c, err
+	}
+	if !bytes.Contains(drawing, []byte(`"translations"`)) {
+		return c, nil
 	}
 	c.languages = map[string]*Chart{}
 	for _, lang := range i18n.Languages {

@@ -40,8 +40,11 @@ func (m Moved) Category(number int, drawn string) string {
 // presentChart returns an event's chart with each place in its present category. It is cached as long as events are.
 func (c *Catalog) presentChart(ctx context.Context, e *client.Event) (*Chart, error) {
 	drawn, err := c.chart(ctx, e)
-	if err != nil || !e.LivePrices {
+	if err != nil {
 		return drawn, err
+	}
+	if !e.LivePrices {
+		return drawn, nil
 	}
 	name := e.Event + " " + e.Chart + " " + e.Layout
 	return c.movedCharts.Read(ctx, name, c.Pauses().EventCache, func(ctx context.Context) (*Chart, error) {
@@ -49,8 +52,11 @@ func (c *Catalog) presentChart(ctx context.Context, e *client.Event) (*Chart, er
 		if client.CodeOf(err) == client.CodeUnknownEvent { // a cached list still has it
 			return drawn, nil
 		}
-		if err != nil || len(m.Categories) == 0 {
+		if err != nil {
 			return drawn, err
+		}
+		if len(m.Categories) == 0 {
+			return drawn, nil
 		}
 		return drawn.withMoves(m), nil
 	})

@@ -222,8 +222,12 @@ func (t *table) namesByHeading() (names []string, err error) {
 // namesByLook returns the names of a list without known columns. It leaves out cells with digits or an address.
 func (t *table) namesByLook(tickets int) (names []string, err error) {
 	if len(t.rows) == 1 {
-		if names, err = t.namesInLine(t.rows[0], tickets); names != nil || err != nil {
+		names, err = t.namesInLine(t.rows[0], tickets)
+		if err != nil {
 			return names, err
+		}
+		if names != nil {
+			return names, nil
 		}
 	}
 	if t.heading.cells == nil {

@@ -37,8 +37,11 @@ func ConvertLengths(ctx context.Context, s *store.Store, read func() (map[string
 	}
 	all, err := store.All(s.Rows(ctx, `select scope, minutes from shows where is_elapsed = 1`),
 		func(l *length) []any { return []any{&l.scope, &l.minutes} })
-	if len(all) == 0 || err != nil {
+	if err != nil {
 		return err
+	}
+	if len(all) == 0 {
+		return nil
 	}
 	beginnings, err := read()
 	if err != nil {

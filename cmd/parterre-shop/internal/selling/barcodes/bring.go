@@ -148,8 +148,11 @@ func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, err
 		sealed := t.Store.Seal(code, sealedAs, ticket.Event+" "+ticket.Name)
 		isStored, err := store.Changed(tx.Exec(insert,
 			t.hash(code), ticket.Event, orderOf(ticket.Name), ticket.Name, sealed, ticket.AddedBy))
-		if err != nil || !isStored {
+		if err != nil {
 			return Taken, err
+		}
+		if !isStored {
+			return Taken, nil
 		}
 	}
 	return match, err

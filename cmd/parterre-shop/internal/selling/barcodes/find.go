@@ -55,8 +55,11 @@ func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error)
 		return nil, nil
 	}
 	found, err := t.Find(ctx, arrived)
-	if err != nil || len(found) > 0 {
+	if err != nil {
 		return found, err
+	}
+	if len(found) > 0 {
+		return found, nil
 	}
 	var likely, neighbours []string
 	for _, text := range scancode.Originals(arrived) {

@@ -120,8 +120,11 @@ func (g *Gates) followTicket(ctx context.Context, core *client.Client, event str
 		return nil
 	}
 	name, err := g.Sale.PresentName(ctx, event, s.Ticket.Ticket, s.At)
-	if name == "" || err != nil {
+	if err != nil {
 		return err
+	}
+	if name == "" {
+		return nil
 	}
 	check := core.CheckIn
 	if s.Out {

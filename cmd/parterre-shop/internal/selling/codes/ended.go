@@ -46,8 +46,11 @@ func Block(tx *sql.Tx, id, why string) error {
 	if errors.Is(err, sql.ErrNoRows) {
 		return ErrChanged
 	}
-	if err != nil || c.HasEnded() {
+	if err != nil {
 		return err
+	}
+	if c.HasEnded() {
+		return nil
 	}
 	now := jobs.Now()
 	if _, err := tx.Exec(`update codes set until = $2 where code = $1`, id, now); err != nil {

@@ -18,8 +18,11 @@ func Issue(tx *sql.Tx, keys *store.Keys, purchase, ticket string, worth int64, c
 	err := tx.QueryRow(`select exists (select 1 from codes where purchase = $1 and purchase != '' and ticket = $2),
 		(select cast(coalesce(sum(amount), 0) as bigint) from payments where till = $3 and till != '')`,
 		purchase, ticket, id).Scan(&exists, &spent)
-	if err != nil || exists {
+	if err != nil {
 		return err
+	}
+	if exists {
+		return nil
 	}
 	c := &Code{Kind: GiftCard, Purchase: purchase, Ticket: ticket, Amount: worth, Currency: currency}
 	isNew, err := c.insert(tx, keys, textOf(keys, ticket, ""))
@@ -57,8 +60,11 @@ func Rename(tx *sql.Tx, purchase, old, ticket string) (id string, err error) {
 	c := &Code{}
 	err = tx.QueryRow(`update codes set ticket = $3 where purchase = $1 and purchase != '' and ticket = $2
 		returning `+posted, purchase, old, ticket).Scan(postedFields(c)...)
-	if err != nil || c.Until == 0 {
+	if err != nil {
 		return c.ID, err
+	}
+	if c.Until == 0 {
+		return c.ID, nil
 	}
 	return c.ID, errors.Join(journal.Post(tx, journal.OfCard+old, jobs.Now()), c.post(tx, jobs.Now(), true))
 }

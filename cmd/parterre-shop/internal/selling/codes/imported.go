@@ -82,15 +82,22 @@ func ImportCard(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, e
 	c.IsForTill = !old.CountsOnline
 	id, isNew := IDOf(s.Keys, old.Text), false
 	err := s.Tx(func(tx *sql.Tx) (err error) {
-		if isNew, err = c.insert(tx, s.Keys, strings.TrimSpace(old.Text)); err != nil || !isNew {
+		isNew, err = c.insert(tx, s.Keys, strings.TrimSpace(old.Text))
+		if err != nil {
 			return err
+		}
+		if !isNew {
+			return nil
 		}
 		_, err = tx.Exec(`update codes set balance = amount - (select cast(coalesce(sum(m.amount), 0) as bigint)
 			from payments m where m.till = $1 and m.till != '') where code = $1`, id)
 		return err
 	})
-	if err != nil || isNew {
+	if err != nil {
 		return CardIsNew, err
+	}
+	if isNew {
+		return CardIsNew, nil
 	}
 	return CompareOld(ctx, s, old)
 }

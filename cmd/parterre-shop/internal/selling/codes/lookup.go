@@ -15,8 +15,12 @@ import (
 // comes first. Otherwise a code whose name staff have chosen may be typed without its accents, or with characters that
 // look alike, unless the text fits several codes. Generated codes must be exact: [Guard] counts on their length.
 func LookUp(ctx context.Context, s *store.Store, typed string) (*Code, error) {
-	if c, err := Find(ctx, s, IDOf(s.Keys, typed)); c != nil || err != nil {
+	c, err := Find(ctx, s, IDOf(s.Keys, typed))
+	if err != nil {
 		return c, err
+	}
+	if c != nil {
+		return c, nil
 	}
 	meant := spellingsOf(typed)
 	var fitting []string

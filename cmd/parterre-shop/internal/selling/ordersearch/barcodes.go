@@ -10,8 +10,12 @@ import (
 // byBarcode finds imported tickets by the barcode that another system has given them.
 func byBarcode(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, _ error) {
 	table := barcodes.Table{Store: s.Store}
-	if isInUse, err := table.IsInUse(ctx); err != nil || !isInUse {
+	isInUse, err := table.IsInUse(ctx)
+	if err != nil {
 		return nil, err
+	}
+	if !isInUse {
+		return nil, nil
 	}
 	found, err := table.FindScanned(ctx, q.Text)
 	for _, f := range found {

@@ -20,8 +20,12 @@ func byNumber(ctx context.Context, s *sale.Sale, text string) (hits []Hit, err e
 			text, _, _ = strings.Cut(link, ".")
 		}
 	}
-	if hits, err = byPurchaseNumber(ctx, s, text); err != nil || len(hits) > 0 {
+	hits, err = byPurchaseNumber(ctx, s, text)
+	if err != nil {
 		return hits, err
+	}
+	if len(hits) > 0 {
+		return hits, nil
 	}
 	name, _, _ := strings.Cut(text, "/")
 	names := []string{name}
@@ -95,12 +99,18 @@ func purchaseNumbers(typed string) []string {
 // byInvoice finds the purchase of an invoice by its printed number, for those who may search for people.
 func byInvoice(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	number, err := s.InvoiceKey(ctx, q.Text)
-	if err != nil || number == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if number == 0 {
+		return nil, nil
+	}
 	p, err := s.FindByInvoice(ctx, number)
-	if err != nil || !q.Events.Has(p.Event) || q.Event != nil && !slices.Contains(p.Events(), q.Event.Key()) {
+	if err != nil {
 		return nil, err
+	}
+	if !q.Events.Has(p.Event) || q.Event != nil && !slices.Contains(p.Events(), q.Event.Key()) {
+		return nil, nil
 	}
 	return []Hit{{Owner: p.ID}}, nil
 }

@@ -24,8 +24,11 @@ func byMail(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, err error)
 		for scan := range s.Store.Rows(ctx, `select p.purchase, p.event from people
 			join purchases p on p.purchase = people.purchase where mail_hash = $1 `+where, values...) {
 			var id, event string
-			if err := scan(&id, &event); err != nil || q.Event == nil && len(hits) == MaxFound {
+			if err := scan(&id, &event); err != nil {
 				return hits, err
+			}
+			if q.Event == nil && len(hits) == MaxFound {
+				return hits, nil
 			}
 			if q.Events.Has(event) {
 				hits = append(hits, Hit{Owner: id})

@@ -72,16 +72,23 @@ func LookUp(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 // byOwnData finds by all that a query may have, except for the barcodes and order numbers of other systems.
 func byOwnData(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	hits, err := byNumber(ctx, s, q.Text)
-	if err != nil || len(hits) > 0 {
+	if err != nil {
 		return hits, err
+	}
+	if len(hits) > 0 {
+		return hits, nil
 	}
 	if strings.Contains(q.Text, "@") {
 		return byMail(ctx, s, q)
 	}
 	var places map[nameindex.Fit][]Hit
 	if q.Event != nil {
-		if places, err = byPlace(ctx, s, q); err != nil || len(places[nameindex.FitsWholly]) > 0 {
+		places, err = byPlace(ctx, s, q)
+		if err != nil {
 			return places[nameindex.FitsWholly], err
+		}
+		if len(places[nameindex.FitsWholly]) > 0 {
+			return places[nameindex.FitsWholly], nil
 		}
 	}
 	var invoiced []Hit

@@ -54,8 +54,11 @@ func preview(
 		return nil, err
 	}
 	missing, isClusterEmpty, err := missingEvents(ctx, s)
-	if err != nil || len(missing) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(missing) == 0 {
+		return nil, nil
 	}
 	inFeed, isFeedComplete, err := copier.EventsInFeed(ctx)
 	if err != nil {

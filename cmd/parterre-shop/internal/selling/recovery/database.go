@@ -152,8 +152,11 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 func (r *Recovery) restoreOwner(
 	ctx context.Context, payer *sale.Purchase, o *client.Order, family []*client.Order,
 ) error {
-	if err := r.repair.ReportLostOwner(payer); err != nil || !sale.IsPurchaseID(o.Buyer) {
+	if err := r.repair.ReportLostOwner(payer); err != nil {
 		return err
+	}
+	if !sale.IsPurchaseID(o.Buyer) {
+		return nil
 	}
 	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
 		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })

@@ -273,8 +273,11 @@ func (f *lostFamily) knownType(key string) string {
 
 // release releases the hold that the lost order was, and if it evicts, all holds on the lost places.
 func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool) error {
-	if err := f.releaseHold(ctx, f.event, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil || !evicts {
+	if err := f.releaseHold(ctx, f.event, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil {
 		return err
+	}
+	if !evicts {
+		return nil
 	}
 	for _, t := range missing {
 		if err := f.releaseHoldsOn(ctx, f.event, t.Seat+t.Table+t.Area); err != nil {

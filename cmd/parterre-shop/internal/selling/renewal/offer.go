@@ -85,8 +85,11 @@ func (f *Finder) nextSeasonOf(ctx context.Context, l *sale.Line) (*Offer, error)
 func (f *Finder) keptThroughout(ctx context.Context, s *season.Season, name string) (kept *client.Allotment, err error) {
 	for _, e := range s.Events {
 		kept, err = f.Allotment(ctx, e, name)
-		if err != nil || kept == nil || kept.Released || kept.Free+kept.Held+kept.Sold == 0 {
+		if err != nil {
 			return nil, err
+		}
+		if kept == nil || kept.Released || kept.Free+kept.Held+kept.Sold == 0 {
+			return nil, nil
 		}
 	}
 	return kept, nil

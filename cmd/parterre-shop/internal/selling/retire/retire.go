@@ -120,8 +120,12 @@ func (r *Retirer) retire(ctx context.Context, key string, open map[string]string
 	if err != nil {
 		return "", err
 	}
-	if why, err = r.judge(ctx, e, open); why != "" || err != nil {
+	why, err = r.judge(ctx, e, open)
+	if err != nil {
 		return why, err
+	}
+	if why != "" {
+		return why, nil
 	}
 	if e.State == "on_sale" {
 		if _, err := r.Catalog.Core.PatchEvent(ctx, key, client.Settings{State: "closed", IfVersion: e.Version}); err != nil {

@@ -36,8 +36,11 @@ func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
 		if err == nil && !isOpen && time.Since(told) > tellOpeningEvery {
 			err, told = tellOpening(ctx, db, log), time.Now()
 		}
-		if err != nil || isOpen {
+		if err != nil {
 			return err
+		}
+		if isOpen {
+			return nil
 		}
 	}
 }

@@ -82,8 +82,11 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 		return next, nil
 	}
 	r, err := s.assess(ctx, p)
-	if err != nil || r.Decision != Refuse {
+	if err != nil {
 		return next, err
+	}
+	if r.Decision != Refuse {
+		return next, nil
 	}
 	next = p.cannotHold(ReasonRefusedByRule)
 	if p.PayUntil > 0 {

@@ -84,8 +84,11 @@ func (s *Sale) CheckLimit(ctx context.Context, p *Purchase, address string) erro
 // refuses.
 func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
 	limits, err := s.limitsOf(ctx, p)
-	if err != nil || len(limits) == 0 {
+	if err != nil {
 		return next, err
+	}
+	if len(limits) == 0 {
+		return next, nil
 	}
 	known, err := p.identities(ctx, s.Store, card)
 	if err == nil {
@@ -194,8 +197,11 @@ func (b Bill) placesAt(event string) (places int64) {
 func (s *Sale) limitCorrection(ctx context.Context, p *Purchase, from, to string) (func(*sql.Tx) error, error) {
 	limits, err := s.limitsOf(ctx, p)
 	old, now := s.mailboxOf(from), s.mailboxOf(to)
-	if err != nil || len(limits) == 0 || slices.Equal(old.wide, now.wide) {
+	if err != nil {
 		return nil, err
+	}
+	if len(limits) == 0 || slices.Equal(old.wide, now.wide) {
+		return nil, nil
 	}
 	for i := range limits {
 		limits[i].most = max(limits[i].most, p.Bill.placesAt(limits[i].event))

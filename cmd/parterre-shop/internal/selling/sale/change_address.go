@@ -33,8 +33,11 @@ var ErrCorrectedOften = errors.New("sale: the address was corrected too often")
 // edition that begins if the old address loses the purchase. It returns sql.ErrNoRows if p's edition has ended.
 func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next string) error {
 	who, err := s.BuyerOf(p)
-	if err != nil || who.Mail == address {
+	if err != nil {
 		return err
+	}
+	if who.Mail == address {
+		return nil
 	}
 	tickets, err := s.Tickets(ctx, p)
 	if err = cmp.Or(err, s.checkUnbound(ctx, p, namesOf(tickets))); err != nil {

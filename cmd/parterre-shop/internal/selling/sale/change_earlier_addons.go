@@ -79,8 +79,12 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 		return nil
 	}
 	pl.Earlier = append(pl.Earlier, EarlierAddOns{p, unused})
-	if may, err := s.mayRefundEarlier(ctx, pl, p); !may || err != nil {
+	may, err := s.mayRefundEarlier(ctx, pl, p)
+	if err != nil {
 		return err
+	}
+	if !may {
+		return nil
 	}
 	if err := s.addFollowersOf(ctx, earlier, pl); err != nil {
 		return err

@@ -110,8 +110,11 @@ func (p *Purchase) afterCancel(refusal error) jobs.Next {
 // releasedReturn returns the tickets that an exchange of release 0.3.0 gives back, which named none.
 func (s *Sale) releasedReturn(ctx context.Context, p *Purchase) ([]string, error) {
 	pl, err := s.Plan(ctx, p, Wish{Kind: ToExchange, BeganMillis: p.Created})
-	if err != nil || pl.Err() != nil {
+	if err != nil {
 		return nil, err
+	}
+	if pl.Err() != nil {
+		return nil, nil
 	}
 	return pl.Names(), nil
 }

@@ -139,8 +139,11 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 	err := s.change(ctx, payer, func(tx *sql.Tx) error {
 		isMine, err := store.Changed(tx.Exec(`update purchases set busy = 0, due = $3, version = version + 1
 			where purchase = $1 and version = $2`, payer, claim, jobs.Now()))
-		if err != nil || !isMine || isPartial {
+		if err != nil {
 			return err
+		}
+		if !isMine || isPartial {
+			return nil
 		}
 		p, _, err := readRow(ctx, tx, payer)
 		if err != nil {
@@ -148,8 +151,11 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 		}
 		return p.endIntent(tx)
 	})
-	if err != nil || in.Owner == payer {
+	if err != nil {
 		return err
+	}
+	if in.Owner == payer {
+		return nil
 	}
 	return s.change(ctx, in.Owner, func(tx *sql.Tx) error { return SettleAgain(tx, in.Owner) })
 }
@@ -218,8 +224,11 @@ func (s *Sale) completeChange(ctx context.Context, c orderChange, o *client.Orde
 		return nil, err
 	}
 	o, err := s.readFollowing(ctx, c.order()) // a request that got no answer may have arrived meanwhile
-	if err != nil || c.isMadeIn(o) {
+	if err != nil {
 		return nil, err
+	}
+	if c.isMadeIn(o) {
+		return nil, nil
 	}
 	return c.describe(o), nil
 }

@@ -32,8 +32,12 @@ func (s *Sale) TypesFor(ctx context.Context, p *Purchase, tickets []Ticket) (map
 	if len(tickets) == 0 {
 		return nil, nil
 	}
-	if can, err := s.canReplace(ctx); !can || err != nil {
+	can, err := s.canReplace(ctx)
+	if err != nil {
 		return nil, err
+	}
+	if !can {
+		return nil, nil
 	}
 	pl, err := s.beginPlan(ctx, p, Wish{Kind: ToTicketType, Tickets: namesOf(tickets)})
 	if err != nil {

@@ -165,8 +165,11 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 	for i := range from.Removed {
 		if r := &from.Removed[i]; r.Order != "" && slices.Contains(p.Request.Take, r.Ticket) {
 			o, err := s.Core.Order(ctx, part.Event, r.Order)
-			if err != nil || o.Buyer == p.ID {
+			if err != nil {
 				return o, err
+			}
+			if o.Buyer == p.ID {
+				return o, nil
 			}
 		}
 	}

@@ -185,8 +185,11 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		s.Log.Warn("the add-ons of a cancelled event could not be read", "event", event, "purchase", id, "error", err)
 		return nil
 	}
-	if err != nil || len(pl.Followers) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(pl.Followers) == 0 {
+		return nil
 	}
 	note := p.noteCalledOff(namesOf(pl.Followers)...)
 	isAllOwn := !slices.ContainsFunc(pl.Followers, func(t Ticket) bool { return p.LineOf(t.Name) == nil })

@@ -116,8 +116,12 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	if pl.Wish.ByStaff {
 		return true, nil
 	}
-	if may, err := allows(ctx, s.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening)); !may || err != nil {
+	may, err := allows(ctx, s.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
+	if err != nil {
 		return false, err
+	}
+	if !may {
+		return false, nil
 	}
 	follows := among(pl.Followers)
 	others := where(pl.Tickets, func(t Ticket) bool { return !pl.isEvening(t) && !follows(t) })
@@ -156,8 +160,12 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
 		return nil, err
 	}
 	w := Wish{Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff}
-	if x, err = s.Plan(ctx, old, w); err != nil || x.Err() != nil {
+	x, err = s.Plan(ctx, old, w)
+	if err != nil {
 		return nil, err
+	}
+	if x.Err() != nil {
+		return nil, nil
 	}
 	return x, nil
 }
@@ -190,8 +198,11 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 		return nil
 	}
 	k, err := readKinds(ctx, s.Store)
-	if err != nil || slices.ContainsFunc(p.Events(), k.isGiftCard) {
+	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(p.Events(), k.isGiftCard) {
+		return nil
 	}
 	least := s.Least(p.Currency)
 	if p.Request.ByStaff {
@@ -217,8 +228,12 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	case (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != "" && x.old.Currency != p.Currency:
 		return nil, ReasonExchangeCurrency, nil
 	}
-	if isInTime, err := s.isInTime(ctx, x); !isInTime || err != nil {
+	isInTime, err := s.isInTime(ctx, x)
+	if err != nil {
 		return nil, ReasonTooLate, err
+	}
+	if !isInTime {
+		return nil, ReasonTooLate, nil
 	}
 	if why := p.judgeEvenings(x); why != "" {
 		return nil, why, nil
@@ -227,8 +242,12 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	if p.CodeUses > 0 && slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) {
 		return nil, ReasonCodeKept, nil
 	}
-	if isUsed, err := s.exchangesUsed(ctx, p, x); isUsed || err != nil {
+	isUsed, err := s.exchangesUsed(ctx, p, x)
+	if err != nil {
 		return nil, client.CodeAlreadyInside, err
+	}
+	if isUsed {
+		return nil, client.CodeAlreadyInside, nil
 	}
 	return x, "", nil
 }

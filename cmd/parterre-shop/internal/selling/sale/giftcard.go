@@ -31,8 +31,11 @@ func (s *Sale) UseGiftCard(id, card string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isOther, err := store.Changed(tx.Exec(`update purchases set gift_card = $2, version = version + 1
 			where purchase = $1 and step = $3 and busy = 0 and gift_card != $2`, id, card, Cart))
-		if err != nil || !isOther {
+		if err != nil {
 			return err
+		}
+		if !isOther {
+			return nil
 		}
 		return returnToGiftCards(tx, id, math.MaxInt64)
 	})
@@ -117,8 +120,12 @@ func (p *Purchase) refuseCardForCard(tx *sql.Tx) error {
 	if p.Payments.By(Gift) == 0 {
 		return nil
 	}
-	if has, err := p.Bill.hasGiftCard(tx); err != nil || !has {
+	has, err := p.Bill.hasGiftCard(tx)
+	if err != nil {
 		return err
+	}
+	if !has {
+		return nil
 	}
 	return returnToGiftCards(tx, p.ID, math.MaxInt64)
 }

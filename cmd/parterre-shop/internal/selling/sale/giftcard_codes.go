@@ -50,8 +50,11 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 
 	if card.FirstID() != card.ID {
 		history, err := codes.List{Store: s.Store}.History(ctx, card)
-		if err != nil || len(history) == 0 {
+		if err != nil {
 			return false, err
+		}
+		if len(history) == 0 {
+			return false, nil
 		}
 
 		last := history[0]

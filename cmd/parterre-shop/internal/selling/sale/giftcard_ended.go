@@ -85,8 +85,12 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
 		}
-		if successor, err = s.replaceCard(tx, *card, ""); err != nil || card.Purchase == "" {
+		successor, err = s.replaceCard(tx, *card, "")
+		if err != nil {
 			return err
+		}
+		if card.Purchase == "" {
+			return nil
 		}
 		return AddMail(tx, fmt.Sprint(card.Purchase, ".card.", card.Ticket, ".", successor.Losses), card.Purchase, MailNewCard)
 	})

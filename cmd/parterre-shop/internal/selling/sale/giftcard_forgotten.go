@@ -75,8 +75,11 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 	}
 	holds := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
 	f, err := s.readForgottenCards(ctx, p, holds)
-	if err != nil || len(f.ended) == 0 && spentBefore == 0 {
+	if err != nil {
 		return p.Bill, false, err
+	}
+	if len(f.ended) == 0 && spentBefore == 0 {
+		return p.Bill, false, nil
 	}
 	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee // earlier versions wrote it down like money that was spent
 	if billed != f.valid || hasHiddenFee && (f.hasUnsettled || len(holds) > 1) {

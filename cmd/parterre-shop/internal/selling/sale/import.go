@@ -80,11 +80,17 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 		return nil, err
 	}
 	found, err := s.compareImport(ctx, p, o)
-	if err != nil || found.Differs {
+	if err != nil {
 		return found, err
 	}
-	if err := s.completeBuyer(p, o.buyer()); err != nil || !p.IsPaidBefore() {
+	if found.Differs {
+		return found, nil
+	}
+	if err := s.completeBuyer(p, o.buyer()); err != nil {
 		return found, err
+	}
+	if !p.IsPaidBefore() {
+		return found, nil
 	}
 	found.Tickets, err = s.ticketsFor(ctx, p, o)
 	return found, err
@@ -102,8 +108,11 @@ func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists b
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, imported != ''
 			from purchases where not (`+wasRefused+`) and purchase`+store.InBatch, batch...) {
-			if err := scan(&id, &exists); err != nil || exists {
+			if err := scan(&id, &exists); err != nil {
 				return id, exists, err
+			}
+			if exists {
+				return id, exists, nil
 			}
 			isSpent[id] = true
 		}
@@ -163,8 +172,11 @@ func (s *Sale) writeImport(tx *sql.Tx, p *Purchase, o *OldOrder) (err error) {
 			imported = $8, refused = '', reason = '', currency = '' where purchase = $1 and `+wasRefused,
 			p.ID, MoveIn, jobs.Now(), p.Event, asJSON{&p.Request}, asJSON{p.Lines}, p.Language, p.Import))
 	}
-	if err != nil || !p.IsNew {
+	if err != nil {
 		return err
+	}
+	if !p.IsNew {
+		return nil
 	}
 	return s.writePerson(tx, p.ID, o.buyer())
 }
@@ -194,14 +206,20 @@ func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	}
 	whole := Person{Name: cmp.Or(has.Name, old.Name), Mail: cmp.Or(has.Mail, old.Mail)}
 	whole.Customer = cmp.Or(has.Customer, old.Customer)
-	if err != nil || whole == has || p.Step == jobs.Failed {
+	if err != nil {
 		return err
+	}
+	if whole == has || p.Step == jobs.Failed {
+		return nil
 	}
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isSame, err := store.Changed(tx.Exec(`update purchases set edition = edition
 			where purchase = $1 and edition = $2 and imported != ''`, p.ID, p.Edition))
-		if err != nil || !isSame {
+		if err != nil {
 			return err
+		}
+		if !isSame {
+			return nil
 		}
 		return s.writePerson(tx, p.ID, whole)
 	})

@@ -24,8 +24,11 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *sold) (f
 	}
 	var isPosted bool
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from postings where subject = $1)`, subject).Scan(&isPosted)
-	if err != nil || isPosted {
+	if err != nil {
 		return nil, err
+	}
+	if isPosted {
+		return nil, nil
 	}
 	first := standing{currency: p.Currency}
 	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1} // orders may be lost, or have other prices by now

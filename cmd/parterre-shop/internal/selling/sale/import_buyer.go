@@ -36,8 +36,11 @@ func (p *Purchase) endLinks(tx *sql.Tx) error {
 func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		who, err := s.BuyerOf(p)
-		if err != nil || who == (Person{}) {
+		if err != nil {
 			return err
+		}
+		if who == (Person{}) {
+			return nil
 		}
 		if gone.Name {
 			who.Name = ""

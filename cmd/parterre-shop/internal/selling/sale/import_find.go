@@ -15,12 +15,18 @@ import (
 // imported, or is taken back.
 func (s *Sale) FindImported(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
 	id, exists, err := s.purchaseFor(ctx, o.Key)
-	if err != nil || !exists {
+	if err != nil {
 		return nil, err
 	}
+	if !exists {
+		return nil, nil
+	}
 	p, err := s.Find(ctx, id)
-	if err != nil || p.Import == "" || p.IsTakenBack() || p.SoldAt == 0 && p.PayUntil == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if p.Import == "" || p.IsTakenBack() || p.SoldAt == 0 && p.PayUntil == 0 {
+		return nil, nil
 	}
 	return s.compareImport(ctx, p, o)
 }

@@ -18,8 +18,11 @@ func KeyOfOldNumber(number string) string {
 // FindByOldNumber returns the purchase of the order that had a number in the old system, or nil.
 func (s *Sale) FindByOldNumber(ctx context.Context, number string) (*Purchase, error) {
 	id, exists, err := s.purchaseFor(ctx, KeyOfOldNumber(number))
-	if err != nil || !exists {
+	if err != nil {
 		return nil, err
+	}
+	if !exists {
+		return nil, nil
 	}
 	return s.Find(ctx, id)
 }

@@ -200,8 +200,11 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 // nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does.
 func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledger) (*Invoice, error) {
 	earlier, err := s.InvoicesOf(ctx, p)
-	if err != nil || p.Billing == "" {
+	if err != nil {
 		return nil, err
+	}
+	if p.Billing == "" {
+		return nil, nil
 	}
 	var differs Bill
 	for _, l := range bill {

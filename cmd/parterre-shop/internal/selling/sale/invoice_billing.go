@@ -72,8 +72,11 @@ func (s *Sale) bill(p *Purchase, b billing, next jobs.Next) jobs.Next {
 		if b.isPaid {
 			err = errors.Join(err, p.showCodes(tx))
 		}
-		if err != nil || b.invoice == nil {
+		if err != nil {
 			return err
+		}
+		if b.invoice == nil {
+			return nil
 		}
 		return s.writeInvoice(tx, b.invoice)
 	})

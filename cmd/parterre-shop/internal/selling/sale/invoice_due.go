@@ -127,8 +127,11 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 			show, err = shows.Tables{Store: s.Store}.ShowOf(ctx, key)
 			latest = new(shows.AddByClock(latest.In(cmp.Or(show.Zone, now.Location())), show.Lasts))
 		}
-		if err != nil || !canArrive(now, latest) {
+		if err != nil {
 			return false, err
+		}
+		if !canArrive(now, latest) {
+			return false, nil
 		}
 	}
 	return true, nil
@@ -177,8 +180,11 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 		return p.PayUntil, nil
 	}
 	all, err := s.InvoicesOf(ctx, p)
-	if err != nil || len(all) == 0 {
+	if err != nil {
 		return p.PayUntil, err
+	}
+	if len(all) == 0 {
+		return p.PayUntil, nil
 	}
 	var was *time.Time
 	if p.dueFor != 0 {

@@ -56,8 +56,11 @@ func (s *Sale) InvoiceAhead(ctx context.Context, all []client.Metadata) (last *r
 		return nil, nil
 	}
 	var count int64
-	if err := s.Store.QueryRowContext(ctx, `select invoices from shop`).Scan(&count); err != nil || count >= last.Number {
+	if err := s.Store.QueryRowContext(ctx, `select invoices from shop`).Scan(&count); err != nil {
 		return nil, err
+	}
+	if count >= last.Number {
+		return nil, nil
 	}
 	return last, nil
 }

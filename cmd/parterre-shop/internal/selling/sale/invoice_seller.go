@@ -19,8 +19,11 @@ var ErrNoAccount = errors.New("sale: the shop has no bank account")
 // Account returns the seller's account; nil = there is none, and the shop writes no invoices.
 func (s *Sale) Account(ctx context.Context) (*remittance.Account, error) {
 	seller, err := ReadSeller(ctx, s.Store)
-	if err != nil || seller.IBAN == "" {
+	if err != nil {
 		return nil, err
+	}
+	if seller.IBAN == "" {
+		return nil, nil
 	}
 	return &seller, nil
 }

@@ -104,8 +104,11 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 	}
 	var known told
 	err := s.Store.QueryRowContext(ctx, `select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
-	if err != nil || len(known.Repriced) == 0 {
+	if err != nil {
 		return 0, err
+	}
+	if len(known.Repriced) == 0 {
+		return 0, nil
 	}
 	return p.Outstanding, nil
 }
@@ -117,8 +120,11 @@ func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 	failed := max(l.newlyFailed(), -more) // a refund may fail before the shop has seen it made
 	err := cmp.Or(h.AddRefund(tx, p.ID, orderhistory.Refunded, more+failed),
 		h.AddRefund(tx, p.ID, orderhistory.RefundFailed, failed))
-	if err != nil || p.SoldAt == 0 {
+	if err != nil {
 		return err
+	}
+	if p.SoldAt == 0 {
+		return nil
 	}
 	return cmp.Or(h.AddRefund(tx, p.ID, orderhistory.ToGiftCard, l.toGiftCard),
 		h.AddRefund(tx, p.ID, orderhistory.ToEarlier, l.toCredit))
@@ -147,8 +153,11 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 	if err := p.noteCancellations(tx, news.Ended); err != nil {
 		return err
 	}
-	if err := p.set(`told = $2`, asJSON{now})(tx); err != nil || p.HidesCodes() { // its invoices tell of it
+	if err := p.set(`told = $2`, asJSON{now})(tx); err != nil {
 		return err
+	}
+	if p.HidesCodes() { // its invoices tell of it
+		return nil
 	}
 	if p.IsTakenBack() || p.IsPaidBefore() && p.SoldAt == 0 { // the buyer has the old system's tickets
 		return nil
@@ -159,8 +168,12 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 	news.Refunded, news.ToEarlier = max(0, money.Refunded-p.Refunded), l.toCredit
 	news.Blocked, news.Undecided = l.newlyBlocked, max(0, l.undecided-p.Undecided())
 	news.ToGiftCard, news.ToGiveBack = l.toGiftCard, max(0, -l.outstanding-p.ToGiveBack()-news.Undecided)
-	if joined, err := p.joinExchange(tx, news); joined || err != nil {
+	joined, err := p.joinExchange(tx, news)
+	if err != nil {
 		return err
+	}
+	if joined {
+		return nil
 	}
 	name := p.mailName(sold)
 	switch {
@@ -213,8 +226,11 @@ func (p *Purchase) readTold(tx *sql.Tx, sold *sold) (known *told, err error) {
 		return &told{}, nil
 	}
 	err = tx.QueryRow(`select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
-	if err != nil || known != nil {
+	if err != nil {
 		return known, err
+	}
+	if known != nil {
+		return known, nil
 	}
 	var last int64
 	err = tx.QueryRow(`select coalesce(max(created), 0) from mails where purchase = $1 and template in ($2, $3)`,
@@ -284,8 +300,11 @@ func (p *Purchase) tellOfTickets(tx *sql.Tx, name string) error {
 	if p.Payer != "" {
 		return AddMail(tx, name, p.ID, MailReceived)
 	}
-	if err := AddMail(tx, name, p.ID, MailTickets); err != nil || len(p.Cancelling) == 0 {
+	if err := AddMail(tx, name, p.ID, MailTickets); err != nil {
 		return err
+	}
+	if len(p.Cancelling) == 0 {
+		return nil
 	}
 	_, err := tx.Exec(`update mails set waits_for = $2, due = $3 where mail = $1 and due is not null and exists (
 		select 1 from purchases old join people was on was.purchase = old.purchase

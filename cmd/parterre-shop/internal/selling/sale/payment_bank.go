@@ -98,8 +98,11 @@ func (s *Sale) mayBeTakenBack(ctx context.Context, p *Purchase) (bool, error) {
 // way of other exchanges.
 func (s *Sale) mayBePaid(ctx context.Context, p *Purchase) (bool, error) {
 	credits, _, err := s.listedTransfers(ctx, p)
-	if credits > 0 || err != nil || p.Request.Instead == "" {
+	if err != nil {
 		return credits > 0, err
+	}
+	if credits > 0 || p.Request.Instead == "" {
+		return credits > 0, nil
 	}
 	earlier, err := s.Find(ctx, p.CreditFrom())
 	if errors.Is(err, ErrNotFound) {

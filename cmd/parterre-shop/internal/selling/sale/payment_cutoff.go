@@ -96,8 +96,11 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 		return p, nil
 	}
 	last, err := s.cutoffOf(ctx, p)
-	if err != nil || last.atMillis >= p.PayUntil && !last.hasPassed() {
+	if err != nil {
 		return p, err
+	}
+	if last.atMillis >= p.PayUntil && !last.hasPassed() {
+		return p, nil
 	}
 	if err := s.LookAtPayment(ctx, p.ID); err != nil {
 		return nil, err

@@ -41,8 +41,11 @@ func (p *Purchase) IsTooOldToRefund() bool { return isTooOld(p.RefundUntil) }
 // payersOf returns what the strictest limit of a purchase demands of its payment.
 func (s *Sale) payersOf(ctx context.Context, p *Purchase) (pay.Payers, error) {
 	limits, err := s.limitsOf(ctx, p)
-	if err != nil || len(limits) == 0 {
+	if err != nil {
 		return pay.AnyPayers, err
+	}
+	if len(limits) == 0 {
+		return pay.AnyPayers, nil
 	}
 	for _, l := range limits {
 		if show, err := (shows.Tables{Store: s.Store}).ShowOf(ctx, l.event); err != nil || show.NeedsKnownPayers {
@@ -59,8 +62,11 @@ func (s *Sale) evadesLimit(ctx context.Context, p *Purchase, money *pay.Payment)
 		return false, nil
 	}
 	payers, err := s.payersOf(ctx, p)
-	if err != nil || payers.Admits(money) {
+	if err != nil {
 		return false, err
+	}
+	if payers.Admits(money) {
+		return false, nil
 	}
 	isSold, err := s.mayBeSoldAlready(ctx, p, money)
 	return !isSold, err

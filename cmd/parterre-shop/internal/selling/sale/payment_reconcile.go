@@ -168,8 +168,11 @@ func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err e
 		}
 		var isSettled bool
 		err = tx.QueryRow(`select exists (select 1 from money_cases where id = $1)`, money.ID).Scan(&isSettled)
-		if err != nil || isSettled {
+		if err != nil {
 			return err
+		}
+		if isSettled {
+			return nil
 		}
 		isNew, err = store.Insert(tx, `insert into purchases
 			(purchase, step, due, created, event, request, hold, lines, payment, amount, currency, provider)

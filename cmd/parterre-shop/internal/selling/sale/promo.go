@@ -354,8 +354,11 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 		join people other on other.mail_hash = one.mail_hash join purchases p on p.purchase = other.purchase
 		where one.purchase = $1 and p.code = $2 and p.purchase != $1`, id, p.Code, p.Request.Instead, len(p.borrowed)).
 		Scan(&others)
-	if err != nil || p.CodeUses+others <= perBuyer {
+	if err != nil {
 		return false, err
+	}
+	if p.CodeUses+others <= perBuyer {
+		return false, nil
 	}
 	return true, p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx)
 }
@@ -367,8 +370,11 @@ func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
 		return false, nil
 	}
 	code, err := codes.Find(ctx, s.Store, p.Code)
-	if err != nil || code == nil || !code.Bank {
+	if err != nil {
 		return false, err
+	}
+	if code == nil || !code.Bank {
+		return false, nil
 	}
 	return s.canTransferArrive(ctx, p)
 }

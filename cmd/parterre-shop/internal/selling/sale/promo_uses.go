@@ -127,8 +127,11 @@ func (p *Purchase) keepUses(tx *sql.Tx, most int64) error {
 	var code string
 	var had int64
 	err := tx.QueryRow(`select code, code_uses from purchases where purchase = $1`, p.ID).Scan(&code, &had)
-	if err != nil || had <= most {
+	if err != nil {
 		return err
+	}
+	if had <= most {
+		return nil
 	}
 	_, err = codes.Take(tx, code, had, most, most)
 	return errors.Join(err, p.set(`code_uses = $2`, most)(tx))

@@ -212,8 +212,11 @@ func (p *Purchase) IsHeldUp() bool {
 // buyer, who would otherwise see a waiting page.
 func (s *Sale) Await(ctx context.Context, id string, most time.Duration) (*Purchase, error) {
 	p, err := s.Find(ctx, id)
-	if err != nil || !p.Busy || most <= 0 {
+	if err != nil {
 		return p, err
+	}
+	if !p.Busy || most <= 0 {
+		return p, nil
 	}
 	if _, err := s.AwaitProgress(ctx, p, most); store.Optional(err) != nil {
 		return nil, err
@@ -233,8 +236,11 @@ func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, most time.Duratio
 		var isBusy bool
 		err := s.Store.QueryRowContext(s.Store.Brief(ctx), `select step, payment_url, busy = 1 from purchases
 			where purchase = $1 and edition = $2`, p.ID, p.Edition).Scan(&now.Step, &now.PaymentURL, &isBusy)
-		if err != nil || !isBusy || time.Now().After(end) {
+		if err != nil {
 			return now, err
+		}
+		if !isBusy || time.Now().After(end) {
+			return now, nil
 		}
 		if err := jobs.Sleep(ctx, pause); err != nil {
 			return now, err

@@ -27,8 +27,11 @@ const NoRecord = "none"
 func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
 	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
 		where purchase = $1 and step in `+StepsWith(Correctable), id))
-	if err != nil || !isUnpaid {
+	if err != nil {
 		return err
+	}
+	if !isUnpaid {
+		return nil
 	}
 	return s.writePerson(tx, id, who)
 }

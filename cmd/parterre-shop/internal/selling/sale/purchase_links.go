@@ -75,8 +75,11 @@ func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err e
 	for scan := range s.Store.Rows(ctx, `select purchase, edition from purchases where purchase between $1 and $2`,
 		link[:idLetters], link[:idLetters]+strings.Repeat("Z", rest)) {
 		var edition string
-		if err := scan(&id, &edition); err != nil || isSame(link, s.ShortLink(id, edition)) {
+		if err := scan(&id, &edition); err != nil {
 			return id, err
+		}
+		if isSame(link, s.ShortLink(id, edition)) {
+			return id, nil
 		}
 	}
 	return "", nil

@@ -279,8 +279,12 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		next.Step = jobs.Failed
 	}
 	if p.Reason == client.CodeHoldExpired {
-		if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || keeps {
+		keeps, err := s.keepsWhatIsLeft(ctx, p)
+		if err != nil {
 			return next, err
+		}
+		if keeps {
+			return next, nil
 		}
 	}
 	for _, l := range p.Lines {

@@ -57,8 +57,12 @@ func (s *Sale) IsAccountKey(p *Purchase, text string) bool { return isSame(text,
 
 // MailAccountKey mails that secret to the buyer again, once in an hour at most.
 func (s *Sale) MailAccountKey(ctx context.Context, p *Purchase) error {
-	if awaits, err := s.AwaitsTransfer(ctx, p); err != nil || !awaits {
+	awaits, err := s.AwaitsTransfer(ctx, p)
+	if err != nil {
 		return err
+	}
+	if !awaits {
+		return nil
 	}
 	name := fmt.Sprint(p.ID, ".account", p.Edition, ".", jobs.Now()/time.Hour.Milliseconds())
 	return s.Store.Tx(func(tx *sql.Tx) error { return AddMail(tx, name, p.ID, MailAccount) })

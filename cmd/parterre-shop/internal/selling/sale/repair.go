@@ -93,8 +93,11 @@ func (r *Repair) TellOfImports(ctx context.Context) error {
 	var hasImports bool
 	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
 		where created >= $1 and imported != '')`, r.since).Scan(&hasImports)
-	if err != nil || !hasImports {
+	if err != nil {
 		return err
+	}
+	if !hasImports {
+		return nil
 	}
 	return r.sale.Store.Tx(askToImportAgain)
 }

@@ -39,8 +39,11 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 			var isTaken bool // by a shop that went on selling after a failover
 			err := tx.QueryRow(`select exists (select 1 from invoices where number = $1)
 				or exists (select 1 from invoices where printed = $2)`, i.Number, i.Printed).Scan(&isTaken)
-			if err != nil || isTaken {
+			if err != nil {
 				return err
+			}
+			if isTaken {
+				return nil
 			}
 			return r.sale.insertInvoice(tx, i)
 		})
@@ -165,13 +168,19 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	var issued int64
 	err = store.Optional(tx.QueryRow(`select issued from invoice_series where series = $1`, series).Scan(&issued))
 	gap = count - 1 - issued
-	if err != nil || gap+used <= 0 {
+	if err != nil {
 		return 0, err
+	}
+	if gap+used <= 0 {
+		return 0, nil
 	}
 	_, err = tx.Exec(`insert into invoice_series (series, issued) values ($1, $2)
 		on conflict (series) do update set issued = excluded.issued`, series, count-1+used)
-	if err != nil || gap == 0 {
+	if err != nil {
 		return 0, err
+	}
+	if gap == 0 {
+		return 0, nil
 	}
 	ends := slices.Compact([]string{printedNumber(series, issued+1), printedNumber(series, count-1)})
 	c := &Case{ID: CaseRestored + "/gap/" + ends[0], Kind: CaseRestored, Detail: whyGap}

@@ -52,8 +52,11 @@ func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Recor
 	if len(all.cards) > 0 {
 		err = s.Store.Tx(store.InOrder(func(tx *sql.Tx) error { return s.issueGiftCards(tx, p, &all) }, tell))
 	}
-	if err != nil || kept == nil || !kept.HasNewCards && len(kept.Cards) == 0 && kept.CardsLeftOut == nil {
+	if err != nil {
 		return err
+	}
+	if kept == nil || !kept.HasNewCards && len(kept.Cards) == 0 && kept.CardsLeftOut == nil {
+		return nil
 	}
 	return r.restoreCards(ctx, p, kept)
 }

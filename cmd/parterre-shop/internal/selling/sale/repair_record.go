@@ -223,11 +223,15 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *re
 			r.Kinds[l.Event] = string(kind)
 		}
 	}
-	if isKept, err := s.isKept(*r, sold.orders); isKept || err != nil {
+	isKept, err := s.isKept(*r, sold.orders)
+	if err != nil {
 		return err
 	}
+	if isKept {
+		return nil
+	}
 	r.Serial++
-	_, err := s.sendRecord(r, func(m client.Metadata) error {
+	_, err = s.sendRecord(r, func(m client.Metadata) error {
 		isMine, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
 			where purchase = $1 and recorded = $2`, p.ID, p.recorded)
 		if err != nil || !isMine {

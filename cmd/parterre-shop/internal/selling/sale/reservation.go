@@ -89,8 +89,12 @@ func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) 
 	case p.Request.Instead != "":
 		return 0, 0, ErrReservedExchange
 	}
-	if until, begins, err = s.DeadlineFor(ctx, p, wanted); err != nil || p.IsReserved() {
+	until, begins, err = s.DeadlineFor(ctx, p, wanted)
+	if err != nil {
 		return until, begins, err
+	}
+	if p.IsReserved() {
+		return until, begins, nil
 	}
 	return until, begins, s.checkMayKeep(ctx, p)
 }
@@ -132,8 +136,11 @@ func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
 func (s *Sale) PutBack(ctx context.Context, id string) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		isWaiting, err := store.Changed(tx.Exec(moveOnSQL+` and reserved_until > 0`, id, Cart, Cart, jobs.Now()))
-		if err != nil || !isWaiting {
+		if err != nil {
 			return err
+		}
+		if !isWaiting {
+			return nil
 		}
 		return returnToGiftCards(tx, id, math.MaxInt64)
 	})

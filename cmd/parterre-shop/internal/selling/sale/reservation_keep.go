@@ -75,8 +75,12 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 		if l.IsNew {
 			continue
 		}
-		if next, err = s.keepLine(ctx, p, l, dates.off); err != nil || next.Step != "" {
+		next, err = s.keepLine(ctx, p, l, dates.off)
+		if err != nil {
 			return next, err
+		}
+		if next.Step != "" {
+			return next, nil
 		}
 	}
 	return next, nil
@@ -103,8 +107,11 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 	if isHopeless(err) {
 		return p.turnDown(l, client.CodeHoldExpired), nil
 	}
-	if err != nil || slices.Equal(left, before) {
+	if err != nil {
 		return next, err
+	}
+	if slices.Equal(left, before) {
+		return next, nil
 	}
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
@@ -150,8 +157,12 @@ func (l *Line) setParts(parts []Part) {
 
 // holdAgain holds the places of a line at the event of a part, at the prices that they had, and notes the hold there.
 func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) error {
-	if isFound, err := s.findHold(ctx, p, l, part); err != nil || isFound {
+	isFound, err := s.findHold(ctx, p, l, part)
+	if err != nil {
 		return err
+	}
+	if isFound {
+		return nil
 	}
 	places := l.HeldPlaces()
 	if l.IsSeason() {

@@ -253,8 +253,12 @@ func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
 	if p.CodeUses > 0 {
 		p.Code = from.Code
 	}
-	if isNew, err := insert(tx, p, Cart); err != nil || !isNew { // else a recovery has brought it back
+	isNew, err := insert(tx, p, Cart)
+	if err != nil {
 		return err
+	}
+	if !isNew { // else a recovery has brought it back
+		return nil
 	}
 	now, _, err := readRow(context.Background(), tx, from.ID) // its person may have been erased meanwhile
 	if err != nil {

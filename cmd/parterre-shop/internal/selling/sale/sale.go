@@ -99,8 +99,11 @@ func (s *Sale) Start(ctx context.Context, p *Purchase) error {
 			isNew, err = p.startAgain(tx)
 		}
 		p.IsNew = isNew
-		if err != nil || !isNew {
+		if err != nil {
 			return err
+		}
+		if !isNew {
+			return nil
 		}
 		return p.inheritCode(tx)
 	})
@@ -193,8 +196,12 @@ func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *rem
 			return err
 		}
 		if hasCode {
-			if isLimited, err := limitBuyer(tx, id); err != nil || isLimited {
+			isLimited, err := limitBuyer(tx, id)
+			if err != nil {
 				return err
+			}
+			if isLimited {
+				return nil
 			}
 		}
 		if err := chargeGiftCard(tx, id, giftCard, s.Least(currency)); err != nil {
@@ -220,8 +227,11 @@ func moveOn(tx *sql.Tx, id, from, to string) (moved bool, err error) {
 func (s *Sale) advance(ctx context.Context, id, from, to string, write func(*sql.Tx) error) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		moved, err := moveOn(tx, id, from, to)
-		if err != nil || !moved || write == nil {
+		if err != nil {
 			return err
+		}
+		if !moved || write == nil {
+			return nil
 		}
 		return write(tx)
 	})

@@ -21,8 +21,12 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	if p.Lines[0].Intent.orders() > 0 {
 		return s.completeIntent(ctx, p, Settle)
 	}
-	if can, err := s.canReissue(ctx, p); can || err != nil {
+	can, err := s.canReissue(ctx, p)
+	if err != nil {
 		return jobs.Next{Step: Reissue}, err
+	}
+	if can {
+		return jobs.Next{Step: Reissue}, nil
 	}
 	sold, err := s.sold(ctx, p)
 	if err == nil {
@@ -325,8 +329,11 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) j
 			tell(tx, p, sold, l),
 			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),
 		)
-		if err != nil || !isStale {
+		if err != nil {
 			return err
+		}
+		if !isStale {
+			return nil
 		}
 		return p.repeatIfStale(tx)
 	}

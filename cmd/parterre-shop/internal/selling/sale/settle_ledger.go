@@ -299,8 +299,11 @@ func (c *Case) tell(tx *sql.Tx) (err error) {
 		err = tx.QueryRow(`select exists (select 1 from mails where purchase = $1 and template = $2)`,
 			c.Purchase, mailCancellationWithRefund).Scan(&needsMail)
 	}
-	if err != nil || !needsMail {
+	if err != nil {
 		return err
+	}
+	if !needsMail {
+		return nil
 	}
 	return AddMail(tx, strings.ReplaceAll(c.ID, "/", "."), c.Purchase, MailOwed)
 }

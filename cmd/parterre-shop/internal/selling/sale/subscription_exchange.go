@@ -197,8 +197,11 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		}
 		for _, t := range left {
 			e, err := pl.events.read(ctx, t.Event, client.Strong())
-			if err != nil || !t.IsUsed && (e.StartsAt == nil || e.StartsAt.After(time.Now())) {
+			if err != nil {
 				return false, err
+			}
+			if !t.IsUsed && (e.StartsAt == nil || e.StartsAt.After(time.Now())) {
+				return false, nil
 			}
 		}
 	}

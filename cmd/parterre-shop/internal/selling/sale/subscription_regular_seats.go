@@ -49,16 +49,22 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	var isRestored bool
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions where purchase = $1 and what = $2)`,
 		p.ID, string(actionRestored)).Scan(&isRestored)
-	if err != nil || !isRestored && len(l.Places) > 0 {
+	if err != nil {
 		return err
+	}
+	if !isRestored && len(l.Places) > 0 {
+		return nil
 	}
 	var orders []*client.Order
 	for _, part := range l.Parts() {
 		places, err := store.All(s.Store.Rows(ctx, `select place, cancelled_why from tickets
 			where event = $1 and order_id = $2 and kind = 'seat' and ticket not like '%/lost%'`, part.Event, part.Hold),
 			func(place *client.RemovedPlace) []any { return []any{&place.Seat, &place.Why} })
-		if err != nil || len(places) == 0 { // it has standing places, or is not copied yet
+		if err != nil {
 			return err
+		}
+		if len(places) == 0 { // it has standing places, or is not copied yet
+			return nil
 		}
 		orders = append(orders, &client.Order{Removed: places})
 	}

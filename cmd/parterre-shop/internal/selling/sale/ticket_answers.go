@@ -118,8 +118,11 @@ func (s *Sale) Answer(
 		if step != Settle { // only settling knows where tickets have just moved
 			err = s.followTickets(ctx, tx, p) // a ticket may have ended since the form was read
 		}
-		if err != nil || wasComplete || !isComplete(all) || p.HidesCodes() {
+		if err != nil {
 			return err
+		}
+		if wasComplete || !isComplete(all) || p.HidesCodes() {
+			return nil
 		}
 		return p.mailTicketsAgain(tx)
 	})
@@ -131,8 +134,11 @@ func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
 	err := tx.QueryRow(`select exists (select 1 from mails
 		where purchase = $1 and template in ($2, $3, $4) and due is not null and busy = 0)`,
 		p.ID, MailTickets, MailReceived, MailExchanged).Scan(&waits)
-	if err != nil || waits {
+	if err != nil {
 		return err
+	}
+	if waits {
+		return nil
 	}
 	return AddMail(tx, fmt.Sprintf("%s.answered.%d", p.ID, jobs.Now()), p.ID, MailTickets)
 }
@@ -186,8 +192,11 @@ func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []seat) error {
 // all tickets that have ended. The tickets whose first names are known have been through renameAnswers.
 func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error {
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
-	if err != nil || len(answers) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(answers) == 0 {
+		return nil
 	}
 	seats, err := seatsOf(ctx, tx, p.ID, p.Parts())
 	if err != nil {
@@ -238,8 +247,11 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	}
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1 and (select mail_hash from people where purchase = $1)
 		= (select mail_hash from people where purchase = $2)`, p.Request.Instead, p.ID)
-	if err != nil || len(answers) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(answers) == 0 {
+		return nil
 	}
 	var orders []Part
 	for about := range answers {

@@ -108,8 +108,11 @@ func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase
 	if err != nil {
 		return err
 	}
-	if err := s.awaitCart(ctx, p); err != nil || p.Line(l.ID) != nil {
+	if err := s.awaitCart(ctx, p); err != nil {
 		return err
+	}
+	if p.Line(l.ID) != nil {
+		return nil
 	}
 	if at := slices.IndexFunc(p.Refused, func(r Refusal) bool { return r.Line == l.ID }); at >= 0 {
 		return &client.Problem{Status: http.StatusConflict, Code: p.Refused[at].Reason}
@@ -191,12 +194,18 @@ func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err e
 // readAfterLoss fills a cart anew that has lost a hold. It reports whether the cart is a reservation that has got all its
 // places back, and then reads it into p.
 func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ error) {
-	if err := s.ReadCartAgain(ctx, p.ID); err != nil || !p.IsReserved() {
+	if err := s.ReadCartAgain(ctx, p.ID); err != nil {
 		return false, err
 	}
+	if !p.IsReserved() {
+		return false, nil
+	}
 	now, err := s.Await(ctx, p.ID, tillPatience)
-	if err != nil || now.Step != Cart || now.Version() != p.Version() {
+	if err != nil {
 		return false, err
+	}
+	if now.Step != Cart || now.Version() != p.Version() {
+		return false, nil
 	}
 	*p = *now
 	return true, nil
@@ -208,8 +217,11 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isCart, err := store.Changed(tx.Exec(`update purchases set version = version + 1
 			where purchase = $1 and step = $2 and busy = 0`, id, Cart))
-		if err != nil || !isCart {
+		if err != nil {
 			return err
+		}
+		if !isCart {
+			return nil
 		}
 		all, err := paymentsOf(tx, id)
 		for _, share := range all.GiftShares() {

@@ -33,8 +33,11 @@ func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) 
 	}
 	var left int64
 	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
-	if err != nil || left <= 0 {
+	if err != nil {
 		return err
+	}
+	if left <= 0 {
+		return nil
 	}
 	if !s.IsOnline() {
 		return ErrOffline
@@ -142,8 +145,11 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 			if _, err := book(tx, &moved); err != nil {
 				return err
 			}
-			if err := p.payRest(tx, Payment{Means: Credit, Amount: p.ToPay()}, a.Who); err != nil || len(earlier) == 0 {
+			if err := p.payRest(tx, Payment{Means: Credit, Amount: p.ToPay()}, a.Who); err != nil {
 				return err
+			}
+			if len(earlier) == 0 {
+				return nil
 			}
 			return s.beginBilling(tx, p.ID, Invoiced, &earlier.Last().To)
 		})

@@ -82,8 +82,11 @@ func (m *Maker) readOwned(
 	if client.CodeOf(err) == client.CodeUnknownOrder { // it was not sold
 		return &client.Order{}, nil
 	}
-	if err != nil || !of.Owns(o) {
+	if err != nil {
 		return &client.Order{}, err
+	}
+	if !of.Owns(o) {
+		return &client.Order{}, nil
 	}
 	return o, nil
 }

@@ -23,8 +23,11 @@ func (m *Maker) NameLine(ctx context.Context, l *sale.InvoiceLine, lang string) 
 	if client.CodeOf(err) == client.CodeUnknownEvent {
 		e, err = catalog.Forgotten(l.Event), nil
 	}
-	if err != nil || e.IsForgotten() && l.Name != "" {
+	if err != nil {
 		return err
+	}
+	if e.IsForgotten() && l.Name != "" {
+		return nil
 	}
 	l.Day, l.IsUntaxed = "", e.Kind.IsUntaxed()
 	w := m.Words(lang)

@@ -44,8 +44,12 @@ func CheckingHolds(ctx context.Context, s *sale.Sale, id string) error {
 	if err != nil {
 		return err
 	}
-	if areHeld, err := s.CheckHolds(ctx, p); err != nil || areHeld {
+	areHeld, err := s.CheckHolds(ctx, p)
+	if err != nil {
 		return err
+	}
+	if areHeld {
+		return nil
 	}
 	return errors.New("the cart has lost places")
 }

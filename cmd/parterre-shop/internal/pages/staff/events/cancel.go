@@ -96,8 +96,11 @@ func checkCancellation(v *frame.Visit, e *catalog.Event) error {
 		return nil
 	}
 	now, err := v.Sale.Affected(v.R.Context(), e.Key())
-	if err != nil || frame.Digest(now) == v.Field("digest") {
+	if err != nil {
 		return err
+	}
+	if frame.Digest(now) == v.Field("digest") {
+		return nil
 	}
 	return frame.Refuse(http.StatusConflict, "The orders have changed meanwhile, and nothing was cancelled. Check the "+
 		"sums, and press again. If tickets keep selling, pause the sale first.")

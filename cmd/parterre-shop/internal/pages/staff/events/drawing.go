@@ -58,8 +58,11 @@ func readDrawing(v *frame.Visit) (u upload, err error) {
 		return u, err
 	}
 	file, err := v.FileField("drawing")
-	if err != nil || file == nil {
+	if err != nil {
 		return u, err
+	}
+	if file == nil {
+		return u, nil
 	}
 	if err := checkDrawing(file); err != nil {
 		return u, err

@@ -153,8 +153,12 @@ func readWish(v *frame.Visit, e *catalog.Event) (w *hallWish, err error) {
 			return nil, frame.InvalidAt("chart", "Choose another seating plan than the one that the event has.")
 		}
 	}
-	if w.Wish, err = v.Planner.NewWish(v.R.Context(), e, stored); err != nil || stored != "" {
+	w.Wish, err = v.Planner.NewWish(v.R.Context(), e, stored)
+	if err != nil {
 		return w, err
+	}
+	if stored != "" {
+		return w, nil
 	}
 	if v.Field("do") == "areas" {
 		return w, w.readAreas(v)

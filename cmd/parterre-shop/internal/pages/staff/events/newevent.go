@@ -111,8 +111,11 @@ func makeEvent(v *frame.Visit) error {
 func clashOf(v *frame.Visit, key string) (string, error) {
 	all, err := v.AllEvents()
 	at := slices.IndexFunc(all, func(e *catalog.Event) bool { return e.Key() == key })
-	if err != nil || at < 0 || all[at].StartsAt == nil {
+	if err != nil {
 		return "", err
+	}
+	if at < 0 || all[at].StartsAt == nil {
+		return "", nil
 	}
 	e := all[at]
 	other := planner.Plan(e, []time.Time{*e.StartsAt}, all)[0].Clash

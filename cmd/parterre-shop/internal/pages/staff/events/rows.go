@@ -28,8 +28,11 @@ func readRows(v *frame.Visit) (*chart.Document, error) {
 		return nil, frame.InvalidAt(missing, "Give both the number of rows and the seats in a row.")
 	}
 	aisles, err := readAisles(v.Field("aisles"), seats)
-	if err != nil || rows*seats+standing == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if rows*seats+standing == 0 {
+		return nil, nil
 	}
 	return simpleHall(v, rows, seats, standing, aisles), nil
 }

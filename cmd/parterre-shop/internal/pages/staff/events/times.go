@@ -159,8 +159,11 @@ func readZoneAndEnd(v *frame.Visit, e *catalog.Event) (times shows.Times, err er
 	}
 	v.Words = v.At(times.Zone)
 	begins, err := v.TimeField("starts_at", "“Begins”")
-	if err != nil || keepsEnd {
+	if err != nil {
 		return times, err
+	}
+	if keepsEnd {
+		return times, nil
 	}
 	ends, err := v.TimeField("ends_at", "“Ends”")
 	if err != nil {
@@ -183,8 +186,11 @@ func readZoneAndEnd(v *frame.Visit, e *catalog.Event) (times shows.Times, err er
 // askAboutBuyers shows what another date means for ticket holders, if there are any.
 func askAboutBuyers(v *frame.Visit, page *postponedPage) (isAsked bool, err error) {
 	places, err := v.Core.Availability(v.R.Context(), page.Key())
-	if err != nil || places.Total.Sold == 0 {
+	if err != nil {
 		return false, err
+	}
+	if places.Total.Sold == 0 {
+		return false, nil
 	}
 	if page.Buyers, err = v.Sale.Affected(v.R.Context(), page.Key()); err != nil {
 		return false, err

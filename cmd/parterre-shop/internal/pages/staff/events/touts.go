@@ -36,8 +36,11 @@ func setTouts(v *frame.Visit, e *catalog.Event) error {
 // saveLimits gives an event the form's limits, if it has others.
 func saveLimits(v *frame.Visit, e *catalog.Event) error {
 	var limits client.Settings
-	if err := readLimits(v, e, &limits); err != nil || limits.MaxPlacesPerBuyer == nil {
+	if err := readLimits(v, e, &limits); err != nil {
 		return err
+	}
+	if limits.MaxPlacesPerBuyer == nil {
+		return nil
 	}
 	_, err := v.Core.PatchEvent(v.R.Context(), e.Key(), limits)
 	return err
@@ -78,8 +81,11 @@ func readBound(v *frame.Visit, e *catalog.Event) (isBound bool, _ error) {
 	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&toutsPage{Event: e}).CanBind() {
 		return e.IsBound, nil
 	}
-	if err := frame.CheckShow(v, e); err != nil || !isBound {
+	if err := frame.CheckShow(v, e); err != nil {
 		return false, err
+	}
+	if !isBound {
+		return false, nil
 	}
 	all, err := v.AllEvents()
 	for _, date := range catalog.DatesOf(e, all) {

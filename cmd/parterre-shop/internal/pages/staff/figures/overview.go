@@ -256,8 +256,11 @@ func setState(v *frame.Visit, e *catalog.Event) error {
 	var isOvertaken bool
 	err := catalog.RetryIfChanged(func() error {
 		now, err := v.Core.Event(v.R.Context(), e.Key(), client.Strong())
-		if err != nil || now.State == state {
+		if err != nil {
 			return err
+		}
+		if now.State == state {
+			return nil
 		}
 		isOvertaken = now.State != e.State
 		if !isOvertaken {

@@ -196,8 +196,11 @@ func soldOutTask(v *frame.Visit, e *catalog.Event) (task, error) {
 		}
 	}
 	waiting, err := v.Books.Waiting(v.R.Context(), e.Key())
-	if err != nil || waiting == 0 {
+	if err != nil {
 		return task{}, err
+	}
+	if waiting == 0 {
+		return task{}, nil
 	}
 	return task{
 		Text: v.T("It is sold out. On the waiting list: %s.", v.Count(waiting, "person|people")),

@@ -168,8 +168,11 @@ type InvoiceForm struct {
 // ReadInvoiceForm reads the form for the invoice of a purchase.
 func ReadInvoiceForm(v *Visit, p *sale.Purchase) (f InvoiceForm, err error) {
 	account, err := v.Sale.Account(v.R.Context())
-	if err != nil || account == nil {
+	if err != nil {
 		return f, err
+	}
+	if account == nil {
+		return f, nil
 	}
 	isExempt, err := v.Sale.IsExempt(v.R.Context(), p)
 	return InvoiceForm{&remittance.Address{Country: account.Country}, isExempt && account.Exemption == ""}, err

@@ -35,8 +35,11 @@ func answersAt(v *frame.Visit, e *catalog.Event, order string, all bool) (b *ans
 		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return !all && q.Kind == asked.Name })
 		b.buyers, err = v.Gates.Buyers(v.R.Context(), e.Key(), order)
 	}
-	if err != nil || len(b.questions)+len(b.required)+len(b.buyers) == 0 {
+	if err != nil {
 		return b, err
+	}
+	if len(b.questions)+len(b.required)+len(b.buyers) == 0 {
+		return b, nil
 	}
 	if b.answered, err = v.Sale.AnswersAt(v.R.Context(), e.Key(), order); err != nil {
 		return b, err

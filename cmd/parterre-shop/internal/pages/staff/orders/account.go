@@ -101,8 +101,11 @@ func readLogo(v *frame.Visit, a *remittance.Account) error {
 		a.Logo = ""
 	}
 	file, err := v.FileField("logo")
-	if err != nil || len(file) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(file) == 0 {
+		return nil
 	}
 	picture, err := shows.ReadPicture(file)
 	if err != nil {

@@ -73,8 +73,11 @@ type bankReport struct {
 // readBankReport returns the report that the request names; nil = there is none.
 func readBankReport(v *frame.Visit) (*bankReport, error) {
 	r, err := v.Bank.Report(v.R.Context(), v.Field("read"))
-	if err != nil || r == nil {
+	if err != nil {
 		return nil, err
+	}
+	if r == nil {
+		return nil, nil
 	}
 	return &bankReport{
 		Report: r, Booked: r.Count(bankimport.Booked), Listed: r.Count(bankimport.Listed), Known: r.Count(bankimport.Known),

@@ -22,8 +22,12 @@ func readInCash(v *frame.Visit, purchase, currency string, amount int64) (c inCa
 // readInvoicePayment sets the amount of a payment that staff have typed, and returns the sum that changes hands. All
 // that is outstanding may be typed exactly or rounded. Any other cash has been counted, and so is never rounded.
 func readInvoicePayment(v *frame.Visit, m *sale.Payment, outstanding int64) (handed int64, err error) {
-	if m.Amount, err = readPaid(v, m.Currency); err != nil || m.Means != sale.Cash {
+	m.Amount, err = readPaid(v, m.Currency)
+	if err != nil {
 		return m.Amount, err
+	}
+	if m.Means != sale.Cash {
+		return m.Amount, nil
 	}
 	all, err := frame.HandedBy(v, m.Means, m.Purchase, m.Currency, outstanding)
 	if m.Amount == outstanding || m.Amount == all || err != nil {

@@ -62,8 +62,12 @@ func readBuyer(v *frame.Visit) (*customerPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c, err := v.RecordOf(who); err != nil || c != nil {
+	c, err := v.RecordOf(who)
+	if err != nil {
 		return &customerPage{Record: c}, err
+	}
+	if c != nil {
+		return &customerPage{Record: c}, nil
 	}
 	if who.Mail == "" && (who.Name == "" || !v.SeesCustomers()) {
 		return nil, frame.Refuse(http.StatusNotFound,
@@ -150,8 +154,11 @@ func nextVisit(o *ticket.Order) *time.Time {
 
 func (p *customerPage) readRegularSeats(v *frame.Visit, o *ticket.Order, isRunning bool) error {
 	offers, err := v.Renewals(o.Purchase)
-	if err != nil || !isRunning && len(offers) == 0 {
+	if err != nil {
 		return err
+	}
+	if !isRunning && len(offers) == 0 {
+		return nil
 	}
 	for _, l := range o.Lines {
 		seats, err := v.Sale.RegularSeats(v.R.Context(), o.Purchase, l)

@@ -49,8 +49,12 @@ func readMoney(v *frame.Visit, o *ticket.Order) (m *orderMoney, err error) {
 	if m.Successors, err = v.Sale.Successors(v.R.Context(), o.Purchase); err != nil {
 		return nil, err
 	}
-	if m.Invoices, err = v.Tickets.Invoices(v.R.Context(), o); err != nil || o.Outstanding == 0 {
+	m.Invoices, err = v.Tickets.Invoices(v.R.Context(), o)
+	if err != nil {
 		return m, err
+	}
+	if o.Outstanding == 0 {
+		return m, nil
 	}
 	cases, err := v.Sale.CasesOf(v.R.Context(), o.ID)
 	if err != nil {

@@ -39,8 +39,11 @@ func warnAbout(v *frame.Visit, t *sale.RefundTransfer) string {
 func warnAboutOrder(v *frame.Visit, id string) (string, error) {
 	cases, err := v.Sale.CasesOf(v.R.Context(), id)
 	i := slices.IndexFunc(cases, func(c sale.Case) bool { return c.NeedsAccount() })
-	if err != nil || i < 0 {
+	if err != nil {
 		return "", err
+	}
+	if i < 0 {
+		return "", nil
 	}
 	t, err := v.Sale.RefundTransferOf(v.R.Context(), &cases[i])
 	if err != nil {

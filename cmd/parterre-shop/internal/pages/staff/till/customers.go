@@ -28,8 +28,11 @@ func readChosen(v *frame.Visit, id string) (*chosenCustomer, error) {
 	if errors.Is(err, frame.ErrNoOrder) {
 		return nil, nil
 	}
-	if err != nil || p.Step == "" {
+	if err != nil {
 		return nil, err
+	}
+	if p.Step == "" {
+		return nil, nil
 	}
 	who, err := v.Sale.BuyerOf(p)
 	if err != nil {
@@ -42,8 +45,12 @@ func readChosen(v *frame.Visit, id string) (*chosenCustomer, error) {
 
 // readChosen puts the chosen customer on the cart and into the dialog.
 func (s *screen) readChosen(v *frame.Visit) (err error) {
-	if s.Chosen, err = readChosen(v, s.State.Get("customer")); err != nil || s.Chosen == nil {
+	s.Chosen, err = readChosen(v, s.State.Get("customer"))
+	if err != nil {
 		return err
+	}
+	if s.Chosen == nil {
+		return nil
 	}
 	s.Ask.Person = s.Chosen.Person()
 	s.Renewals, err = readRenewals(v, s.Chosen, s.Cart.Purchase)

@@ -72,8 +72,11 @@ func (v *visit) enter(text string) error {
 // refuseOldOrderNumber returns an error if the code of a gift card is also the number of an imported order.
 func (v *visit) refuseOldOrderNumber(code string) error {
 	p, err := v.Sale.FindByOldNumber(v.R.Context(), code)
-	if p == nil || err != nil {
+	if err != nil {
 		return err
+	}
+	if p == nil {
+		return nil
 	}
 	return frame.Invalid(
 		"“%s” is both a gift card and an order. For the card, type # before it. For the order, search under Orders.", code)
@@ -130,8 +133,11 @@ func (v *visit) findCode(text string) (*codes.Code, error) {
 	}
 	for i, meant := range append([]string{text}, scancode.Meanings(text)...) {
 		c, err := v.Sale.LookUpCode(v.R.Context(), meant)
-		if err != nil || c != nil && (c.Kind == codes.GiftCard || i == 0 && (v.counts(c) || v.Covers(c.Scope))) {
+		if err != nil {
 			return c, err
+		}
+		if c != nil && (c.Kind == codes.GiftCard || i == 0 && (v.counts(c) || v.Covers(c.Scope))) {
+			return c, nil
 		}
 	}
 	return nil, nil

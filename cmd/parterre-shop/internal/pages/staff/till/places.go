@@ -77,8 +77,11 @@ func readPlace(n *frame.HallNames, text string) namedPlace {
 // seatExamples returns a text with both ways to type a seat of an offer; "" = it has no seats.
 func seatExamples(v *frame.Visit, o *offer) (string, error) {
 	names, err := frame.ReadHallNames(v, o.Event)
-	if err != nil || len(o.Sections) == 0 {
+	if err != nil {
 		return "", err
+	}
+	if len(o.Sections) == 0 {
+		return "", nil
 	}
 	name := strings.ReplaceAll(o.PlaceName(v.Words, names.First, false).Name, " · ", " ")
 	return v.T("Such as %s, or %s", names.First, name), nil

@@ -100,8 +100,11 @@ func (v *visit) deadline() (until int64, _ error) {
 // caller reads for whom the cart is reserved. A telephone number goes into the customer's record.
 func (v *visit) caller() (sale.Person, error) {
 	who, _, err := v.buyer()
-	if err != nil || v.Field("phone") == "" || !v.SeesCustomers() {
+	if err != nil {
 		return who, err
+	}
+	if v.Field("phone") == "" || !v.SeesCustomers() {
+		return who, nil
 	}
 	details := customers.Details{Name: who.Name, Mail: who.Mail, Phone: v.Field("phone")}
 	record, err := v.Customers.Remember(v.R.Context(), who.Customer, details)

@@ -37,8 +37,11 @@ func (s *screen) readReservations(v *frame.Visit) (err error) {
 	case s.Cart.Step == "" && s.Cart.Instead == nil && s.Search == nil:
 		err = s.listReservations(v)
 	}
-	if err != nil || s.Ask.For != "reserve" {
+	if err != nil {
 		return err
+	}
+	if s.Ask.For != "reserve" {
+		return nil
 	}
 	if s.Chosen != nil {
 		s.Ask.Phone = s.Chosen.Phone
@@ -54,8 +57,12 @@ func (s *screen) readReservations(v *frame.Visit) (err error) {
 func (s *screen) readOpenReservation(v *frame.Visit) (err error) {
 	r := &reservation{Purchase: s.Cart.Purchase}
 	s.Reserved.Open = r
-	if r.For, err = v.Sale.BuyerOf(r.Purchase); err != nil || s.Chosen != nil {
+	r.For, err = v.Sale.BuyerOf(r.Purchase)
+	if err != nil {
 		return err
+	}
+	if s.Chosen != nil {
+		return nil
 	}
 	s.Ask.Person = r.For
 	r.Record, err = v.RecordOf(r.For)

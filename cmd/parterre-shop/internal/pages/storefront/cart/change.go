@@ -30,8 +30,11 @@ func readCart(v *site.Visit) (*sale.Purchase, error) {
 		}
 	}
 	types, err := newTypes(v, p)
-	if err != nil || len(types) == 0 {
+	if err != nil {
 		return p, err
+	}
+	if len(types) == 0 {
+		return p, nil
 	}
 	for _, edit := range types {
 		if err := v.Sale.EditCart(v.R.Context(), p.ID, edit); err != nil {

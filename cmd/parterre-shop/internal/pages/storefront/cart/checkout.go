@@ -18,8 +18,12 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 	if codes.Plainest(v.R.FormValue("code")) != "" { // Enter in the code's field presses Pay
 		return site.With(readCart, useCode)(v)
 	}
-	if isTaken, err := takesDonation(v, p); err != nil || isTaken {
+	isTaken, err := takesDonation(v, p)
+	if err != nil {
 		return err
+	}
+	if isTaken {
+		return nil
 	}
 	v.KeepTyped()
 	who, wrong := site.ReadPerson(v.R, v.Post)

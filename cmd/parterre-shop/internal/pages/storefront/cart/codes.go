@@ -130,8 +130,12 @@ func readCartCode(v *site.Visit, p *sale.Purchase) (c *codes.Code, wrong string,
 			return nil, "", err
 		}
 	}
-	if c, wrong, err = site.ReadCode(v, text, nil, p); wrong != "" || err != nil {
+	c, wrong, err = site.ReadCode(v, text, nil, p)
+	if err != nil {
 		return c, wrong, err
+	}
+	if wrong != "" {
+		return c, wrong, nil
 	}
 	wrong = "code_elsewhere"
 	for _, l := range p.Chosen() {

@@ -26,8 +26,12 @@ func donationAmong(v *site.Visit, offers []*catalog.Event, p *sale.Purchase) (*d
 	if i < 0 {
 		return nil, nil
 	}
-	if may, err := v.Catalog.MaySetPrices(v.R.Context()); err != nil || !may {
+	may, err := v.Catalog.MaySetPrices(v.R.Context())
+	if err != nil {
 		return nil, err
+	}
+	if !may {
+		return nil, nil
 	}
 	d := &donation{Event: offers[i], Suggested: offers[i].Price("", offers[i].Areas[0].Category)}
 	for _, e := range p.Extras() {
@@ -67,8 +71,11 @@ func takesDonation(v *site.Visit, p *sale.Purchase) (isTaken bool, err error) {
 		return false, nil
 	}
 	d, err := donationOf(v, p)
-	if err != nil || d == nil {
+	if err != nil {
 		return false, err
+	}
+	if d == nil {
+		return false, nil
 	}
 	if amount, err := i18n.ReadAmount(text, p.Currency); err == nil && amount == d.Given {
 		return false, nil

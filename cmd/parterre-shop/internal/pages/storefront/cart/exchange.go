@@ -13,8 +13,12 @@ import (
 // exchangeIn returns the exchange that paying a cart would make; nil = none.
 func exchangeIn(v *site.Visit, p *sale.Purchase) (*site.Exchange, error) {
 	ctx := v.R.Context()
-	if isLost, err := v.Sale.HasLostExchange(ctx, p); isLost || err != nil || p.Request.Instead == "" {
+	isLost, err := v.Sale.HasLostExchange(ctx, p)
+	if err != nil {
 		return nil, err
+	}
+	if isLost || p.Request.Instead == "" {
+		return nil, nil
 	}
 	old, err := v.Sale.Find(ctx, p.Request.Instead)
 	if err != nil {
@@ -63,8 +67,11 @@ func replace(v *site.Visit, p *sale.Purchase) (x *site.Exchange, note string, er
 // has chosen no type there.
 func keepTypes(v *site.Visit, id string, x *site.Exchange) error {
 	p, err := v.Sale.Find(v.R.Context(), id)
-	if err != nil || p.Step != sale.Cart || p.IsSeason() {
+	if err != nil {
 		return err
+	}
+	if p.Step != sale.Cart || p.IsSeason() {
+		return nil
 	}
 	event, err := v.Catalog.Event(v.R.Context(), p.Event)
 	if err != nil {

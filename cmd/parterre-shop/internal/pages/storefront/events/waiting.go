@@ -40,12 +40,18 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 	}
 	kept, err := v.Catalog.Allotment(ctx, page.Event, catalog.Waiting)
 	list.HasBegun = kept != nil
-	if err != nil || kept == nil || kept.Free == 0 {
+	if err != nil {
 		return list, err
 	}
+	if kept == nil || kept.Free == 0 {
+		return list, nil
+	}
 	isAwaited, err := v.Notify.IsAwaited(ctx, page.Key())
-	if err != nil || isAwaited {
+	if err != nil {
 		return list, err
+	}
+	if isAwaited {
+		return list, nil
 	}
 	free, _ := v.Catalog.FreeTraits(ctx, page.Event, catalog.Waiting) // the list may just have ended
 	list.AtOnce = free.Has(catalog.Ordinary) || free.Has(catalog.Standing) && !has.Has(catalog.Ordinary)

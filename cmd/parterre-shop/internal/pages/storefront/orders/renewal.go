@@ -30,8 +30,11 @@ func renewalOf(v *site.Visit, o *ticket.Order) (*renewalForm, error) {
 	}
 	finder := &renewal.Finder{Sale: v.Sale, Seasons: season.Find(events), Allotment: v.Catalog.Allotment}
 	offers, err := finder.Offers(v.R.Context(), o.Purchase)
-	if err != nil || len(offers) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(offers) == 0 {
+		return nil, nil
 	}
 	return &renewalForm{offers[0], o.EventOf(offers[0].Event), v.Keys.Link(site.BeginPurpose, rand.Text())}, nil
 }

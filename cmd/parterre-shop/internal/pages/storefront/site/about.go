@@ -50,8 +50,11 @@ func Describe(
 	s *Server, ctx context.Context, in *i18n.Words, e *catalog.Event, places *client.Availability,
 ) (*listing.Event, error) {
 	isExtra, err := s.Catalog.IsExtra(ctx, e)
-	if err != nil || isExtra || !e.IsAnnounced() {
+	if err != nil {
 		return nil, err
+	}
+	if isExtra || !e.IsAnnounced() {
+		return nil, nil
 	}
 	name := fmt.Sprint(e.Key(), " ", e.StartsAt) // a new date counts at once
 	fresh := s.Catalog.Pauses().EventCache

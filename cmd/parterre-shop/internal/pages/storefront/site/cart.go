@@ -66,8 +66,11 @@ func OpenCart(v *Visit, p *sale.Purchase) (*sale.Purchase, error) {
 		return nil, nil
 	}
 	cart, err := purchaseAt(v, path)
-	if cart == nil || err != nil || !TakesMore(cart) {
+	if err != nil {
 		return nil, err
+	}
+	if cart == nil || !TakesMore(cart) {
+		return nil, nil
 	}
 	return cart, nil
 }

@@ -36,8 +36,11 @@ func readBilling(v *Visit, page *OrderPage) (err error) {
 	if sale.AwaitingBuyer.Has(p.Step) && p.CodeUses > 0 {
 		mayAsk, err = v.Sale.MayPayByBank(v.R.Context(), p)
 	}
-	if err != nil || !mayAsk {
+	if err != nil {
 		return err
+	}
+	if !mayAsk {
+		return nil
 	}
 	account, err := v.Sale.Account(v.R.Context())
 	if account != nil {
