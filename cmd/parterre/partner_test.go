@@ -56,13 +56,14 @@ func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {
 		}
 		return strings.TrimSpace(out), remarks
 	}
-	ask("allotment put opening fans --rows A-1")
+	ask("allotment put opening fans --add A-1-2")
 	room := client.RoomSettings{Mode: "fifo", Join: "anyone", Allotments: []string{"fans"}, MaxPlacesPerBuyer: 4}
 	if _, err := p.api.PutRoom(t.Context(), "opening", room, client.InRoom("fans")); err != nil {
 		t.Fatal(err)
 	}
 	ask("key make club-1 --role seller --partner --account club --allotments club")
 	ask("key make abroad-1 --role seller --partner --account abroad --allotments fans --events abroad:*")
+	ask("key make door-1 --role gate --partner --account door --allotments fans")
 
 	if _, remarks := ask("room show opening --room fans"); !strings.Contains(remarks, "Anybody can join") {
 		t.Errorf("a limit for anybody gets the remarks %q", remarks)
@@ -76,6 +77,14 @@ func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {
 	ask("key make agency-2 --role seller --partner --account agency --allotments fans")
 	if _, remarks := ask("room show opening --room fans"); !strings.Contains(remarks, "behind this room: agency.") {
 		t.Errorf("a presale with two sellers gets the remarks %q", remarks)
+	}
+
+	ask("allotment put opening club --add A-1-1")
+	if _, err := p.api.PutRoom(t.Context(), "opening", client.RoomSettings{Mode: "fifo", MaxPlacesPerBuyer: 4}); err != nil {
+		t.Fatal(err)
+	}
+	if _, remarks := ask("room show opening"); !strings.Contains(remarks, "behind this room: club.") {
+		t.Errorf("the general room gets the remarks %q", remarks)
 	}
 
 	for role, seesKeys := range map[string]bool{"operator": true, "reader": false} {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -27,12 +28,12 @@ func (c *roomConfig) warnOfRoom(ctx context.Context, api *client.Client, r *clie
 			"under each of many names. To limit a person, set join=invitation, and invite each buyer by name.")
 	}
 
-	keys, err := c.visibleKeys(ctx, api)
+	partners, err := c.partnersBehind(ctx, api, r)
 	if err != nil {
-		fmt.Fprintf(c.remarks, "The keys could not be read, so partners who sell behind this room are not named: %v\n", err)
+		fmt.Fprintf(c.remarks, "The partners who sell behind this room could not be read: %v\n", err)
 		return
 	}
-	if partners := partnersBehind(r, keys); len(partners) > 0 {
+	if len(partners) > 0 {
 		fmt.Fprintf(c.remarks, "These partners may sell behind this room: %s.\n"+
 			"Each account counts max_places_per_buyer for itself, so one visitor can buy that many from each seller.\n"+
 			"To prevent that, let only one account sell this room's places.\n", strings.Join(partners, ", "))
@@ -68,20 +69,60 @@ func (c *askConfig) visibleKeys(ctx context.Context, api *client.Client) ([]clie
 }
 
 // partnersBehind returns the sorted accounts of the partners whose keys may sell places that a room guards.
-func partnersBehind(r *client.Room, keys []client.Key) []string {
-	guarded := r.Allotments
-	if r.Room == "" {
-		guarded = []string{seatmap.OpenPlaces}
+func (c *askConfig) partnersBehind(ctx context.Context, api *client.Client, r *client.Room) ([]string, error) {
+	keys, err := c.visibleKeys(ctx, api)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(keys, func(key client.Key) bool { return key.Partner }) {
+		return nil, nil
+	}
+	guarded, err := guardedBy(ctx, api, r)
+	if err != nil {
+		return nil, err
 	}
 
 	var accounts []string
 	for _, key := range keys {
-		reach := access.Grant{Key: &access.Key{Events: key.Events, Allotments: key.Allotments}}
-		if key.Partner && reach.AllowsEvent(r.Event) && slices.ContainsFunc(guarded, reach.AllowsAllotment) {
+		hasExpired := key.ExpiresAt != nil && key.ExpiresAt.Before(time.Now())
+		if !key.Partner || hasExpired {
+			continue
+		}
+
+		grant, err := access.NewGrant(&access.Key{Roles: key.Roles, Events: key.Events, Allotments: key.Allotments})
+		if err != nil {
+			return nil, fmt.Errorf("key %s: %w", key.Key, err)
+		}
+		if grant.Has(ops.Seller) && grant.AllowsEvent(r.Event) && slices.ContainsFunc(guarded, grant.AllowsAllotment) {
 			accounts = append(accounts, key.Account)
 		}
 	}
 
 	slices.Sort(accounts)
-	return slices.Compact(accounts)
+	return slices.Compact(accounts), nil
+}
+
+// guardedBy returns the allotments that a room guards. The general room has those that no named room has now.
+func guardedBy(ctx context.Context, api *client.Client, r *client.Room) ([]string, error) {
+	if r.Room != "" {
+		return r.Allotments, nil
+	}
+
+	named, err := api.Rooms(ctx, r.Event)
+	if err != nil {
+		return nil, err
+	}
+	all, err := api.Allotments(ctx, r.Event)
+	if err != nil {
+		return nil, err
+	}
+
+	guarded := []string{seatmap.OpenPlaces}
+	for _, a := range all.Allotments {
+		lists := func(room client.Room) bool { return slices.Contains(room.Allotments, a.Allotment) }
+		if a.Released || !slices.ContainsFunc(named.Rooms, lists) {
+			guarded = append(guarded, a.Allotment)
+		}
+	}
+	return guarded, nil
 }
