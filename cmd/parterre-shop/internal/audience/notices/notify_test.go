@@ -737,7 +737,10 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 	if !w.refundsWaitUntil(again.Add(time.Hour)) {
 		t.Error("the time of the first cancellation counts")
 	}
-	if _, err := w.store.Exec(`update cancelled_events set due = 1`); err != nil {
+	_, err = w.store.Exec(`update cancelled_events set tries = 1`) // the job has begun, and waits for another try
+	w.must(err)
+	says("news_refund")
+	if _, err := w.store.Exec(`update cancelled_events set due = 1, tries = 0`); err != nil {
 		t.Fatal(err)
 	}
 	says("news_refund")

@@ -317,8 +317,8 @@ func (n *Notify) aboutMoney(ctx context.Context, x *notice, back sale.Ways) (tex
 	var isUnderWay bool
 	lately := x.created - time.Hour.Milliseconds() // it may have been cancelled before, and then taken place after all
 	err = n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from cancelled_events
-		where event = $1 and created > $2 and (busy = 1 or due is null or due <= $3))`, x.event, lately, jobs.Now()).
-		Scan(&isUnderWay)
+		where event = $1 and created > $2 and (busy = 1 or tries > 0 or due is null or due <= $3))`,
+		x.event, lately, jobs.Now()).Scan(&isUnderWay)
 	if err != nil {
 		return nil, err
 	}

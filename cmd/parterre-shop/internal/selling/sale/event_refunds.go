@@ -117,9 +117,6 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 // tells isCalledOff so, and a purchase may be settled at any moment.
 func (s *Sale) endCancellation(ctx context.Context, event string) (jobs.Next, error) {
 	if s.AwaitCopy != nil {
-		ctx, cancel := context.WithTimeout(ctx, busyLimit)
-		defer cancel()
-
 		if err := s.AwaitCopy(ctx, event); err != nil {
 			return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)
 		}
