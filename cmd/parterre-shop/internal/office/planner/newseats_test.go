@@ -171,3 +171,24 @@ func TestAChangeOfMoreSeatsThanAMoveCanNameIsRefused(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 }
+
+func TestAChangeReplacesAsManySeatsAsAMoveCanName(t *testing.T) {
+	h := newHouse(t)
+	h.inRowsOf100(maxReseated/100+2, maxReseated)
+	c := h.step(Decision{}, false, "paused")
+	now, err := h.Progress(t.Context(), c, c.Dates[0])
+	h.must(err)
+
+	h.step(h.chooses(now.Reseated[0].From, now.Reseated[0].To), true, "paused")
+	if chart := h.event("gig").Event.Chart; chart != "hall-B" {
+		t.Errorf("the event is in %s", chart)
+	}
+}
+
+// Long names of seats fill a body sooner, and a node of release 1.0.0 takes a smaller one.
+func TestAMoveThatIsTooLargeForTheClusterHasItsReason(t *testing.T) {
+	tooLarge := &client.Problem{Status: http.StatusRequestEntityTooLarge, Code: client.CodeTooLarge}
+	if got := refusalOf(tooLarge); got.Reason != tooManySeats {
+		t.Errorf("%+v", got)
+	}
+}

@@ -38,7 +38,7 @@ const (
 	givenUp       = i18n.Label("The change was given up.")
 	unavailable   = i18n.Label("This does not work at the moment. Try again.")
 
-	tooManySeats = i18n.Label("More than 20,000 sold seats would be replaced. So many can be moved only through the API.")
+	tooManySeats = i18n.Label("Too many sold seats would be replaced. Keep more seat numbers in the new seating plan.")
 
 	reserved = i18n.Label(
 		"It has reservations, which are listed under Orders. The box office must sell or release them first.")
@@ -53,6 +53,9 @@ func refusalOf(err error) Refusal {
 	next, err := time.Parse(time.RFC3339+".", p.Detail[strings.LastIndexByte(p.Detail, ' ')+1:])
 	if err == nil && p.Code == client.CodeInUse {
 		return Refusal{Reason: TooManyMoves, NextAt: next}
+	}
+	if p.Code == client.CodeTooLarge { // a move names each new seat
+		return Refusal{Reason: tooManySeats}
 	}
 	if len(p.Errors) > 0 && p.Errors[0].Field == "accept_category_loss" {
 		return Refusal{Reason: categoriesLost}
