@@ -61,6 +61,9 @@ func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {
 	if _, err := p.api.PutRoom(t.Context(), "opening", room, client.InRoom("fans")); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := p.api.PutRoom(t.Context(), "opening", client.RoomSettings{Mode: "fifo", MaxPlacesPerBuyer: 4}); err != nil {
+		t.Fatal(err)
+	}
 	ask("key make club-1 --role seller --partner --account club --allotments club")
 	ask("key make abroad-1 --role seller --partner --account abroad --allotments fans --events abroad:*")
 	ask("key make door-1 --role gate --partner --account door --allotments fans")
@@ -80,9 +83,6 @@ func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {
 	}
 
 	ask("allotment put opening club --add A-1-1")
-	if _, err := p.api.PutRoom(t.Context(), "opening", client.RoomSettings{Mode: "fifo", MaxPlacesPerBuyer: 4}); err != nil {
-		t.Fatal(err)
-	}
 	if _, remarks := ask("room show opening"); !strings.Contains(remarks, "behind this room: club.") {
 		t.Errorf("the general room gets the remarks %q", remarks)
 	}
