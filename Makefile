@@ -129,7 +129,7 @@ test-all: ## the tests that need more than Go, two parts at a time; .ci/install 
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 2 90m $(PARTS)
 
 soak: ## before a release: all checks and long tests, for several hours; SOAK="fuzz model" runs only those
-	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(SOAK)
+	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(foreach name,$(SOAK),$(if $(filter $(name),$(ROWS)),soak.)$(name))
 
 # One package at a time, since several write into one page.
 reference: ## rewrite the manual's commands, settings, metrics, limits, tables and errors from the code
@@ -162,6 +162,8 @@ help: ## the usual targets
 
 help-all: ## all targets: also releases, the parts of test-all, long tests and measurements
 	$(call list_targets,$(MAKEFILE_LIST))
+	@printf '\nMore long tests, for make soak SOAK=name\n'
+	@awk '/^## / { help = substr($$0, 4) } /^soak\./ { printf "  %-17s%s\n", substr($$1, 6), help }' tools/make/soak.mk
 
 # Only the lint of JavaScript needs ESLint and TypeScript.
 LINTERS := tools/js/node_modules/.package-lock.json
@@ -217,4 +219,4 @@ test-pure:
 	nice $(CACHED) -toolexec '' $(PURE)
 	$(CACHED) -run '$(READS_ALL)' ./cmd/parterre
 
-include $(addprefix tools/make/,release.mk tests.mk long.mk measure.mk)
+include $(addprefix tools/make/,release.mk tests.mk long.mk soak.mk measure.mk)

@@ -1,8 +1,10 @@
 # Tests that take minutes or hours. The Makefile includes this file.
 
-# `make soak` runs every target of this file that has a line in `make help-all`, but two that others repeat.
-SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
-.PHONY: $(SOAK) chaos chaos-mixed
+# `make soak` runs every target of this file that has a line in `make help-all`, but two that others repeat. Then it
+# runs the rows of soak.mk, where each new long test belongs.
+LONG := $(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# .*/\1/p' tools/make/long.mk)
+SOAK  = $(filter-out chaos chaos-mixed,$(LONG)) $(ROWS)
+.PHONY: $(LONG)
 
 # FOR_EACH_DATABASE begins a loop of the shell.
 FOR_EACH_DATABASE := for database in sqlite postgres; do export PARTERRE_TEST_DATABASE=$$database;
@@ -50,13 +52,12 @@ stadium: build ## 60,000 seats with two presales, two partners and live prices; 
 chaos-stadium: build ## ten minutes of faults while such shows of 5,000 seats are sold
 	./bin/parterre-bench chaos --minutes 10 --stadium 5000 $(CHAOSFLAGS)
 
-simulate: ## a thousand simulated runs of a cluster, each from its seed, in two processes; long random runs of the seat map, and of all feature levels
+simulate: ## a thousand simulated runs of a cluster, each from its seed, in two processes; long random runs of the seat map
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run 'TestSimulate$$' -v -seeds 1000 -duration 2m -processes 2 -timeout 3h
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run 'NoTout|StadiumsBook' -v -touts 20000 -stadiums 300 -timeout 3h
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 \
 		-busy $$((2 * $$(getconf _NPROCESSORS_ONLN))) -timeout 3h
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./actors/seatmap -run 'Optimum|RandomHistories' -times 40 -timeout 3h
-	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./actors/internal/leveltest -v -timeout 3h -args -full
 
 mutants: build ## builds with planted bugs, each of which the check must find
 	tools/mutants
