@@ -27,7 +27,7 @@ test-build: ## make build without the profile, unless it has passed with the sam
 test-site: ## make docs, unless it has passed with the same files
 	$(call unless_unchanged,./docs) $(MAKE) --no-print-directory docs
 
-test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
+test-api: ## the exported Go names against those of every release, and the reasons for new names and targets; needs the whole git history
 	$(call unless_unchanged) env GO=$(GO) tools/api/check $(RELEASES)
 
 test-release: ## the notices of all that is linked or embedded, and the packing; needs npm, jq, dpkg, rpm, skopeo, umoci
