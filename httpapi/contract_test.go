@@ -145,11 +145,12 @@ func (k *contractChecker) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	got, err := io.ReadAll(answer.Body)
 	_ = answer.Body.Close()
-	answer.Body = io.NopCloser(bytes.NewReader(got))
-	if err == nil {
-		k.check(r, sent, answer, got)
+	if err != nil {
+		return nil, err
 	}
-	return answer, err
+	answer.Body = io.NopCloser(bytes.NewReader(got))
+	k.check(r, sent, answer, got)
+	return answer, nil
 }
 
 func (k *contractChecker) check(r *http.Request, sent []byte, answer *http.Response, got []byte) {

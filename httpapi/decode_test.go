@@ -57,8 +57,10 @@ func wholeOnly(v any) any {
 			return n
 		}
 		f, err := v.Float64()
-		if n := int64(f); err == nil && strings.ContainsAny(v.String(), ".eE") && float64(n) == f &&
-			max(n, -n) <= 1<<53 {
+		if err != nil {
+			return nil
+		}
+		if n := int64(f); strings.ContainsAny(v.String(), ".eE") && float64(n) == f && max(n, -n) <= 1<<53 {
 			return n
 		}
 		return nil
@@ -175,14 +177,20 @@ func wholeLoose(v any) any {
 
 // mapWithTextKeys decodes a map, and turns keys that are numbers into their digits.
 func mapWithTextKeys(d *msgpack.Decoder) (any, error) {
-	object := map[string]any{}
 	n, err := d.DecodeMapLen()
-	for ; n > 0 && err == nil; n-- {
+	if err != nil {
+		return nil, err
+	}
+
+	object := map[string]any{}
+	for range n {
 		var key, value any
-		err = d.DecodeMulti(&key, &value)
+		if err := d.DecodeMulti(&key, &value); err != nil {
+			return nil, err
+		}
 		object[fmt.Sprint(wholeLoose(key))] = value
 	}
-	return object, err
+	return object, nil
 }
 
 func decodedHold(body string) (*seatmap.Request, *problem) {

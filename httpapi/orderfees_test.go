@@ -101,7 +101,7 @@ func TestAGroupsConfirmationWaivesTheFeesOfAllItsOrders(t *testing.T) {
 func TestOnlyPricingAndBoxOfficeWaiveFees(t *testing.T) {
 	h := newHarness(t, 1)
 	hold := h.feesOnSale("tour:a")
-	if may, err := h.MayWaiveOrderFees(h.ctx()); !may || err != nil {
+	if may, err := h.MayWaiveOrderFees(h.ctx()); err != nil || !may {
 		t.Errorf("a cluster that needs no key: %v, %v", may, err)
 	}
 	roles, held := map[string]bool{"seller": false, "pricing": true, "box_office": true}, map[string][3]string{}
@@ -112,7 +112,7 @@ func TestOnlyPricingAndBoxOfficeWaiveFees(t *testing.T) {
 	h.ok(err)
 	for role, allowed := range roles {
 		c := h.with(h.key(access.Key{Name: role, Roles: []string{role}}))
-		if may, err := c.MayWaiveOrderFees(h.ctx()); may != allowed || err != nil {
+		if may, err := c.MayWaiveOrderFees(h.ctx()); err != nil || may != allowed {
 			t.Errorf("%s is told %v, %v", role, may, err)
 		}
 		_, alone := c.Confirm(h.ctx(), "tour:a", client.ConfirmRequest{Hold: held[role][0], OrderFees: ptr(false)})

@@ -142,8 +142,11 @@ func (h *harness) stores(text string) (found bool) {
 			return err
 		}
 		content, err := fs.ReadFile(dir, path)
+		if err != nil {
+			return err
+		}
 		found = found || bytes.Contains(content, []byte(text))
-		return err
+		return nil
 	}))
 	return found
 }

@@ -228,12 +228,15 @@ func (f afterAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return nil, err
+	}
 	read := *answer
 	read.Body = struct {
 		io.Reader
 		io.Closer
 	}{strings.NewReader(string(body)), f}
-	return &read, err
+	return &read, nil
 }
 
 func TestACallEndsAfterItsAttempts(t *testing.T) {

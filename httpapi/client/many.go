@@ -102,10 +102,14 @@ func (o *Outcome) retryable() bool { return retryable(o.Status, o.Err()) }
 // Operations on one event are decided in order, unless they are retried.
 func (c *Client) Batch(ctx context.Context, operations []Operation, options ...Option) ([]Outcome, error) {
 	outcomes, doubts, err := c.runBatch(ctx, operations, options)
+	if err != nil {
+		return nil, err
+	}
+
 	for i := range outcomes {
 		doubts[i].correct(operations[i].Op, &outcomes[i])
 	}
-	return outcomes, err
+	return outcomes, nil
 }
 
 // runBatch sends the undecided operations again and again, and returns the last outcome and the doubt of each.

@@ -165,6 +165,8 @@ func (s *Stream) fullDuplex(
 		_ = body.Close() // ends a waiting Write
 		<-sending
 	}()
+
+	// Partial result: readAnswers always ends with an error, and counts the answers that came before it.
 	answers, err := s.readAnswers(answer)
 	return answers > 0, err
 }
@@ -189,6 +191,8 @@ func (s *Stream) halfDuplex(
 		if err != nil {
 			return answered, err
 		}
+
+		// Partial result: readAnswers always ends with an error, also when all operations were answered.
 		answers, err := s.readAnswers(answer)
 		_ = answer.Body.Close()
 		answered = answered || answers > 0
@@ -304,6 +308,7 @@ func (s *Stream) sendAll(ctx context.Context, w *io.PipeWriter) {
 func (s *Stream) readAnswers(r *http.Response) (answers int, err error) {
 	lines := bufio.NewReaderSize(r.Body, 64<<10)
 	for {
+		// Partial result: a proxy's page may end without a newline, and must still be reported as the proxy's answer.
 		line, err := readLine(lines)
 		line = bytes.TrimSpace(line)
 		if answers == 0 && len(line) > 0 && line[0] != '{' {

@@ -11,8 +11,12 @@ type revenue struct {
 
 // sumOrders returns the revenue of all orders. Cancelled orders have none.
 func sumOrders(records *seatmap.Records) (revenue, error) {
-	r := revenue{revision: records.Revision()}
 	numbers, err := records.Find(&seatmap.Query{Orders: true, State: seatmap.HoldConfirmed})
+	if err != nil {
+		return revenue{}, err
+	}
+
+	r := revenue{revision: records.Revision()}
 	var order seatmap.Answer
 	for _, number := range numbers {
 		records.Read(number, &order)
@@ -21,7 +25,7 @@ func sumOrders(records *seatmap.Records) (revenue, error) {
 			r.count(&order.Places[i], 1)
 		}
 	}
-	return r, err
+	return r, nil
 }
 
 func (r *revenue) count(p *seatmap.Place, sign int64) {
