@@ -9,9 +9,12 @@ import (
 	"github.com/parterre/parterre/actors"
 )
 
+// A node's replica may be behind the leader. A read barrier is an entry that the node sends through the log: once the
+// node has applied it, the node has also applied everything that was decided before.
+
 const (
-	// catchUpPatience bounds a shared read barrier. After a failure, no request waits for as long again, so that a batch
-	// does not wait once for each of its operations.
+	// catchUpPatience bounds a shared read barrier. After a failure, requests fail at once for the same time, so that a
+	// batch does not wait once for each of its operations.
 	catchUpPatience = time.Second
 	// catchUpInterval is the least time between the beginnings of two shared barriers of a partition.
 	catchUpInterval = 10 * time.Millisecond
@@ -25,6 +28,7 @@ type sharedBarrier struct {
 	failed time.Time
 }
 
+// covers reports whether the last successful barrier began after a moment.
 func (b *sharedBarrier) covers(moment time.Time) bool {
 	passed := b.passed.Load()
 	return passed != nil && passed.After(moment)
@@ -35,23 +39,27 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 	if b.covers(moment) {
 		return true
 	}
+
 	b.turn.Lock()
 	defer b.turn.Unlock()
 	switch passed := b.passed.Load(); {
-	case b.covers(moment):
+	case b.covers(moment): // another request's barrier succeeded while this request waited for the lock
 		return true
 	case time.Since(b.failed) < catchUpPatience:
 		return false
 	case passed != nil:
 		time.Sleep(catchUpInterval - time.Since(*passed))
 	}
+
+	// A barrier vouches only for decisions from before its beginning, so that is the time to store.
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), catchUpPatience)
 	defer cancel()
-	if send(ctx) != nil {
+	if err := send(ctx); err != nil {
 		b.failed = time.Now()
 		return false
 	}
+
 	b.passed.Store(&began)
 	return true
 }
@@ -63,6 +71,7 @@ func (a *api) eventAsOf(moment time.Time, event string) (*actors.Event, *problem
 	if !barrier.pass(moment, func(ctx context.Context) error { return a.node.ReadBarrier(ctx, event) }) {
 		return nil, &problem{code: codeNoLeader, detail: "This node has not caught up with the event yet. Ask again."}
 	}
+
 	if e, found := a.node.Event(event); found {
 		return e, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// categoryReason returns why a text cannot be a category's key, or "".
 func categoryReason(key string) string {
 	return body.LineReason(key, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true)
 }
@@ -27,7 +28,8 @@ func (d *decoder) readCategory(r *seatmap.Request) {
 	})
 }
 
-// encodeMovedRuns writes, by category, the seats and whole tables that were moved there.
+// encodeMovedRuns writes, by category, the seats and whole tables that were moved there. A run is a range of places in
+// the chart's order, written as its first number and its length.
 func encodeMovedRuns(w *writer, plan *seatmap.Plan, moved [][]seatmap.Run) {
 	w.ObjectField("categories")
 	for category, runs := range moved {
@@ -43,8 +45,9 @@ func encodeMovedRuns(w *writer, plan *seatmap.Plan, moved [][]seatmap.Run) {
 	w.EndObject()
 }
 
-// orPendingMerge returns the problem of a change of settings. If it was refused for naming only some of an event's
-// prices, the cause is the cluster's feature level.
+// orPendingMerge returns the problem of a change of settings. From feature.LivePrices on, new prices are merged
+// with the event's prices. If a change is refused below that level because it names only some prices, the returned
+// problem names the pending upgrade as the cause.
 func (a *api) orPendingMerge(p *problem, event string) *problem {
 	if p == nil || len(p.errors) == 0 || p.errors[0].Reason != seatmap.ReasonMissingPrice {
 		return p
@@ -53,6 +56,8 @@ func (a *api) orPendingMerge(p *problem, event string) *problem {
 	if !found || len(e.Latest().Config().Prices) == 0 {
 		return p
 	}
+
+	// Prices are merged from the level that also brought OpCategorize, so the error for that operation names the level.
 	ofSameLevel := &command.Command{Kind: command.KindEvent, Request: seatmap.Request{Op: seatmap.OpCategorize}}
 	if err := a.node.Permits(ofSameLevel); err != nil {
 		p = problemOfError(err, false)

@@ -19,6 +19,9 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// Each node keeps a journal of what the entries of a partition's log have changed. This file serves that journal to
+// clients that follow it: page by page, or as server-sent events. encode_change.go writes the single changes.
+
 const (
 	changesRoute      = "/v1/changes"
 	eventChangesRoute = "/v1/events/:event/changes"
@@ -28,7 +31,7 @@ const (
 	changesPageBytes = 256 << 10
 	// changesReadBytes limits the bytes read for one page, most of which may be filtered out.
 	changesReadBytes = 16 << 20
-	maxChangesWait   = 30
+	maxChangesWait   = 30 // seconds
 )
 
 // position is where a follower of changes resumes, such as 151-86.b6912829. The index locates it in the log. The
@@ -40,16 +43,26 @@ type position struct {
 	history  string // "" = an older position without a history
 }
 
+// parsePosition reads index[-revision][.history].
 func parsePosition(text string) (p position, ok bool) {
-	var err, wrong error
 	text, p.history, _ = strings.Cut(text, ".")
-	index, revision, named := strings.Cut(text, "-")
+	index, revision, hasRevision := strings.Cut(text, "-")
 	p.revision = -1
+
+	var err error
 	p.index, err = strconv.ParseUint(index, 10, 63)
-	if named {
-		p.revision, wrong = strconv.ParseInt(revision, 10, 64)
+	if err != nil {
+		return p, false
 	}
-	return p, err == nil && wrong == nil && p.revision >= -1
+	if !hasRevision {
+		return p, true
+	}
+
+	p.revision, err = strconv.ParseInt(revision, 10, 64)
+	if err != nil {
+		return p, false
+	}
+	return p, p.revision >= -1
 }
 
 func (p position) append(b []byte) []byte {
@@ -78,10 +91,14 @@ func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
 	if c.Create != nil {
 		by, id = &c.Create.By, &c.Create.RequestID
 	}
-	*by, *id = who.name(), requestID
+
+	*by = who.name()
+	*id = requestID
 	if len(*by) > seatmap.MaxCallerBytes {
 		*by = ""
 	}
+
+	// During an upgrade, the command goes without its caller, so that older members can still read it.
 	if (*by != "" || *id != "") && a.node.Permits(c) != nil {
 		*by, *id = "", ""
 	}
@@ -106,8 +123,10 @@ func (a *api) getChanges(r *request) {
 	if err != nil || partition >= uint64(a.node.Partitions()) {
 		r.refuse(invalid("partition", "must be from 0 to "+strconv.Itoa(a.node.Partitions()-1)))
 	}
+
 	f := a.newChangeReader(r, uint32(partition), values.Get("after"), values.Get("wait"))
 	f.at.revision = -1 // a revision applies to a single event only
+
 	a.answerChanges(r, f, func(w *writer) {
 		w.Integer("partition", int64(partition))
 		w.Integer("partitions", int64(a.node.Partitions()))
@@ -116,22 +135,27 @@ func (a *api) getChanges(r *request) {
 
 // getEventChanges handles GET /v1/events/{event}/changes, also as server-sent events.
 func (a *api) getEventChanges(r *request) {
-	event, values := r.event(), r.query("after", "wait")
+	event := r.event()
+	values := r.query("after", "wait")
 	after := values.Get("after")
 	if last := r.GetHeader(headerLastEvent); last != "" {
 		after = last // a browser is reconnecting
 	}
+
+	// This node may not know a new event yet. waitForView catches up before it calls the event unknown.
 	if r.problem == nil {
 		if _, found := a.node.Event(event); !found {
 			_, _, p := a.waitForView(r.Request.Context(), event, freshness{})
 			r.refuse(p)
 		}
 	}
+
 	f := a.newChangeReader(r, a.node.PartitionOf(event), after, values.Get("wait"))
 	f.event = event
 	a.answerChanges(r, f, func(w *writer) { w.Text("event", event) })
 }
 
+// newChangeReader returns a reader with the caller's rights. It refuses the request if a parameter is invalid.
 func (a *api) newChangeReader(r *request, partition uint32, after, wait string) *changeReader {
 	f := &changeReader{
 		partition: partition, journal: a.node.Changes(partition), allowed: r.who.filter((*access.Grant).AllowsEvent),
@@ -140,18 +164,22 @@ func (a *api) newChangeReader(r *request, partition uint32, after, wait string) 
 	if f.journal == nil {
 		r.refuse(&problem{code: codeChangesGone, detail: "This node records no changes."})
 	}
+
 	var ok bool
 	if f.at, ok = parsePosition(after); !ok && after != "" {
 		r.refuse(invalid("after", "must be a position that an answer named"))
 	}
+
 	seconds, err := strconv.Atoi(wait)
 	if wait != "" && (err != nil || seconds < 0 || seconds > maxChangesWait) {
 		r.refuse(invalid("wait", "must be a whole number of seconds from 0 to 30"))
 	}
+	// The wait must end well before the server's deadline for writing the answer.
 	f.wait = min(time.Duration(seconds)*time.Second, httpserver.Timeout(WriteTimeout)/2)
 	return f
 }
 
+// seesBuyers reports whether the caller may see buyers, references and callers in changes.
 func (who *identity) seesBuyers() bool {
 	return who.free || who.mode != access.On || who.key.Has(ops.Seller)
 }
@@ -164,7 +192,8 @@ func (a *api) keepsRights(r *request, f *changeReader) bool {
 	return isAllowed && who.partner == f.partner && who.seesBuyers() == f.buyers
 }
 
-// answerChanges sends the next page in the client's preferred format.
+// answerChanges sends the next page in the client's preferred format. about writes the fields that say whose changes
+// these are.
 func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 	formats := []string{mediaJSON, mediaMsgpack, mediaCloudEvents}
 	if f.event != "" {
@@ -174,17 +203,20 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 	if media == "" {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "Changes are " + strings.Join(formats, ", ") + "."})
 	}
+
 	if r.problem == nil {
 		r.refuse(a.checkPosition(r.Request.Context(), f))
 	}
 	if r.problem != nil {
 		return
 	}
+
 	f.at.history = a.node.History()
 	if media == mediaEvents {
 		a.sendChanges(r, f)
 		return
 	}
+
 	w := body.NewWriter(media == mediaMsgpack)
 	defer w.Free()
 	if media == mediaCloudEvents {
@@ -195,14 +227,15 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 		encodeAccount(w, f.partner)
 		w.BeginArray("changes")
 	}
+
 	if f.wait > 0 {
 		httpserver.Streams(r.Writer, nil)
 	}
-	err := a.nextPage(r.Request.Context(), f, w, media)
-	r.refuse(a.changesProblem(r, err))
-	if err != nil {
+	if err := a.nextPage(r.Request.Context(), f, w, media); err != nil {
+		r.refuse(a.changesProblem(r, err))
 		return
 	}
+
 	next := f.at.String()
 	if media == mediaCloudEvents {
 		w.Bytes = append(w.Bytes, ']')
@@ -212,6 +245,7 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 		w.Plain([]byte(next))
 		w.EndObject()
 	}
+
 	r.Writer.Header().Set(headerPosition, next)
 	send(r.Context, http.StatusOK, []string{media}, w.Bytes)
 }
@@ -223,12 +257,15 @@ func (a *api) checkPosition(ctx context.Context, f *changeReader) *problem {
 	if f.at.index > 0 && !a.node.HasHistory(f.at.history) {
 		return &problem{code: codeHistoryChanged}
 	}
+
 	bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
 	defer cancel()
 	reached, err := a.node.Reached(bound, f.partition, f.at.index)
 	if err != nil {
 		return nil
 	}
+
+	// The event must have reached the position's revision, too.
 	if reached && f.event != "" && f.at.revision > 0 {
 		_, _, p := a.waitForView(ctx, f.event, freshness{revision: uint64(f.at.revision)})
 		reached = p == nil || p.code != codeNotReached
@@ -245,6 +282,7 @@ func preferred(r *http.Request, formats []string) (media string) {
 	if header == "" {
 		return formats[0]
 	}
+
 	best := 0.0
 	for _, format := range formats {
 		if q := weight(header, format); q > best {
@@ -254,6 +292,8 @@ func preferred(r *http.Request, formats []string) (media string) {
 	return media
 }
 
+// changesProblem returns the problem of a failed read of the journal, or nil. If the changes were deleted, it also sets
+// the header to the oldest position that is left.
 func (a *api) changesProblem(r *request, err error) *problem {
 	if err == nil {
 		return nil
@@ -269,11 +309,13 @@ func (a *api) changesProblem(r *request, err error) *problem {
 func (a *api) nextPage(ctx context.Context, f *changeReader, w *writer, media string) error {
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
-	for empty := len(w.Bytes); ; {
+
+	lengthBefore := len(w.Bytes)
+	for {
 		if err := f.read(w, media); err != nil {
 			return err
 		}
-		if len(w.Bytes) > empty || ctx.Err() != nil || a.isDraining() {
+		if len(w.Bytes) > lengthBefore || ctx.Err() != nil || a.isDraining() {
 			return nil
 		}
 		a.waitForChange(ctx, f)
@@ -284,6 +326,7 @@ func (a *api) nextPage(ctx context.Context, f *changeReader, w *writer, media st
 func (a *api) waitForChange(ctx context.Context, f *changeReader) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	guard.Task(a.logger, "waiting for a drain").Go(func() {
 		select {
 		case <-a.draining:
@@ -291,16 +334,21 @@ func (a *api) waitForChange(ctx context.Context, f *changeReader) {
 		case <-ctx.Done():
 		}
 	})
+
 	f.journal.Wait(ctx, f.at.index)
 }
 
 // read writes the next page of visible changes, up to the end of an entry.
 func (f *changeReader) read(w *writer, media string) error {
-	begin, read := len(w.Bytes), 0
-	var wrong error
+	lengthBefore := len(w.Bytes)
+	readBytes := 0
+	var decodeErr error
+
+	// Partial result: the entries before an error are in w already, so the position must move past them.
 	next, err := f.journal.Read(f.at.index, func(e journal.Entry) bool {
-		wrong = actors.EachChange(e.Changes, f.event, func(event string, c *seatmap.Change) {
-			if f.event != "" && int64(c.Revision) <= f.at.revision || !f.shows(event, c) {
+		decodeErr = actors.EachChange(e.Changes, f.event, func(event string, c *seatmap.Change) {
+			isKnown := f.event != "" && int64(c.Revision) <= f.at.revision
+			if isKnown || !f.shows(event, c) {
 				return
 			}
 			if f.event != "" {
@@ -308,14 +356,15 @@ func (f *changeReader) read(w *writer, media string) error {
 			}
 			f.encode(w, media, event, &e, c)
 		})
-		read += len(e.Changes)
-		return wrong == nil && len(w.Bytes)-begin < changesPageBytes && read < changesReadBytes
+		readBytes += len(e.Changes)
+		return decodeErr == nil && len(w.Bytes)-lengthBefore < changesPageBytes && readBytes < changesReadBytes
 	})
 	f.at.index = next
-	if _, gone := errors.AsType[*journal.GoneError](err); gone && len(w.Bytes) > begin {
+
+	if _, gone := errors.AsType[*journal.GoneError](err); gone && len(w.Bytes) > lengthBefore {
 		return nil // send the available changes first
 	}
-	return errors.Join(err, wrong)
+	return errors.Join(err, decodeErr)
 }
 
 // sendChanges streams an event's changes as server-sent events. It ends when the client disconnects, the node drains,
@@ -325,28 +374,33 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 		r.refuse(&problem{code: codeDraining})
 		return
 	}
+
+	// The first page is read without waiting, and before the answer begins, so that its error can still be a refusal.
 	var stream *eventStream
 	for f.wait = 0; !a.isDraining() && r.Request.Context().Err() == nil; f.wait = a.limits.StreamKeepAlive {
 		w := body.NewWriter(false)
 		err := a.nextPage(r.Request.Context(), f, w, mediaEvents)
-		if err != nil && stream == nil {
+		if err != nil {
 			w.Free()
-			r.refuse(a.changesProblem(r, err))
+			if stream == nil {
+				r.refuse(a.changesProblem(r, err))
+			}
 			return
 		}
+
+		// The rights are checked after the wait, since the key may have changed during it.
 		if stream == nil {
 			stream = a.streamEvents(r)
 		} else if !a.keepsRights(r, f) {
 			w.Free()
 			return
 		}
+
 		if len(w.Bytes) == 0 {
 			// Send an id without an event, so that a client that reconnects resumes here and not at the last change.
 			w.Bytes = append(f.at.append(append(w.Bytes, "id:"...)), "\n\n"...)
 		}
-		if err == nil {
-			err = stream.write(w.Bytes)
-		}
+		err = stream.write(w.Bytes)
 		w.Free()
 		if err != nil {
 			return

@@ -25,6 +25,7 @@ func (a *api) putChart(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	drawing.Key = key.digest
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
 		return a.node.PutChart(ctx, drawing)
@@ -36,8 +37,10 @@ func (a *api) putChart(r *request) {
 
 // deleteChart handles DELETE /v1/charts/{chart}.
 func (a *api) deleteChart(r *request) {
-	name, key := r.name("chart", chartNameReason), r.key()
+	name := r.name("chart", chartNameReason)
+	key := r.key()
 	r.noBody()
+
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
 		return a.node.DeleteChart(ctx, name)
 	})
@@ -46,8 +49,8 @@ func (a *api) deleteChart(r *request) {
 	}
 }
 
-// drawing reads the request's body as a chart and compiles it.
-func (a *api) drawing(r *request, name string) (packed *command.Chart) {
+// drawing reads the request's body as a chart and compiles it, or refuses the request and returns nil.
+func (a *api) drawing(r *request, name string) *command.Chart {
 	parse := chart.Parse
 	if r.bodyIsMsgpack() {
 		parse = chart.ParseMsgpack
@@ -55,15 +58,22 @@ func (a *api) drawing(r *request, name string) (packed *command.Chart) {
 	if r.problem != nil {
 		return nil
 	}
+
 	document, err := parse(r.body)
-	if err == nil {
-		packed, err = chart.Pack(document, name, a.node.FeatureLevel().Level)
-	}
-	if err == nil {
-		err = a.refuseTwins(r, document, packed)
-	}
 	if err != nil {
 		r.refuse(a.problemOfDrawing(r, err))
+		return nil
+	}
+
+	packed, err := chart.Pack(document, name, a.node.FeatureLevel().Level)
+	if err != nil {
+		r.refuse(a.problemOfDrawing(r, err))
+		return nil
+	}
+
+	if err := a.refuseTwins(r, document, packed); err != nil {
+		r.refuse(a.problemOfDrawing(r, err))
+		return nil
 	}
 	return packed
 }
@@ -75,11 +85,14 @@ func (a *api) refuseTwins(r *request, document *chart.Document, packed *command.
 	if len(twins) == 0 {
 		return nil
 	}
+
+	// The chart may be stored although this node has not applied it yet.
 	ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ChartBarrier(ctx, packed.Name); err != nil {
 		return err
 	}
+
 	if stored, found := a.node.Chart(packed.Name); found && stored.Content == packed.Content {
 		return nil
 	}
@@ -118,6 +131,7 @@ func (a *api) storedChart(r *request, strong bool) *actors.StoredChart {
 	if r.problem != nil {
 		return nil
 	}
+
 	stored, found := a.node.Chart(name)
 	if strong || !found { // a stale view must not cause a 404
 		ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
@@ -128,6 +142,7 @@ func (a *api) storedChart(r *request, strong bool) *actors.StoredChart {
 		}
 		stored, found = a.node.Chart(name)
 	}
+
 	if !found {
 		r.refuse(&problem{code: codeUnknownChart})
 		return nil
@@ -142,24 +157,37 @@ func (a *api) sendPacked(r *request, chartName, hash string, packed []byte, cach
 	if r.notModified(`"`+hash+formatSuffix(inMsgpack, zipped)+`"`, cache) {
 		return
 	}
+
 	if zipped {
 		r.Writer.Header().Set("Content-Encoding", "gzip")
 		send(r.Context, http.StatusOK, jsonMedia, packed)
 		return
 	}
+
+	// Unpacking holds the whole drawing in memory, so it takes one of the few slots for large bodies.
 	if !a.admit(r, classBulk) {
 		return
 	}
 	defer a.leave(classBulk, 1)
-	body, err := chart.UnpackDocument(packed)
-	if err == nil && inMsgpack {
-		body, err = msgpackOfJSON(body)
-	}
+
+	body, err := unpackDrawing(packed, inMsgpack)
 	if err != nil {
 		r.refuse(a.failed(err, false, "a request failed", append(r.about(), "chart", chartName)...))
 		return
 	}
 	send(r.Context, http.StatusOK, mediaOf(inMsgpack), body)
+}
+
+// unpackDrawing returns stored gzipped JSON as plain JSON, or as msgpack.
+func unpackDrawing(packed []byte, inMsgpack bool) ([]byte, error) {
+	document, err := chart.UnpackDocument(packed)
+	if err != nil {
+		return nil, err
+	}
+	if inMsgpack {
+		return msgpackOfJSON(document)
+	}
+	return document, nil
 }
 
 // listCharts handles GET /v1/charts.
@@ -168,9 +196,11 @@ func (a *api) listCharts(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	name := func(s *actors.StoredChart) string { return s.Name }
 	allowed := r.who.filter((*access.Grant).AllowsChart)
 	charts := visible(p, a.node.Charts, name, func(s *actors.StoredChart) bool { return allowed(s.Name) })
+
 	answerPage(r, "charts", charts, p.limit, func(w *writer, s *actors.StoredChart) string {
 		encodeChartReceipt(w, s.Name, s.Content)
 		return s.Name
@@ -193,10 +223,11 @@ func msgpackOfJSON(document []byte) ([]byte, error) {
 	if err := d.Decode(&value); err != nil {
 		return nil, err
 	}
+
 	var b bytes.Buffer
 	e := msgpack.NewEncoder(&b)
 	e.UseCompactInts(true)
-	e.SetSortMapKeys(true)
+	e.SetSortMapKeys(true) // equal ETags must mean equal bytes
 	if err := e.Encode(withNumbers(value)); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// This file writes the lists of orders and holds (lists.go) as CSV files.
+
 const (
 	mediaCSV = "text/csv"
 	// csvPiece is how much of a file is written at a time.
@@ -45,14 +47,17 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	if r.problem != nil {
 		return
 	}
+
 	h := r.Writer.Header()
 	h.Set("Content-Type", mediaCSV+"; charset=utf-8; header=present")
 	h["Cache-Control"] = noStore
 	r.Writer.WriteHeader(http.StatusOK)
+
 	out := &politeWriter{r.Writer, http.NewResponseController(r.Writer), a.limits.StreamWrite, time.Now()}
 	file := &csvFile{Writer: csv.NewWriter(bufio.NewWriterSize(out, csvPiece))}
 	file.UseCRLF = true
 	_ = file.Write(kind.columns) // Error reports a failure below
+
 	var ans seatmap.Answer
 	for _, f := range all {
 		file.event = f.event
@@ -77,10 +82,11 @@ type politeWriter struct {
 }
 
 func (w *politeWriter) Write(b []byte) (int, error) {
-	pause := csvPause * time.Since(w.begun)
+	pause := csvPause * time.Since(w.begun) // measured before the write, so that a slow reader does not count as work
 	if err := w.control.SetWriteDeadline(time.Now().Add(w.timeout)); err != nil {
 		return 0, err
 	}
+
 	n, err := w.ResponseWriter.Write(b)
 	time.Sleep(min(max(minCSVPause, pause), maxCSVPause))
 	w.begun = time.Now()
@@ -97,19 +103,23 @@ type csvFile struct {
 
 // orderRows writes a line for each ticket. A removed ticket's state gives the reason.
 func orderRows(f *csvFile, ans *seatmap.Answer) {
-	order, metadata := ans.ID.String(), metadataCells(ans.Metadata)
-	created, confirmed := timeText(createdAtMillis(ans)), timeText(ans.ConfirmedAtMillis)
-	perOrder := orderFees(ans)
+	order := ans.ID.String()
+	metadata := metadataCells(ans.Metadata)
+	created := timeText(createdAtMillis(ans))
+	confirmed := timeText(ans.ConfirmedAtMillis)
 	ticket := func(p *seatmap.Place, fees int64, state, cancelled string) {
 		name := order + "-" + strconv.FormatUint(uint64(p.Ticket), 10)
 		f.write(f.event, order, name, state, cell(ans.Buyer), cell(ans.Reference), kindWords[p.Kind], cell(p.Label),
 			cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, confirmed, cancelled,
 			cell(p.Type), strconv.FormatInt(fees, 10), metadata[seatmap.NoTicket], metadata[p.Ticket])
 	}
+
+	perOrder := orderFees(ans)
 	for i := range ans.Places {
 		ticket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", "")
 		perOrder = 0 // only the first ticket carries it
 	}
+
 	for c := range f.history {
 		if c.Why == seatmap.RemovedRepriced { // the ticket has its line already
 			continue
@@ -120,8 +130,11 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 
 // holdRows writes a line for each seat and table, and for the places in an area.
 func holdRows(f *csvFile, ans *seatmap.Answer) {
-	hold, created, expires := ans.ID.String(), timeText(ans.ID.Millis()), timeText(ans.ExpiresAtMillis)
+	hold := ans.ID.String()
+	created := timeText(ans.ID.Millis())
+	expires := timeText(ans.ExpiresAtMillis)
 	metadata := metadataCells(ans.Metadata)[seatmap.NoTicket]
+
 	perOrder := orderFees(ans)
 	for i := range ans.Places {
 		p := &ans.Places[i]
@@ -129,7 +142,7 @@ func holdRows(f *csvFile, ans *seatmap.Answer) {
 		f.write(f.event, hold, ans.State.String(), cell(ans.Buyer), kindWords[p.Kind], cell(p.Label),
 			strconv.Itoa(int(p.Quantity)), cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, expires,
 			cell(p.Type), fees, metadata)
-		perOrder = 0
+		perOrder = 0 // only the first line carries it
 	}
 }
 

@@ -14,6 +14,9 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// The desk is the web page on which an organiser watches and steers a sale. Its link carries a desk token, which allows
+// only what the page's controls do. This file checks the token, the route, the body's fields, and then their values.
+
 // deskRoutes lists the only routes that accept a desk token, each with the only fields that its body may have.
 var deskRoutes = map[string]string{
 	"GET " + deskTokensRoute + "/me": "",
@@ -38,7 +41,11 @@ const newDeskLink = " Get a new link with: parterre event desk EVENT"
 // without a key works only where no key is needed.
 func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, text string) {
 	needsKey := who.mode == access.On && !who.free
-	who.mode, who.free = access.On, false
+
+	// The token's limits are enforced even where a request without a token would be allowed everything.
+	who.mode = access.On
+	who.free = false
+
 	token, grant, err := table.CheckDesk(text, a.millis())
 	switch {
 	case errors.Is(err, access.ErrNotKnown):
@@ -54,7 +61,8 @@ func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, t
 		const detail = "The desk token was made without an API key, and this request needs one."
 		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
 	default:
-		who.desk, who.key = &token, grant
+		who.desk = &token
+		who.key = grant
 		who.wrong = a.admitDesk(who, c)
 	}
 }
@@ -62,7 +70,9 @@ func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, t
 // admitDesk returns why a valid desk token is not for a request's route, or nil.
 func (a *api) admitDesk(who *identity, c *gin.Context) *denial {
 	_, isListed := deskRoutes[c.Request.Method+" "+c.FullPath()]
-	event, chart := eventsInPath(c), c.Param("chart")
+	event := eventsInPath(c)
+	chart := c.Param("chart")
+
 	switch {
 	case !who.key.AllowsAddress(addressOf(c)):
 		return notAllowed("address", "The token's key %s is not for use from this address.", who.key.Name)
@@ -86,6 +96,7 @@ func (a *api) usesChart(events, chart string) bool {
 		e, p := a.findEvent(events)
 		return p == nil && hasChart(e)
 	}
+
 	const pageSize = 256
 	page := a.eventsOf(group, "", pageSize)
 	for len(page) > 0 && !slices.ContainsFunc(page, hasChart) {
@@ -96,7 +107,8 @@ func (a *api) usesChart(events, chart string) bool {
 
 // checkDeskFields refuses a body with a field that no control of the desk sends, whatever its value is.
 func (a *api) checkDeskFields(r *request) {
-	allowed, hasOthers := deskRoutes[r.Request.Method+" "+r.FullPath()], false
+	allowed := deskRoutes[r.Request.Method+" "+r.FullPath()]
+	hasOthers := false
 	r.decodeOptional(func(d *decoder) {
 		d.Object(func(name string) bool {
 			hasOthers = hasOthers || !listed(allowed, name)
@@ -104,6 +116,7 @@ func (a *api) checkDeskFields(r *request) {
 			return true
 		})
 	})
+
 	if hasOthers {
 		a.refuseDesk(r, "A desk token may send only these fields here: "+strings.ReplaceAll(allowed, " ", ", ")+".")
 	}
@@ -122,6 +135,7 @@ func (a *api) checkDeskValues(r *request, c *command.Command) {
 	}
 }
 
+// checkDeskSettings lets a desk token only pause or resume a running sale, and change prices.
 func (a *api) checkDeskSettings(r *request, view *actors.View, q *seatmap.Request) {
 	patch := q.Patch
 	setsState := patch.Set&seatmap.FieldState != 0
@@ -138,12 +152,15 @@ func (a *api) checkDeskSettings(r *request, view *actors.View, q *seatmap.Reques
 // deskClockAheadMillis is how far a browser's time for "now" may be ahead of the cluster's time.
 const deskClockAheadMillis = 60_000
 
+// checkDeskRelease lets a desk token only release an existing allotment, with immediate effect.
 func (a *api) checkDeskRelease(r *request, view *actors.View, patch *seatmap.AllotmentPatch) {
 	releasesEarlier := func(p seatmap.AllotmentPlaces) bool {
 		return p.Name == patch.Name && p.ReleasesMillis != 0 && p.ReleasesMillis < patch.ReleasesMillis
 	}
+	releasesNow := patch.ReleasesMillis != 0 && patch.ReleasesMillis <= a.millis()+deskClockAheadMillis
+
 	switch {
-	case patch.OpensMillis != 0 || patch.ReleasesMillis == 0 || patch.ReleasesMillis > a.millis()+deskClockAheadMillis:
+	case patch.OpensMillis != 0 || !releasesNow:
 		a.refuseDesk(r, "A desk token only releases an allotment now: send the present time as releases_at, "+
 			"and null as opens_at.")
 	case !view.HasAllotment(patch.Name):

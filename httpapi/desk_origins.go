@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// A desk's page comes from one node, and asks the other nodes if that node fails. For the browser these are
+// cross-origin requests, which this file allows.
+
 // originsOf returns the Origin headers that browsers send for pages at the addresses.
 func originsOf(addresses []string) (origins []string) {
 	defaultPorts := map[string]string{"http": ":80", "https": ":443"}
@@ -38,10 +41,12 @@ func (a *api) admitDeskPage(c *gin.Context) bool {
 // preflightForDesks answers a CORS preflight of a node's page for a path of the desk. It returns false for other
 // requests. Buyers and visitors use some of these paths, so their headers are allowed too.
 func (a *api) preflightForDesks(c *gin.Context) bool {
-	r, origin := c.Request, c.GetHeader("Origin")
+	r := c.Request
+	origin := c.GetHeader("Origin")
 	if r.Method != http.MethodOptions || !slices.Contains(a.publicOrigins, origin) || !isDeskPath(r.URL.EscapedPath()) {
 		return false
 	}
+
 	allowOrigin(c, origin)
 	allowRequests(c, "GET, POST, PUT, PATCH", buyersHeaders+", "+headerVisitor)
 	return true

@@ -14,6 +14,7 @@ func (a *api) getDeskPage(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	page, policy := desk.Page(a.publicURLs)
 	h := r.Writer.Header()
 	h["Cache-Control"] = cacheControl

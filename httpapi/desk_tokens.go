@@ -26,7 +26,8 @@ const (
 // postDeskToken handles POST /v1/desk-tokens. It stores nothing, but is audited, since it hands rights on.
 func (a *api) postDeskToken(r *request) {
 	r.audited = true
-	r.Set(requestKey, r)
+	r.Set(requestKey, r) // the access log finds the request there
+
 	var token access.DeskToken
 	seconds := int64(deskTokenSeconds)
 	r.decode(func(d *decoder) {
@@ -39,12 +40,15 @@ func (a *api) postDeskToken(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	r.refuse(a.checkDeskMaker(&r.who, &token))
 	if a.node.FeatureLevel().Level < feature.Desk { // older nodes cannot read the token
 		r.refuse(&problem{code: codeUpgradePending})
 	}
+
 	r.who.bindDeskToken(&token, a.millis(), seconds)
 	text := a.sign(r, func(table *access.Table) (string, error) { return table.SignDesk(token, a.millis()) })
+
 	r.answer(http.StatusCreated, func(w *writer) {
 		w.BeginObject()
 		w.Text("token", text)

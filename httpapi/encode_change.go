@@ -31,6 +31,7 @@ func (f *changeReader) encode(w *writer, media, event string, e *journal.Entry, 
 	}
 }
 
+// changeTypes has the type of a change in the API, by the operation that caused the change.
 var changeTypes = [seatmap.Ops]string{
 	seatmap.CauseCreated: "event.created", seatmap.OpConfigure: "event.changed", seatmap.OpDelete: "event.deleted",
 	seatmap.OpHold: "hold.created", seatmap.OpChange: "hold.changed", seatmap.OpExtend: "hold.extended",
@@ -46,6 +47,7 @@ var changeTypes = [seatmap.Ops]string{
 	seatmap.OpTicketMetadata: "order.metadata_changed", seatmap.OpCategorize: "category.changed",
 }
 
+// typeOfChange returns a change's type. Two operations cause changes of more than one type.
 func typeOfChange(c *seatmap.Change) string {
 	if c.Cause == seatmap.OpExpire && c.Allotment != nil {
 		return "allotment.released"
@@ -69,6 +71,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	w.Revision(c.Revision)
 	w.Text("type", typeOfChange(c))
 	w.Moment("at", e.NowMillis)
+
 	if !c.Hold.IsZero() {
 		f.encodeClaim(w, e.NowMillis, c)
 	}
@@ -81,6 +84,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.Text("state", c.FromState.String())
 		w.EndObject()
 	}
+
 	if len(c.Places) > 0 {
 		w.BeginArray("places")
 		for i := range c.Places {
@@ -89,6 +93,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.EndArray()
 	}
 	encodeReplaced(w, c)
+
 	if len(c.Fees) > 0 {
 		encodeFees(w, c.Fees)
 	}
@@ -99,9 +104,11 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		}
 		w.Text("currency", c.Currency)
 	}
+
 	if f.buyers {
 		encodeAllMetadata(w, c.Hold, c.Metadata)
 	}
+
 	if c.Gate != "" {
 		w.Text("gate", c.Gate)
 	}
@@ -111,6 +118,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	if c.Conflict != seatmap.CodeOK {
 		w.Text("conflict", c.Conflict.String())
 	}
+
 	if c.Settings != nil {
 		encodeChangedSettings(w, c)
 	}
@@ -121,6 +129,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.Text("category", c.Category)
 		w.Integer("seats", int64(c.Seats))
 	}
+
 	showsCallers := f.buyers && f.partner == ""
 	if showsCallers && c.By != "" {
 		w.Text("by", c.By)
@@ -131,6 +140,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	w.EndObject()
 }
 
+// nameOfClaim returns the field for a change's id. "Claim" is the common word for a hold and an order.
 func nameOfClaim(c *seatmap.Change) string {
 	if c.Ordered() {
 		return "order"
@@ -159,8 +169,10 @@ func (f *changeReader) encodeClaim(w *writer, nowMillis int64, c *seatmap.Change
 func encodeChangedPlaces(w *writer, c *seatmap.Change, p *seatmap.ChangedPlace) {
 	times := int32(1)
 	if c.Ordered() {
-		times, p.Quantity = p.Quantity, 1
+		times = p.Quantity
+		p.Quantity = 1
 	}
+
 	for i := range uint32(times) {
 		w.BeginObject()
 		encodePlace(w, &p.Place)

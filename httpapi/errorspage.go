@@ -15,6 +15,8 @@ import (
 // errorsRoute is the page that explains every code. docs/ERRORS.md is made from the same rows.
 const errorsRoute = "/errors"
 
+// errorsFrame is the page's HTML around the sections.
+//
 //go:embed errors.html
 var errorsFrame string
 
@@ -41,6 +43,7 @@ func errorRows() (rows []errorRow) {
 			Advice: advice[0], Cases: advice[1:], Payment: paymentWords[k.payment],
 		})
 	}
+
 	slices.SortStableFunc(rows, func(a, b errorRow) int { return cmp.Compare(a.Status, b.Status) })
 	return rows
 }
@@ -72,6 +75,7 @@ var errorsPage = sync.OnceValue(func() []byte {
 		}
 		sections.WriteString("</section>\n")
 	}
+
 	return []byte(strings.Replace(errorsFrame, "{{sections}}\n", sections.String(), 1))
 })
 

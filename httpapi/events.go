@@ -17,28 +17,34 @@ import (
 
 // putEvent handles PUT /v1/events/{event}.
 func (a *api) putEvent(r *request) {
-	event, create := r.newName("event", eventKeyReason), newEvent()
+	event := r.newName("event", eventKeyReason)
+	create := newEvent()
 	r.decode(func(d *decoder) { d.readEventSettings(create) })
+	// The body names the chart, so the key's right to that chart can be checked only now.
 	r.refuse(a.authorize(&r.who, need{route: r.FullPath(), role: ops.Planner, event: event, chart: create.Chart}))
+
 	key := r.key()
 	create.Key = key.digest
 	a.nameCaller(&r.who, givenRequestID(r.Request), &command.Command{Kind: command.KindCreateEvent, Create: create})
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
 		return a.node.CreateEvent(ctx, event, *create)
 	})
-	if result != nil {
-		revision := result.Answer.Revision
-		r.setRevision(revision)
-		unpriced := a.isUnpriced(r, event, create, &result.Answer)
-		var warnings []string
-		if !currency.Known(create.Config.Currency) {
-			warnings = []string{"unknown_currency"}
-		}
-		if result.Answer.Created {
-			warnings = append(warnings, warningWords(create.Config.Warnings())...)
-		}
-		a.answerSettings(r, statusOf(&result.Answer), event, revision, unpriced, warnings...)
+	if result == nil {
+		return
 	}
+
+	revision := result.Answer.Revision
+	r.setRevision(revision)
+	unpriced := a.isUnpriced(r, event, create, &result.Answer)
+
+	var warnings []string
+	if !currency.Known(create.Config.Currency) {
+		warnings = []string{"unknown_currency"}
+	}
+	if result.Answer.Created {
+		warnings = append(warnings, warningWords(create.Config.Warnings())...)
+	}
+	a.answerSettings(r, statusOf(&result.Answer), event, revision, unpriced, warnings...)
 }
 
 // answerSettings answers a PUT or PATCH of an event with its receipt. The event itself is added if the caller prefers
@@ -82,16 +88,20 @@ func (a *api) listEvents(r *request) {
 	if r.problem != nil {
 		return
 	}
+
+	// The list spans all partitions, so it is as stale as the stalest partition.
 	leaderless := time.Duration(0)
 	for partition := range a.node.Partitions() {
 		leaderless = max(leaderless, a.node.Leaderless(uint32(partition)))
 	}
 	r.setAge(leaderless)
+
 	allowed := r.who.filter((*access.Grant).AllowsEvent)
 	rows := func(after string, limit int) []*actors.Event { return a.eventsOf(p.values.Get("group"), after, limit) }
 	events := visible(p, rows, (*actors.Event).Key, func(e *actors.Event) bool {
 		return allowed(e.Key()) && wanted(e.Latest().Config())
 	})
+
 	answerPage(r, "events", events, p.limit, func(w *writer, e *actors.Event) string {
 		a.encodeEvent(w, &r.who, e, e.View())
 		return e.Key()
@@ -104,11 +114,15 @@ func (r *request) eventFilter(values url.Values) func(*seatmap.Config) bool {
 	if reason := chartNameReason(values.Get("group")); values.Has("group") && reason != "" {
 		r.refuse(invalid("group", reason))
 	}
-	state, since, before := seatmap.SaleState(0), r.moment(values, "since"), r.moment(values, "before")
+
+	since := r.moment(values, "since")
+	before := r.moment(values, "before")
 	activeSince := r.moment(values, "active_since")
+	var state seatmap.SaleState // 0 = any
 	if values.Has("state") {
 		state = seatmap.SaleDraft + seatmap.SaleState(r.choice(values, "state", saleStateWords))
 	}
+
 	return func(c *seatmap.Config) bool {
 		starts := c.StartsAtMillis
 		isActive := starts == 0 || max(starts, c.SaleClosesMillis) >= activeSince
@@ -118,11 +132,14 @@ func (r *request) eventFilter(values url.Values) func(*seatmap.Config) bool {
 }
 
 func (a *api) encodeEvent(w *writer, who *identity, e *actors.Event, v *actors.View) {
-	config, partition, leader := v.Config(), uint32(0), ""
+	config := v.Config()
+	var partition uint32
+	var leader string
 	if who.buyer == nil { // buyers' browsers need not know the cluster
 		partition = a.node.PartitionOf(e.Key())
 		leader = a.node.LeaderOf(partition)
 	}
+
 	w.BeginObject()
 	w.Text("event", e.Key())
 	w.Text("chart", e.Chart())
@@ -142,6 +159,7 @@ func encodeSettings(w *writer, config *seatmap.Config) {
 		w.Text("time_zone", config.TimeZone)
 	}
 	encodePrices(w, config)
+
 	w.Text("state", wordOf(saleStateWords, int(config.State-seatmap.SaleDraft)))
 	w.Moment("sale_opens_at", config.SaleOpensMillis)
 	w.Moment("sale_closes_at", config.SaleClosesMillis)
@@ -160,6 +178,7 @@ func encodePrices(w *writer, config *seatmap.Config) {
 	if len(config.TicketTypes) > 0 {
 		encodeTicketTypes(w, config.TicketTypes)
 	}
+
 	if len(config.Fees) == 0 {
 		return
 	}

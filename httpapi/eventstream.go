@@ -19,7 +19,7 @@ type eventStream struct {
 	timeout time.Duration // for each write; a client that stalls this long is disconnected
 }
 
-// checkEvents refuses clients that do not accept events, and all clients while the node drains.
+// checkEvents refuses clients that do not accept server-sent events, and all clients while the node drains.
 func (a *api) checkEvents(r *request) {
 	if header := strings.Join(r.Request.Header["Accept"], ","); header != "" && weight(header, mediaEvents) == 0 {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "This is answered as text/event-stream."})
@@ -33,15 +33,18 @@ func (a *api) checkEvents(r *request) {
 func (a *api) streamEvents(r *request) *eventStream {
 	out := rawWriter(r.Context)
 	e := &eventStream{out: out, control: http.NewResponseController(out), timeout: a.limits.StreamWrite}
+
 	h := r.Writer.Header()
 	h.Set("Content-Type", mediaEvents)
 	h["Cache-Control"] = noStore
 	h.Set("X-Accel-Buffering", "no") // proxies must not wait for the answer's end
+
 	r.Writer.WriteHeader(http.StatusOK)
 	r.Writer.WriteHeaderNow()
 	return e
 }
 
+// write sends a text at once. Each write gets a new deadline, since the answer as a whole has none.
 func (e *eventStream) write(text []byte) error {
 	if err := e.control.SetWriteDeadline(time.Now().Add(e.timeout)); err != nil {
 		return err

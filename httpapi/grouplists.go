@@ -21,6 +21,8 @@ const eventsPerPage = command.MaxGroupEvents
 func (a *api) listOfGroup(kind *listKind) func(*request) {
 	return func(r *request) {
 		values := r.query(kind.parameters...)
+
+		// listQuery reads "after" as an id, so the event's name is taken out of it.
 		name, id, _ := strings.Cut(values.Get("after"), ":")
 		if values.Has("after") && !strings.Contains(values.Get("after"), ":") {
 			r.refuse(invalid("after", afterReason))
@@ -30,13 +32,16 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 			values.Set("after", id)
 		}
 		q := r.listQuery(values, kind)
+
 		if wantsCSV(r.Request) {
 			all, _ := a.findInGroup(r, q, name, math.MaxInt)
 			a.sendCSV(r, kind, all...)
 			return
 		}
+
 		limit := r.pageOf(q)
 		all, next := a.findInGroup(r, q, name, eventsPerPage)
+
 		share := a.newPageShare()
 		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
@@ -51,29 +56,36 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 	}
 }
 
+// nameInGroup returns an event's key without its group: "bern" for "tour:bern".
 func nameInGroup(event string) string {
 	_, name, _ := strings.Cut(event, ":")
 	return name
 }
 
 // findInGroup runs the query on a group's events from the named one on, until it has q.Limit results. If it has looked
-// through the most events before that, next is the position to continue at.
-func (a *api) findInGroup(r *request, q *seatmap.Query, name string, most int) (all []*found, next string) {
+// through maxEvents events before that, next is the position to continue at.
+func (a *api) findInGroup(r *request, q *seatmap.Query, name string, maxEvents int) (all []*found, next string) {
 	group := r.group()
 	if r.problem != nil {
 		return nil, ""
 	}
+
 	ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ReadBarrier(ctx, group); err != nil { // a group's events share its partition
 		r.refuse(a.failed(err, false, "a list failed"))
 		return nil, ""
 	}
-	first, after, limited := group+":"+name, q.After, q.Limit > 0
-	for looked, e := range a.eventsFrom(group, first, most) {
-		if looked == most {
+
+	first := group + ":" + name
+	after := q.After
+	limited := q.Limit > 0
+	for looked, e := range a.eventsFrom(group, first, maxEvents) {
+		if looked == maxEvents {
 			return all, nameInGroup(e.Key()) + ":"
 		}
+
+		// The position's id belongs to the first event. Later events are listed from their beginning.
 		q.After = (seatmap.ID{})
 		if e.Key() == first {
 			q.After = after
@@ -85,6 +97,7 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, most int) (
 		if len(f.numbers) > 0 {
 			all = append(all, f)
 		}
+
 		if limited {
 			q.Limit -= len(f.numbers)
 			if q.Limit == 0 {
@@ -95,12 +108,14 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, most int) (
 	return all, ""
 }
 
-// eventsFrom returns a group's events from the key first on: more than most of them, or all.
-func (a *api) eventsFrom(group, first string, most int) (events []*actors.Event) {
+// eventsFrom returns a group's events, beginning with the key first. It returns more than count events if there are
+// that many, so that the caller can tell where to continue.
+func (a *api) eventsFrom(group, first string, count int) (events []*actors.Event) {
 	if e, found := a.node.Event(first); found {
 		events = append(events, e)
 	}
-	for after := first; len(events) <= most; after = events[len(events)-1].Key() {
+
+	for after := first; len(events) <= count; after = events[len(events)-1].Key() {
 		more := a.eventsOf(group, after, eventsPerPage+1)
 		if len(more) == 0 {
 			break
@@ -115,6 +130,8 @@ func (a *api) eventsOf(group, after string, limit int) []*actors.Event {
 	if group == "" {
 		return a.node.Events(after, limit)
 	}
+
+	// Events are sorted by key, so a group's events are adjacent.
 	events := a.node.Events(max(after, group+":"), limit)
 	for i, e := range events {
 		if !strings.HasPrefix(e.Key(), group+":") {

@@ -12,6 +12,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// A group is the events whose keys are the same before the colon, such as tour:bern and tour:basel. They share a
+// partition, so one command can hold or sell places in several of them. That command has one part for each event.
+
 const groupRoute = "/v1/groups/:group"
 
 // group returns the group in the path.
@@ -23,6 +26,7 @@ func (r *request) group() string {
 func (r *request) groupCommand(op seatmap.Op) *command.Command {
 	c := &command.Command{Kind: command.KindGroup, Event: r.group()}
 	c.Request.Op = op
+
 	if text, inPath := r.Params.Get("hold"); inPath {
 		var unknown string
 		if c.Request.ID, unknown = idOf(&ops.Operations[op], text); unknown != "" {
@@ -34,7 +38,8 @@ func (r *request) groupCommand(op seatmap.Op) *command.Command {
 
 // postGroupHold handles POST /v1/groups/{group}/holds.
 func (a *api) postGroupHold(r *request) {
-	c, passes := r.groupCommand(seatmap.OpHold), map[string]string{}
+	c := r.groupCommand(seatmap.OpHold)
+	passes := map[string]string{} // by event
 	r.decode(func(d *decoder) { d.readGroupHold(c, passes) })
 	c.Request.ID = holdIDAt(a.nowNanos())
 	a.answerGroup(r, c, passes, "holds")
@@ -75,17 +80,21 @@ func (d *decoder) readParts(c *command.Command, read func(part *command.Command)
 			d.Skip()
 			return
 		}
+
 		read(&part)
 		c.Parts = append(c.Parts, part)
 	})
+
+	// Sorting makes equal bodies equal commands, and lets checkGroup find an event that is named twice.
 	slices.SortFunc(c.Parts, func(x, y command.Command) int { return strings.Compare(x.Event, y.Event) })
 	if len(d.Errors) == 0 && !d.Stopped() {
 		d.checkGroup(c)
 	}
 }
 
+// readGroupPart reads one event's part of a group's hold, and adds its waiting-room pass to passes.
 func (d *decoder) readGroupPart(part *command.Command, passes map[string]string) {
-	errors := len(d.Errors)
+	errorsBefore := len(d.Errors)
 	outer := d.Enter() // errors name their fields as in a single hold
 	d.operation(&part.Request, func(d *decoder, q *seatmap.Request) {
 		d.fields(&formOfGroupPart, func(name string) bool {
@@ -97,15 +106,18 @@ func (d *decoder) readGroupPart(part *command.Command, passes map[string]string)
 		})
 	})
 	d.Scope = outer
-	for i := range d.Errors[errors:] {
-		wrong := &d.Errors[errors+i]
+
+	// Put the part's own path before the fields of its errors.
+	for i := range d.Errors[errorsBefore:] {
+		wrong := &d.Errors[errorsBefore+i]
 		wrong.Field = d.FieldIn(wrong.Field)
 	}
 }
 
 // checkGroup refuses a command that would block a partition for too long.
 func (d *decoder) checkGroup(c *command.Command) {
-	held, choices := 0, 0
+	held := 0
+	choices := 0 // parts that ask for the best available places
 	for i := range c.Parts {
 		q := &c.Parts[i].Request
 		held += places(&q.Add) + int(q.BestAvailable.Quantity)
@@ -114,16 +126,17 @@ func (d *decoder) checkGroup(c *command.Command) {
 			d.Reject("must name each event once")
 		}
 	}
+
 	for _, limit := range []struct {
-		have, most int
-		of         string
+		have, max int
+		of        string
 	}{
 		{len(c.Parts), command.MaxGroupEvents, "events"},
 		{held, command.MaxGroupPlaces, "places"},
 		{choices, command.MaxGroupChoices, "events with a best_available"},
 	} {
-		if limit.have > limit.most {
-			d.Reject("must have at most " + strconv.Itoa(limit.most) + " " + limit.of)
+		if limit.have > limit.max {
+			d.Reject("must have at most " + strconv.Itoa(limit.max) + " " + limit.of)
 		}
 	}
 	if len(c.Parts) == 0 {
@@ -137,7 +150,8 @@ func (a *api) postGroupOrder(r *request) {
 	r.decode(func(d *decoder) {
 		d.operation(&c.Request, func(d *decoder, _ *seatmap.Request) { d.readGroupConfirm(c) })
 	})
-	ofGroup := len(c.Parts) == 0
+
+	ofGroup := len(c.Parts) == 0 // the body names a group's hold, and not a hold for each event
 	a.answerGroup(r, c, nil, "orders")
 	if ofGroup && r.problem != nil && r.problem.code == codeUnknownHold {
 		r.problem.detail = "The group has no such hold. Send holds that were made in single events as holds, by event."
@@ -147,7 +161,7 @@ func (a *api) postGroupOrder(r *request) {
 // readGroupConfirm reads the confirmation of a group's hold, or of holds that were made one by one. An id that cannot
 // exist stays zero, and its event refuses it as unknown.
 func (d *decoder) readGroupConfirm(c *command.Command) {
-	there := d.fields(&formOfGroupConfirm, func(name string) bool {
+	isObject := d.fields(&formOfGroupConfirm, func(name string) bool {
 		if name != "holds" {
 			return d.groupConfirmField(name, &c.Request)
 		}
@@ -156,10 +170,12 @@ func (d *decoder) readGroupConfirm(c *command.Command) {
 		})
 		return true
 	})
-	if d.about != "" && len(c.Parts) > 0 {
+
+	hasGroupHold := d.about != ""
+	if hasGroupHold && len(c.Parts) > 0 {
 		d.RejectAt("holds", "name a group's hold, or a hold for each event, not both")
 	}
-	d.Required("hold", !there || d.about != "" || len(c.Parts) > 0 || len(d.Errors) > 0)
+	d.Required("hold", !isObject || hasGroupHold || len(c.Parts) > 0 || len(d.Errors) > 0)
 }
 
 // extendGroupHold handles POST /v1/groups/{group}/holds/{hold}/extend.
@@ -194,30 +210,41 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 		return passes[event], passes[event] != ""
 	})
 	r.refuse(p)
+
 	key := r.key()
 	// The suffix keeps this key distinct from any key that a caller can send to a single event.
-	c.Request.Key, c.Request.CallerKey = r.who.digest(key.text+"\x00group"), key.callers
+	c.Request.Key = r.who.digest(key.text + "\x00group")
+	c.Request.CallerKey = key.callers
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if c.Request.Op == seatmap.OpConfirm && key.callers {
 		a.addEventKey(c, key.digest)
 	}
+
+	// decide returns nil for a refusal, but the refusal's answer is needed below.
 	var decided *command.Result
 	result := a.decide(r, key, func(ctx context.Context) (_ *command.Result, err error) {
 		decided, err = a.node.Submit(ctx, c)
-		if err == nil {
-			a.recordGroup()
+		if err != nil {
+			return nil, err
 		}
-		return decided, err
+		a.recordGroup()
+		return decided, nil
 	})
-	if result == nil && decided != nil && decided.Answer.Field != "" && len(r.problem.errors) == 0 {
-		r.problem.errors = []fieldError{{Field: decided.Answer.Field, Reason: r.problem.code}}
-	}
-	for i := 0; result == nil && decided != nil && i < len(c.Parts); i++ {
-		if event := c.Parts[i].Event; strings.HasPrefix(decided.Answer.Field+".", "events."+nameInGroup(event)+".") {
-			a.explain(r.problem, event)
+
+	// The answer's field, such as events.bern, tells which event has refused.
+	if result == nil && decided != nil {
+		field := decided.Answer.Field
+		if field != "" && len(r.problem.errors) == 0 {
+			r.problem.errors = []fieldError{{Field: field, Reason: r.problem.code}}
+		}
+		for i := range c.Parts {
+			if event := c.Parts[i].Event; strings.HasPrefix(field+".", "events."+nameInGroup(event)+".") {
+				a.explain(r.problem, event)
+			}
 		}
 	}
+
 	r.problem = r.problem.orBadPass(badPass)
 	r.blameEvent(c)
 	return result, key
@@ -239,14 +266,19 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 	if result == nil {
 		return
 	}
-	defer a.countGroupAnswer(r, result)()
+
+	release := a.countGroupAnswer(r, result)
+	defer release()
 	if r.problem != nil && !key.callers { // the answer was dropped, and only this key brings it back
 		r.Writer.Header().Set(headerKey, key.text)
 	}
-	status, ans := http.StatusOK, &result.Answer
+
+	ans := &result.Answer
+	status := http.StatusOK
 	if ops.Operations[c.Request.Op].Creates {
 		status = statusOf(ans)
 	}
+
 	r.answer(status, func(w *writer) {
 		w.BeginObject()
 		w.Text("group", c.Event)
@@ -259,6 +291,7 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 		}
 		w.Integer("total", ans.Total)
 		w.Text("currency", ans.Currency)
+
 		w.BeginArray(list)
 		for i := range result.Parts {
 			part := &result.Parts[i]

@@ -15,11 +15,11 @@ import (
 // Admin returns the handler of the admin listener: metrics, profiles, health and the operators' routes. It is meant for
 // loopback or a protected network.
 func (h *Handler) Admin(g prometheus.Gatherer) http.Handler {
-	a := &api{node: h.api.node}
+	a := &api{node: h.api.node} // health needs only the node
 	health := gin.New()
-	asking := []string{http.MethodGet, http.MethodHead}
-	health.Match(asking, "/healthz", a.serve(&route{handle: a.healthz, traits: anyLoad}))
-	health.Match(asking, "/readyz", a.serve(&route{handle: a.readyz, traits: anyLoad}))
+	methods := []string{http.MethodGet, http.MethodHead}
+	health.Match(methods, "/healthz", a.serve(&route{handle: a.healthz, traits: anyLoad}))
+	health.Match(methods, "/readyz", a.serve(&route{handle: a.readyz, traits: anyLoad}))
 	metrics := promhttp.HandlerFor(g, promhttp.HandlerOpts{EnableOpenMetrics: true, MaxRequestsInFlight: 4})
 
 	mux := http.NewServeMux()
@@ -32,6 +32,7 @@ func (h *Handler) Admin(g prometheus.Gatherer) http.Handler {
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+
 	e := gin.New()
 	e.Any("/*path", a.refusePages, gin.WrapH(mux))
 	return e
@@ -54,19 +55,22 @@ func (a *api) healthz(r *request) {
 	})
 }
 
-// readyz handles GET /readyz: 503 where a check fails that is not advisory, else 200. With ?verbose it lists the
-// checks.
+// readyz handles GET /readyz. It answers 503 if a check fails that is not advisory, and otherwise 200. With ?verbose it
+// lists the checks.
 func (a *api) readyz(r *request) {
 	checks := a.node.Checks()
-	status, word := http.StatusOK, "ready"
+	status := http.StatusOK
+	word := "ready"
 	for i := range checks {
 		if !checks[i].OK && !checks[i].Advisory {
-			status, word = http.StatusServiceUnavailable, "unready"
+			status = http.StatusServiceUnavailable
+			word = "unready"
 		}
 	}
 	if status != http.StatusOK {
 		r.Writer.Header().Set("Retry-After", "1")
 	}
+
 	_, verbose := r.GetQuery("verbose")
 	r.answer(status, func(w *writer) {
 		w.BeginObject()

@@ -21,6 +21,7 @@ func (a *api) problemOfLimit(err error) *problem {
 	if member, is := errors.AsType[*cluster.MemberError](err); is && member.Code == cluster.MemberLimit {
 		reason = member.Reason
 	}
+
 	if reason == "" || a.node.FeatureLevel().Level < feature.LastingLimits {
 		return nil
 	}

@@ -13,24 +13,28 @@ import (
 // check permissions.
 var cacheForBrowsers = []string{"private, max-age=31536000, immutable"}
 
-// layouts caches the charts' layouts, each computed on first use. A layout is kept as long as the chart for which it was
-// computed, which is five times as large.
+// layouts caches the charts' layouts, from which the seat map is drawn. Each is computed on first use. A layout is kept
+// as long as the chart for which it was computed, which is five times as large.
 type layouts struct {
 	byContent sync.Map // [32]byte to func() ([]byte, error)
 }
 
+// of returns a chart's packed layout. Concurrent callers share one computation.
 func (l *layouts) of(stored *actors.StoredChart) ([]byte, error) {
 	document := stored.Document // the cache must not keep the chart alive
 	once := sync.OnceValues(func() ([]byte, error) { return layout.Pack(document) })
 	known, loaded := l.byContent.LoadOrStore(stored.Content, once)
+
 	if !loaded {
-		cache := weak.Make(l) // it leads to the node, and so to the chart
+		// A strong pointer to l would lead to the node and so to the chart, and the cleanup would never run.
+		cache := weak.Make(l)
 		runtime.AddCleanup(stored, func(content any) {
 			if l := cache.Value(); l != nil {
 				l.byContent.Delete(content)
 			}
 		}, any(stored.Content))
 	}
+
 	return known.(func() ([]byte, error))()
 }
 
@@ -41,11 +45,14 @@ func (a *api) getLayout(r *request) {
 	if stored == nil {
 		return
 	}
+
 	packed, err := a.layouts.of(stored)
 	if err != nil {
 		r.refuse(a.failed(err, false, "a request failed", append(r.about(), "chart", stored.Name)...))
 		return
 	}
+
+	// An address with the right hash always has the same content, so it may be cached for good.
 	cache := cacheControl
 	if hash == layout.Hash(stored.Content) {
 		cache = cacheForBrowsers

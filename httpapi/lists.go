@@ -17,7 +17,7 @@ import (
 // A list is read from a copy-on-write copy of the event's state, so it blocks the event's actor only while the copy is
 // made. A page, and a whole CSV file, is therefore exact at one revision.
 
-// listKind is what the lists of orders and of holds differ in.
+// listKind holds all that differs between the lists of orders and of holds.
 type listKind struct {
 	name       string
 	parameters []string // an event's own list also has "seat"
@@ -29,16 +29,24 @@ type listKind struct {
 
 var (
 	orderList = &listKind{
-		"orders",
-		[]string{"account", "buyer", "reference", "state", "metadata", "since", "before", "after", "limit", "consistency"},
-		[]seatmap.HoldState{seatmap.HoldConfirmed, seatmap.HoldCancelled},
-		encodeOrder, orderColumns, orderRows,
+		name: "orders",
+		parameters: []string{
+			"account", "buyer", "reference", "state", "metadata", "since", "before", "after", "limit", "consistency",
+		},
+		states:  []seatmap.HoldState{seatmap.HoldConfirmed, seatmap.HoldCancelled},
+		encode:  encodeOrder,
+		columns: orderColumns,
+		rows:    orderRows,
 	}
 	holdList = &listKind{
-		"holds",
-		[]string{"account", "buyer", "state", "metadata", "since", "before", "after", "limit", "consistency"},
-		[]seatmap.HoldState{seatmap.HoldHeld, seatmap.HoldExpired},
-		encodeHold, holdColumns, holdRows,
+		name: "holds",
+		parameters: []string{
+			"account", "buyer", "state", "metadata", "since", "before", "after", "limit", "consistency",
+		},
+		states:  []seatmap.HoldState{seatmap.HoldHeld, seatmap.HoldExpired},
+		encode:  encodeHold,
+		columns: holdColumns,
+		rows:    holdRows,
 	}
 )
 
@@ -51,8 +59,10 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 			a.sendCSV(r, kind, a.find(r, q))
 			return
 		}
+
 		limit := r.pageOf(q)
 		f := a.find(r, q)
+
 		share := a.newPageShare()
 		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
@@ -74,12 +84,14 @@ const afterReason = "must be the value of next in the page before; leave it out 
 // listQuery reads the parameters of a list.
 func (r *request) listQuery(values url.Values, kind *listKind) *seatmap.Query {
 	r.refuseEmpty(values)
-	r.strong(values) // these lists always are
+	r.strong(values) // only validates the parameter: these lists are always strong reads
+
 	q := &seatmap.Query{
 		Orders: kind.name == "orders", Buyer: values.Get("buyer"), Reference: values.Get("reference"),
 		Account: r.listedAccount(values), Place: values.Get("seat"), Limit: r.limit(values, 0),
 		SinceMillis: r.moment(values, "since"), BeforeMillis: r.moment(values, "before"),
 	}
+
 	if values.Has("state") {
 		words := []string{kind.states[0].String(), kind.states[1].String()}
 		q.State = kind.states[r.choice(values, "state", words)]
@@ -138,6 +150,7 @@ func (r *request) pageOf(q *seatmap.Query) (limit int) {
 	if _, acceptable := answersMsgpack(r.Request); !acceptable {
 		r.refuse(&problem{code: codeNotAcceptable})
 	}
+
 	if q.Limit == 0 {
 		q.Limit = defaultListLimit
 	}
@@ -149,7 +162,7 @@ func (r *request) pageOf(q *seatmap.Query) (limit int) {
 type found struct {
 	*seatmap.Records
 	event   string
-	numbers []uint32
+	numbers []uint32 // of the matching holds or orders, for Records.Read
 }
 
 // find runs the query on everything that was decided before the request, or refuses the request and returns nil.
@@ -158,6 +171,7 @@ func (a *api) find(r *request, q *seatmap.Query) *found {
 	if r.problem != nil {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ReadBarrier(ctx, event); err != nil {
@@ -169,7 +183,8 @@ func (a *api) find(r *request, q *seatmap.Query) *found {
 		r.refuse(&problem{code: codeUnknownEvent})
 		return nil
 	}
-	applied := e.AppliedIndex() // the records may lack later decisions
+
+	applied := e.AppliedIndex() // read first: the records have all decisions up to here, but may lack later ones
 	f := r.findIn(ctx, e, q)
 	if f == nil {
 		a.explain(r.problem, event)
@@ -189,6 +204,7 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 		r.refuse(behind(e, err))
 		return nil
 	}
+
 	numbers, err := records.Find(q)
 	switch {
 	case errors.Is(err, seatmap.ErrNoSuchPlace):
@@ -208,11 +224,14 @@ func (kind *listKind) encodePage(
 ) (event string, last seatmap.ID) {
 	w.BeginArray(kind.name)
 	defer w.EndArray()
+
 	var ans seatmap.Answer
 	for _, f := range all {
 		for _, number := range f.numbers {
 			limit--
-			if limit < 0 || event != "" && !share.mayGrow(len(w.Bytes)) {
+			// A page always takes its first entry, or the client could never get past a large one.
+			isFirst := event == ""
+			if limit < 0 || !isFirst && !share.mayGrow(len(w.Bytes)) {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

@@ -17,6 +17,10 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// A follower is a client that gets the changes of a seat map as server-sent events. All followers of a map share one
+// liveMap. Its goroutine (runLive) publishes immutable liveStates, and each follower's goroutine (sendLive) writes from
+// the newest state what its client still lacks.
+
 const (
 	liveRoute       = "/v1/events/:event/live"
 	headerLastEvent = "Last-Event-ID"
@@ -38,7 +42,7 @@ const (
 // liveMaps holds the seat maps that have followers at this node.
 type liveMaps struct {
 	mu      sync.Mutex
-	byEvent map[string]*liveMap // and by allotments
+	byEvent map[string]*liveMap // by liveMap.key
 }
 
 // liveMap is an event whose seat map is followed. One goroutine compares its views and encodes each difference once for
@@ -54,19 +58,23 @@ type liveMap struct {
 
 // getLive handles GET /v1/events/{event}/live: what changes in a seat map, as server-sent events.
 func (a *api) getLive(r *request) {
-	event, f := r.event(), r.follower()
+	event := r.event()
+	f := r.follower()
 	a.checkEvents(r)
 	if r.problem != nil {
 		return
 	}
+
 	_, view, p := a.waitForView(r.Request.Context(), event, freshness{revision: f.revision})
-	if p != nil && p.code == codeNotReached { // the event was restored from a backup
-		f.hasMap, p = false, nil
+	if p != nil && p.code == codeNotReached { // the event was restored from a backup, so the client's map is void
+		f.hasMap = false
+		p = nil
 	}
 	if p != nil {
 		r.refuse(p)
 		return
 	}
+
 	allotments := a.readAllotments(r, view)
 	if r.problem != nil {
 		return
@@ -74,6 +82,7 @@ func (a *api) getLive(r *request) {
 	if r.seesWhatSells() { // the same revision shows other places once a sale has begun
 		f.hasMap = false
 	}
+
 	m := a.follow(event, allotments, view)
 	defer a.unfollow(m)
 	a.sendLive(r, m, f)
@@ -90,12 +99,15 @@ type follower struct {
 // URL.
 func (r *request) follower() (f follower) {
 	values := r.query("after", paramAllotments)
-	name, text := "after", values.Get("after")
+	name := "after"
+	text := values.Get(name)
 	if last := r.GetHeader(headerLastEvent); last != "" {
-		name, text = headerLastEvent, last
+		name = headerLastEvent
+		text = last
 	} else if !values.Has(name) {
 		return f
 	}
+
 	revision, err := strconv.ParseUint(text, 10, 63)
 	if err != nil {
 		r.refuse(invalid(name, "must be a revision: a whole number of at least 0"))
@@ -107,16 +119,25 @@ func (r *request) follower() (f follower) {
 func (a *api) sendLive(r *request, m *liveMap, f follower) {
 	out := a.streamEvents(r)
 	err := out.write(comeAgain())
-	for checked := a.now(); err == nil; {
+
+	checked := a.now()
+	for err == nil {
 		state := m.state.Load()
-		err = out.write(state.withPrices(state.missedBy(&f, m.event), &f))
-		if err != nil || !a.awaitChange(r, m, state) || !a.mayFollow(r, m, &checked) {
+		messages := state.missedBy(&f, m.event)
+		messages = state.withPrices(messages, &f)
+		err = out.write(messages)
+		if err != nil {
+			break
+		}
+
+		if !a.awaitChange(r, m, state) || !a.mayFollow(r, m, &checked) {
 			break
 		}
 		if r.seesWhatSells() && !slices.Equal(a.readAllotments(r, m.state.Load().view), m.allotments) {
 			break // a sale has begun: the client reconnects and gets the whole map
 		}
 	}
+
 	if a.isDraining() {
 		_ = out.write([]byte("event: draining\ndata: {}\n\n")) // the client is gone if this fails
 	}
@@ -125,7 +146,7 @@ func (a *api) sendLive(r *request, m *liveMap, f follower) {
 // awaitChange waits for a state newer than state. It returns false if the client will get no more.
 func (a *api) awaitChange(r *request, m *liveMap, state *liveState) bool {
 	select {
-	case <-state.changed[rand.IntN(len(state.changed))]:
+	case <-state.changed[rand.IntN(len(state.changed))]: // a random choice spreads the followers over the groups
 		return true
 	case <-r.Request.Context().Done():
 	case <-m.over.Done():
@@ -145,6 +166,7 @@ func (a *api) mayFollow(r *request, m *liveMap, checked *time.Time) bool {
 		return true
 	}
 	*checked = now
+
 	who := a.identify(r.Context)
 	return a.node.Leaderless(a.node.PartitionOf(m.event)) < a.limits.StreamKeepAlive &&
 		a.authorize(&who, need{liveRoute, ops.Reader, forBuyers | forPartners, m.event, ""}) == nil &&
@@ -155,6 +177,7 @@ func (a *api) mayFollow(r *request, m *liveMap, checked *time.Time) bool {
 func (a *api) follow(event string, allotments []string, view *actors.View) *liveMap {
 	a.liveMaps.mu.Lock()
 	defer a.liveMaps.mu.Unlock()
+
 	m := &liveMap{event: event, allotments: allotments}
 	if followed := a.liveMaps.byEvent[m.key()]; followed != nil {
 		m = followed
@@ -165,6 +188,7 @@ func (a *api) follow(event string, allotments []string, view *actors.View) *live
 		a.liveMaps.byEvent[m.key()] = m
 		guard.Task(a.logger, "following the seat map of "+event).Go(func() { a.runLive(m) })
 	}
+
 	m.followers++
 	return m
 }
@@ -178,9 +202,9 @@ func (a *api) unfollow(m *liveMap) {
 	}
 }
 
-// forget ends a live map. The next follower of the event begins another one.
+// forget ends a live map. The next follower of the event begins another one. The caller holds mu.
 func (l *liveMaps) forget(m *liveMap) {
-	if l.byEvent[m.key()] == m {
+	if l.byEvent[m.key()] == m { // a newer map may have taken its place
 		delete(l.byEvent, m.key())
 	}
 	m.end()
@@ -190,16 +214,24 @@ func (l *liveMaps) forget(m *liveMap) {
 // revision.
 func (a *api) runLive(m *liveMap) {
 	defer a.endLive(m)
-	sent, late := time.Now(), time.Duration(0)
+
+	sent := time.Now()
+	var late time.Duration // how much longer than planned the last waking took
 	for m.over.Err() == nil {
 		followers := int(a.classes[classLive].atWork.Load())
 		pause := max(minLivePause, time.Duration(followers)*livePausePerFollower)
 		pause = max(pause, min(lateFactor*late, maxLivePause))
+
 		state := m.state.Load()
 		view, err := a.newestView(m)
-		if err != nil || view.Revision() < state.view.Revision() {
+		if err != nil {
 			return
 		}
+		if view.Revision() < state.view.Revision() {
+			return
+		}
+
+		// A new state with the same revision makes the followers send a heartbeat.
 		if view.Revision() > state.view.Revision() || time.Since(sent) >= a.limits.StreamKeepAlive {
 			sent = time.Now()
 			m.state.Store(state.next(shownTo(view, m.allotments), 1+followers/followersAtOnce))
@@ -228,6 +260,7 @@ func (a *api) newestView(m *liveMap) (*actors.View, error) {
 	if !found {
 		return nil, actors.ErrGone
 	}
+
 	ctx, cancel := context.WithTimeout(m.over, a.limits.RevisionWait)
 	defer cancel()
 	view, err := e.Fresh(ctx)
@@ -278,19 +311,25 @@ func makeSignals(n int) []chan struct{} {
 func (s *liveState) next(view *actors.View, signals int) *liveState {
 	n := &liveState{view: view, messages: s.messages, since: s.since, changed: makeSignals(signals)}
 	n.versions = s.versions.after(s.view, view)
+
 	if view.Revision() == s.view.Revision() {
 		return n
 	}
 	if view.Plan().Hash() != s.view.Plan().Hash() { // the event was moved: everybody needs the whole map
-		n.since, n.messages = view.Revision(), nil
+		n.since = view.Revision()
+		n.messages = nil
 		return n
 	}
+
 	n.messages = append(n.messages, liveMessage{view.Revision(), encodeChanges(s.view, view)})
+
+	// Drop the oldest messages. For a follower that far behind, the whole map is shorter.
 	length := 0
 	for i, m := range slices.Backward(n.messages) {
 		length += len(m.text)
 		if length > view.Plan().Seats()+moreThanMap {
-			n.since, n.messages = m.revision, n.messages[i+1:]
+			n.since = m.revision
+			n.messages = n.messages[i+1:]
 			break
 		}
 	}
@@ -300,19 +339,23 @@ func (s *liveState) next(view *actors.View, signals int) *liveState {
 // missedBy returns what a follower still needs, and marks it as sent: the missed messages, the whole map, or else a
 // heartbeat.
 func (s *liveState) missedBy(f *follower, event string) []byte {
-	had, now := *f, s.view.Revision()
+	had := *f
+	now := s.view.Revision()
 	switch {
 	case had.hasMap && had.revision >= now: // another node was ahead
 		return heartbeat
 	case !had.hasMap || had.revision < s.since:
-		f.hasMap, f.revision = true, now
+		f.hasMap = true
+		f.revision = now
 		return encodeMap(event, s.view)
 	}
+
 	f.revision = now
 	first := len(s.messages) - 1
 	for first > 0 && s.messages[first-1].revision > had.revision {
 		first--
 	}
+
 	text := s.messages[first].text // shared by all followers that missed only one message
 	for _, m := range s.messages[first+1:] {
 		text = append(text, m.text...)
@@ -336,6 +379,7 @@ func encodeMessage(name string, revision uint64, data []byte) []byte {
 
 // encodeChanges returns the message that updates one view's map to another's. It has only the new states.
 func encodeChanges(from, to *actors.View) []byte {
+	// Seats are listed by their new status. The numbers after the last seat belong to tables that are sold whole.
 	var seats [seatmap.StatusBlocked + 1][]uint32
 	var tables []uint32
 	to.Changes(from.View, func(number uint32, s seatmap.Status) {
@@ -345,9 +389,11 @@ func encodeChanges(from, to *actors.View) []byte {
 			tables = append(tables, number)
 		}
 	})
+
 	w := &writer{}
 	w.BeginObject()
 	w.Revision(to.Revision())
+
 	w.ObjectField("states")
 	for status, numbers := range seats {
 		if len(numbers) > 0 {
@@ -355,11 +401,13 @@ func encodeChanges(from, to *actors.View) []byte {
 		}
 	}
 	w.EndObject()
+
 	w.BeginArray("tables")
 	for _, slot := range tables {
 		encodeTable(w, to, slot)
 	}
 	w.EndArray()
+
 	encodeChangedAreas(w, from, to)
 	w.EndObject()
 	return encodeMessage("", to.Revision(), w.Bytes)

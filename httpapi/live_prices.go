@@ -17,6 +17,7 @@ var firstPrices = priceVersions{1, 1}
 
 // after returns the versions once the live map has gone from one view to another.
 func (v priceVersions) after(from, to *actors.View) priceVersions {
+	// The pointers are compared first, since they are mostly equal, and that saves the comparison of the contents.
 	if from.Config() != to.Config() && !bytes.Equal(pricesOf(from.Config()), pricesOf(to.Config())) {
 		v.prices++
 	}
@@ -26,6 +27,7 @@ func (v priceVersions) after(from, to *actors.View) priceVersions {
 	return v
 }
 
+// pricesOf returns the prices as a follower gets them, so that they can be compared.
 func pricesOf(config *seatmap.Config) []byte {
 	w := &writer{}
 	encodePrices(w, config)
@@ -38,6 +40,7 @@ func (s *liveState) withPrices(messages []byte, f *follower) []byte {
 	if f.versions == s.versions || f.revision > s.view.Revision() {
 		return messages
 	}
+
 	withCategories := f.versions.categories != s.versions.categories
 	f.versions = s.versions
 	return slices.Concat(messages, encodePricesMessage(s.view, withCategories))
@@ -49,6 +52,7 @@ func encodePricesMessage(v *actors.View, withCategories bool) []byte {
 	if withCategories {
 		name = "prices and categories"
 	}
+
 	return v.Encoding(name, func(v *actors.View) []byte {
 		w := &writer{}
 		w.BeginObject()

@@ -9,14 +9,18 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// Metadata is the names and values that a caller attaches to a hold, an order or a ticket. The seat map keeps all
+// metadata of an order packed in one string, which seatmap.MetadataEntries reads.
+
 var metadataName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,40}$`)
 
 // metadata reads {"<name>": "<value>" or null, …} into order of name, so that equal bodies make equal commands.
 // null in place of the object erases all names.
 func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 	if d.Null() {
-		return []seatmap.MetadataField{{}}
+		return []seatmap.MetadataField{{}} // a field without a name stands for all names
 	}
+
 	d.Entries(func(name string) {
 		switch {
 		case !metadataName.MatchString(name):
@@ -26,12 +30,14 @@ func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 		case len(fields) >= seatmap.MaxMetadataFields:
 			d.Reject("is one too many: a request sets or erases at most 32 names")
 		}
+
 		f := seatmap.MetadataField{Name: name}
 		if !d.Null() && d.Want(body.TokenText, "must be a string, or null to erase it: send numbers as strings") {
 			f.Value = d.Words(seatmap.MaxMetadataValueChars, false)
 		}
 		fields = append(fields, f)
 	})
+
 	slices.SortFunc(fields, func(x, y seatmap.MetadataField) int { return strings.Compare(x.Name, y.Name) })
 	return fields
 }
@@ -88,7 +94,10 @@ func encodeAllMetadata(w *writer, order seatmap.ID, packed string) {
 	if packed == "" {
 		return
 	}
+
 	encodeMetadata(w, packed, seatmap.NoTicket)
+
+	// A ticket's entries are adjacent. The objects are opened only when their first entry comes.
 	last := seatmap.NoTicket
 	for e := range seatmap.MetadataEntries(packed) {
 		if e.Ticket == seatmap.NoTicket {
@@ -105,6 +114,7 @@ func encodeAllMetadata(w *writer, order seatmap.ID, packed string) {
 		last = e.Ticket
 		w.KeyedText(e.Name, e.Value)
 	}
+
 	if last != seatmap.NoTicket {
 		w.EndObject()
 		w.EndObject()
@@ -120,8 +130,10 @@ func metadataCells(packed string) map[uint32]string {
 	if packed == "" {
 		return nil
 	}
+
 	cells := map[uint32]string{}
 	for e := range seatmap.MetadataEntries(packed) {
+		// Each entry reopens its ticket's object, and closes it again.
 		w := writer{Bytes: []byte("{")}
 		if open, there := strings.CutSuffix(cells[e.Ticket], "}"); there {
 			w.Bytes = []byte(open)

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// metrics holds the Prometheus series of this package.
 type metrics struct {
 	requests *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
@@ -24,6 +25,7 @@ type metrics struct {
 	chunkOperations prometheus.Histogram
 }
 
+// newMetrics creates the series, and registers them unless r is nil.
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -51,6 +53,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			Buckets: prometheus.ExponentialBuckets(1, 4, 6),
 		}),
 	}
+
 	if r != nil {
 		r.MustRegister(m.requests, m.seconds, m.inFlight, m.refused, m.unauthorized, m.chunkOperations)
 	}
@@ -70,10 +73,12 @@ func (a *api) observe(c *gin.Context) {
 	c.Next()
 }
 
+// panicked logs a handler's panic, and answers 500 if the answer has not begun.
 func (a *api) panicked(c *gin.Context, cause any) {
 	if cause == http.ErrAbortHandler {
-		panic(cause)
+		panic(cause) // it tells the server to abort the answer
 	}
+
 	a.logger.Error("a handler panicked", "route", c.FullPath(), "request_id", requestIDOf(c), "panic", cause,
 		"stack", string(debug.Stack()))
 	if !c.Writer.Written() {
@@ -81,16 +86,19 @@ func (a *api) panicked(c *gin.Context, cause any) {
 	}
 }
 
+// observed counts and logs a request that has ended.
 func (a *api) observed(c *gin.Context, took time.Duration) {
 	route := c.FullPath()
 	if route == "" {
 		route = "none" // paths that nobody serves must not become labels
 	}
+
 	status := c.Writer.Status()
 	a.metrics.requests.WithLabelValues(route, methodLabel(c.Request.Method), strconv.Itoa(status)).Inc()
 	if !isEndless(route) {
 		a.metrics.seconds.WithLabelValues(route).Observe(took.Seconds())
 	}
+
 	a.logRequest(c, took)
 	if a.logger.Enabled(c.Request.Context(), slog.LevelDebug) {
 		a.logger.Debug("request", "method", c.Request.Method, "path", c.Request.URL.Path, "status", status,

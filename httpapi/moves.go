@@ -15,13 +15,18 @@ import (
 
 // postMove handles POST /v1/events/{event}/move: the event takes place in another chart.
 func (a *api) postMove(r *request) {
-	event, move := r.event(), &seatmap.MoveRequest{}
+	event := r.event()
+	move := &seatmap.MoveRequest{}
 	r.decode(func(d *decoder) { d.readMove(move) })
+	// The body names the chart, so the key's right to that chart can be checked only now.
 	r.refuse(a.authorize(&r.who, need{route: r.FullPath(), role: ops.Planner, event: event, chart: move.Chart}))
+
 	c := &command.Command{Kind: command.KindEvent, Event: event}
-	c.Request.Op, c.Request.BoxOffice = seatmap.OpMove, &seatmap.BoxOfficeRequest{Move: move}
+	c.Request.Op = seatmap.OpMove
+	c.Request.BoxOffice = &seatmap.BoxOfficeRequest{Move: move}
 	key := r.key()
-	c.Request.Key, c.Request.CallerKey = key.digest, key.callers
+	c.Request.Key = key.digest
+	c.Request.CallerKey = key.callers
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if r.problem == nil && a.node.FeatureLevel().Level < feature.KeptCategories {
@@ -36,19 +41,23 @@ func (a *api) postMove(r *request) {
 		if !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
 			return result, nil
 		}
+
 		// The key of a dry run is remembered, but its report is not. It changes nothing, so it can run again.
-		c.Request.Key, c.Request.CallerKey = r.who.digest(madeKey()), false
+		c.Request.Key = r.who.digest(madeKey())
+		c.Request.CallerKey = false
 		return a.node.MoveEvent(ctx, c)
 	})
 	if result == nil {
 		return
 	}
+
 	r.setRevision(result.Answer.Revision)
 	r.answer(http.StatusOK, func(w *writer) { encodeMoved(w, event, &result.Answer) })
 }
 
-// checkCategoryLoss stands in for the log below feature.KeptCategories, where a move to another chart undoes all moves
-// of seats to other categories. The fingerprint must be made before, so that a retry is the same at every level.
+// checkCategoryLoss refuses a move that would lose changed categories, unless the caller accepts that. It is needed
+// below feature.KeptCategories, where the log does not check this, and a move to another chart undoes all moves of
+// seats to other categories. The fingerprint must be made before, so that a retry is the same at every level.
 func (a *api) checkCategoryLoss(r *request, event string, move *seatmap.MoveRequest) {
 	if move.AcceptCategoryLoss {
 		move.AcceptCategoryLoss = false // older nodes cannot read the field
@@ -78,7 +87,7 @@ func (d *decoder) readMove(q *seatmap.MoveRequest) {
 	}, "chart")
 }
 
-// renamed reads {"<place>": "<place in the other chart>", …} into their order, so that equal bodies make equal commands.
+// renamed reads {"<place>": "<place in the other chart>", …} and sorts it, so that equal bodies make equal commands.
 func (d *decoder) renamed() (places []seatmap.Swap) {
 	d.Entries(func(name string) {
 		places = append(places, seatmap.Swap{From: name, To: d.Words(seatmap.MaxLabelChars, true)})
@@ -86,15 +95,19 @@ func (d *decoder) renamed() (places []seatmap.Swap) {
 	if len(places) > seatmap.MaxMovedPlaces {
 		d.Reject("must have at most 20000 entries")
 	}
+
 	slices.SortFunc(places, func(x, y seatmap.Swap) int { return strings.Compare(x.From, y.From) })
 	return places
 }
 
 func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
-	report := cmp.Or(ans.Moved, &seatmap.MoveAnswer{}) // it is kept for a day, and the move's key may live longer
+	// The report is kept for a day. A retry may come later, since the move's idempotency key may live longer.
+	report := cmp.Or(ans.Moved, &seatmap.MoveAnswer{})
+
 	w.BeginObject()
 	w.Text("event", event)
 	w.Integer("moved", int64(report.Orders))
+
 	w.BeginArray("reseated")
 	for i := range report.Reseated {
 		place := &report.Reseated[i]
@@ -105,6 +118,7 @@ func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
 		w.EndObject()
 	}
 	w.EndArray()
+
 	encodeTruncation(w, ans)
 	w.Revision(ans.Revision)
 	if ans.Warnings != 0 {

@@ -16,13 +16,18 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
+// The pulse is the live figures of a sale, which the desk shows. It has three sources: the replica (places, rooms), the
+// journal of changes (curves of sales), and the samples that the nodes take (queues, refusals). This file gathers the
+// figures, and pulse_encode.go writes them.
+
+// defaultPulseStep is the time between two points of a curve, in seconds.
 const defaultPulseStep = 10
 
 // pulseAnswer has the figures of an event, or of a group's events.
 type pulseAnswer struct {
 	*pulse.Reading
 	events  []pulseEvent
-	sampled *samples.Reading // nil = some event is not followed
+	sampled *samples.Reading // nil = the nodes take no samples of some event
 	leader  string           // a group's events share a partition
 	isGroup bool
 }
@@ -41,12 +46,15 @@ func (a *api) getPulse(r *request) {
 	if v == nil {
 		return
 	}
-	q.Sources, q.Partition = []pulse.Source{{Event: e, View: v.View}}, a.node.PartitionOf(e.Key())
+
+	q.Sources = []pulse.Source{{Event: e, View: v.View}}
+	q.Partition = a.node.PartitionOf(e.Key())
 	p, err := a.takePulse(r.Request.Context(), q)
 	if err != nil {
 		r.refuse(behind(e, err))
 		return
 	}
+
 	r.Header("Cache-Control", "no-store")
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()
@@ -61,28 +69,34 @@ func (a *api) getPulse(r *request) {
 
 // getGroupPulse handles GET /v1/groups/{group}/pulse.
 func (a *api) getGroupPulse(r *request) {
-	group, values := r.group(), r.query("step", "after", "consistency")
-	q, strong := a.pulseQuery(r, values), r.strong(values)
+	group := r.group()
+	values := r.query("step", "after", "consistency")
+	q := a.pulseQuery(r, values)
+	strong := r.strong(values)
 	if r.problem != nil {
 		return
 	}
+
 	q.Partition = a.node.PartitionOf(group)
 	r.setAge(a.node.Leaderless(q.Partition))
 	q.Sources = a.eventsOnSale(r, group, strong)
 	if r.problem != nil {
 		return
 	}
+
 	p, err := a.takePulse(r.Request.Context(), q)
 	if err != nil {
 		r.refuse(groupNotRead(err))
 		return
 	}
 	p.isGroup = true
+
 	r.Header("Cache-Control", "no-store")
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()
 		w.Text("group", group)
 		encodePulseTotals(w, pulse.LastSellOut(p.Sales), p.events...)
+
 		w.BeginArray("events")
 		for _, e := range p.events {
 			w.BeginObject()
@@ -90,6 +104,7 @@ func (a *api) getGroupPulse(r *request) {
 			w.EndObject()
 		}
 		w.EndArray()
+
 		p.encodeHistory(w)
 		a.encodePulseCluster(w, p.leader)
 		w.EndObject()
@@ -111,12 +126,15 @@ func (a *api) pulseQuery(r *request, values url.Values) *pulse.Query {
 		Step: defaultPulseStep, AfterMillis: r.moment(values, "after"),
 		Fresh: values.Has("consistency") || values.Has("min_revision"),
 	}
+
 	if values.Has("step") {
 		var err error
-		if q.Step, err = strconv.ParseInt(values.Get("step"), 10, 64); err != nil || !slices.Contains(pulse.Steps[:], q.Step) {
+		q.Step, err = strconv.ParseInt(values.Get("step"), 10, 64)
+		if err != nil || !slices.Contains(pulse.Steps[:], q.Step) {
 			r.refuse(invalid("step", "must be 1, 10 or 60"))
 		}
 	}
+
 	a.refuseUntilCaughtUp(r)
 	return q
 }
@@ -131,17 +149,20 @@ func (a *api) eventsOnSale(r *request, group string, strong bool) (sources []pul
 			return nil
 		}
 	}
+
 	events := a.eventsFrom(group, group+":", math.MaxInt)
 	for _, e := range events {
 		e.View() // asks for a newer view, so that the waits below overlap
 	}
+
 	for _, e := range events {
-		v, err := e.Recent(ctx), error(nil)
+		v := e.Recent(ctx)
+		var err error
 		if strong {
 			v, err = e.Fresh(ctx)
 		}
 		switch {
-		case errors.Is(err, actors.ErrGone):
+		case errors.Is(err, actors.ErrGone): // a deleted event has left its group
 		case err != nil:
 			r.refuse(groupNotRead(err))
 			return nil
@@ -149,6 +170,7 @@ func (a *api) eventsOnSale(r *request, group string, strong bool) (sources []pul
 			sources = append(sources, pulse.Source{Event: e, View: v.View})
 		}
 	}
+
 	if len(sources) > samples.MaxEvents {
 		const reason = "has %d events on sale, and a pulse sums at most %d: ask for single events"
 		r.refuse(invalid("group", fmt.Sprintf(reason, len(sources), samples.MaxEvents)))
@@ -160,15 +182,19 @@ func (a *api) eventsOnSale(r *request, group string, strong bool) (sources []pul
 func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, a.limits.RequestTimeout)
 	defer cancel()
+
 	var keys []string
 	for _, s := range q.Sources {
 		keys = append(keys, s.Event.Key())
 	}
+	// The node keeps histories of a limited number of events. Without room for these events, the pulse has no curves.
 	followed := len(keys) > 0 && a.samples.Follow(keys...)
 	if followed {
 		q.Journal = a.node.Changes(q.Partition)
 	}
-	q.Clock, q.StaleMillis = a.nodeMillis, a.node.Leaderless(q.Partition).Milliseconds()
+
+	q.Clock = a.nodeMillis
+	q.StaleMillis = a.node.Leaderless(q.Partition).Milliseconds()
 	reading, err := a.pulses.Read(ctx, q)
 	if err != nil {
 		return nil, err
@@ -176,6 +202,7 @@ func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, erro
 	if reading.JournalErr != nil && a.warnings.due(warned{route: "pulse"}, a.now()) {
 		a.logger.Warn("a pulse has no curves of sales", "partition", q.Partition, "error", reading.JournalErr)
 	}
+
 	p := &pulseAnswer{Reading: reading, leader: a.node.LeaderOf(q.Partition)}
 	for i, s := range q.Sources {
 		rooms := s.Event.Rooms()
@@ -186,13 +213,15 @@ func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, erro
 		}
 		p.events = append(p.events, pulseEvent{&reading.Sales[i], keys[i], rooms.All()})
 	}
-	if s := reading.Series; followed {
+
+	if followed {
+		s := reading.Series // the samples must cover the same times as the journal's curves
 		p.sampled = a.samples.Read(ctx, samples.Window{From: s.From, Step: s.Step, Points: s.Points}, keys...)
 	}
 	return p, nil
 }
 
-// pulseMark is a mark from the journal or from the samples.
+// pulseMark is a notable moment on the curves, such as a change of price. It comes from the journal or the samples.
 type pulseMark struct {
 	atMillis    int64
 	kind, event string
@@ -214,6 +243,7 @@ func (p *pulseAnswer) marks() (marks []pulseMark) {
 			marks = append(marks, pulseMark{m.AtMillis, m.Type, m.Event, func(w *writer) { encodeSampledMark(w, &m) }})
 		}
 	}
+
 	slices.SortStableFunc(marks, func(a, b pulseMark) int { return cmp.Compare(a.atMillis, b.atMillis) })
 	return marks[max(0, len(marks)-maxPulseMarks):]
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
+// flowWords names the curves that count what happened to places in each step.
 var flowWords = [...]string{
 	pulse.Held: "held", pulse.Sold: "sold", pulse.Expired: "expired", pulse.Released: "released",
 	pulse.Cancelled: "cancelled",
@@ -28,7 +29,9 @@ func (p *pulseAnswer) encodeEvent(w *writer, e pulseEvent) {
 	w.Version(e.View.SettingsVersion())
 	w.Revision(e.View.Revision())
 	w.TextOrNull("leader", p.leader)
+
 	encodePulseTotals(w, e.SellOut, e)
+
 	w.BeginArray("rooms")
 	for _, room := range e.rooms {
 		figures := room.Figures()
@@ -51,12 +54,14 @@ func (p *pulseAnswer) encodeEvent(w *writer, e pulseEvent) {
 // with allotments takes its pace from the samples.
 func (p *pulseAnswer) sellOutOf(e pulseEvent, room *actors.RoomView) pulse.SellOut {
 	figures := room.Figures()
-	if p.sampled == nil || !p.KnowsPace || figures.Phase != waitroom.PhaseSelling && figures.Phase != waitroom.PhaseOpen {
+	isSelling := figures.Phase == waitroom.PhaseSelling || figures.Phase == waitroom.PhaseOpen
+	if p.sampled == nil || !p.KnowsPace || !isSelling {
 		return pulse.SellOut{}
 	}
 	if allotments := figures.Config.Allotments; len(allotments) == 0 || slices.Equal(allotments, openPlaces) {
 		return e.SellOut
 	}
+
 	var pace pulse.Pace
 	for _, sampled := range p.sampled.Paces {
 		if sampled.Event == e.key && sampled.Room == room.Name {
@@ -70,7 +75,7 @@ func (p *pulseAnswer) sellOutOf(e pulseEvent, room *actors.RoomView) pulse.SellO
 func encodePulseTotals(w *writer, sellOut pulse.SellOut, events ...pulseEvent) {
 	var sum seatmap.Counts
 	var waiting, inside int64
-	revenue := map[string]int64{}
+	revenue := map[string]int64{} // by currency
 	for _, e := range events {
 		counts := e.View.Counts()
 		sum.Free += counts.Free
@@ -84,6 +89,7 @@ func encodePulseTotals(w *writer, sellOut pulse.SellOut, events ...pulseEvent) {
 			inside += int64(room.Figures().Inside)
 		}
 	}
+
 	w.ObjectField("places")
 	encodeCounts(w, sum)
 	w.EndObject()
@@ -116,6 +122,7 @@ func encodePulseCategories(w *writer, sale *pulse.Sale) {
 		if i < len(prices) {
 			price = prices[i].Price
 		}
+
 		w.BeginObject()
 		w.Text("category", sale.View.Plan().Categories()[i].Key)
 		w.Integer("price", price)
@@ -129,6 +136,7 @@ func encodePulseCategories(w *writer, sale *pulse.Sale) {
 // encodeHistory writes the time, the refusals, the series and the marks into the open object.
 func (p *pulseAnswer) encodeHistory(w *writer) {
 	w.Moment("at", p.AtMillis)
+
 	if p.sampled == nil {
 		w.Nulls("refused", "series")
 	} else {
@@ -139,6 +147,7 @@ func (p *pulseAnswer) encodeHistory(w *writer) {
 		w.EndObject()
 		encodeSeries(w, p.Series, p.sampled)
 	}
+
 	w.BeginArray("marks")
 	for _, m := range p.marks() {
 		w.BeginObject()
@@ -157,15 +166,18 @@ func encodeSeries(w *writer, s *pulse.Series, sampled *samples.Reading) {
 	w.ObjectField("series")
 	w.Moment("from", s.From*1000)
 	w.Integer("step", s.Step)
+
 	w.ObjectField("places")
 	for status, curve := range s.Places {
 		encodeCurve(w, seatmap.Status(status).String(), curve, pulse.Unknown)
 	}
 	w.EndObject()
+
 	for flow, curve := range s.Flows {
 		encodeCurve(w, flowWords[flow], curve, pulse.Unknown)
 	}
 	encodeCurves(w, "revenue", s.Revenue, pulse.Unknown)
+
 	encodeCurve(w, "waiting", sampled.Waiting, samples.Unknown)
 	encodeCurve(w, "admitted", sampled.Admitted, samples.Unknown)
 	encodeCurves(w, "refused", sampled.Refused, samples.Unknown)
@@ -180,6 +192,7 @@ func encodeCurves[C ~[]int64](w *writer, name string, curves map[string]C, unkno
 	w.EndObject()
 }
 
+// encodeCurve writes a curve's points, with null for each point that has the value unknown.
 func encodeCurve(w *writer, name string, curve []int64, unknown int64) {
 	w.KeyedArray(name)
 	for _, value := range curve {
@@ -199,6 +212,7 @@ func encodeSaleMark(w *writer, m *pulse.Mark) {
 	if m.Places > 0 {
 		w.Integer("places", m.Places)
 	}
+
 	switch m.Type {
 	case pulse.MarkState:
 		w.Text("state", wordOf(saleStateWords, int(m.State-seatmap.SaleDraft)))
@@ -216,6 +230,7 @@ func encodeSampledMark(w *writer, m *samples.Mark) {
 	if m.Room != "" {
 		w.Text("room", m.Room)
 	}
+
 	switch m.Type {
 	case samples.MarkRoomPhase:
 		w.Text("phase", wordOf(phaseWords, int(m.Phase)))
@@ -231,6 +246,7 @@ func (a *api) encodePulseCluster(w *writer, leader string) {
 	w.Text("node", a.nodeName)
 	w.TextOrNull("leader", leader)
 	w.Boolean("leaderless", leader == "")
+
 	w.BeginArray("nodes")
 	for _, n := range a.node.Status().Nodes {
 		w.BeginObject()

@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// A read does not go through the log. It is answered from a view, an immutable copy of an event's state. This file
+// finds a view that is fresh enough, answers with ETags, and cuts lists of events and charts into pages.
+
 // cacheControl lets any cache store a view of an event, but requires revalidation.
 var (
 	cacheControl = []string{"no-cache"}
@@ -25,18 +28,23 @@ var (
 // read returns the event in the path and the view that the query asks for, or refuses the request and returns nil.
 // further lists other allowed parameters.
 func (a *api) read(r *request, further ...string) (*actors.Event, *actors.View) {
-	key, want := r.event(), r.freshness(further...)
+	key := r.event()
+	want := r.freshness(further...)
 	if r.problem != nil {
 		return nil, nil
 	}
+
 	if !want.strong {
 		r.setAge(a.node.Leaderless(a.node.PartitionOf(key)))
 	}
+
+	// The usual read takes any recent view. An event that this node does not know needs the slow path below.
 	if !want.strong && !want.atLeast {
 		if e, found := a.node.Event(key); found {
 			return e, e.Recent(r.Request.Context())
 		}
 	}
+
 	e, v, p := a.waitForView(r.Request.Context(), key, want)
 	if p != nil {
 		r.refuse(p)
@@ -62,6 +70,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 			return nil, nil, problemOfError(err, false)
 		}
 	}
+
 	bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
 	defer cancel()
 	e, found := a.node.Event(key)
@@ -75,6 +84,8 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 	if !found {
 		return nil, nil, &problem{code: codeUnknownEvent}
 	}
+
+	// An error of either wait is handled below, since a timeout may only mean that the revision does not exist.
 	var v *actors.View
 	var err error
 	if want.strong {
@@ -83,6 +94,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 	if err == nil && (v == nil || v.Revision() < want.revision) {
 		v, err = e.ViewAt(bound, want.revision)
 	}
+
 	if want.revision > 0 && errors.Is(err, context.DeadlineExceeded) {
 		// Ask the log whether this node is behind or the revision does not exist.
 		bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
@@ -94,6 +106,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 			return e, v, p
 		}
 	}
+
 	if err != nil {
 		return nil, nil, behind(e, err)
 	}
@@ -137,6 +150,7 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 	if r.problem != nil {
 		return
 	}
+
 	name = nameOf(name, allotments)
 	msgpack, _ := answersMsgpack(r.Request)
 	zipped := acceptsGzip(r.Request)
@@ -144,11 +158,13 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 	if r.notModified(etag(e.Key(), v, name, msgpack, zipped), cacheControl) {
 		return
 	}
+
 	encoded := v.Encoding(name+formatSuffix(msgpack, false), func(v *actors.View) []byte {
 		w := &writer{Msgpack: msgpack} // not pooled: the view keeps the bytes
 		encode(w, e.Key(), shownTo(v, allotments))
 		return w.Bytes
 	})
+
 	body := encoded.Plain
 	if zipped {
 		body = encoded.Gzip()
@@ -180,6 +196,7 @@ func etag(event string, v *actors.View, name string, msgpack, zipped bool) strin
 	_, _ = digest.WriteString(event) // a hash never fails
 	_, _ = digest.WriteString("\x00" + name)
 	_, _ = digest.Write(plan[:])
+
 	var sum [8]byte
 	b := append(make([]byte, 0, 64), '"')
 	b = hex.AppendEncode(b, digest.Sum(sum[:0]))
@@ -206,18 +223,19 @@ type page struct {
 	values url.Values // all parameters
 }
 
-// page reads limit and after; the query may have further parameters. It refuses the request on a node that has just
-// started and has not caught up.
-func (a *api) page(r *request, longest int, further ...string) page {
+// page reads limit and after, which has at most maxAfterBytes; the query may have further parameters. It refuses the
+// request on a node that has just started and has not caught up.
+func (a *api) page(r *request, maxAfterBytes int, further ...string) page {
 	values := r.query(append(further, "limit", "after")...)
 	p := page{after: values.Get("after"), limit: r.limit(values, defaultListLimit), values: values}
-	if reason := body.LineReason(p.after, longest, longest, false); reason != "" {
+	if reason := body.LineReason(p.after, maxAfterBytes, maxAfterBytes, false); reason != "" {
 		r.refuse(invalid("after", reason))
 	}
 	a.refuseUntilCaughtUp(r)
 	return p
 }
 
+// refuseUntilCaughtUp refuses the request on a node that has just started, and whose replicas are still behind.
 func (a *api) refuseUntilCaughtUp(r *request) {
 	for _, check := range a.node.Checks() {
 		if check.Name == cluster.CheckCaughtUp && !check.OK {
@@ -238,7 +256,8 @@ func (r *request) limit(values url.Values, otherwise int) int {
 	return limit
 }
 
-// visible returns the next allowed rows, with one extra row if there is a next page.
+// visible returns the next allowed rows: more than the page's limit if there is a next page. It fetches again until it
+// has enough, since the caller may not see some rows.
 func visible[T any](
 	p page, rows func(after string, limit int) []T, name func(T) string, allowed func(T) bool,
 ) (seen []T) {
@@ -269,6 +288,7 @@ func answerPage[T any](r *request, list string, rows []T, limit int, encode func
 			next = encode(w, row)
 		}
 		w.EndArray()
+
 		if !more {
 			next = ""
 		}

@@ -10,7 +10,8 @@ import (
 //
 // Deprecated: use Handler.Admin.
 func AdminHandler(node Cluster, g prometheus.Gatherer) http.Handler {
-	admin, mux := New(Options{Node: node}).Admin(g), http.NewServeMux()
+	admin := New(Options{Node: node}).Admin(g)
+	mux := http.NewServeMux()
 	for _, path := range []string{"/metrics", "/healthz", "/readyz", "/debug/pprof/"} {
 		mux.Handle(path, admin)
 	}

@@ -9,10 +9,11 @@ import (
 // cacheForAll lets browsers and proxies cache public content that is addressed by its hash.
 var cacheForAll = []string{"public, max-age=31536000, immutable"}
 
-// getSeatMapScript handles GET /seatmap.js, which pages of any origin import. The hash of another version gets this
-// node's script, which must not be kept under that address.
+// getSeatMapScript handles GET /seatmap.js, which pages of any origin import. A request with the hash of another
+// version gets this node's script too, but must not cache it under that address.
 func (a *api) getSeatMapScript(r *request) {
-	script, cache := seatmap.Script(), cacheControl
+	script := seatmap.Script()
+	cache := cacheControl
 	if r.Request.URL.Query().Get("h") == script.Hash {
 		cache = cacheForAll
 	}
@@ -29,18 +30,25 @@ func (a *api) getMapPage(r *request) {
 	r.sendFile(seatmap.Page, cacheControl)
 }
 
+// sendFile sends an embedded file, gzipped if the client accepts that, or 304 if the client has it.
 func (r *request) sendFile(file *seatmap.File, cache []string) {
 	if r.problem != nil {
 		return
 	}
-	zipped, body, suffix := acceptsGzip(r.Request), file.Plain, ""
+
+	zipped := acceptsGzip(r.Request)
+	body := file.Plain
+	suffix := ""
 	if zipped {
-		body, suffix = file.Gzip, ".gz"
+		body = file.Gzip
+		suffix = ".gz"
 	}
+
 	r.Writer.Header().Set("X-Content-Type-Options", "nosniff")
 	if r.notModified(`"`+file.Hash+suffix+`"`, cache) {
 		return
 	}
+
 	if zipped {
 		r.Writer.Header().Set("Content-Encoding", "gzip")
 	}

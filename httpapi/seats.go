@@ -14,6 +14,7 @@ func (a *api) getSeat(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	label := r.Param("seat")
 	a.setPosition(r, e.ShownUpTo(v), v.Revision())
 	slot, ok := v.Plan().Slot(v.Plan().Spell(label))
@@ -22,15 +23,19 @@ func (a *api) getSeat(r *request) {
 		a.explain(r.problem, r.Param("event"))
 		return
 	}
+
 	msgpack, _ := answersMsgpack(r.Request)
-	if !r.notModified(etag(e.Key(), v, nameOf("seat "+label, allotments), msgpack, false), cacheControl) {
-		r.answer(http.StatusOK, func(w *writer) { encodeSeat(w, shownTo(v, allotments), slot) })
+	if r.notModified(etag(e.Key(), v, nameOf("seat "+label, allotments), msgpack, false), cacheControl) {
+		return
 	}
+	r.answer(http.StatusOK, func(w *writer) { encodeSeat(w, shownTo(v, allotments), slot) })
 }
 
+// encodeSeat writes a seat or a table sold whole. Slots number all seats in chart order, and then these tables.
 func encodeSeat(w *writer, v *actors.View, slot uint32) {
 	plan := v.Plan()
 	category := plan.Categories()[plan.CategoryOf(slot)].Key
+
 	w.BeginObject()
 	if plan.IsTable(slot) {
 		w.Text("table", plan.Label(slot))
@@ -65,11 +70,13 @@ func encodeSeats(w *writer, event string, v *actors.View) {
 	w.Text("event", event)
 	w.Revision(v.Revision())
 	w.Raw("states", plan.Seats(), v.AppendStates)
+
 	w.BeginArray("tables")
 	for slot := plan.Seats(); slot < plan.Slots(); slot++ {
 		encodeTable(w, v, uint32(slot))
 	}
 	w.EndArray()
+
 	encodeAreas(w, v)
 	if moved := plan.MovedRuns(); moved != nil {
 		encodeMovedRuns(w, plan, moved)
@@ -108,9 +115,11 @@ func encodeAvailability(w *writer, event string, v *actors.View) {
 	w.BeginObject()
 	w.Text("event", event)
 	w.Revision(v.Revision())
+
 	w.ObjectField("total")
 	encodeCounts(w, v.Counts())
 	w.EndObject()
+
 	category := func(i int) string { return plan.Categories()[i].Key }
 	encodeCountsBy(w, "categories", "category", v.CategoryCounts(), category)
 	encodeCountsBy(w, "sections", "section", v.SectionCounts(), func(i int) string { return plan.Sections()[i].Key })

@@ -10,6 +10,8 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
+// A room can limit the numbers that one network address gets (max_per_address). The log sees only hashes of addresses.
+
 // visitorsAddress returns the address by which a room counts a join, or "" if it is unknown. Behind a proxy, an address
 // that is not public belongs to another proxy, which all visitors share.
 func (a *api) visitorsAddress(r *request) string {
@@ -25,13 +27,16 @@ func (a *api) visitorsAddress(r *request) string {
 
 // originOfJoin returns a join's origin, or the zero value if the room has no limit. An invitation for one buyer counts
 // as an address of its own, so that strangers in the same network cannot keep that buyer out.
-func (a *api) originOfJoin(r *request, view *actors.RoomView, j *join, key string, by *pass.Token) waitroom.Origin {
+func (a *api) originOfJoin(
+	r *request, view *actors.RoomView, j *join, key string, invitation *pass.Token,
+) waitroom.Origin {
 	if view.Config().MaxPerAddress == 0 {
 		return waitroom.Origin{}
 	}
+
 	address := a.visitorsAddress(r)
-	if by.Buyer != 0 {
-		address = fmt.Sprint("buyer ", by.Buyer)
+	if invitation.Buyer != 0 {
+		address = fmt.Sprint("buyer ", invitation.Buyer)
 	}
 	request := fmt.Sprintf("request %d %s", j.buyer, key)
 	return waitroom.Origin{Address: view.HashOrigin(address), Request: view.HashOrigin(request)}
@@ -48,6 +53,7 @@ func (a *api) getRoomAddresses(r *request) {
 	if view == nil {
 		return
 	}
+
 	holders, all, unknown := view.Holders()
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()
@@ -55,6 +61,7 @@ func (a *api) getRoomAddresses(r *request) {
 		w.Integer("max_per_address", int64(view.Config().MaxPerAddress))
 		w.Integer("numbers", int64(all))
 		w.Integer("without_address", int64(unknown))
+
 		w.BeginArray("addresses")
 		for _, h := range holders[:min(len(holders), maxRoomAddresses)] {
 			w.BeginObject()

@@ -13,8 +13,8 @@ import (
 // A node that has just started, or was cut off, may lack the room or the key that has signed a pass, a token or an
 // invitation. It must catch up before it judges them, since a refusal sends their visitor to the end of the line.
 
-// A text that was not signed just now needs no new barrier: any recent one has brought its key. The difference of
-// these two allows for the signer's clock.
+// A text that is older than justSigned needs no new read barrier: any barrier of the last recentBarrier has brought its
+// key. The difference between the two durations allows for the signer's clock.
 const (
 	justSigned    = 3 * time.Second
 	recentBarrier = time.Second
@@ -25,6 +25,7 @@ func (a *api) roomsFor(text, event string) (*actors.RoomsView, *problem) {
 	if rooms := a.localRooms(event); !mayBeNewer(text, event, rooms) {
 		return rooms, nil
 	}
+
 	rooms, p := a.roomsAfterSigning(text, event)
 	if p != nil && p.code == codeUnknownEvent {
 		return nil, nil
@@ -34,8 +35,11 @@ func (a *api) roomsFor(text, event string) (*actors.RoomsView, *problem) {
 
 // roomsAfterSigning returns an event's rooms after this node has applied all that was decided before a text was signed.
 func (a *api) roomsAfterSigning(text, event string) (*actors.RoomsView, *problem) {
+	// An empty ring verifies nothing, but reads the fields. The time only decides how new the barrier must be.
 	unchecked, _ := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
-	moment, age := time.Now(), a.millis()-unchecked.IssuedMillis
+
+	moment := time.Now()
+	age := a.millis() - unchecked.IssuedMillis
 	if max(age, -age) > justSigned.Milliseconds() {
 		moment = moment.Add(-recentBarrier)
 	}
@@ -48,6 +52,7 @@ func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *pro
 	if p != nil {
 		return nil, p
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), catchUpPatience)
 	defer cancel()
 	rooms, err := e.FreshRooms(ctx)
@@ -61,13 +66,19 @@ func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *pro
 func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
 	slotAndLane, key := pass.Peek(text)
 	slot, _ := waitroom.SlotAndLane(slotAndLane)
-	if key == 0 || slot > waitroom.MaxNamedRooms || rooms != nil && hasSeenKey(rooms, slot, key) {
+	if key == 0 || slot > waitroom.MaxNamedRooms { // no room can have signed it
 		return false
 	}
+	if rooms != nil && hasSeenKey(rooms, slot, key) {
+		return false
+	}
+
 	_, err := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
 	return errors.Is(err, pass.ErrBadSignature) // an empty ring finds all other faults first
 }
 
+// hasSeenKey reports whether a view knows a signing key of the room in a slot, or a later key. Keys are numbered by
+// age.
 func hasSeenKey(rooms *actors.RoomsView, slot uint8, key uint32) bool {
 	room := rooms.InSlot(slot)
 	if room == nil {
@@ -82,6 +93,7 @@ func (a *api) roomFor(r *request, at roomName, text string) *actors.RoomView {
 	if r.problem != nil || text == "" {
 		return a.roomOf(r, at)
 	}
+
 	rooms := a.localRooms(at.event)
 	if rooms == nil || rooms.Named(at.room) == nil || mayBeNewer(text, at.event, rooms) {
 		var p *problem
@@ -90,6 +102,7 @@ func (a *api) roomFor(r *request, at roomName, text string) *actors.RoomView {
 			return nil
 		}
 	}
+
 	room := rooms.Named(at.room)
 	if room == nil {
 		r.refuse(a.unknownRoom(at))

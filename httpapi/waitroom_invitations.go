@@ -11,6 +11,8 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
+// An invitation is a signed text that lets its bearer join a certain lane of a room.
+//
 // An early invitation is one that was made before its room began to call visitors. Its life counts from that moment,
 // which needs both the room and the sale to be open. Either may move, so the end is worked out at each join. A room
 // keeps a retired key for token_life_seconds after it last began to call visitors, so no life may be longer.
@@ -23,8 +25,10 @@ const invitationSeconds = 7 * 24 * 3600
 
 // postInvitation handles POST /v1/events/{event}/room/invitations. It changes nothing: an invitation is a signature.
 func (a *api) postInvitation(r *request) {
-	at, lane, buyer, life := r.roomName(), "", "", uint32(0)
-	anyBuyer := false
+	at := r.roomName()
+	var lane, buyer string
+	var anyBuyer bool
+	var life uint32 // seconds; 0 = the default
 	r.decode(func(d *decoder) {
 		d.Record(map[string]func(){
 			"lane":         func() { lane = d.Line(waitroom.MaxLaneKey, true) },
@@ -33,7 +37,7 @@ func (a *api) postInvitation(r *request) {
 			"life_seconds": func() { life = uint32(d.Number(1, pass.MaxLifeSeconds)) },
 		}, "lane")
 	})
-	if anyBuyer && a.node.FeatureLevel().Level < feature.AnyBuyer {
+	if anyBuyer && a.node.FeatureLevel().Level < feature.AnyBuyer { // older nodes cannot read the token
 		r.refuse(&problem{code: codeUpgradePending})
 	}
 
@@ -46,11 +50,13 @@ func (a *api) postInvitation(r *request) {
 	token := pass.Token{
 		Kind: pass.KindInvitation, Buyer: pass.BuyerHash(at.event, buyer), AnyBuyer: anyBuyer, IssuedMillis: a.millis(),
 	}
-	expiresMillis := setInvitationLife(&token, room, cmp.Or(life, min(invitationSeconds, room.Config.TokenLifeSeconds)))
+	life = cmp.Or(life, min(invitationSeconds, room.Config.TokenLifeSeconds))
+	expiresMillis := setInvitationLife(&token, room, life)
 
 	var ok bool
 	token.Lane, ok = laneNamed(room, lane)
-	if !ok || token.Lane == waitroom.PublicLane && room.Config.Join != waitroom.JoinInvitation {
+	isOpenToAll := token.Lane == waitroom.PublicLane && room.Config.Join != waitroom.JoinInvitation
+	if !ok || isOpenToAll {
 		r.refuse(invalid("lane", "is not a lane of this room that takes invitations"))
 	}
 
@@ -81,9 +87,9 @@ func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.
 		return nil
 	}
 
-	if most := view.Config().TokenLifeSeconds; lifeSeconds > most {
+	if maxSeconds := view.Config().TokenLifeSeconds; lifeSeconds > maxSeconds {
 		const reason = "must be at most %d, the room's token_life_seconds: raise that setting, or ask for less"
-		r.refuse(invalid("life_seconds", fmt.Sprintf(reason, most)))
+		r.refuse(invalid("life_seconds", fmt.Sprintf(reason, maxSeconds)))
 		return nil
 	}
 
@@ -98,6 +104,7 @@ func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32
 		return p.ExpiresMillis()
 	}
 
+	// This is an early invitation: see the top of this file.
 	startMillis := max(p.IssuedMillis, room.Config.OpensMillis)
 	if room.Stock.Off {
 		startMillis = max(startMillis, room.Stock.TurnsMillis)

@@ -31,6 +31,7 @@ type joiners struct {
 	next   int
 }
 
+// lineKey names one lane of one room.
 type lineKey struct {
 	roomRound
 	lane uint8
@@ -48,6 +49,7 @@ type join struct {
 	wrong  *problem
 }
 
+// hasOrigin reports whether the join counts towards the room's limit per address.
 func (j *join) hasOrigin() bool { return j.origin.Request != 0 }
 
 // isNamed reports whether the room must decide the join by itself, and not as a part of a count.
@@ -68,6 +70,7 @@ func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) 
 	l := &a.joiners
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if keyed {
 		switch known := l.recent[key]; {
 		case known == nil:
@@ -80,6 +83,7 @@ func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) 
 			return known, nil
 		}
 	}
+
 	waiting, underWay := l.lines[j.line]
 	l.lines[j.line] = append(waiting, j) // at most Limits.RoomJoins: each is a request in that class
 	if !underWay {
@@ -107,6 +111,7 @@ func (a *api) giveNumbers(key lineKey) {
 		l.mu.Lock()
 		waiting := l.lines[key]
 		n := min(len(waiting), waitroom.MaxJoin)
+		// A count takes no room in the entry, but each named visitor does, so such a block is smaller.
 		if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
 			n = min(n, waitroom.MaxVisitors)
 		}
@@ -115,9 +120,11 @@ func (a *api) giveNumbers(key lineKey) {
 			l.mu.Unlock()
 			return
 		}
+
 		block := waiting[:n:n]
 		l.lines[key] = waiting[n:]
 		l.mu.Unlock()
+
 		a.giveBlock(key, block)
 	}
 }
@@ -128,7 +135,7 @@ func (a *api) giveBlock(key lineKey, block []*join) {
 	_ = guard.Task(a.logger, "numbering visitors").Call(func() { wrong = a.numberBlock(key, block) })
 	for _, j := range block {
 		j.wrong = wrong
-		if j.number == waitroom.NoNumber {
+		if j.number == waitroom.NoNumber { // the room has refused this join alone
 			j.wrong = &problem{code: codeAddressLimit}
 		}
 		close(j.done)
@@ -140,6 +147,7 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 	// Use no request's context, so that one cancelled request does not fail the others.
 	ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 	defer cancel()
+
 	req := &waitroom.Request{Op: waitroom.OpJoin, Round: key.round, Lane: key.lane, Count: uint32(len(block))}
 	if slices.ContainsFunc(block, (*join).isNamed) {
 		for _, j := range block {
@@ -154,11 +162,14 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 			req.Origins = append(req.Origins, j.origin)
 		}
 	}
+
 	result, wrong := a.orderOfRoom(ctx, key.roomName, req)
 	if wrong != nil {
 		return wrong
 	}
+
 	for i, j := range block {
+		// Numbers are consecutive, unless the room has answered with one for each visitor.
 		j.number, j.millis = result.Room.First+uint64(i), result.NowMillis
 		if i < len(result.Room.Numbers) {
 			j.number = result.Room.Numbers[i]
@@ -179,9 +190,10 @@ func (a *api) notePresent(in roomRound, g waitroom.Visitor) {
 	n := &a.attendance
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	some, reporting := n.rooms[in]
-	if len(some) < waitroom.MaxVisitors {
-		n.rooms[in] = append(some, g)
+
+	queued, reporting := n.rooms[in]
+	if len(queued) < waitroom.MaxVisitors {
+		n.rooms[in] = append(queued, g)
 	}
 	if !reporting {
 		queueLoop.Go(func() { a.reportPresent(in) })
@@ -194,18 +206,21 @@ func (a *api) reportPresent(in roomRound) {
 	n := &a.attendance
 	for {
 		time.Sleep(actors.ViewInterval) // wait for the next view, or the same visitors would be reported twice
+
 		n.mu.Lock()
-		some := n.rooms[in]
-		if len(some) == 0 {
+		queued := n.rooms[in]
+		if len(queued) == 0 {
 			delete(n.rooms, in)
 			n.mu.Unlock()
 			return
 		}
-		n.rooms[in] = nil
+		n.rooms[in] = nil // the key stays, so that notePresent starts no second loop
 		n.mu.Unlock()
+
 		ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 		_ = guard.Task(a.logger, "reporting visitors").Call(func() {
-			_, _ = a.submitRoom(ctx, in.roomName, &waitroom.Request{Op: waitroom.OpPresent, Round: in.round, Visitors: some})
+			req := &waitroom.Request{Op: waitroom.OpPresent, Round: in.round, Visitors: queued}
+			_, _ = a.submitRoom(ctx, in.roomName, req)
 		})
 		cancel()
 	}

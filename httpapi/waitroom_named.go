@@ -11,7 +11,8 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
-// Every route of the general room also exists for named rooms.
+// An event may have one general waiting room, and further rooms with names. Every route of the general room also exists
+// for named rooms.
 const (
 	generalRoomRoute = "/v1/events/:event/room"
 	namedRoomRoute   = "/v1/events/:event/rooms/:room"
@@ -20,7 +21,7 @@ const (
 // roomName names a room of an event. The general room's name is empty.
 type roomName struct{ event, room string }
 
-// roomRound tells a room from the deleted rooms of its name.
+// roomRound distinguishes a room from deleted rooms that had the same name: each has another round.
 type roomRound struct {
 	roomName
 	round uint32
@@ -65,6 +66,7 @@ func (a *api) waitForRooms(ctx context.Context, event string) (*actors.RoomsView
 	if err := a.node.ReadBarrier(bound, event); err != nil {
 		return nil, problemOfError(err, false)
 	}
+
 	e, found := a.node.Event(event)
 	if !found {
 		return nil, &problem{code: codeUnknownEvent}
@@ -86,6 +88,7 @@ func (a *api) listRooms(r *request) {
 	if r.problem != nil {
 		return
 	}
+
 	rooms, p := a.waitForRooms(r.Request.Context(), event)
 	r.refuse(p)
 	r.answer(http.StatusOK, func(w *writer) {
@@ -103,7 +106,9 @@ func (a *api) listRooms(r *request) {
 func (a *api) deleteRoom(r *request) {
 	at := r.roomName()
 	r.noBody()
-	if a.decideRoom(r, at, &waitroom.Request{Op: waitroom.OpDelete}) != nil {
+
+	result := a.decideRoom(r, at, &waitroom.Request{Op: waitroom.OpDelete})
+	if result != nil {
 		// The caller's next request must not find the old room here. The deletion stands even if this wait fails.
 		_, _ = a.waitForRooms(r.Request.Context(), at.event)
 	}
@@ -123,6 +128,7 @@ func encodeOtherDraws(w *writer, view *actors.RoomView) {
 	if len(draws) == 0 {
 		return
 	}
+
 	w.Integer("deleted_draws", int64(deleted))
 	w.BeginArray("other_draws")
 	for _, d := range draws {

@@ -22,6 +22,7 @@ func encodeNotice(w *writer, n *waitroom.Notice) {
 		w.Null("notice")
 		return
 	}
+
 	write := func(language, text string) {
 		if text != "" {
 			w.Text(language, text)

@@ -23,6 +23,7 @@ func (a *api) getRoomPage(r *request) {
 	if view == nil {
 		return
 	}
+
 	d := roompage.Data{
 		Event: at.event, Room: at.room, Name: a.nameOf(at.event), Lang: languageOf(r.Request), Nodes: a.publicURLs,
 		Shop: view.Figures().Config.ShopURL,
@@ -32,8 +33,10 @@ func (a *api) getRoomPage(r *request) {
 		r.refuse(a.failed(err, false, "a request failed", r.about()...))
 		return
 	}
+
 	h := r.Writer.Header()
-	h["Cache-Control"], h["Vary"] = pageCache, varyLang
+	h["Cache-Control"] = pageCache
+	h["Vary"] = varyLang
 	h.Set("Content-Security-Policy", roompage.Policy(&d))
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
@@ -51,13 +54,16 @@ func (a *api) nameOf(event string) string {
 // languageOf returns the supported language that the client prefers.
 func languageOf(r *http.Request) string {
 	header := strings.ToLower(strings.Join(r.Header["Accept-Language"], ","))
-	best, q := roompage.Languages[0], 0.0
+
+	best := roompage.Languages[0]
+	bestQuality := 0.0
 	for part := range strings.SplitSeq(header, ",") {
 		name, parameters, _ := strings.Cut(part, ";")
-		name, _, _ = strings.Cut(strings.TrimSpace(name), "-")
+		name, _, _ = strings.Cut(strings.TrimSpace(name), "-") // de-CH counts as de
 		for _, language := range roompage.Languages {
-			if wished := quality(parameters); name == language && wished > q {
-				best, q = language, wished
+			if q := quality(parameters); name == language && q > bestQuality {
+				best = language
+				bestQuality = q
 			}
 		}
 	}

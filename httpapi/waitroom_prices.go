@@ -31,20 +31,27 @@ func (a *api) pricesOf(event string, room *actors.RoomView) roomPrices {
 	if !room.Config().ShowPrices {
 		return roomPrices{}
 	}
+
 	cached := &a.texts.slot(roundOf(event, room)).prices
 	cached.mu.Lock()
 	defer cached.mu.Unlock()
 	if time.Since(cached.foundAt) < roomPricesInterval {
 		return cached.prices
 	}
+
 	if e, found := a.node.Event(event); found {
-		cached.prices, cached.foundAt = findRoomPrices(e.View(), room), time.Now()
+		cached.prices = findRoomPrices(e.View(), room)
+		cached.foundAt = time.Now()
 	}
 	return cached.prices
 }
 
+// findRoomPrices returns the range of prices of the free places that a room sells.
 func findRoomPrices(seats *actors.View, room *actors.RoomView) roomPrices {
 	p := roomPrices{currency: seats.Config().Currency, live: seats.Config().LivePrices}
+
+	// A named room sells only its unreleased allotments. Without any it shows no prices, since an empty list would mean
+	// the open places.
 	stock := room.Config().Allotments
 	if room.Name != "" {
 		stock = unreleased(seats, stock)
@@ -70,6 +77,7 @@ func (p roomPrices) encode(w *writer) {
 	if p.live {
 		w.Boolean("live_prices", true)
 	}
+
 	if !p.anyFree {
 		w.Nulls("prices")
 		return
