@@ -13,9 +13,9 @@ import (
 // node has applied it, the node has also applied everything that was decided before.
 
 const (
-	// catchUpPatience bounds a shared read barrier. After a failure, requests fail at once for the same time, so that a
+	// catchUpTimeout bounds a shared read barrier. After a failure, requests fail at once for the same time, so that a
 	// batch does not wait once for each of its operations.
-	catchUpPatience = time.Second
+	catchUpTimeout = time.Second
 	// catchUpInterval is the least time between the beginnings of two shared barriers of a partition.
 	catchUpInterval = 10 * time.Millisecond
 )
@@ -45,7 +45,7 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 	switch passed := b.passed.Load(); {
 	case b.covers(moment): // another request's barrier succeeded while this request waited for the lock
 		return true
-	case time.Since(b.failed) < catchUpPatience:
+	case time.Since(b.failed) < catchUpTimeout:
 		return false
 	case passed != nil:
 		time.Sleep(catchUpInterval - time.Since(*passed))
@@ -53,7 +53,7 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 
 	// A barrier vouches only for decisions from before its beginning, so that is the time to store.
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(context.Background(), catchUpPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), catchUpTimeout)
 	defer cancel()
 	if err := send(ctx); err != nil {
 		b.failed = time.Now()

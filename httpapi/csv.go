@@ -53,7 +53,7 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	h["Cache-Control"] = noStore
 	r.Writer.WriteHeader(http.StatusOK)
 
-	out := &politeWriter{r.Writer, http.NewResponseController(r.Writer), a.limits.StreamWrite, time.Now()}
+	out := &throttledWriter{r.Writer, http.NewResponseController(r.Writer), a.limits.StreamWrite, time.Now()}
 	file := &csvFile{Writer: csv.NewWriter(bufio.NewWriterSize(out, csvPiece))}
 	file.UseCRLF = true
 	_ = file.Write(kind.columns) // Error reports a failure below
@@ -73,15 +73,15 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	file.Flush()
 }
 
-// politeWriter gives each piece of an answer its own deadline, and pauses after each.
-type politeWriter struct {
+// throttledWriter gives each piece of an answer its own deadline, and pauses after each.
+type throttledWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
 	timeout time.Duration
 	begun   time.Time // when work on the next piece began
 }
 
-func (w *politeWriter) Write(b []byte) (int, error) {
+func (w *throttledWriter) Write(b []byte) (int, error) {
 	pause := csvPause * time.Since(w.begun) // measured before the write, so that a slow reader does not count as work
 	if err := w.control.SetWriteDeadline(time.Now().Add(w.timeout)); err != nil {
 		return 0, err

@@ -19,8 +19,8 @@ type eventStream struct {
 	timeout time.Duration // for each write; a client that stalls this long is disconnected
 }
 
-// checkEvents refuses clients that do not accept server-sent events, and all clients while the node drains.
-func (a *api) checkEvents(r *request) {
+// checkEventStream refuses clients that do not accept server-sent events, and all clients while the node drains.
+func (a *api) checkEventStream(r *request) {
 	if header := strings.Join(r.Request.Header["Accept"], ","); header != "" && weight(header, mediaEvents) == 0 {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "This is answered as text/event-stream."})
 	}

@@ -201,7 +201,7 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 		return &found{}
 	}
 	if err != nil {
-		r.refuse(behind(e, err))
+		r.refuse(problemOfWait(e, err))
 		return nil
 	}
 

@@ -35,8 +35,8 @@ const (
 	maxLivePause = 5 * time.Second
 	// followersAtOnce is how many followers are woken together, so that holds do not wait behind a whole crowd.
 	followersAtOnce = 64
-	// moreThanMap is how far an event's retained messages may exceed the size of its seat states.
-	moreThanMap = 4 << 10
+	// maxBytesBeyondMap is how far an event's retained messages may exceed the size of its seat states.
+	maxBytesBeyondMap = 4 << 10
 )
 
 // liveMaps holds the seat maps that have followers at this node.
@@ -51,8 +51,8 @@ type liveMap struct {
 	event      string
 	allotments []string // from which its followers may take places; nil = open ones
 	state      atomic.Pointer[liveState]
-	over       context.Context // ends with the goroutine
-	end        context.CancelFunc
+	ctx        context.Context // ends with the goroutine
+	cancel     context.CancelFunc
 	followers  int // guarded by liveMaps
 }
 
@@ -60,7 +60,7 @@ type liveMap struct {
 func (a *api) getLive(r *request) {
 	event := r.event()
 	f := r.follower()
-	a.checkEvents(r)
+	a.checkEventStream(r)
 	if r.problem != nil {
 		return
 	}
@@ -118,7 +118,7 @@ func (r *request) follower() (f follower) {
 // sendLive sends messages until the client disconnects or loses permission, the node drains, or the event is gone.
 func (a *api) sendLive(r *request, m *liveMap, f follower) {
 	out := a.streamEvents(r)
-	err := out.write(comeAgain())
+	err := out.write(reconnectDelay())
 
 	checked := a.now()
 	for err == nil {
@@ -149,14 +149,14 @@ func (a *api) awaitChange(r *request, m *liveMap, state *liveState) bool {
 	case <-state.changed[rand.IntN(len(state.changed))]: // a random choice spreads the followers over the groups
 		return true
 	case <-r.Request.Context().Done():
-	case <-m.over.Done():
+	case <-m.ctx.Done():
 	case <-a.draining:
 	}
 	return false
 }
 
-// comeAgain returns a random retry delay, so that clients do not all reconnect at once.
-func comeAgain() []byte { return fmt.Appendf(nil, "retry: %d\n\n", 1_000+rand.IntN(4_000)) }
+// reconnectDelay returns a random retry delay, so that clients do not all reconnect at once.
+func reconnectDelay() []byte { return fmt.Appendf(nil, "retry: %d\n\n", 1_000+rand.IntN(4_000)) }
 
 // mayFollow periodically rechecks a follower, since keys are revoked and tokens expire. It also returns false on a node
 // that has been cut off for that period, so that the client reconnects to another node.
@@ -182,7 +182,7 @@ func (a *api) follow(event string, allotments []string, view *actors.View) *live
 	if followed := a.liveMaps.byEvent[m.key()]; followed != nil {
 		m = followed
 	} else {
-		m.over, m.end = context.WithCancel(context.Background())
+		m.ctx, m.cancel = context.WithCancel(context.Background())
 		view = shownTo(view, allotments)
 		m.state.Store(&liveState{view: view, since: view.Revision(), versions: firstPrices, changed: makeSignals(1)})
 		a.liveMaps.byEvent[m.key()] = m
@@ -207,7 +207,7 @@ func (l *liveMaps) forget(m *liveMap) {
 	if l.byEvent[m.key()] == m { // a newer map may have taken its place
 		delete(l.byEvent, m.key())
 	}
-	m.end()
+	m.cancel()
 }
 
 // runLive polls for changes until there are no followers, or the event is halted, deleted, or restored to an earlier
@@ -217,7 +217,7 @@ func (a *api) runLive(m *liveMap) {
 
 	sent := time.Now()
 	var late time.Duration // how much longer than planned the last waking took
-	for m.over.Err() == nil {
+	for m.ctx.Err() == nil {
 		followers := int(a.classes[classLive].atWork.Load())
 		pause := max(minLivePause, time.Duration(followers)*livePausePerFollower)
 		pause = max(pause, min(lateFactor*late, maxLivePause))
@@ -251,7 +251,7 @@ func (a *api) endLive(m *liveMap) {
 }
 
 // key identifies the event and allotments that the followers see.
-func (m *liveMap) key() string { return nameOf(m.event, m.allotments) }
+func (m *liveMap) key() string { return cacheKey(m.event, m.allotments) }
 
 // newestView returns a current view, or an older one if the event's actor is too busy. It fails if there will be no
 // newer view.
@@ -261,7 +261,7 @@ func (a *api) newestView(m *liveMap) (*actors.View, error) {
 		return nil, actors.ErrGone
 	}
 
-	ctx, cancel := context.WithTimeout(m.over, a.limits.RevisionWait)
+	ctx, cancel := context.WithTimeout(m.ctx, a.limits.RevisionWait)
 	defer cancel()
 	view, err := e.Fresh(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -280,7 +280,7 @@ func (m *liveMap) wake(signals []chan struct{}, pause time.Duration) {
 
 func (m *liveMap) rest(pause time.Duration) {
 	select {
-	case <-m.over.Done():
+	case <-m.ctx.Done():
 	case <-time.After(pause):
 	}
 }
@@ -327,7 +327,7 @@ func (s *liveState) next(view *actors.View, signals int) *liveState {
 	length := 0
 	for i, m := range slices.Backward(n.messages) {
 		length += len(m.text)
-		if length > view.Plan().Seats()+moreThanMap {
+		if length > view.Plan().Seats()+maxBytesBeyondMap {
 			n.since = m.revision
 			n.messages = n.messages[i+1:]
 			break

@@ -18,7 +18,7 @@ var firstPrices = priceVersions{1, 1}
 // after returns the versions once the live map has gone from one view to another.
 func (v priceVersions) after(from, to *actors.View) priceVersions {
 	// The pointers are compared first, since they are mostly equal, and that saves the comparison of the contents.
-	if from.Config() != to.Config() && !bytes.Equal(pricesOf(from.Config()), pricesOf(to.Config())) {
+	if from.Config() != to.Config() && !bytes.Equal(encodedPrices(from.Config()), encodedPrices(to.Config())) {
 		v.prices++
 	}
 	if from.Plan() != to.Plan() && !slices.EqualFunc(from.Plan().MovedRuns(), to.Plan().MovedRuns(), slices.Equal) {
@@ -27,8 +27,8 @@ func (v priceVersions) after(from, to *actors.View) priceVersions {
 	return v
 }
 
-// pricesOf returns the prices as a follower gets them, so that they can be compared.
-func pricesOf(config *seatmap.Config) []byte {
+// encodedPrices returns the prices as a follower gets them, so that they can be compared.
+func encodedPrices(config *seatmap.Config) []byte {
 	w := &writer{}
 	encodePrices(w, config)
 	return w.Bytes

@@ -51,7 +51,7 @@ func (a *api) getPulse(r *request) {
 	q.Partition = a.node.PartitionOf(e.Key())
 	p, err := a.takePulse(r.Request.Context(), q)
 	if err != nil {
-		r.refuse(behind(e, err))
+		r.refuse(problemOfWait(e, err))
 		return
 	}
 

@@ -108,7 +108,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 	}
 
 	if err != nil {
-		return nil, nil, behind(e, err)
+		return nil, nil, problemOfWait(e, err)
 	}
 	return e, v, nil
 }
@@ -119,8 +119,8 @@ func notReached(revision uint64) *problem {
 	return &problem{code: codeNotReached, detail: "The event is at revision " + shown + ", below min_revision."}
 }
 
-// behind returns the problem of a read whose wait failed.
-func behind(e *actors.Event, err error) *problem {
+// problemOfWait returns the problem of a read whose wait failed.
+func problemOfWait(e *actors.Event, err error) *problem {
 	if errors.Is(err, actors.ErrHalted) {
 		return &problem{code: codeHalted}
 	}
@@ -151,7 +151,7 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 		return
 	}
 
-	name = nameOf(name, allotments)
+	name = cacheKey(name, allotments)
 	msgpack, _ := answersMsgpack(r.Request)
 	zipped := acceptsGzip(r.Request)
 	a.setPosition(r, e.ShownUpTo(v), v.Revision())

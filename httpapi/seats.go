@@ -25,7 +25,7 @@ func (a *api) getSeat(r *request) {
 	}
 
 	msgpack, _ := answersMsgpack(r.Request)
-	if r.notModified(etag(e.Key(), v, nameOf("seat "+label, allotments), msgpack, false), cacheControl) {
+	if r.notModified(etag(e.Key(), v, cacheKey("seat "+label, allotments), msgpack, false), cacheControl) {
 		return
 	}
 	r.answer(http.StatusOK, func(w *writer) { encodeSeat(w, shownTo(v, allotments), slot) })

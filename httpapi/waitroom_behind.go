@@ -53,7 +53,7 @@ func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *pro
 		return nil, p
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), catchUpPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), catchUpTimeout)
 	defer cancel()
 	rooms, err := e.FreshRooms(ctx)
 	if err != nil {

@@ -163,7 +163,7 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 		}
 	}
 
-	result, wrong := a.orderOfRoom(ctx, key.roomName, req)
+	result, wrong := a.decideRoomUnkeyed(ctx, key.roomName, req)
 	if wrong != nil {
 		return wrong
 	}

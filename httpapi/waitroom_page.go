@@ -25,7 +25,7 @@ func (a *api) getRoomPage(r *request) {
 	}
 
 	d := roompage.Data{
-		Event: at.event, Room: at.room, Name: a.nameOf(at.event), Lang: languageOf(r.Request), Nodes: a.publicURLs,
+		Event: at.event, Room: at.room, Name: a.eventName(at.event), Lang: languageOf(r.Request), Nodes: a.publicURLs,
 		Shop: view.Figures().Config.ShopURL,
 	}
 	var page bytes.Buffer
@@ -43,8 +43,8 @@ func (a *api) getRoomPage(r *request) {
 	send(r.Context, http.StatusOK, htmlMedia, page.Bytes())
 }
 
-// nameOf returns an event's name, or "" if this node does not have the event yet.
-func (a *api) nameOf(event string) string {
+// eventName returns an event's name, or "" if this node does not have the event yet.
+func (a *api) eventName(event string) string {
 	if e, found := a.node.Event(event); found {
 		return e.Latest().Config().Name
 	}
