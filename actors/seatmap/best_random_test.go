@@ -163,17 +163,20 @@ func playRequests(t *testing.T, random *rand.Rand, spec *PlanSpec, bestRequests,
 			g.other = g.restored(t)
 		}
 		asked, err := g.step()
+		if err != nil {
+			t.Fatalf("seed %d, step %d: %v", seed, step, err)
+		}
 		if asked {
 			bestRequests--
 		}
-		if err == nil && step%bestCheckEvery == 0 {
-			err = g.m.Check()
+
+		if step%bestCheckEvery == 0 {
+			if err := g.m.Check(); err != nil {
+				t.Fatalf("seed %d, step %d: %v", seed, step, err)
+			}
 		}
-		if err == nil && g.other != nil && g.other.Hash() != g.m.Hash() {
-			err = fmt.Errorf("the restored replica decided otherwise")
-		}
-		if err != nil {
-			t.Fatalf("seed %d, step %d: %v", seed, step, err)
+		if g.other != nil && g.other.Hash() != g.m.Hash() {
+			t.Fatalf("seed %d, step %d: the restored replica decided otherwise", seed, step)
 		}
 	}
 }
