@@ -94,26 +94,34 @@ func (m *Map) operate(d *decision) Code {
 	if m.inGroup(d.req) {
 		return CodeInGroup
 	}
+
 	var code Code
 	if d.req.SetsMetadata() {
 		code = m.decideWithMetadata(d)
 	} else {
 		code = m.decideOne(d)
 	}
+
 	switch {
 	case code == CodeOK:
 	case code == CodeUnknownHold:
+		// A move to another chart leaves the ended holds in the earlier map.
 		return m.endedBefore(d.req)
-	case (code == CodeUnknownSeat || code == CodeInvalid) && m.respell(d):
-		return m.operate(d) // once only: the names are exact now, or unknown
+	case code == CodeUnknownSeat, code == CodeInvalid:
+		// The request may have a name in another Unicode form than the event (respell.go).
+		if m.respell(d) {
+			return m.operate(d) // once only: the names are exact now, or unknown
+		}
 	}
 	return code
 }
 
+// decideOne passes a request to the function that decides its operation.
 func (m *Map) decideOne(d *decision) Code {
 	if m.config.State == SaleCancelled && d.req.Op.needsEvent() {
 		return CodeEventCancelled
 	}
+
 	switch d.req.Op {
 	case OpHold, OpSale:
 		return m.hold(d)

@@ -11,9 +11,12 @@ const microsPerMilli = 1000
 func (m *Map) becomeOrder(h *hold, reference string, now int64) {
 	h.reference = m.text.put(reference)
 	if h.grouped {
+		// The partition keeps track of the orders of a group: see TakeConfirmedParts.
 		m.confirmedParts = append(m.confirmedParts, h.id)
 	}
-	h.stamp, h.grouped = 0, false
+
+	h.stamp = 0
+	h.grouped = false
 	if m.level >= feature.OrderHistory {
 		m.lastConfirm = max(now*microsPerMilli, m.lastConfirm+1)
 		h.stamp = m.lastConfirm
@@ -51,8 +54,10 @@ func (m *Map) noteRemoved(h *hold, tickets []uint32, r removal) {
 func (m *Map) claimOfTicket(h *hold, ticket uint32) claim {
 	c := claim{quantity: 1, ticket: ticket, next: none}
 	if number := m.claimWithTicket(h, ticket); number != none {
-		c.place, c.fare = m.claims.at(number).place, m.claims.at(number).fare
+		c.place = m.claims.at(number).place
+		c.fare = m.claims.at(number).fare
 	} else {
+		// The ticket is for a slot, so the order has a first slot, whose owner is the order's number.
 		c.place = m.slotWithTicket(*m.owner.At(h.firstSlot), h, ticket)
 		c.fare = m.fareAt(c.place)
 	}
@@ -71,14 +76,22 @@ func (m *Map) rememberAllCancelled(h *hold, now int64) {
 	}
 }
 
-// noteCancelled notes a ticket of a claim.
+// noteCancelled adds a ticket of a claim to the history of an opened order, and ends its check-in. A repriced ticket
+// stays valid, and so stays inside.
 func (m *Map) noteCancelled(h *hold, c *claim, ticket uint32, r removal) {
 	number := m.cancelled.take()
 	*m.cancelled.edit(number) = cancelledTicket{
-		atMillis: r.at, place: m.placeOf(c.place), ticket: ticket, epoch: h.epoch, before: h.position, fare: c.fare,
-		why: r.why, into: r.into,
+		atMillis: r.at,
+		place:    m.placeOf(c.place),
+		ticket:   ticket,
+		epoch:    h.epoch,
+		before:   h.position,
+		fare:     c.fare,
+		why:      r.why,
+		into:     r.into,
 	}
 	h.position = number
+
 	if r.why != RemovedRepriced {
 		m.letOut(ticket)
 	}

@@ -8,6 +8,14 @@ import (
 // The rule for payments, since feature.FinalRefusals: a refusal that tells a shop to give money back is final for
 // KeyLifeMillis, and is never given while that payment has an order. So the receipts of payments are never forgotten
 // early, and a remembered refusal gives way to the payment's order.
+//
+// A caller can mend some refusals of a confirmation: it sends the confirmation again under the same key, as a retake or
+// with the right total. That second request is the mend. It is remembered under the key's successor (keys.go), so the
+// refusal and its mends form a chain of receipts.
+
+// maxKeptReceipts bounds the ledger Map.kept where it takes receipts over from other ledgers. The index of a ledger
+// cannot number more than pages.Capacity.
+const maxKeptReceipts = pages.Capacity / 2
 
 // pays reports whether a buyer has paid when o is sent.
 func (o Op) pays() bool { return o == OpSale || o == OpConfirm }
@@ -39,7 +47,7 @@ func (r *Request) IsRefundedAfter(code Code) bool {
 	switch code {
 	case CodeOK, CodeInGroup, CodeIdempotencyMismatch:
 		return false
-	case CodeTotalMismatch:
+	case CodeTotalMismatch: // a confirmation can be mended instead
 		return r.Op == OpSale
 	case CodeHoldExpired: // a retake gets it if the event has moved to another chart
 		return r.Op == OpConfirm && r.Retake
@@ -50,14 +58,18 @@ func (r *Request) IsRefundedAfter(code Code) bool {
 // hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have more room than sales, so that
 // no rush of sales uses it up. The maps from before a move count, too: they are all in one snapshot, of a bounded size.
 func (m *Map) hasRoomFor(op Op) bool {
-	count, bytes := m.limits.payments, m.limits.paymentBytes
+	maxCount := m.limits.payments
+	maxBytes := m.limits.paymentBytes
 	if op == OpConfirm {
-		count, bytes = count+count/4, bytes+bytes/4
+		maxCount += maxCount / 4
+		maxBytes += maxBytes / 4
 	}
+
 	for v := m.moved; v != nil; v = v.before.moved {
-		count, bytes = count-int(v.before.kept.records.Count()), bytes-v.before.kept.bytes
+		maxCount -= int(v.before.kept.records.Count())
+		maxBytes -= v.before.kept.bytes
 	}
-	return int(m.kept.records.Count()) < count && m.kept.bytes < bytes
+	return int(m.kept.records.Count()) < maxCount && m.kept.bytes < maxBytes
 }
 
 // cannotBeFinal reports whether a payment's refusal must not be given, because there is no room to remember it.
@@ -69,13 +81,16 @@ func (m *Map) cannotBeFinal(req *Request, code Code) bool {
 // keepMended keeps the refusals that lead from a request's key to its mend, if they are in a ledger that may lose them
 // earlier than the mend.
 func (m *Map) keepMended(d *decision) {
-	for key := d.req.Key; key != d.key && m.kept.records.Count() < pages.Capacity/2; key = key.successor() {
+	for key := d.req.Key; key != d.key && m.kept.records.Count() < maxKeptReceipts; key = key.successor() {
 		if _, _, kept := m.kept.find(key); kept {
 			continue
 		}
+
+		// The copy is as young as the mend. It needs its own texts, since those of the original are dropped with it.
 		r, in := m.receiptAnywhere(key)
 		copied := *r
-		copied.atMillis, copied.about = d.now, uint32(m.text.put(in.text.get(text(r.about))))
+		copied.atMillis = d.now
+		copied.about = uint32(m.text.put(in.text.get(text(r.about))))
 		m.note(&m.kept, &copied)
 	}
 }
@@ -84,11 +99,11 @@ func (m *Map) keepMended(d *decision) {
 func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
 	for range maxMends {
 		key = key.successor()
-		r, its := m.receiptAnywhere(key)
+		r, keeper := m.receiptAnywhere(key)
 		if r == nil {
 			break
 		}
-		last, in = r, its
+		last, in = r, keeper
 	}
 	return last, in
 }
@@ -98,18 +113,24 @@ func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
 func (m *Map) retire(l *ledger, now int64) bool {
 	r := *l.records.At(l.records.Head)
 	if now-r.atMillis < KeyLifeMillis && m.madeOrder(&r) {
-		if m.kept.records.Count() >= pages.Capacity/2 {
+		// Only an event at its limit of keys retires such a young receipt.
+		if m.kept.records.Count() >= maxKeptReceipts {
 			return false
 		}
+		// The copy is noted before the original is dropped, so that the order keeps its rosters (see tidy).
 		m.note(&m.kept, &r)
 	} else if l == &m.kept && r.mendable() {
 		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
-			r.atMillis, r.about = mend.atMillis, uint32(m.text.put(m.text.get(text(r.about))))
+			// A retry finds the mend only through this refusal, so the refusal must live as long. Its texts are copied,
+			// since drop frees them.
+			r.atMillis = mend.atMillis
+			r.about = uint32(m.text.put(m.text.get(text(r.about))))
 			m.drop(l)
 			m.note(l, &r)
 			return true
 		}
 	}
+
 	m.drop(l)
 	return true
 }
@@ -131,9 +152,12 @@ func (m *Map) preferOrder(d *decision) {
 	if !ok {
 		return
 	}
+
 	expired := d.ans.Expired
 	d.ans.Reset()
-	d.ans.Expired, d.ans.Replayed = expired, true
+	d.ans.Expired = expired
+	d.ans.Replayed = true
+
 	r := receipt{revision: m.revision}
 	m.describe(&r, number)
 	m.answer(&r, d.ans, d.limit)
@@ -143,6 +167,7 @@ func (m *Map) preferOrder(d *decision) {
 // with the request's reference.
 func (m *Map) orderOfPayment(d *decision) (number uint32, ok bool) {
 	if mend, in := m.lastMend(d.key); mend != nil && mend.code == CodeOK && mend.hold != none {
+		// The mend may be in a map from before a move, in which the order had another number.
 		return m.findHold(in.holds.at(mend.hold).id)
 	}
 	return m.orderOfReference(d.req)
@@ -150,7 +175,8 @@ func (m *Map) orderOfPayment(d *decision) (number uint32, ok bool) {
 
 // orderOfReference finds the order that a request's hold has become with the request's reference.
 func (m *Map) orderOfReference(r *Request) (number uint32, ok bool) {
-	if number, ok = m.findNamed(r); !ok || r.Reference == "" {
+	number, ok = m.findNamed(r)
+	if !ok || r.Reference == "" {
 		return none, false
 	}
 	h := m.holds.at(number)
@@ -171,7 +197,10 @@ func (m *Map) refundedByGroup(r *Request) bool {
 
 // referToGroup refuses a payment, and names the answer that its key has got in the event's group.
 func (m *Map) referToGroup(d *decision) {
-	d.ans.Code, d.ans.Revision = CodeIdempotencyMismatch, m.revision
-	d.ans.Reason, d.ans.Field, d.ans.Total = "the key was used in the event's group", "", 0
+	d.ans.Code = CodeIdempotencyMismatch
+	d.ans.Revision = m.revision
+	d.ans.Reason = "the key was used in the event's group"
+	d.ans.Field = ""
+	d.ans.Total = 0
 	d.ans.Labels = append(d.ans.Labels[:0], d.req.BoxOffice.GroupAnswer.String())
 }

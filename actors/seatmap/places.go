@@ -1,19 +1,28 @@
 package seatmap
 
 // Only the functions in this file write slots and areas. They update the state hash and the counts.
+//
+// A move is here a change of status (recorder.go), and has nothing to do with OpMove. A hold is opened while its record
+// is being changed: between Map.open and Map.close (hold.go).
 
 // tally is a number of places by status.
 type tally [StatusBlocked + 1]int32
 
-// setSlot gives a slot its status, owner and link.
+// setSlot gives a slot its status, its owner, and its link to the owner's next slot. A slot that is set free gets the
+// status blocked if its allotment is not open.
 func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 	if m.allotments != nil {
 		status = m.allottedStatus(slot, status)
 	}
-	wasStatus, wasOwner, wasNext := m.status.Edit(slot), m.owner.Edit(slot), m.next.Edit(slot)
+
+	wasStatus := m.status.Edit(slot)
+	wasOwner := m.owner.Edit(slot)
+	wasNext := m.next.Edit(slot)
 	m.sum += slotElement(slot, status, owner, next) - slotElement(slot, *wasStatus, *wasOwner, *wasNext)
+
 	if was := *wasStatus; was != status {
-		category, section := m.plan.CategoryOf(slot), m.plan.SectionOf(slot)
+		category := m.plan.CategoryOf(slot)
+		section := m.plan.SectionOf(slot)
 		m.moveTally(category, section, was, status, 1)
 		if m.recorder != nil {
 			m.recorder.moves = append(m.recorder.moves, m.slotMove(slot, was, status))
@@ -21,11 +30,16 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 		if m.seating != nil && (was == StatusFree || status == StatusFree) {
 			m.seating.change(slot, status == StatusFree)
 		}
+
+		// The fare is cleared last, since the recorded move needs it.
 		if owner == none {
 			m.setFare(slot, 0)
 		}
 	}
-	*wasStatus, *wasOwner, *wasNext = status, owner, next
+
+	*wasStatus = status
+	*wasOwner = owner
+	*wasNext = next
 }
 
 // slotMove returns a move of a seat or whole table.
@@ -46,12 +60,15 @@ func (m *Map) moveStatus(v move) {
 	if m.recorder != nil {
 		m.recorder.moves = append(m.recorder.moves, v)
 	}
-	area, places := v.place-uint32(m.plan.slots), int32(v.quantity)
+
+	area := v.place - uint32(m.plan.slots)
+	places := int32(v.quantity)
 	a := m.areas.Edit(area)
 	m.sum -= areaElement(area, a)
 	*a.places(v.was) -= places
 	*a.places(v.is) += places
 	m.sum += areaElement(area, a)
+
 	spec := &m.plan.areas[area]
 	m.moveTally(spec.Category, spec.Section, v.was, v.is, places)
 }
@@ -107,6 +124,7 @@ func (m *Map) own(number uint32, h *hold, slots []uint32, status Status) {
 		}
 		m.setSlot(slot, status, number, next)
 	}
+
 	if len(slots) > 0 {
 		h.firstSlot = slots[0]
 	}
@@ -125,28 +143,31 @@ func (m *Map) claimAreas(h *hold, areas []areaPick, status Status) {
 	}
 }
 
-// areaTicket assigns numbers to tickets in areas. They start after the slots, which are the numbers of the other
-// tickets.
+// areaTicket gives out consecutive ticket numbers for places in an area, and returns the first. These numbers start
+// after the slots, which are the numbers of the other tickets.
 func (m *Map) areaTicket(places uint32) (first uint32) {
 	first = uint32(m.plan.slots) + m.areaTickets
 	m.areaTickets += places
 	return first
 }
 
-// vacate frees everything that an opened hold has.
+// vacate frees everything that an opened hold has. status is the status that its places have now.
 func (m *Map) vacate(h *hold, status Status) {
 	for slot := h.firstSlot; slot != none; {
-		next := *m.next.At(slot)
+		next := *m.next.At(slot) // setSlot clears the link
 		m.setSlot(slot, StatusFree, none, none)
 		slot = next
 	}
+
 	for number := h.firstClaim; number != none; {
 		c := m.claims.at(number)
 		m.moveArea(c.move(status, StatusFree))
 		number = c.next
 	}
 	m.freeClaims(h.firstClaim)
-	h.firstSlot, h.firstClaim = none, none
+
+	h.firstSlot = none
+	h.firstClaim = none
 	m.addPlaces(h, -int(h.places))
 }
 
@@ -162,9 +183,11 @@ func (m *Map) block(d *decision) Code {
 	if p.empty() {
 		return d.invalid("seats", "choose at least one place")
 	}
+
 	if m.allotments != nil {
 		return m.blockAllotted(d, p)
 	}
+
 	from, to := StatusFree, StatusBlocked
 	if d.req.Op == OpUnblock {
 		from, to = to, from
@@ -172,6 +195,8 @@ func (m *Map) block(d *decision) Code {
 	if code := m.checkStatus(d, p, from, to); code != CodeOK {
 		return code
 	}
+
+	// A slot that has the wanted status already is no change.
 	for _, slot := range p.slots {
 		if *m.status.At(slot) == from {
 			m.setSlot(slot, to, none, none)

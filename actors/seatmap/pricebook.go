@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Amount is an optional amount of money in minor units. The zero value means that no amount was given.
+// Amount is an optional amount of money in minor units. The zero value means that no amount was given, so a given
+// amount is stored plus one.
 type Amount int64
 
 // AmountOf returns an Amount that is set to units.
@@ -36,7 +37,8 @@ const (
 	MaxTypePrices = 4_096
 )
 
-// priceBook is one version of an event's price list. It never changes, and holds refer to it by number.
+// priceBook, or book for short, is one version of an event's price list. It never changes, and holds refer to it by
+// number.
 type priceBook struct {
 	prices []int64 // by ticket type, then category; the first type has the event's prices
 	types  []TicketType
@@ -61,7 +63,8 @@ func (b *priceBook) addType(plan *Plan, t *TicketType) {
 			price = t.Price.Units()
 		}
 		if len(own) > 0 && own[0].Category == plan.categories[category].Key {
-			price, own = own[0].Price, own[1:]
+			price = own[0].Price
+			own = own[1:]
 		}
 		b.prices = append(b.prices, price)
 	}
@@ -95,9 +98,10 @@ func (m *Map) addBook(config *Config) bool {
 	switch {
 	case len(m.books) >= m.limits.priceBooks:
 		return false
-	case len(m.plan.categories) == 0 && len(m.books) > 0:
+	case len(m.plan.categories) == 0 && len(m.books) > 0: // such a plan has one empty list: see snapshot.books
 		return true
 	}
+
 	book := config.book(m.plan)
 	m.sum += book.element(len(m.books))
 	m.books = append(m.books, book)
@@ -132,7 +136,7 @@ func (b *priceBook) priceOf(category int, fare Fare) int64 {
 	if fare.Price.Said() {
 		return fare.Price.Units()
 	}
-	width := len(b.prices) / max(1, len(b.types))
+	width := len(b.prices) / max(1, len(b.types)) // the number of categories
 	return b.prices[max(0, b.typeNumber(fare.Type))*width+category]
 }
 
@@ -141,14 +145,19 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.code != CodeOK || limit.discards(ans) {
 		return
 	}
-	ans.HasDue = !r.created
-	if ans.HasDue {
-		return // nothing was changed
+	if !r.created { // nothing was changed, so nothing is due
+		ans.HasDue = true
+		return
 	}
+
+	// The total before the change comes from the roster of the epoch before the receipt's. Without that roster, the
+	// amount is unknown.
+	ans.HasDue = false
 	h := m.holds.at(r.hold)
 	for i := h.past; i != none; i = m.rosters.at(i).next {
 		if before := m.rosters.at(i); before.epoch+1 == r.about {
-			ans.Due, ans.HasDue = ans.Total-m.totalOf(h, before), true
+			ans.Due = ans.Total - m.totalOf(h, before)
+			ans.HasDue = true
 		}
 	}
 }
@@ -157,7 +166,8 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 func (m *Map) totalOf(h *hold, past *roster) (total int64) {
 	var charged feeBase
 	for i := past.first; i != none; i = m.claims.at(i).next {
-		c, place := m.claims.at(i), Place{}
+		c := m.claims.at(i)
+		var place Place
 		m.describePlace(&place, c.place, h.book, c.fare)
 		total += place.Price * int64(c.quantity)
 		charged.add(place.Price, int64(c.quantity))
@@ -185,12 +195,14 @@ func (c *Config) checkTypes(plan *Plan) *ConfigError {
 	case fees > MaxFees:
 		return &ConfigError{"fees", "at most 16"}
 	}
+
 	seen := make(map[string]bool, types+fees)
 	for i := range c.TicketTypes {
 		if e := c.TicketTypes[i].check(plan, i == 0, seen); e != nil {
 			return e.in("ticket_types", i)
 		}
 	}
+
 	clear(seen)
 	for i := range c.Fees {
 		if e := c.Fees[i].check(seen); e != nil {
@@ -247,7 +259,8 @@ func (f *Fee) check(seen map[string]bool) *ConfigError {
 // ownTypes returns deep copies of c's ticket types and fees.
 func (c *Config) ownTypes(plan *Plan) (types []TicketType, fees []Fee) {
 	for _, t := range c.TicketTypes {
-		t.Key, t.Prices = strings.Clone(t.Key), inOrder(plan, t.Prices)
+		t.Key = strings.Clone(t.Key)
+		t.Prices = inOrder(plan, t.Prices)
 		types = append(types, t)
 	}
 	for _, f := range c.Fees {
@@ -270,6 +283,8 @@ func (b *priceBook) element(number int) (sum uint64) {
 	if b.plain() {
 		return sum
 	}
+
+	// Only a list with ticket types or fees hashes them, so a plain list has the hash that it had before they existed.
 	x := fold(seedTypes, pair(uint32(number), uint32(len(b.types))))
 	for i := range b.types {
 		t := &b.types[i]

@@ -2,6 +2,8 @@ package seatmap
 
 // reach is the set of allotments from which a request may take places. A free place outside the reach counts as taken,
 // also for best available and for the orphan rule. Most requests have no reach and may take only open places.
+//
+// The number of an allotment is called in, here and elsewhere: the allotment that a place is in.
 type reach struct {
 	set   allotmentSet
 	order []uint8 // as named: places of areas are taken in this order
@@ -16,7 +18,8 @@ func (s *allotmentSet) has(in uint8) bool { return s[in>>6]>>(in&63)&1 != 0 }
 // takes reports whether a slot of that status and allotment may be taken. A slot with the status free is open, or its
 // allotment was released.
 func (s *allotmentSet) takes(status Status, in uint8) bool {
-	return status == StatusFree && s.has(openPlaces) || (status == StatusFree || status == StatusBlocked) && s.has(in)
+	return status == StatusFree && s.has(openPlaces) ||
+		(status == StatusFree || status == StatusBlocked) && s.has(in)
 }
 
 // find returns the number of an allotment.
@@ -35,7 +38,8 @@ func (a *allotments) find(name string) (in uint8, ok bool) {
 
 // findReach sets the reach of a request that names allotments: the named allotments that are on sale.
 func (m *Map) findReach(d *decision, names []string) Code {
-	found, reason := reach{order: make([]uint8, 0, len(names))}, ""
+	found := reach{order: make([]uint8, 0, len(names))}
+	reason := ""
 	for _, name := range names {
 		in, ok := m.allotments.find(name)
 		if !ok {
@@ -48,10 +52,11 @@ func (m *Map) findReach(d *decision, names []string) Code {
 			found.order = append(found.order, in)
 		}
 	}
+
 	switch {
 	case len(found.order) == 0:
 		return d.refuse(CodeNotOnSale, reason)
-	case len(found.order) > 1 || found.order[0] != openPlaces:
+	case len(found.order) > 1 || found.order[0] != openPlaces: // the open places alone need no reach
 		m.useAllotments()
 		d.reach = &found
 	}
@@ -84,15 +89,18 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 	if len(d.ans.Labels) > 0 {
 		return CodeSeatUnavailable
 	}
+
 	order := []uint8{openPlaces}
 	if d.reach != nil {
 		order = d.reach.order
 	}
+
+	// p.areas is filled anew: each area that was asked for becomes the shares from which its places are taken.
 	a := m.allotments
 	a.asked = append(a.asked[:0], p.areas...)
 	p.areas = p.areas[:0]
 	for _, asked := range a.asked {
-		if !a.pickShares(p, asked, order) {
+		if enough := a.pickShares(p, asked, order); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[asked.area].Key)
 		}
 	}
@@ -122,7 +130,10 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 	if !ok {
 		return
 	}
-	free, same := a.shares.At(number).free, -1
+
+	// Earlier picks of this request may have taken from the same share. A pick with the same fare grows.
+	free := a.shares.At(number).free
+	same := -1
 	for i := range p.areas {
 		if p.areas[i].area == number {
 			free -= p.areas[i].quantity
@@ -131,6 +142,7 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 			}
 		}
 	}
+
 	taken := min(asked.quantity, free)
 	asked.quantity -= taken
 	if taken > 0 && same >= 0 {
@@ -160,26 +172,33 @@ func (m *Map) takenFrom(slot uint32) uint8 {
 // checkReturn checks that a late payment can get the places of a roster back. They must be free, and either open or
 // still in the allotment that they were taken from.
 func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
-	a, slots := m.allotments, uint32(m.plan.slots)
+	a := m.allotments
+	slots := uint32(m.plan.slots)
 	if a == nil {
 		return m.checkFree(d, p)
 	}
+
+	// A roster has its slots first, and then its areas. The areas are picked anew below, share by share.
 	p.areas = p.areas[:0]
 	number := first
 	for ; number != none && m.claims.at(number).place < slots; number = m.claims.at(number).next {
 		c := m.claims.at(number)
-		status, in := *m.status.At(c.place), a.slots.At(c.place).in
-		if status != StatusFree && (status != StatusBlocked || c.ticket != ticketFrom(c.place, in)) {
+		status := *m.status.At(c.place)
+		in := a.slots.At(c.place).in
+		freeInSameAllotment := status == StatusBlocked && c.ticket == ticketFrom(c.place, in)
+		if status != StatusFree && !freeInSameAllotment {
 			d.ans.Labels = append(d.ans.Labels, m.plan.Label(c.place))
 		}
 	}
 	if len(d.ans.Labels) > 0 {
 		return CodeSeatUnavailable
 	}
+
 	for ; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		s := a.shares.At(c.place - slots)
-		if !a.pickShares(p, areaPick{area: s.area, quantity: int32(c.quantity), fare: c.fare}, []uint8{s.in, openPlaces}) {
+		asked := areaPick{area: s.area, quantity: int32(c.quantity), fare: c.fare}
+		if enough := a.pickShares(p, asked, []uint8{s.in, openPlaces}); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[s.area].Key)
 		}
 	}

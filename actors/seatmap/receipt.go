@@ -6,7 +6,8 @@ import (
 	"strconv"
 )
 
-// Every success is answered from its receipt, the first time as well as again: so the two cannot differ.
+// A receipt (records.go) is what the map remembers of a decided request. Every success is answered from its receipt,
+// the first time as well as again: so the two cannot differ.
 
 // describe writes into r the fields that the answer needs and that may change in the hold later.
 func (m *Map) describe(r *receipt, number uint32) {
@@ -14,8 +15,11 @@ func (m *Map) describe(r *receipt, number uint32) {
 	if number == none {
 		return
 	}
+
 	h := m.holds.at(number)
-	r.state, r.about, r.extensionsLeft = h.state, h.epoch, m.extensionsLeft(h)
+	r.state = h.state
+	r.about = h.epoch
+	r.extensionsLeft = m.extensionsLeft(h)
 	if h.state == HoldHeld {
 		r.expiresAfterMillis = uint32(h.deadlineMillis() - r.atMillis)
 	}
@@ -40,30 +44,42 @@ func (m *Map) answerTo(d *decision, r *receipt) {
 // answer builds the answer of a receipt. It equals the first answer, except that it has the hold's current state: a
 // caller that retries must not believe that an ended hold is still held. The texts of a refusal are already in ans.
 func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
-	ans.Code, ans.Created, ans.Revision = r.code, r.created, r.revision
+	ans.Code = r.code
+	ans.Created = r.created
+	ans.Revision = r.revision
 	if r.hold == none {
+		// A receipt without a hold uses two of its fields for other values: see receipt.
 		ans.Unpriced = r.state == unpriced
 		if r.code == CodeOK {
 			ans.Warnings = Warnings(r.extensionsLeft)
 		}
 		return
 	}
+
 	h := m.holds.at(r.hold)
-	ans.State, ans.ID, ans.Currency = h.now(), h.id, m.config.Currency
+	ans.State = h.now()
+	ans.ID = h.id
+	ans.Currency = m.config.Currency
 	owner := m.buyerID(h.buyer)
-	ans.Buyer, ans.Account = owner.name, owner.account
+	ans.Buyer = owner.name
+	ans.Account = owner.account
 	if m.metadata.count > 0 {
 		ans.Metadata = m.metadataOf(r.hold)
 	}
+
+	// The rest is as it was at the time of the receipt. r.about is the hold's epoch at that time.
 	ans.ExtensionsLeft = int32(r.extensionsLeft)
 	if r.expiresAfterMillis > 0 {
 		ans.ExpiresAtMillis = r.atMillis + int64(r.expiresAfterMillis)
 	}
 	if r.state == HoldConfirmed || r.state == HoldCancelled {
-		ans.Reference, ans.Version = m.text.get(h.reference), m.version(r.about)
+		ans.Reference = m.text.get(h.reference)
+		ans.Version = m.version(r.about)
 		ans.ConfirmedAtMillis = h.confirmedMicros() / microsPerMilli
 		m.listCancelled(r, h, ans, limit)
 	}
+
+	// The fees are computed from the listed places, so they come last.
 	if r.state == HoldHeld || r.state == HoldConfirmed {
 		m.listPlaces(r, h, ans, limit.places)
 	}
@@ -75,10 +91,14 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 // listPlaces lists the places that the hold had in the receipt's epoch, up to a limit.
 func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 	l := lister{m: m, ans: ans, book: h.book, order: r.state == HoldConfirmed}
+
 	// Growing the list step by step would triple a large answer's memory.
 	if room := min(int(h.places), limit); l.order && cap(ans.Places) < room {
 		ans.Places = append(make([]Place, 0, room), ans.Places...)
 	}
+
+	// The present places are a chain of slots and a chain of claims. A past epoch has all its places as claims of a
+	// roster.
 	first := h.firstClaim
 	if r.about == h.epoch {
 		for slot := h.firstSlot; slot != none && len(ans.Places) < limit; slot = *m.next.At(slot) {
@@ -96,10 +116,12 @@ func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 		}
 		number = c.next
 	}
+
 	if l.near.count > 0 {
 		ans.Together = l.near.together(m.plan)
 		return
 	}
+	// Without any slot, the places are together if they are all in one area.
 	ans.Together = !slices.ContainsFunc(ans.Places, func(p Place) bool { return p.Label != ans.Places[0].Label })
 }
 
@@ -112,11 +134,13 @@ type lister struct {
 	order bool // each place has a ticket
 }
 
+// slot lists a seat or whole table.
 func (l *lister) slot(slot uint32, fare uint16) {
 	l.near.add(l.m.plan, slot)
 	l.add(slot, fare, 1, l.m.ticketOf(slot))
 }
 
+// area lists the places of a claim: a hold's as one entry, and an order's one by one, since each has a ticket.
 func (l *lister) area(c *claim, limit int) {
 	if !l.order {
 		l.add(c.place, c.fare, int32(c.quantity), 0)
@@ -127,6 +151,7 @@ func (l *lister) area(c *claim, limit int) {
 	}
 }
 
+// add appends an entry, and adds its price to the total. number is a slot, or Slots + area.
 func (l *lister) add(number uint32, fare uint16, quantity int32, ticket uint32) {
 	l.ans.Places = append(l.ans.Places, Place{Quantity: quantity})
 	place := &l.ans.Places[len(l.ans.Places)-1]
@@ -135,6 +160,7 @@ func (l *lister) add(number uint32, fare uint16, quantity int32, ticket uint32) 
 		place.Ticket = ticket
 	}
 	l.ans.Total += place.Price * int64(quantity)
+
 	if !l.order && place.Kind == PlaceArea && (l.m.allotments != nil || l.m.fares.used()) {
 		l.join()
 	}
@@ -147,7 +173,7 @@ func (l *lister) join() {
 	last := l.ans.Places[end]
 	for i := range end {
 		same := l.ans.Places[i]
-		same.Quantity = last.Quantity
+		same.Quantity = last.Quantity // so that the comparison ignores the quantity
 		if same == last {
 			l.ans.Places[i].Quantity += last.Quantity
 			l.ans.Places = l.ans.Places[:end]
@@ -158,22 +184,31 @@ func (l *lister) join() {
 
 // describePlace fills in the description of a slot or of a place in an area, and its price by a book and a fare.
 func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
-	plan, category := m.plan, 0
-	if number >= formerPlaces {
+	plan := m.plan
+	if number >= formerPlaces { // a place of an earlier chart, whose fare has a price of its own
 		former := &m.former[number-formerPlaces]
-		place.Kind, place.Label, place.Category = former.kind, former.label, former.category
+		place.Kind = former.kind
+		place.Label = former.label
+		place.Category = former.category
 		place.Type, place.Price = m.fareIn(book, 0, fare)
 		return
 	}
+
+	var category int
 	if number < uint32(plan.slots) {
-		place.Kind, place.Label, category = PlaceSeat, plan.Label(number), m.takenIn(number, fare)
+		place.Kind = PlaceSeat
+		place.Label = plan.Label(number)
+		category = m.takenIn(number, fare)
 		if plan.IsTable(number) {
 			place.Kind = PlaceTable
 		}
 	} else {
 		area := &plan.areas[m.placeOf(number)-uint32(plan.slots)]
-		place.Kind, place.Label, category = PlaceArea, area.Key, area.Category
+		place.Kind = PlaceArea
+		place.Label = area.Key
+		category = area.Category
 	}
+
 	place.Category = plan.categories[category].Key
 	place.Type, place.Price = m.fareIn(book, category, fare)
 }
@@ -187,7 +222,8 @@ type neighbours struct {
 
 func (n *neighbours) add(p *Plan, slot uint32) {
 	if n.count == 0 {
-		n.group, n.lowest, n.highest = p.group[slot], slot, slot
+		n.group = p.group[slot]
+		n.lowest, n.highest = slot, slot
 	}
 	n.scattered = n.scattered || p.group[slot] != n.group
 	n.lowest, n.highest = min(n.lowest, slot), max(n.highest, slot)
@@ -198,9 +234,11 @@ func (n *neighbours) together(p *Plan) bool {
 	if n.count == 0 || n.scattered {
 		return false
 	}
-	if n.group >= uint32(len(p.rows)) {
+	if n.group >= uint32(len(p.rows)) { // the groups after the rows are tables
 		return n.group != noGroup || n.count == 1 // whole tables have no group
 	}
+
+	// The seats of a row have consecutive slots, so a wider range has a gap.
 	if n.highest-n.lowest+1 != n.count {
 		return false
 	}
@@ -220,6 +258,7 @@ func appendRefusal(b []byte, code Code, ans *Answer) []byte {
 	if code == CodeTotalMismatch {
 		field = strconv.FormatInt(ans.Total, 10)
 	}
+
 	b = appendText(appendText(b, field), ans.Reason)
 	for _, label := range ans.Labels {
 		b = appendText(b, label)
@@ -234,6 +273,7 @@ func readRefusal(words string, code Code, ans *Answer) {
 		ans.Total, _ = strconv.ParseInt(ans.Field, 10, 64)
 		ans.Field = ""
 	}
+
 	ans.Reason, words = cutText(words)
 	var label string
 	for words != "" {

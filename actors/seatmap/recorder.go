@@ -39,7 +39,7 @@ type Recorder struct {
 	GroupHold ID
 }
 
-// move is a place, or a number of places of an area, whose status changed.
+// move is a place, or a number of places of an area, whose status changed. It has nothing to do with OpMove.
 type move struct {
 	place    uint32 // slot, or Slots + area
 	quantity uint32
@@ -64,7 +64,10 @@ func (r *Recorder) Reset() {
 	if cap(r.records) > maxKeptRecords {
 		*r = Recorder{}
 	}
-	r.records, r.moves, r.GroupHold = r.records[:0], r.moves[:0], ID{}
+
+	r.records = r.records[:0]
+	r.moves = r.moves[:0]
+	r.GroupHold = ID{}
 	r.replaced = nil
 }
 
@@ -88,7 +91,10 @@ func (m *Map) RecordTo(r *Recorder) { m.recorder = r }
 
 // record writes the record of the change that has just got its revision. number is the hold that it is about, or none.
 func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Code) {
-	r, length := m.recorder, 3
+	r := m.recorder
+
+	// The record ends with the last value that it needs. length is that value's position in the list at Recorder.
+	length := 3
 	switch {
 	case cause.scans():
 		length = 11
@@ -111,6 +117,7 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 	case number != none:
 		length = 4
 	}
+
 	b := pack.AppendArray(r.records, length)
 	b = pack.AppendUint(b, uint64(cause))
 	b = pack.AppendUint(b, m.revision)
@@ -124,6 +131,8 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 	if length > 5 {
 		b = pack.AppendString(b, q.RequestID)
 	}
+
+	// A record has at most one of the further values. The values before that one are nil.
 	switch length {
 	case 7:
 		chart := ""
@@ -145,7 +154,9 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 		b = m.appendReplaced(b, r.replaced, m.holds.at(number).book)
 		r.replaced = nil
 	}
-	r.records, r.moves = b, r.moves[:0]
+
+	r.records = b
+	r.moves = r.moves[:0]
 }
 
 // appendCategory appends the values of a move to a category that follow the request's id.
@@ -153,7 +164,9 @@ func (r *Recorder) appendCategory(b []byte, key string) []byte {
 	for range 5 { // from the settings to the scan
 		b = pack.AppendNil(b)
 	}
-	return pack.AppendUint(pack.AppendString(pack.AppendArray(b, 2), key), uint64(r.categorized))
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, key)
+	return pack.AppendUint(b, uint64(r.categorized))
 }
 
 // appendReplaced appends the values of a change with replaced tickets that follow the request's id.
@@ -161,6 +174,7 @@ func (m *Map) appendReplaced(b []byte, replaced []replacedMove, book uint16) []b
 	for range 6 { // from the settings to the category
 		b = pack.AppendNil(b)
 	}
+
 	b = pack.AppendArray(b, len(replaced))
 	for i := range replaced {
 		b = m.appendMove(pack.AppendArray(b, 2), &replaced[i].was, true, book)
@@ -176,6 +190,7 @@ func appendScan(b []byte, q *Request, conflict Code) []byte {
 	return pack.AppendUint(b, uint64(conflict))
 }
 
+// appendFrom appends the hold or order from which a part was split off.
 func (m *Map) appendFrom(b []byte, id ID) []byte {
 	number, _ := m.findHold(id)
 	b = pack.AppendBytes(pack.AppendArray(b, 2), id[:])
@@ -195,9 +210,9 @@ const valuesWithAccount = 11
 // valuesOfHold returns how many values the record of a hold or order has, apart from an account.
 func (m *Map) valuesOfHold(h *hold, cause Op, metadata string) int {
 	switch money := h.ordered() && m.level >= feature.MoneyInChanges && !cause.scans(); {
-	case money && cause.settles():
+	case money && cause.settles(): // up to the total before the change
 		return 10
-	case money:
+	case money: // up to the total
 		return 9
 	case metadata != "":
 		return 7
@@ -212,6 +227,7 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 	if number == none {
 		return pack.AppendNil(b)
 	}
+
 	h := m.holds.at(number)
 	fees := m.appendFees(m.recorder.fees[:0], h, m.feeBaseOf(h))
 	m.recorder.fees = fees
@@ -219,12 +235,15 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 	if cause.scans() {
 		metadata = metadataWith(metadata, tickets)
 	}
-	length, owner := m.valuesOfHold(h, cause, metadata), m.buyerID(h.buyer)
+
+	length := m.valuesOfHold(h, cause, metadata)
+	owner := m.buyerID(h.buyer)
 	if owner.account == "" {
 		b = pack.AppendArray(b, length)
 	} else {
 		b = pack.AppendArray(b, valuesWithAccount)
 	}
+
 	b = pack.AppendBytes(b, h.id[:])
 	b = pack.AppendUint(b, uint64(h.state))
 	b = pack.AppendString(b, owner.name)
@@ -234,6 +253,7 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 		ttl = h.deadlineMillis() - now
 	}
 	b = pack.AppendUint(b, uint64(ttl))
+
 	if length > 5 {
 		b = appendCharges(b, fees)
 	}
@@ -241,11 +261,14 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 		b = pack.AppendString(b, metadata)
 	}
 	if length > 7 {
-		b = pack.AppendUint(pack.AppendString(b, m.config.Currency), uint64(m.totalToPay(number)))
+		b = pack.AppendString(b, m.config.Currency)
+		b = pack.AppendUint(b, uint64(m.totalToPay(number)))
 	}
 	if length > 9 {
 		b = pack.AppendUint(b, uint64(m.recorder.before))
 	}
+
+	// The account is the last value, so nil fills the gap before it.
 	if owner.account == "" {
 		return b
 	}
@@ -273,6 +296,7 @@ func (m *Map) appendAllotment(b []byte, name string) []byte {
 	if in, ok := m.allotments.find(name); ok {
 		v = m.allotments.list[in]
 	}
+
 	b = pack.AppendArray(b, 4)
 	b = pack.AppendString(b, v.Name)
 	b = pack.AppendUint(b, uint64(v.OpensMillis))
@@ -280,12 +304,16 @@ func (m *Map) appendAllotment(b []byte, name string) []byte {
 	return pack.AppendUint(b, uint64(v.Version))
 }
 
+// appendMoves appends the places of a change, at the prices of the hold that it is about. number may be none.
 func (m *Map) appendMoves(b []byte, moves []move, number uint32) []byte {
-	ordered, book := false, m.newestBook()
+	ordered := false
+	book := m.newestBook()
 	if number != none {
 		h := m.holds.at(number)
-		ordered, book = h.ordered(), h.book
+		ordered = h.ordered()
+		book = h.book
 	}
+
 	b = pack.AppendArray(b, len(moves))
 	for i := range moves {
 		b = m.appendMove(b, &moves[i], ordered, book)
@@ -293,24 +321,34 @@ func (m *Map) appendMoves(b []byte, moves []move, number uint32) []byte {
 	return b
 }
 
+// appendMove appends one place in the form that Recorder describes.
 func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
-	p, length := m.plan, 6
-	kind, label, category := PlaceSeat, "", 0
+	p := m.plan
+	kind := PlaceSeat
+	var label string
+	var category int
 	if slots := uint32(p.slots); v.place < slots {
-		label, category = p.Label(v.place), m.takenIn(v.place, v.fare)
+		label = p.Label(v.place)
+		category = m.takenIn(v.place, v.fare)
 		if p.IsTable(v.place) {
 			kind = PlaceTable
 		}
 	} else {
 		area := &p.areas[v.place-slots]
-		kind, label, category = PlaceArea, area.Key, area.Category
+		kind = PlaceArea
+		label = area.Key
+		category = area.Category
 	}
+
 	ticketType, price := m.fareIn(book, category, v.fare)
 	if m.live != nil && !v.was.owned() && !v.is.owned() {
+		// A place without an owner has no fare that keeps a live price, so it gets the price in force.
 		category = m.categoryNow(v.place)
 		price = m.live.prices[category]
 	}
+
 	allotment := m.soldFrom(v)
+	length := 6
 	switch {
 	case allotment != "":
 		length = 10
@@ -319,6 +357,7 @@ func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
 	case ordered || kind == PlaceArea:
 		length = 8
 	}
+
 	b = pack.AppendArray(b, length)
 	b = append(b, byte(v.was), byte(v.is), byte(kind)) // msgpack encodes small numbers as themselves
 	b = pack.AppendString(b, label)
@@ -338,10 +377,13 @@ func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
 }
 
 func appendSettings(b []byte, chart string, c *Config) []byte {
-	numbers, zoned := c.numbers(), c.LivePrices || c.TimeZone != ""
+	// An optional value is written if it is set, or if a later one is. Ticket types and fees are two values.
+	zoned := c.LivePrices || c.TimeZone != ""
 	doors := zoned || c.DoorsOpenMillis > 0
 	priced := doors || len(c.TicketTypes)+len(c.Fees) > 0
 	later := 2*octetOf(priced) + octetOf(doors) + octetOf(zoned) + octetOf(c.LivePrices)
+
+	numbers := c.numbers()
 	b = pack.AppendArray(b, 4+len(numbers)+int(later))
 	b = pack.AppendString(b, chart)
 	b = pack.AppendString(b, c.Name)
@@ -350,6 +392,7 @@ func appendSettings(b []byte, chart string, c *Config) []byte {
 	for _, n := range numbers {
 		b = pack.AppendUint(b, uint64(n))
 	}
+
 	if priced {
 		b = appendTypes(b, c)
 	}
@@ -384,6 +427,7 @@ func appendTypes(b []byte, c *Config) []byte {
 		b = appendPrices(b, t.Prices)
 		b = pack.AppendUint(b, uint64(octetOf(t.BoxOfficeOnly)))
 	}
+
 	b = pack.AppendArray(b, len(c.Fees))
 	for _, f := range c.Fees {
 		b = pack.AppendArray(b, 3)

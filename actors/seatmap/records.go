@@ -102,6 +102,8 @@ type buyer struct {
 	passed  uint32 // places that went to other buyers: see passed.go
 }
 
+// A receipt without a hold has no use for its state, so the two marks below borrow values of HoldState.
+
 // unpriced is the state in the receipt of a settings change after which all places cost nothing.
 const unpriced = HoldHeld
 
@@ -122,5 +124,5 @@ type receipt struct {
 	code           Code
 	state          HoldState // where hold is none: unpriced, beyondMending, or nothing
 	created        bool
-	extensionsLeft uint8 // where hold is none: Warnings
+	extensionsLeft uint8 // where hold is none: Warnings; for an offline scan: the Code of its conflict
 }

@@ -9,6 +9,7 @@ func (m *Map) release(d *decision) Code {
 	if !ok {
 		return CodeUnknownHold
 	}
+
 	h := m.holds.at(number)
 	switch {
 	case h.ordered():
@@ -16,12 +17,14 @@ func (m *Map) release(d *decision) Code {
 	case d.req.Group == GroupTry:
 		return CodeOK
 	}
+
 	switch h.state {
 	case HoldHeld:
 		m.end(number, HoldReleased, d.now)
 		d.changed = true
 	case HoldExpired:
 		if m.level >= feature.ReleaseForGood {
+			// The places are free already. The roster that was kept for a retake is not needed any more.
 			m.setState(m.open(number), HoldReleased)
 			m.close(number)
 			m.tidy(number)
@@ -53,14 +56,17 @@ func (m *Map) bury(number uint32, h *hold, state HoldState, now int64) {
 	m.buried++
 }
 
-// unbury takes an opened hold out of the tombstones.
+// unbury takes an opened hold out of the tombstones. It leaves a hole in the queue, so that the others keep their
+// positions.
 func (m *Map) unbury(h *hold) {
 	q := &m.tombstones
+	// h.position has only the low 32 bits of the number in the queue.
 	*q.Edit(q.Head + uint64(h.position-uint32(q.Head))) = none
 	m.buried--
 	m.skipUnburied()
 }
 
+// skipUnburied drops the holes at the front of the queue, so that its head is the oldest tombstone.
 func (m *Map) skipUnburied() {
 	q := &m.tombstones
 	for q.Count() > 0 && *q.At(q.Head) == none {
@@ -75,6 +81,8 @@ func (m *Map) forgetTombstone() {
 	m.unbury(h)
 	m.holdIDs.Remove(hashID(h.id), number, m.holdHash)
 	m.setMetadata(number, "")
+
+	// The record stays as long as a remembered key refers to it. tidy frees it otherwise.
 	m.byState[h.state]--
 	if h.state == HoldReleased && m.level >= feature.ReleaseForGood {
 		h.state = forgottenReleased

@@ -36,15 +36,17 @@ func (m *Map) retake(d *decision, number uint32) Code {
 
 	h := m.open(number)
 	m.unbury(h)
-	h.position = none
+	h.position = none // in an order it is the last cancelled ticket
+
 	m.setFares(p)
 	m.own(number, h, p.slots, StatusSold)
 	m.claimAreas(h, p.areas, StatusSold)
 	m.addPlaces(h, int(p.places))
+
 	h.waive(d.req)
 	m.becomeOrder(h, d.req.Reference, d.now)
 	m.close(number)
-	m.tidy(number)
+	m.tidy(number) // the roster was kept for this retake
 	return CodeOK
 }
 
@@ -86,10 +88,11 @@ func (m *Map) pickPast(into *picks, number uint32) {
 		c := m.claims.at(i)
 		into.places += int64(c.quantity)
 		if c.place < slots {
-			into.slots, into.fares = append(into.slots, c.place), append(into.fares, c.fare)
+			into.slots = append(into.slots, c.place)
+			into.fares = append(into.fares, c.fare)
 		} else {
 			into.areas = append(into.areas, areaPick{area: c.place - slots, quantity: int32(c.quantity), fare: c.fare})
-			into.repeats = len(into.areas) > 1
+			into.repeats = len(into.areas) > 1 // several claims may be on one area
 		}
 	}
 }
@@ -133,7 +136,7 @@ func (m *Map) allotmentOfPast(c *claim) uint8 {
 		return openPlaces
 	case c.place >= slots:
 		return m.allotments.shares.At(c.place - slots).in
-	case c.ticket == c.place:
+	case c.ticket == c.place: // for a slot, a roster keeps the allotment in place of the ticket
 		return openPlaces
 	}
 	return uint8(none - c.ticket) // see ticketFrom

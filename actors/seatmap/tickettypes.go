@@ -22,10 +22,16 @@ func (r *Request) namesFares() bool {
 
 // NamesPrices reports whether a request gives a place a price of its own.
 func (r *Request) NamesPrices() bool {
-	b, priced := r.BoxOffice, func(f Fare) bool { return f.Price.Said() }
-	return b != nil && (slices.ContainsFunc(b.SeatFares, priced) || slices.ContainsFunc(b.TableFares, priced) ||
+	b := r.BoxOffice
+	if b == nil {
+		return false
+	}
+
+	priced := func(f Fare) bool { return f.Price.Said() }
+	return slices.ContainsFunc(b.SeatFares, priced) ||
+		slices.ContainsFunc(b.TableFares, priced) ||
 		slices.ContainsFunc(b.AreaFares, priced) ||
-		slices.ContainsFunc(b.Replace, func(r Replacement) bool { return r.Price.Said() }))
+		slices.ContainsFunc(b.Replace, func(r Replacement) bool { return r.Price.Said() })
 }
 
 // Reasons of refusals that callers explain further. Replicas have stored these texts: never change them.
@@ -40,7 +46,7 @@ func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
 	b := r.BoxOffice
 	switch {
 	case b == nil:
-	case i < len(r.Remove.Areas) && a == &r.Remove.Areas[i]:
+	case i < len(r.Remove.Areas) && a == &r.Remove.Areas[i]: // the address tells Remove from Add
 		if i < len(b.RemovedTypes) {
 			fare.Type = b.RemovedTypes[i]
 		}
@@ -56,10 +62,12 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 	if !d.req.namesFares() {
 		return CodeOK
 	}
+
 	b := d.req.BoxOffice
 	add.named = append(add.named[:0], make([]Fare, len(add.slots))...)
 	copy(add.named[:add.seats], b.SeatFares)
 	copy(add.named[add.seats:], b.TableFares)
+
 	for part, fares := range [...][]Fare{b.SeatFares, b.TableFares, b.AreaFares} {
 		for i := range fares {
 			if code := m.checkFare(d, book, &fares[i], field(prefix, selectionParts[part], i)); code != CodeOK {
@@ -67,13 +75,18 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 			}
 		}
 	}
-	for i := range add.areas {
-		for k := range add.areas[:i] {
-			if a, b := &add.areas[i], &add.areas[k]; a.area == b.area && m.books[book].plainest(a.named) == m.books[book].plainest(b.named) {
+
+	// pick has compared the fares as the request writes them. But naming the first ticket type is the same as naming
+	// none.
+	prices := &m.books[book]
+	for i, a := range add.areas {
+		for _, earlier := range add.areas[:i] {
+			if a.area == earlier.area && prices.plainest(a.named) == prices.plainest(earlier.named) {
 				return d.invalid(field(prefix, "areas", i), "named twice")
 			}
 		}
 	}
+
 	return m.checkParty(d, book)
 }
 
@@ -99,7 +112,8 @@ func (m *Map) checkFare(d *decision, book uint16, fare *Fare, at string) Code {
 // checkParty checks the ticket types of a best-available request.
 func (m *Map) checkParty(d *decision, book uint16) Code {
 	const at = "best_available.types"
-	party, places := d.req.BoxOffice.PartyTypes, int64(0)
+	party := d.req.BoxOffice.PartyTypes
+	var places int64
 	for i, t := range party {
 		if code := m.checkFare(d, book, &Fare{Type: t.Type}, at+"."+t.Type); code != CodeOK {
 			return code
@@ -109,6 +123,7 @@ func (m *Map) checkParty(d *decision, book uint16) Code {
 		}
 		places += int64(t.Quantity)
 	}
+
 	if len(party) > 0 && places != int64(d.req.BestAvailable.Quantity) {
 		return d.invalid(at, "want as many as the quantity")
 	}
@@ -121,8 +136,11 @@ func (m *Map) nameParty(r *Request, p *picks) {
 	if !r.namesFares() {
 		return
 	}
+
+	// choose has put the seats in front of the whole tables, so their fares go in front, too.
 	seats := p.seats
 	p.named = slices.Insert(p.named, 0, make([]Fare, seats)...)
+
 	order := make([]int, seats)
 	for i := range order {
 		order[i] = i
@@ -130,9 +148,12 @@ func (m *Map) nameParty(r *Request, p *picks) {
 	slices.SortStableFunc(order, func(i, j int) int {
 		return cmp.Compare(m.plan.flags[p.slots[j]]&SeatAccessible, m.plan.flags[p.slots[i]]&SeatAccessible)
 	})
+
 	b := &m.books[m.newestBook()]
 	party := slices.Clone(r.BoxOffice.PartyTypes)
-	slices.SortFunc(party, func(t, u TypeQuantity) int { return cmp.Compare(b.typeNumber(t.Type), b.typeNumber(u.Type)) })
+	slices.SortFunc(party, func(t, u TypeQuantity) int {
+		return cmp.Compare(b.typeNumber(t.Type), b.typeNumber(u.Type))
+	})
 	for _, t := range party {
 		for _, i := range order[:t.Quantity] {
 			p.named[i].Type = t.Type
@@ -146,10 +167,14 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 	if m.live == nil && !r.namesFares() {
 		return
 	}
-	last, lastNumber := keptFare{}, uint16(0) // most parties have one fare
+
+	// Most parties have one fare, which is then looked up only once.
+	var last keptFare
+	var lastNumber uint16
 	m.eachPickedFare(p, book, func(fare keptFare, number *uint16) {
 		if fare != last {
-			last, lastNumber = fare, m.fareNumber(fare)
+			last = fare
+			lastNumber = m.fareNumber(fare)
 		}
 		*number = lastNumber
 	})
@@ -160,11 +185,13 @@ func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, num
 	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...)
 	var fare keptFare
 	for i, slot := range p.slots {
+		// A slot has the fare of the slot before, unless fares are named or their categories differ.
 		if i == 0 || len(p.named) > 0 || !m.plan.sameCategories(slot, p.slots[i-1]) {
 			fare = m.joiningFare(book, slot, p.namedAt(i))
 		}
 		show(fare, &p.fares[i])
 	}
+
 	for i := range p.areas {
 		a := &p.areas[i]
 		show(m.joiningFare(book, uint32(m.plan.slots)+a.area, a.named), &a.fare)
@@ -191,13 +218,15 @@ func (r *Request) CheckTotal(total int64) Answer {
 	if !r.expectsTotal() || r.BoxOffice.ExpectedTotal.Units() == total {
 		return Answer{}
 	}
-	return Answer{Code: CodeTotalMismatch, Total: total, Reason: "It costs " + strconv.FormatInt(total, 10) + " minor units in all."}
+	reason := "It costs " + strconv.FormatInt(total, 10) + " minor units in all."
+	return Answer{Code: CodeTotalMismatch, Total: total, Reason: reason}
 }
 
 func (d *decision) checkTotal(total int64) Code {
 	refusal := d.req.CheckTotal(total)
 	if refusal.Code != CodeOK {
-		d.ans.Total, d.ans.Reason = refusal.Total, refusal.Reason
+		d.ans.Total = refusal.Total
+		d.ans.Reason = refusal.Reason
 	}
 	return refusal.Code
 }
@@ -225,13 +254,16 @@ func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 
 // totalToPay returns the total of a hold or order, and leaves its places and fees in m.scratch.priced.
 func (m *Map) totalToPay(number uint32) int64 {
-	h, priced := m.holds.at(number), &m.scratch.priced
+	// The total comes from an answer to a made-up receipt, so that it is computed as in every real answer.
+	h := m.holds.at(number)
 	shown := receipt{hold: number, state: HoldHeld, about: h.epoch}
 	if h.state == HoldExpired {
-		shown.about--
+		shown.about-- // its places are in the roster of the epoch before it expired
 	} else if h.ordered() { // a fee may remain due for tickets that were removed
 		shown.state = h.state
 	}
+
+	priced := &m.scratch.priced
 	priced.Reset()
 	m.answer(&shown, priced, &withoutHistory)
 	return priced.Total

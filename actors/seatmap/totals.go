@@ -7,7 +7,8 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// A refused request changes nothing, so an expected total is compared with a quote before any place is taken.
+// A refused request changes nothing, so an expected total is compared with a quote before any place is taken. The
+// functions here compute what a hold or order would cost, and change no state.
 
 // quote is the places that a hold would have after a request, in the order of its claims.
 type quote struct {
@@ -29,9 +30,12 @@ func (m *Map) checkNewTotal(d *decision, p *picks) Code {
 	if d.req.Op == OpHold && m.level < feature.LivePrices {
 		return CodeOK
 	}
+
+	// The partition sets GroupTotal if the sum is not the expected one. Each event then remembers the group's refusal.
 	if sum := d.req.BoxOffice.GroupTotal; sum.Said() {
 		return d.checkTotal(sum.Units())
 	}
+
 	q := quote{m: m, hold: &hold{book: m.newestBook()}}
 	switch d.req.Group {
 	case GroupNone:
@@ -47,6 +51,7 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	if !d.req.expectsTotal() || m.level < feature.LivePrices {
 		return CodeOK
 	}
+
 	q := quote{m: m, hold: h}
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		if !slices.Contains(remove.slots, slot) {
@@ -57,6 +62,7 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 		c := m.claims.at(i)
 		q.lines = append(q.lines, quoteLine{c.place, int32(c.quantity), m.fares.at(c.fare)})
 	}
+
 	q.swapFares(add.swaps)
 	for _, a := range remove.areas {
 		q.take(uint32(m.plan.slots)+a.area, a.named.Type, a.quantity)
@@ -65,13 +71,18 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 }
 
 // changedOrderTotal returns the total that an order has after a change.
-func (m *Map) changedOrderTotal(h *hold, leaving []uint32, add *picks, swaps []swapped, replaced []replacing) (total int64) {
+func (m *Map) changedOrderTotal(
+	h *hold, leaving []uint32, add *picks, swaps []swapped, replaced []replacing,
+) (total int64) {
 	var charged feeBase
 	count := func(place uint32, fare keptFare, quantity int64) {
 		price := m.priceWith(h.book, place, fare)
 		total += price * quantity
 		charged.add(price, quantity)
 	}
+
+	// Start with the order as it is. A fee for paid tickets stays due even if the change removes them all, so hadPaid
+	// is settled before any ticket leaves.
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		count(slot, m.fares.at(m.fareAt(slot)), 1)
 	}
@@ -80,6 +91,7 @@ func (m *Map) changedOrderTotal(h *hold, leaving []uint32, add *picks, swaps []s
 		count(c.place, m.fares.at(c.fare), int64(c.quantity))
 	}
 	charged.hadPaid = charged.paid > 0 || m.owesForPaidTicket(h, h.epoch)
+
 	for _, ticket := range leaving {
 		c := m.claimOfTicket(h, ticket)
 		count(c.place, m.fares.at(c.fare), -1)
@@ -90,6 +102,7 @@ func (m *Map) changedOrderTotal(h *hold, leaving []uint32, add *picks, swaps []s
 			count(r.to, r.fare, 1)
 		}
 	}
+
 	for i, slot := range add.slots {
 		count(slot, m.fareInOrder(h, slot, add.namedAt(i), swaps, replaced), 1)
 	}
@@ -97,6 +110,7 @@ func (m *Map) changedOrderTotal(h *hold, leaving []uint32, add *picks, swaps []s
 		place := uint32(m.plan.slots) + a.area
 		count(place, m.fareNow(h.book, place, a.named), int64(a.quantity))
 	}
+
 	for _, fee := range m.appendFees(nil, h, charged) {
 		total += fee.Amount
 	}
@@ -112,6 +126,7 @@ func (q *quote) swapFares(swaps []swap) {
 			changed = append(changed, line)
 		}
 	}
+
 	for _, line := range changed {
 		at := slices.IndexFunc(q.lines, func(l quoteLine) bool { return l.place == line.place && l.fare == line.fare })
 		if at < 0 {
@@ -127,12 +142,17 @@ func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []q
 	firstType := q.m.books[q.hold.book].typeKey(0)
 	for i := len(q.lines) - 1; i >= 0 && quantity > 0; i-- {
 		line := &q.lines[i]
-		if q.m.placeOf(line.place) != place || ticketType != "" && ticketType != cmp.Or(line.fare.Type, firstType) {
+		if q.m.placeOf(line.place) != place {
 			continue
 		}
+		if ticketType != "" && ticketType != cmp.Or(line.fare.Type, firstType) {
+			continue
+		}
+
 		part := min(quantity, line.quantity)
 		taken = append(taken, quoteLine{line.place, part, line.fare})
-		line.quantity, quantity = line.quantity-part, quantity-part
+		line.quantity -= part
+		quantity -= part
 		if line.quantity == 0 {
 			q.lines = slices.Delete(q.lines, i, i+1)
 		}
@@ -142,14 +162,19 @@ func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []q
 
 // totalWith returns the total of the quote's places, of further places that join them, and of the fees.
 func (q *quote) totalWith(joining *picks) (total int64) {
-	m, book, charged := q.m, q.hold.book, feeBase{held: true}
+	m := q.m
+	book := q.hold.book
+	charged := feeBase{held: true}
 	add := func(price int64, quantity int32) {
 		total += price * int64(quantity)
 		charged.add(price, int64(quantity))
 	}
+
 	for _, line := range q.lines {
 		add(m.priceWith(book, line.place, line.fare), line.quantity)
 	}
+
+	// Further places cost the live prices if there are any, and otherwise the prices of the hold's own list.
 	offered := cmp.Or(m.live, &m.books[book])
 	for i, slot := range joining.slots {
 		add(offered.priceOf(m.plan.CategoryOf(slot), joining.namedAt(i)), 1)
@@ -157,6 +182,7 @@ func (q *quote) totalWith(joining *picks) (total int64) {
 	for _, a := range joining.areas {
 		add(offered.priceOf(m.categoryNow(uint32(m.plan.slots)+a.area), a.named), a.quantity)
 	}
+
 	var fees [MaxFees]Charge
 	for _, fee := range m.appendFees(fees[:0], q.hold, charged) {
 		total += fee.Amount
