@@ -50,6 +50,7 @@ func MetadataEntries(packed string) iter.Seq[MetadataEntry] {
 			if width <= 0 {
 				return // only a damaged snapshot or frame has such bytes
 			}
+
 			e := MetadataEntry{Ticket: uint32(number) - 1}
 			e.Name, packed = cutText(packed[width:])
 			e.Value, packed = cutText(packed)
@@ -60,22 +61,25 @@ func MetadataEntries(packed string) iter.Seq[MetadataEntry] {
 	}
 }
 
+// packMetadata sorts entries and packs them. NoTicket plus one wraps around to 0, so its entries come first.
 func packMetadata(entries []MetadataEntry) string {
 	slices.SortFunc(entries, func(a, b MetadataEntry) int {
 		return cmp.Or(cmp.Compare(a.Ticket+1, b.Ticket+1), cmp.Compare(a.Name, b.Name))
 	})
 	var b []byte
 	for _, e := range entries {
-		b = appendText(appendText(binary.AppendUvarint(b, uint64(e.Ticket+1)), e.Name), e.Value)
+		b = binary.AppendUvarint(b, uint64(e.Ticket+1))
+		b = appendText(b, e.Name)
+		b = appendText(b, e.Value)
 	}
 	return string(b)
 }
 
-// metadataWith returns packed metadata without the entries of other tickets than these.
+// metadataWith returns packed metadata with only the entries of the order itself and of these tickets.
 func metadataWith(packed string, tickets []uint32) string {
-	return packMetadata(slices.DeleteFunc(slices.Collect(MetadataEntries(packed)), func(e MetadataEntry) bool {
-		return e.Ticket != NoTicket && !slices.Contains(tickets, e.Ticket)
-	}))
+	ofOtherTicket := func(e MetadataEntry) bool { return e.Ticket != NoTicket && !slices.Contains(tickets, e.Ticket) }
+	entries := slices.Collect(MetadataEntries(packed))
+	return packMetadata(slices.DeleteFunc(entries, ofOtherTicket))
 }
 
 // renumberMetadata returns packed metadata in which tickets have passed their entries on to their replacements.
@@ -84,12 +88,13 @@ func renumberMetadata(packed string, replacements map[uint32]uint32) string {
 	for _, ticket := range replacements { // the order does not matter for a set
 		replacing[ticket] = true
 	}
+
 	var entries []MetadataEntry
 	for e := range MetadataEntries(packed) {
 		if ticket, replaced := replacements[e.Ticket]; replaced {
 			e.Ticket = ticket
 		} else if replacing[e.Ticket] {
-			continue // the order had that place once before
+			continue // a stale entry: the order had a ticket of that number before
 		}
 		entries = append(entries, e)
 	}
@@ -99,7 +104,7 @@ func renumberMetadata(packed string, replacements map[uint32]uint32) string {
 // metadataTable has the packed metadata by the numbers of holds. It is empty in an event without metadata.
 type metadataTable struct {
 	texts pages.Array[text]
-	room  uint32 // cells of texts
+	room  uint32 // length of texts
 	count uint32 // holds with metadata
 }
 
@@ -116,20 +121,27 @@ func (m *Map) metadataOf(number uint32) string {
 
 // setMetadata replaces the metadata of a hold or order, and reports whether it differs.
 func (m *Map) setMetadata(number uint32, packed string) bool {
-	t, was := &m.metadata, m.metadataOf(number)
+	was := m.metadataOf(number)
 	if packed == was {
 		return false
 	}
+
+	t := &m.metadata
 	if t.room == 0 {
 		t.texts = pages.NewArray[text](wordPageShift)
 	}
 	for ; t.room <= number; t.room += 1 << wordPageShift {
 		t.texts.Grow(t.room)
 	}
+
 	cell := t.texts.Edit(number)
 	m.text.drop(*cell)
 	*cell = m.text.put(packed)
-	t.count += uint32(octetOf(packed != "")) - uint32(octetOf(was != ""))
+	if was == "" {
+		t.count++
+	} else if packed == "" {
+		t.count--
+	}
 	m.sum += metadataElement(number, packed) - metadataElement(number, was)
 	return true
 }
@@ -151,8 +163,10 @@ func (m *Map) resumMetadata() (sum uint64) {
 // metadata codes the metadata of the holds and orders that have some.
 func (s *snapshot) metadata() {
 	m := s.m
-	s.some("metadata", int(m.holds.high), func(i int) bool { return m.metadataOf(uint32(i)) != "" }, func(i int) {
-		packed, h := m.metadataOf(uint32(i)), m.holds.at(uint32(i))
+	has := func(i int) bool { return m.metadataOf(uint32(i)) != "" }
+	s.some("metadata", int(m.holds.high), has, func(i int) {
+		packed := m.metadataOf(uint32(i))
+		h := m.holds.at(uint32(i))
 		s.Text("metadata", &packed, MaxMetadataBytes)
 		s.Want("metadata", packed != "" && h.state != 0 && !h.forgotten())
 		if s.Reads && s.OK() {
@@ -168,6 +182,7 @@ func (r *Request) SetsMetadata() bool { return r.BoxOffice != nil && len(r.BoxOf
 // decideWithMetadata decides a request that has metadata. The metadata changes only if the operation succeeds. A
 // confirmation that finds its work done sets none, since it would bring erased values back.
 func (m *Map) decideWithMetadata(d *decision) Code {
+	// The limits are checked first, since an operation that has succeeded cannot be undone.
 	was := ""
 	if number, ok := m.findNamed(d.req); ok {
 		was = m.metadataOf(number)
@@ -179,31 +194,45 @@ func (m *Map) decideWithMetadata(d *decision) Code {
 	case len(packed) > len(was) && m.text.live >= m.limits.textBytes:
 		return m.refuseAt(d, limitTexts)
 	}
+
 	code := m.decideOne(d)
-	if code == CodeOK && d.hold != none && d.req.Group != GroupTry && (d.changed || d.req.Op.onlyMetadata()) {
-		packed, _ = d.req.patchMetadata(m.metadataOf(d.hold)) // a swap may have renumbered tickets
-		d.changed = m.setMetadata(d.hold, packed) || d.changed
+	if code != CodeOK || d.hold == none || d.req.Group == GroupTry {
+		return code
 	}
-	return code
+
+	if d.changed || d.req.Op.onlyMetadata() {
+		packed, _ = d.req.patchMetadata(m.metadataOf(d.hold)) // a swap may have renumbered tickets
+		differs := m.setMetadata(d.hold, packed)
+		d.changed = d.changed || differs
+	}
+	return CodeOK
 }
 
 // patchMetadata returns packed metadata with the request's fields, or why it would break a limit.
 func (r *Request) patchMetadata(packed string) (patched, reason string) {
-	ticket, entries := NoTicket, slices.Collect(MetadataEntries(packed))
+	ticket := NoTicket
 	if r.Op == OpTicketMetadata && len(r.Tickets) == 1 {
 		ticket = r.Tickets[0]
 	}
+
+	entries := slices.Collect(MetadataEntries(packed))
 	for _, f := range r.BoxOffice.Metadata {
 		entries = slices.DeleteFunc(entries, func(e MetadataEntry) bool {
-			return e.Ticket == ticket && e.Name == f.Name || f.Name == "" && (e.Ticket == ticket || ticket == NoTicket)
+			if f.Name == "" { // erases all names: see MetadataField
+				return e.Ticket == ticket || ticket == NoTicket
+			}
+			return e.Ticket == ticket && e.Name == f.Name
 		})
 		if f.Name != "" && f.Value != "" {
 			entries = append(entries, MetadataEntry{ticket, f.Name, f.Value})
 		}
 	}
-	names, bytes := 0, 0
+
+	var names, bytes int
 	for _, e := range entries {
-		names += int(octetOf(e.Ticket == ticket))
+		if e.Ticket == ticket {
+			names++
+		}
 		bytes += metadataEntryBytes + len(e.Name) + len(e.Value)
 	}
 	switch {
@@ -229,6 +258,7 @@ func (m *Map) findForMetadata(d *decision) Code {
 	case op == OpOrderMetadata && (!ok || !m.holds.at(number).ordered()):
 		return CodeUnknownOrder
 	}
+
 	d.hold = number
 	return d.checkVersion(m.version(m.holds.at(number).epoch))
 }
@@ -239,6 +269,7 @@ func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing)
 	if packed == "" {
 		return
 	}
+
 	replacements := make(map[uint32]uint32, len(swaps))
 	for _, s := range swaps {
 		replacements[m.ticketOf(s.from)] = m.ticketOf(s.to)
@@ -257,6 +288,7 @@ func (t *transfer) moveMetadata() {
 	if t.from.metadata.count == 0 {
 		return
 	}
+
 	replacements := map[uint32]map[uint32]uint32{} // by the orders' new numbers
 	for i := range t.reseated {
 		r := &t.reseated[i]
@@ -267,6 +299,7 @@ func (t *transfer) moveMetadata() {
 			replacements[r.order][r.was.ticket+n] = r.is.ticket + n
 		}
 	}
+
 	for number, carried := range t.numbers {
 		if packed := t.from.metadataOf(uint32(number)); packed != "" && carried != none {
 			t.to.setMetadata(carried, renumberMetadata(packed, replacements[carried]))

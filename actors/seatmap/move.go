@@ -9,6 +9,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// A move never edits the event's map. It builds a new map in the other chart, and carries the orders, categories and
+// allotments over (type transfer). The new map replaces the old one only after every check has passed, so a refusal or
+// a dry run changes nothing. The old map stays for a day to answer retries (moved.go).
+
 // MoveRequest holds the fields of OpMove, which moves the event to another chart.
 type MoveRequest struct {
 	Chart  string // the chart's name
@@ -52,16 +56,20 @@ func (m *Map) move(d *decision) Code {
 	if q.To == nil {
 		return CodeUnknownChart
 	}
+
 	if at := m.nextMoveMillis(); m.level >= feature.KeptMaps && at > d.now {
 		next := time.UnixMilli(at + 999).UTC().Format(time.RFC3339) // rounded up
 		return d.refuse(CodeInUse, "The event was moved eight times within a day. The next move is possible at "+next+".")
 	}
+
+	// Only orders are carried over, so no hold may be open.
 	if m.sells(d.now) {
 		return d.invalid("state", "the event is on sale: pause it first")
 	}
 	if last := m.lastDeadline(); last > 0 {
 		return d.refuse(CodeHoldsOpen, "The last hold expires at "+time.UnixMilli(last).UTC().Format(time.RFC3339)+".")
 	}
+
 	config := *m.config
 	if len(q.Prices) > 0 {
 		config.Prices = q.Prices
@@ -74,17 +82,26 @@ func (m *Map) move(d *decision) Code {
 		e := err.(*ConfigError) // New returns no other error
 		return d.invalid(e.Field, e.Reason)
 	}
+
 	if m.level < feature.KeptCategories && m.staysInChart(q) && !m.plan.isAsDrawn() {
 		to.setCategories(m.plan.category)
 	}
+
 	t := transfer{
-		from: m, to: to, q: q, now: d.now, names: make(map[string]string, len(q.Places)),
-		former: map[formerPlace]uint32{}, changed: map[uint32]bool{}, category: q.To.categoryKeys().speller(),
+		from:       m,
+		to:         to,
+		req:        q,
+		now:        d.now,
+		names:      make(map[string]string, len(q.Places)),
+		former:     map[formerPlace]uint32{},
+		changed:    map[uint32]bool{},
+		category:   q.To.categoryKeys().speller(),
 		categories: map[string]int{},
 	}
 	if code := t.run(d); code != CodeOK {
 		return code
 	}
+
 	if m.level >= feature.KeptCategories {
 		d.warnings = m.priceWarnings(m.config, to.config)
 		if t.losesAllotments() || t.hasUnclearAllotments() {
@@ -108,12 +125,14 @@ const maxKeptMaps = 8
 
 // nextMoveMillis returns the time from which the event has room for another map; 0 = it has room.
 func (m *Map) nextMoveMillis() int64 {
-	oldest, v := int64(math.MaxInt64), m.moved
+	oldest := int64(math.MaxInt64)
+	v := m.moved
 	for range maxKeptMaps {
 		if v == nil {
 			return 0
 		}
-		oldest, v = min(oldest, v.atMillis), v.before.moved // after SetTimeBack, the last one need not be the oldest
+		oldest = min(oldest, v.atMillis) // after SetTimeBack, the last one need not be the oldest
+		v = v.before.moved
 	}
 	return oldest + KeyLifeMillis
 }
@@ -121,15 +140,22 @@ func (m *Map) nextMoveMillis() int64 {
 // sells reports whether anything can be bought, also in a presale.
 func (m *Map) sells(now int64) bool {
 	on, _ := m.onSale(now, openPlaces)
-	if m.allotments != nil {
-		for in := range m.allotments.list {
-			also, _ := m.onSale(now, uint8(in))
-			on = on || also && m.allotments.list[in].Name != "" && in != int(blockedPlaces)
+	if on || m.allotments == nil {
+		return on
+	}
+
+	for in, allotment := range m.allotments.list {
+		if allotment.Name == "" || in == int(blockedPlaces) { // a vacant number, or places that are off sale
+			continue
+		}
+		if on, _ := m.onSale(now, uint8(in)); on {
+			return true
 		}
 	}
-	return on
+	return false
 }
 
+// lastDeadline returns when the last held hold expires; 0 = no hold is held.
 func (m *Map) lastDeadline() (last int64) {
 	for i := range m.deadlines.count {
 		last = max(last, m.deadlines.heap.At(i).deadlineMillis)
@@ -141,16 +167,16 @@ func (m *Map) lastDeadline() (last int64) {
 // the same map.
 type transfer struct {
 	from, to *Map
-	q        *MoveRequest
+	req      *MoveRequest
 	now      int64
-	names    map[string]string // of places that are renamed
-	seats    []uint32          // by old slot: its owner's new slot; none = no seat yet
-	numbers  []uint32          // of the orders in the new map, by their old ones
-	former   map[formerPlace]uint32
-	changed  map[uint32]bool // orders whose places changed, by their new numbers
+	names    map[string]string      // new names of the places that the request renames, by their old names
+	seats    []uint32               // by old slot: its owner's new slot; none = no seat yet
+	numbers  []uint32               // of the orders in the new map, by their old ones
+	former   map[formerPlace]uint32 // numbers of the entries of to.former
+	changed  map[uint32]bool        // orders whose places changed, by their new numbers
 	reseated []reseated
 	unseated []unseated
-	unplaced []string
+	unplaced []string                // labels of sold places that get no place in the new chart
 	category func(key string) string // returns a key as the new chart writes it
 	// categories caches the numbers that keys have in the new chart; -1 = it lacks the key.
 	categories map[string]int
@@ -158,7 +184,7 @@ type transfer struct {
 	// Since feature.KeptCategories:
 	heirs          []uint32 // by old slot: the same seat in the new chart; none = it is not known there
 	otherHeirs     []uint32 // the heirs if entries for sold seats move only buyers; nil = heirs is that reading
-	addsSeats      bool     // the new chart has slots that are nobody's heirs
+	addsSeats      bool     // the new chart has slots that are the heirs of no old slot
 	allottedClaims []allottedClaim
 }
 
@@ -177,8 +203,9 @@ type unseated struct {
 	old   []uint32 // its old slots
 }
 
+// run fills the new map, or refuses the move. It leaves the old map as it is.
 func (t *transfer) run(d *decision) Code {
-	for i, p := range t.q.Places {
+	for i, p := range t.req.Places {
 		_, known := t.from.plan.place(p.From)
 		_, there := t.to.plan.place(p.To)
 		if !known || !there || t.names[p.From] != "" {
@@ -186,7 +213,9 @@ func (t *transfer) run(d *decision) Code {
 		}
 		t.names[p.From] = p.To
 	}
-	t.to.limits, t.to.level = t.from.limits, t.from.level
+
+	t.to.limits = t.from.limits
+	t.to.level = t.from.level
 	if t.from.level >= feature.KeptCategories {
 		t.findHeirs()
 		if code := t.keepCategories(d); code != CodeOK {
@@ -194,6 +223,7 @@ func (t *transfer) run(d *decision) Code {
 		}
 	}
 
+	// The order matters: best available must find only the seats that no order has kept and that were not blocked.
 	t.to.keepTickets(t.from)
 	t.chooseSeats()
 	t.carryOrders()
@@ -202,12 +232,17 @@ func (t *transfer) run(d *decision) Code {
 		t.findSeats(&t.unseated[i])
 	}
 	t.keepAllotments()
+
 	if len(t.unplaced) > 0 {
 		d.ans.Labels = append(d.ans.Labels, t.unplaced...)
 		return d.refuse(CodeNotEnoughSeats, "the places listed have none in the other chart, or one that is taken")
 	}
-	if len(t.to.books) > 1 && !t.to.addBook(t.to.config) { // the list in force is the last one
-		return t.from.refuseForGood(d, "The orders have too many different fees for a move. "+remedyNewEvent)
+
+	// carryOrders may have added price lists for the orders' old fees. The list in force must be the last one.
+	if len(t.to.books) > 1 {
+		if added := t.to.addBook(t.to.config); !added {
+			return t.from.refuseForGood(d, "The orders have too many different fees for a move. "+remedyNewEvent)
+		}
 	}
 	if len(t.to.fares.table) > maxFares && t.from.level >= feature.LastingLimits {
 		return t.from.refuseForGood(d, "The orders have too many different prices for a move. "+remedyNewEvent)
@@ -215,6 +250,7 @@ func (t *transfer) run(d *decision) Code {
 	if code := t.checkGrowth(d); code != CodeOK {
 		return code
 	}
+
 	d.ans.Moved = t.answer()
 	return CodeOK
 }
@@ -227,6 +263,7 @@ func (t *transfer) target(slot uint32) (target uint32, named bool) {
 	if !named {
 		name = label
 	}
+
 	if target, ok := to.Slot(name); ok && to.IsTable(target) == from.IsTable(slot) {
 		return target, named
 	}
@@ -244,19 +281,21 @@ func (t *transfer) targetArea(area uint32) (target int, ok bool) {
 	return t.to.plan.Area(key)
 }
 
-// chooseSeats assigns the new seats. Orders that keep their seat come first.
+// chooseSeats fills t.seats. Orders that keep their seat come first, so that no renamed seat takes it from them.
 func (t *transfer) chooseSeats() {
 	t.seats = make([]uint32, t.from.plan.slots)
 	taken := make([]bool, t.to.plan.slots)
-	for _, others := range []bool{false, true} {
+	for _, renamed := range []bool{false, true} {
 		for slot := range uint32(t.from.plan.slots) {
 			target, named := t.target(slot)
-			if named != others {
+			if named != renamed {
 				continue
 			}
+
 			t.seats[slot] = none
 			if *t.from.status.At(slot) == StatusSold && target != none && !taken[target] {
-				t.seats[slot], taken[target] = target, true
+				t.seats[slot] = target
+				taken[target] = true
 			}
 		}
 	}
@@ -278,17 +317,20 @@ func (t *transfer) keepBlocked() {
 			to.setSlot(target, StatusBlocked, none, none)
 		}
 	}
+
 	for i := range from.plan.areas {
 		area, ok := t.targetArea(uint32(i))
 		if !ok {
 			continue
 		}
+
+		// An area counts the free places of allotments as blocked, too. keepAllotments carries those over.
 		off := from.areas.At(uint32(i)).Blocked
 		if from.allotments != nil {
 			off = from.allotments.freeIn(uint32(i), blockedPlaces)
 		}
 		if blocked := min(off, to.areas.At(uint32(area)).Free); blocked > 0 {
-			to.moveArea(move{place: uint32(to.plan.slots + area), quantity: uint32(blocked), was: StatusFree, is: StatusBlocked})
+			to.moveArea(to.moveOf(uint32(area), StatusFree, StatusBlocked, blocked))
 		}
 	}
 }
@@ -300,10 +342,12 @@ func (t *transfer) keepAllotments() {
 	if a == nil {
 		return
 	}
+
 	to.useAllotments()
 	for in := range a.list {
 		to.setAllotment(uint8(in), a.list[in])
 	}
+
 	if t.from.level >= feature.KeptCategories {
 		t.keepAllottedSeats()
 		t.keepAllottedClaims()
@@ -315,6 +359,9 @@ func (t *transfer) keepAllotments() {
 			}
 		}
 	}
+
+	// Each allotment gets its free places in areas, as far as the new area has them. keepBlocked has done that for the
+	// blocked places.
 	for number := range a.high {
 		s := a.shares.At(number)
 		area, ok := t.targetArea(s.area)
@@ -330,36 +377,52 @@ func (t *transfer) keepAllotments() {
 // findSeats replaces an order's seats that the new chart lacks with the best free seats, of the same category if
 // possible.
 func (t *transfer) findSeats(u *unseated) {
-	from, to, p := t.from, t.to, picks{}
+	from, to := t.from, t.to
+
+	// The first missing seat decides the category for all of them.
 	missing := slices.IndexFunc(u.slots, func(slot uint32) bool { return slot == none })
 	bought := from.takenIn(u.old[missing], from.fareAt(u.old[missing]))
 	w := BestAvailable{Categories: []string{from.plan.categories[bought].Key}}
 	if from.level >= feature.UnicodeForms {
 		w.Categories[0] = t.category(w.Categories[0])
 	}
+
 	for i, slot := range u.slots {
-		if slot == none && from.plan.IsTable(u.old[i]) || slot == none && !t.q.BestAvailable {
+		switch {
+		case slot != none:
+		case !t.req.BestAvailable, from.plan.IsTable(u.old[i]): // best available chooses no whole tables
 			t.unplaced = append(t.unplaced, from.plan.Label(u.old[i]))
-		} else if slot == none {
+		default:
 			w.Quantity++
 		}
 	}
-	known := to.plan.categoryNumber(w.Categories[0]) >= 0
-	choice := decision{req: &Request{BestAvailable: w}}
-	found := w.Quantity > 0 && known && to.choose(&choice, OrphansAllow, &p)
-	choice.req.BestAvailable.Categories = nil
-	if w.Quantity > 0 && !found && !to.choose(&choice, OrphansAllow, &p) {
-		t.unplaced = append(t.unplaced, from.plan.Label(u.old[missing]))
+
+	var p picks
+	if w.Quantity > 0 {
+		choice := decision{req: &Request{BestAvailable: w}}
+		found := false
+		if to.plan.categoryNumber(w.Categories[0]) >= 0 {
+			found = to.choose(&choice, OrphansAllow, &p)
+		}
+		if !found {
+			choice.req.BestAvailable.Categories = nil
+			found = to.choose(&choice, OrphansAllow, &p)
+		}
+		if !found {
+			t.unplaced = append(t.unplaced, from.plan.Label(u.old[missing]))
+		}
 	}
 	if len(t.unplaced) > 0 {
-		return // it will be refused
+		return // the move will be refused
 	}
+
 	h := to.open(u.order)
 	for i, slot := range u.slots {
 		if slot != none {
 			continue
 		}
-		u.slots[i], p.slots = p.slots[0], p.slots[1:]
+		u.slots[i] = p.slots[0]
+		p.slots = p.slots[1:]
 		t.carryFare(u.was, u.old[i], u.slots[i])
 		t.reseat(u.was, h, u.order, u.old[i], u.slots[i])
 	}
@@ -371,7 +434,8 @@ func (t *transfer) findSeats(u *unseated) {
 func (t *transfer) answer() *MoveAnswer {
 	a := &MoveAnswer{Orders: int32(t.to.holds.live())}
 	for i := range t.reseated {
-		r, was, is := &t.reseated[i], Place{}, Place{}
+		r := &t.reseated[i]
+		var was, is Place
 		t.from.describePlace(&was, r.was.place, 0, 0)
 		t.to.describePlace(&is, r.is.place, 0, 0)
 		a.Reseated = append(a.Reseated, Reseated{Order: t.to.holds.at(r.order).id, From: was.Label, To: is.Label})
@@ -381,13 +445,14 @@ func (t *transfer) answer() *MoveAnswer {
 
 // keepInside keeps all guests checked in, under their new tickets.
 func (t *transfer) keepInside() {
-	tickets := map[uint32]uint32{}
+	tickets := map[uint32]uint32{} // new numbers by old numbers
 	for i := range t.reseated {
 		was, is := &t.reseated[i].was, &t.reseated[i].is
 		for n := range was.quantity {
 			tickets[was.ticket+n] = is.ticket + n
 		}
 	}
+
 	inside := &t.from.inside.records
 	t.from.eachCheckIn(func(_ uint64, number uint32) {
 		c := inside.at(number)
@@ -405,17 +470,26 @@ func (t *transfer) end(d *decision) {
 	m, to := t.from, t.to
 	t.keepInside()
 	t.moveMetadata()
+
+	// The old map only answers retries from now on, so it drops what only decisions need.
 	before := *m
-	before.recorder, before.seating, before.scratch = nil, nil, scratch{}
+	before.recorder = nil
+	before.seating = nil
+	before.scratch = scratch{}
 	if before.allotments != nil {
 		before.allotments.seatings = reachedSeatings{}
 	}
-	to.revision, to.configured, to.recorder = m.revision, m.configured, m.recorder
+
+	to.revision = m.revision
+	to.configured = m.configured
+	to.recorder = m.recorder
 	to.sum += scalarElement(seedConfigured, uint64(to.configured))
 	to.countConfigured()
 	to.moved = &moved{atMillis: d.now, key: d.req.Key, before: &before, answer: d.ans.Moved}
 	to.sum += to.moved.element(before.Hash())
 	*m = *to
+
+	// Each reseated order gets one revision and one record, with all its new places.
 	slices.SortStableFunc(t.reseated, func(a, b reseated) int { return int(a.order) - int(b.order) })
 	for rest := t.reseated; len(rest) > 0; {
 		n := 1
@@ -432,11 +506,14 @@ func (t *transfer) end(d *decision) {
 
 // recordReseated records that an order has new places. The previous map describes its old places.
 func (m *Map) recordReseated(before *Map, all []reseated, now int64) {
-	r, number := m.recorder, all[0].order
-	b := pack.AppendArray(r.records, 4)
+	r := m.recorder
+	number := all[0].order
+
+	b := pack.AppendArray(r.records, 4) // cause, revision, places, hold: see Recorder
 	b = pack.AppendUint(b, uint64(OpMove))
 	b = pack.AppendUint(b, m.revision)
 	b = pack.AppendArray(b, 2*len(all))
+
 	for i := range all { // freed places first: the order may get one of them for another place
 		b = before.appendMove(b, &all[i].was, true, all[i].book)
 	}

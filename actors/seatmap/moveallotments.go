@@ -2,7 +2,8 @@ package seatmap
 
 import "slices"
 
-// How a move keeps sold places in their allotments, and warns of lost allotments, since feature.KeptCategories.
+// How a move keeps sold places in their allotments, and warns of lost allotments, since feature.KeptCategories. A
+// seat's heir is the same seat in the new chart (moveheirs.go).
 
 // allottedClaim is a claim in the new map on places of an area that belong to an allotment.
 type allottedClaim struct {
@@ -18,6 +19,7 @@ func (t *transfer) keepAllottedSeats() {
 		}
 	}
 
+	// An order's seat also remembers from which allotment it was sold.
 	for slot, seat := range t.seats {
 		t.keepTakenFrom(uint32(slot), seat)
 	}
@@ -41,7 +43,7 @@ func (t *transfer) carriedAllotments(heirs []uint32) []uint8 {
 	return carried
 }
 
-// hasUnclearAllotments reports whether allotments end up elsewhere if the request is read in the other way.
+// hasUnclearAllotments reports whether allotments end up elsewhere under the other reading of the request.
 func (t *transfer) hasUnclearAllotments() bool {
 	return t.from.allotments != nil && t.otherHeirs != nil &&
 		!slices.Equal(t.carriedAllotments(t.heirs), t.carriedAllotments(t.otherHeirs))
@@ -83,7 +85,8 @@ func (t *transfer) losesAllotments() bool {
 		}
 	}
 
-	dropsArea, inherits := false, make([]bool, len(t.to.plan.areas))
+	dropsArea := false
+	inherits := make([]bool, len(t.to.plan.areas))
 	for area := range uint32(len(from.plan.areas)) {
 		if target, found := t.targetArea(area); found {
 			inherits[target] = true

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// How a move carries over the categories that seats have got during the sale, since feature.KeptCategories.
+// How a move carries over the categories that seats have got during the sale, since feature.KeptCategories. A seat's
+// heir is the same seat in the new chart (moveheirs.go).
 
 // acceptCategoryLoss is the name of MoveRequest.AcceptCategoryLoss in refusals.
 const acceptCategoryLoss = "accept_category_loss"
@@ -18,17 +19,17 @@ const maxListedCategories = 5
 // unclear which seats should, it refuses the move, unless the request accepts that.
 func (t *transfer) keepCategories(d *decision) Code {
 	categories, lost := t.carriedCategories(t.heirs)
-	if !t.q.AcceptCategoryLoss {
+	if !t.req.AcceptCategoryLoss {
 		if unclear := t.unclearCategories(categories); len(lost)+len(unclear) > 0 {
 			return t.refuseLoss(d, lost, unclear)
 		}
 	}
 
 	switch to := t.to; {
-	case slices.Equal(categories, to.plan.category):
+	case slices.Equal(categories, to.plan.category): // no seat differs from the new chart
 	case to.plan.hasBanksFor(categories):
 		to.setCategories(categories)
-	case !t.q.AcceptCategoryLoss:
+	case !t.req.AcceptCategoryLoss:
 		return d.invalid(acceptCategoryLoss, "must be true, since the categories that seats were moved to would "+
 			"divide the other chart's rows into too many parts, and would all be lost")
 	}
@@ -52,6 +53,8 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 			continue
 		}
 
+		// The seat keeps its live category if the new chart gives it that one already, or draws it as the old chart
+		// did.
 		live := t.categoryNumber(from.categories[from.category[slot]].Key)
 		drawn := t.categoryNumber(from.categories[from.drawn[slot]].Key)
 		switch there := int(categories[heir]); {
@@ -65,7 +68,7 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 	return categories, lost
 }
 
-// unclearCategories returns the old slots whose categories end up elsewhere if the request is read in the other way.
+// unclearCategories returns the old slots whose categories end up elsewhere under the other reading of the request.
 func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 	if t.otherHeirs == nil {
 		return nil

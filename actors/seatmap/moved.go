@@ -27,15 +27,18 @@ func (m *Map) forgetMoved(now int64) {
 	}
 }
 
-// after returns the moves that were made after a time. It copies what it changes, since a snapshot may be reading it.
+// after returns the moves that were made after a time, as a chain from the newest one. It copies what it changes, since
+// a snapshot may be reading it.
 func (v *moved) after(millis int64) *moved {
 	if v == nil || v.atMillis <= millis {
 		return nil
 	}
+
 	earlier := v.before.moved.after(millis)
 	if earlier == v.before.moved {
 		return v
 	}
+
 	kept := *v
 	kept.before = new(*v.before)
 	kept.before.setMoved(earlier)
@@ -57,14 +60,19 @@ func (m *Map) setMoved(v *moved) {
 // replayBefore answers a request whose key the previous map knows. The answer is the same, except that it has the
 // current state of the hold or order.
 func (m *Map) replayBefore(d *decision, answered bool) bool {
-	if m.moved == nil || !m.moved.before.replay(d, answered) {
+	if m.moved == nil {
 		return false
 	}
+	if known := m.moved.before.replay(d, answered); !known {
+		return false
+	}
+
 	if d.ans.Code == CodeIdempotencyMismatch {
 		d.ans.Revision = m.revision
 	}
 	if number, ok := m.findHold(d.ans.ID); ok {
-		d.ans.State, d.ans.Metadata = m.holds.at(number).now(), m.metadataOf(number)
+		d.ans.State = m.holds.at(number).now()
+		d.ans.Metadata = m.metadataOf(number)
 	}
 	if d.ans.Ticket != nil {
 		d.ans.Ticket.State, d.ans.Ticket.Why = m.ticketState(d.req)
@@ -79,11 +87,13 @@ func (m *Map) endedBefore(q *Request) Code {
 	if m.moved == nil {
 		return CodeUnknownHold
 	}
+
 	before := m.moved.before
 	number, ok := before.findOwn(q)
 	if !ok {
 		return before.endedBefore(q)
 	}
+
 	if q.Op == OpRelease {
 		return CodeOK
 	}
@@ -101,15 +111,20 @@ type formerPlace struct {
 
 // formerPlace returns the number by which describePlace knows a place of another chart.
 func (t *transfer) formerPlace(p *Place) uint32 {
-	m, place := t.to, formerPlace{p.Kind, p.Label, p.Category}
-	number, known := t.former[place]
-	if !known {
-		number = formerPlaces + uint32(len(m.former))
-		t.former[place] = number
-		place.label, place.category = strings.Clone(place.label), strings.Clone(place.category)
-		m.sum += place.element(len(m.former))
-		m.former = append(m.former, place)
+	place := formerPlace{p.Kind, p.Label, p.Category}
+	if number, known := t.former[place]; known {
+		return number
 	}
+
+	m := t.to
+	number := formerPlaces + uint32(len(m.former))
+	t.former[place] = number
+
+	// The strings are copied, since a label would keep all labels of the old plan in memory.
+	place.label = strings.Clone(place.label)
+	place.category = strings.Clone(place.category)
+	m.sum += place.element(len(m.former))
+	m.former = append(m.former, place)
 	return number
 }
 

@@ -2,8 +2,8 @@ package seatmap
 
 import "slices"
 
-// How a move finds out which seat of the new chart is which old seat, since feature.KeptCategories. Categories and
-// allotments both follow that result.
+// How a move finds each old seat's heir, which is the same seat in the new chart, since feature.KeptCategories.
+// Categories and allotments both follow that result.
 //
 // An entry of MoveRequest.Places renames an unsold seat. For a sold seat it has two readings: the seat is renamed, or
 // only its buyer moves. Where the charts do not settle that, the move reads it as a new name, but first refuses or
@@ -11,9 +11,12 @@ import "slices"
 
 // findHeirs sets t.heirs, t.otherHeirs and t.addsSeats.
 func (t *transfer) findHeirs() {
+	// First read every entry for a sold seat as a move of its buyer. If the charts do not bear that out, it becomes the
+	// other reading.
 	t.heirs = t.heirsIf(t.isSold)
 	if !t.onlyBuyersMove() {
-		t.heirs, t.otherHeirs = t.heirsIf(t.leavesRemovedSeat), t.heirs
+		t.otherHeirs = t.heirs
+		t.heirs = t.heirsIf(t.leavesRemovedSeat)
 	}
 
 	inherits := make([]bool, t.to.plan.slots)
@@ -31,7 +34,8 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	inherits := make([]bool, t.to.plan.slots)
 	inherit := func(slot, heir uint32) {
 		if heir != none {
-			heirs[slot], inherits[heir] = heir, true
+			heirs[slot] = heir
+			inherits[heir] = true
 		}
 	}
 

@@ -15,47 +15,63 @@ func (t *transfer) carryOrders() {
 			t.numbers[number] = t.to.holds.take()
 		}
 	}
+
 	for number, carried := range t.numbers {
 		if carried != none {
 			t.carry(holds.at(uint32(number)), carried)
 		}
 	}
+
 	t.to.carryPassed(t.from)
 	t.to.lastConfirm = t.from.lastConfirm
 }
 
+// carry creates the record of one order in the new map, under the given number.
 func (t *transfer) carry(was *hold, number uint32) {
 	to := t.to
 	h := to.open(number)
 	*h = hold{
-		id: was.id, stamp: was.stamp, buyer: to.joinBuyer(t.from.buyerID(was.buyer)),
-		reference: to.text.put(t.from.text.get(was.reference)), firstSlot: none, firstClaim: none, past: none,
-		position: none, epoch: was.epoch, book: t.book(was.book),
-		orderFees: was.orderFees,
+		id:         was.id,
+		stamp:      was.stamp,
+		buyer:      to.joinBuyer(t.from.buyerID(was.buyer)),
+		reference:  to.text.put(t.from.text.get(was.reference)),
+		firstSlot:  none,
+		firstClaim: none,
+		past:       none,
+		position:   none,
+		epoch:      was.epoch,
+		book:       t.book(was.book),
+		orderFees:  was.orderFees,
 	}
 	to.setState(h, was.state)
+
+	// The old history comes first, since new places add their records to it.
 	t.carryCancelled(was, h)
 	t.carrySeats(was, h, number)
 	t.carryAreas(was, h, number)
+
 	to.close(number)
 	to.holdIDs.Insert(hashID(h.id), number, to.eachHold)
 }
 
-// book returns the number of a price list with the fees of an old price list. Places have prices of their own.
+// book returns the number of a price list with the fees of an old price list, and adds such a list if there is none.
+// Only the fees matter, since every carried place gets a price of its own.
 func (t *transfer) book(old uint16) uint16 {
-	fees, to := t.from.books[old].fees, t.to
+	to := t.to
+	fees := t.from.books[old].fees
 	for i := range to.books {
 		if slices.Equal(to.books[i].fees, fees) {
 			return uint16(i)
 		}
 	}
+
 	b := priceBook{prices: to.books[0].prices[:len(to.plan.categories)], fees: fees}
 	to.sum += b.element(len(to.books))
 	to.books = append(to.books, b)
 	return uint16(len(to.books) - 1)
 }
 
-// fare returns the fare of an order's place, with the price that it had.
+// fare describes an order's place in the old map, and returns the number of a fare in the new map that has its price.
 func (t *transfer) fare(was *hold, place uint32, fare uint16) (Place, uint16) {
 	p := Place{}
 	t.from.describePlace(&p, place, was.book, fare)
@@ -67,9 +83,11 @@ func (p *Place) fare() keptFare { return keptFare{Fare: Fare{Type: p.Type, Price
 // carryFare gives an order's seat in the new map the price of its old slot. With live prices it also keeps the category
 // that was bought, if the new chart has it.
 func (t *transfer) carryFare(was *hold, slot, seat uint32) {
-	p, to := Place{}, t.to
+	to := t.to
+	var p Place
 	t.from.describePlace(&p, slot, was.book, t.from.fareAt(slot))
 	fare := p.fare()
+
 	if to.live != nil {
 		if category := t.categoryNumber(p.Category); category >= 0 {
 			fare.category = to.plan.categoryMark(seat, category)
@@ -78,22 +96,27 @@ func (t *transfer) carryFare(was *hold, slot, seat uint32) {
 	to.setFare(seat, to.fareNumber(fare))
 }
 
+// carrySeats gives an order the slots that chooseSeats has assigned. If some are missing, it leaves the order to
+// findSeats.
 func (t *transfer) carrySeats(was, h *hold, number uint32) {
 	from, to := t.from, t.to
 	u := unseated{was: was, order: number}
 	var there []uint32
 	for slot := was.firstSlot; slot != none; slot = *from.next.At(slot) {
 		seat := t.seats[slot]
-		u.old, u.slots = append(u.old, slot), append(u.slots, seat)
+		u.old = append(u.old, slot)
+		u.slots = append(u.slots, seat)
 		if seat == none {
 			continue
 		}
+
 		there = append(there, seat)
 		t.carryFare(was, slot, seat)
 		if _, named := t.names[from.plan.Label(slot)]; named {
 			t.reseat(was, h, number, slot, seat)
 		}
 	}
+
 	to.own(number, h, there, StatusSold)
 	to.addPlaces(h, len(there))
 	if len(there) < len(u.slots) {
@@ -108,24 +131,34 @@ func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
 
 // note records that an order has a different place. The ticket for the old place is void.
 func (t *transfer) note(had, h *hold, number uint32, was, is move) {
+	// All new places of an order are one change, and so share one epoch.
 	if !t.changed[number] {
 		t.changed[number] = true
 		h.epoch++
 	}
+
 	place, fare := t.fare(had, was.place, was.fare)
 	for i := range was.quantity {
 		void := t.to.cancelled.take()
 		*t.to.cancelled.edit(void) = cancelledTicket{
-			atMillis: t.now, place: t.formerPlace(&place), ticket: was.ticket + i, epoch: h.epoch, before: h.position, fare: fare,
-			why: RemovedChanged,
+			atMillis: t.now,
+			place:    t.formerPlace(&place),
+			ticket:   was.ticket + i,
+			epoch:    h.epoch,
+			before:   h.position,
+			fare:     fare,
+			why:      RemovedChanged,
 		}
 		h.position = void
 	}
+
 	t.reseated = append(t.reseated, reseated{order: number, book: had.book, was: was, is: is})
 }
 
+// carryAreas gives an order its places in areas. Tickets name their area, so a renamed area gets new tickets.
 func (t *transfer) carryAreas(was, h *hold, number uint32) {
-	from, to, last := t.from, t.to, none
+	from, to := t.from, t.to
+	last := none
 	for i := was.firstClaim; i != none; i = from.claims.at(i).next {
 		old := from.claims.at(i)
 		place, fare := t.fare(was, old.place, old.fare)
@@ -138,14 +171,18 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 			t.unplaced = append(t.unplaced, place.Label)
 			continue
 		}
+
 		c := *old
-		c.place, c.fare, c.next = uint32(to.plan.slots+area), fare, none
+		c.place = uint32(to.plan.slots + area)
+		c.fare = fare
+		c.next = none
 		if named {
 			c.ticket = to.areaTicket(uint32(c.quantity))
 			freed := old.move(StatusSold, StatusFree)
 			freed.place = from.placeOf(freed.place) // the claim may name an allotment's share of the area
 			t.note(was, h, number, freed, c.move(StatusFree, StatusSold))
 		}
+
 		to.moveArea(c.move(StatusFree, StatusSold))
 		last = to.appendClaim(&h.firstClaim, last, c)
 		t.noteAllottedClaim(old, last, uint32(area))
@@ -160,12 +197,15 @@ func (t *transfer) carryCancelled(was, h *hold) {
 	for i := was.lastCancelled(); i != none; i = t.from.cancelled.at(i).before {
 		lost = append(lost, *t.from.cancelled.at(i))
 	}
+
 	for _, c := range slices.Backward(lost) {
 		place, fare := t.fare(was, c.place, c.fare)
 		if c.why == RemovedSplit {
 			c.into = t.numbers[c.into]
 		}
-		c.place, c.fare, c.before = t.formerPlace(&place), fare, h.position
+		c.place = t.formerPlace(&place)
+		c.fare = fare
+		c.before = h.position
 		h.position = t.to.cancelled.take()
 		*t.to.cancelled.edit(h.position) = c
 	}

@@ -23,7 +23,7 @@ func (m *Map) notePassed(giver buyerID, places uint32) {
 	}
 
 	m.sum -= passedElement(number, b.passed)
-	b.passed += min(places, math.MaxUint32-b.passed)
+	b.passed += min(places, math.MaxUint32-b.passed) // the count must not wrap around
 	m.sum += passedElement(number, b.passed)
 }
 

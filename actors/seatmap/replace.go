@@ -45,12 +45,14 @@ func (m *Map) pickReplacements(d *decision, number uint32, remove, add *picks) (
 		if slices.ContainsFunc(all, isSame) || slices.Contains(remove.slots, r.was.place) {
 			return nil, d.invalid(at+".ticket", "is named twice")
 		}
+
 		if code := m.findSeat(d, number, &r, named.Seat, add, at+".seat"); code != CodeOK {
 			return nil, code
 		}
 		if code := m.findFare(d, h, &r, Fare{Type: named.Type, Price: named.Price}, at); code != CodeOK {
 			return nil, code
 		}
+
 		if r.moves() {
 			remove.insert(m.plan, r.was.place)
 			add.insert(m.plan, r.to)
@@ -60,12 +62,13 @@ func (m *Map) pickReplacements(d *decision, number uint32, remove, add *picks) (
 	return all, CodeOK
 }
 
-// findSeat sets the place that a replaced ticket gets.
+// findSeat sets the place that a replaced ticket gets. at is the seat's field in the request.
 func (m *Map) findSeat(d *decision, number uint32, r *replacing, seat string, add *picks, at string) Code {
 	r.to = r.was.place
 	if seat == "" {
 		return CodeOK
 	}
+
 	to, exists := m.plan.Slot(seat)
 	switch {
 	case r.was.place >= uint32(m.plan.slots):
@@ -73,7 +76,7 @@ func (m *Map) findSeat(d *decision, number uint32, r *replacing, seat string, ad
 	case !exists:
 		d.ans.Labels = append(d.ans.Labels, seat)
 		return CodeUnknownSeat
-	case to == r.was.place:
+	case to == r.was.place: // naming its own seat is like naming none
 	case *m.owner.At(to) == number:
 		return d.invalid(at, "is in the order already")
 	case slices.Contains(add.slots, to):
@@ -92,6 +95,7 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string
 	if code := m.checkFare(d, m.newestBook(), &named, at); code != CodeOK {
 		return code
 	}
+
 	switch {
 	case named.Type != "":
 		r.fare = m.fareNow(h.book, r.to, named)
@@ -101,7 +105,8 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string
 		r.fare = m.fares.at(r.was.fare)
 	}
 	if named.Price.Said() {
-		r.fare.Price, r.fare.listed = named.Price, false
+		r.fare.Price = named.Price
+		r.fare.listed = false
 	}
 	return CodeOK
 }
@@ -112,7 +117,7 @@ func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uin
 	for i := range replaced {
 		switch at := slices.Index(leaving, replaced[i].was.ticket); {
 		case at < 0:
-		case replaced[i].moves():
+		case replaced[i].moves(): // pickReplacements has put its old place among the removed ones
 			leaving = slices.Delete(leaving, at, at+1)
 		default:
 			return nil, d.invalid(field("", "replace", i)+".ticket", "is among what is to be removed, too")
@@ -121,8 +126,8 @@ func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uin
 	return leaving, CodeOK
 }
 
-// replaceTickets notes what the tickets of an opened order were. It passes the check-ins of those that move on to their
-// new numbers, and gives the others their fares.
+// replaceTickets adds the replaced tickets to the history of an opened order. A ticket that moves passes its check-in
+// on to its new number. A ticket that stays gets its new fare.
 func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 	for i := range replaced {
 		r := &replaced[i]
@@ -138,6 +143,7 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 			m.noteCancelled(h, &r.was, ticket, removal{at: now, why: RemovedRepriced})
 			m.repriceTicket(h, r)
 		}
+
 		if m.recorder != nil {
 			former := r.was.move(StatusSold, StatusSold)
 			former.place = m.placeOf(former.place)
@@ -146,7 +152,8 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 	}
 }
 
-// keepsFare reports whether a ticket that stays in its place gets the type and price that it has.
+// keepsFare reports whether a ticket that stays in its place gets the type and price that it has. It adds the new fare
+// to the table of fares, which is part of the state.
 func (m *Map) keepsFare(h *hold, r *replacing) bool {
 	var was, is Place
 	m.describePlace(&was, r.to, h.book, r.was.fare)

@@ -12,10 +12,16 @@ import (
 
 // respell replaces the decision's request if the event has one of its names in another form, and reports that.
 func (m *Map) respell(d *decision) bool {
-	if m.level < feature.UnicodeForms || d.req.Op == OpCategorize && m.hasTooManyForms(d.req) {
+	if m.level < feature.UnicodeForms {
 		return false
 	}
-	s, p, r := &respelling{}, m.plan, *d.req
+	if d.req.Op == OpCategorize && m.hasTooManyForms(d.req) {
+		return false
+	}
+
+	s := &respelling{}
+	p := m.plan
+	r := *d.req
 	s.selection(&r.Add, p)
 	s.selection(&r.Remove, p)
 	s.keys(&r.BestAvailable.Categories, p.categoryKeys())
@@ -29,8 +35,13 @@ func (m *Map) respell(d *decision) bool {
 	if !s.changed {
 		return false
 	}
+
+	// The second decision must not see the texts of the first refusal.
 	clear(d.ans.Labels) // these strings may belong to the request
-	d.req, d.ans.Labels, d.ans.Field, d.ans.Reason = new(r), d.ans.Labels[:0], "", ""
+	d.ans.Labels = d.ans.Labels[:0]
+	d.ans.Field = ""
+	d.ans.Reason = ""
+	d.req = new(r)
 	return true
 }
 
@@ -47,6 +58,7 @@ func (m *Map) hasTooManyForms(r *Request) bool {
 			bytes += bytesPerName + len(name)
 		}
 	}
+
 	for _, labels := range [...][]string{r.Add.Seats, r.Add.Tables} {
 		for i := 0; i < len(labels) && bytes <= maxRespelledBytes; i++ {
 			if _, exact := m.plan.name(labels[i]); !exact {
@@ -63,14 +75,17 @@ func (p *Plan) SpellConfig(c Config) Config { return new(respelling).config(c, p
 // respelling rewrites names in copies of the lists that hold them.
 type respelling struct{ changed bool }
 
-// respellEach replaces a list with a copy if the name of an element has another spelling.
+// respellEach replaces a list with a copy if the name of an element has another spelling. name returns where an element
+// has its name.
 func respellEach[T any](s *respelling, list *[]T, name func(*T) *string, spell func(string) string) {
 	copied := false
 	for i := range *list {
 		text := *name(&(*list)[i])
 		if spelled := spell(text); spelled != text {
 			if !copied {
-				*list, copied, s.changed = slices.Clone(*list), true, true
+				*list = slices.Clone(*list)
+				copied = true
+				s.changed = true
 			}
 			*name(&(*list)[i]) = spelled
 		}
@@ -106,14 +121,18 @@ func (s *respelling) config(c Config, p *Plan) Config {
 	return c
 }
 
+// boxOffice returns a respelled copy of r.BoxOffice.
 func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
-	b, p := *r.BoxOffice, m.plan
+	b := *r.BoxOffice
+	p := m.plan
 	respellEach(s, &b.Swap, swapFrom, p.Spell)
 	respellEach(s, &b.Swap, swapTo, p.Spell)
 	respellEach(s, &b.Replace, func(r *Replacement) *string { return &r.Seat }, p.Spell)
+
 	if b.Allotment != nil {
 		patch := *b.Allotment
-		patch.AddWhere, patch.RemoveWhere = s.where(patch.AddWhere, p), s.where(patch.RemoveWhere, p)
+		patch.AddWhere = s.where(patch.AddWhere, p)
+		patch.RemoveWhere = s.where(patch.RemoveWhere, p)
 		b.Allotment = &patch
 	}
 	if b.Category != nil {
@@ -121,7 +140,11 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 		s.keys(&key, p.categoryKeys())
 		b.Category = &CategoryPatch{Key: key[0], AddWhere: s.where(b.Category.AddWhere, p)}
 	}
-	offered, held := m.books[m.newestBook()].typeKeys(), keyList{}
+
+	// Ticket types are spelled as the operation will look them up: in a price list, or among the types that the hold
+	// has.
+	offered := m.books[m.newestBook()].typeKeys()
+	var held keyList
 	if number, ok := m.findNamed(r); ok {
 		h := m.holds.at(number)
 		held = m.heldTypes(h)
@@ -132,6 +155,7 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 			offered = held
 		}
 	}
+
 	ticketType := offered.speller()
 	respellEach(s, &b.SeatFares, fareType, ticketType)
 	respellEach(s, &b.TableFares, fareType, ticketType)
@@ -146,6 +170,7 @@ func (s *respelling) where(of *Where, p *Plan) *Where {
 	if of == nil {
 		return nil
 	}
+
 	w := *of
 	s.keys(&w.Sections, p.sectionKeys())
 	s.keys(&w.Categories, p.categoryKeys())
@@ -161,11 +186,17 @@ func (m *Map) respellMove(d *decision) {
 	if m.level < feature.UnicodeForms || b.Move == nil || b.Move.To == nil {
 		return
 	}
-	s, r, q := &respelling{}, *d.req, *b.Move
+
+	s := &respelling{}
+	q := *b.Move
 	respellEach(s, &q.Places, swapFrom, m.plan.Spell)
 	respellEach(s, &q.Places, swapTo, q.To.Spell)
 	q.Places = slices.Concat(q.Places, m.inOtherForm(&q))
-	d.req, r.BoxOffice, b.Move = &r, &b, &q
+
+	r := *d.req
+	b.Move = &q
+	r.BoxOffice = &b
+	d.req = &r
 }
 
 // inOtherForm returns the places that a move does not name and that the other chart writes in another form. A new name
@@ -175,10 +206,12 @@ func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
 	for _, p := range q.Places {
 		named[p.From] = true
 	}
+
 	from := m.plan
 	for place := range uint32(from.slots + len(from.areas)) {
 		was := from.nameText(place)
 		is := q.To.Spell(was)
+		// The last condition skips a new name that the old chart would not read as this very place.
 		if is == was || named[was] || from.Spell(is) != was {
 			continue
 		}

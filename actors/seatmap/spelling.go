@@ -10,9 +10,11 @@ import (
 
 // Spell returns the label of a seat, or the key of a table or area, as the chart writes it.
 func (p *Plan) Spell(text string) string {
+	// Decomposing is slow, so it is skipped where no name can match.
 	if p.composed.Len() == 0 && isASCII(text) || isLonger(text, p.longestForm) {
 		return text
 	}
+
 	if _, exact := p.name(text); exact {
 		return text
 	}
@@ -33,17 +35,22 @@ func isLonger(text string, characters int) bool {
 	return false
 }
 
-// withForm counts the names that have a decomposition, and returns one of them.
+// withForm counts the names that decompose to a given text, and returns one of them.
 func (p *Plan) withForm(decomposed string) (name uint32, count int) {
+	// A name that is its own decomposition is not in p.composed.
 	name, ok := p.name(decomposed)
-	count = int(octetOf(ok))
+	if ok {
+		count = 1
+	}
+
 	for at := p.composed.Start(hashText(decomposed)); ; {
 		other, ok := p.composed.Next(&at)
 		if !ok {
 			return name, count
 		}
 		if decompose(p.nameText(other)) == decomposed {
-			name, count = other, count+1
+			name = other
+			count++
 		}
 	}
 }
@@ -55,6 +62,7 @@ func (c *compiler) indexForms() error {
 		hash uint64
 		name uint32
 	}
+
 	var entries []entry
 	for name := range uint32(p.slots + len(p.areas) + len(p.tables)) {
 		if table := int(name) - p.slots - len(p.areas); table >= 0 && p.tables[table].whole {
@@ -67,6 +75,8 @@ func (c *compiler) indexForms() error {
 			entries = append(entries, entry{hashText(decomposed), name})
 		}
 	}
+
+	// The entries were gathered first, since the index needs its size in advance.
 	p.composed.Reserve(len(entries))
 	for _, e := range entries {
 		p.composed.Insert(e.hash, e.name, nil)
@@ -89,6 +99,7 @@ func (l keyList) speller() func(string) string {
 		if exact == nil {
 			exact, byForm, longestForm = l.index()
 		}
+
 		if isLonger(text, longestForm) || exact[text] {
 			return text
 		}
@@ -100,11 +111,13 @@ func (l keyList) speller() func(string) string {
 }
 
 func (l keyList) index() (exact map[string]bool, byForm map[string][]string, longestForm int) {
-	exact, byForm = map[string]bool{}, map[string][]string{}
+	exact = map[string]bool{}
+	byForm = map[string][]string{}
 	for i := range l.count {
 		if key := l.key(i); !exact[key] {
 			form := decompose(key)
-			exact[key], byForm[form] = true, append(byForm[form], key)
+			exact[key] = true
+			byForm[form] = append(byForm[form], key)
 			longestForm = max(longestForm, utf8.RuneCountInString(form))
 		}
 	}

@@ -19,11 +19,12 @@ type swap struct {
 	fare     uint16
 }
 
-// swaps reports whether the added places of an area replace the removed places.
+// swaps reports whether the added places of an area are the removed places with another fare.
 func (m *Map) swaps(h *hold, add, remove *areaPick) bool {
 	b := &m.books[m.offeredBook(h)]
 	otherType := remove.named.Type != "" && b.typeNumber(remove.named.Type) != b.typeNumber(add.named.Type)
-	return add.area == remove.area && (otherType || add.named.Price.Said() && m.level >= feature.AreaPrices)
+	ownPrice := add.named.Price.Said() && m.level >= feature.AreaPrices
+	return add.area == remove.area && (otherType || ownPrice)
 }
 
 // setSwapsApart takes the places that only change their fare out of remove and add.
@@ -31,12 +32,15 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 	if len(add.named) == 0 && len(add.areas) == 0 {
 		return
 	}
+
+	// The walk goes backwards, since drop shifts the later slots.
 	for i := len(add.slots) - 1; i >= 0; i-- {
 		if slot := add.slots[i]; *m.owner.At(slot) == number {
 			add.swaps = append(add.swaps, swap{place: slot, quantity: 1, named: add.named[i]})
 			add.drop(i)
 		}
 	}
+
 	for i := range add.areas {
 		for k := range remove.areas {
 			a, r := &add.areas[i], &remove.areas[k]
@@ -44,14 +48,19 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 			if quantity == 0 || !m.swaps(h, a, r) {
 				continue
 			}
+
 			place := uint32(m.plan.slots) + a.area
 			add.swaps = append(add.swaps, swap{place: place, quantity: quantity, was: r.named.Type, named: a.named})
-			a.quantity, add.places = a.quantity-quantity, add.places-int64(quantity)
-			r.quantity, remove.places = r.quantity-quantity, remove.places-int64(quantity)
+			a.quantity -= quantity
+			add.places -= int64(quantity)
+			r.quantity -= quantity
+			remove.places -= int64(quantity)
 		}
 	}
+
 	nothing := func(a areaPick) bool { return a.quantity == 0 }
-	add.areas, remove.areas = slices.DeleteFunc(add.areas, nothing), slices.DeleteFunc(remove.areas, nothing)
+	add.areas = slices.DeleteFunc(add.areas, nothing)
+	remove.areas = slices.DeleteFunc(remove.areas, nothing)
 }
 
 // drop takes a slot out.
@@ -59,7 +68,8 @@ func (p *picks) drop(i int) {
 	if i < p.seats {
 		p.seats--
 	}
-	p.slots, p.named = slices.Delete(p.slots, i, i+1), slices.Delete(p.named, i, i+1)
+	p.slots = slices.Delete(p.slots, i, i+1)
+	p.named = slices.Delete(p.named, i, i+1)
 	p.places--
 }
 
@@ -73,6 +83,7 @@ func (m *Map) swapFares(h *hold, swaps []swap) {
 			m.noteMove(m.slotMove(s.place, StatusHeld, StatusHeld))
 			continue
 		}
+
 		for left := s.quantity; left > 0; {
 			c := m.takeClaimed(h, s.place, s.was, left)
 			left -= int32(c.quantity)
@@ -85,6 +96,7 @@ func (m *Map) swapFares(h *hold, swaps []swap) {
 			}
 		}
 	}
+
 	for _, c := range changed {
 		m.mergeClaim(h, c)
 	}

@@ -89,6 +89,7 @@ func (m *Map) letOut(ticket uint32) bool {
 	if !inside {
 		return false
 	}
+
 	m.sum -= m.checkInElement(number)
 	m.inside.tickets.Remove(hashTicket(ticket), number, m.checkInHash)
 	record := m.inside.records.edit(number)
@@ -105,10 +106,13 @@ func (m *Map) findTicket(r *Request) (order, left uint32, ok bool) {
 	if !ok || len(r.Tickets) != 1 || !m.holds.at(order).ordered() {
 		return none, none, false
 	}
+
 	h := m.holds.at(order)
 	if m.hasTicket(order, h, r.Tickets[0]) {
 		return order, none, true
 	}
+
+	// The record of a repriced ticket does not mean that the ticket has left.
 	for left = h.lastCancelled(); left != none; left = m.cancelled.at(left).before {
 		if c := m.cancelled.at(left); c.ticket == r.Tickets[0] && c.why != RemovedRepriced {
 			return order, left, true
@@ -124,15 +128,19 @@ func (m *Map) checkIn(d *decision) Code {
 	if !ok {
 		return CodeUnknownTicket
 	}
+
 	scan := d.req.boxOffice()
 	code := m.entry(d, left)
 	if code != CodeOK && !scan.Offline {
 		return m.refuseEntry(d, code, left)
 	}
+
 	if code == CodeOK {
 		m.letIn(d.req.Tickets[0], scan.Gate, d.now)
 	}
-	d.hold, d.changed, d.conflict = order, true, code
+	d.hold = order
+	d.changed = true
+	d.conflict = code
 	m.noteTicket(order, d.req.Tickets[0])
 	return CodeOK
 }
@@ -169,9 +177,10 @@ func (m *Map) refuseEntry(d *decision, code Code, left uint32) Code {
 
 // ticketWords say why a ticket is void.
 var ticketWords = [...]string{
-	RemovedCancelled: "The ticket was cancelled.", RemovedChanged: "The order was changed: it has other tickets now.",
-	RemovedSplit:    "The place was passed on or its ticket replaced: another ticket is good now.",
-	RemovedReplaced: "The ticket was moved to another seat: another ticket is good now.",
+	RemovedCancelled: "The ticket was cancelled.",
+	RemovedChanged:   "The order was changed: it has other tickets now.",
+	RemovedSplit:     "The place was passed on or its ticket replaced: another ticket is good now.",
+	RemovedReplaced:  "The ticket was moved to another seat: another ticket is good now.",
 }
 
 // checkOut decides OpCheckOut: the ticket can be checked in again.
@@ -183,7 +192,9 @@ func (m *Map) checkOut(d *decision) Code {
 	case left != none:
 		return m.refuseEntry(d, CodeTicketVoid, left)
 	}
-	d.hold, d.changed = order, m.letOut(d.req.Tickets[0])
+
+	d.hold = order
+	d.changed = m.letOut(d.req.Tickets[0])
 	if d.changed {
 		m.noteTicket(order, d.req.Tickets[0])
 	}
@@ -205,10 +216,12 @@ func (m *Map) noteTicket(order, ticket uint32) {
 	if m.recorder == nil {
 		return
 	}
+
 	h := m.holds.at(order)
 	if number := m.claimWithTicket(h, ticket); number != none {
 		c := *m.claims.at(number)
-		c.ticket, c.quantity = ticket, 1
+		c.ticket = ticket
+		c.quantity = 1
 		m.noteMove(c.move(StatusSold, StatusSold))
 	} else if slot := m.slotWithTicket(order, h, ticket); slot != none {
 		m.noteMove(m.slotMove(slot, StatusSold, StatusSold))
@@ -220,6 +233,7 @@ func (m *Map) checkOutside(d *decision, h *hold, tickets []uint32) Code {
 	if !m.inside.used() || d.req.Overrides() || m.config.State == SaleCancelled {
 		return CodeOK
 	}
+
 	m.eachTicket(h, func(place, ticket uint32) {
 		if len(tickets) > 0 && !slices.Contains(tickets, ticket) {
 			return
@@ -230,6 +244,7 @@ func (m *Map) checkOutside(d *decision, h *hold, tickets []uint32) Code {
 			d.ans.Labels = append(d.ans.Labels, p.Label)
 		}
 	})
+
 	if len(d.ans.Labels) > 0 {
 		return d.refuse(CodeAlreadyInside, "Somebody came in with the ticket. Check it out first.")
 	}
@@ -267,38 +282,59 @@ func (m *Map) ticketState(r *Request) (TicketState, Removal) {
 // answerTicket builds the answer to a request about a ticket. The outcome of a scan is repeated unchanged; only the
 // state is current.
 func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
-	ans.Code, ans.Created, ans.Revision = r.code, r.created, r.revision
+	ans.Code = r.code
+	ans.Created = r.created
+	ans.Revision = r.revision
 	if r.code != CodeOK {
 		return
 	}
-	h, number := m.holds.at(r.hold), req.Tickets[0]
+
+	h := m.holds.at(r.hold)
+	number := req.Tickets[0]
 	_, left, _ := m.findTicket(req)
-	ans.ID, ans.State = h.id, h.state
+	ans.ID = h.id
+	ans.State = h.state
+
+	// The receipt of a scan keeps the conflict in extensionsLeft, for which an order has no use.
 	t := &Ticket{State: TicketValid, Conflict: Code(r.extensionsLeft), Place: Place{Quantity: 1, Ticket: number}}
-	place, fare := none, uint16(0)
+	var place uint32
+	var fare uint16
 	switch claim := m.claimWithTicket(h, number); {
 	case left != none:
-		t.State, t.Why = TicketVoid, m.cancelled.at(left).why
-		place, fare = m.cancelled.at(left).place, m.cancelled.at(left).fare
+		c := m.cancelled.at(left)
+		t.State = TicketVoid
+		t.Why = c.why
+		place = c.place
+		fare = c.fare
 	case claim != none:
-		place, fare = m.claims.at(claim).place, m.claims.at(claim).fare
+		c := m.claims.at(claim)
+		place = c.place
+		fare = c.fare
 	default:
 		place = m.slotWithTicket(r.hold, h, number)
 		fare = m.fareAt(place)
 	}
 	m.describePlace(&t.Place, place, h.book, fare)
 	t.Place.Price = 0 // a steward need not know
+
 	// A place that was passed on keeps its number. Its check-in belongs to the ticket of the order that has it now.
 	if record, inside := m.findCheckIn(number); inside && left == none {
+		c := m.inside.records.at(record)
 		t.State = TicketInside
-		t.AtMillis, t.Gate = m.inside.records.at(record).atMillis, m.text.get(m.inside.records.at(record).gate)
+		t.AtMillis = c.atMillis
+		t.Gate = m.text.get(c.gate)
 	}
 	if req.Op.scans() {
-		t.AtMillis, t.Gate, t.CheckedOut = r.atMillis, req.boxOffice().Gate, req.Op == OpCheckOut
+		t.AtMillis = r.atMillis
+		t.Gate = req.boxOffice().Gate
+		t.CheckedOut = req.Op == OpCheckOut
 	} else if req.Op == OpTicketMetadata { // a retry gets the same answer, whatever is scanned meanwhile
-		t.AtMillis, t.Gate = 0, ""
+		t.AtMillis = 0
+		t.Gate = ""
 	}
-	ans.Ticket, ans.Metadata = t, metadataWith(m.metadataOf(r.hold), req.Tickets)
+
+	ans.Ticket = t
+	ans.Metadata = metadataWith(m.metadataOf(r.hold), req.Tickets)
 }
 
 func (m *Map) checkInElement(number uint32) uint64 {
@@ -314,7 +350,7 @@ func (m *Map) resumCheckIns() (sum uint64) {
 
 // checkCheckIns checks that every check-in has a valid ticket.
 func (m *Map) checkCheckIns() error {
-	good, found := map[uint32]bool{}, uint32(0)
+	good := map[uint32]bool{}
 	if m.inside.used() {
 		for number := range m.holds.high {
 			if h := m.holds.at(number); h.state == HoldConfirmed {
@@ -322,6 +358,8 @@ func (m *Map) checkCheckIns() error {
 			}
 		}
 	}
+
+	var found uint32
 	var err error
 	m.eachCheckIn(func(_ uint64, number uint32) {
 		found++

@@ -20,6 +20,7 @@ func (m *Map) slotWithTicket(number uint32, h *hold, ticket uint32) uint32 {
 		}
 		return none
 	}
+
 	slot := h.firstSlot
 	for slot != none && m.tickets[slot] != ticket {
 		slot = *m.next.At(slot)
@@ -39,6 +40,8 @@ func (m *Map) keepTickets(before *Map) {
 		m.tickets[slot] = unused
 		unused++
 	}
+
+	// areaTicket counts from the number of slots, and must go on after the last number that is in use.
 	m.areaTickets = unused - uint32(m.plan.slots)
 	m.sum += m.ticketsElement()
 }

@@ -63,10 +63,10 @@ func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
 	for _, p := range next.Prices {
 		old, existed := before[p.Category]
 		switch markup := after[p.Category]; {
-		case markup <= 0, markup == old:
+		case markup <= 0, markup == old: // not above the full price, or not touched by this change
 		case existed && old > 0:
 			changedAbove = append(changedAbove, p.Category)
-		case existed, isCheaperSomewhere:
+		case existed, isCheaperSomewhere: // it has risen above the full price, or is new here and a reduction elsewhere
 			return true
 		}
 	}
