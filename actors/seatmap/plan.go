@@ -89,7 +89,9 @@ const (
 )
 
 // FitsChars reports whether a text has at most so many characters, as people and JSON Schema count them.
-func FitsChars(s string, most int) bool { return len(s) <= most || utf8.RuneCountInString(s) <= most }
+func FitsChars(s string, maxChars int) bool {
+	return len(s) <= maxChars || utf8.RuneCountInString(s) <= maxChars
+}
 
 // Plan is a compiled chart: immutable, flat, shared by every event with the same content hash. Its big arrays hold no
 // pointers, so that the garbage collector never walks a venue.
@@ -239,7 +241,8 @@ func (p *Plan) numberOf(slot uint32) uint32 {
 	return slot
 }
 
-// belongs returns the part of a selection that a label or key belongs in, or "" if the chart does not have it.
+// belongs returns the reason for refusing a label or key that is in the wrong part of a selection. The reason names the
+// right part. It is "" if the chart does not have the name.
 func (p *Plan) belongs(label string) string {
 	name, ok := p.name(label)
 	switch {
@@ -267,6 +270,7 @@ func (p *Plan) Level() uint8 {
 	return level
 }
 
+// seal sets the content hash of a plan that is complete.
 func (p *Plan) seal() { p.hash = sha256.Sum256(p.AppendBinary(nil)) }
 
 // texts is a list of strings in one piece of memory, found by number.
@@ -293,6 +297,7 @@ func (b *textsBuilder) add(s string) {
 	b.ends = append(b.ends, uint32(b.all.Len()))
 }
 
+// texts returns the gathered texts. The copy drops the builder's spare capacity.
 func (b *textsBuilder) texts() texts { return texts{all: strings.Clone(b.all.String()), ends: b.ends} }
 
 // nameText returns the text of a name in the index: a slot's label, an area's key, or a table's.

@@ -21,34 +21,51 @@ func (p *Plan) AppendBinary(b []byte) []byte {
 	if p.listed != nil {
 		version = planVersionListed
 	}
-	b = append(append(b, planMagic...), version)
+	b = append(b, planMagic...)
+	b = append(b, version)
+
 	b = appendNumber(b, len(p.categories))
 	for _, c := range p.categories {
-		b = appendText(appendText(appendText(b, c.Key), c.Name), c.Color)
+		b = appendText(b, c.Key)
+		b = appendText(b, c.Name)
+		b = appendText(b, c.Color)
 	}
+
 	b = appendNumber(b, len(p.sections))
 	for _, s := range p.sections {
-		b = appendText(appendText(b, s.Key), s.Name)
+		b = appendText(b, s.Key)
+		b = appendText(b, s.Name)
 	}
+
 	b = appendNumber(b, len(p.rows))
 	for i, r := range p.rows {
-		b = appendText(appendNumber(b, int(r.section)+1), p.rowKey.at(uint32(i)))
-		b = p.appendSeats(appendNumber(b, int(r.count)), r.first, r.count)
+		b = appendNumber(b, int(r.section)+1) // 0 = no section
+		b = appendText(b, p.rowKey.at(uint32(i)))
+		b = appendNumber(b, int(r.count))
+		b = p.appendSeats(b, r.first, r.count)
 	}
+
 	b = appendNumber(b, len(p.tables))
 	for i, t := range p.tables {
 		b = appendText(b, p.tableKey.at(uint32(i)))
-		b = appendNumber(appendNumber(b, int(t.category)), int(t.rank))
-		b = appendNumber(append(b, octetOf(t.whole)), int(t.chairs))
+		b = appendNumber(b, int(t.category))
+		b = appendNumber(b, int(t.rank))
+		b = append(b, octetOf(t.whole))
+		b = appendNumber(b, int(t.chairs))
 		if !t.whole {
 			b = p.appendSeats(b, t.first, t.chairs)
 		}
 	}
+
 	b = appendNumber(b, len(p.areas))
 	for _, a := range p.areas {
-		b = appendText(appendText(b, a.Key), a.Name)
-		b = appendNumber(appendNumber(appendNumber(b, a.Category), a.Section+1), int(a.Capacity))
+		b = appendText(b, a.Key)
+		b = appendText(b, a.Name)
+		b = appendNumber(b, a.Category)
+		b = appendNumber(b, a.Section+1)
+		b = appendNumber(b, int(a.Capacity))
 	}
+
 	for _, number := range p.listed {
 		b = appendNumber(b, int(number))
 	}
@@ -58,7 +75,8 @@ func (p *Plan) AppendBinary(b []byte) []byte {
 func (p *Plan) appendSeats(b []byte, first, count uint32) []byte {
 	for slot := first; slot < first+count; slot++ {
 		b = appendText(b, p.labels.at(slot))
-		b = appendNumber(append(b, byte(p.flags[slot]&^soldAlone)), int(p.drawn[slot]))
+		b = append(b, byte(p.flags[slot]&^soldAlone)) // compiling derives soldAlone again
+		b = appendNumber(b, int(p.drawn[slot]))
 		b = appendNumber(b, int(p.rank[slot]))
 	}
 	return b
@@ -81,6 +99,7 @@ func DecodePlan(code []byte) (*Plan, error) {
 	if len(code) > MaxPlanCodeBytes {
 		return nil, fmt.Errorf("%w: encoding of %d bytes, at most %d", ErrBadPlan, len(code), MaxPlanCodeBytes)
 	}
+
 	r := planReader{rest: string(code)}
 	spec := r.spec()
 	if r.bad || r.rest != "" {
@@ -92,10 +111,12 @@ func DecodePlan(code []byte) (*Plan, error) {
 // planReader reads an encoding from its front; after the first fault, bad is set and everything reads as empty.
 type planReader struct {
 	rest   string
-	chairs int
+	chairs int // at the whole tables that were read so far
 	bad    bool
 }
 
+// spec reads a whole encoding. The calls in a struct literal run from left to right, so its fields stand in the order
+// of the encoding.
 func (r *planReader) spec() *PlanSpec {
 	spec := &PlanSpec{}
 	if len(r.rest) < len(planMagic)+1 || r.rest[:len(planMagic)] != planMagic {
@@ -108,23 +129,30 @@ func (r *planReader) spec() *PlanSpec {
 		return spec
 	}
 	r.rest = r.rest[len(planMagic)+1:]
+
 	spec.Categories = make([]CategorySpec, r.count(MaxCategories))
 	for i := range spec.Categories {
-		spec.Categories[i] = CategorySpec{Key: r.text(MaxLabelBytes), Name: r.text(MaxNameBytes), Color: r.text(maxColorBytes)}
+		spec.Categories[i] = CategorySpec{
+			Key: r.text(MaxLabelBytes), Name: r.text(MaxNameBytes), Color: r.text(maxColorBytes),
+		}
 	}
+
 	spec.Sections = make([]SectionSpec, r.count(MaxSections))
 	for i := range spec.Sections {
 		spec.Sections[i] = SectionSpec{Key: r.text(MaxLabelBytes), Name: r.text(MaxNameBytes)}
 	}
+
 	spec.Rows = make([]RowSpec, r.count(MaxRows))
 	for i := range spec.Rows {
 		spec.Rows[i] = RowSpec{Section: r.number(MaxSections) - 1, Key: r.text(MaxLabelBytes)}
 		spec.Rows[i].Seats = r.seats(r.count(MaxSeats))
 	}
+
 	spec.Tables = make([]TableSpec, r.count(MaxTables))
 	for i := range spec.Tables {
 		spec.Tables[i] = r.table()
 	}
+
 	spec.Areas = make([]AreaSpec, r.count(MaxAreas))
 	for i := range spec.Areas {
 		spec.Areas[i] = AreaSpec{
@@ -132,6 +160,7 @@ func (r *planReader) spec() *PlanSpec {
 			Section: r.number(MaxSections) - 1, Capacity: int32(r.number(MaxAreaCapacity)),
 		}
 	}
+
 	if version == planVersionListed {
 		spec.Listed = r.listed(spec)
 	}
@@ -144,6 +173,8 @@ func (r *planReader) listed(spec *PlanSpec) []uint32 {
 	for i := range spec.Rows {
 		seats += len(spec.Rows[i].Seats)
 	}
+
+	// Each number takes at least one byte. If the list is cut short here, NewPlan refuses it.
 	listed := make([]uint32, min(seats, len(r.rest)))
 	for i := range listed {
 		listed[i] = uint32(r.number(MaxSeats))
@@ -155,6 +186,7 @@ func (r *planReader) table() TableSpec {
 	t := TableSpec{Key: r.text(MaxLabelBytes), Category: r.number(MaxCategories), Rank: uint32(r.number(1<<32 - 1))}
 	t.Whole = r.number(1) == 1
 	chairs := r.number(MaxSeats)
+
 	if !t.Whole && chairs > len(r.rest) {
 		r.fail()
 	}
@@ -168,6 +200,7 @@ func (r *planReader) table() TableSpec {
 		t.Seats = make([]SeatSpec, chairs)
 		return t
 	}
+
 	t.Seats = r.seats(chairs)
 	return t
 }
@@ -176,9 +209,11 @@ func (r *planReader) seats(count int) []SeatSpec {
 	if r.bad {
 		return nil
 	}
+
 	seats := make([]SeatSpec, count)
 	for i := range seats {
-		label, flags := r.text(MaxLabelBytes), SeatFlags(r.octet())
+		label := r.text(MaxLabelBytes)
+		flags := SeatFlags(r.octet())
 		seats[i] = SeatSpec{
 			Label: label, Flags: flags &^ aisleAfter, AisleAfter: flags&aisleAfter != 0,
 			Category: r.number(MaxCategories), Rank: uint32(r.number(1<<32 - 1)),
@@ -187,11 +222,14 @@ func (r *planReader) seats(count int) []SeatSpec {
 	return seats
 }
 
-func (r *planReader) fail() { r.bad, r.rest = true, "" }
+func (r *planReader) fail() {
+	r.bad = true
+	r.rest = ""
+}
 
 // count reads the length of a list; each element takes at least one byte, so that bounds what is allocated.
-func (r *planReader) count(most int) int {
-	n := r.number(most)
+func (r *planReader) count(limit int) int {
+	n := r.number(limit)
 	if n > len(r.rest) {
 		r.fail()
 		return 0
@@ -199,14 +237,16 @@ func (r *planReader) count(most int) int {
 	return n
 }
 
-// number reads a uvarint of at most most, in its shortest form.
-func (r *planReader) number(most int) int {
+// number reads a uvarint up to a limit. It accepts only the shortest form, so that equal plans have equal bytes.
+func (r *planReader) number(limit int) int {
 	var head [binary.MaxVarintLen64]byte
 	value, width := binary.Uvarint(head[:copy(head[:], r.rest)])
-	if width <= 0 || value > uint64(most) || width > 1 && head[width-1] == 0 {
+	padded := width > 1 && head[width-1] == 0
+	if width <= 0 || value > uint64(limit) || padded {
 		r.fail()
 		return 0
 	}
+
 	r.rest = r.rest[width:]
 	return int(value)
 }
@@ -221,8 +261,8 @@ func (r *planReader) octet() byte {
 	return c
 }
 
-func (r *planReader) text(most int) string {
-	n := r.count(most)
+func (r *planReader) text(maxBytes int) string {
+	n := r.count(maxBytes)
 	s := r.rest[:n]
 	r.rest = r.rest[n:]
 	return s

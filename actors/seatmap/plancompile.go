@@ -17,12 +17,14 @@ const (
 // limit causes an error that wraps ErrBadPlan.
 func NewPlan(spec *PlanSpec) (*Plan, error) {
 	c := compiler{spec: spec, plan: &Plan{}}
-	steps := []func() error{c.words, c.rows, c.order, c.tables, c.areas, c.names, c.indexForms}
+	// The order numbers the slots: the rows' seats come before those of tables. The indexes need all names.
+	steps := []func() error{c.categoriesAndSections, c.rows, c.order, c.tables, c.areas, c.names, c.indexForms}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadPlan, err)
 		}
 	}
+
 	c.plan.drawn = c.plan.category
 	c.plan.layout = newLayout(c.plan)
 	c.plan.seal()
@@ -38,19 +40,23 @@ type compiler struct {
 }
 
 // fits reports whether a text has at most chars characters, like FitsChars. It also records if the text has more than
-// chars bytes.
+// chars bytes, since such a plan needs feature.LongTexts.
 func (c *compiler) fits(s string, chars int) bool {
 	c.plan.long = c.plan.long || len(s) > chars
 	return FitsChars(s, chars)
 }
 
-func (c *compiler) words() error {
-	spec, p := c.spec, c.plan
+// categoriesAndSections checks the lengths of the chart's lists, and copies its categories and sections. Here and
+// below, strings are cloned so that the plan does not keep the memory of its source alive.
+func (c *compiler) categoriesAndSections() error {
+	spec := c.spec
+	p := c.plan
 	if len(spec.Categories) > MaxCategories || len(spec.Sections) > MaxSections || len(spec.Rows) > MaxRows ||
 		len(spec.Tables) > MaxTables || len(spec.Areas) > MaxAreas {
 		return fmt.Errorf("more than %d categories, %d sections, %d rows, %d tables or %d areas",
 			MaxCategories, MaxSections, MaxRows, MaxTables, MaxAreas)
 	}
+
 	seen := make(map[string]bool, len(spec.Categories))
 	for i, category := range spec.Categories {
 		if category.Key == "" || !c.fits(category.Key, MaxLabelChars) || seen[category.Key] ||
@@ -58,11 +64,13 @@ func (c *compiler) words() error {
 			return fmt.Errorf("category %d: its key must be unique and have 1-%d characters, its name at most %d",
 				i, MaxLabelChars, MaxNameChars)
 		}
+
 		seen[category.Key] = true
 		p.categories = append(p.categories, CategorySpec{
 			Key: strings.Clone(category.Key), Name: strings.Clone(category.Name), Color: strings.Clone(category.Color),
 		})
 	}
+
 	for i, section := range spec.Sections {
 		if !c.fits(section.Key, MaxLabelChars) || !c.fits(section.Name, MaxNameChars) {
 			return fmt.Errorf("section %d: key or name is too long", i)
@@ -72,6 +80,7 @@ func (c *compiler) words() error {
 	return nil
 }
 
+// rows appends the seats of the rows as the first slots.
 func (c *compiler) rows() error {
 	var keys textsBuilder
 	for i := range c.spec.Rows {
@@ -79,11 +88,14 @@ func (c *compiler) rows() error {
 		if r.Section < -1 || r.Section >= len(c.spec.Sections) || !c.fits(r.Key, MaxLabelChars) {
 			return fmt.Errorf("row %d: no such section, or its key is too long", i)
 		}
+
 		first := len(c.plan.category)
 		if err := c.seats(r.Seats, uint32(i)); err != nil {
 			return fmt.Errorf("row %d: %w", i, err)
 		}
-		c.plan.rows = append(c.plan.rows, row{first: uint32(first), count: uint32(len(r.Seats)), section: int32(r.Section)})
+		c.plan.rows = append(c.plan.rows, row{
+			first: uint32(first), count: uint32(len(r.Seats)), section: int32(r.Section),
+		})
 		keys.add(r.Key)
 	}
 	c.plan.rowKey = keys.texts()
@@ -95,7 +107,8 @@ func (c *compiler) rows() error {
 func markSoldAlone(row []SeatFlags) {
 	restricted := func(i int) bool { return i >= 0 && i < len(row) && row[i]&SeatRestrictedView != 0 }
 	for i := range row {
-		if row[i]&(SeatAccessible|SeatCompanion) != 0 || restricted(i) && !restricted(i-1) && !restricted(i+1) {
+		onlyRestricted := restricted(i) && !restricted(i-1) && !restricted(i+1)
+		if row[i]&(SeatAccessible|SeatCompanion) != 0 || onlyRestricted {
 			row[i] |= soldAlone
 		}
 	}
@@ -107,16 +120,22 @@ func (c *compiler) order() error {
 	if listed == nil {
 		return nil
 	}
-	seen, same := make([]bool, len(c.plan.category)), true
+
+	seen := make([]bool, len(c.plan.category))
 	if len(listed) != len(seen) {
 		return fmt.Errorf("%d seats of rows, %d numbers in chart order", len(seen), len(listed))
 	}
+
+	same := true
 	for slot, number := range listed {
 		if int(number) >= len(seen) || seen[number] {
 			return fmt.Errorf("seat %d: no such number in chart order, or another seat's: %d", slot, number)
 		}
-		seen[number], same = true, same && int(number) == slot
+		seen[number] = true
+		same = same && int(number) == slot
 	}
+
+	// The order of the slots themselves is written as nil, so that equal plans have equal bytes.
 	if same {
 		return errors.New("a chart order that says nothing")
 	}
@@ -130,6 +149,7 @@ func (c *compiler) seats(seats []SeatSpec, group uint32) error {
 	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
 	}
+
 	for i := range seats {
 		s := &seats[i]
 		if s.Flags&^publicFlags != 0 {
@@ -143,10 +163,12 @@ func (c *compiler) seats(seats []SeatSpec, group uint32) error {
 			return err
 		}
 	}
+
 	markSoldAlone(c.plan.flags[len(c.plan.flags)-len(seats):])
 	return nil
 }
 
+// slot appends one slot: a seat, or a table that is sold whole.
 func (c *compiler) slot(label string, category int, group, rank uint32, flags SeatFlags) error {
 	if label == "" || !c.fits(label, MaxLabelChars) {
 		return fmt.Errorf("label %q: want 1-%d characters", label, MaxLabelChars)
@@ -154,6 +176,7 @@ func (c *compiler) slot(label string, category int, group, rank uint32, flags Se
 	if category < 0 || category >= len(c.spec.Categories) {
 		return fmt.Errorf("%q: no such category: %d", label, category)
 	}
+
 	p := c.plan
 	c.labels.add(label)
 	p.category = append(p.category, uint16(category))
@@ -180,6 +203,7 @@ func (c *compiler) tables() error {
 		}
 	}
 	p.slots = len(p.category)
+
 	var keys textsBuilder
 	for i := range c.spec.Tables {
 		keys.add(c.spec.Tables[i].Key)
@@ -193,6 +217,7 @@ func (c *compiler) table(i int, t *TableSpec) error {
 	if t.Key == "" || !c.fits(t.Key, MaxLabelChars) || t.Category < 0 || t.Category >= len(c.spec.Categories) {
 		return fmt.Errorf("its key must have 1-%d characters and its category exist", MaxLabelChars)
 	}
+
 	c.plan.tables[i] = table{
 		first: uint32(len(c.plan.category)), chairs: uint32(len(t.Seats)), rank: t.Rank,
 		category: uint16(t.Category), whole: t.Whole,
@@ -200,6 +225,7 @@ func (c *compiler) table(i int, t *TableSpec) error {
 	if !t.Whole {
 		return c.seats(t.Seats, uint32(len(c.plan.rows)+i))
 	}
+
 	c.chairs += len(t.Seats)
 	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
@@ -220,6 +246,7 @@ func (c *compiler) areas() error {
 	return nil
 }
 
+// names fills the index of names. The key of a whole table is in it already, as the label of its slot.
 func (c *compiler) names() error {
 	p := c.plan
 	p.names.Reserve(p.slots + len(p.areas) + len(p.tables))
@@ -228,6 +255,7 @@ func (c *compiler) names() error {
 			return fmt.Errorf("two things are called %q", p.nameText(name))
 		}
 	}
+
 	for i := range p.tables {
 		name := uint32(p.slots + len(p.areas) + i)
 		if !p.tables[i].whole && !p.addName(name) {

@@ -15,10 +15,12 @@ const decodeClaims = 1 << 28
 // (lengths, links, counts, the state hash) causes an error that wraps ErrDamaged. No input makes Restore panic, or
 // allocate much more than a fixed multiple of the bytes read.
 func Restore(plan *Plan, r io.Reader) (*Map, error) {
-	m, hash := newMap(plan.asDrawn()), uint64(0)
+	m := newMap(plan.asDrawn())
+	var hash uint64
 	if err := m.code(coder.NewReader(r, ErrDamaged), &hash); err != nil {
 		return nil, err
 	}
+
 	if err := m.rebuild(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
@@ -35,10 +37,12 @@ func (m *Map) rebuild() error {
 	if err := m.checkRecords(); err != nil {
 		return err
 	}
+
 	m.recount()
 	if err := m.fillIndexes(); err != nil {
 		return err
 	}
+
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if h.state == 0 {
@@ -57,6 +61,7 @@ func (m *Map) rebuild() error {
 			m.byState[h.state]++
 		}
 	}
+
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
@@ -64,9 +69,11 @@ func (m *Map) rebuild() error {
 			}
 		}
 	}
+
 	if m.allotments != nil {
 		m.countAllotted()
 	}
+	// The steps above have added to the sum, so it is computed from scratch after them.
 	m.sum = m.resum()
 	for _, check := range []func() error{m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones} {
 		if err := check(); err != nil {
@@ -87,6 +94,7 @@ func (m *Map) fillIndexes() error {
 	if !m.buyerNames.Fill(m.eachBuyer, sameBuyer) {
 		return broken("two buyers have one name")
 	}
+
 	for _, l := range m.ledgers() {
 		sameKey := func(a, b uint32) bool { return l.records.At(l.number(a)).key == l.records.At(l.number(b)).key }
 		if !l.keys.Fill(l.each, sameKey) {
@@ -102,20 +110,25 @@ func (m *Map) recount() {
 	for _, cells := range m.tallies.Pages() {
 		clear(cells)
 	}
+
 	for slot := range uint32(p.slots) {
 		m.tally(p.CategoryOf(slot), p.SectionOf(slot), *m.status.At(slot), 1)
 	}
+
+	// Areas begin without an owned place. The claims of the live holds are then taken from them again.
 	for i := range uint32(len(p.areas)) {
 		a := m.areas.Edit(i)
 		*a = AreaState{Capacity: p.areas[i].Capacity, Free: p.areas[i].Capacity - a.Blocked, Blocked: a.Blocked}
 		m.tally(p.areas[i].Category, p.areas[i].Section, StatusFree, a.Free)
 		m.tally(p.areas[i].Category, p.areas[i].Section, StatusBlocked, a.Blocked)
 	}
+
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if !h.live() {
 			continue
 		}
+
 		status := StatusHeld
 		if h.state == HoldConfirmed {
 			status = StatusSold
@@ -123,7 +136,7 @@ func (m *Map) recount() {
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
 			v := c.move(StatusFree, status)
-			v.place = m.placeOf(c.place)
+			v.place = m.placeOf(c.place) // the claim may name an allotment's share of the area
 			m.moveStatus(v)
 		}
 	}

@@ -10,18 +10,21 @@ type window struct {
 	slots []uint32 // a ring
 	next  int      // index for the next seat: in a full ring, the oldest seat
 	full  bool
-	ranks uint64
-	best  uint64 // extent, then ranks, of the best window so far
+	ranks uint64 // sum of the ranks of the seats in the ring
+	best  uint64 // score of the best window so far: its distance from first to last slot, then its ranks
 	first uint32 // its first slot
 }
 
-// scatter runs try 4: the seats nearest to each other in chart order, in one section if one has enough.
+// scatter runs try 4 of allocation.go: the seats nearest to each other in chart order, in one section if one has
+// enough.
 func (s *seating) scatter(m *Map, party, kind int) bool {
 	if cap(s.scratch.window) < party {
 		s.scratch.window = make([]uint32, party)
 	}
 	w := &window{slots: s.scratch.window[:party], best: noScore}
-	section := int32(-2)
+
+	// First walk section by section, over the rows that have a free seat.
+	section := int32(-2) // no row has this section: -1 means none
 	for word, rows := range s.open {
 		for ; rows != 0; rows &= rows - 1 {
 			number := uint32(word<<6 + bits.TrailingZeros64(rows))
@@ -32,6 +35,8 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 			s.slide(w, number, kind)
 		}
 	}
+
+	// No section has enough seats, so walk the whole chart in the order of its slots.
 	if w.best == noScore {
 		w.empty()
 		for _, number := range s.l.lineOf {
@@ -45,7 +50,8 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 
 // slide moves the window over the free seats of a row that fit, and keeps the best window in scratch.chosen.
 func (s *seating) slide(w *window, number uint32, kind int) {
-	l, at := s.l, &s.l.lines[number]
+	l := s.l
+	at := &l.lines[number]
 	first := int(at.word)
 	for i := range at.words() {
 		fit := uint64(0)
@@ -57,6 +63,7 @@ func (s *seating) slide(w *window, number uint32, kind int) {
 		if kind == ordinary {
 			fit &= l.ordinary[first+i]
 		}
+
 		for ; fit != 0; fit &= fit - 1 {
 			if w.push(l, at.first+uint32(i<<6+bits.TrailingZeros64(fit))) {
 				s.scratch.chosen = append(s.scratch.chosen[:0], w.slots...)
@@ -65,35 +72,45 @@ func (s *seating) slide(w *window, number uint32, kind int) {
 	}
 }
 
-func (w *window) empty() { w.next, w.full, w.ranks = 0, false, 0 }
+func (w *window) empty() {
+	w.next = 0
+	w.full = false
+	w.ranks = 0
+}
 
 // push moves the window to the next seat, and reports whether it is the best so far.
 func (w *window) push(l *layout, slot uint32) bool {
+	// layout.sums has running sums, so the difference of two neighbours is a seat's rank.
 	oldest := &w.slots[w.next]
 	if w.full {
 		w.ranks -= l.sums[*oldest+1] - l.sums[*oldest]
 	}
 	*oldest = slot
 	w.ranks += l.sums[slot+1] - l.sums[slot]
+
 	w.next++
 	if w.next == len(w.slots) {
-		w.next, w.full = 0, true
+		w.next = 0
+		w.full = true
 	}
 	if !w.full {
 		return false
 	}
+
 	from := w.slots[w.next]
 	score := uint64(slot-from)<<rankBits | w.ranks
 	if score > w.best || score == w.best && from > w.first {
 		return false
 	}
-	w.best, w.first = score, from
+	w.best = score
+	w.first = from
 	return true
 }
 
 // allowed reports whether a bank passes the filter.
 func (s *seating) allowed(number uint32) bool {
-	f, b := &s.scratch, &s.l.banks[number]
+	f := &s.scratch
+	b := &s.l.banks[number]
 	if !f.wanted[b.category] || !f.bySection {
 		return f.wanted[b.category]
 	}
@@ -105,12 +122,13 @@ func (s *seating) allowed(number uint32) bool {
 // Afterwards it puts all seats back, since only the hold takes them.
 func (s *seating) takeBest(party, kind int) {
 	c := s.class(kind)
-	c.ask(0)
+	c.ask(0) // size 0 is the tree of single seats
 	for range party {
 		slot := s.bestBlock(&c.blocks[0])
 		s.take(slot, 1)
 		s.flip(c, slot)
 	}
+
 	for _, slot := range s.scratch.chosen {
 		s.flip(c, slot)
 	}

@@ -12,6 +12,9 @@ import (
 //
 // setSlot reports every seat that becomes free or taken. That marks the row; the trees are brought up to date when they
 // are next asked, so that a row that was sold in ten steps is scanned only once.
+//
+// allocation.go defines blocks, singles and splits. layout.go defines lines, banks and cells: a line is a row, a bank
+// is its seats of one category, and a cell is a category within a section.
 type seating struct {
 	plan    *Plan
 	l       *layout
@@ -20,7 +23,7 @@ type seating struct {
 	counts  [][2]uint32 // by cell: free seats that are ordinary, and that are not
 	totals  [][2]uint32 // the same by category
 	refuse  bool        // the event's orphan rule is OrphansRefuse: trees hold only the blocks that it allows
-	newer   bool        // the orphan rules are those of feature.OrphanRules
+	newer   bool        // the orphan rules are those of feature.OrphanRules, and not the earlier ones
 	classes [2]*class   // ordinary; everyone, made when it is first needed
 
 	scratch seatingScratch
@@ -36,9 +39,11 @@ const (
 func newSeating(m *Map, r *reach) *seating {
 	l := m.plan.layout
 	s := &seating{
-		free: make([]uint64, len(l.linked)), open: make([]uint64, (len(l.lines)+63)/64),
+		free:   make([]uint64, len(l.linked)),
+		open:   make([]uint64, (len(l.lines)+63)/64),
 		totals: make([][2]uint32, len(m.plan.categories)),
 	}
+
 	for number, at := range l.lines {
 		for from := uint32(0); from < at.count; from += 64 {
 			if free := m.takableBits(r, at.first+from, min(64, at.count-from)); free != 0 {
@@ -48,6 +53,7 @@ func newSeating(m *Map, r *reach) *seating {
 		}
 	}
 	s.replan(m.plan)
+
 	words := 0
 	for i := range l.lines {
 		words = max(words, l.lines[i].words())
@@ -69,13 +75,18 @@ func (m *Map) takableBits(r *reach, first, count uint32) (word uint64) {
 // replan takes a plan whose slots may have other categories. It counts the free seats again, and drops the trees.
 func (s *seating) replan(plan *Plan) {
 	l := plan.layout
-	s.plan, s.l, s.classes, s.counts = plan, l, [2]*class{}, make([][2]uint32, len(l.cells))
+	s.plan = plan
+	s.l = l
+	s.classes = [2]*class{}
+	s.counts = make([][2]uint32, len(l.cells))
 	clear(s.totals)
+
 	for i := range l.banks {
 		b := &l.banks[i]
 		at := &l.lines[b.line]
 		for word := range at.words() {
-			free, plain := l.inBank(b, word, s.free[int(at.word)+word]), l.ordinary[int(at.word)+word]
+			free := l.inBank(b, word, s.free[int(at.word)+word])
+			plain := l.ordinary[int(at.word)+word]
 			for kind, seats := range [...]uint64{free & plain, free &^ plain} {
 				s.counts[b.cell][kind] += uint32(bits.OnesCount64(seats))
 				s.totals[b.category][kind] += uint32(bits.OnesCount64(seats))
@@ -95,22 +106,24 @@ func (s *seating) set(slot uint32, free bool) {
 	}
 }
 
-// change records that a seat became free or taken.
+// change records that a seat became free or taken. The seat must have been in the other state.
 func (s *seating) change(slot uint32, free bool) {
 	p := s.plan
 	group := p.group[slot]
-	if group == noGroup {
+	if group == noGroup { // best available never chooses a whole table
 		return
 	}
+
 	number := s.l.lineOf[group]
 	at := &s.l.lines[number]
 	i := slot - at.first
-	kind := 0
+	kind := 0 // index into counts and totals: 1 for a seat that is not ordinary
 	if p.flags[slot]&(SeatAccessible|SeatCompanion) != 0 {
 		kind = 1
 	}
 	count := &s.counts[s.l.banks[s.l.bankOf(number, p.category[slot])].cell][kind]
 	total := &s.totals[p.category[slot]][kind]
+
 	word := &s.free[at.word+i>>6]
 	*word ^= 1 << (i & 63)
 	if free {
@@ -122,6 +135,7 @@ func (s *seating) change(slot uint32, free bool) {
 		*total--
 		s.noteFull(number, at)
 	}
+
 	for _, c := range s.classes {
 		if c != nil {
 			c.mark(number)
@@ -149,9 +163,11 @@ func (s *seating) class(kind int) *class {
 
 // setRule sets the orphan rule and its feature level. A different rule allows different blocks.
 func (s *seating) setRule(rule OrphanRule, level uint8) {
-	refuse, newer := rule == OrphansRefuse, level >= feature.OrphanRules
+	refuse := rule == OrphansRefuse
+	newer := level >= feature.OrphanRules
 	if refuse != s.refuse || newer != s.newer {
-		s.refuse, s.newer = refuse, newer
+		s.refuse = refuse
+		s.newer = newer
 		for _, c := range s.classes {
 			if c != nil {
 				c.markAll()
@@ -195,13 +211,16 @@ func newClass(s *seating, kind int) *class {
 	return c
 }
 
+// mark notes for all trees that a row has changed. The seats of a party are mostly in one row, which is marked once.
 func (c *class) mark(number uint32) {
 	if number == c.last {
 		return
 	}
+
 	c.last = number
 	c.marks++
-	word, bit := number>>6, uint64(1)<<(number&63)
+	word := number >> 6
+	bit := uint64(1) << (number & 63)
 	for i := range c.dirty {
 		c.dirty[i][word] |= bit
 	}
@@ -216,14 +235,17 @@ func (c *class) markAll() {
 	}
 }
 
-// ask brings the trees of blocks of one size up to date, and also the stalest trees if they are far behind.
+// ask brings the trees of blocks of one size up to date, and also those of the stalest size if they are far behind.
 func (c *class) ask(size int) {
 	c.refresh(size)
 	c.asked |= 1 << size
-	behind, furthest := uint64(keepUpMarks), -1
+
+	behind := uint64(keepUpMarks)
+	furthest := -1
 	for other := range c.fresh {
 		if c.asked>>other&1 != 0 && c.marks-c.fresh[other] > behind {
-			behind, furthest = c.marks-c.fresh[other], other
+			behind = c.marks - c.fresh[other]
+			furthest = other
 		}
 	}
 	if furthest >= 0 {
@@ -233,13 +255,15 @@ func (c *class) ask(size int) {
 
 // refresh brings the trees of blocks of one size up to date.
 func (c *class) refresh(size int) {
-	c.last, c.fresh[size] = none, c.marks
+	c.last = none
+	c.fresh[size] = c.marks
 	if c.blocks[size].nodes == nil {
 		c.blocks[size] = newTree(c.s.l, max(size, 1), false)
 		if size > 0 {
 			c.clean[size] = newTree(c.s.l, size, false)
 		}
 	}
+
 	for word, rows := range c.dirty[size] {
 		if rows == 0 {
 			continue
@@ -258,8 +282,8 @@ func (c *class) renew(number uint32, size int) {
 	s := c.s
 	v := &s.scratch.blocks
 	s.look(v, number, c.kind, max(size, 1), size > 0 && s.refuse)
-	clean, any := s.bestOf(v)
-	c.blocks[size].setBlock(s.l, number, any)
+	clean, all := s.bestOf(v)
+	c.blocks[size].setBlock(s.l, number, all)
 	if size > 0 {
 		c.clean[size].setBlock(s.l, number, clean)
 	}

@@ -50,6 +50,7 @@ func (m *Map) seatingOf(r *reach) *seating {
 		}
 		return m.seating
 	}
+
 	all := &m.allotments.seatings
 	all.requests++
 	if all.requests%idleRequests == 0 {
@@ -57,6 +58,7 @@ func (m *Map) seatingOf(r *reach) *seating {
 			return all.requests-s.lastRequest > idleRequests
 		})
 	}
+
 	at := slices.IndexFunc(all.kept, func(s reachedSeating) bool { return s.set == r.set })
 	if at < 0 {
 		at = m.provideSeating(r)
@@ -67,22 +69,29 @@ func (m *Map) seatingOf(r *reach) *seating {
 
 // provideSeating creates or takes over a seating for a reach that has none, and returns its index.
 func (m *Map) provideSeating(r *reach) int {
-	all, released := &m.allotments.seatings, m.allotments.released()
+	all := &m.allotments.seatings
+	released := m.allotments.released()
 	wanted := r.set.including(released)
-	nearest, least := 0, math.MaxInt
+
+	nearest := 0
+	least := math.MaxInt
 	for i := range all.kept {
 		slots := 0
 		for in := range wanted.difference(all.kept[i].set.including(released)) {
 			slots += m.extentOf(in).slots
 		}
 		if slots < least {
-			nearest, least = i, slots
+			nearest = i
+			least = slots
 		}
 	}
+
 	if least > fewSlots && len(all.kept) < maxReachedSeatings {
 		all.kept = append(all.kept, reachedSeating{set: r.set, seating: newSeating(m, r)})
 		return len(all.kept) - 1
 	}
+
+	// Take the nearest seating over: only the slots of the allotments in which the two sets differ can change.
 	s := &all.kept[nearest]
 	for in := range wanted.difference(s.set.including(released)) {
 		for _, run := range m.extentOf(in).runs {

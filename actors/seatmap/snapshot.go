@@ -21,13 +21,36 @@ type Frozen struct {
 // Freeze returns an immutable copy of the current state.
 func (m *Map) Freeze() *Frozen {
 	state := &Map{
-		plan: m.plan, config: m.config, revision: m.revision, areaTickets: m.areaTickets, books: m.books,
-		configured: m.configured, status: m.status.Share(), next: m.next.Share(), areas: m.areas.Share(),
-		holds: m.holds.share(), claims: m.claims.share(), rosters: m.rosters.share(), buyers: m.buyers.share(),
-		cancelled: m.cancelled.share(), fares: m.fares.share(), allotments: m.allotments.share(),
-		inside:  checkIns{records: m.inside.records.share()},
-		changes: m.changes.share(), kept: m.kept.share(), recent: m.recent.share(), tombstones: m.tombstones.Share(),
-		text: m.text.share(), tickets: m.tickets, former: m.former, moved: m.moved, metadata: m.metadata.share(),
+		plan:        m.plan,
+		config:      m.config,
+		revision:    m.revision,
+		configured:  m.configured,
+		areaTickets: m.areaTickets,
+		books:       m.books,
+
+		status:     m.status.Share(),
+		next:       m.next.Share(),
+		areas:      m.areas.Share(),
+		fares:      m.fares.share(),
+		allotments: m.allotments.share(),
+
+		holds:      m.holds.share(),
+		claims:     m.claims.share(),
+		rosters:    m.rosters.share(),
+		buyers:     m.buyers.share(),
+		cancelled:  m.cancelled.share(),
+		inside:     checkIns{records: m.inside.records.share()},
+		metadata:   m.metadata.share(),
+		tombstones: m.tombstones.Share(),
+		text:       m.text.share(),
+
+		changes: m.changes.share(),
+		kept:    m.kept.share(),
+		recent:  m.recent.share(),
+
+		tickets: m.tickets,
+		former:  m.former,
+		moved:   m.moved,
 	}
 	return &Frozen{state: state, hash: m.Hash()}
 }
@@ -51,6 +74,10 @@ const snapshotMagic = "SEATMAP"
 // snapshot lists the fields of a map once, for writing and for reading. It leaves out everything that follows from the
 // rest: owners, links between slots, the heap, the indexes, the counts.
 //
+// To code a field is to write it or to read it, as Reads says (package coder). A writer must not change the map, whose
+// pages are shared, so every assignment to it stands under Reads. After the first fault all values read as zero, and
+// Close returns that fault: so the functions here return no errors.
+//
 // A map is written in the lowest version that can hold it. From version 2 on each order ends with its cancelled
 // tickets. Version 3 has further parts at the end (snapshotparts.go).
 type snapshot struct {
@@ -71,22 +98,26 @@ func (m *Map) snapshotVersion() uint64 {
 
 // code writes the map, or reads a snapshot into the empty map.
 func (m *Map) code(c *coder.Coder, hash *uint64) error {
-	s, plan := &snapshot{Coder: c, m: m}, m.plan.hash
+	s := &snapshot{Coder: c, m: m}
 	if !s.Reads {
 		s.version = m.snapshotVersion()
 	}
+
 	s.Mark(snapshotMagic)
 	coder.Number(c, "version", &s.version, 1<<32)
 	if s.version < 1 || s.version > 3 {
 		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
 	}
+	plan := m.plan.hash
 	s.Bytes("plan hash", plan[:])
 	s.Want("it is of another plan", plan == m.plan.hash)
+
 	s.config()
 	s.books()
 	coder.Number(c, "revision", &m.revision, math.MaxUint64)
 	coder.Number(c, "area tickets", &m.areaTickets, uint64(none-uint32(m.plan.slots)))
 	s.places()
+
 	codeSlab(s, "buyers", &m.buyers, MaxHolds, s.buyer)
 	codeSlab(s, "holds", &m.holds, MaxHolds, s.hold)
 	codeSlab(s, "claims", &m.claims, decodeClaims, s.claim)
@@ -94,12 +125,15 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	codeQueue(s, "tombstones", &m.tombstones, pages.Capacity, func(h *uint32) { s.Link("tombstone", h, m.holds.high) })
 	codeQueue(s, "keys", &m.changes.records, pages.Capacity-1, s.receipt)
 	codeQueue(s, "keys", &m.kept.records, pages.Capacity-1, s.receipt)
+
 	if s.version > 2 && s.OK() {
 		s.parts()
 	}
+	// Only the lowest version is accepted, so that a restored map encodes to the same bytes.
 	if s.Reads && s.OK() {
 		s.Want("version", s.version == m.snapshotVersion())
 	}
+
 	s.Hash("state hash", hash)
 	s.Mark("END")
 	return s.Close()
@@ -113,16 +147,18 @@ func (s *snapshot) long(what string, list ...*int64) {
 }
 
 // text codes a text of the arena.
-func (s *snapshot) text(what string, t *text, most int) {
-	if read := s.Borrowed(what, s.m.text.get(*t), most); s.Reads {
+func (s *snapshot) text(what string, t *text, maxBytes int) {
+	read := s.Borrowed(what, s.m.text.get(*t), maxBytes)
+	if s.Reads {
 		*t = s.m.text.putBytes(read)
 	}
 }
 
 // codeSlab codes a slab: its high mark, the stack of free numbers, and every record. A free record is one zero.
-func codeSlab[T any](s *snapshot, what string, slab *slab[T], most uint64, record func(number uint32, r *T)) {
+func codeSlab[T any](s *snapshot, what string, slab *slab[T], limit uint64, record func(number uint32, r *T)) {
 	high := slab.high
-	coder.Number(s.Coder, what, &high, most)
+	coder.Number(s.Coder, what, &high, limit)
+
 	for i := range s.Count(what, uint64(slab.idle), uint64(high)) {
 		var free uint32
 		if !s.Reads {
@@ -133,6 +169,8 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], most uint64, recor
 			slab.push(free)
 		}
 	}
+
+	// The slab grows record by record, so that a damaged high mark cannot cause a huge allocation.
 	for number := uint32(0); number < high && s.OK(); number++ {
 		if s.Reads {
 			slab.records.Grow(number)
@@ -142,13 +180,15 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], most uint64, recor
 	}
 }
 
-func codeQueue[T any](s *snapshot, what string, q *pages.Queue[T], most uint64, record func(*T)) {
+// codeQueue codes a queue: the number of its head, which is part of the state, and every record.
+func codeQueue[T any](s *snapshot, what string, q *pages.Queue[T], limit uint64, record func(*T)) {
 	head := q.Head
 	coder.Number(s.Coder, what, &head, 1<<62)
 	if s.Reads {
 		q.Resume(head)
 	}
-	for i := range s.Count(what, q.Count(), most) {
+
+	for i := range s.Count(what, q.Count(), limit) {
 		if s.Reads {
 			q.Push(*new(T))
 		}
@@ -163,10 +203,13 @@ func (s *snapshot) config() {
 	if s.Reads {
 		s.m.config = &Config{}
 	}
-	c, categories := s.m.config, s.m.plan.categories
+	c := s.m.config
+	categories := s.m.plan.categories
+
 	s.Text("name", &c.Name, MaxNameBytes)
 	s.Text("currency", &c.Currency, 3)
 	s.long("starts at", &c.StartsAtMillis)
+
 	for i, p := range coder.List(s.Coder, "prices", &c.Prices, uint64(len(categories))) {
 		s.long("price", &p.Price)
 		if s.Reads {
@@ -174,16 +217,19 @@ func (s *snapshot) config() {
 		}
 	}
 	s.Want("prices", len(c.Prices) == 0 || len(c.Prices) == len(categories))
+
 	coder.Octet(s.Coder, "sale state", &c.State, SaleCancelled)
 	s.long("times of the sale", &c.SaleOpensMillis, &c.SaleClosesMillis)
 	coder.Number(s.Coder, "hold ttl", &c.HoldTTLSeconds, MaxHoldTTLSeconds)
 	coder.Number(s.Coder, "hold extensions", &c.HoldExtensions, MaxHoldExtensions)
 	coder.Number(s.Coder, "places per hold", &c.PlacesPerHold, MaxPlacesPerHold)
 	coder.Number(s.Coder, "places per buyer", &c.PlacesPerBuyer, MaxPlacesPerBuyer)
+
 	rules := byte(c.Orphans) | byte(c.Buyers)<<buyersShift
 	coder.Octet(s.Coder, "orphans and buyers", &rules, byte(OrphansRefuse)|byte(BuyersByLimit)<<buyersShift)
 	if s.Reads {
-		c.Orphans, c.Buyers = OrphanRule(rules&(1<<buyersShift-1)), BuyerRule(rules>>buyersShift)
+		c.Orphans = OrphanRule(rules & (1<<buyersShift - 1))
+		c.Buyers = BuyerRule(rules >> buyersShift)
 		if e := c.check(s.m.plan); e != nil {
 			s.Fail(e.Error())
 		}
@@ -192,13 +238,15 @@ func (s *snapshot) config() {
 
 // books codes the prices of the first ticket type in every price list. A plan without categories has one empty list.
 func (s *snapshot) books() {
-	m, categories := s.m, len(s.m.plan.categories)
+	m := s.m
+	categories := len(m.plan.categories)
 	if categories == 0 {
 		if s.Reads {
 			m.books = make([]priceBook, 1)
 		}
 		return
 	}
+
 	for _, b := range coder.List(s.Coder, "price books", &m.books, MaxPriceBooks) {
 		if s.Reads {
 			b.prices = make([]int64, categories)
@@ -234,12 +282,14 @@ const groupedShift = 7
 
 func (s *snapshot) hold(number uint32, h *hold) {
 	coder.Octet(s.Coder, "hold", &h.state, 255)
-	if h.state == 0 {
+	if h.state == 0 { // a free record
 		return
 	}
 	if s.Reads {
-		h.firstSlot, h.position = none, none
+		h.firstSlot = none
+		h.position = none
 	}
+
 	s.Bytes("hold", h.id[:])
 	s.long("hold", &h.stamp)
 	s.Link("hold", &h.buyer, s.m.buyers.high)
@@ -253,19 +303,22 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	}
 	coder.Number(s.Coder, "hold", &h.places, math.MaxUint16)
 	coder.Number(s.Coder, "hold", &h.book, MaxPriceBooks)
+
 	marks := h.extensions | octetOf(h.grouped)<<groupedShift
 	coder.Octet(s.Coder, "hold", &marks, 255)
 	if s.Reads {
-		h.extensions, h.grouped = marks&^(1<<groupedShift), marks>>groupedShift == 1
+		h.extensions = marks &^ (1 << groupedShift)
+		h.grouped = marks>>groupedShift == 1
 		s.m.grouped = s.m.grouped || h.grouped
 		s.Want("hold", h.extensions <= MaxHoldExtensions)
 	}
+
 	if s.version > 1 && h.ordered() {
 		s.cancelled(h)
 	}
 }
 
-// slots codes the chain of a hold's slots.
+// slots codes the chain of a hold's slots. A reader sets their owner on the way.
 func (s *snapshot) slots(number uint32, h *hold) {
 	for link := &h.firstSlot; ; link = s.m.next.At(*link) {
 		s.Link("slot of a hold", link, uint32(s.m.plan.slots))
@@ -280,7 +333,7 @@ func (s *snapshot) slots(number uint32, h *hold) {
 	}
 }
 
-// cancelled codes the chain of the tickets that an order has lost.
+// cancelled codes the chain of the tickets that an order has lost. A record without a place ends it.
 func (s *snapshot) cancelled(h *hold) {
 	for link := &h.position; ; {
 		c := cancelledTicket{place: none, before: none}
@@ -291,6 +344,7 @@ func (s *snapshot) cancelled(h *hold) {
 		if c.place == none {
 			return
 		}
+
 		s.Words("cancelled ticket", &c.ticket)
 		s.long("cancelled ticket", &c.atMillis)
 		s.Words("cancelled ticket", &c.epoch)
@@ -325,6 +379,8 @@ func (s *snapshot) receipt(r *receipt) {
 	s.long("key", &r.atMillis)
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
 	s.receiptCode(r)
+
+	// A refusal has its texts, and no hold.
 	if r.code != CodeOK {
 		s.text("key", (*text)(&r.about), MaxRefusalBytes)
 		if s.Reads {
@@ -332,15 +388,19 @@ func (s *snapshot) receipt(r *receipt) {
 		}
 		return
 	}
+
+	// The flags are created, unpriced, and above them the warnings. A receipt about a hold has only the first.
 	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
 	if r.hold == none {
 		flags |= r.extensionsLeft << warningsShift
 	}
 	coder.Octet(s.Coder, "key", &flags, 3|uint8(allWarnings)<<warningsShift)
 	if s.Reads {
-		r.created, r.state = flags&1 != 0, HoldState(flags>>1&1)*unpriced
+		r.created = flags&1 != 0
+		r.state = HoldState(flags>>1&1) * unpriced
 		r.extensionsLeft = flags >> warningsShift
 	}
+
 	s.Link("key", &r.hold, s.m.holds.high)
 	if r.hold != none {
 		s.Want("key", flags <= 1)
@@ -365,6 +425,7 @@ func (s *snapshot) receiptCode(r *receipt) {
 	if !s.Reads {
 		return
 	}
+
 	r.code = code &^ beyondMendingBit
 	s.Want("key", code < Code(Codes) || r.code.mendable())
 	if r.code != code {

@@ -10,7 +10,8 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// snapshotPart is a part of a snapshot that only some events have.
+// snapshotPart is a part of a snapshot that only some events have. An event that uses no part keeps the bytes that it
+// had before the part was added. See the type snapshot for how one function both writes and reads.
 type snapshotPart struct {
 	used func(*Map) bool
 	code func(*snapshot)
@@ -47,16 +48,19 @@ func (s *snapshot) parts() {
 // some codes the elements that are used, in order, each after its number counted from one. A zero ends them.
 func (s *snapshot) some(what string, count int, used func(i int) bool, code func(i int)) {
 	for last := 0; ; {
+		// A writer looks for the next used element. A reader takes its number from the snapshot instead.
 		next := last + 1
 		for !s.Reads && next <= count && !used(next-1) {
 			next++
 		}
-		next %= count + 1
+		next %= count + 1 // past the end it becomes the closing zero
+
 		coder.Number(s.Coder, what, &next, uint64(count))
 		s.Want(what, next == 0 || next > last)
 		if next <= last {
 			return
 		}
+
 		code(next - 1)
 		last = next
 	}
@@ -67,6 +71,7 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 func sparse[T any](s *snapshot, what string, walk func(func(*T)), set func(*T) bool, code func(*T)) {
 	var distance uint64
 	codeDistance := func() { coder.Number(s.Coder, what, &distance, 1<<40) }
+
 	if !s.Reads {
 		walk(func(v *T) {
 			distance++
@@ -80,6 +85,8 @@ func sparse[T any](s *snapshot, what string, walk func(func(*T)), set func(*T) b
 		codeDistance()
 		return
 	}
+
+	// A reader counts the distance down. At 0 it has read the closing zero, and skips the rest of the walk.
 	codeDistance()
 	walk(func(v *T) {
 		if distance > 1 {
@@ -99,6 +106,7 @@ func (s *snapshot) fares() {
 	if s.Reads {
 		f.begin(s.m.plan.slots)
 	}
+
 	further := f.table[1:]
 	for _, fare := range coder.List(s.Coder, "fares", &further, maxFares-1) {
 		s.Text("fare", &fare.Type, MaxLabelBytes)
@@ -109,9 +117,11 @@ func (s *snapshot) fares() {
 			s.Want("fare", fare.Price <= MaxPriceMinorUnits+1 && int(fare.category) <= len(s.m.plan.categories))
 			_, twice := f.numbers[*fare]
 			s.Want("fare", !twice)
-			f.numbers[*fare], f.table = uint16(len(f.table)), append(f.table, *fare)
+			f.numbers[*fare] = uint16(len(f.table))
+			f.table = append(f.table, *fare)
 		}
 	}
+
 	sparse(s, "fare of a place", s.m.eachFare, func(fare *uint16) bool { return *fare != 0 }, func(fare *uint16) {
 		coder.Number(s.Coder, "fare of a place", fare, uint64(len(f.table)-1))
 	})
@@ -126,6 +136,7 @@ func (s *snapshot) types() {
 		for _, t := range coder.List(s.Coder, "ticket types", &c.TicketTypes, MaxTicketTypes) {
 			s.ticketType(t)
 		}
+
 		for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
 			s.Text("fee", &fee.Key, MaxLabelBytes)
 			per := fee.Per.Stored(fee.PaidOnly)
@@ -135,11 +146,13 @@ func (s *snapshot) types() {
 			}
 			s.long("fee", &fee.Amount)
 		}
+
 		if s.Reads && s.OK() {
 			m.books[i] = newBook(m.plan, m.books[i].prices, c.TicketTypes, c.Fees)
 			s.Want("ticket types and fees", c.checkTypes(m.plan) == nil && !m.books[i].plain())
 		}
 	})
+
 	if s.Reads {
 		newest := &m.books[m.newestBook()]
 		m.config.TicketTypes, m.config.Fees = newest.types, newest.fees
@@ -150,7 +163,9 @@ func (s *snapshot) ticketType(t *TicketType) {
 	s.Text("ticket type", &t.Key, MaxLabelBytes)
 	coder.Number(s.Coder, "ticket type", &t.Price, math.MaxInt64)
 	s.Flag("ticket type", &t.BoxOfficeOnly)
-	categories, last := s.m.plan.categories, -1
+
+	categories := s.m.plan.categories
+	last := -1
 	for _, p := range coder.List(s.Coder, "ticket type", &t.Prices, uint64(len(categories))) {
 		category := s.m.plan.categoryNumber(p.Category)
 		coder.Number(s.Coder, "category", &category, uint64(len(categories)-1))
@@ -194,6 +209,7 @@ func withOrderFees(why orderFees) snapshotPart {
 		}
 		return false
 	}
+
 	return snapshotPart{used, func(s *snapshot) {
 		holds := func(visit func(*hold)) {
 			for number := range s.m.holds.high {
@@ -231,7 +247,9 @@ func (s *snapshot) allotments() {
 	if s.Reads {
 		s.m.allotments = s.m.newAllotments()
 	}
-	a, areas := s.m.allotments, uint32(len(s.m.plan.areas))
+	a := s.m.allotments
+	areas := uint32(len(s.m.plan.areas))
+
 	for _, v := range coder.List(s.Coder, "allotments", &a.list, MaxAllotments+1) {
 		s.Text("allotment", &v.Name, MaxAllotmentBytes)
 		s.long("allotment", &v.OpensMillis, &v.ReleasesMillis)
@@ -239,8 +257,10 @@ func (s *snapshot) allotments() {
 		s.Words("allotment", &v.Version)
 	}
 	s.Want("allotments", len(a.list) > int(blockedPlaces))
-	most := uint8(len(a.list) - 1)
-	s.allottedSlots(a, most)
+
+	maxNumber := uint8(len(a.list) - 1)
+	s.allottedSlots(a, maxNumber)
+
 	for number := range s.Count("shares of areas", uint64(a.high), decodeClaims) {
 		if s.Reads {
 			a.shares.Grow(a.high)
@@ -248,7 +268,7 @@ func (s *snapshot) allotments() {
 		}
 		share := a.shares.At(uint32(number))
 		coder.Number(s.Coder, "share", &share.area, uint64(max(areas, 1)-1))
-		coder.Octet(s.Coder, "share", &share.in, most)
+		coder.Octet(s.Coder, "share", &share.in, maxNumber)
 		coder.Number(s.Coder, "share", &share.free, MaxAreaCapacity)
 		if s.Reads && share.in != openPlaces {
 			a.byArea[shareKey{share.area, share.in}] = uint32(number)
@@ -259,24 +279,32 @@ func (s *snapshot) allotments() {
 
 // allottedSlots codes the slots in runs of one allotment, and then the slots that were put elsewhere since they were
 // taken.
-func (s *snapshot) allottedSlots(a *allotments, most uint8) {
+func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 	slots := uint32(s.m.plan.slots)
-	for slot, last := uint32(0), -1; slot < slots && s.OK(); {
-		length, in := uint32(0), a.slots.At(slot).in
+	last := -1
+	for slot := uint32(0); slot < slots && s.OK(); {
+		in := a.slots.At(slot).in
+		length := uint32(0)
 		for !s.Reads && slot+length < slots && a.slots.At(slot+length).in == in {
 			length++
 		}
+
 		coder.Number(s.Coder, "allotted", &length, uint64(slots-slot))
-		coder.Octet(s.Coder, "allotted", &in, most)
+		coder.Octet(s.Coder, "allotted", &in, maxNumber)
 		s.Want("allotted", length > 0 && int(in) != last)
 		for i := uint32(0); s.Reads && i < length; i++ {
 			*a.slots.Edit(slot + i) = allotted{in, in}
 		}
-		slot, last = slot+length, int(in)
+		slot += length
+		last = int(in)
 	}
-	elsewhere := func(slot int) bool { at := a.slots.At(uint32(slot)); return at.from != at.in }
+
+	elsewhere := func(slot int) bool {
+		at := a.slots.At(uint32(slot))
+		return at.from != at.in
+	}
 	s.some("allotted", int(slots), elsewhere, func(slot int) {
-		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).from, most)
+		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).from, maxNumber)
 		s.Want("allotted", elsewhere(slot))
 	})
 }
@@ -287,6 +315,7 @@ func (s *snapshot) checkIns() {
 	var inside []checkIn
 	s.m.eachCheckIn(func(_ uint64, number uint32) { inside = append(inside, *s.m.inside.records.at(number)) })
 	slices.SortFunc(inside, func(a, b checkIn) int { return cmp.Compare(a.ticket, b.ticket) })
+
 	for i, c := range coder.List(s.Coder, "tickets inside", &inside, MaxHolds) {
 		gate := s.m.text.get(c.gate)
 		coder.Number(s.Coder, "ticket inside", &c.ticket, uint64(none-1))
@@ -308,16 +337,20 @@ func (s *snapshot) moved() {
 	for i := range m.tickets {
 		coder.Number(s.Coder, "ticket", &m.tickets[i], uint64(none-1))
 	}
+
 	for _, p := range coder.List(s.Coder, "former places", &m.former, MaxClaims) {
 		coder.Octet(s.Coder, "former place", &p.kind, PlaceArea)
 		s.Text("former place", &p.label, MaxLabelBytes)
 		s.Text("former place", &p.category, MaxLabelBytes)
 	}
+
+	// The earlier map is dropped a day after the move. The tickets and former places stay.
 	kept := m.moved != nil
 	s.Flag("former map", &kept)
 	if !kept {
 		return
 	}
+
 	if s.Reads {
 		m.moved = &moved{answer: &MoveAnswer{}}
 	}
@@ -342,19 +375,24 @@ func (s *snapshot) formerMap(v *moved) {
 	var state bytes.Buffer
 	if !s.Reads {
 		plan = string(v.before.plan.AppendBinary(nil))
-		if err := (&Frozen{state: v.before, hash: v.before.Hash()}).Encode(&state); err != nil {
+		frozen := Frozen{state: v.before, hash: v.before.Hash()}
+		if err := frozen.Encode(&state); err != nil {
 			s.Fail("former map: " + err.Error())
 		}
 	}
+
 	s.Text("former chart", &plan, MaxPlanCodeBytes)
 	read := s.Borrowed("former map", state.String(), maxMapBytes)
 	if !s.Reads {
 		return
 	}
+
 	decoded, err := DecodePlan([]byte(plan))
-	if err == nil {
-		v.before, err = Restore(decoded, bytes.NewReader(read))
+	if err != nil {
+		s.Fail("former map: " + err.Error())
+		return
 	}
+	v.before, err = Restore(decoded, bytes.NewReader(read))
 	if err != nil {
 		s.Fail("former map: " + err.Error())
 	}

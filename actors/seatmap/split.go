@@ -2,6 +2,8 @@ package seatmap
 
 import "math/bits"
 
+// Try 3 of allocation.go: a party that finds no block is split into groups, which sit in rows behind each other.
+
 const (
 	splitRankBits = 38 // sum of the ranks of a party that can be split
 	noCost        = uint64(1) << 60
@@ -11,62 +13,71 @@ const (
 type splitTable struct {
 	rows  int
 	slots [MaxSplitGroups][MaxSplitParty + 1]uint32 // by size: first slot of the best block
-	costs [MaxSplitGroups][MaxSplitParty + 1]uint64 // 1 for a group of one above the sum of ranks; noCost without a block
-	most  [MaxSplitGroups]int                       // largest size that has a block
-	group uint32                                    // of the first row
+	// costs has the sum of a block's ranks, and in the bit above that sum whether it is a group of one; noCost without
+	// a block. Adding costs therefore counts both.
+	costs   [MaxSplitGroups][MaxSplitParty + 1]uint64
+	largest [MaxSplitGroups]int // largest size that has a block
+	group   uint32              // of the first row
 	// sizes is the best split, after solve.
 	sizes [MaxSplitGroups]int
 }
 
 // set stores the best block of one size in one row. slot is none if there is no such block.
 func (t *splitTable) set(l *layout, row, size int, slot uint32) {
-	t.slots[row][size], t.costs[row][size] = slot, noCost
+	t.slots[row][size] = slot
+	t.costs[row][size] = noCost
 	if slot == none {
 		return
 	}
+
 	t.costs[row][size] = l.sums[slot+uint32(size)] - l.sums[slot]
 	if size == 1 {
 		t.costs[row][size] |= 1 << splitRankBits
 	}
-	t.most[row] = size
+	t.largest[row] = size
 }
 
 // solve finds the best split that begins in the first row: fewest groups, fewest groups of one, least ranks, then the
 // smallest sizes from the front. It returns the split's score, or noScore if there is no split.
 func (t *splitTable) solve(party int) uint64 {
-	most := t.most[0]
+	room := t.largest[0] // the largest party that so many rows can seat
 	for groups := 2; groups <= t.rows; groups++ {
-		most += t.most[groups-1]
-		if most < party {
+		room += t.largest[groups-1]
+		if room < party {
 			continue
 		}
 		if cost := t.divide(party, groups); cost < noCost {
+			// From the high bits down, the score has the number of groups, the cost, and the first row.
 			return (uint64(groups-2)<<(splitRankBits+onesBits)|cost)<<groupBits | uint64(t.group)
 		}
 	}
 	return noScore
 }
 
-// divide finds the least cost of a party in exactly so many rows, from the last row to the first.
+// divide finds the least cost of a party in exactly so many rows. If there is such a split, it sets t.sizes.
 func (t *splitTable) divide(party, groups int) uint64 {
+	// The walk goes from the last row to the first. costs[n] is the least cost of n seats in the rows behind the
+	// present one, and choice[row][n] is how many of n seats that row takes.
 	var choice [MaxSplitGroups][MaxSplitParty + 1]uint8
 	costs := t.costs[groups-1]
 	for row := groups - 2; row >= 0; row-- {
 		var next [MaxSplitParty + 1]uint64
-		least := groups - row // seats in this row and behind
+		least := groups - row // each row from here on takes a seat
 		for seats := range next[:party+1] {
 			next[seats] = noCost
-			if seats < least || row == 0 && seats < party {
+			if seats < least || row == 0 && seats < party { // the first row needs only the whole party
 				continue
 			}
-			for size := 1; size <= min(t.most[row], seats-least+1); size++ {
+			for size := 1; size <= min(t.largest[row], seats-least+1); size++ {
 				if cost := t.costs[row][size] + costs[seats-size]; cost < next[seats] {
-					next[seats], choice[row][seats] = cost, uint8(size)
+					next[seats] = cost
+					choice[row][seats] = uint8(size)
 				}
 			}
 		}
 		costs = next
 	}
+
 	if costs[party] < noCost {
 		left := party
 		for row := range groups - 1 {
@@ -79,11 +90,12 @@ func (t *splitTable) divide(party, groups int) uint64 {
 	return costs[party]
 }
 
-// split runs try 3.
+// split chooses the best split of a party, and reports whether there is one.
 func (s *seating) split(party, kind int) bool {
 	if party < 2 || party > MaxSplitParty {
 		return false
 	}
+
 	t := &s.scratch.split
 	if party > maxTreeParty {
 		if !s.splitByScan(party, kind) {
@@ -92,19 +104,24 @@ func (s *seating) split(party, kind int) bool {
 	} else {
 		c := s.class(kind)
 		c.refreshSplits(party)
-		category, best := uint32(0), noScore
+		category := uint32(0)
+		best := noScore
 		for _, sp := range s.scratch.spans {
 			if score := c.splits[party].best(s.l, sp); score < best {
-				category, best = sp.category, score
+				category = sp.category
+				best = score
 			}
 		}
 		if best == noScore {
 			return false
 		}
+
+		// The tree keeps only scores, so the split is solved again in the row that the score names.
 		group := best & (1<<groupBits - 1)
 		c.lay(t, s.l.bankOf(s.l.lineOf[group], uint16(category)), party)
 		t.solve(party)
 	}
+
 	for row, size := range t.sizes {
 		if size > 0 {
 			s.take(t.slots[row][size], uint32(size))
@@ -116,9 +133,10 @@ func (s *seating) split(party, kind int) bool {
 // lay fills a table with a bank and the rows behind it, from the trees of blocks.
 func (c *class) lay(t *splitTable, first uint32, party int) {
 	l := c.s.l
-	t.group, t.rows = l.lines[l.banks[first].line].group, 0
+	t.group = l.lines[l.banks[first].line].group
+	t.rows = 0
 	for number := first; ; number++ {
-		t.most[t.rows] = 0
+		t.largest[t.rows] = 0
 		for size := 1; size < party; size++ {
 			t.set(l, t.rows, size, c.blocks[size].blocks[number])
 		}
@@ -138,6 +156,7 @@ func (c *class) refreshSplits(party int) {
 	for size := 1; size < party; size++ {
 		c.refresh(size)
 	}
+
 	t := &c.s.scratch.split
 	dirty := c.dirty[maxTreeParty+party]
 	for word, rows := range dirty {
@@ -157,25 +176,31 @@ func (c *class) refreshSplits(party int) {
 // splitByScan runs try 3 for parties that have no trees: it looks at every row, and leaves the best split in the
 // scratch.
 func (s *seating) splitByScan(party, kind int) bool {
-	t, best, bestScore := &s.scratch.split, splitTable{}, noScore
+	t := &s.scratch.split
+	var best splitTable
+	bestScore := noScore
 	for _, sp := range s.scratch.spans {
 		t.rows = 0
 		for number := sp.from; number < sp.to; number++ {
+			// The table slides over the rows, so that each row is scanned only once.
 			t.step()
 			for t.rows == 0 || t.rows < MaxSplitGroups && s.l.behind(number+uint32(t.rows)-1) {
 				s.layByScan(t, number+uint32(t.rows), party, kind)
 			}
+
 			t.group = s.l.lines[s.l.banks[number].line].group
 			if score := t.solve(party); score < bestScore {
-				best, bestScore = *t, score
+				best = *t
+				bestScore = score
 			}
 		}
 	}
+
 	*t = best
 	return bestScore < noScore
 }
 
-// step moves the table one row back.
+// step drops the table's first row, so that the row behind it becomes the first.
 func (t *splitTable) step() {
 	if t.rows == 0 {
 		return
@@ -183,18 +208,19 @@ func (t *splitTable) step() {
 	t.rows--
 	copy(t.slots[:], t.slots[1:])
 	copy(t.costs[:], t.costs[1:])
-	copy(t.most[:], t.most[1:])
+	copy(t.largest[:], t.largest[1:])
 }
 
 // layByScan adds the row of a bank to the table.
 func (s *seating) layByScan(t *splitTable, number uint32, party, kind int) {
-	t.most[t.rows] = 0
+	t.largest[t.rows] = 0
 	count := int(s.l.lines[s.l.banks[number].line].count)
 	for size := 1; size < party; size++ {
 		slot := none
 		if size <= count {
 			s.look(&s.scratch.blocks, number, kind, size, s.refuse)
-			if _, slot = s.bestOf(&s.scratch.blocks); slot == none && !s.refuse {
+			_, slot = s.bestOf(&s.scratch.blocks)
+			if slot == none && !s.refuse {
 				count = 0 // without a block of this size, there is no larger block
 			}
 		}

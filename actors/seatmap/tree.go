@@ -7,7 +7,7 @@ const (
 	slotBits  = 18 // MaxSeats and MaxTables are less than 2^18 slots
 	groupBits = 17 // MaxRows and MaxTables are less than 2^17 rows
 	rankBits  = 42 // sum of 2^10 ranks
-	onesBits  = 3
+	onesBits  = 3  // number of a split's groups of one
 
 	noScore = ^uint64(0)
 )
@@ -18,7 +18,7 @@ const (
 	_ = uint(1<<groupBits - MaxRows - MaxTables)
 	_ = uint(1<<(rankBits-32) - MaxPlacesPerHold)
 	_ = uint(64 - slotBits - rankBits)
-	_ = uint(64 - 38 - groupBits - onesBits - 2) // splits: at most 2^6 seats
+	_ = uint(64 - splitRankBits - groupBits - onesBits - 2) // splits: at most 2^6 seats
 )
 
 // blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none.
@@ -66,6 +66,7 @@ func newTree(l *layout, size int, split bool) tree {
 		t.splits = noScores(len(l.banks))
 		return t
 	}
+
 	t.blocks = make([]uint32, len(l.banks))
 	for i := range t.blocks {
 		t.blocks[i] = none
@@ -103,12 +104,14 @@ func (t *tree) setSplit(l *layout, number uint32, score uint64) {
 	}
 }
 
-// climb plays the tournament again above a leaf whose score changed.
+// climb plays the tournament again above a leaf whose score changed from was to score.
 func (t *tree) climb(l *layout, number uint32, was, score uint64) {
 	category := l.banks[number].category
 	first := l.firstBank[category]
-	width, at := l.firstBank[category+1]-first, number-first
-	var below []uint64
+	width := l.firstBank[category+1] - first // number of nodes in the level below
+	at := number - first
+
+	var below []uint64 // nil while the level below is the leaves
 	for level := t.nodes[l.firstNode[category]:]; width > 1; {
 		at /= treeFan
 		node := level[at]
@@ -128,9 +131,12 @@ func (t *tree) climb(l *layout, number uint32, was, score uint64) {
 				}
 			}
 		}
-		was, level[at] = node, score
+
+		was = node
+		level[at] = score
 		width = (width + treeFan - 1) / treeFan
-		below, level = level, level[width:]
+		below = level
+		level = level[width:]
 	}
 }
 
@@ -141,8 +147,11 @@ func (t *tree) best(l *layout, s span) uint64 {
 	from, to := s.from-first, s.to-first
 	level := t.nodes[l.firstNode[s.category]:l.firstNode[s.category+1]]
 	if from == 0 && to == width && width > 1 {
-		return level[len(level)-1]
+		return level[len(level)-1] // the root
 	}
+
+	// In each level, look at both ends of the range until the rest consists of whole parents. Then go up to these
+	// parents. The leaves come first, and have loops of their own, since their scores are stored differently.
 	best := noScore
 	for ; from < to && from%treeFan != 0; from++ {
 		best = min(best, t.score(l, first+from))
@@ -150,8 +159,10 @@ func (t *tree) best(l *layout, s span) uint64 {
 	for ; from < to && to%treeFan != 0; to-- {
 		best = min(best, t.score(l, first+to-1))
 	}
+
 	for from < to {
-		from, to, width = from/treeFan, to/treeFan, (width+treeFan-1)/treeFan
+		from, to = from/treeFan, to/treeFan
+		width = (width + treeFan - 1) / treeFan
 		for ; from < to && from%treeFan != 0; from++ {
 			best = min(best, level[from])
 		}

@@ -50,16 +50,24 @@ type View struct {
 // View returns a view of the current places. The pages that it shows are copied when the map changes them next.
 func (m *Map) View() *View {
 	return &View{
-		plan: m.plan, config: m.config, revision: m.revision, counts: m.Counts(), version: m.SettingsVersion(),
-		status: m.status.Share(), areas: m.areas.Share(), tallies: m.tallies.Share(),
-		allotments: m.allotments.share(), uses: m.limitUses(),
+		plan:       m.plan,
+		config:     m.config,
+		revision:   m.revision,
+		counts:     m.Counts(),
+		version:    m.SettingsVersion(),
+		status:     m.status.Share(),
+		areas:      m.areas.Share(),
+		tallies:    m.tallies.Share(),
+		allotments: m.allotments.share(),
+		uses:       m.limitUses(),
 	}
 }
 
 // Counts counts places and live records.
 func (m *Map) Counts() Counts {
 	c := m.tallies.At(0).counts()
-	c.Holds, c.Orders = m.byState[HoldHeld], m.byState[HoldConfirmed]
+	c.Holds = m.byState[HoldHeld]
+	c.Orders = m.byState[HoldConfirmed]
 	c.Keys = int(m.changes.records.Count() + m.kept.records.Count() + m.recent.records.Count())
 	return c
 }
@@ -87,13 +95,16 @@ func (p *View) Status(slot uint32) Status { return *p.status.At(slot) }
 
 // AppendStates appends one letter for each numbered seat, in chart order: f(ree), h(eld), s(old), b(locked).
 func (p *View) AppendStates(b []byte) []byte {
-	first, left := len(b), p.plan.seats
+	first := len(b)
+	left := p.plan.seats // the slots after the seats are whole tables
 	for _, cells := range p.status.Pages() {
 		for _, status := range cells[:min(left, len(cells))] {
 			b = append(b, status.Letter())
 		}
 		left -= min(left, len(cells))
 	}
+
+	// That was the order of the slots. If chart order differs, the rows' seats are written again at their numbers.
 	for slot, number := range p.plan.listed {
 		b[first+int(number)] = p.Status(uint32(slot)).Letter()
 	}
