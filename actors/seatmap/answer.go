@@ -13,7 +13,8 @@ const (
 )
 
 var holdWords = [...]string{
-	HoldHeld: "held", HoldConfirmed: "confirmed", HoldReleased: "released", HoldExpired: "expired", HoldCancelled: "cancelled",
+	HoldHeld: "held", HoldConfirmed: "confirmed", HoldReleased: "released", HoldExpired: "expired",
+	HoldCancelled: "cancelled",
 }
 
 // String returns the state's word in the HTTP contract.
@@ -131,9 +132,16 @@ type Answer struct {
 
 // Reset empties a for another use and keeps its slices.
 func (a *Answer) Reset() {
-	places, fees, labels, cancelled := a.Places[:0], a.Fees[:0], a.Labels[:0], a.Cancelled[:0]
+	places := a.Places[:0]
+	fees := a.Fees[:0]
+	labels := a.Labels[:0]
+	cancelled := a.Cancelled[:0]
+
 	*a = Answer{} // in place: a literal with fields would be built elsewhere and copied
-	a.Places, a.Fees, a.Labels, a.Cancelled = places, fees, labels, cancelled
+	a.Places = places
+	a.Fees = fees
+	a.Labels = labels
+	a.Cancelled = cancelled
 }
 
 // Code is the state machine's decision: OK, or the reason for a refusal. The words are those of the HTTP contract,

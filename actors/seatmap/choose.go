@@ -5,6 +5,9 @@ import (
 	"strconv"
 )
 
+// This file chooses the seats of a best-available request. allocation.go defines which seats are best, and explains
+// the words try, block, single and split. A bank is the seats of one category in one row (layout.go).
+
 // seatingScratch is memory that choices reuse.
 type seatingScratch struct {
 	blocks    bankBlocks
@@ -17,6 +20,7 @@ type seatingScratch struct {
 	split     splitTable
 }
 
+// begin allocates the memory for a chart whose longest row takes so many words in a bitmap.
 func (f *seatingScratch) begin(words, categories int) {
 	f.wanted = make([]bool, categories)
 	f.blocks = bankBlocks{
@@ -25,15 +29,17 @@ func (f *seatingScratch) begin(words, categories int) {
 	}
 }
 
-// choose picks the best seats for a request that was checked, before the tables of p. allocation.go defines the score.
-// choose returns false if no seats fit.
+// choose picks the best seats for a request that was checked, and returns false if no seats fit. It puts them in front
+// of the whole tables in p, which is their order in a hold.
 func (m *Map) choose(d *decision, orphans OrphanRule, p *picks) bool {
-	w, s := &d.req.BestAvailable, m.seatingOf(d.reach)
+	w := &d.req.BestAvailable
+	s := m.seatingOf(d.reach)
 	s.setRule(orphans, m.level)
 	m.filter(s, w)
-	if !s.seat(m, w) {
+	if found := s.seat(m, w); !found {
 		return false
 	}
+
 	chosen := s.scratch.chosen
 	slices.Sort(chosen)
 	p.slots = slices.Insert(p.slots, 0, chosen...)
@@ -46,10 +52,13 @@ func (m *Map) choose(d *decision, orphans OrphanRule, p *picks) bool {
 func (s *seating) seat(m *Map, w *BestAvailable) bool {
 	s.scratch.chosen = s.scratch.chosen[:0]
 	party := int(w.Quantity)
-	counts := s.freeSeats()
+	counts := s.freeSeats() // ordinary seats, and the others
+
 	if w.Accessible > 0 {
 		return counts[0]+counts[1] >= uint32(party) && s.seatAccessible(m, w)
 	}
+
+	// Accessible and companion seats are given to other parties only if ordinary seats do not fit.
 	if counts[0] >= uint32(party) && s.seatFrom(m, w, ordinary) {
 		return true
 	}
@@ -63,6 +72,7 @@ func (s *seating) seatFrom(m *Map, w *BestAvailable, kind int) bool {
 		s.takeBest(party, kind)
 		return true
 	}
+
 	if slot := s.block(m, party, kind); slot != none {
 		s.take(slot, uint32(party))
 		return true
@@ -70,7 +80,12 @@ func (s *seating) seatFrom(m *Map, w *BestAvailable, kind int) bool {
 	if w.Together == TogetherRequire {
 		return false
 	}
-	return s.split(party, kind) || s.scatter(m, party, kind)
+
+	// Tries 3 and 4: over neighbouring rows, or else scattered.
+	if s.split(party, kind) {
+		return true
+	}
+	return s.scatter(m, party, kind)
 }
 
 // take chooses size neighbours from slot on.
@@ -88,8 +103,10 @@ func (s *seating) block(m *Map, party, kind int) uint32 {
 	if party > maxTreeParty {
 		return s.blockByScan(m, party, kind)
 	}
+
 	c := s.class(kind)
-	c.ask(party)
+	c.ask(party) // brings its trees up to date
+
 	if m.config.Orphans != OrphansAllow {
 		if slot := s.bestBlock(&c.clean[party]); slot != none {
 			return slot
@@ -109,22 +126,27 @@ func (s *seating) bestBlock(t *tree) uint32 {
 
 // blockByScan looks at every bank, for parties that have no trees.
 func (s *seating) blockByScan(m *Map, party, kind int) uint32 {
-	slots, best := [2]uint32{none, none}, [2]uint64{noScore, noScore}
+	// Index 0 is the best block that leaves no single, and index 1 the best block of all.
+	slots := [2]uint32{none, none}
+	best := [2]uint64{noScore, noScore}
 	for _, sp := range s.scratch.spans {
 		for number := sp.from; number < sp.to; number++ {
 			if s.l.lines[s.l.banks[number].line].count < uint32(party) {
 				continue
 			}
+
 			v := &s.scratch.blocks
 			s.look(v, number, kind, party, s.refuse)
 			clean, all := s.bestOf(v)
 			for i, slot := range [2]uint32{clean, all} {
 				if slot != none && s.l.blockScore(slot, v.size) < best[i] {
-					slots[i], best[i] = slot, s.l.blockScore(slot, v.size)
+					slots[i] = slot
+					best[i] = s.l.blockScore(slot, v.size)
 				}
 			}
 		}
 	}
+
 	if m.config.Orphans != OrphansAllow && slots[0] != none {
 		return slots[0]
 	}
@@ -136,14 +158,15 @@ type span struct{ category, from, to uint32 }
 
 // checkBestAvailable checks a best-available request against the event and its chart.
 func (m *Map) checkBestAvailable(d *decision) Code {
-	w, most := &d.req.BestAvailable, m.placesPerHold(d.req)
+	w := &d.req.BestAvailable
+	limit := m.placesPerHold(d.req)
 	switch {
 	case len(d.req.Add.Seats) > 0:
 		return d.invalid("best_available", "choose seats or wish, not both")
 	case w.Quantity < 1:
 		return d.invalid("best_available.quantity", "want at least 1")
-	case w.Quantity > most:
-		return d.invalid("best_available.quantity", "at most "+strconv.Itoa(int(most))+" places in one hold")
+	case w.Quantity > limit:
+		return d.invalid("best_available.quantity", "at most "+strconv.Itoa(int(limit))+" places in one hold")
 	case w.Accessible < 0 || w.Accessible > w.Quantity:
 		return d.invalid("best_available.accessible", "want 0 to the quantity")
 	case w.Together > TogetherAny:
@@ -157,6 +180,7 @@ func (m *Map) checkBestAvailable(d *decision) Code {
 	case len(w.Sections) > MaxBestAvailableKeys:
 		return d.invalid("best_available.sections", "at most 100")
 	}
+
 	for i, key := range w.Categories {
 		if m.plan.categoryNumber(key) < 0 {
 			return d.invalid(field("best_available.", "categories", i), "the chart has no such category")
@@ -173,8 +197,11 @@ func (m *Map) checkBestAvailable(d *decision) Code {
 // filter puts the banks that a request allows into the scratch.
 func (m *Map) filter(s *seating, w *BestAvailable) {
 	f := &s.scratch
-	f.spans, f.sections, f.bySection = f.spans[:0], f.sections[:0], len(w.Sections) > 0
+	f.spans = f.spans[:0]
+	f.sections = f.sections[:0]
+	f.bySection = len(w.Sections) > 0
 	clear(f.wanted)
+
 	if f.bySection {
 		for i := range m.plan.sections {
 			if slices.Contains(w.Sections, m.plan.sections[i].Key) {
@@ -182,11 +209,16 @@ func (m *Map) filter(s *seating, w *BestAvailable) {
 			}
 		}
 	}
+
+	// The first prices of a list are those of the first ticket type, one for each category.
 	for c, price := range m.pricesNow().prices[:len(m.plan.categories)] {
-		if price < w.MinPrice || w.MaxPrice > 0 && price > w.MaxPrice ||
-			len(w.Categories) > 0 && !slices.Contains(w.Categories, m.plan.categories[c].Key) {
+		if price < w.MinPrice || w.MaxPrice > 0 && price > w.MaxPrice {
 			continue
 		}
+		if len(w.Categories) > 0 && !slices.Contains(w.Categories, m.plan.categories[c].Key) {
+			continue
+		}
+
 		f.wanted[c] = true
 		s.addSpans(uint32(c))
 	}
@@ -194,7 +226,8 @@ func (m *Map) filter(s *seating, w *BestAvailable) {
 
 // addSpans adds the spans of a category. If the filter names sections, it adds only those sections.
 func (s *seating) addSpans(category uint32) {
-	l, f := s.l, &s.scratch
+	l := s.l
+	f := &s.scratch
 	from, to := l.firstBank[category], l.firstBank[category+1]
 	if from == to {
 		return
@@ -203,12 +236,17 @@ func (s *seating) addSpans(category uint32) {
 		f.spans = append(f.spans, span{category, from, to})
 		return
 	}
+
+	// A cell is the category's banks in one section. It ends where the next cell begins.
 	cells := l.cells[l.firstCell[category]:l.firstCell[category+1]]
 	for _, section := range f.sections {
-		i, ok := slices.BinarySearchFunc(cells, section, func(c cell, section int32) int { return int(c.section - section) })
+		i, ok := slices.BinarySearchFunc(cells, section, func(c cell, section int32) int {
+			return int(c.section - section)
+		})
 		if !ok {
 			continue
 		}
+
 		end := to
 		if i+1 < len(cells) {
 			end = cells[i+1].first
@@ -220,11 +258,13 @@ func (s *seating) addSpans(category uint32) {
 // freeSeats counts the free seats of the filter: ordinary ones, and the others.
 func (s *seating) freeSeats() (counts [2]uint32) {
 	for _, sp := range s.scratch.spans {
-		if sp.from == s.l.firstBank[sp.category] && sp.to == s.l.firstBank[sp.category+1] {
+		isWholeCategory := sp.from == s.l.firstBank[sp.category] && sp.to == s.l.firstBank[sp.category+1]
+		if isWholeCategory {
 			counts[0] += s.totals[sp.category][0]
 			counts[1] += s.totals[sp.category][1]
 			continue
 		}
+
 		for i := s.l.banks[sp.from].cell; i <= s.l.banks[sp.to-1].cell; i++ {
 			counts[0] += s.counts[i][0]
 			counts[1] += s.counts[i][1]

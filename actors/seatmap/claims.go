@@ -2,17 +2,20 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/feature"
 
-// Claims form chains: the areas of a live hold, or all the places of a roster.
+// A claim is a record of a number of places (records.go). Claims form chains: the areas of a live hold, or all the
+// places of a roster. An opened hold is one between Map.open and Map.close.
 
 // appendClaim appends a new claim to a chain, which may be empty.
 func (m *Map) appendClaim(first *uint32, last uint32, c claim) (number uint32) {
 	number = m.claims.take()
 	*m.claims.edit(number) = c
 	m.sum += m.claimElement(number)
+
 	if last == none {
 		*first = number
 		return number
 	}
+
 	m.sum -= m.claimElement(last)
 	m.claims.edit(last).next = number
 	m.sum += m.claimElement(last)
@@ -39,6 +42,7 @@ func (m *Map) claimed(h *hold, area uint32, ticketType string) (places int32) {
 	return places
 }
 
+// isOfType reports whether the places of a hold's claim have a ticket type. "" matches every type.
 func (m *Map) isOfType(h *hold, c *claim, ticketType string) bool {
 	if ticketType == "" {
 		return true
@@ -47,20 +51,24 @@ func (m *Map) isOfType(h *hold, c *claim, ticketType string) bool {
 	return is == ticketType
 }
 
-// takeClaimed takes up to most places of an area from the claims of an opened hold, the newest places first.
-func (m *Map) takeClaimed(h *hold, place uint32, ticketType string, most int32) (taken claim) {
+// takeClaimed takes up to limit places of an area from the newest matching claim of an opened hold. The hold must have
+// such a claim.
+func (m *Map) takeClaimed(h *hold, place uint32, ticketType string, limit int32) (taken claim) {
 	last := none
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
 		if c := m.claims.at(number); m.placeOf(c.place) == place && m.isOfType(h, c, ticketType) {
 			last = number
 		}
 	}
+
 	m.sum -= m.claimElement(last)
 	c := m.claims.edit(last)
 	taken = *c
-	taken.quantity, taken.next = uint16(min(most, int32(c.quantity))), none
+	taken.quantity = uint16(min(limit, int32(c.quantity)))
+	taken.next = none
 	c.quantity -= taken.quantity
 	m.sum += m.claimElement(last)
+
 	if c.quantity == 0 {
 		m.unlinkClaim(h, last)
 	}
@@ -77,12 +85,13 @@ func (m *Map) mergeClaim(h *hold, c claim) {
 		m.appendClaim(&h.firstClaim, m.lastClaim(h), c)
 		return
 	}
+
 	m.sum -= m.claimElement(number)
 	m.claims.edit(number).quantity += c.quantity
 	m.sum += m.claimElement(number)
 }
 
-// cutPlaces takes places of an area out of a held hold's claims.
+// cutPlaces takes places of an area out of a held hold's claims, and calls each with every part that it has cut off.
 func (m *Map) cutPlaces(h *hold, a areaPick, each func(claim)) {
 	for left := a.quantity; left > 0; {
 		cut := m.takeClaimed(h, uint32(m.plan.slots)+a.area, a.named.Type, left)
@@ -120,6 +129,7 @@ func (m *Map) unlinkClaim(h *hold, number uint32) {
 		m.claims.edit(before).next = next
 		m.sum += m.claimElement(before)
 	}
+
 	m.claims.give(number)
 }
 
@@ -145,11 +155,16 @@ func (m *Map) keepsPast(d *decision) bool {
 
 // copyPlaces copies a hold's places into a chain of claims.
 func (m *Map) copyPlaces(h *hold) (first uint32) {
-	first, last := none, none
+	first = none
+	last := none
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		c := claim{place: slot, quantity: 1, fare: m.fareAt(slot), ticket: ticketFrom(slot, m.takenFrom(slot)), next: none}
+		// In a roster, a slot's ticket stores the allotment that it was taken from, which a retake needs.
+		c := claim{
+			place: slot, quantity: 1, fare: m.fareAt(slot), ticket: ticketFrom(slot, m.takenFrom(slot)), next: none,
+		}
 		last = m.appendClaim(&first, last, c)
 	}
+
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
 		copied := *m.claims.at(number)
 		copied.next = none

@@ -5,12 +5,16 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// An idempotency key makes a retry harmless. The map keeps a receipt for each key (records.go), from which it can build
+// the first answer again (receipt.go). This file stores, finds and forgets receipts. payments.go has the stricter rules
+// for sales and confirmations.
+
 // ledger remembers keys in the order in which they were used, and so forgets the oldest first.
 type ledger struct {
 	records pages.Queue[receipt]
 	keys    pages.Index
-	seed    uint64
-	bytes   int // size of the refusals' texts in the arena
+	seed    uint64 // tells the ledgers apart in the state hash
+	bytes   int    // size of the refusals' texts in the arena
 }
 
 func newLedger(seed uint64) ledger {
@@ -30,14 +34,17 @@ func (l *ledger) each(place func(hash uint64, number uint32)) {
 	}
 }
 
+// rehash returns the hash of a record's key, for the index.
 func (l *ledger) rehash(low uint32) uint64 { return hashID(l.records.At(l.number(low)).key) }
 
+// find returns the receipt of a key, and its number in the ledger.
 func (l *ledger) find(key Key) (r *receipt, number uint64, ok bool) {
 	for at := l.keys.Start(hashID(key)); ; {
 		low, ok := l.keys.Next(&at)
 		if !ok {
 			return nil, 0, false
 		}
+
 		number := l.number(low)
 		if r := l.records.At(number); r.key == key {
 			return r, number, true
@@ -50,10 +57,12 @@ func (m *Map) note(l *ledger, r *receipt) {
 	number := l.records.Push(*r)
 	l.keys.Insert(hashID(r.key), uint32(number)&(pages.Capacity-1), l.each)
 	m.sum += m.receiptElement(l.seed, number, r)
+
 	if r.code != CodeOK {
 		l.bytes += textSize(m.text.get(text(r.about)))
 	}
 	if r.hold != none {
+		// The count keeps the hold's record and rosters alive for as long as a retry needs them: see tidy.
 		m.holds.edit(r.hold).receipts++
 	}
 }
@@ -65,6 +74,7 @@ func (m *Map) drop(l *ledger) {
 	m.sum -= m.receiptElement(l.seed, number, &r)
 	l.keys.Remove(hashID(r.key), uint32(number)&(pages.Capacity-1), l.rehash)
 	l.records.Pop()
+
 	if r.code != CodeOK {
 		l.bytes -= textSize(m.text.get(text(r.about)))
 		m.text.drop(text(r.about))
@@ -100,21 +110,27 @@ func (m *Map) receiptAnywhere(key Key) (*receipt, *Map) {
 }
 
 // replay answers a request whose key is known, and reports whether the key is known.
-func (m *Map) replay(d *decision, answered bool) bool {
+func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 	r := m.receiptOf(d.key)
 	if r == nil {
-		return m.replayBefore(d, answered)
+		return m.replayBefore(d, wantsAnswer)
 	}
+
 	if r.fingerprint != d.req.Fingerprint {
-		d.ans.Code, d.ans.Revision, d.first = CodeIdempotencyMismatch, m.revision, r.code
-		d.ans.Reason, d.mendable = "the key was used with another request", r.mendable()
+		d.ans.Code = CodeIdempotencyMismatch
+		d.ans.Reason = "the key was used with another request"
+		d.ans.Revision = m.revision
+		d.first = r.code
+		d.mendable = r.mendable()
 		return true
 	}
+
 	d.ans.Replayed = true
-	if m.moved != nil && m.moved.key == r.key {
+	if m.moved != nil && m.moved.key == r.key { // a receipt has no room for the answer to a move
 		d.ans.Moved = m.moved.answer
 	}
-	if answered {
+
+	if wantsAnswer {
 		if r.code != CodeOK {
 			readRefusal(m.text.get(text(r.about)), r.code, d.ans)
 		}
@@ -129,28 +145,39 @@ func (m *Map) replay(d *decision, answered bool) bool {
 // maxMends bounds how often a confirmation can be mended under one key.
 const maxMends = 8
 
-// keyIsUsed reports whether the answer that replay has given stays. It does not if a confirmation mends an earlier
-// one: that refusal stays under its key, and the new request is decided under the key's successor. So each request
-// gets its own first answer again, and a key still buys at most one hold. Labels of a mismatch have the first answer.
-func (m *Map) keyIsUsed(d *decision, answered bool) bool {
+// followMends completes the answer that replay has given, and reports whether that answer stands. If it does not, the
+// caller must decide the request under d.key.
+//
+// A mend is a corrected confirmation under the key of one that came too late or with a wrong total. The refusal stays
+// under its key, and the mend is decided under the key's successor. So each request gets its own first answer again,
+// and a key still buys at most one hold.
+func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 	for mends := 0; d.ans.Code == CodeIdempotencyMismatch && m.level >= feature.FreeKeys; mends++ {
 		if d.req.Op != OpConfirm || !d.mendable || mends == maxMends {
+			// The mismatch stands. Its label tells the caller what the first answer was.
 			d.ans.Labels = append(d.ans.Labels, d.first.String())
 			break
 		}
-		d.ans.Code, d.ans.Revision, d.ans.Reason = CodeOK, 0, ""
+
+		// The mismatch is withdrawn. The successor is known, too, if a mend was decided before.
+		d.ans.Code = CodeOK
+		d.ans.Reason = ""
+		d.ans.Revision = 0
 		d.key = d.key.successor()
-		if !m.replay(d, answered) {
+		if known := m.replay(d, wantsAnswer); !known {
 			return false
 		}
 	}
+
+	// A refusal makes a shop give the money back, so it must not be repeated once the payment has an order.
 	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
-	if refused && answered && d.req.Op.pays() && m.level >= feature.FinalRefusals {
+	if refused && wantsAnswer && d.req.Op.pays() && m.level >= feature.FinalRefusals {
 		m.preferOrder(d)
 	}
 	return true
 }
 
+// successor returns the key under which a mend of k is remembered.
 func (k Key) successor() Key {
 	le.PutUint64(k[:8], finish(fold(le.Uint64(k[:8]), mixFinal)))
 	return k
@@ -166,20 +193,27 @@ func (m *Map) Remembers(key Key) bool {
 // remember keeps the receipt of a request: for every change, and for a request that changed nothing if the caller chose
 // the key.
 func (m *Map) remember(r *receipt, d *decision) {
+	// If the shop gives the money back after this refusal, no mend may buy the hold afterwards.
 	if r.code.mendable() && m.level >= feature.FinalPayments && d.req.IsRefundedAfter(r.code) {
 		r.state = beyondMending
 	}
+
 	switch {
 	case d.changed:
 		m.note(&m.changes, r)
 	case !d.req.CallerKey || r.code.LeavesKeyFree(d.req.Op, m.level):
+		// The key stays unknown, so another attempt is decided anew.
 	case m.level < feature.FinalRefusals:
 		m.noteAmongNewest(&m.kept, r, d.ans)
 	case !d.req.Op.pays():
+		// A ledger of their own keeps a rush of refused holds from pushing a payment's receipt out.
 		m.noteAmongNewest(&m.recent, r, d.ans)
-	case r.code != CodeOK || m.hasRoomFor(d.req.Op): // a refusal was given only if it had room
+	case r.code != CodeOK || m.hasRoomFor(d.req.Op):
+		// A payment's refusal always has room: otherwise decide has replaced it with CodeOverloaded.
 		m.noteUnchanged(&m.kept, r, d.ans)
 	}
+
+	// If the request was a mend, a retry finds its receipt only through the refusals before it.
 	if d.first != CodeOK && m.level >= feature.FinalRefusals && m.receiptOf(d.key) != nil {
 		m.keepMended(d)
 	}
@@ -190,7 +224,7 @@ func (m *Map) noteUnchanged(l *ledger, r *receipt, ans *Answer) {
 	if r.code != CodeOK {
 		m.scratch.words = appendRefusal(m.scratch.words[:0], r.code, ans)
 		if len(m.scratch.words) > m.limits.refusalBytes {
-			return
+			return // these texts alone exceed the limit for all refusals
 		}
 		r.about = uint32(m.text.putBytes(m.scratch.words))
 	}
@@ -212,13 +246,17 @@ func (m *Map) forget(now int64) {
 			if l.records.Count() == 0 || now-l.records.At(l.records.Head).atMillis < m.keyLife(l) {
 				break
 			}
+
 			if m.level < feature.FinalRefusals {
 				m.drop(l)
-			} else if !m.retire(l, now) {
+				continue
+			}
+			if hadRoom := m.retire(l, now); !hadRoom {
 				break
 			}
 		}
 	}
+
 	for range forgetPerCommand {
 		if m.buried == 0 || now-m.holds.at(*m.tombstones.At(m.tombstones.Head)).endedMillis() < KeyLifeMillis {
 			break
