@@ -6,53 +6,70 @@ import (
 	"slices"
 )
 
+// This file is the part of best available for parties that need accessible seats. allocation.go has the rules. A bank
+// is the seats of one category in one row (layout.go).
+
 // seatAccessible seats a party that needs accessible seats. It scans every row that has such seats, which is cheap
 // because both these parties and these rows are few. The orphan rule never refuses these parties (since
 // feature.OrphanRules): they have nowhere else to go.
 func (s *seating) seatAccessible(m *Map, w *BestAvailable) bool {
-	party, needs := int(w.Quantity), int(w.Accessible)
+	party := int(w.Quantity)
+	needs := int(w.Accessible)
 	if slot := s.accessibleBlock(m, party, needs); slot != none {
 		s.take(slot, uint32(party))
 		return true
 	}
-	return w.Together != TogetherRequire && s.splitAccessible(party, needs)
+
+	if w.Together == TogetherRequire {
+		return false
+	}
+	return s.splitAccessible(party, needs)
 }
 
 // accessibleBlock returns the first slot of the best block with enough accessible seats, or none.
 func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 	type choice struct {
-		beyond int
+		beyond int // accessible seats that the party does not need
 		score  uint64
 	}
 	best := [2]choice{{score: noScore}, {score: noScore}} // the best block that leaves no single, and the best of all
+
 	for _, sp := range s.scratch.spans {
 		for _, number := range s.l.accessibleIn(sp) {
 			if s.freeAccessible(number) < needs {
 				continue
 			}
+
 			v := &s.scratch.blocks
-			s.look(v, number, everyone, party, s.refuse && !s.newer)
+			s.look(v, number, everyone, party, s.refusesAccessible())
 			for slot, clean := range v.blocks {
 				beyond := s.accessibleSeats(v, slot) - needs
 				if beyond < 0 {
 					continue
 				}
+
 				c := choice{beyond, s.l.blockScore(slot, v.size)}
 				for i := range best {
-					if (i == 1 || clean) && (best[i].score == noScore || c.beyond < best[i].beyond ||
-						c.beyond == best[i].beyond && c.score < best[i].score) {
+					qualifies := i == 1 || clean
+					isBetter := best[i].score == noScore || c.beyond < best[i].beyond ||
+						c.beyond == best[i].beyond && c.score < best[i].score
+					if qualifies && isBetter {
 						best[i] = c
 					}
 				}
 			}
 		}
 	}
-	i := 1
+
 	if m.config.Orphans != OrphansAllow && best[0].score != noScore {
-		i = 0
+		return blockOf(best[0].score)
 	}
-	return blockOf(best[i].score)
+	return blockOf(best[1].score)
 }
+
+// refusesAccessible reports whether the orphan rule binds parties that need accessible seats. It does so only below
+// feature.OrphanRules.
+func (s *seating) refusesAccessible() bool { return s.refuse && !s.newer }
 
 // accessibleIn lists the banks of a span that have accessible seats.
 func (l *layout) accessibleIn(sp span) []uint32 {
@@ -72,7 +89,7 @@ func (s *seating) freeAccessible(number uint32) (seats int) {
 	return seats
 }
 
-// blocks yields the blocks of a view in order: the first slot, and whether the block leaves no single.
+// blocks yields the blocks of a bank in order: the first slot, and whether the block leaves no single.
 func (v *bankBlocks) blocks(yield func(slot uint32, clean bool) bool) {
 	for i, starts := range v.starts {
 		for ; starts != 0; starts &= starts - 1 {
@@ -84,20 +101,21 @@ func (v *bankBlocks) blocks(yield func(slot uint32, clean bool) bool) {
 	}
 }
 
-// accessibleSeats counts the accessible seats of a view's block.
+// accessibleSeats counts the accessible seats of the block of v that begins at slot.
 func (s *seating) accessibleSeats(v *bankBlocks, slot uint32) (seats int) {
 	bitmap := s.l.accessible[v.at.word : int(v.at.word)+v.at.words()]
 	for i := 0; i < int(v.size); i += 64 {
 		word := later(bitmap, 0, int(slot-v.at.first)+i)
 		if rest := int(v.size) - i; rest < 64 {
-			word &= 1<<rest - 1
+			word &= 1<<rest - 1 // without the seats after the block
 		}
 		seats += bits.OnesCount64(word)
 	}
 	return seats
 }
 
-// accessibleTable holds the best blocks by size and number of accessible seats, in consecutive rows.
+// accessibleTable holds the first slots of the best blocks in consecutive rows: by row, then by size, then by number of
+// accessible seats.
 type accessibleTable struct {
 	first uint32 // bank of the first row
 	rows  int
@@ -106,11 +124,13 @@ type accessibleTable struct {
 
 // accessibleSplit is a split of a party that needs accessible seats.
 type accessibleSplit struct {
-	groups, beyond, ones int
-	ranks                uint64
-	row                  uint32 // group number of the first row
-	category             uint32
-	sizes, slots         [MaxSplitGroups]uint32
+	groups       int
+	beyond       int    // accessible seats that the party does not need
+	ones         int    // groups of one seat
+	ranks        uint64 // the sum over all seats
+	row          uint32 // the first row's number in the plan
+	category     uint32
+	sizes, slots [MaxSplitGroups]uint32 // of each group; a slot is its first seat
 }
 
 // before reports whether a is better than b: the order of allocation.go, part by part.
@@ -137,9 +157,10 @@ func (s *seating) splitAccessible(party, needs int) bool {
 	if party < 2 || party > maxTreeParty {
 		return false
 	}
+
 	x := accessibleSearch{l: s.l, party: party, needs: needs}
 	for _, sp := range s.scratch.spans {
-		next := sp.from
+		next := sp.from // the first bank that was not tried yet
 		for _, number := range s.l.accessibleIn(sp) {
 			first := next
 			if number-sp.from >= MaxSplitGroups {
@@ -151,6 +172,7 @@ func (s *seating) splitAccessible(party, needs int) bool {
 			next = first
 		}
 	}
+
 	for row, size := range x.best.sizes {
 		if size > 0 {
 			s.take(x.best.slots[row], size)
@@ -161,7 +183,9 @@ func (s *seating) splitAccessible(party, needs int) bool {
 
 // splitFrom tries the splits that begin in a bank.
 func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
-	rows, seats := 1, s.freeAccessible(first)
+	// A split can use the rows that follow without a gap. They must have enough accessible seats together.
+	rows := 1
+	seats := s.freeAccessible(first)
 	for rows < MaxSplitGroups && s.l.behind(first+uint32(rows)-1) {
 		seats += s.freeAccessible(first + uint32(rows))
 		rows++
@@ -169,6 +193,8 @@ func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 	if seats < x.needs {
 		return
 	}
+
+	// Fewer groups are always better, so splits with more groups than the best one are not tried.
 	s.layAccessible(&x.t, first, rows, x.party)
 	row := s.l.lines[s.l.banks[first].line].group
 	for groups := 2; groups <= rows && (x.best.groups == 0 || groups <= x.best.groups); groups++ {
@@ -182,7 +208,9 @@ func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party in
 	if t.rows > 0 && first > t.first && first-t.first < uint32(t.rows) {
 		known = copy(t.slots[:], t.slots[first-t.first:t.rows])
 	}
-	t.first, t.rows = first, rows
+	t.first = first
+	t.rows = rows
+
 	v := &s.scratch.blocks
 	for row := known; row < rows; row++ {
 		for size := 1; size < party; size++ {
@@ -190,7 +218,8 @@ func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party in
 			for i := range best {
 				best[i] = none
 			}
-			s.look(v, first+uint32(row), everyone, size, s.refuse && !s.newer)
+
+			s.look(v, first+uint32(row), everyone, size, s.refusesAccessible())
 			for slot := range v.blocks {
 				old := &best[s.accessibleSeats(v, slot)]
 				if s.l.blockScore(slot, v.size) < s.l.blockScore(*old, v.size) {
@@ -207,23 +236,28 @@ func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit
 	rest := split.groups - row - 1 // rows behind this one
 	from := 1
 	if rest == 0 {
-		from = left
+		from = left // the last row must take all who are left
 	}
+
 	for size := from; size <= left-rest && size < x.party; size++ {
-		for n, slot := range x.t.slots[row][size] {
+		for n, slot := range x.t.slots[row][size] { // the block has n accessible seats
 			if slot == none || size == 1 && n > 0 {
 				continue
 			}
+
 			next := split
-			next.sizes[row], next.slots[row] = uint32(size), slot
+			next.sizes[row] = uint32(size)
+			next.slots[row] = slot
 			next.ranks += x.l.sums[slot+uint32(size)] - x.l.sums[slot]
 			if size == 1 {
 				next.ones++
 			}
+
 			if rest > 0 {
 				x.walk(row+1, left-size, accessible+n, next)
 				continue
 			}
+
 			next.beyond = accessible + n - x.needs
 			if next.beyond >= 0 && (x.best.groups == 0 || next.before(&x.best)) {
 				x.best = next

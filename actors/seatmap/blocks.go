@@ -2,31 +2,42 @@ package seatmap
 
 import "math/bits"
 
-// bankBlocks are the blocks of one size in one bank: bit i of starts says that a block may begin at seat i of the row,
-// the same bit of clean that it leaves no single.
+// This file finds the blocks of a bank, for best available. A bank is the seats of one category in one row, a block is
+// some free neighbours among them, and a single is a free seat that is left without a free neighbour (allocation.go).
+// All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
+// means the lower seats, and "right" the higher ones.
+
+// bankBlocks are the blocks of one size in one bank.
 type bankBlocks struct {
-	bank          *bank
-	at            *line
-	size          uint32
-	starts, clean []uint64
-	free          []uint64
-	soldAlone     []uint64 // no singles; nil = every seat can be one
-	joints, run   []uint64
+	bank      *bank
+	at        *line
+	size      uint32
+	starts    []uint64 // a block may begin at this seat
+	clean     []uint64 // that block leaves no single
+	free      []uint64 // the free seats of the row, of any category
+	soldAlone []uint64 // these seats are never singles; nil = every seat can be one
+	joints    []uint64 // this seat and the next one are free neighbours
+	run       []uint64 // scratch memory of look
 }
 
-// look fills v for a bank. If refuse is set, it keeps only the blocks that the orphan rule allows.
+// look fills v with the blocks of a size in the bank of that number. kind is the class of seats that may be used. If
+// refuse is set, look keeps only the blocks that the orphan rule allows.
 func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool) {
 	l := s.l
-	v.bank, v.size = &l.banks[number], uint32(size)
+	v.bank = &l.banks[number]
+	v.size = uint32(size)
 	v.at = &l.lines[v.bank.line]
+
 	words := v.at.words()
 	first := int(v.at.word)
 	v.free = s.free[first : first+words]
 	linked := l.linked[first : first+words]
 	v.soldAlone = nil
-	if s.newer {
+	if s.newer { // since feature.OrphanRules
 		v.soldAlone = l.soldAlone[first : first+words]
 	}
+
+	// A seat fits if it is free, and belongs to the bank and to the class. Each such seat is a block of one.
 	fit := v.starts[:words]
 	for i, free := range v.free {
 		fit[i] = l.inBank(v.bank, i, free)
@@ -34,17 +45,23 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 			fit[i] &= l.ordinary[first+i]
 		}
 	}
-	v.starts, v.clean, v.joints, v.run = fit, v.clean[:words], v.joints[:words], v.run[:words]
+	v.starts = fit
+	v.clean = v.clean[:words]
+	v.joints = v.joints[:words]
+	v.run = v.run[:words]
+
 	if words == 1 {
 		v.lookWord(linked[0], refuse)
 		return
 	}
+
 	// A joint is a pair of free neighbours; a run of size-1 joints between seats that fit is a block.
 	for i := range linked {
 		v.joints[i] = v.free[i] & later(v.free, i, 1) & linked[i]
 		v.run[i] = fit[i] & later(fit, i, 1) & linked[i]
 	}
 	if size > 1 {
+		// A bit of v.run says that "have" joints in a row begin at its seat. A step can double that number.
 		for have := 1; have < size-1; {
 			step := min(have, size-1-have)
 			for i := range v.run {
@@ -54,12 +71,17 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 		}
 		copy(v.starts, v.run)
 	}
+
 	v.markClean(refuse)
 }
 
-// lookWord finishes look for a row that fits into one word.
+// lookWord finishes look for a row that fits into one word. It takes the steps of look and markClean, without the loops
+// over words.
 func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
-	free, starts, last := v.free[0], v.starts[0], v.size-1
+	free := v.free[0]
+	starts := v.starts[0]
+	last := v.size - 1
+
 	joints := free & (free >> 1) & linked
 	if last > 0 {
 		starts &= starts >> 1 & linked
@@ -69,17 +91,20 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 			have += step
 		}
 	}
+
 	right, left := joints>>last, joints<<1
 	leftOne, rightOne := left&^(joints<<2), right&^(joints>>v.size)
 	if v.soldAlone != nil {
 		leftOne &^= v.soldAlone[0] << 1
 		rightOne &^= v.soldAlone[0] >> v.size
 	}
+
 	clean := starts &^ leftOne &^ rightOne
 	if refuse {
 		starts &= clean | leftOne&^right | rightOne&^left
 	}
-	v.starts[0], v.clean[0] = starts, clean
+	v.starts[0] = starts
+	v.clean[0] = clean
 }
 
 // markClean finds the starts that leave no single: a single is left on a side where exactly one free seat is joined to
@@ -88,13 +113,19 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 func (v *bankBlocks) markClean(refuse bool) {
 	last := int(v.size) - 1
 	for i := range v.starts {
-		left, left2 := earlier(v.joints, i, 1), earlier(v.joints, i, 2)
-		right, right2 := later(v.joints, i, last), later(v.joints, i, last+1)
+		// For a block that begins at a seat, left says that a free neighbour is on its left, and left2 that this
+		// neighbour has another one. right and right2 say the same about the other side.
+		left := earlier(v.joints, i, 1)
+		left2 := earlier(v.joints, i, 2)
+		right := later(v.joints, i, last)
+		right2 := later(v.joints, i, last+1)
+
 		leftOne, rightOne := left&^left2, right&^right2
 		if v.soldAlone != nil {
 			leftOne &^= earlier(v.soldAlone, i, 1)
 			rightOne &^= later(v.soldAlone, i, last+1)
 		}
+
 		v.clean[i] = v.starts[i] &^ leftOne &^ rightOne
 		if refuse {
 			v.starts[i] &= v.clean[i] | leftOne&^right | rightOne&^left
@@ -104,10 +135,12 @@ func (v *bankBlocks) markClean(refuse bool) {
 
 // later returns word i of the bitmap shifted down by some seats: bit j is about seat j+by.
 func later(bitmap []uint64, i, by int) uint64 {
-	at, shift := i+by>>6, by&63
+	at := i + by>>6
+	shift := by & 63
 	if at >= len(bitmap) {
 		return 0
 	}
+
 	word := bitmap[at] >> shift
 	if at+1 < len(bitmap) {
 		word |= bitmap[at+1] << (64 - shift)
@@ -130,17 +163,21 @@ func (s *seating) bestOf(v *bankBlocks) (clean, all uint32) {
 	clean, all = none, none
 	bestClean, best := noScore, noScore
 	sums := s.l.sums
+
 	for i, starts := range v.starts {
 		for ; starts != 0; starts &= starts - 1 {
 			bit := bits.TrailingZeros64(starts)
 			slot := v.at.first + uint32(i<<6+bit)
+
 			// Slots ascend, so the first of equal sums is the best.
 			sum := sums[slot+v.size] - sums[slot]
 			if sum < best {
-				best, all = sum, slot
+				best = sum
+				all = slot
 			}
 			if sum < bestClean && v.clean[i]>>bit&1 != 0 {
-				bestClean, clean = sum, slot
+				bestClean = sum
+				clean = slot
 			}
 		}
 	}

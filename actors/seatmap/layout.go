@@ -9,6 +9,9 @@ import (
 // layout is a plan as best available sees it. Its rows are the rows of the plan and the tables sold by seat, ordered by
 // section (rows without a section first), within a section as in the plan. It is compiled with the plan and shared by
 // its events. Bitmaps have whole words for every row: bit i is the row's seat i.
+//
+// A line is a row in this order. A bank is the seats of one category in one line, and a cell is the banks of one
+// category in one section. A group is a row or table by its number in the plan.
 type layout struct {
 	rowLayout
 	banks           []bank   // by category, then line
@@ -18,7 +21,7 @@ type layout struct {
 	firstBank       []uint32 // by category, plus an end marker
 	firstNode       []uint32 // by category, plus an end marker: tree nodes over its banks
 	lineBanks       []uint32 // banks of line i: lineBanks[firstOfLine[i]:firstOfLine[i+1]]
-	firstOf         []uint32 // by line, plus an end marker
+	firstOfLine     []uint32 // by line, plus an end marker
 	cells           []cell
 	firstCell       []uint32 // by category, plus an end marker
 }
@@ -43,6 +46,7 @@ type line struct {
 	section      int32 // -1 for none
 }
 
+// words returns how many words the row takes in a bitmap.
 func (l *line) words() int { return int(l.count+63) / 64 }
 
 // bank is the seats of one category in one row: a leaf of the trees.
@@ -66,6 +70,8 @@ func newLayout(p *Plan) *layout {
 		l.laySeats(p, &l.lines[i])
 	}
 	l.layBanks(p)
+
+	// With these running sums, the sum of a block's ranks is one subtraction.
 	l.sums = make([]uint64, p.slots+1)
 	for slot, rank := range p.rank {
 		l.sums[slot+1] = l.sums[slot] + uint64(rank)
@@ -73,17 +79,19 @@ func newLayout(p *Plan) *layout {
 	return l
 }
 
-// layRows puts the rows into their order.
+// layRows puts the rows into their order, and allocates the bitmaps.
 func (l *layout) layRows(p *Plan) {
 	for i, r := range p.rows {
 		l.lines = append(l.lines, line{first: r.first, count: r.count, group: uint32(i), section: r.section})
 	}
 	for i, t := range p.tables {
 		if !t.whole {
-			l.lines = append(l.lines, line{first: t.first, count: t.chairs, group: uint32(len(p.rows) + i), section: -1})
+			group := uint32(len(p.rows) + i)
+			l.lines = append(l.lines, line{first: t.first, count: t.chairs, group: group, section: -1})
 		}
 	}
 	slices.SortStableFunc(l.lines, func(a, b line) int { return cmp.Compare(a.section, b.section) })
+
 	l.lineOf = make([]uint32, len(p.rows)+len(p.tables))
 	for i := range l.lineOf {
 		l.lineOf[i] = none
@@ -95,15 +103,21 @@ func (l *layout) layRows(p *Plan) {
 		at.word = uint32(words)
 		words += at.words()
 	}
-	l.linked, l.ordinary, l.accessible = make([]uint64, words), make([]uint64, words), make([]uint64, words)
+
+	l.linked = make([]uint64, words)
+	l.ordinary = make([]uint64, words)
+	l.accessible = make([]uint64, words)
 	l.soldAlone = make([]uint64, words)
 }
 
 // laySeats fills the bitmaps of one row.
 func (l *layout) laySeats(p *Plan, at *line) {
-	run := uint32(0)
+	run := uint32(0) // seats since the last aisle
 	for i := range at.count {
-		flags, word, bit := p.flags[at.first+i], at.word+i>>6, uint64(1)<<(i&63)
+		flags := p.flags[at.first+i]
+		word := at.word + i>>6
+		bit := uint64(1) << (i & 63)
+
 		run++
 		l.longest = max(l.longest, run)
 		if i+1 < at.count && flags&aisleAfter == 0 {
@@ -111,6 +125,7 @@ func (l *layout) laySeats(p *Plan, at *line) {
 		} else {
 			run = 0
 		}
+
 		if flags&SeatAccessible != 0 {
 			l.accessible[word] |= bit
 		}
@@ -147,7 +162,10 @@ func (l *layout) layBanks(p *Plan) {
 		byCategory[b.category] = append(byCategory[b.category], b)
 	})
 	l.banks = slices.Concat(byCategory...)
-	l.firstBank, l.firstCell = make([]uint32, len(p.categories)+1), make([]uint32, len(p.categories)+1)
+
+	// A new cell begins where the category or the section changes. A category ends where the next one begins.
+	l.firstBank = make([]uint32, len(p.categories)+1)
+	l.firstCell = make([]uint32, len(p.categories)+1)
 	for i := range l.banks {
 		b := &l.banks[i]
 		section := l.lines[b.line].section
@@ -155,33 +173,42 @@ func (l *layout) layBanks(p *Plan) {
 			l.cells = append(l.cells, cell{section: section, first: uint32(i)})
 		}
 		b.cell = uint32(len(l.cells) - 1)
-		l.firstBank[b.category+1], l.firstCell[b.category+1] = uint32(i+1), uint32(len(l.cells))
+		l.firstBank[b.category+1] = uint32(i + 1)
+		l.firstCell[b.category+1] = uint32(len(l.cells))
 	}
+
+	// A category without banks has no end yet: it ends where it begins.
 	l.firstNode = []uint32{0}
 	for c := range p.categories {
 		l.firstBank[c+1] = max(l.firstBank[c+1], l.firstBank[c])
 		l.firstCell[c+1] = max(l.firstCell[c+1], l.firstCell[c])
 		l.firstNode = append(l.firstNode, l.firstNode[c]+treeNodes(l.firstBank[c+1]-l.firstBank[c]))
 	}
+
 	l.listBanks()
 	bankOf := make([]uint32, len(p.categories))
 	for i := range l.lines {
 		l.layMasks(p, uint32(i), bankOf)
 	}
+
+	// layMasks has listed a bank once for each of its accessible seats.
 	slices.Sort(l.accessibleBanks)
 	l.accessibleBanks = slices.Compact(l.accessibleBanks)
 }
 
 // listBanks lists the banks of every line, by category.
 func (l *layout) listBanks() {
-	l.firstOf, l.lineBanks = make([]uint32, len(l.lines)+1), make([]uint32, len(l.banks))
+	// This is a counting sort: the counts by line add up to the place where each line's list begins.
+	l.firstOfLine = make([]uint32, len(l.lines)+1)
 	for i := range l.banks {
-		l.firstOf[l.banks[i].line+1]++
+		l.firstOfLine[l.banks[i].line+1]++
 	}
 	for i := range l.lines {
-		l.firstOf[i+1] += l.firstOf[i]
+		l.firstOfLine[i+1] += l.firstOfLine[i]
 	}
-	next := slices.Clone(l.firstOf)
+
+	l.lineBanks = make([]uint32, len(l.banks))
+	next := slices.Clone(l.firstOfLine)
 	for i := range l.banks {
 		at := &next[l.banks[i].line]
 		l.lineBanks[*at] = uint32(i)
@@ -189,10 +216,13 @@ func (l *layout) listBanks() {
 	}
 }
 
-// layMasks makes the masks of a line's banks. bankOf is scratch memory, by category.
+// layMasks makes the masks of a line's banks, and notes those with accessible seats. bankOf is scratch memory, by
+// category.
 func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
-	at, banks := &l.lines[number], l.ofLine(number)
+	at := &l.lines[number]
+	banks := l.ofLine(number)
 	masked := at.words() <= 1 || len(banks) <= maxMaskedBanks
+
 	for _, b := range banks {
 		bankOf[l.banks[b].category] = b
 		l.banks[b].mask = none
@@ -201,6 +231,7 @@ func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
 			l.masks = append(l.masks, make([]uint64, at.words())...)
 		}
 	}
+
 	for i := range at.count {
 		b := bankOf[p.category[at.first+i]]
 		if p.flags[at.first+i]&SeatAccessible != 0 {
@@ -217,10 +248,13 @@ func (l *layout) inBank(b *bank, i int, word uint64) uint64 {
 	if b.mask != none {
 		return word & l.masks[int(b.mask)+i]
 	}
-	first, kept := l.lines[b.line].first+uint32(i)<<6, uint64(0)
+
+	// The row has too many categories for masks, so each seat of the word is looked up.
+	first := l.lines[b.line].first + uint32(i)<<6
+	kept := uint64(0)
 	for rest := word; rest != 0; rest &= rest - 1 {
 		if l.category[first+uint32(bits.TrailingZeros64(rest))] == b.category {
-			kept |= rest & -rest
+			kept |= rest & -rest // its lowest bit
 		}
 	}
 	return kept
@@ -228,7 +262,7 @@ func (l *layout) inBank(b *bank, i int, word uint64) uint64 {
 
 // ofLine lists the banks of a line, by category.
 func (l *layout) ofLine(number uint32) []uint32 {
-	return l.lineBanks[l.firstOf[number]:l.firstOf[number+1]]
+	return l.lineBanks[l.firstOfLine[number]:l.firstOfLine[number+1]]
 }
 
 // bankOf returns the bank of a category in a line that has it.
@@ -237,6 +271,7 @@ func (l *layout) bankOf(number uint32, category uint16) uint32 {
 	if len(banks) == 1 {
 		return banks[0]
 	}
+
 	i, _ := slices.BinarySearchFunc(banks, category, func(b uint32, category uint16) int {
 		return cmp.Compare(l.banks[b].category, category)
 	})
