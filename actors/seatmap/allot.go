@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file decides the operations that create, change and delete an allotment: a named set of places that only some
+// requests may take, such as those of a presale. allotments.go has the state. A variable "in" is an allotment's number.
+
 // AllotmentPatch names the allotment that an operation is about, and holds the changes of OpAllot besides Add and
 // Remove.
 type AllotmentPatch struct {
@@ -53,6 +56,7 @@ func (m *Map) putAllotment(d *decision) Code {
 	if len(d.ans.Labels) > 0 {
 		return CodeUnknownSeat
 	}
+
 	addWhere, code := m.matcher(d, patch.AddWhere, "add.")
 	if code != CodeOK {
 		return code
@@ -61,6 +65,7 @@ func (m *Map) putAllotment(d *decision) Code {
 	if code != CodeOK {
 		return code
 	}
+
 	addAreas, code := m.wholeAreas(d, patch.AddWhere, "add.")
 	if code != CodeOK {
 		return code
@@ -69,6 +74,7 @@ func (m *Map) putAllotment(d *decision) Code {
 	if code != CodeOK {
 		return code
 	}
+
 	in, next, code := m.patchedAllotment(d, patch)
 	if code != CodeOK {
 		return code
@@ -76,12 +82,17 @@ func (m *Map) putAllotment(d *decision) Code {
 	if code := m.checkAreasLeft(d, in, add, remove); code != CodeOK {
 		return code
 	}
-	d.changed = m.applyAllotment(in, next)
-	d.changed = m.moveAllotted(in, remove, removeWhere, in, openPlaces) || d.changed
-	d.changed = m.moveAllotted(in, add, addWhere, openPlaces, in) || d.changed
+
+	// Nothing can refuse the request from here on.
+	settingsChanged := m.applyAllotment(in, next)
+	removed := m.moveAllotted(in, remove, removeWhere, in, openPlaces)
+	added := m.moveAllotted(in, add, addWhere, openPlaces, in)
+
 	// Whole areas come last, since the counted places of the same areas must still be where they were checked.
-	d.changed = m.moveWholeAreas(removeAreas, in, openPlaces) || d.changed
-	d.changed = m.moveWholeAreas(addAreas, openPlaces, in) || d.changed
+	areasRemoved := m.moveWholeAreas(removeAreas, in, openPlaces)
+	areasAdded := m.moveWholeAreas(addAreas, openPlaces, in)
+
+	d.changed = settingsChanged || removed || added || areasRemoved || areasAdded
 	if d.changed {
 		next = m.allotments.list[in]
 		next.Version++
@@ -103,16 +114,19 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 	if patch.Name == "" || patch.Name == OpenPlaces || len(patch.Name) > MaxAllotmentBytes {
 		return 0, next, d.invalid("allotment", "want a name of its own, of at most 128 characters")
 	}
+
 	a := m.useAllotments()
 	at := a.numberOf(patch.Name)
 	if at >= 0 {
 		next = a.list[at]
 	} else {
+		// A new allotment takes the number of a deleted one, if there is any.
 		at = a.numberOf("")
 		if at < 0 {
 			at = len(a.list)
 		}
 	}
+
 	if at > MaxAllotments && m.level >= feature.LastingLimits {
 		return 0, next, m.refuseAt(d, limitAllotments)
 	}
@@ -122,6 +136,7 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 	if code := d.checkVersion(next.Version); code != CodeOK {
 		return 0, next, code
 	}
+
 	next.Name = strings.Clone(patch.Name)
 	if patch.Set&SetOpens != 0 {
 		next.OpensMillis = patch.OpensMillis
@@ -129,7 +144,9 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 	if patch.Set&SetReleases != 0 {
 		next.ReleasesMillis = patch.ReleasesMillis
 	}
-	return uint8(at), next, next.check(d)
+
+	code = next.check(d)
+	return uint8(at), next, code
 }
 
 // numberOf returns the number of an allotment, a vacant number for "", or -1 if there is no such number.
@@ -137,6 +154,7 @@ func (a *allotments) numberOf(name string) int {
 	return slices.IndexFunc(a.list, func(other Allotment) bool { return other.Name == name })
 }
 
+// check refuses times that an allotment cannot have.
 func (next *Allotment) check(d *decision) Code {
 	switch {
 	case next.Name == BlockedPlaces && next.OpensMillis != 0:
@@ -165,6 +183,7 @@ func (m *Map) checkAreasLeft(d *decision, in uint8, add, remove *picks) Code {
 			}
 		}
 	}
+
 	if len(d.ans.Labels) > 0 {
 		return CodeNotEnoughSeats
 	}
@@ -181,30 +200,36 @@ func (m *Map) applyAllotment(in uint8, next Allotment) (changed bool) {
 	if next == was {
 		return false
 	}
+
 	// A released allotment stays released unless its release time changes. If the new time has passed, releaseDue opens
 	// it again.
 	next.Released = was.Released && next.ReleasesMillis == was.ReleasesMillis
 	m.setAllotment(in, next)
 	if was.Released && !next.Released {
-		m.restate(in, StatusFree)
+		m.updateFreeStatus(in, StatusFree)
 	}
 	return true
 }
 
-// moveAllotted puts the picked places into the allotment to, and also the matching places of the allotment from.
+// moveAllotted puts the picked places into the allotment to, and also the matching places of the allotment from. The
+// request is about the allotment in, which is one of these two; the other one is openPlaces.
 func (m *Map) moveAllotted(in uint8, p *picks, fits func(slot uint32) bool, from, to uint8) (changed bool) {
 	a := m.allotments
 	for _, slot := range p.slots {
 		// A named place joins from any allotment, but only the places of this allotment can be opened.
-		if at := a.slots.At(slot).in; at != to && (to == in || at == in) {
+		at := a.slots.At(slot).in
+		joins := to == in
+		if at != to && (joins || at == in) {
 			m.allot(slot, to)
 			changed = true
 		}
 	}
+
 	for _, area := range p.areas {
 		m.allotArea(area.area, from, to, area.quantity)
 		changed = true
 	}
+
 	if fits == nil {
 		return changed
 	}
@@ -222,23 +247,26 @@ func (m *Map) matcher(d *decision, w *Where, prefix string) (fits func(slot uint
 	if w == nil || w.namesAreasOnly() {
 		return nil, CodeOK
 	}
+
 	p := m.plan
 	category := func(i int) string { return p.categories[i].Key }
 	section := func(i int) string { return p.sections[i].Key }
-	byCategory, code := chosen(d, w.Categories, len(p.categories), category, prefix+"where.categories")
+	byCategory, code := markNamed(d, w.Categories, len(p.categories), category, prefix+"where.categories")
 	if code != CodeOK {
 		return nil, code
 	}
-	bySection, code := chosen(d, w.Sections, len(p.sections), section, prefix+"where.sections")
+	bySection, code := markNamed(d, w.Sections, len(p.sections), section, prefix+"where.sections")
 	if code != CodeOK {
 		return nil, code
 	}
-	byRow, code := chosen(d, w.Rows, len(p.rows), p.rowName, prefix+"where.rows")
+	byRow, code := markNamed(d, w.Rows, len(p.rows), p.rowName, prefix+"where.rows")
 	if code != CodeOK {
 		return nil, code
 	}
+
 	return func(slot uint32) bool {
-		group, section := p.group[slot], p.SectionOf(slot)
+		group := p.group[slot] // the seat's row; the numbers of tables come after those of all rows
+		section := p.SectionOf(slot)
 		return (byCategory == nil || byCategory[p.category[slot]]) &&
 			(bySection == nil || section >= 0 && bySection[section]) &&
 			(byRow == nil || group < uint32(len(byRow)) && byRow[group]) &&
@@ -246,22 +274,27 @@ func (m *Map) matcher(d *decision, w *Where, prefix string) (fits func(slot uint
 	}, CodeOK
 }
 
-// chosen marks which of count items are named. It returns nil if names is empty, which means no filter.
-func chosen(d *decision, names []string, count int, keyOf func(int) string, list string) (marks []bool, code Code) {
+// markNamed marks which of count items are named, and refuses a name that no item has. It returns nil if names is
+// empty, which means no filter. list is the request's field that has the names.
+func markNamed(d *decision, names []string, count int, keyOf func(int) string, list string) (marks []bool, code Code) {
 	if len(names) == 0 {
 		return nil, CodeOK
 	}
+
 	found := make(map[string]bool, len(names))
 	for _, name := range names {
 		found[name] = false
 	}
+
 	marks = make([]bool, count)
 	for i := range marks {
 		key := keyOf(i)
-		if _, marks[i] = found[key]; marks[i] {
+		if _, named := found[key]; named {
+			marks[i] = true
 			found[key] = true
 		}
 	}
+
 	for i, name := range names {
 		if !found[name] {
 			return nil, d.invalid(field(list, "", i), "the chart has none of that name")
@@ -272,7 +305,8 @@ func chosen(d *decision, names []string, count int, keyOf func(int) string, list
 
 // rowName returns the prefix of the labels of a row's seats.
 func (p *Plan) rowName(row int) string {
-	key, section := p.rowKey.at(uint32(row)), p.rows[row].section
+	key := p.rowKey.at(uint32(row))
+	section := p.rows[row].section
 	if section < 0 || p.sections[section].Key == "" {
 		return key
 	}
@@ -288,11 +322,13 @@ func (m *Map) deleteAllotment(d *decision) Code {
 	case in <= blockedPlaces:
 		return d.invalid("allotment", "always exists")
 	case m.terms.GuardingRoom != "":
-		return d.refuse(CodeInUse, "The waiting room "+m.terms.GuardingRoom+" guards this allotment. Close that room first.")
+		return d.refuse(CodeInUse,
+			"The waiting room "+m.terms.GuardingRoom+" guards this allotment. Close that room first.")
 	}
 	if code := d.checkVersion(m.allotments.list[in].Version); code != CodeOK {
 		return code
 	}
+
 	m.openAllotment(in)
 	d.changed = true
 	return CodeOK
@@ -309,6 +345,8 @@ func (m *Map) openAllotment(in uint8) {
 			m.setAllotted(slot, allotted{at.in, openPlaces})
 		}
 	}
+
+	// A share can be dropped only when no claim names it any more.
 	m.openClaims(in)
 	for number := uint32(len(m.plan.areas)); number < a.high; number++ {
 		if s := *a.shares.At(number); s.in == in {
@@ -316,10 +354,12 @@ func (m *Map) openAllotment(in uint8) {
 			m.dropShare(number)
 		}
 	}
+
 	for status := range a.counts[in] { // held or sold places in areas
 		a.counts[openPlaces][status] += a.counts[in][status]
 	}
 	a.counts[in] = tally{}
+
 	m.setAllotment(in, Allotment{})
 	a.seatings.kept = slices.DeleteFunc(a.seatings.kept, func(s reachedSeating) bool { return s.set.has(in) })
 }
@@ -333,12 +373,13 @@ func (m *Map) openClaims(in uint8) {
 		case c.quantity == 0:
 			continue
 		case c.place >= slots && m.allotments.shares.At(c.place-slots).in == in:
-			c.place = m.placeOf(c.place)
+			c.place = m.placeOf(c.place) // the share of an area's open places has the area's number
 		case c.place < slots && c.ticket == ticketFrom(c.place, in):
-			c.ticket = c.place
+			c.ticket = c.place // a slot in a roster, which now counts as taken from the open places
 		default:
 			continue
 		}
+
 		m.sum -= m.claimElement(number)
 		*m.claims.edit(number) = c
 		m.sum += m.claimElement(number)
@@ -348,13 +389,17 @@ func (m *Map) openClaims(in uint8) {
 // blockAllotted decides OpBlock and OpUnblock in an event with allotments: free places move into or out of the
 // allotment of blocked places.
 func (m *Map) blockAllotted(d *decision, p *picks) Code {
-	a, from, to := m.allotments, openPlaces, blockedPlaces
+	a := m.allotments
+	from, to := openPlaces, blockedPlaces
 	if d.req.Op == OpUnblock {
 		from, to = to, from
 	}
+
+	// The free places of other allotments have the status blocked, too. OpBlock takes them, but OpUnblock refuses them.
 	for _, slot := range p.slots {
 		status := *m.status.At(slot)
-		free := status == StatusFree || status == StatusBlocked && (to == blockedPlaces || a.slots.At(slot).in == blockedPlaces)
+		mayMove := to == blockedPlaces || a.slots.At(slot).in == blockedPlaces
+		free := status == StatusFree || status == StatusBlocked && mayMove
 		if !free {
 			d.ans.Labels = append(d.ans.Labels, m.plan.Label(slot))
 		}
@@ -365,6 +410,7 @@ func (m *Map) blockAllotted(d *decision, p *picks) Code {
 	if code := m.checkAreasLeft(d, from, &picks{}, p); code != CodeOK {
 		return code
 	}
+
 	for _, slot := range p.slots {
 		if in := a.slots.At(slot).in; in != to && (to == blockedPlaces || in == blockedPlaces) {
 			m.allot(slot, to)

@@ -14,7 +14,7 @@ func (m *Map) wholeAreas(d *decision, w *Where, prefix string) (marks []bool, co
 		return nil, CodeOK
 	}
 	key := func(i int) string { return m.plan.areas[i].Key }
-	return chosen(d, w.Areas, len(m.plan.areas), key, prefix+"where.areas")
+	return markNamed(d, w.Areas, len(m.plan.areas), key, prefix+"where.areas")
 }
 
 // moveWholeAreas moves all places that the allotment from has in the marked areas to the allotment to. Expired holds
@@ -23,12 +23,14 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 	if marks == nil {
 		return false
 	}
+
 	for area, marked := range marks {
 		if free := m.allotments.freeIn(uint32(area), from); marked && free > 0 {
 			m.allotArea(uint32(area), from, to, free)
 			changed = true
 		}
 	}
+
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if !h.live() {
@@ -42,7 +44,8 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 			}
 		}
 	}
-	m.countAllotted()
+
+	m.countAllotted() // moveClaim does not update the counts
 	return changed
 }
 
@@ -52,6 +55,7 @@ func (m *Map) moveClaim(number, area uint32, to uint8) {
 	if !ok {
 		share = m.makeShare(area, to)
 	}
+
 	m.sum -= m.claimElement(number)
 	m.claims.edit(number).place = uint32(m.plan.slots) + share
 	m.sum += m.claimElement(number)

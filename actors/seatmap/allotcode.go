@@ -1,6 +1,7 @@
 package seatmap
 
-// Allotments in the state hash, and the checks of a restored map.
+// This file has the allotments' part of the state hash (hash.go), and the checks of their invariants. An element is the
+// hash of one record. An empty record has the element 0, so that it counts like a record that does not exist.
 
 func (v *Allotment) element(number uint8) uint64 {
 	if v.Name == "" {
@@ -25,6 +26,7 @@ func (v *areaShare) element(number uint32) uint64 {
 	return finish(fold(fold(seedAreaShare, pair(number, v.area)), pair(uint32(v.free), uint32(v.in))))
 }
 
+// resum computes the sum of all elements from scratch.
 func (a *allotments) resum(p *Plan) (sum uint64) {
 	for in := range a.list {
 		sum += a.list[in].element(uint8(in))
@@ -52,6 +54,7 @@ func (m *Map) checkAllotments() error {
 	if a == nil {
 		return nil
 	}
+
 	for _, check := range []func() error{a.checkList, m.checkAllotted, m.checkShares, m.checkShareClaims} {
 		if err := check(); err != nil {
 			return err
@@ -60,13 +63,17 @@ func (m *Map) checkAllotments() error {
 	return nil
 }
 
+// checkList checks that the two fixed allotments exist, that names are unique, and that vacant numbers are empty.
 func (a *allotments) checkList() error {
 	if a.list[openPlaces].Name != OpenPlaces || a.list[blockedPlaces].Name != BlockedPlaces {
 		return broken("open places are %+v, blocked ones %+v", a.list[openPlaces], a.list[blockedPlaces])
 	}
+
 	for in := range a.list {
 		v := &a.list[in]
-		if v.Name != "" && a.numberOf(v.Name) != in || v.Name == "" && *v != (Allotment{}) {
+		isDuplicate := v.Name != "" && a.numberOf(v.Name) != in
+		isLeftOver := v.Name == "" && *v != (Allotment{})
+		if isDuplicate || isLeftOver {
 			return broken("allotment %d is %+v", in, *v)
 		}
 	}
@@ -77,9 +84,11 @@ func (a *allotments) checkList() error {
 func (m *Map) checkAllotted() error {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
-		at, status := *a.slots.At(slot), *m.status.At(slot)
+		at := *a.slots.At(slot)
+		status := *m.status.At(slot)
+		exist := a.list[at.in].Name != "" && a.list[at.from].Name != ""
 		idle := status == StatusFree || status == StatusBlocked
-		if a.list[at.in].Name == "" || a.list[at.from].Name == "" || idle && (at.from != at.in || status != a.idle(at.in)) {
+		if !exist || idle && (at.from != at.in || status != a.idle(at.in)) {
 			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, at.in, at.from)
 		}
 	}
@@ -88,18 +97,23 @@ func (m *Map) checkAllotted() error {
 
 // checkShares checks that shares have all the free places of their areas.
 func (m *Map) checkShares() error {
-	a, areas := m.allotments, uint32(len(m.plan.areas))
+	a := m.allotments
+	areas := uint32(len(m.plan.areas))
+
 	free := make([]tally, areas)
 	for number := range a.high {
 		s := a.shares.At(number)
 		if number >= areas && *s == (areaShare{}) {
-			continue
+			continue // vacant
 		}
-		if found, ok := a.shareOf(s.area, s.in); !ok || found != number || a.list[s.in].Name == "" || s.free < 0 {
+
+		found, ok := a.shareOf(s.area, s.in)
+		if !ok || found != number || a.list[s.in].Name == "" || s.free < 0 {
 			return broken("share %d is %+v", number, *s)
 		}
 		free[s.area][a.idle(s.in)] += s.free
 	}
+
 	for i := range free {
 		if at := m.areas.At(uint32(i)); at.Free != free[i][StatusFree] || at.Blocked != free[i][StatusBlocked] {
 			return broken("area %d is %+v, its shares %v", i, *at, free[i])
@@ -110,9 +124,14 @@ func (m *Map) checkShares() error {
 
 // checkShareClaims checks that claims name existing shares.
 func (m *Map) checkShareClaims() error {
+	// The shares of open places come first, one for each area. A later share of open places is a vacant one.
 	first := uint32(m.plan.slots + len(m.plan.areas))
 	for number := range m.claims.high {
-		if c := m.claims.at(number); c.quantity > 0 && c.place >= first && m.allotments.shares.At(c.place-uint32(m.plan.slots)).in == openPlaces {
+		c := m.claims.at(number)
+		if c.quantity == 0 || c.place < first {
+			continue
+		}
+		if m.allotments.shares.At(c.place-uint32(m.plan.slots)).in == openPlaces {
 			return broken("claim %d is on share %d, which is vacant", number, c.place)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 // Allotments control who may take a place, independently of who owns it. A slot is open or in one allotment, whether it
 // has an owner or not. Each allotment has a number of an area's places: a share. A free place that is not open has the
 // status blocked. So searches for free places skip it, and only requests that name allotments look further.
+//
+// A variable "in" is the number of an allotment. To release an allotment means to open its places to everybody.
 
 // The numbers of the allotments that every event has. Open places are not an allotment, but have a number and a name
 // like one.
@@ -34,11 +36,11 @@ type allotments struct {
 	high   uint32                 // number of shares, including vacant shares
 	counts []tally                // by number: places by status (derived)
 
-	// Only the map has these fields.
-	byArea   map[shareKey]uint32
-	vacant   uint32 // no share below is vacant
+	// Only the map has these fields: the copies for readers lack them.
+	byArea   map[shareKey]uint32 // the number of each share, except for those of open places
+	vacant   uint32              // no share below is vacant
 	seatings reachedSeatings
-	asked    []areaPick
+	asked    []areaPick // scratch memory of checkReach
 }
 
 // Allotment holds the settings of an allotment. An empty name marks a vacant number.
@@ -72,15 +74,20 @@ func (m *Map) useAllotments() *allotments {
 	if m.allotments != nil {
 		return m.allotments
 	}
+
 	a := m.newAllotments()
 	m.allotments = a
 	m.setAllotment(openPlaces, Allotment{Name: OpenPlaces})
 	m.setAllotment(blockedPlaces, Allotment{Name: BlockedPlaces, Version: 1})
+
+	// The places that were blocked until now join the allotment of blocked places.
 	for slot := range uint32(m.plan.slots) {
 		if *m.status.At(slot) == StatusBlocked {
 			m.setAllotted(slot, allotted{blockedPlaces, blockedPlaces})
 		}
 	}
+
+	// Each area gets a share of open places, with the area's own number. So the existing claims stay valid.
 	for area := range a.vacant {
 		a.shares.Grow(area)
 		a.high++
@@ -88,9 +95,11 @@ func (m *Map) useAllotments() *allotments {
 	}
 	for area := range uint32(len(m.plan.areas)) {
 		if blocked := m.areas.At(area).Blocked; blocked > 0 {
-			m.setShare(m.makeShare(area, blockedPlaces), areaShare{area: area, free: blocked, in: blockedPlaces})
+			number := m.makeShare(area, blockedPlaces)
+			m.setShare(number, areaShare{area: area, free: blocked, in: blockedPlaces})
 		}
 	}
+
 	m.countAllotted()
 	return a
 }
@@ -120,10 +129,12 @@ func (a *allotments) count() (count uint32) {
 
 func (m *Map) setAllotment(number uint8, to Allotment) {
 	a := m.allotments
-	a.list = slices.Clone(a.list)
+	a.list = slices.Clone(a.list) // readers share the old list
 	if int(number) == len(a.list) {
-		a.list, a.counts = append(a.list, Allotment{}), append(a.counts, tally{})
+		a.list = append(a.list, Allotment{})
+		a.counts = append(a.counts, tally{})
 	}
+
 	m.sum += to.element(number) - a.list[number].element(number)
 	a.list[number] = to
 }
@@ -131,7 +142,7 @@ func (m *Map) setAllotment(number uint8, to Allotment) {
 func (m *Map) setAllotted(slot uint32, to allotted) {
 	at := m.allotments.slots.Edit(slot)
 	if at.in != to.in {
-		m.allotments.seatings.extents = nil
+		m.allotments.seatings.extents = nil // they list the slots by allotment, and are stale now
 	}
 	m.sum += to.element(slot) - at.element(slot)
 	*at = to
@@ -168,7 +179,7 @@ func (a *allotments) freeIn(area uint32, in uint8) int32 {
 // makeShare creates a share with the lowest vacant number.
 func (m *Map) makeShare(area uint32, in uint8) (number uint32) {
 	a := m.allotments
-	for a.vacant < a.high && a.shares.At(a.vacant).in != openPlaces {
+	for a.vacant < a.high && a.shares.At(a.vacant).in != openPlaces { // a vacant share is zero, like openPlaces
 		a.vacant++
 	}
 	number = a.vacant
@@ -176,6 +187,7 @@ func (m *Map) makeShare(area uint32, in uint8) (number uint32) {
 		a.shares.Grow(number)
 		a.high++
 	}
+
 	m.setShare(number, areaShare{area: area, in: in})
 	a.byArea[shareKey{area, in}] = number
 	return number
@@ -203,14 +215,18 @@ func (a *allotments) idle(in uint8) Status {
 func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	a := m.allotments
 	at := *a.slots.At(slot)
+
+	// StatusFree asks for a slot without an owner, which is blocked unless its allotment is open to everybody.
 	if status == StatusFree {
 		status = a.idle(at.in)
 		if at.from != at.in {
 			m.setAllotted(slot, allotted{at.in, at.in})
 		}
 	}
+
 	a.counts[at.in][*m.status.At(slot)]--
 	a.counts[at.in][status]++
+
 	for i := range a.seatings.kept {
 		s := &a.seatings.kept[i]
 		s.seating.set(slot, s.set.takes(status, at.in))
@@ -220,12 +236,16 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 
 // allot puts a slot into an allotment, even if it has an owner.
 func (m *Map) allot(slot uint32, in uint8) {
-	a, status := m.allotments, *m.status.At(slot)
+	a := m.allotments
+	status := *m.status.At(slot)
 	at := *a.slots.At(slot)
 	a.counts[at.in][status]--
 	a.counts[in][status]++
+
 	at.in = in
 	m.setAllotted(slot, at)
+
+	// A slot without an owner gets the status of its new allotment: see allottedStatus.
 	if status == StatusFree || status == StatusBlocked {
 		m.setSlot(slot, StatusFree, none, none)
 	}
@@ -233,7 +253,11 @@ func (m *Map) allot(slot uint32, in uint8) {
 
 // moveShare updates the share that a move names, and changes the move to name the share's area.
 func (m *Map) moveShare(v *move) {
-	a, number, places := m.allotments, v.place-uint32(m.plan.slots), int32(v.quantity)
+	a := m.allotments
+	number := v.place - uint32(m.plan.slots)
+	places := int32(v.quantity)
+
+	// As for a slot, StatusFree stands for the status of the allotment's places without an owner.
 	s := *a.shares.At(number)
 	if v.was == StatusFree {
 		v.was = a.idle(s.in)
@@ -243,10 +267,13 @@ func (m *Map) moveShare(v *move) {
 		v.is = a.idle(s.in)
 		s.free += places
 	}
+
 	a.counts[s.in][v.was] -= places
 	a.counts[s.in][v.is] += places
 	m.setShare(number, s)
-	v.place, v.from = uint32(m.plan.slots)+s.area, s.in
+
+	v.place = uint32(m.plan.slots) + s.area
+	v.from = s.in
 }
 
 // soldFrom returns the allotment from which a change sells places, or "". A sale after an allotment's release does not
@@ -255,10 +282,12 @@ func (m *Map) soldFrom(v *move) string {
 	if m.allotments == nil || v.was == StatusSold || v.is != StatusSold {
 		return ""
 	}
+
 	from := v.from
 	if v.place < uint32(m.plan.slots) {
 		from = m.takenFrom(v.place)
 	}
+
 	if m.allotments.idle(from) == StatusFree {
 		return ""
 	}
@@ -276,11 +305,14 @@ func (m *Map) allotArea(area uint32, from, to uint8, places int32) {
 		if !ok {
 			number = m.makeShare(area, side.in)
 		}
+
 		s := *a.shares.At(number)
 		s.free += side.places
 		m.setShare(number, s)
 		a.counts[side.in][a.idle(side.in)] += side.places
 	}
+
+	// The area's own counts change only if the places get another status.
 	if was, is := a.idle(from), a.idle(to); was != is && places > 0 {
 		m.moveStatus(m.moveOf(area, was, is, places))
 	}
@@ -295,14 +327,15 @@ func (m *Map) placeOf(claimed uint32) uint32 {
 	return slots + m.allotments.shares.At(claimed-slots).area
 }
 
-// restate updates the status of an allotment's free places after it was released or its release was undone.
-func (m *Map) restate(in uint8, was Status) {
+// updateFreeStatus updates the status of an allotment's free places after it was released or its release was undone.
+func (m *Map) updateFreeStatus(in uint8, was Status) {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
 		if a.slots.At(slot).in == in && *m.status.At(slot) == was {
 			m.setSlot(slot, StatusFree, none, none)
 		}
 	}
+
 	for number := uint32(len(m.plan.areas)); number < a.high; number++ {
 		if s := a.shares.At(number); s.in == in && s.free > 0 {
 			a.counts[in][was] -= s.free
@@ -330,12 +363,16 @@ func (m *Map) releaseDue(now int64) {
 		if at.Released || at.ReleasesMillis == 0 || at.ReleasesMillis > now {
 			continue
 		}
+
 		at.Released = true
 		m.setAllotment(uint8(in), at)
-		m.restate(uint8(in), StatusBlocked)
+		m.updateFreeStatus(uint8(in), StatusBlocked)
+
 		m.revision++
 		if m.recorder != nil {
-			m.record(OpExpire, none, now, &Request{BoxOffice: &BoxOfficeRequest{Allotment: &AllotmentPatch{Name: at.Name}}}, CodeOK)
+			// The record of a release is that of an OpExpire which names the allotment.
+			release := &Request{BoxOffice: &BoxOfficeRequest{Allotment: &AllotmentPatch{Name: at.Name}}}
+			m.record(OpExpire, none, now, release, CodeOK)
 		}
 	}
 }
@@ -347,15 +384,19 @@ func (m *Map) countAllotted() {
 	for slot := range uint32(m.plan.slots) {
 		a.counts[a.slots.At(slot).in][*m.status.At(slot)]++
 	}
+
+	// A share counts only its free places. The held and sold places of areas are in the claims.
 	for number := range a.high {
 		s := a.shares.At(number)
 		a.counts[s.in][a.idle(s.in)] += s.free
 	}
+
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if !h.live() {
 			continue
 		}
+
 		status := StatusHeld
 		if h.state == HoldConfirmed {
 			status = StatusSold

@@ -5,6 +5,8 @@ import (
 	"slices"
 )
 
+// This file has what a View, the immutable copy of an event's places, shows about allotments.
+
 // AllotmentPlaces is an allotment, and how many places are in it. Free counts the places without an owner.
 type AllotmentPlaces struct {
 	Allotment
@@ -13,10 +15,11 @@ type AllotmentPlaces struct {
 
 // Allotments lists the event's allotments by name.
 func (p *View) Allotments() []AllotmentPlaces {
-	if p.allotments == nil {
+	if p.allotments == nil { // every event has the allotment of blocked places, even before its state is made
 		blocked := Allotment{Name: BlockedPlaces, Version: 1}
 		return []AllotmentPlaces{{Allotment: blocked, Free: p.counts.Blocked}}
 	}
+
 	var all []AllotmentPlaces
 	for in := int(blockedPlaces); in < len(p.allotments.list); in++ {
 		if v := p.allotments.list[in]; v.Name != "" {
@@ -24,6 +27,7 @@ func (p *View) Allotments() []AllotmentPlaces {
 			all = append(all, AllotmentPlaces{Allotment: v, Free: c.Free + c.Blocked, Held: c.Held, Sold: c.Sold})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b AllotmentPlaces) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
@@ -44,15 +48,19 @@ func (p *View) TakingFrom(names []string) *View {
 		}
 	}
 	if set == (allotmentSet{1 << openPlaces}) {
-		return p
+		return p // every view shows the open places as free
 	}
+
+	// A temporary map with its own pages lets the map's methods update the counts. The view p does not change.
 	shown := *p
 	m := Map{plan: p.plan, status: p.status.Own(), areas: p.areas.Own(), tallies: p.tallies.Own()}
 	for slot := range uint32(p.plan.slots) {
-		was, is := *p.status.At(slot), StatusBlocked
+		was := *p.status.At(slot)
 		if was != StatusFree && was != StatusBlocked {
 			continue
 		}
+
+		is := StatusBlocked
 		if set.takes(was, p.allotments.inOf(slot, was)) {
 			is = StatusFree
 		}
@@ -61,13 +69,18 @@ func (p *View) TakingFrom(names []string) *View {
 			*m.status.Edit(slot) = is
 		}
 	}
+
 	for area, free := range p.freeIn(&set) {
-		more := free - p.areas.At(uint32(area)).Free
+		more := free - p.areas.At(uint32(area)).Free // negative if fewer places are free than in p
 		m.moveStatus(m.moveOf(uint32(area), StatusBlocked, StatusFree, more))
 	}
-	shown.status, shown.areas, shown.tallies = m.status, m.areas, m.tallies
+
+	shown.status = m.status
+	shown.areas = m.areas
+	shown.tallies = m.tallies
 	c := m.tallies.At(0).counts()
-	shown.counts.Free, shown.counts.Blocked = c.Free, c.Blocked
+	shown.counts.Free = c.Free
+	shown.counts.Blocked = c.Blocked
 	return &shown
 }
 
@@ -84,17 +97,21 @@ func (a *allotments) inOf(slot uint32, status Status) uint8 {
 
 // freeIn returns, by area, how many places may be taken from a set of allotments.
 func (p *View) freeIn(set *allotmentSet) []int32 {
-	free, a := make([]int32, len(p.plan.areas)), p.allotments
-	if a == nil {
+	free := make([]int32, len(p.plan.areas))
+
+	a := p.allotments
+	if a == nil { // there are open places and blocked ones only
 		for i := range free {
-			for in, places := range [...]int32{openPlaces: p.AreaState(i).Free, blockedPlaces: p.AreaState(i).Blocked} {
-				if set.has(uint8(in)) {
-					free[i] += places
-				}
+			if set.has(openPlaces) {
+				free[i] += p.AreaState(i).Free
+			}
+			if set.has(blockedPlaces) {
+				free[i] += p.AreaState(i).Blocked
 			}
 		}
 		return free
 	}
+
 	for number := range a.high {
 		if s := a.shares.At(number); set.takes(a.idle(s.in), s.in) {
 			free[s.area] += s.free
