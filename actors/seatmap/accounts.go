@@ -14,7 +14,7 @@ func (m *Map) accountOf(h *hold) string {
 	return m.text.get(m.buyers.at(h.buyer).account)
 }
 
-// reaches reports whether a hold or order exists for an account. The organiser reaches all.
+// reaches reports whether an account may see a hold or order. The organiser may see all.
 func (m *Map) reaches(account string, number uint32) bool {
 	return account == "" || m.accountOf(m.holds.at(number)) == account
 }
@@ -29,6 +29,7 @@ func (m *Map) findNamed(r *Request) (number uint32, ok bool) {
 	return number, ok
 }
 
+// isPartnersBuyer reports whether the buyer of that number belongs to a partner's account.
 func (m *Map) isPartnersBuyer(number int) bool { return m.buyers.at(uint32(number)).account != 0 }
 
 func (m *Map) hasAccounts() bool {
@@ -40,7 +41,7 @@ func (m *Map) hasAccounts() bool {
 	return false
 }
 
-// accounts codes the accounts of the partners' buyers.
+// accounts writes the accounts of the partners' buyers into a snapshot, or reads them from it.
 func (s *snapshot) accounts() {
 	s.some("account", int(s.m.buyers.high), s.m.isPartnersBuyer, func(number int) {
 		b := s.m.buyers.at(uint32(number))

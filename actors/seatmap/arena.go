@@ -8,8 +8,9 @@ import (
 // text is a string in an arena: chunk number, then offset in the chunk. Zero is the empty string.
 type text uint32
 
-// arena keeps the callers' strings. It is write-once: a string that was handed out stays valid, even after the arena
-// has been compacted away, because a compaction fills a new arena.
+// arena keeps the callers' strings in a few large chunks, so that records need no pointers. Each string follows its
+// length, a varint. An arena is write-once: a string that was handed out stays valid, even after the arena has
+// been compacted away, because a compaction fills a new arena.
 type arena struct {
 	chunks [][]byte // written up to their length, never beyond their capacity
 	live   int      // bytes of live strings, with their lengths
@@ -20,7 +21,7 @@ const (
 	arenaOffsetBits  = 16
 	arenaChunkBytes  = 1 << arenaOffsetBits
 	arenaFirstChunk  = 1 << 9
-	arenaMostChunks  = 1 << (32 - arenaOffsetBits)
+	maxArenaChunks   = 1 << (32 - arenaOffsetBits)
 	arenaIdleGarbage = 16 << 10 // less garbage than this is left alone
 	// maxTextBytes bounds the live strings of one event; with as much garbage they fit into the arena's numbers.
 	maxTextBytes = 1 << 30
@@ -31,6 +32,7 @@ func textSize(s string) int {
 	if s == "" {
 		return 0
 	}
+
 	size := len(s) + 1
 	for n := len(s); n >= 0x80; n >>= 7 {
 		size++
@@ -43,6 +45,9 @@ func (a *arena) put(s string) text {
 	if s == "" {
 		return 0
 	}
+
+	// Chunks double in size, so that a small event takes little memory. A very long string gets a larger chunk, in
+	// which no string can begin beyond arenaChunkBytes: its offset would not fit into a text.
 	need := textSize(s)
 	last := len(a.chunks) - 1
 	if last < 0 || cap(a.chunks[last])-len(a.chunks[last]) < need || len(a.chunks[last]) >= arenaChunkBytes {
@@ -53,6 +58,7 @@ func (a *arena) put(s string) text {
 		a.chunks = append(a.chunks, make([]byte, 0, max(size, need+1)))
 		last++
 	}
+
 	chunk := a.chunks[last]
 	if last == 0 && len(chunk) == 0 {
 		chunk = append(chunk, 0) // so that no string is at zero
@@ -60,6 +66,7 @@ func (a *arena) put(s string) text {
 	at := text(last<<arenaOffsetBits | len(chunk))
 	chunk = binary.AppendUvarint(chunk, uint64(len(s)))
 	a.chunks[last] = append(chunk, s...)
+
 	a.live += need
 	a.used += need
 	return at
@@ -78,6 +85,7 @@ func (a *arena) get(t text) string {
 	if t == 0 {
 		return ""
 	}
+
 	rest := a.chunks[t>>arenaOffsetBits][t&(arenaChunkBytes-1):]
 	length, width := uint64(rest[0]), 1
 	if length >= 0x80 { // nearly all texts are shorter

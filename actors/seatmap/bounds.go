@@ -55,6 +55,7 @@ func (m *Map) checkGrowth(d *decision) Code {
 	return CodeOK
 }
 
+// checkHoldGrowth refuses a change of a hold that was changed too often. A hold has no history that could grow.
 func (m *Map) checkHoldGrowth(d *decision) Code {
 	number, ok := m.findOwn(d.req)
 	if !ok {

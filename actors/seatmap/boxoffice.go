@@ -20,7 +20,7 @@ type BoxOfficeRequest struct {
 	Allotments []string
 	// Allotment is the allotment that OpAllot creates or changes, or that OpUnallot deletes.
 	Allotment *AllotmentPatch
-	// Swap of OpChangeOrder.
+	// Swap has the places that OpChangeOrder swaps.
 	Swap []Swap
 	// SeatFares, TableFares and AreaFares are the fares of the places in Add, in the same order. Places beyond the end
 	// of such a list get the first ticket type at the list price.
@@ -58,7 +58,7 @@ type BoxOfficeRequest struct {
 	GroupAnswer *Code
 	// Category is the category to which OpCategorize moves places.
 	Category *CategoryPatch
-	// Replace of OpChangeOrder. It needs feature.ReplacedTickets.
+	// Replace has the tickets that OpChangeOrder replaces. It needs feature.ReplacedTickets.
 	Replace []Replacement
 	// IfRunning refuses OpConfigure unless the event is on sale or paused. It needs feature.Desk.
 	IfRunning bool
@@ -111,8 +111,8 @@ func (m *Map) placesPerHold(r *Request) int32 {
 	return m.config.PlacesPerHold
 }
 
-// buyerRequired reports whether a request must name a buyer. An override also lifts this rule if it exists only because
-// of the limit per buyer.
+// buyerRequired reports whether a request must name a buyer. A limit per buyer, of a waiting room or of the event,
+// requires one. An override lifts such limits, and so needs a buyer only if the event demands one in any case.
 func (m *Map) buyerRequired(r *Request) bool {
 	if m.terms.PlacesPerBuyer > 0 && !r.Overrides() {
 		return true
@@ -128,6 +128,7 @@ func (m *Map) countConfigured() {
 	if m.level < feature.BoxOffice {
 		return
 	}
+
 	m.sum -= scalarElement(seedConfigured, uint64(m.configured))
 	m.configured++
 	m.sum += scalarElement(seedConfigured, uint64(m.configured))

@@ -10,6 +10,7 @@ func (m *Map) cancel(d *decision) Code {
 	if !h.ordered() {
 		return CodeUnknownOrder
 	}
+
 	if code := d.checkVersion(m.version(h.epoch)); code != CodeOK {
 		return code
 	}
@@ -21,14 +22,18 @@ func (m *Map) cancel(d *decision) Code {
 	if code := m.checkOutside(d, h, d.req.Tickets); code != CodeOK {
 		return code
 	}
+
 	d.hold = number
 	if h.state == HoldCancelled {
-		return CodeOK
+		return CodeOK // nothing is left to cancel
 	}
+
+	// The former places are kept for the answers to earlier keys, and for the amount that this request refunds.
 	d.changed = true
 	h = m.open(number)
 	m.saveRoster(h, h.receipts > 0 || m.keepsPast(d))
 	m.rememberCancelled(h, d)
+
 	if len(d.req.Tickets) == 0 {
 		m.vacate(h, StatusSold)
 	} else {
@@ -59,8 +64,8 @@ func (m *Map) claimWithTicket(h *hold, ticket uint32) uint32 {
 	return number
 }
 
-// namedBefore reports whether a ticket also appears earlier in the list. An order has at most MaxPlacesPerHold tickets,
-// and all earlier tickets in the list belong to the order.
+// namedBefore reports whether the i-th ticket also appears earlier in the list. The search is short even in a long
+// list: the caller has found all earlier tickets in the order, which has at most MaxPlacesPerHold.
 func namedBefore(tickets []uint32, i int) bool {
 	for _, earlier := range tickets[:i] {
 		if earlier == tickets[i] {
@@ -80,8 +85,9 @@ func (m *Map) freeTickets(number uint32, h *hold, tickets []uint32) {
 			m.freeAreaTicket(h, ticket)
 		}
 	}
+
 	m.relink(number, h, slots, &picks{}, StatusSold)
-	m.scratch.remove.slots = slots
+	m.scratch.remove.slots = slots // keeps the memory if it has grown
 	m.addPlaces(h, -len(tickets))
 }
 
@@ -95,25 +101,34 @@ func (m *Map) freeAreaTicket(h *hold, ticket uint32) {
 func (m *Map) cutTicket(h *hold, ticket uint32) claim {
 	number := m.claimWithTicket(h, ticket)
 	was := *m.claims.at(number)
+
+	// The tickets of a claim have consecutive numbers. So many of them come before and after the one that is cut.
 	before := uint16(ticket - was.ticket)
 	after := was.quantity - before - 1
+
 	left := was
 	switch {
 	case before == 0:
-		left.ticket, left.quantity = was.ticket+1, after
+		left.ticket = was.ticket + 1
+		left.quantity = after
 	case after == 0:
 		left.quantity = before
 	default:
 		rest := m.claims.take()
-		*m.claims.edit(rest) = claim{place: was.place, quantity: after, fare: was.fare, ticket: ticket + 1, next: was.next}
+		*m.claims.edit(rest) = claim{
+			place: was.place, quantity: after, fare: was.fare, ticket: ticket + 1, next: was.next,
+		}
 		m.sum += m.claimElement(rest)
-		left.quantity, left.next = before, rest
+		left.quantity = before
+		left.next = rest
 	}
+
 	m.sum -= m.claimElement(number)
 	*m.claims.edit(number) = left
 	m.sum += m.claimElement(number)
 	if left.quantity == 0 {
 		m.unlinkClaim(h, number)
 	}
+
 	return claim{place: was.place, quantity: 1, fare: was.fare, ticket: ticket, next: none}
 }

@@ -7,12 +7,14 @@ import (
 )
 
 // An event with live prices can move slots to other categories. It then has a plan of its own, which shares all but
-// the slots' categories and the banks with the chart's plan, and has the same hash and encoding.
+// the slots' categories and the banks with the chart's plan, and has the same hash and encoding. Plan.drawn has the
+// categories that the chart gives the slots, and Plan.category the present ones. A bank is the seats of one category in
+// one row.
 
 // maxExtraBanks bounds the banks that an event has more than its chart. The work of best available grows with them.
 const maxExtraBanks = 5_000
 
-// maxListedUnknown bounds the unknown labels in the refusal of a move, which the event remembers.
+// maxListedUnknown bounds the unknown labels in a refusal of OpCategorize, since the event remembers that refusal.
 const maxListedUnknown = 1_000
 
 // CategoryPatch holds the fields of OpCategorize besides Add.
@@ -30,14 +32,16 @@ func (m *Map) putCategory(d *decision) Code {
 	if code := d.checkVersion(m.SettingsVersion()); code != CodeOK {
 		return code
 	}
+
 	switch {
 	case slices.Equal(categories, m.plan.category):
-		return CodeOK
-	case len(m.fares.table) >= maxLiveFares:
+		return CodeOK // no slot moves
+	case len(m.fares.table) >= maxLiveFares: // a moved seat is taken with a fare that names its category
 		return m.refuseAt(d, limitFares)
 	case !m.plan.hasBanksFor(categories):
 		return m.refuseAt(d, limitBanks)
 	}
+
 	moved := m.setCategories(categories)
 	if m.recorder != nil {
 		m.recorder.categorized = moved
@@ -50,6 +54,7 @@ func (m *Map) putCategory(d *decision) Code {
 // patchedCategories returns the category that each slot has after a request.
 func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 	const areasStay = "an area cannot move to another category: change the price of its category"
+
 	patch := d.req.boxOffice().Category
 	switch {
 	case patch == nil, patch.AddWhere == nil && d.req.Add.Empty():
@@ -61,14 +66,17 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 	case patch.AddWhere != nil && len(patch.AddWhere.Areas) > 0:
 		return nil, d.invalid("add.where.areas", areasStay)
 	}
-	to, named := m.plan.categoryNumber(patch.Key), &m.scratch.add
+
+	to := m.plan.categoryNumber(patch.Key)
 	if to < 0 {
 		return nil, d.invalid("category", "the chart has no such category")
 	}
+
 	fits, code := m.matcher(d, patch.AddWhere, "add.")
 	if code != CodeOK {
 		return nil, code
 	}
+	named := &m.scratch.add
 	if code := m.pick(d, named, &d.req.Add, "add."); code != CodeOK {
 		return nil, code
 	}
@@ -76,6 +84,7 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 		d.ans.Labels = slices.Delete(d.ans.Labels, min(unknown, maxListedUnknown), unknown)
 		return nil, CodeUnknownSeat
 	}
+
 	categories := slices.Clone(m.plan.category)
 	for _, slot := range named.slots {
 		categories[slot] = uint16(to)
@@ -95,12 +104,16 @@ func (m *Map) setCategories(categories []uint16) (moved int) {
 		if was == is {
 			continue
 		}
+
+		// Tally 0 counts the whole event, and the tallies of the categories follow it.
 		status := *m.status.At(slot)
 		m.tallies.Edit(uint32(1 + was))[status]--
 		m.tallies.Edit(uint32(1 + is))[status]++
 		m.sum += m.plan.categoryElement(slot, is) - m.plan.categoryElement(slot, was)
 		moved++
 	}
+
+	// The state of best available is arranged by category, so it must follow the new plan.
 	m.plan = m.plan.withCategories(categories)
 	if m.seating != nil {
 		m.seating.replan(m.plan)
@@ -116,7 +129,8 @@ func (m *Map) setCategories(categories []uint16) (moved int) {
 // withCategories returns a copy of the plan in which the slots have other categories.
 func (p *Plan) withCategories(categories []uint16) *Plan {
 	q := *p
-	q.category, q.layout = categories, &layout{rowLayout: p.layout.rowLayout, category: categories}
+	q.category = categories
+	q.layout = &layout{rowLayout: p.layout.rowLayout, category: categories}
 	q.layout.layBanks(&q)
 	q.extraBanks += len(q.layout.banks) - len(p.layout.banks)
 	return &q
@@ -172,10 +186,13 @@ func (p *Plan) MovedRuns() [][]Run {
 	if p.isAsDrawn() {
 		return nil
 	}
+
+	// The marks are in the order in which views number places. A mark is the new category plus one, or 0.
 	marks := make([]uint16, p.slots)
 	for slot := range uint32(p.slots) {
 		marks[p.numberOf(slot)] = p.categoryMark(slot, p.CategoryOf(slot))
 	}
+
 	byCategory := make([][]Run, len(p.categories))
 	for number, mark := range marks {
 		if mark == 0 {
@@ -190,6 +207,7 @@ func (p *Plan) MovedRuns() [][]Run {
 	return byCategory
 }
 
+// categoryElement returns the state hash of a slot's category. It is 0 unless the slot has moved.
 func (p *Plan) categoryElement(slot uint32, category uint16) uint64 {
 	if category == p.drawn[slot] {
 		return 0
@@ -214,10 +232,11 @@ func (p *Plan) asDrawn() *Plan {
 
 // isAsDrawn reports whether every slot has the category that the chart gives it.
 func (p *Plan) isAsDrawn() bool {
+	// Until a slot moves, both fields are the same slice, and need no comparison.
 	return p.slots == 0 || &p.category[0] == &p.drawn[0] || slices.Equal(p.category, p.drawn)
 }
 
-// movedSlots codes the slots that are not in the category that the chart gives them.
+// movedSlots writes the slots that are not in the chart's category into a snapshot, or reads them from it.
 func (s *snapshot) movedSlots() {
 	const what = "category of a seat"
 	p := s.m.plan
@@ -227,6 +246,7 @@ func (s *snapshot) movedSlots() {
 		coder.Number(s.Coder, what, &categories[slot], uint64(len(p.categories)-1))
 		s.Want(what, isMoved(slot))
 	})
+
 	if s.Reads && s.OK() && !slices.Equal(categories, p.category) {
 		s.m.plan = p.withCategories(categories)
 	}

@@ -8,6 +8,11 @@ import (
 	"github.com/parterre/parterre/actors/command/pack"
 )
 
+// This file reads the records of the feed of changes. The comment on Recorder, which writes them, has their format.
+//
+// Each array may end early, so its length says which values are there. In a condition, r.Nil skips a value that is nil.
+// After an error a pack.Reader returns only zero values, so ReadChange checks for errors once, at its end.
+
 // CauseCreated is the cause of an event's first record, which records its creation.
 const CauseCreated Op = 0
 
@@ -78,12 +83,14 @@ func (c *Change) Ordered() bool { return c.State == HoldConfirmed || c.State == 
 // ReadChange reads the next record of r into c, and reuses c's slice of places.
 func ReadChange(r *pack.Reader, c *Change) error {
 	*c = Change{Places: c.Places[:0]}
+
 	length := r.Array(math.MaxInt32)
 	c.Cause = Op(r.Uint(math.MaxUint8))
 	c.Revision = r.Uint(math.MaxInt64)
 	for range r.Array(math.MaxInt32) {
 		c.Places = append(c.Places, readChangedPlace(r))
 	}
+
 	if length > 3 && !r.Nil() {
 		c.readHold(r)
 	}
@@ -99,6 +106,7 @@ func ReadChange(r *pack.Reader, c *Change) error {
 	if length > 7 && !r.Nil() {
 		r.Fixed(c.GroupHold[:])
 	}
+
 	if length > 8 && !r.Nil() {
 		r.Array(2)
 		r.Fixed(c.From[:])
@@ -106,21 +114,27 @@ func ReadChange(r *pack.Reader, c *Change) error {
 	}
 	if length > 9 && !r.Nil() {
 		r.Array(4)
-		c.Allotment = &Allotment{Name: r.String(math.MaxInt32), OpensMillis: r.Int(0, math.MaxInt64)}
-		c.Allotment.ReleasesMillis, c.Allotment.Version = r.Int(0, math.MaxInt64), uint32(r.Uint(math.MaxUint32))
+		c.Allotment = &Allotment{}
+		c.Allotment.Name = r.String(math.MaxInt32)
+		c.Allotment.OpensMillis = r.Int(0, math.MaxInt64)
+		c.Allotment.ReleasesMillis = r.Int(0, math.MaxInt64)
+		c.Allotment.Version = uint32(r.Uint(math.MaxUint32))
 	}
 	if length > 10 && !r.Nil() {
 		r.Array(3)
-		c.Gate, c.ScannedAtMillis = r.String(math.MaxInt32), r.Int(0, math.MaxInt64)
+		c.Gate = r.String(math.MaxInt32)
+		c.ScannedAtMillis = r.Int(0, math.MaxInt64)
 		c.Conflict = Code(r.Uint(math.MaxUint8))
 	}
 	if length > 11 && !r.Nil() {
 		r.Array(2)
-		c.Category, c.Seats = r.String(math.MaxInt32), int32(r.Uint(math.MaxInt32))
+		c.Category = r.String(math.MaxInt32)
+		c.Seats = int32(r.Uint(math.MaxInt32))
 	}
 	if length > 12 {
 		c.readReplaced(r)
 	}
+
 	if r.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrRecord, r.Err())
 	}
@@ -133,18 +147,25 @@ func ReadChange(r *pack.Reader, c *Change) error {
 func (c *Change) readReplaced(r *pack.Reader) {
 	for range r.Array(math.MaxInt32) {
 		r.Array(2)
-		c.Replaced = append(c.Replaced, ReplacedPlace{readChangedPlace(r).Place, uint32(r.Uint(math.MaxUint32))})
+		former := readChangedPlace(r)
+		ticket := uint32(r.Uint(math.MaxUint32))
+		c.Replaced = append(c.Replaced, ReplacedPlace{former.Place, ticket})
 	}
 }
 
 func readChangedPlace(r *pack.Reader) (p ChangedPlace) {
 	length := r.Array(10)
-	p.Was, p.Is = Status(r.Uint(uint64(StatusBlocked))), Status(r.Uint(uint64(StatusBlocked)))
+	p.Was = Status(r.Uint(uint64(StatusBlocked)))
+	p.Is = Status(r.Uint(uint64(StatusBlocked)))
 	p.Kind = PlaceKind(r.Uint(uint64(PlaceArea)))
-	p.Label, p.Category = r.String(math.MaxInt32), r.String(math.MaxInt32)
-	p.Price, p.Quantity = r.Int(0, math.MaxInt64), 1
+	p.Label = r.String(math.MaxInt32)
+	p.Category = r.String(math.MaxInt32)
+	p.Price = r.Int(0, math.MaxInt64)
+
+	p.Quantity = 1
 	if length > 6 {
-		p.Quantity, p.Ticket = int32(r.Uint(math.MaxInt32)), uint32(r.Uint(math.MaxUint32))
+		p.Quantity = int32(r.Uint(math.MaxInt32))
+		p.Ticket = uint32(r.Uint(math.MaxUint32))
 	}
 	if length > 8 {
 		p.Type = r.String(math.MaxInt32)
@@ -159,14 +180,18 @@ func (c *Change) readHold(r *pack.Reader) {
 	length := r.Array(valuesWithAccount)
 	r.Fixed(c.Hold[:])
 	c.State = HoldState(r.Uint(uint64(HoldCancelled)))
-	c.Buyer, c.Reference = r.String(math.MaxInt32), r.String(math.MaxInt32)
+	c.Buyer = r.String(math.MaxInt32)
+	c.Reference = r.String(math.MaxInt32)
 	c.TTLMillis = r.Int(0, math.MaxInt64)
+
 	if length > 5 && !r.Nil() {
 		c.readFees(r)
 	}
 	if length > 6 && !r.Nil() {
 		c.Metadata = r.String(math.MaxInt32)
 	}
+
+	// The currency and the total are written together, so the same length stands for both.
 	if length > 7 && !r.Nil() {
 		c.Currency = r.String(math.MaxInt32)
 	}
@@ -186,7 +211,8 @@ func (c *Change) readFees(r *pack.Reader) {
 		r.Array(4)
 		fee := Charge{Key: r.String(math.MaxInt32)}
 		fee.Per, fee.PaidOnly = readFeePer(uint8(r.Uint(math.MaxUint8)))
-		fee.Each, fee.Amount = r.Int(0, math.MaxInt64), r.Int(0, math.MaxInt64)
+		fee.Each = r.Int(0, math.MaxInt64)
+		fee.Amount = r.Int(0, math.MaxInt64)
 		c.Fees = append(c.Fees, fee)
 	}
 }
@@ -195,19 +221,31 @@ func (c *Change) readSettings(r *pack.Reader) {
 	s := &Config{}
 	c.Settings = s
 	length := r.Array(9 + len(s.numbers()))
-	c.Chart, s.Name, s.Currency = r.String(math.MaxInt32), r.String(math.MaxInt32), r.String(math.MaxInt32)
+	c.Chart = r.String(math.MaxInt32)
+	s.Name = r.String(math.MaxInt32)
+	s.Currency = r.String(math.MaxInt32)
 	s.Prices = readPrices(r)
-	long := func() int64 { return r.Int(0, math.MaxInt64) }
-	short := func() int32 { return int32(r.Int(0, math.MaxInt32)) }
-	octet := func() uint8 { return uint8(r.Uint(math.MaxUint8)) }
-	s.StartsAtMillis, s.State, s.SaleOpensMillis, s.SaleClosesMillis = long(), SaleState(octet()), long(), long()
-	s.HoldTTLSeconds, s.HoldExtensions, s.PlacesPerHold, s.PlacesPerBuyer = short(), short(), short(), short()
-	s.Orphans, s.Buyers = OrphanRule(octet()), BuyerRule(octet())
+
+	// These values are in the order of Config.numbers.
+	readInt64 := func() int64 { return r.Int(0, math.MaxInt64) }
+	readInt32 := func() int32 { return int32(r.Int(0, math.MaxInt32)) }
+	readUint8 := func() uint8 { return uint8(r.Uint(math.MaxUint8)) }
+	s.StartsAtMillis = readInt64()
+	s.State = SaleState(readUint8())
+	s.SaleOpensMillis = readInt64()
+	s.SaleClosesMillis = readInt64()
+	s.HoldTTLSeconds = readInt32()
+	s.HoldExtensions = readInt32()
+	s.PlacesPerHold = readInt32()
+	s.PlacesPerBuyer = readInt32()
+	s.Orphans = OrphanRule(readUint8())
+	s.Buyers = BuyerRule(readUint8())
+
 	if length > 4+len(s.numbers()) {
 		s.readTypes(r)
 	}
 	if length > 6+len(s.numbers()) {
-		s.DoorsOpenMillis = long()
+		s.DoorsOpenMillis = readInt64()
 	}
 	if length > 7+len(s.numbers()) {
 		s.TimeZone = r.String(math.MaxInt32)
@@ -225,6 +263,7 @@ func readPrices(r *pack.Reader) (prices []CategoryPrice) {
 	return prices
 }
 
+// readTypes reads two values: the ticket types, and the fees.
 func (c *Config) readTypes(r *pack.Reader) {
 	for range r.Array(math.MaxInt32) {
 		r.Array(4)
@@ -233,6 +272,7 @@ func (c *Config) readTypes(r *pack.Reader) {
 		t.BoxOfficeOnly = r.Uint(1) == 1
 		c.TicketTypes = append(c.TicketTypes, t)
 	}
+
 	for range r.Array(math.MaxInt32) {
 		r.Array(3)
 		f := Fee{Key: r.String(math.MaxInt32)}

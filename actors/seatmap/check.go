@@ -2,13 +2,16 @@ package seatmap
 
 import "fmt"
 
+// This file checks the invariants that doc.go lists. Restore runs these checks on the records of a snapshot, which may
+// be damaged. So the walk compares a link with its table's size before it follows the link, and notices loops.
+
 // visit is a walk over all records that must each be met exactly once.
 type visit struct {
 	m                      *Map
-	claims, rosters, slots []bool
-	receipts               []uint32
-	buyerHolds             []uint32
-	buyerPlaces            []uint64
+	claims, rosters, slots []bool   // by number: it was met
+	receipts               []uint32 // by hold: the receipts about it
+	buyerHolds             []uint32 // by buyer
+	buyerPlaces            []uint64 // by buyer
 }
 
 // checkRecords checks the records and links that everything else is derived from. It trusts none of them.
@@ -18,6 +21,8 @@ func (m *Map) checkRecords() error {
 		slots: make([]bool, m.plan.slots), receipts: make([]uint32, m.holds.high),
 		buyerHolds: make([]uint32, m.buyers.high), buyerPlaces: make([]uint64, m.buyers.high),
 	}
+
+	// The holds come first: the later checks use what the walk over them has met and counted.
 	for number := range m.holds.high {
 		if h := m.holds.at(number); h.state != 0 {
 			if err := v.hold(number, h); err != nil {
@@ -25,11 +30,13 @@ func (m *Map) checkRecords() error {
 			}
 		}
 	}
+
 	for _, check := range []func() error{v.leftOver, v.free, v.buyers, v.keys, m.checkFares, m.checkCheckIns} {
 		if err := check(); err != nil {
 			return err
 		}
 	}
+
 	for at := m.tombstones.Head; at < m.tombstones.Tail; at++ {
 		if number := *m.tombstones.At(at); number != none && number >= m.holds.high {
 			return broken("tombstone %d is of no hold", at)
@@ -38,6 +45,7 @@ func (m *Map) checkRecords() error {
 	return nil
 }
 
+// hold checks a hold or order, and walks its slots, claims and rosters.
 func (v *visit) hold(number uint32, h *hold) error {
 	m := v.m
 	if h.state > HoldCancelled && !h.forgotten() {
@@ -49,12 +57,16 @@ func (v *visit) hold(number uint32, h *hold) error {
 	if h.grouped && h.ordered() {
 		return broken("order %d goes with other events", number)
 	}
+
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		place := m.cancelled.at(i).place
-		if place >= uint32(m.plan.slots+len(m.plan.areas)) && place-formerPlaces >= uint32(len(m.former)) {
+		inChart := place < uint32(m.plan.slots+len(m.plan.areas))
+		inEarlierChart := place-formerPlaces < uint32(len(m.former))
+		if !inChart && !inEarlierChart {
 			return broken("order %d lost a place that never was", number)
 		}
 	}
+
 	places, err := v.chain(number, h)
 	if err != nil {
 		return err
@@ -67,6 +79,7 @@ func (v *visit) hold(number uint32, h *hold) error {
 	if places != uint64(h.places) || (places > 0) != h.live() {
 		return broken("hold %d, %s: %d places, counted %d", number, h.state, h.places, places)
 	}
+
 	if h.buyer != none {
 		if h.buyer >= m.buyers.high {
 			return broken("hold %d: buyer %d", number, h.buyer)
@@ -74,23 +87,28 @@ func (v *visit) hold(number uint32, h *hold) error {
 		v.buyerHolds[h.buyer]++
 		v.buyerPlaces[h.buyer] += places
 	}
+
 	return v.past(number, h)
 }
 
 // chain walks the slots of a hold: they know their owner, have its status, and seats come before tables.
 func (v *visit) chain(number uint32, h *hold) (places uint64, err error) {
-	m, status := v.m, StatusHeld
+	m := v.m
+	status := StatusHeld
 	if h.state == HoldConfirmed {
 		status = StatusSold
 	}
+
 	table := false
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		if slot >= uint32(m.plan.slots) || v.slots[slot] || *m.owner.At(slot) != number || *m.status.At(slot) != status {
+		isNew := slot < uint32(m.plan.slots) && !v.slots[slot]
+		if !isNew || *m.owner.At(slot) != number || *m.status.At(slot) != status {
 			return 0, broken("hold %d: slot %d is not its own, or not %s", number, slot, status)
 		}
 		if table && !m.plan.IsTable(slot) {
 			return 0, broken("hold %d: seat %d stands after a table", number, slot)
 		}
+
 		table = m.plan.IsTable(slot)
 		v.slots[slot] = true
 		places++
@@ -101,12 +119,14 @@ func (v *visit) chain(number uint32, h *hold) (places uint64, err error) {
 // claimChain walks a chain of claims on places from lowest on, with tickets if they are sold.
 func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err error) {
 	m := v.m
-	slots, end := uint32(m.plan.slots), uint32(m.plan.slots)+m.areaShares()
+	slots := uint32(m.plan.slots)
+	end := slots + m.areaShares()
 	for number := first; number != none; number = m.claims.at(number).next {
 		if number >= m.claims.high || v.claims[number] {
 			return 0, broken("claim %d does not exist, or stands in two chains", number)
 		}
 		v.claims[number] = true
+
 		c := m.claims.at(number)
 		if c.quantity == 0 || c.place < lowest || c.place >= end || (c.place < slots && c.quantity != 1) {
 			return 0, broken("claim %d: %d of place %d", number, c.quantity, c.place)
@@ -114,8 +134,14 @@ func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err 
 		if c.place >= slots && uint32(c.quantity) > uint32(m.plan.areas[m.placeOf(c.place)-slots].Capacity) {
 			return 0, broken("claim %d: %d places of a smaller area", number, c.quantity)
 		}
-		if sold && c.place >= slots && (c.ticket < slots && m.tickets == nil || uint64(c.ticket)+uint64(c.quantity) > uint64(slots)+uint64(m.areaTickets)) {
-			return 0, broken("claim %d: tickets from %d", number, c.ticket)
+
+		if sold && c.place >= slots {
+			// The tickets of areas are numbered after the slots, unless they come from an earlier chart.
+			tooLow := c.ticket < slots && m.tickets == nil
+			tooHigh := uint64(c.ticket)+uint64(c.quantity) > uint64(slots)+uint64(m.areaTickets)
+			if tooLow || tooHigh {
+				return 0, broken("claim %d: tickets from %d", number, c.ticket)
+			}
 		}
 		places += uint64(c.quantity)
 	}
@@ -125,15 +151,19 @@ func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err 
 // past walks the rosters of a hold, newest first.
 func (v *visit) past(number uint32, h *hold) error {
 	m := v.m
+
+	// A retake needs the places that the hold had when it expired.
 	if h.state == HoldExpired && (h.past >= m.rosters.high || m.rosters.at(h.past).epoch+1 != h.epoch) {
 		return broken("hold %d lapsed and its places are not known", number)
 	}
+
 	epoch := h.epoch
 	for i := h.past; i != none; i = m.rosters.at(i).next {
 		if i >= m.rosters.high || v.rosters[i] {
 			return broken("roster %d does not exist, or stands in two chains", i)
 		}
 		v.rosters[i] = true
+
 		r := m.rosters.at(i)
 		places, err := v.claimChain(r.first, 0, false)
 		if err != nil {
@@ -152,7 +182,7 @@ func (v *visit) past(number uint32, h *hold) error {
 
 // distinct checks that no slot appears twice in a roster, whose chain was walked before.
 func (v *visit) distinct(number uint32, r *roster) error {
-	m, twice := v.m, false
+	m := v.m
 	walk := func(visit func(slot uint32)) {
 		for i := r.first; i != none; i = m.claims.at(i).next {
 			if place := m.claims.at(i).place; place < uint32(m.plan.slots) {
@@ -160,8 +190,15 @@ func (v *visit) distinct(number uint32, r *roster) error {
 			}
 		}
 	}
-	walk(func(slot uint32) { twice = m.marked(slot) || twice })
-	walk(func(slot uint32) { m.scratch.marks[slot>>6] &^= 1 << (slot & 63) })
+
+	twice := false
+	walk(func(slot uint32) {
+		if seen := m.marked(slot); seen {
+			twice = true
+		}
+	})
+	walk(func(slot uint32) { m.scratch.marks[slot>>6] &^= 1 << (slot & 63) }) // the next user expects no marks
+
 	if twice {
 		return broken("roster %d names a slot twice", number)
 	}
@@ -173,7 +210,8 @@ func (v *visit) leftOver() error {
 	m := v.m
 	for slot := range uint32(m.plan.slots) {
 		status := *m.status.At(slot)
-		free := *m.owner.At(slot) == none && *m.next.At(slot) == none && (status == StatusFree || status == StatusBlocked)
+		unlinked := *m.owner.At(slot) == none && *m.next.At(slot) == none
+		free := unlinked && (status == StatusFree || status == StatusBlocked)
 		if !v.slots[slot] && !free {
 			return broken("slot %d is %d and nobody has it", slot, status)
 		}
@@ -197,6 +235,7 @@ func (v *visit) free() error {
 	return checkFreeStack(&m.rosters, "roster", func(n uint32) bool { return v.rosters[n] })
 }
 
+// checkFreeStack checks that the numbers on a slab's stack are exactly those that are not used.
 func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint32) bool) error {
 	var zero T
 	free := make([]bool, s.high)
@@ -207,6 +246,7 @@ func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint
 		}
 		free[number] = true
 	}
+
 	for number := range s.high {
 		if !free[number] && !used(number) {
 			return broken("%s %d is lost", what, number)
@@ -215,10 +255,11 @@ func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint
 	return nil
 }
 
+// buyers compares each buyer's counts with those of the walk over the holds.
 func (v *visit) buyers() error {
 	for number := range v.m.buyers.high {
 		b := v.m.buyers.at(number)
-		v.buyerHolds[number] += min(b.passed, 1)
+		v.buyerHolds[number] += min(b.passed, 1) // places that were passed on keep the record alive like a hold
 		nameless := b.holds > 0 && b.name == 0 && b.account == 0
 		if b.holds != v.buyerHolds[number] || uint64(b.places) != v.buyerPlaces[number] || nameless {
 			return broken("buyer %d: %d holds and %d places, counted %d and %d", number,
@@ -234,10 +275,14 @@ func (v *visit) keys() error {
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			r := l.records.At(number)
-			misplaced := r.created != (l == &m.changes) && (l != &m.kept || r.state != HoldConfirmed)
+
+			// The receipts of changes have their own ledger. Only retire moves some out: those of payments, into kept.
+			mayBeRetired := l == &m.kept && r.state == HoldConfirmed
+			misplaced := r.created != (l == &m.changes) && !mayBeRetired
 			if r.key == (Key{}) || (r.code != CodeOK && r.hold != none) || misplaced {
 				return broken("receipt %d: code %s, hold %d", number, r.code, r.hold)
 			}
+
 			if r.hold == none {
 				continue
 			}
@@ -247,6 +292,7 @@ func (v *visit) keys() error {
 			v.receipts[r.hold]++
 		}
 	}
+
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if h.receipts != v.receipts[number] || (h.forgotten() && h.receipts == 0) {
@@ -256,14 +302,16 @@ func (v *visit) keys() error {
 	return nil
 }
 
+// receipt checks that a receipt's hold exists, and still knows the places that the receipt's answer lists.
 func (v *visit) receipt(number uint64, r *receipt) error {
 	m := v.m
 	if r.hold >= m.holds.high || m.holds.at(r.hold).state == 0 || r.state == 0 || r.state > HoldCancelled {
 		return broken("receipt %d is about no hold", number)
 	}
+
 	h := m.holds.at(r.hold)
 	if r.about == h.epoch || (r.state != HoldHeld && r.state != HoldConfirmed) {
-		return nil
+		return nil // the answer lists the present places, or no places
 	}
 	for i := h.past; i != none; i = m.rosters.at(i).next {
 		if m.rosters.at(i).epoch == r.about {
@@ -289,6 +337,7 @@ func (m *Map) checkHeap() error {
 	if int(m.deadlines.count) != m.byState[HoldHeld] {
 		return broken("%d deadlines for %d held holds", m.deadlines.count, m.byState[HoldHeld])
 	}
+
 	for at := range m.deadlines.count {
 		d := m.deadlines.heap.At(at)
 		number := d.number
@@ -307,10 +356,11 @@ func (m *Map) checkHeap() error {
 
 // checkTombstones checks that every ended hold is in the queue exactly once.
 func (m *Map) checkTombstones() error {
-	q, found := &m.tombstones, 0
+	q := &m.tombstones
+	found := 0
 	for at := q.Head; at < q.Tail; at++ {
 		number := *q.At(at)
-		if number == none {
+		if number == none { // the hole that a retaken hold has left
 			if at == q.Head {
 				return broken("the queue of tombstones begins with a hole")
 			}
@@ -321,12 +371,14 @@ func (m *Map) checkTombstones() error {
 		}
 		found++
 	}
+
 	if found != m.buried || found != m.byState[HoldReleased]+m.byState[HoldExpired] {
 		return broken("%d tombstones, counted %d", m.buried, found)
 	}
 	return nil
 }
 
+// broken returns an error that wraps ErrBroken.
 func broken(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrBroken, fmt.Sprintf(format, args...))
 }

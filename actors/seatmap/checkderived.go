@@ -17,7 +17,10 @@ func (m *Map) Check() error {
 
 // checkDerived verifies the data that is derived from the records. The records must be checked first.
 func (m *Map) checkDerived() error {
-	for _, check := range []func() error{m.checkCounts, m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones, m.checkIndexes, m.checkText} {
+	checks := []func() error{
+		m.checkCounts, m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones, m.checkIndexes, m.checkText,
+	}
+	for _, check := range checks {
 		if err := check(); err != nil {
 			return err
 		}
@@ -27,12 +30,17 @@ func (m *Map) checkDerived() error {
 
 // checkCounts compares the running counters with a count from scratch.
 func (m *Map) checkCounts() error {
+	// A second map counts the same records, and only reads them. The blocked places of an area are in no record.
 	again := newMap(m.plan)
-	again.status, again.holds, again.claims, again.allotments = m.status, m.holds, m.claims, m.allotments // only read
+	again.status = m.status
+	again.holds = m.holds
+	again.claims = m.claims
+	again.allotments = m.allotments
 	for i := range uint32(len(m.plan.areas)) {
 		again.areas.Edit(i).Blocked = m.areas.At(i).Blocked
 	}
 	again.recount()
+
 	for i := range uint32(len(m.plan.areas)) {
 		a := m.areas.At(i)
 		if *a != *again.areas.At(i) {
@@ -44,6 +52,7 @@ func (m *Map) checkCounts() error {
 			return broken("tally %d is %v, counted %v", i, *m.tallies.At(i), *again.tallies.At(i))
 		}
 	}
+
 	if m.allotments != nil {
 		counts := m.allotments.counts
 		m.countAllotted()
@@ -51,6 +60,7 @@ func (m *Map) checkCounts() error {
 			return broken("places by allotment are %v, counted %v", counts, m.allotments.counts)
 		}
 	}
+
 	var byState [stateCount]int
 	for number := range m.holds.high {
 		if h := m.holds.at(number); h.state != 0 && !h.forgotten() {
@@ -65,7 +75,7 @@ func (m *Map) checkCounts() error {
 
 // checkIndexes checks that everything is found by its name, and nothing else is.
 func (m *Map) checkIndexes() error {
-	ids, names := 0, 0
+	ids := 0
 	for number := range m.holds.high {
 		if h := m.holds.at(number); h.state != 0 && !h.forgotten() {
 			ids++
@@ -74,6 +84,8 @@ func (m *Map) checkIndexes() error {
 			}
 		}
 	}
+
+	names := 0
 	for number := range m.buyers.high {
 		if b := m.buyers.at(number); b.holds > 0 {
 			names++
@@ -82,9 +94,12 @@ func (m *Map) checkIndexes() error {
 			}
 		}
 	}
+
 	if ids != m.holdIDs.Len() || names != m.buyerNames.Len() {
-		return broken("%d of %d ids and %d of %d buyers in the indexes", m.holdIDs.Len(), ids, m.buyerNames.Len(), names)
+		return broken("%d of %d ids and %d of %d buyers in the indexes",
+			m.holdIDs.Len(), ids, m.buyerNames.Len(), names)
 	}
+
 	for _, l := range m.ledgers() {
 		if l.records.Count() != uint64(l.keys.Len()) {
 			return broken("%d of %d keys in the index", l.keys.Len(), l.records.Count())
@@ -116,6 +131,7 @@ func (m *Map) checkText() error {
 		}
 	}
 	m.eachCheckIn(func(_ uint64, number uint32) { live += textSize(m.text.get(m.inside.records.at(number).gate)) })
+
 	if live != m.text.live {
 		return broken("%d bytes of strings, counted %d", m.text.live, live)
 	}
@@ -133,7 +149,7 @@ func (m *Map) checkSums() error {
 	return nil
 }
 
-// checkSeating updates the seating, and compares it with a seating built from scratch.
+// checkSeating compares each state of best available (seating.go) with one that is built from scratch.
 func (m *Map) checkSeating() error {
 	if a := m.allotments; a != nil {
 		for _, s := range a.seatings.kept {
@@ -145,16 +161,22 @@ func (m *Map) checkSeating() error {
 	return m.checkSeatingOf(m.seating, nil)
 }
 
+// checkSeatingOf checks the seating of the requests with a reach. It may be nil: seatings are made on first use.
 func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 	if s == nil {
 		return nil
 	}
+
 	again := newSeating(m, r)
-	again.refuse, again.newer = s.refuse, s.newer
-	if !slices.Equal(s.free, again.free) || !slices.Equal(s.open, again.open) || !slices.Equal(s.counts, again.counts) ||
-		!slices.Equal(s.totals, again.totals) {
+	again.refuse = s.refuse
+	again.newer = s.newer
+
+	sameSeats := slices.Equal(s.free, again.free) && slices.Equal(s.open, again.open)
+	sameCounts := slices.Equal(s.counts, again.counts) && slices.Equal(s.totals, again.totals)
+	if !sameSeats || !sameCounts {
 		return broken("free seats by row are not those of the slots")
 	}
+
 	for kind, c := range s.classes {
 		if c == nil {
 			continue
@@ -170,7 +192,9 @@ func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 func (c *class) clone() *class {
 	d := *c
 	for size := range c.blocks {
-		d.clean[size], d.blocks[size], d.splits[size] = c.clean[size].clone(), c.blocks[size].clone(), c.splits[size].clone()
+		d.clean[size] = c.clean[size].clone()
+		d.blocks[size] = c.blocks[size].clone()
+		d.splits[size] = c.splits[size].clone()
 	}
 	for i := range c.dirty {
 		d.dirty[i] = slices.Clone(c.dirty[i])
@@ -179,14 +203,17 @@ func (c *class) clone() *class {
 }
 
 func (t *tree) clone() tree {
-	return tree{size: t.size, blocks: slices.Clone(t.blocks), splits: slices.Clone(t.splits), nodes: slices.Clone(t.nodes)}
+	return tree{
+		size: t.size, blocks: slices.Clone(t.blocks), splits: slices.Clone(t.splits), nodes: slices.Clone(t.nodes),
+	}
 }
 
 func (t *tree) equal(u *tree) bool {
 	return slices.Equal(t.blocks, u.blocks) && slices.Equal(t.splits, u.splits) && slices.Equal(t.nodes, u.nodes)
 }
 
-// compare brings both up to date and finds the first tree that differs.
+// compare brings the trees of both classes up to date, and reports the first one that differs. It skips the trees that
+// no request has needed yet.
 func (c *class) compare(again *class) error {
 	for size := range c.blocks {
 		if c.blocks[size].nodes == nil {
@@ -198,6 +225,7 @@ func (c *class) compare(again *class) error {
 			return broken("class %d: blocks of %d are not those made anew", c.kind, size)
 		}
 	}
+
 	for party := range c.splits {
 		if c.splits[party].splits == nil {
 			continue

@@ -7,6 +7,8 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file has an event's settings, their checks, and the operation that changes them.
+
 // SaleState is the seller's switch. Numbers are stored in logs and snapshots: never renumber.
 type SaleState uint8
 
@@ -163,7 +165,7 @@ func (c *Config) check(plan *Plan) *ConfigError {
 	}{
 		{"name", FitsChars(c.Name, MaxNameChars), "at most 256 characters"},
 		{"starts_at", c.StartsAtMillis >= 0, "must not be before 1970"},
-		{"currency", currencyForm(c.Currency), "want an ISO 4217 code of three capitals"},
+		{"currency", isCurrencyOrEmpty(c.Currency), "want an ISO 4217 code of three capitals"},
 		{"state", c.State >= SaleDraft && c.State <= SaleCancelled, "want draft, on_sale, paused, closed or cancelled"},
 		{"sale_opens_at", c.SaleOpensMillis >= 0, "must not be before 1970"},
 		{"sale_closes_at", c.SaleClosesMillis >= 0, "must not be before 1970"},
@@ -181,13 +183,15 @@ func (c *Config) check(plan *Plan) *ConfigError {
 			return &ConfigError{Field: rule.field, Reason: rule.reason}
 		}
 	}
+
 	if e := checkPrices(plan, c.Prices, true); e != nil {
 		return e
 	}
 	return c.checkTypes(plan)
 }
 
-func currencyForm(s string) bool {
+// isCurrencyOrEmpty reports whether s is empty or has the form of an ISO 4217 code.
+func isCurrencyOrEmpty(s string) bool {
 	if s == "" {
 		return true
 	}
@@ -203,6 +207,7 @@ func checkPrices(plan *Plan, prices []CategoryPrice, complete bool) *ConfigError
 	for _, category := range plan.categories {
 		known[category.Key] = true
 	}
+
 	priced := make(map[string]bool, len(prices))
 	for _, p := range prices {
 		reason := ""
@@ -219,6 +224,7 @@ func checkPrices(plan *Plan, prices []CategoryPrice, complete bool) *ConfigError
 		}
 		priced[p.Category] = true
 	}
+
 	for _, category := range plan.categories {
 		if complete && len(priced) > 0 && !priced[category.Key] {
 			return &ConfigError{Field: "prices." + category.Key, Reason: ReasonMissingPrice}
@@ -227,11 +233,13 @@ func checkPrices(plan *Plan, prices []CategoryPrice, complete bool) *ConfigError
 	return nil
 }
 
-// mergePrices returns the named prices, and the old prices of all other categories. An empty list stays empty.
+// mergePrices returns the named prices, and the old prices of all other categories. An empty list stays empty: it makes
+// everything free of charge.
 func mergePrices(named, old []CategoryPrice) []CategoryPrice {
 	if len(named) == 0 || len(named) >= len(old) {
 		return named
 	}
+
 	isNamed := make(map[string]bool, len(named))
 	for _, p := range named {
 		isNamed[p.Category] = true
@@ -245,10 +253,12 @@ func inOrder(plan *Plan, prices []CategoryPrice) (ordered []CategoryPrice) {
 	if len(prices) == 0 {
 		return nil
 	}
+
 	price := make(map[string]int64, len(prices))
 	for _, p := range prices {
 		price[p.Category] = p.Price
 	}
+
 	for _, category := range plan.categories {
 		if amount, named := price[category.Key]; named {
 			ordered = append(ordered, CategoryPrice{Category: category.Key, Price: amount})
@@ -261,12 +271,16 @@ func inOrder(plan *Plan, prices []CategoryPrice) (ordered []CategoryPrice) {
 // equal.
 func (c *Config) own(plan *Plan) *Config {
 	kept := *c
-	kept.Name, kept.Currency, kept.Prices = strings.Clone(c.Name), strings.Clone(c.Currency), inOrder(plan, c.Prices)
-	kept.TicketTypes, kept.Fees = c.ownTypes(plan)
+	kept.Name = strings.Clone(c.Name)
+	kept.Currency = strings.Clone(c.Currency)
 	kept.TimeZone = strings.Clone(c.TimeZone)
+	kept.Prices = inOrder(plan, c.Prices)
+	kept.TicketTypes, kept.Fees = c.ownTypes(plan)
 	return &kept
 }
 
+// equal reports whether two settings are the same. It compares most fields by their state hash, and the lists by
+// costsLike. Both settings must come from own.
 func (c *Config) equal(d *Config) bool {
 	a, b := *c, *d
 	a.Prices, b.Prices = nil, nil
@@ -284,7 +298,8 @@ func (c *Config) costsLike(d *Config) bool {
 
 // patched returns c with the settings that patch names, or nil if patch names an unknown setting.
 func (c *Config) patched(patch *ConfigPatch) *Config {
-	next, from := *c, &patch.Config
+	next := *c
+	from := &patch.Config
 	known := ConfigField(0)
 	set := func(field ConfigField, change func()) {
 		known |= field
@@ -292,6 +307,7 @@ func (c *Config) patched(patch *ConfigPatch) *Config {
 			change()
 		}
 	}
+
 	set(FieldName, func() { next.Name = from.Name })
 	set(FieldStartsAt, func() { next.StartsAtMillis = from.StartsAtMillis })
 	set(FieldPrices, func() { next.Prices = from.Prices })
@@ -310,13 +326,14 @@ func (c *Config) patched(patch *ConfigPatch) *Config {
 	set(FieldCurrency, func() { next.Currency = from.Currency })
 	set(FieldTimeZone, func() { next.TimeZone = from.TimeZone })
 	set(FieldLivePrices, func() { next.LivePrices = from.LivePrices })
+
 	if patch.Set&^known != 0 {
 		return nil
 	}
 	return &next
 }
 
-// configure changes settings. New prices count for holds that are made from now on.
+// configure decides OpConfigure: it changes settings. New prices count for holds that are made from now on.
 func (m *Map) configure(d *decision) Code {
 	if d.req.Patch == nil {
 		return d.invalid("patch", "nothing is said about what to change")
@@ -325,34 +342,44 @@ func (m *Map) configure(d *decision) Code {
 	if next == nil {
 		return d.invalid("patch", "names a setting that this version does not know")
 	}
+
+	// Since this level a patch may name the prices of only some categories.
 	if m.level >= feature.LivePrices {
 		next.Prices = mergePrices(next.Prices, m.config.Prices)
 	}
 	if e := next.check(m.plan); e != nil {
 		return d.invalid(e.Field, e.Reason)
 	}
+
 	if code := d.checkVersion(m.SettingsVersion()); code != CodeOK {
 		return code
 	}
 	if d.req.boxOffice().IfRunning && !m.config.State.IsRunning() {
 		return d.refuse(CodeVersionChanged, "The event is neither on sale nor paused any more.")
 	}
+
 	kept := next.own(m.plan)
 	if kept.equal(m.config) {
-		return CodeOK
+		return CodeOK // nothing changes, so the version stays
 	}
-	if kept.Currency != m.config.Currency && m.holds.high > 0 {
+
+	everHeld := m.holds.high > 0
+	if kept.Currency != m.config.Currency && everHeld {
 		return d.invalid("currency", "something was held already: make another event")
 	}
 	if m.level >= feature.KeptCategories {
 		d.warnings = m.priceWarnings(m.config, kept)
 	}
+
+	// reprice changes the state unless it refuses, so it must be the last step that can refuse.
 	if code := m.reprice(d, kept); code != CodeOK {
 		return code
 	}
+
 	if kept.State == SaleCancelled {
 		m.expireAll(d.now)
 	}
+
 	m.sum += kept.element() - m.config.element()
 	m.config = kept
 	m.countConfigured()
@@ -363,11 +390,12 @@ func (m *Map) configure(d *decision) Code {
 // Stock counts the places of the named allotments, or the open places if names is empty. Free places count only while
 // they are on sale. It also reports whether any of them is on sale, and when the sale next opens or closes (0 = never,
 // with the current settings).
-func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, turnsMillis int64) {
+func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextChangeMillis int64) {
 	if len(names) == 0 {
-		on, turnsMillis = m.onSale(nowMillis, openPlaces)
-		return m.Counts(), on, turnsMillis
+		on, nextChangeMillis = m.onSale(nowMillis, openPlaces)
+		return m.Counts(), on, nextChangeMillis
 	}
+
 	var named, selling allotmentSet
 	for _, name := range names {
 		in, ok := m.allotments.find(name)
@@ -375,20 +403,22 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, turnsMi
 			continue
 		}
 		named.add(in)
-		open, turns := m.onSale(nowMillis, in)
+		open, changeMillis := m.onSale(nowMillis, in)
 		if open {
 			selling.add(in)
 		}
 		on = on || open
-		if turns != 0 && (turnsMillis == 0 || turns < turnsMillis) {
-			turnsMillis = turns
+		if changeMillis != 0 && (nextChangeMillis == 0 || changeMillis < nextChangeMillis) {
+			nextChangeMillis = changeMillis
 		}
 	}
+
 	a := m.allotments
 	if a == nil { // there are open places and blocked ones only
 		all := m.Counts()
 		if named.has(openPlaces) {
-			c.Held, c.Sold = all.Held, all.Sold
+			c.Held = all.Held
+			c.Sold = all.Sold
 		}
 		if selling.has(openPlaces) {
 			c.Free += all.Free
@@ -396,24 +426,28 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, turnsMi
 		if selling.has(blockedPlaces) {
 			c.Free += all.Blocked
 		}
-		return c, on, turnsMillis
+		return c, on, nextChangeMillis
 	}
+
+	// takes also counts a released allotment among the open places.
 	for in := range a.list {
 		counts := a.counts[in].counts()
 		if named.takes(a.idle(uint8(in)), uint8(in)) {
-			c.Held, c.Sold = c.Held+counts.Held, c.Sold+counts.Sold
+			c.Held += counts.Held
+			c.Sold += counts.Sold
 		}
 		if selling.takes(a.idle(uint8(in)), uint8(in)) {
 			c.Free += counts.Free + counts.Blocked
 		}
 	}
-	return c, on, turnsMillis
+	return c, on, nextChangeMillis
 }
 
 // onSale reports whether the seller's switch and the windows put an allotment on sale, and when that changes.
-func (m *Map) onSale(nowMillis int64, in uint8) (on bool, turnsMillis int64) {
+func (m *Map) onSale(nowMillis int64, in uint8) (on bool, nextChangeMillis int64) {
 	c := m.config
-	switch opens := m.opensMillis(in); {
+	opens := m.opensMillis(in)
+	switch {
 	case c.State >= SaleClosed:
 		return false, 0
 	case nowMillis < opens:

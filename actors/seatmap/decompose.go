@@ -8,6 +8,9 @@ import (
 	"golang.org/x/text/unicode/rangetable"
 )
 
+// Unicode can write one name in several forms: "é" is one character, or "e" and a combining mark. This file reduces all
+// forms of a name to one, in a way that every replica agrees on.
+
 // decidedRunes are the characters whose forms replicas know. The library's version of Unicode depends on the compiler,
 // but Unicode never changes the decomposition or the combining class of a character that it has assigned. So all builds
 // agree on these characters. A later version needs a feature level.
@@ -19,6 +22,7 @@ func decompose(text string) string {
 	if isASCII(text) || !utf8.ValidString(text) {
 		return text
 	}
+
 	form := make([]byte, 0, 2*MaxLabelBytes)
 	for at, r := range text {
 		if r < utf8.RuneSelf {
@@ -29,6 +33,7 @@ func decompose(text string) string {
 			form = utf8.AppendRune(form, r)
 		}
 	}
+
 	return withSortedMarks(string(form))
 }
 
@@ -38,6 +43,7 @@ func partsOf(first rune, text string) []byte {
 	if first >= firstSyllable && first <= lastSyllable {
 		return norm.NFD.AppendString(nil, string(first))
 	}
+
 	if parts := norm.NFD.PropertiesString(text).Decomposition(); parts != nil && unicode.Is(decidedRunes, first) {
 		return parts
 	}
@@ -49,18 +55,24 @@ func withSortedMarks(text string) string {
 	if !hasAdjacentMarks(text) {
 		return text
 	}
+
+	// This is an insertion sort. It keeps the order of equal classes, and moves no mark past a letter, whose class is
+	// 0.
 	runes := []rune(text)
 	classes := make([]uint8, len(runes))
 	for at, r := range runes {
 		class := combiningClass(r)
 		for ; class != 0 && at > 0 && classes[at-1] > class; at-- {
-			runes[at], classes[at] = runes[at-1], classes[at-1]
+			runes[at] = runes[at-1]
+			classes[at] = classes[at-1]
 		}
-		runes[at], classes[at] = r, class
+		runes[at] = r
+		classes[at] = class
 	}
 	return string(runes)
 }
 
+// hasAdjacentMarks reports whether a text has two marks in a row. Only then can their order be wrong.
 func hasAdjacentMarks(text string) bool {
 	afterMark := false
 	for at, r := range text {

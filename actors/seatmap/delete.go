@@ -6,7 +6,10 @@ const keptAfterStartMillis = 30 * 24 * 60 * 60 * 1000
 // deleteEvent decides OpDelete: it refuses if the event may still be needed. Otherwise the map's owner deletes the
 // event and this map.
 func (m *Map) deleteEvent(d *decision) Code {
-	reason, starts, counts := "", m.config.StartsAtMillis, m.Counts()
+	starts := m.config.StartsAtMillis
+	counts := m.Counts()
+
+	var reason string
 	switch {
 	case m.config.State == SaleOn:
 		reason = "The event is on sale."
@@ -30,9 +33,14 @@ func (m *Map) lastUsedMillis() (millis int64) {
 			millis = max(millis, l.records.At(l.records.Tail-1).atMillis)
 		}
 	}
-	for q, number := &m.kept.records, m.kept.records.Head; number < q.Tail; number++ { // it is not in the order of time
-		millis = max(millis, q.At(number).atMillis)
+
+	// Receipts can join this ledger long after they were made (see retire), so its last one may not be its newest.
+	kept := &m.kept.records
+	for number := kept.Head; number < kept.Tail; number++ {
+		millis = max(millis, kept.At(number).atMillis)
 	}
+
+	// The newest tombstone is the last one, apart from the holes that retaken holds have left.
 	for number := m.tombstones.Tail; number > m.tombstones.Head; number-- {
 		if hold := *m.tombstones.At(number - 1); hold != none {
 			return max(millis, m.holds.at(hold).endedMillis())

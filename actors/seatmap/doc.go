@@ -6,6 +6,17 @@
 // needs exclusive access to the map. Other goroutines may concurrently read a View (places), Records (holds and orders)
 // and a Frozen (everything).
 //
+// # Words
+//
+//   - A place is a seat, a table that is sold whole, or one place in an area. A slot is the number of a seat or of such
+//     a table. The places of an area have no numbers: a claim records how many of them a hold has.
+//   - An order is a hold that was confirmed, and keeps its record and its id. A tombstone is a hold that was released
+//     or has expired. A retake is a late payment, which gives an expired hold its places again.
+//   - A receipt is what the map remembers about an idempotency key. A roster lists the places that a hold had once.
+//   - A book is one version of the event's price list. A fare is the ticket type and price of one place.
+//   - An element is the hash of one record, and the state hash is built on their sum. A hold's record is opened before
+//     a change and closed after it, which replaces its element.
+//
 // # Promises
 //
 //   - A place has one owner. Do is all or nothing: a refused request leaves places, holds and revision as they were.
@@ -21,7 +32,7 @@
 //
 // # How a request is decided
 //
-//	Do → forget what is old → lapse what is due → replay a known key
+//	Do → forget what is old → expire what is due → replay a known key
 //	   → full? → operate (hold, confirm, release, extend, change, cancel, block, configure, get; a hold may choose)
 //	   → describe (receipt) → answer → remember (ledger) → compact strings if half of them are garbage
 //

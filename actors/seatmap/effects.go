@@ -47,8 +47,9 @@ func (r *Request) Effects() Effects {
 	return 0
 }
 
+// effectsOnOrder returns the effects of OpChangeOrder.
 func (r *Request) effectsOnOrder() (effects Effects) {
-	namesSeat := func(r Replacement) bool { return r.Seat != "" }
+	namesSeat := func(replacement Replacement) bool { return replacement.Seat != "" }
 	if !r.Add.Empty() || len(r.swaps()) > 0 || slices.ContainsFunc(r.Replacements(), namesSeat) {
 		effects |= Takes
 	}

@@ -13,13 +13,14 @@ type Fare struct {
 	Price Amount // overrides the list price
 }
 
-// keptFare is the fare of a place that was taken. Only live prices set its further fields.
+// keptFare is the fare of a place that was taken. The fields besides Fare are set only in an event with live prices.
 type keptFare struct {
 	Fare
 	category uint16 // the category in which a slot was taken, plus one; 0 = the category that the chart gives it
 	listed   bool   // Price was the price in force, and not the caller's choice
 }
 
+// hasOwnPrice reports whether the caller chose the place's price.
 func (f *keptFare) hasOwnPrice() bool { return f.Price.Said() && !f.listed }
 
 // The further fields of a keptFare are stored and hashed above its price. So other fares keep their bytes.
@@ -33,9 +34,11 @@ func (f *keptFare) packed() uint64 {
 	return uint64(f.Price) | uint64(octetOf(f.listed))<<listedShift | uint64(f.category)<<categoryShift
 }
 
+// unpack sets the fields that packed has encoded.
 func (f *keptFare) unpack(packed uint64) {
 	f.Price = Amount(packed & (1<<listedShift - 1))
-	f.listed, f.category = packed>>listedShift&1 != 0, uint16(packed>>categoryShift)
+	f.listed = packed>>listedShift&1 != 0
+	f.category = uint16(packed >> categoryShift)
 }
 
 // fares are the distinct fares that an event has used. Places refer to their fare by number. If all places have fare
@@ -51,8 +54,10 @@ const maxFares = 1 << 16
 
 func (f *fares) used() bool { return len(f.table) > 0 }
 
+// begin allocates the tables, when the first place gets a fare other than zero.
 func (f *fares) begin(slots int) {
-	f.table, f.numbers = []keptFare{{}}, map[keptFare]uint16{{}: 0}
+	f.table = []keptFare{{}}
+	f.numbers = map[keptFare]uint16{{}: 0}
 	f.slots = pages.Filled(wordPageShift, slots, uint16(0))
 }
 
@@ -64,6 +69,7 @@ func (f *fares) at(number uint16) keptFare {
 	return f.table[number]
 }
 
+// share returns a copy for readers. They can share the table, since it is only appended to.
 func (f *fares) share() fares {
 	return fares{table: f.table, slots: f.slots.Share()}
 }
@@ -77,11 +83,13 @@ func (m *Map) fareNumber(fare keptFare) uint16 {
 	if !f.used() {
 		f.begin(m.plan.slots)
 	}
+
 	number, known := f.numbers[fare]
 	if !known {
 		number = uint16(len(f.table))
-		fare.Type = strings.Clone(fare.Type)
-		f.table, f.numbers[fare] = append(f.table, fare), number
+		fare.Type = strings.Clone(fare.Type) // the string may belong to the request
+		f.table = append(f.table, fare)
+		f.numbers[fare] = number
 		m.sum += fareElement(number, &fare)
 	}
 	return number
@@ -114,6 +122,7 @@ func (m *Map) setFares(p *picks) {
 	}
 }
 
+// resumFares computes the fares' part of the state hash from scratch. Fare zero does not count.
 func (m *Map) resumFares() (sum uint64) {
 	for i := range m.fares.table[1:] {
 		sum += fareElement(uint16(i+1), &m.fares.table[i+1])
@@ -129,11 +138,13 @@ func (m *Map) checkFares() error {
 	if !m.fares.used() {
 		return nil
 	}
+
 	for slot := range uint32(m.plan.slots) {
 		if *m.owner.At(slot) == none && *m.fares.slots.At(slot) != 0 {
 			return broken("slot %d has a fare, and no owner", slot)
 		}
 	}
+
 	known := true
 	m.eachFare(func(fare *uint16) { known = known && int(*fare) < len(m.fares.table) })
 	if !known || len(m.fares.table) != len(m.fares.numbers) {

@@ -45,10 +45,14 @@ func HasPaidOnly(fees []Fee) bool {
 type orderFees uint8
 
 const (
-	feesCharged   orderFees = 0
-	feesParted    orderFees = 1 // the hold or order that it was split off from pays them
-	feesWaived    orderFees = 2 // by its confirmation; the answers from before still have them
-	feesInherited orderFees = 3 // it pays even those that are PaidOnly, for the order that it has replaced in a split
+	feesCharged orderFees = 0
+	// feesParted: the hold or order that this one was split off from pays them.
+	feesParted orderFees = 1
+	// feesWaived: the confirmation has waived them. The answers from before it still have them.
+	feesWaived orderFees = 2
+	// feesInherited: a split has taken all places of an order that owed a PaidOnly fee for a former ticket. The new
+	// order pays that fee, even if its places cost nothing.
+	feesInherited orderFees = 3
 )
 
 // waive waives the fees per order of an opened hold, if its confirmation asks for that.
@@ -63,7 +67,9 @@ func (m *Map) feesOfPart(h *hold, placesRemain bool) orderFees {
 	if placesRemain || h.orderFees == feesParted || h.orderFees == feesWaived {
 		return feesParted
 	}
-	if base := m.feeBaseOf(h); base.hadPaid && base.paid == 0 && m.level >= feature.InheritedFees {
+
+	base := m.feeBaseOf(h)
+	if base.hadPaid && base.paid == 0 && m.level >= feature.InheritedFees {
 		return feesInherited
 	}
 	return h.orderFees
@@ -89,7 +95,9 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 	if !HasPaidOnly(m.books[h.book].fees) || h.places == 0 && !h.ordered() {
 		return feeBase{places: int64(h.places)}
 	}
-	base, place := feeBase{}, Place{}
+
+	var base feeBase
+	var place Place
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		m.describePlace(&place, slot, h.book, m.fareAt(slot))
 		base.add(place.Price, 1)
@@ -99,6 +107,7 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 		m.describePlace(&place, c.place, h.book, c.fare)
 		base.add(place.Price, int64(c.quantity))
 	}
+
 	base.hadPaid = base.paid == 0 && m.hadPaidTicket(h, h.epoch)
 	return base
 }
@@ -113,7 +122,8 @@ func (m *Map) owesForPaidTicket(h *hold, epoch uint32) bool {
 // hadPaidTicket reports whether a ticket that cost something has left an order up to an epoch.
 func (m *Map) hadPaidTicket(h *hold, epoch uint32) bool {
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
-		c, place := m.cancelled.at(i), Place{}
+		c := m.cancelled.at(i)
+		var place Place
 		m.describePlace(&place, c.place, h.book, c.fare)
 		if c.epoch <= epoch && place.Price > 0 {
 			return true
@@ -130,12 +140,15 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 		case fee.Per == FeePerTicket && fee.PaidOnly:
 			times = base.paid
 		case fee.Per == FeePerTicket:
-		case h.orderFees == feesParted, h.orderFees == feesWaived && !base.held,
-			fee.PaidOnly && base.paid == 0 && !base.hadPaid && h.orderFees != feesInherited:
+			// Every place counts. The remaining cases are about fees per order.
+		case h.orderFees == feesParted, h.orderFees == feesWaived && !base.held:
 			continue
+		case fee.PaidOnly && base.paid == 0 && !base.hadPaid && h.orderFees != feesInherited:
+			continue // no place has ever cost anything
 		default:
-			times = min(1, times)
+			times = min(1, times) // an order without tickets pays nothing
 		}
+
 		charges = append(charges, Charge{
 			Key: fee.Key, Per: fee.Per, Each: fee.Amount, Amount: times * fee.Amount, PaidOnly: fee.PaidOnly,
 		})

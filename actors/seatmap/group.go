@@ -18,13 +18,16 @@ const (
 // recall answers with Replayed and the code with which a payment's key has got its order or its final refusal. It
 // answers CodeUnknownOrder for a key that can still buy, and for the key of a request that was no payment.
 func (m *Map) recall(d *decision) {
+	// If a refused confirmation was corrected under its key, the last correction counts: see followMends.
 	r, in := m.receiptAnywhere(d.key)
 	for mends := 0; r != nil && r.mendable() && mends < maxMends; mends++ {
 		r, in = m.receiptAnywhere(r.key.successor())
 	}
+
 	d.ans.Code = CodeUnknownOrder
 	if r != nil && in.endsPayment(r) {
-		d.ans.Code, d.ans.Replayed = r.code, true
+		d.ans.Code = r.code
+		d.ans.Replayed = true
 	}
 }
 
@@ -33,6 +36,8 @@ func (m *Map) endsPayment(r *receipt) bool {
 	if r.code == CodeOK {
 		return r.state == HoldConfirmed
 	}
+
+	// The refusals of other requests are in the ledger recent.
 	_, _, ofPayment := m.kept.find(r.key)
 	return ofPayment && r.code != CodeInGroup
 }
@@ -40,14 +45,17 @@ func (m *Map) endsPayment(r *receipt) bool {
 // tried answers a trial with its outcome and with the values that the parts must agree on: currency and deadline, or
 // their price.
 func (m *Map) tried(d *decision, code Code) {
-	d.ans.Code, d.ans.Revision = code, m.revision
-	if code == CodeOK {
-		d.ans.Currency = m.config.Currency
+	d.ans.Code = code
+	d.ans.Revision = m.revision
+	if code != CodeOK {
+		return
 	}
-	if code == CodeOK && d.req.Op == OpHold {
+
+	d.ans.Currency = m.config.Currency
+	if d.req.Op == OpHold {
 		d.ans.ExpiresAtMillis = d.now + int64(m.config.HoldTTLSeconds)*1000
 	}
-	if code == CodeOK && d.req.Op == OpConfirm && d.req.expectsTotal() {
+	if d.req.Op == OpConfirm && d.req.expectsTotal() {
 		if number, ok := m.findNamed(d.req); ok {
 			d.ans.Total = m.totalAfter(d.req, number)
 		}
@@ -56,9 +64,12 @@ func (m *Map) tried(d *decision, code Code) {
 
 // inGroup reports whether a request tries to change a single hold that belongs to a group hold.
 func (m *Map) inGroup(r *Request) bool {
+	// Only the steps of its group may change such a hold. A joint request is no such step: it is about single holds.
 	if !m.grouped || r.Group != GroupNone && !r.Joint || r.Op.ReadOnly() || r.Op.onlyMetadata() {
 		return false
 	}
+
+	// The check must find every hold that the operation itself would find.
 	number, ok := m.findOwn(r)
 	findsAnyBuyer := r.Op == OpConfirm || r.Op == OpSplit
 	if !ok && findsAnyBuyer && m.level >= feature.GroupKeys {

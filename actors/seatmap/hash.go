@@ -9,6 +9,9 @@ import (
 // subtracts the old element and adds the new element. Hash folds the sum with the few scalars. Strings count by
 // content, since their places in the arena depend on when it was compacted. Derived counts (places of a hold, holds of
 // a buyer, receipts about a hold) are left out; tests compare them.
+//
+// Replicas of different releases must find the same hash. So a field that a later feature level has added counts only
+// when it is set, or takes bits that were zero before.
 
 // Seeds distinguish the kinds of elements. Never renumber: replicas of different builds compare hashes.
 const (
@@ -53,6 +56,7 @@ func scalarElement(seed, value uint64) uint64 {
 	return finish(fold(seed, value))
 }
 
+// freeElement returns the element hash of one entry in a slab's stack of free numbers.
 func freeElement(at, number uint32) uint64 { return finish(fold(seedFree, pair(at, number))) }
 
 func slotElement(slot uint32, status Status, owner, next uint32) uint64 {
@@ -72,18 +76,23 @@ func (m *Map) holdElement(number uint32) uint64 {
 	if h.state == 0 {
 		return 0
 	}
+
 	x := fold(seedHold, uint64(number))
 	x = fold(fold(x, le.Uint64(h.id[:8])), le.Uint64(h.id[8:]))
 	x = fold(fold(x, uint64(h.stamp)), pair(h.buyer, h.epoch))
 	x = fold(fold(x, pair(h.firstSlot, h.firstClaim)), uint64(h.past))
 	x = fold(x, uint64(h.book)|uint64(h.state)<<16|uint64(h.extensions)<<24|uint64(octetOf(h.grouped))<<32|
 		uint64(h.orderFees)<<40)
+
 	if h.reference != 0 {
 		x = fold(x, hashText(m.text.get(h.reference)))
 	}
+
+	// A held hold's position is its place in the heap, which is derived. A tombstone's position is state.
 	if h.tombstone() {
 		x = fold(x, uint64(h.position))
 	}
+
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		c := m.cancelled.at(i)
 		x = fold(fold(x, uint64(c.atMillis)), pair(c.place, c.ticket))
@@ -92,6 +101,7 @@ func (m *Map) holdElement(number uint32) uint64 {
 			x = fold(x, uint64(c.into))
 		}
 	}
+
 	return finish(x)
 }
 
@@ -122,12 +132,15 @@ func (m *Map) receiptElement(seed, number uint64, r *receipt) uint64 {
 	x = fold(fold(x, le.Uint64(r.key[:8])), le.Uint64(r.key[8:]))
 	x = fold(fold(x, uint64(r.atMillis)), r.revision)
 	x = fold(x, pair(r.hold, r.expiresAfterMillis))
+
 	about := uint64(r.about)
-	if r.code != CodeOK {
+	if r.code != CodeOK { // about is a place in the arena then
 		about = hashText(m.text.get(text(r.about)))
 	}
 	x = fold(x, about)
-	return finish(fold(x, uint64(r.code)|uint64(r.state)<<8|uint64(octetOf(r.created))<<16|uint64(r.extensionsLeft)<<24))
+
+	octets := uint64(r.code) | uint64(r.state)<<8 | uint64(octetOf(r.created))<<16 | uint64(r.extensionsLeft)<<24
+	return finish(fold(x, octets))
 }
 
 func fareElement(number uint16, f *keptFare) uint64 {
@@ -146,6 +159,7 @@ func bookElement(at int, price int64) uint64 {
 	return finish(fold(fold(seedBook, uint64(at)), uint64(price)))
 }
 
+// element returns the element hash of the settings. Ticket types and fees count with their price list.
 func (c *Config) element() uint64 {
 	x := fold(fold(seedConfig, hashText(c.Name)), hashText(c.Currency))
 	x = fold(fold(x, uint64(c.StartsAtMillis)), uint64(len(c.Prices)))
@@ -156,6 +170,8 @@ func (c *Config) element() uint64 {
 	x = fold(x, pair(uint32(c.HoldTTLSeconds), uint32(c.HoldExtensions)))
 	x = fold(x, pair(uint32(c.PlacesPerHold), uint32(c.PlacesPerBuyer)))
 	x = finish(fold(x, uint64(c.State)|uint64(c.Orphans)<<8|uint64(c.Buyers)<<16))
+
+	// These settings came with later feature levels.
 	if c.TimeZone != "" {
 		x += scalarElement(seedTimeZone, hashText(c.TimeZone))
 	}
@@ -168,15 +184,17 @@ func (m *Map) Hash() uint64 {
 	return m.foldScalars(m.sum, m.holds.sum, m.claims.sum, m.rosters.sum, m.buyers.sum)
 }
 
+// foldScalars folds the sum of the elements with the sums of the slabs' free stacks, and with the state's counters.
 func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
 	x := fold(fold(seedMap, sum), m.revision)
 	x = fold(x, pair(m.areaTickets, uint32(len(m.books)*len(m.plan.categories))))
 	x = fold(fold(fold(fold(x, holds), claims), rosters), buyers)
 	x = fold(x, pair(m.holds.high, m.claims.high))
 	x = fold(x, pair(m.rosters.high, m.buyers.high))
+
 	x = fold(fold(x, m.changes.records.Head), m.changes.records.Tail)
 	x = fold(fold(x, m.kept.records.Head), m.kept.records.Tail)
-	if q := &m.recent.records; q.Tail > 0 {
+	if q := &m.recent.records; q.Tail > 0 { // this ledger is unused below feature.FinalRefusals
 		x = fold(fold(x, q.Head), q.Tail)
 	}
 	x = fold(fold(x, m.tombstones.Head), m.tombstones.Tail)
@@ -195,6 +213,7 @@ func (m *Map) resum() uint64 {
 	for i := range m.books {
 		sum += m.books[i].element(i)
 	}
+
 	for slot := range uint32(m.plan.slots) {
 		sum += slotElement(slot, *m.status.At(slot), *m.owner.At(slot), *m.next.At(slot))
 	}
@@ -204,7 +223,7 @@ func (m *Map) resum() uint64 {
 	if m.live != nil {
 		sum += m.livePricesElement() + m.plan.resumCategories()
 	}
-	if m.tickets != nil {
+	if m.tickets != nil { // the event was moved to another chart
 		sum += m.resumMoved()
 	}
 	for i := range uint32(len(m.plan.areas)) {
@@ -213,6 +232,7 @@ func (m *Map) resum() uint64 {
 	if m.allotments != nil {
 		sum += m.allotments.resum(m.plan)
 	}
+
 	for i := range m.holds.high {
 		sum += m.holdElement(i)
 	}
@@ -223,6 +243,7 @@ func (m *Map) resum() uint64 {
 		sum += m.rosterElement(i)
 	}
 	m.eachBuyer(func(hash uint64, number uint32) { sum += buyerElement(number, hash) })
+
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			sum += m.receiptElement(l.seed, number, l.records.At(number))
@@ -280,13 +301,15 @@ func lastWord(s string) uint64 {
 	return 0
 }
 
+// half returns the first four bytes of s, little endian.
 func half(s string) uint64 {
-	_ = s[3]
+	_ = s[3] // one check of the length for all bytes
 	return uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24
 }
 
+// word returns the first eight bytes of s, little endian.
 func word(s string) uint64 {
-	_ = s[7]
+	_ = s[7] // one check of the length for all bytes
 	return uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24 |
 		uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
 }

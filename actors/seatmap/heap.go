@@ -30,7 +30,7 @@ func (m *Map) dueOf(number uint32) due {
 	}
 }
 
-// NextDeadlineMillis returns the deadline of the hold that is due first, in log time.
+// NextDeadlineMillis returns when the first hold expires or the first allotment is released, in log time.
 func (m *Map) NextDeadlineMillis() (deadlineMillis int64, ok bool) {
 	if m.allotments != nil {
 		deadlineMillis = m.allotments.nextRelease()
@@ -38,6 +38,7 @@ func (m *Map) NextDeadlineMillis() (deadlineMillis int64, ok bool) {
 	if m.deadlines.count == 0 {
 		return deadlineMillis, deadlineMillis != 0
 	}
+
 	first := m.deadlines.heap.At(0).deadlineMillis
 	if deadlineMillis == 0 || first < deadlineMillis {
 		return first, true
@@ -69,6 +70,8 @@ func (m *Map) unschedule(number uint32) {
 	at := m.holds.at(number).position
 	m.holds.edit(number).position = none
 	m.deadlines.count--
+
+	// The heap's last entry fills the gap, and moves up or down from there.
 	last := *m.deadlines.heap.At(m.deadlines.count)
 	if last.number == number {
 		return
@@ -104,9 +107,11 @@ func (m *Map) sink(at uint32, d due) {
 		below := m.deadlines.heap.At(child)
 		if child+1 < m.deadlines.count {
 			if other := m.deadlines.heap.At(child + 1); dueBefore(other, below) {
-				child, below = child+1, other
+				child++
+				below = other
 			}
 		}
+
 		if !dueBefore(below, &d) {
 			break
 		}
@@ -116,18 +121,20 @@ func (m *Map) sink(at uint32, d due) {
 	m.settle(at, d)
 }
 
+// settle writes an entry at a place of the heap, and tells its hold where it is.
 func (m *Map) settle(at uint32, d due) {
 	*m.deadlines.heap.Edit(at) = d
 	m.holds.edit(d.number).position = at
 }
 
-// expireDue expires up to most holds that are due at now, in order of their deadlines. Each expiry is a separate
-// change.
-func (m *Map) expireDue(now int64, most int32) (expired int32) {
+// expireDue expires up to limit holds that are due at now, in order of their deadlines. Each expiry is a separate
+// change. It first releases the allotments that are due.
+func (m *Map) expireDue(now int64, limit int32) (expired int32) {
 	if m.allotments != nil {
 		m.releaseDue(now)
 	}
-	for expired < most && m.deadlines.count > 0 && m.deadlines.heap.At(0).deadlineMillis <= now {
+
+	for expired < limit && m.deadlines.count > 0 && m.deadlines.heap.At(0).deadlineMillis <= now {
 		m.expireFirst(now)
 		expired++
 	}
@@ -141,9 +148,11 @@ func (m *Map) expireAll(now int64) {
 	}
 }
 
+// expireFirst expires the hold on top of the heap, as a change of its own.
 func (m *Map) expireFirst(now int64) {
 	number := m.deadlines.heap.At(0).number
 	m.end(number, HoldExpired, m.expiredMillis(now, m.holds.at(number)))
+
 	m.revision++
 	if m.recorder != nil {
 		m.record(OpExpire, number, now, &Request{}, CodeOK)

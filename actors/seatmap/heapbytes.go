@@ -2,6 +2,8 @@ package seatmap
 
 import "unsafe"
 
+// This file adds up the memory that a map takes. A factor such as 8 is the size of a slice's element in bytes.
+
 func (a *arena) heapBytes() int {
 	bytes := cap(a.chunks) * int(unsafe.Sizeof([]byte{}))
 	for _, chunk := range a.chunks {
@@ -16,6 +18,7 @@ func (s *seating) heapBytes() int {
 	if s == nil {
 		return 0
 	}
+
 	bytes := 8*(cap(s.free)+cap(s.open)+cap(s.counts)+cap(s.totals)) + s.scratch.heapBytes()
 	for _, c := range s.classes {
 		if c != nil {
@@ -29,6 +32,7 @@ func (a *allotments) seatingBytes() (bytes int) {
 	if a == nil {
 		return 0
 	}
+
 	for _, s := range a.seatings.kept {
 		bytes += s.seating.heapBytes()
 	}
@@ -49,17 +53,20 @@ func (c *class) heapBytes() int {
 func (t *tree) heapBytes() int { return 4*cap(t.blocks) + 8*cap(t.splits) + 8*cap(t.nodes) }
 
 func (f *seatingScratch) heapBytes() int {
-	return 8*4*cap(f.blocks.starts) + cap(f.wanted) + 12*cap(f.spans) + 4*cap(f.sections) + 4*cap(f.chosen) + 4*cap(f.window)
+	const bitmaps = 4 // that begin allocates in f.blocks, all of one size
+	return bitmaps*8*cap(f.blocks.starts) + cap(f.wanted) + 12*cap(f.spans) +
+		4*cap(f.sections) + 4*cap(f.chosen) + 4*cap(f.window)
 }
 
-// HeapBytes returns the memory that a map takes, the plan not counted, as its tables know it.
+// HeapBytes returns the memory that a map's tables take. It does not count the plan.
 func (m *Map) HeapBytes() int {
 	return m.status.Bytes() + m.owner.Bytes() + m.next.Bytes() + m.areas.Bytes() + m.tallies.Bytes() +
 		m.holds.heapBytes() + m.claims.heapBytes() + m.rosters.heapBytes() + m.buyers.heapBytes() +
 		m.cancelled.heapBytes() + m.fares.slots.Bytes() +
 		m.changes.heapBytes() + m.kept.heapBytes() + m.recent.heapBytes() +
 		m.deadlines.heap.Bytes() + m.tombstones.Bytes() +
-		m.holdIDs.Bytes() + m.buyerNames.Bytes() + m.text.heapBytes() + int(unsafe.Sizeof(priceBook{}))*cap(m.books) + 8*cap(m.scratch.marks) +
+		m.holdIDs.Bytes() + m.buyerNames.Bytes() + m.text.heapBytes() +
+		int(unsafe.Sizeof(priceBook{}))*cap(m.books) + 8*cap(m.scratch.marks) +
 		m.seating.heapBytes() + m.allotments.seatingBytes()
 }
 

@@ -47,9 +47,10 @@ func (id ID) AppendText(b []byte) []byte {
 
 // ParseID reads the text form of an ID: exactly 26 upper-case characters of Crockford base 32, at most 128 bits.
 func ParseID(text string) (ID, error) {
-	if len(text) != IDTextLength || text[0] > '7' {
+	if len(text) != IDTextLength || text[0] > '7' { // the first character carries only three bits
 		return ID{}, ErrMalformedID
 	}
+
 	var hi, lo uint64
 	for i := range len(text) {
 		v := crockfordValues[text[i]]
@@ -59,6 +60,7 @@ func ParseID(text string) (ID, error) {
 		hi = hi<<5 | lo>>59
 		lo = lo<<5 | uint64(v)
 	}
+
 	var id ID
 	binary.BigEndian.PutUint64(id[:8], hi)
 	binary.BigEndian.PutUint64(id[8:], lo)

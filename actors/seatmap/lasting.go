@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file checks the limits of an event's tables, and words their refusals. A caller must learn whether waiting helps
+// (CodeOverloaded), or whether the limit lasts until somebody acts (CodeLimitReached).
+
 // lastingLimit is a limit of an event that waiting may not lift.
 type lastingLimit int
 
@@ -100,9 +103,11 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	if len(m.fares.table) >= m.fareLimit() && m.lacksFares(req) {
 		return limitFares, true
 	}
+
 	switch req.Op {
 	case OpHold, OpSale, OpSplit, OpSplitOrder:
-		if int(max(m.holds.live(), m.buyers.live())) >= m.limits.holds { // a giver outlasts its holds
+		// A buyer who has passed places on keeps a record even without a hold, so there may be more buyers than holds.
+		if int(max(m.holds.live(), m.buyers.live())) >= m.limits.holds {
 			return limitOrders, true
 		}
 	case OpCheckIn:
@@ -110,9 +115,11 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 			return limitTexts, m.text.live >= m.limits.textBytes
 		}
 	case OpConfirm, OpChange, OpChangeOrder:
+		// These need no new hold, but may need claims, tickets and texts.
 	default:
 		return 0, false
 	}
+
 	switch {
 	case m.areaTickets >= m.maxAreaTickets():
 		return limitAreaTickets, true
@@ -128,31 +135,38 @@ func (m *Map) lacksFares(req *Request) bool {
 	if m.level < feature.LastingLimits {
 		return req.namesFares()
 	}
+
 	if req.Op == OpChangeOrder {
-		joining := len(req.Add.Seats) + len(req.Add.Tables) + len(req.Add.Areas) + len(req.swaps()) + len(req.Replacements())
+		joining := len(req.Add.Seats) + len(req.Add.Tables) + len(req.Add.Areas) +
+			len(req.swaps()) + len(req.Replacements())
 		return len(m.fares.table)+joining > maxFares || m.live != nil && req.NamesPrices()
 	}
 	if !req.namesFares() || m.live != nil { // live fares depend on the places: see lacksLiveFares
 		return false
 	}
+
+	// A changed hold keeps the price list that it was made with.
 	book := &m.books[m.newestBook()]
 	if number, ok := m.findNamed(req); ok && req.Op == OpChange {
 		book = &m.books[m.holds.at(number).book]
 	}
+
 	b := req.BoxOffice
 	named := slices.Concat(b.SeatFares, b.TableFares, b.AreaFares)
 	for _, party := range b.PartyTypes {
 		named = append(named, Fare{Type: party.Type})
 	}
+
+	// A fare that the table has already needs no room.
 	return slices.ContainsFunc(named, func(fare Fare) bool {
 		_, known := m.fares.numbers[keptFare{Fare: book.plainest(fare)}]
 		return !known || book.typeNumber(fare.Type) < 0 // respell may turn it into another fare
 	})
 }
 
-// mayPass reports whether the table of a limit has records that the event will forget by itself.
+// mayPass reports whether waiting may help: the table of a limit has records that the event will forget by itself.
 func (m *Map) mayPass(limit lastingLimit, op Op) bool {
-	orders := m.byState[HoldConfirmed] + m.byState[HoldCancelled]
+	orders := m.byState[HoldConfirmed] + m.byState[HoldCancelled] // an event never forgets them
 	switch limit {
 	case limitOrders:
 		return orders < m.limits.holds

@@ -74,7 +74,7 @@ func (l *limits) claimsFor(op Op, level uint8) int {
 	return l.claims
 }
 
-// keyLife returns the minimum lifetime of the oldest key.
+// keyLife returns the minimum lifetime of a ledger's oldest key, in milliseconds.
 func (m *Map) keyLife(l *ledger) int64 {
 	if l == &m.changes && m.level >= feature.BusyKeys && l.records.Count() >= uint64(m.limits.keys) {
 		return BusyKeyLifeMillis

@@ -8,6 +8,8 @@ import (
 	"slices"
 )
 
+// This file lists an event's holds and orders, page by page, from a copy that readers can use while sales go on.
+
 // Records is a copy of the holds and orders at one revision: immutable, cheap to take (page pointers, not bytes), for
 // any number of readers.
 type Records struct {
@@ -17,11 +19,23 @@ type Records struct {
 // Records returns the current holds and orders. Their pages are copied when the map changes them next.
 func (m *Map) Records() *Records {
 	return &Records{Map{
-		plan: m.plan, config: m.config, revision: m.revision, books: m.books, next: m.next.Share(), fares: m.fares.share(),
-		holds: m.holds.share(), claims: m.claims.share(), rosters: m.rosters.share(), buyers: m.buyers.share(),
+		plan:       m.plan,
+		config:     m.config,
+		revision:   m.revision,
+		level:      m.level,
+		books:      m.books,
+		tickets:    m.tickets,
+		former:     m.former,
+		next:       m.next.Share(),
+		fares:      m.fares.share(),
+		holds:      m.holds.share(),
+		claims:     m.claims.share(),
+		rosters:    m.rosters.share(),
+		buyers:     m.buyers.share(),
 		allotments: m.allotments.share(),
-		cancelled:  m.cancelled.share(), text: m.text.share(), level: m.level,
-		tickets: m.tickets, former: m.former, metadata: m.metadata.share(),
+		cancelled:  m.cancelled.share(),
+		text:       m.text.share(),
+		metadata:   m.metadata.share(),
 	}}
 }
 
@@ -72,28 +86,34 @@ func (r *Records) listed(number uint32) listed {
 
 // Find returns the numbers of the matching holds or orders, in order of creation. Pass them to Read.
 func (r *Records) Find(q *Query) (numbers []uint32, err error) {
-	place, known := none, true
+	place := none
 	if q.Place != "" {
+		var known bool
 		place, known = r.state.plan.place(r.state.plan.Spell(q.Place))
+		if !known {
+			return nil, ErrNoSuchPlace
+		}
 	}
-	if !known {
-		return nil, ErrNoSuchPlace
-	}
+
 	after, known := r.after(q)
 	if !known {
 		return nil, ErrNoSuchOrder
 	}
+
 	for _, l := range r.firstOf(q, place, after) {
 		numbers = append(numbers, l.number)
 	}
 	return numbers, nil
 }
 
-// after returns the sort key of q.After. Orders are never forgotten, but holds are.
+// after returns the sort key of q.After. An order must be looked up for its time, and is never forgotten. A hold may be
+// forgotten by now, but its id is its whole key.
 func (r *Records) after(q *Query) (l listed, known bool) {
 	if !q.Orders || q.After.IsZero() {
 		return listed{id: q.After}, true
 	}
+
+	// The copy has no index of ids.
 	for number := range r.state.holds.high {
 		if h := r.state.holds.at(number); h.id == q.After && h.ordered() && r.state.reaches(q.Account, number) {
 			return r.listed(number), true
@@ -102,19 +122,23 @@ func (r *Records) after(q *Query) (l listed, known bool) {
 	return listed{}, false
 }
 
-// firstOf returns the first matches. It sorts at most twice the requested number at a time.
+// firstOf returns the first q.Limit matches after a sort key, in order. The records are not in that order, so it looks
+// at all of them. Whenever it has collected twice the limit, it sorts them and keeps the first half.
 func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed) {
-	limit, last := cmp.Or(q.Limit, int(r.state.holds.high)+1), listed{confirmed: math.MaxInt64}
+	limit := cmp.Or(q.Limit, int(r.state.holds.high)+1)
 	first := func() []listed {
 		slices.SortFunc(found, listed.compare)
 		return found[:min(len(found), limit)]
 	}
+
+	last := listed{confirmed: math.MaxInt64} // no record after it can be among the first
 	found = make([]listed, 0, min(2*limit, int(r.state.holds.high)))
 	for number := range r.state.holds.high {
 		l := r.listed(number)
 		if l.compare(after) <= 0 || l.compare(last) >= 0 || !r.wanted(number, q, place) {
 			continue
 		}
+
 		found = append(found, l)
 		if len(found) == 2*limit {
 			found = first()
@@ -124,23 +148,32 @@ func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed)
 	return first()
 }
 
+// wanted reports whether a hold or order matches a query. place is the number of q.Place, or none.
 func (r *Records) wanted(number uint32, q *Query, place uint32) bool {
 	m := &r.state
 	h := m.holds.at(number)
-	state := h.state == cmp.Or(q.State, HoldHeld)
+
+	inState := h.state == cmp.Or(q.State, HoldHeld)
 	if q.Orders && q.State == 0 {
-		state = h.ordered()
+		inState = h.ordered()
 	}
-	return state && (q.spansAccounts() || m.accountOf(h) == q.Account) &&
+
+	return inState &&
+		(q.spansAccounts() || m.accountOf(h) == q.Account) &&
 		(q.Buyer == "" || m.buyerName(h.buyer) == q.Buyer) &&
-		(q.Reference == "" || m.text.get(h.reference) == q.Reference) && (place == none || r.has(h, place)) &&
-		q.inTime(h) && (q.Metadata.Name == "" || r.hasMetadata(number, q.Metadata))
+		(q.Reference == "" || m.text.get(h.reference) == q.Reference) &&
+		(place == none || r.has(h, place)) &&
+		q.inTime(h) &&
+		(q.Metadata.Name == "" || r.hasMetadata(number, q.Metadata))
 }
 
+// spansAccounts reports whether a query finds the holds and orders of all accounts: see Query.Account.
 func (q *Query) spansAccounts() bool {
 	return q.Account == "" && q.Buyer == "" && q.Reference == "" && q.Metadata.Name == ""
 }
 
+// inTime reports whether a hold or order is within the query's times. An order from before feature.OrderHistory has no
+// time of confirmation, so the time of its id counts.
 func (q *Query) inTime(h *hold) bool {
 	millis := h.id.Millis()
 	if h.ordered() && h.confirmedMicros() != 0 {
@@ -166,6 +199,7 @@ func (r *Records) has(h *hold, place uint32) bool {
 			return true
 		}
 	}
+
 	claims := h.firstClaim
 	if h.state == HoldExpired {
 		claims = m.rosters.at(h.past).first
@@ -182,12 +216,17 @@ func (r *Records) has(h *hold, place uint32) bool {
 func (r *Records) Read(number uint32, ans *Answer) {
 	m := &r.state
 	h := m.holds.at(number)
+
+	// The answer is built from a receipt that is made up for the present state.
 	shown := receipt{
 		revision: m.revision, hold: number, state: h.state, about: h.epoch, extensionsLeft: m.extensionsLeft(h),
 	}
 	if h.state == HoldExpired {
-		shown.state, shown.about = HoldHeld, h.epoch-1
+		// Only the receipt of a held hold or of an order lists places. The last places are those of the epoch before.
+		shown.state = HoldHeld
+		shown.about = h.epoch - 1
 	}
+
 	ans.Reset()
 	m.answer(&shown, ans, new(WholeAnswers(1)))
 	if !h.ordered() {

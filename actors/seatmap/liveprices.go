@@ -6,8 +6,9 @@ import (
 	"github.com/parterre/parterre/actors/coder"
 )
 
-// With live prices, a change of prices makes no price list. A place's fare keeps the price and the category at which
-// the place was taken, so such a change touches no hold, order, roster or receipt.
+// An event with live prices can change its prices as often as it likes: such a change makes no price list (a "book").
+// A place's fare (fares.go) keeps the price and the category at which the place was taken, so the change touches no
+// hold, order, roster or receipt.
 
 // maxLiveFares is the number of fares at which an event with live prices refuses new prices and moves of seats. The
 // rest of the table has room for all prices in force, each with and without a category of its own.
@@ -31,17 +32,24 @@ func (m *Map) offeredBook(h *hold) uint16 {
 
 // reprice puts the prices, ticket types and fees of new settings in force, or refuses them.
 func (m *Map) reprice(d *decision, next *Config) Code {
-	switch was := m.config; {
+	was := m.config
+	switch {
 	case was.LivePrices && !next.LivePrices:
 		return d.invalid("live_prices", "cannot be switched off")
 	case next.costsLike(was) && next.LivePrices == was.LivePrices:
 		return CodeOK
 	case next.LivePrices && len(m.fares.table) >= maxLiveFares:
 		return m.refuseAt(d, limitFares)
-	case next.LivePrices && slices.Equal(next.Fees, was.Fees) && sameOffer(next.TicketTypes, was.TicketTypes):
-	case !m.addBook(next):
-		return m.refuseAt(d, limitPriceLists)
 	}
+
+	// Live prices need a new price list only for other fees or ticket types.
+	keepsBook := next.LivePrices && slices.Equal(next.Fees, was.Fees) && sameOffer(next.TicketTypes, was.TicketTypes)
+	if !keepsBook {
+		if added := m.addBook(next); !added {
+			return m.refuseAt(d, limitPriceLists)
+		}
+	}
+
 	m.setLivePrices(next)
 	return CodeOK
 }
@@ -71,15 +79,22 @@ func (m *Map) livePricesElement() uint64 {
 
 // fareNow returns the fare with which a place has its present price and category in a hold of any price list.
 func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
-	now, own, category := m.pricesNow(), &m.books[book], m.categoryNow(place)
+	now := m.pricesNow()
+	own := &m.books[book]
+	category := m.categoryNow(place)
+
 	fare := keptFare{Fare: named, category: m.plan.categoryMark(place, category)}
 	if fare.Type == "" {
 		fare.Type = now.typeKey(0)
 	}
+
+	// The fare must store the price if the hold's own list lacks the ticket type, or has another price.
 	price := now.priceOf(category, named)
 	if own.typeNumber(fare.Type) < 0 || own.priceOf(category, fare.Fare) != price {
-		fare.Price, fare.listed = AmountOf(price), m.live != nil && !named.Price.Said()
+		fare.Price = AmountOf(price)
+		fare.listed = m.live != nil && !named.Price.Said()
 	}
+
 	fare.Fare = own.plainest(fare.Fare)
 	return fare
 }
@@ -99,8 +114,11 @@ func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	if m.live == nil || s.place >= uint32(m.plan.slots) {
 		return next
 	}
-	switch was := m.fares.at(m.fareAt(s.place)); {
+
+	was := m.fares.at(m.fareAt(s.place))
+	switch {
 	case was.Type != next.Type:
+		// Another ticket type gets the price and the category in force.
 	case next.hasOwnPrice():
 		next.category = was.category
 	case !was.hasOwnPrice():
@@ -114,12 +132,15 @@ func (m *Map) lacksLiveFares(p *picks, book uint16) bool {
 	return len(m.fares.table) >= maxLiveFares && m.live != nil && m.exceedsReserve(p, book)
 }
 
-// exceedsReserve reports whether picked places need fares that the table beyond maxLiveFares cannot or must not take.
+// exceedsReserve reports whether picked places need fares for which the table has no room. Its part beyond maxLiveFares
+// is reserved for the prices in force, so it takes no new price that a caller has chosen.
 func (m *Map) exceedsReserve(p *picks, book uint16) bool {
-	unknown, ownPrice := map[keptFare]bool{}, false
+	unknown := map[keptFare]bool{}
+	ownPrice := false
 	m.eachPickedFare(p, book, func(fare keptFare, _ *uint16) {
 		if _, known := m.fares.numbers[fare]; !known {
-			unknown[fare], ownPrice = true, ownPrice || fare.hasOwnPrice()
+			unknown[fare] = true
+			ownPrice = ownPrice || fare.hasOwnPrice()
 		}
 	})
 	return ownPrice || len(m.fares.table)+len(unknown) > maxFares
@@ -132,12 +153,14 @@ func (p *View) PriceRange(allotments []string) (lowest, highest int64, ok bool) 
 	if len(allotments) > 0 {
 		p = p.TakingFrom(allotments)
 	}
+
 	var prices []int64
 	for category, counts := range p.CategoryCounts() {
 		if counts.Free > 0 {
 			prices = append(prices, p.config.priceWithFees(category))
 		}
 	}
+
 	if len(prices) == 0 {
 		return 0, 0, false
 	}
@@ -164,20 +187,25 @@ func withTicketFees(price int64, fees []Fee) int64 {
 	return total
 }
 
-// livePrices codes the ticket types with their prices in force, which no price list has, and the moved slots.
+// livePrices writes the ticket types with their prices in force, which no price list has, and the moved slots into a
+// snapshot, or reads them from it.
 func (s *snapshot) livePrices() {
-	m, types := s.m, s.m.config.TicketTypes
+	m := s.m
+	types := m.config.TicketTypes
 	if s.Reads {
-		types = nil // the newest price list shares them
+		types = nil // reading must not overwrite the old slice, which the newest price list shares
 	}
 	for _, t := range coder.List(s.Coder, "live prices", &types, MaxTicketTypes) {
 		s.ticketType(t)
 	}
+
 	if s.Reads {
 		s.Want("live prices", sameOffer(types, m.config.TicketTypes))
-		m.config.LivePrices, m.config.TicketTypes = true, types
+		m.config.LivePrices = true
+		m.config.TicketTypes = types
 		s.Want("live prices", m.config.checkTypes(m.plan) == nil)
 	}
+
 	s.movedSlots()
 	if s.Reads && s.OK() {
 		m.setLivePrices(m.config)
