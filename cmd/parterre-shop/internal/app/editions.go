@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -47,7 +48,7 @@ type Editions struct {
 	ofFiles   i18n.Texts
 	nodes     *nodeproxy.Nodes
 	also      *listing.Also
-	awaitCopy func(ctx context.Context, event string) error
+	copier    sale.Copier
 	guesses   codes.Guard
 	signIns   codes.Guard
 	lastSaves sync.Map
@@ -61,10 +62,8 @@ type Editions struct {
 	newest   atomic.Pointer[Edition]
 }
 
-// NewEditions builds the first edition. awaitCopy is nil if nothing copies the sales.
-func (c *Config) NewEditions(
-	ctx context.Context, db *store.Store, awaitCopy func(context.Context, string) error,
-) (*Editions, error) {
+// NewEditions builds the first edition.
+func (c *Config) NewEditions(ctx context.Context, db *store.Store, copier sale.Copier) (*Editions, error) {
 	if err := c.Check(); err != nil {
 		return nil, err
 	}
@@ -81,7 +80,7 @@ func (c *Config) NewEditions(
 	}
 	bodies := cmp.Or(c.bodies, newBodyBudgets(1))
 	all := &Editions{
-		Config: c, db: db, ofFiles: texts, awaitCopy: awaitCopy, also: &listing.Also{Store: db, Log: c.Log},
+		Config: c, db: db, ofFiles: texts, copier: copier, also: &listing.Also{Store: db, Log: c.Log},
 		nodes:       &nodeproxy.Nodes{Endpoints: c.Endpoints, Network: network, Log: c.Log},
 		clientWatch: &clients.Watch{Log: c.Log},
 		staffBodies: bodies.staff.NewShare(), customerBodies: bodies.customers.NewShare(),
@@ -96,7 +95,7 @@ func (c *Config) NewEditions(
 
 // Build returns the parts of a shop with today's settings, for a command that does not serve.
 func (c *Config) Build(db *store.Store) (*Edition, error) {
-	all, err := c.NewEditions(context.Background(), db, nil)
+	all, err := c.NewEditions(context.Background(), db, NoCopier{})
 	if err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ func TestSavingASettingNeitherCutsNorAwaitsASlowStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &Config{URL: "https://shop.test", From: NoSender, Zone: time.UTC, Log: slog.New(slog.DiscardHandler)}
 		db := storetest.Open(t, database)
-		all, err := c.NewEditions(t.Context(), db, nil)
+		all, err := c.NewEditions(t.Context(), db, NoCopier{})
 		succeeds(t, err)
 		var begun, cut atomic.Int32
 		q := &jobs.Queue{Store: db, Table: "cancelled_events", Key: "event", Log: c.Log}

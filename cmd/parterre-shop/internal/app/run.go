@@ -66,7 +66,7 @@ func unlessStopped(ctx context.Context, err error) error {
 // assemble builds the parts, and registers their metrics. stop ends the shop.
 func (r *running) assemble(ctx context.Context, metrics prometheus.Registerer, stop context.CancelCauseFunc) error {
 	var err error
-	if r.editions, err = r.NewEditions(ctx, r.db, r.awaitCopy); err != nil {
+	if r.editions, err = r.NewEditions(ctx, r.db, runningCopier{r}); err != nil {
 		return err
 	}
 	first := r.editions.Now()
@@ -86,11 +86,6 @@ func (r *running) assemble(ctx context.Context, metrics prometheus.Registerer, s
 	}
 	r.watch = r.newWatch(metrics)
 	return nil
-}
-
-// awaitCopy waits until the shop's copy of an event is up to date.
-func (r *running) awaitCopy(ctx context.Context, event string) error {
-	return r.copier.Await(ctx, event)
 }
 
 // followCopy tells the services of the changes that a transaction copies from the cluster.

@@ -1,8 +1,6 @@
 package app
 
 import (
-	"context"
-	"database/sql"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
@@ -28,35 +26,25 @@ type Selling struct {
 	Tickets *ticket.Maker
 }
 
-// sellingHooks lead from selling to waiting lists, ballots and the copy of sales. Each may be nil.
-type sellingHooks struct {
-	refused    func(origin string)
-	beforeSale func(ctx context.Context, event string) error
-	awaitCopy  func(ctx context.Context, event string) error
-	claimEntry func(entry, purchase string) (bool, error)
-	endEntry   func(tx *sql.Tx, entry, purchase string) error
-	lineTakes  func(ctx context.Context, e *catalog.Event, category string, most int) (int, error)
-}
-
-// SellingAlone builds the services that sell, for a command that needs neither mails nor waiting lists.
+// SellingAlone builds the services that sell, for a command that neither sends mails nor copies the sales. It has no
+// waiting lists and no ballots.
 func (c *Config) SellingAlone(db *store.Store, ch *Choices) Selling {
-	return c.newSelling(c.catalog(db, ch.zone), ch, sellingHooks{})
+	return c.newSelling(c.catalog(db, ch.zone), ch, noAudience{}, NoCopier{})
 }
 
-func (c *Config) newSelling(events *catalog.Catalog, ch *Choices, hooks sellingHooks) Selling {
+func (c *Config) newSelling(events *catalog.Catalog, ch *Choices, audience sale.Audience, copier sale.Copier) Selling {
 	tickets := new(ticket.Maker) // the two call each other, so its address comes first
 	sales := &sale.Sale{
 		Store: events.Store, Core: c.Core, Log: c.Log, Zone: ch.zone,
 		Pay: ch.Provider, Former: ch.former, IsOffline: ch.IsOffline, Grace: grace, Look: look,
-		ReadEvent: events.Event, LimitOf: events.LimitOf, MayWaive: events.MayWaiveFees,
-		NameLine: tickets.NameLine, MayReturn: tickets.MayReturn, MayMoveEvening: tickets.MayMoveEvening,
-		BeforeSale: hooks.beforeSale, AwaitCopy: hooks.awaitCopy, ClaimEntry: hooks.claimEntry, EndEntry: hooks.endEntry,
-		Rules:          sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.PerAddress},
-		AddressRefused: hooks.refused,
-		Return:         func(link string) string { return c.Address("/o/" + link + "/paid") },
+		Rules: sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.PerAddress},
+
+		Catalog: events, Ticketing: tickets, Audience: audience, Copier: copier,
 	}
+	sales.MustBeComplete()
+
 	*tickets = ticket.Maker{
-		Sale: sales, Catalog: events, LineTakes: hooks.lineTakes, Returns: ch.returns,
+		Sale: sales, Catalog: events, Returns: ch.returns,
 		URL: c.Address(""), Zone: ch.zone, InvoiceZone: ch.firstZone, InvoiceLogo: c.Look.Printed,
 		Texts: ch.texts, Fonts: c.Fonts, Shop: ch.Name, Colour: ch.look.Colour, Logo: ch.look.Printed,
 	}

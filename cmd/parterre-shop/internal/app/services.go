@@ -43,10 +43,8 @@ func (all *Editions) newServices(ch *Choices, events *catalog.Catalog, mailServe
 	// Sales, waiting lists and ballots call each other, so the addresses of the last two come first.
 	s := &Services{Notify: new(notices.Notify), Ballots: new(ballot.Ballots)}
 	line := ballot.Line{Ballots: s.Ballots}
-	s.Selling = c.newSelling(events, ch, sellingHooks{
-		beforeSale: s.Notify.Watch, lineTakes: s.Notify.LineTakes, awaitCopy: all.awaitCopy,
-		claimEntry: line.Claim, endEntry: notices.EndEntry, refused: all.clientWatch.Refused,
-	})
+	s.Selling = c.newSelling(events, ch, shopAudience{s.Notify, line, all.clientWatch}, all.copier)
+	s.Tickets.LineTakes = s.Notify.LineTakes
 	s.Post = &mailer.Post{
 		Store: db, Tickets: s.Tickets, From: ch.From, Server: mailServer, Workers: c.mailWorkers, Log: c.Log,
 		NoAttachments: ch.noAttachments,

@@ -108,7 +108,7 @@ func (c *inviting) invite(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	shop, err := c.NewEditions(ctx, db, nil)
+	shop, err := c.NewEditions(ctx, db, app.NoCopier{})
 	if err != nil {
 		return err
 	}

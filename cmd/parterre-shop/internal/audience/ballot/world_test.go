@@ -25,6 +25,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -122,7 +123,7 @@ func (w *world) shop(network *http.Client) *Ballots {
 	w.t.Cleanup(func() { core.Close(); server.CloseIdle() })
 	tickets := &ticket.Maker{
 		Catalog: &catalog.Catalog{Core: core, Store: w.db}, URL: "https://shop.test", Zone: time.UTC,
-		Sale: &sale.Sale{Store: w.db},
+		Sale: salestub.Complete(&sale.Sale{Store: w.db}),
 	}
 	return &Ballots{
 		Post:   &mailer.Post{Store: w.db, Tickets: tickets, From: "office@shop.test", Server: server, Log: quiet},

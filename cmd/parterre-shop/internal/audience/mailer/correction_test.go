@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -29,7 +30,9 @@ func TestAMailToTheOldAddressHasTheOldLinkAndCodes(t *testing.T) {
 	core, err := client.New(client.Options{Endpoints: []string{shoptest.StartNode(t)}})
 	must(err)
 	t.Cleanup(core.Close)
-	shop := &sale.Sale{Store: db, Core: core, Pay: &stripe.Client{}, Log: slog.New(slog.DiscardHandler)}
+	shop := salestub.Complete(&sale.Sale{
+		Store: db, Core: core, Pay: &stripe.Client{}, Log: slog.New(slog.DiscardHandler),
+	})
 	tickets := &ticket.Maker{Sale: shop, Catalog: &catalog.Catalog{Core: core}, URL: "https://shop.test", Zone: time.UTC}
 	p := &Post{Store: db, Tickets: tickets, From: "Shop <tickets@shop.test>"}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -30,7 +31,7 @@ func TestTheLinkToAllOrdersNeedsNoEvent(t *testing.T) {
 	}
 	t.Cleanup(core.Close)
 	tickets := &ticket.Maker{
-		Sale: &sale.Sale{Store: db, Core: core}, Catalog: &catalog.Catalog{Core: core},
+		Sale: salestub.Complete(&sale.Sale{Store: db, Core: core}), Catalog: &catalog.Catalog{Core: core},
 		URL: "https://shop.test", Zone: time.UTC,
 	}
 	p := &Post{Store: db, Tickets: tickets, From: "Shop <tickets@shop.test>"}

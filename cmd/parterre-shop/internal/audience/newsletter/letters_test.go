@@ -6,6 +6,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
@@ -21,7 +22,7 @@ func TestALetterLeadsOnlyTheBuyerToAnOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shop := &sale.Sale{Store: db}
+	shop := salestub.Complete(&sale.Sale{Store: db})
 	l := &Letters{Post: &mailer.Post{Store: db, Tickets: &ticket.Maker{Sale: shop}}}
 	paths := map[string]string{"anna@buyer.test": "/o/" + shop.Link("p1", "second"), "wrong@buyer.test": ""}
 	for address, want := range paths {

@@ -2,6 +2,7 @@ package notices
 
 import (
 	"cmp"
+	"database/sql"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -64,13 +65,26 @@ func (l *lottery) shopThat(c *crash) *Notify {
 	n := l.shop(c)
 	n.Post.Tickets.Catalog.Store = l.store
 	n.Post.Tickets.Sale.Pay = &stripe.Client{URL: l.payAt, HTTP: &http.Client{Transport: c}}
-	n.Post.Tickets.Sale.Return = func(link string) string { return "https://shop.test/o/" + link }
 	n.Ballots.Ballots = &ballot.Ballots{
 		Post: n.Post, Log: n.Log, Source: ballot.Source{Now: func() time.Time { return l.now }},
 		Keep: n.KeepAgain, Touch: NoteBallot, Left: LeaveLines, Offer: n.AfterDraw,
 	}
-	n.Post.Tickets.Sale.ClaimEntry, n.Post.Tickets.Sale.EndEntry = n.Ballots.Claim, EndEntry
+	n.Post.Tickets.Sale.Audience = withBallots{n.Post.Tickets.Sale.Audience, n.Ballots}
 	return n
+}
+
+// withBallots adds the entries of ballots to a sale's audience.
+type withBallots struct {
+	sale.Audience
+	line ballot.Line
+}
+
+func (a withBallots) ClaimEntry(entry, purchase string) (bool, error) {
+	return a.line.Claim(entry, purchase)
+}
+
+func (withBallots) EndEntry(tx *sql.Tx, entry, purchase string) error {
+	return EndEntry(tx, entry, purchase)
 }
 
 func (l *lottery) save(n *Notify) error {

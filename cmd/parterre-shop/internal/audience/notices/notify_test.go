@@ -28,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -135,12 +136,12 @@ func (w *world) shop(c *crash) *Notify {
 	server.Connect = c.dial
 	log := slog.New(slog.DiscardHandler)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, URL: "https://shop.test", Zone: time.UTC}
-	tickets.Sale = &sale.Sale{Store: w.store, Core: core, Pay: &stripe.Client{}, Log: log}
+	tickets.Sale = salestub.Complete(&sale.Sale{Store: w.store, Core: core, Pay: &stripe.Client{}, Log: log})
 	n := &Notify{
 		Post: &mailer.Post{Store: w.store, Tickets: tickets, From: "Shop <tickets@shop.test>", Server: server, Log: log},
 		Push: Push{HTTP: h, Services: []string{shoptest.DeviceHost}}, Log: log,
 	}
-	tickets.Sale.BeforeSale = n.Watch
+	tickets.Sale.Audience = salestub.Watcher{Watch: n.Watch}
 	return n
 }
 

@@ -19,7 +19,7 @@ const watchAgain = time.Second
 var errCancelled = errors.New("notify: the event is cancelled")
 
 // Watch makes sure that the next buyer of an event hears of later changes, even if they come before the next look. It
-// is a hook for sale.Sale, and reads the database at most once a second for each event on sale.
+// is called before each sale, and reads the database at most once a second for each event on sale.
 func (n *Notify) Watch(ctx context.Context, event string) error {
 	_, err := n.watched.Read(ctx, event, watchAgain, func(ctx context.Context) (struct{}, error) {
 		return struct{}{}, n.storeKnown(ctx, event)

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -41,10 +42,10 @@ func openShop(t *testing.T, invoices int) *shop {
 	core, err := client.New(client.Options{Endpoints: []string{down.URL}, Attempts: 1})
 	s := &shop{T: t}
 	s.must(err)
-	s.Sale = &sale.Sale{
+	s.Sale = salestub.Complete(&sale.Sale{
 		Store: storetest.Open(t, storetest.Database(t)), Core: core, Log: slog.New(slog.DiscardHandler),
 		Pay: &stripe.Client{URL: down.URL, HTTP: down.Client()},
-	}
+	})
 	return s.anew(t, invoices)
 }
 

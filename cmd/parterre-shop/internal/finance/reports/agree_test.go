@@ -22,6 +22,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
@@ -56,10 +57,10 @@ func newTheatre(t *testing.T) *theatre {
 		t.Fatal(err)
 	}
 	t.Cleanup(core.Close)
-	s := &sale.Sale{
+	s := salestub.Complete(&sale.Sale{
 		Store: newStore(t), Core: core, Pay: &stripe.Client{URL: provider.URL, HTTP: http.DefaultClient},
-		Log: slog.New(slog.DiscardHandler), Look: time.Second, Return: func(string) string { return "http://shop.test" },
-	}
+		Log: slog.New(slog.DiscardHandler), Look: time.Second,
+	})
 	s.Store.Pauses = pauses.Short()
 	steptest.Watch(t, s.Store)
 	w := &theatre{t: t, sale: s, bank: bank}

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 )
 
 // oddName has all that hledger or a spreadsheet gives a meaning to.
@@ -242,7 +243,7 @@ func TestADrawerIsAssertedFromItsLastCount(t *testing.T) {
 		}
 	}
 	asserts("before any count is kept", "198.50")
-	shop, foyer := &sale.Sale{Store: h.Store}, sale.Payment{Till: "Foyer", Currency: "CHF"}
+	shop, foyer := salestub.Complete(&sale.Sale{Store: h.Store}), sale.Payment{Till: "Foyer", Currency: "CHF"}
 	first, second, toSafe := foyer, foyer, foyer
 	first.ID, second.ID, toSafe.ID, toSafe.Amount = "first", "second", "safe", -50_00
 	err := errors.Join(shop.CloseTill(first, 198_00, 198_50), shop.CloseTill(second, 190_00, 198_00),

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -42,7 +43,7 @@ func newHouse(t *testing.T) *house {
 	shop := &Planner{
 		Store: db, Catalog: &catalog.Catalog{Core: core, Store: db},
 		Notify: &notices.Notify{Post: &mailer.Post{Store: db}}, Cluster: core, Zone: time.UTC,
-		Sale: &sale.Sale{Store: db}, Log: slog.New(slog.DiscardHandler),
+		Sale: salestub.Complete(&sale.Sale{Store: db}), Log: slog.New(slog.DiscardHandler),
 	}
 	h := &house{shop.As(core, &client.Key{}), t, node}
 	_, err = core.PutChart(t.Context(), "club", client.Drawing(club))

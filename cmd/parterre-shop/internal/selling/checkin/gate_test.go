@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -35,7 +36,7 @@ func newHouse(t *testing.T) *house {
 	t.Cleanup(core.Close)
 	db := storetest.Open(t, storetest.Database(t))
 	return &house{&Gates{
-		Store: db, Sale: &sale.Sale{Store: db, Core: core},
+		Store: db, Sale: salestub.Complete(&sale.Sale{Store: db, Core: core}),
 		Log: slog.New(slog.DiscardHandler),
 	}, t, core}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
@@ -57,7 +58,7 @@ func TestThePagesOfTheListHaveEachOrderOnce(t *testing.T) {
 }
 
 func BenchmarkListOfAMillionOrders(b *testing.B) {
-	shop := &sale.Sale{Store: storetest.Open(b, storetest.Database(b))}
+	shop := salestub.Complete(&sale.Sale{Store: storetest.Open(b, storetest.Database(b))})
 	writeOrders(b, shop.Store, 1_000_000)
 	for name, f := range map[string]ordersearch.Filter{
 		"newest":             {},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 )
 
@@ -54,7 +55,7 @@ func TestASharedFeeStaysIfTheDatabaseIsLostAsItsLineEnds(t *testing.T) {
 	exchanged := d.buys("exchanged", saletest.LineAt("a", "adult"), saletest.LineAt("b", "adult"))
 	next := exchanged.Exchanges(sale.Wish{Event: "a"}, saletest.LineAt("a", "adult"))
 	shop := d.NewShop(t, afterCancel{})
-	shop.MayWaive = d.Sale.MayWaive
+	shop.Catalog = salestub.FixedWaiver{Catalog: shop.Catalog, IsAllowed: true}
 	var running sync.WaitGroup
 	running.Go(func() { t.Error("not killed:", saletest.Refund(ctx, shop, returned.ID, returned.NamesAt("a"))) })
 	running.Go(func() { t.Error("not killed:", shop.Checkout(ctx, next.ID, saletest.Ann)) })

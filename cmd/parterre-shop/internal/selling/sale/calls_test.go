@@ -52,12 +52,22 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 	}
 }
 
+// realLimits reads the limits for each person as a real shop does.
+type realLimits struct {
+	sale.Catalog
+	events *catalog.Catalog
+}
+
+func (l realLimits) LimitOf(ctx context.Context, event string) (int, error) {
+	return l.events.LimitOf(ctx, event)
+}
+
 // The counts are those of the whole process, so this test does not run beside others.
 func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
 	const maxStatements, maxTransactions = 30, 9
 	w, ctx := saletest.NewWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "p1"}
-	c.LimitOf = (&catalog.Catalog{Core: c.Core, Store: c.Store}).LimitOf // the event has none
+	c.Catalog = realLimits{c.Catalog, &catalog.Catalog{Core: c.Core, Store: c.Store}} // the event has none
 	statements, transactions := sqlcount.Statements.Load(), sqlcount.Transactions.Load()
 	p := saletest.NewPurchase(c.ID)
 	c.Must(c.Start(ctx, p))

@@ -147,9 +147,9 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 	}
 	for _, l := range p.Lines {
 		isWaived := fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason())
-		l.NoFee = (isWaived || l.IsSplitOff) && s.MayWaive != nil
+		l.NoFee = isWaived || l.IsSplitOff
 		if l.NoFee {
-			if l.NoFee, err = s.MayWaive(ctx); err != nil {
+			if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
 				return err
 			}
 		}

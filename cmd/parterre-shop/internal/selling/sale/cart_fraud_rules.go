@@ -37,8 +37,8 @@ func (s *Sale) Admits(tx *sql.Tx, form, origin, device string, now time.Time) (b
 		where (select count(*) from sent_forms where origin = $2 and created >= $4) < $5
 		on conflict (form) do update set created = excluded.created`,
 		id, sender, now.UnixMilli(), now.Add(-s.Rules.Window).UnixMilli(), s.Rules.RefuseAddress))
-	if err == nil && !isAdmitted && s.AddressRefused != nil {
-		s.AddressRefused(origin)
+	if err == nil && !isAdmitted {
+		s.Audience.AddressRefused(origin)
 	}
 	return isAdmitted, err
 }
@@ -121,8 +121,8 @@ func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 	r := &risk{Decision: GoOn}
 	r.apply(&s.Rules, "same_buyer", ofBuyer, s.Rules.Refuse)
 	r.apply(&s.Rules, "same_connection", ofConnection, s.Rules.RefuseAddress)
-	if r.Decision == Refuse && r.rule == "same_connection" && s.AddressRefused != nil {
-		s.AddressRefused(p.Origin)
+	if r.Decision == Refuse && r.rule == "same_connection" {
+		s.Audience.AddressRefused(p.Origin)
 	}
 	return r, err
 }

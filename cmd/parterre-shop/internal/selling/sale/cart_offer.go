@@ -75,7 +75,7 @@ func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
 	if p.Request.Entry == "" || soldAt == 0 {
 		return nil
 	}
-	return s.EndEntry(tx, p.Request.Entry, p.ID)
+	return s.Audience.EndEntry(tx, p.Request.Entry, p.ID)
 }
 
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.

@@ -47,12 +47,14 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ err
 	for _, l := range p.Lines {
 		for _, event := range l.Events() {
 			isKnown := slices.ContainsFunc(limits, func(known limit) bool { return known.event == event })
-			if isKnown || s.LimitOf == nil || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
+			if isKnown || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
 				continue
 			}
-			if most, err := s.LimitOf(ctx, event); err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
+			most, err := s.Catalog.LimitOf(ctx, event)
+			if err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
 				return nil, err
-			} else if most > 0 {
+			}
+			if most > 0 {
 				limits = append(limits, limit{line: l, event: event, most: int64(most)})
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
@@ -61,12 +62,12 @@ func TestEarlierAddOnsThatDoNotFollow(t *testing.T) {
 func TestARefundIsRefusedWhileTheScansOfAnEarlierAddOnAreMissing(t *testing.T) {
 	h := newPlayhouse(t)
 	last := h.movesOn(h.buys(oneSeat("equal"), oneAddOn("drink")), "equal", "dear")
-	last.AwaitCopy = func(ctx context.Context, event string) error {
+	last.Copier = salestub.CopierFunc(func(ctx context.Context, event string) error {
 		if event == "drink" {
 			return stuckCopy(ctx, event)
 		}
 		return nil
-	}
+	})
 	if err := last.Plans(staffsRefund(last.NamesAt("dear")...)).Err(); !errors.Is(err, sale.ErrScansMissing) {
 		t.Errorf("the plan gives %v", err)
 	}

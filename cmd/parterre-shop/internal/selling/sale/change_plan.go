@@ -306,7 +306,7 @@ func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which 
 		if len(own) == 0 {
 			continue
 		}
-		if s.AwaitCopy != nil && s.AwaitCopy(waiting, o.Event) != nil {
+		if s.Copier.Await(waiting, o.Event) != nil {
 			pl.lacksScans = true
 		}
 		names, err := s.Store.Texts(ctx, `select ticket from admissions where event = $1 and order_id = $2

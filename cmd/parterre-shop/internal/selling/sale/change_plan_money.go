@@ -196,8 +196,8 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 	pl.ToPay = max(0, after.total-max(cost, own.covered))
 	pl.ToGiveBack = own.beyond(after.total).giveBack
 	pl.IsHeld = pl.Worth > 0 && (p.isSettledByHand || p.IsDoubted())
-	if pl.Wish.Kind == ToExchange && before.fees == after.fees && len(pl.Tickets) > 0 && s.MayWaive != nil {
-		pl.WaivesFee, err = s.MayWaive(ctx)
+	if pl.Wish.Kind == ToExchange && before.fees == after.fees && len(pl.Tickets) > 0 {
+		pl.WaivesFee, err = s.Catalog.MayWaiveFees(ctx)
 	}
 	return err
 }

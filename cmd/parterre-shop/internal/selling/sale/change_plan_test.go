@@ -16,6 +16,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -159,7 +160,7 @@ func TestAStuckCopyStopsOnlyARefundThatTheCoreCannotCheck(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(saletest.BestOf("equal", 2), oneSeat(shoptest.Event))
 	h.scans(c, "equal", false) // not in the order that decides
-	c.AwaitCopy = stuckCopy
+	c.Copier = salestub.CopierFunc(stuckCopy)
 	w := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
 	if _, err := c.Accept(t.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, sale.ErrScansMissing) {
 		t.Fatalf("the refund of two orders gives %v", err)

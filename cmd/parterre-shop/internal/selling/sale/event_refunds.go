@@ -116,10 +116,8 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 // endCancellation ends the job of a cancelled event once the copy says that it is cancelled. Until then, only the job
 // tells isCalledOff so, and a purchase may be settled at any moment.
 func (s *Sale) endCancellation(ctx context.Context, event string) (jobs.Next, error) {
-	if s.AwaitCopy != nil {
-		if err := s.AwaitCopy(ctx, event); err != nil {
-			return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)
-		}
+	if err := s.Copier.Await(ctx, event); err != nil {
+		return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)
 	}
 
 	return jobs.Next{Step: jobs.Done, Write: wakeReservationsOf(event)}, nil

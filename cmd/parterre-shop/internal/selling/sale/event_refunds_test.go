@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -187,12 +188,12 @@ func TestABuyerIsToldOfACancellationThatIsNotCopiedYet(t *testing.T) {
 	c := h.buys(oneSeat(shoptest.Event), oneAddOn("donation"), oneAddOn("drink"))
 	must(t, h.Sale.CancelEvent(t.Context(), h.Sale.Core, shoptest.Event, 0))
 
-	h.Sale.AwaitCopy = func(ctx context.Context, event string) error {
+	h.Sale.Copier = salestub.CopierFunc(func(ctx context.Context, event string) error {
 		if event == shoptest.Event {
 			return stuckCopy(ctx, event)
 		}
 		return nil
-	}
+	})
 	sweepOrders(h.World, t, h.Sale)
 	h.Rest()
 
@@ -205,7 +206,7 @@ func TestABuyerIsToldOfACancellationThatIsNotCopiedYet(t *testing.T) {
 		t.Errorf("of the ticket and its drink, %v count as cancelled: %v", noted, err)
 	}
 
-	h.Sale.AwaitCopy = nil
+	h.Sale.Copier = salestub.NoCopy{}
 	if sweepOrders(h.World, t, h.Sale) {
 		t.Error("the cancellation does not end once it is copied")
 	}

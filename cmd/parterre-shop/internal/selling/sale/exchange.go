@@ -116,7 +116,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	if pl.Wish.ByStaff {
 		return true, nil
 	}
-	may, err := allows(ctx, s.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
+	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
 	if err != nil {
 		return false, err
 	}
@@ -125,17 +125,17 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	}
 	follows := among(pl.Followers)
 	others := where(pl.Tickets, func(t Ticket) bool { return !pl.isEvening(t) && !follows(t) })
-	return allows(ctx, s.MayReturn, pl.old, others)
+	return allows(ctx, s.Ticketing.MayReturn, pl.old, others)
 }
 
-// Deadline reports whether a buyer can still give some tickets back; nil = there is no deadline.
-type Deadline func(context.Context, *Purchase, []Ticket) (bool, error)
+// deadlineCheck reports whether a buyer can still give some tickets back.
+type deadlineCheck func(context.Context, *Purchase, []Ticket) (bool, error)
 
-func allows(ctx context.Context, d Deadline, p *Purchase, tickets []Ticket) (bool, error) {
-	if d == nil || len(tickets) == 0 {
+func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []Ticket) (bool, error) {
+	if len(tickets) == 0 {
 		return true, nil
 	}
-	return d(ctx, p, tickets)
+	return isInTime(ctx, p, tickets)
 }
 
 // Replace makes a purchase that has not begun yet an exchange.

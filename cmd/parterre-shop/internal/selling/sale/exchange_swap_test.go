@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -140,19 +141,19 @@ func TestAnExchangeThatTheCoreRefusedBeginsAgain(t *testing.T) {
 
 func TestABuyersExchangeEndsWithTheDeadlineForReturns(t *testing.T) {
 	f := saletest.NewFair(t)
-	isLate := false
-	f.Sale.MayReturn = func(context.Context, *sale.Purchase, []sale.Ticket) (bool, error) { return !isLate, nil }
+	deadline := &salestub.ReturnDeadline{}
+	f.Sale.Ticketing = deadline
 	for _, c := range []struct {
 		lateAt string // a call, or else "start" or "checkout"
 		taken  int64  // and refunded
 	}{{"start", 0}, {"checkout", 0}, {"orders", 0}, {"capture", 1500}} {
 		old := f.CartOfExample1(c.lateAt)
 		old.Buys()
-		isLate = c.lateAt == "start"
+		deadline.HasPassed = c.lateAt == "start"
 		next := f.Swap(c.lateAt+"-next", old, saletest.LineAt("b", "adult"), 6000)
-		isLate = isLate || c.lateAt == "checkout"
-		wasLate := isLate
-		next.PaysThrough(&before{c.lateAt, func() { isLate = true }})
+		deadline.HasPassed = deadline.HasPassed || c.lateAt == "checkout"
+		wasLate := deadline.HasPassed
+		next.PaysThrough(&before{c.lateAt, func() { deadline.HasPassed = true }})
 		f.Has(next, 0, c.taken, c.taken, "")
 		f.Has(old, 4, 24950, 0, "")
 		if p := next.Now(); p.Reason != sale.ReasonTooLate || wasLate != (p.Payment == "") {
@@ -164,7 +165,7 @@ func TestABuyersExchangeEndsWithTheDeadlineForReturns(t *testing.T) {
 // Staff exchange the subscription after the deadline, for one that costs more.
 func TestStaffExchangeAfterTheDeadlineForReturns(t *testing.T) {
 	f, ctx := saletest.NewFair(t), t.Context()
-	f.Sale.MayReturn = func(context.Context, *sale.Purchase, []sale.Ticket) (bool, error) { return false, nil }
+	f.Sale.Ticketing = &salestub.ReturnDeadline{HasPassed: true}
 	old := f.Start(newSubscription("old"))
 	old.Buys()
 	x, err := saletest.PlanExchange(ctx, f.Sale, old.Now(), namesOf(f.TicketsOf(t, old.ID)))

@@ -143,12 +143,9 @@ func (s *Sale) CheckImport(ctx context.Context, o *OldOrder) error {
 	return nil
 }
 
-// cachedEvent reads an event, from the shop's cache if there is one.
+// cachedEvent reads an event from the shop's cache.
 func (s *Sale) cachedEvent(ctx context.Context, key string) (*client.Event, error) {
-	if s.ReadEvent == nil {
-		return s.Core.Event(ctx, key, client.Strong())
-	}
-	e, err := s.ReadEvent(ctx, key)
+	e, err := s.Catalog.Event(ctx, key)
 	if err != nil {
 		return nil, err
 	}

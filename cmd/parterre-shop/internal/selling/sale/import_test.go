@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -325,11 +326,11 @@ func TestAnImportedOrderThatWasTouchedStays(t *testing.T) {
 func TestAnImportedOrderIsTakenBackOnceTheCopyHasCaughtUp(t *testing.T) {
 	h := openNewHouse(t)
 	c := h.Imports(t, h.mixedOrder("1", "A-1-1"))
-	h.Sale.AwaitCopy = stuckCopy
+	h.Sale.Copier = salestub.CopierFunc(stuckCopy)
 	if err := h.Sale.TakeBack(t.Context(), c.ID, "olga"); !errors.Is(err, sale.ErrBusy) {
 		t.Fatalf("with a stuck copy, taking back gives %v", err)
 	}
-	h.Sale.AwaitCopy = nil
+	h.Sale.Copier = salestub.NoCopy{}
 	must(t, h.Sale.TakeBack(t.Context(), c.ID, "olga"))
 	h.Has(c, 0, 0, 0, "")
 }
@@ -361,10 +362,10 @@ func TestAnImportIsKilledAtEveryCall(t *testing.T) {
 func TestAnImportWhoseEventIsCancelledMeanwhileOwesNothing(t *testing.T) {
 	h := openNewHouse(t)
 	o := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3000), saletest.OldSeat("b", "A-1-1", 3000))
-	h.Sale.BeforeSale = func(context.Context, string) error {
+	h.Sale.Audience = salestub.Watcher{Watch: func(context.Context, string) error {
 		h.patch("b", client.Settings{State: "cancelled"})
 		return nil
-	}
+	}}
 	h.refuses(o, sale.ImportRefusal{Event: "b", Reason: client.CodeEventCancelled})
 	h.hasOnly(0, 0)
 	h.Imports(t, saletest.OldOrder("1", o.Places[0]))

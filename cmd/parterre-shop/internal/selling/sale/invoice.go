@@ -270,8 +270,8 @@ func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
 
 // nameLines names lines after their events as these are now.
 func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language string) (err error) {
-	for i := 0; i < len(lines) && s.NameLine != nil && err == nil; i++ {
-		err = s.NameLine(ctx, &lines[i], language)
+	for i := 0; i < len(lines) && err == nil; i++ {
+		err = s.Ticketing.NameLine(ctx, &lines[i], language)
 	}
 	return err
 }

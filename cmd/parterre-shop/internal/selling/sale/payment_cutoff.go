@@ -32,16 +32,13 @@ func (c cutoff) hasPassed() bool { return c.atMillis <= jobs.Now() }
 // since a car park may open hours before its performance.
 func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
 	first := cutoff{atMillis: math.MaxInt64}
-	if s.ReadEvent == nil {
-		return first, nil
-	}
 	var options []client.Option
 	if p.Request.ByStaff { // the carts of a rush share a cached event
 		options = append(options, client.Strong())
 	}
 	for _, l := range p.Chosen() {
 		for _, key := range l.Events() {
-			event, err := s.ReadEvent(ctx, key, options...)
+			event, err := s.Catalog.Event(ctx, key, options...)
 			switch {
 			case client.CodeOf(err) == client.CodeUnknownEvent: // the core refuses the sale
 			case err != nil:
@@ -110,9 +107,6 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 
 // isAnyOver reports whether the performance of any of some tickets was over at a moment.
 func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket, atMillis int64) (bool, error) {
-	if s.ReadEvent == nil {
-		return false, nil
-	}
 	isRead := map[string]bool{}
 	for i := range tickets {
 		key := tickets[i].Event
@@ -120,7 +114,7 @@ func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket, atMillis int64) 
 			continue
 		}
 		isRead[key] = true
-		event, err := s.ReadEvent(ctx, key, client.Strong())
+		event, err := s.Catalog.Event(ctx, key, client.Strong())
 		if err != nil {
 			return false, err
 		}

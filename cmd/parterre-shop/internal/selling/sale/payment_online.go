@@ -35,9 +35,7 @@ func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events
 		and not exists (select 1 from money_cases c where c.purchase = purchases.purchase and c.kind = $5) limit 1`,
 		append(args, CaseStuck)...)
 	for i := 0; i < len(events) && len(found) == 0 && err == nil; i++ {
-		if s.AwaitCopy != nil {
-			err = s.AwaitCopy(ctx, events[i])
-		}
+		err = s.Copier.Await(ctx, events[i])
 		if err == nil {
 			found, err = s.Store.Texts(ctx, live+`captured > refunded
 				and purchase in (select buyer from orders where event = $5) limit 1`, append(args, events[i])...)
@@ -50,10 +48,8 @@ func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events
 // ofTests.
 func (s *Sale) PaidInTests(ctx context.Context, ofTests string, events []string) (all []string, _ error) {
 	for _, event := range events {
-		if s.AwaitCopy != nil {
-			if err := s.AwaitCopy(ctx, event); err != nil {
-				return nil, err
-			}
+		if err := s.Copier.Await(ctx, event); err != nil {
+			return nil, err
 		}
 		found, err := s.Store.Texts(ctx, `select p.purchase from orders o cross join purchases p
 			where o.event = $1 and p.purchase = o.buyer

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -194,7 +195,8 @@ func TestAScanThatIsNotCopiedYetStopsReturnAndExchange(t *testing.T) {
 		return err
 	}
 	next := codeCart(w, t, "next", "", old.ID, 1)
-	next.AwaitCopy, old.AwaitCopy = copyScan, copyScan
+	next.Copier = salestub.CopierFunc(copyScan)
+	old.Copier = salestub.CopierFunc(copyScan)
 	next.Buys()
 	next.IsUndone(client.CodeAlreadyInside)
 	_, err := w.DB.Exec(`delete from admissions`)

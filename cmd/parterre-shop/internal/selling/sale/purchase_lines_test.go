@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -198,10 +199,12 @@ func TestACartHasOneFee(t *testing.T) {
 		change func(*saletest.Counter, *sale.Purchase)
 		total  int64
 	}{
-		"the-highest":  {second: saletest.BestOf("gala", 1), total: 16500},
-		"the-seasons":  {second: season, total: 6000 + 15000 + 200},
-		"waived":       {season, func(_ *saletest.Counter, p *sale.Purchase) { p.Request.WaivesFee = true }, 21000},
-		"a-seller-key": {saletest.BestOf("gala", 1), func(c *saletest.Counter, _ *sale.Purchase) { c.MayWaive = nil }, 16850},
+		"the-highest": {second: saletest.BestOf("gala", 1), total: 16500},
+		"the-seasons": {second: season, total: 6000 + 15000 + 200},
+		"waived":      {season, func(_ *saletest.Counter, p *sale.Purchase) { p.Request.WaivesFee = true }, 21000},
+		"a-seller-key": {saletest.BestOf("gala", 1), func(c *saletest.Counter, _ *sale.Purchase) {
+			c.Catalog = salestub.FixedWaiver{Catalog: c.Catalog, IsAllowed: false}
+		}, 16850},
 	} {
 		c, p := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: id}, saletest.WithLines(id,
 			saletest.BestOf(seagull, 1), want.second)

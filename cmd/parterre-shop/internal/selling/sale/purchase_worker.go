@@ -179,7 +179,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	}
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
 		About: p.about(s.Store.Shop()), Title: title,
-		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(s.Link(p.ID, p.Edition)), Language: p.Language,
+		Currency: p.Currency, Amount: p.ToPay(), Return: s.Ticketing.URLAfterPayment(p), Language: p.Language,
 		SecondFactor: risk.Decision == AskBank, Payers: payers,
 	})
 	if errors.Is(err, pay.ErrBusy) {
@@ -216,15 +216,13 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return p.undo(client.CodeHoldExpired), err
 	}
 	if p.Request.Entry != "" {
-		if isOnly, err := s.ClaimEntry(p.Request.Entry, p.ID); err != nil || !isOnly {
+		if isOnly, err := s.Audience.ClaimEntry(p.Request.Entry, p.ID); err != nil || !isOnly {
 			return p.undo(client.CodeBuyerLimit), err
 		}
 	}
-	if s.BeforeSale != nil {
-		for _, part := range p.Parts() {
-			if err := s.BeforeSale(ctx, part.Event); err != nil {
-				return jobs.Next{}, err
-			}
+	for _, part := range p.Parts() {
+		if err := s.Audience.BeforeSale(ctx, part.Event); err != nil {
+			return jobs.Next{}, err
 		}
 	}
 	lines := slices.Clone(p.Lines)

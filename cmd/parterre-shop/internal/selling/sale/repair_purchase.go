@@ -129,8 +129,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	var found sold
 	for _, part := range p.Parts() {
 		found.add(left.Orders.Family(part))
-		if r.sale.BeforeSale != nil && left.Events[part.Event] != nil {
-			if err := r.sale.BeforeSale(ctx, part.Event); err != nil {
+		if left.Events[part.Event] != nil {
+			if err := r.sale.Audience.BeforeSale(ctx, part.Event); err != nil {
 				return nil, err
 			}
 		}

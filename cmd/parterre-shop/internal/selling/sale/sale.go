@@ -13,7 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
@@ -30,38 +29,19 @@ type Sale struct {
 	Former pay.Providers
 	// IsOffline says that staff want no online payments. Pay then only serves the carts that were checked out before.
 	IsOffline bool
-	// Return returns the address to which the buyer with a link comes back after paying.
-	Return func(link string) string
 	// Grace is how long after a hold's end a payment may still come: its places are taken again if they are free.
 	Grace time.Duration
 	// Look is after how long a payment is first looked at if no webhook tells of it. The pauses double from there.
 	Look  time.Duration
 	Rules Rules
-	// AddressRefused is called with the origin of each refusal by Rules.RefuseAddress; nil = nothing is.
-	AddressRefused func(origin string)
 	// Zone is where the days of invoices end; nil = UTC.
 	Zone *time.Location
-	// NameLine fills in what a line of an invoice says of its event, in a language; nil = lines have no names.
-	NameLine func(ctx context.Context, l *InvoiceLine, language string) error
-	// BeforeSale is called for each event of a purchase before its places are sold; nil = nothing is. After an error the
-	// sale is tried again.
-	BeforeSale func(ctx context.Context, event string) error
-	// ClaimEntry reports whether a ballot's entry may buy a purchase, and EndEntry notes that it has. Both may be called
-	// again, and only for a purchase with a [Request.Entry].
-	ClaimEntry func(entry, purchase string) (bool, error)
-	EndEntry   func(tx *sql.Tx, entry, purchase string) error
-	// MayWaive reports whether the shop's key and the cluster allow a sale without fees per order; nil = they do not.
-	MayWaive func(context.Context) (bool, error)
-	// ReadEvent returns an event with its length, from a cache unless there are options; nil = no performance ever ends.
-	ReadEvent func(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error)
-	// MayReturn reports whether a buyer can still give tickets back in an exchange; nil = there is no deadline.
-	MayReturn Deadline
-	// MayMoveEvening does the same for tickets with a subscription's price, which are exchanged one for one.
-	MayMoveEvening Deadline
-	// LimitOf returns how many places of an event a person may have; 0 or nil = any number.
-	LimitOf func(ctx context.Context, event string) (int, error)
-	// AwaitCopy waits until the shop's copy of an event is up to date; nil = nothing copies.
-	AwaitCopy func(ctx context.Context, event string) error
+
+	// These four services are required: see [Sale.MustBeComplete].
+	Catalog   Catalog
+	Ticketing Ticketing
+	Audience  Audience
+	Copier    Copier
 
 	halls  season.Halls
 	turns  turns

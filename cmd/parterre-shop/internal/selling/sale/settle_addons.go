@@ -29,7 +29,7 @@ func (c *eventCache) read(ctx context.Context, key string, options ...client.Opt
 	if e := c.known[key]; e != nil {
 		return e, nil
 	}
-	e, err := c.sale.readEvent(ctx, key, options...)
+	e, err := c.sale.Catalog.Event(ctx, key, options...)
 	if client.CodeOf(err) == client.CodeUnknownEvent {
 		e, err = &catalog.Event{Event: client.Event{StartsAt: new(time.Unix(0, 0))}}, nil
 	}
@@ -37,17 +37,6 @@ func (c *eventCache) read(ctx context.Context, key string, options ...client.Opt
 		c.known[key] = e
 	}
 	return e, err
-}
-
-func (s *Sale) readEvent(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error) {
-	if s.ReadEvent != nil {
-		return s.ReadEvent(ctx, key, options...)
-	}
-	e, err := s.Core.Event(ctx, key, options...)
-	if err != nil {
-		return nil, err
-	}
-	return &catalog.Event{Event: *e}, nil
 }
 
 // isAddOn reports whether a line accompanies tickets, and is neither a gift card nor a donation.

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -49,10 +50,10 @@ func stuckCopy(context.Context, string) error { return context.DeadlineExceeded 
 func (h playhouse) copiesAVisitToTheCarPark(c *saletest.Counter) {
 	car := c.NamesAt(shoptest.Parking)[0]
 	order, _, _ := strings.Cut(car, "-")
-	c.AwaitCopy = func(context.Context, string) error {
+	c.Copier = salestub.CopierFunc(func(context.Context, string) error {
 		return h.DB.ExecTx(`insert into admissions (event, order_id, ticket, gate, at, left_at)
 			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Parking, order, car, time.Now().UTC())
-	}
+	})
 }
 
 func TestAnAddOnThatWasJustScannedInAndOutDoesNotFollow(t *testing.T) {
@@ -66,7 +67,7 @@ func TestACancellationWaitsForTheScansOfAddOns(t *testing.T) {
 	h := newPlayhouse(t)
 	donor := h.buys(oneSeat(shoptest.Event), oneAddOn("donation"))
 	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
-	h.Sale.AwaitCopy = stuckCopy
+	h.Sale.Copier = salestub.CopierFunc(stuckCopy)
 	must(t, h.Sale.CancelEvent(t.Context(), h.Sale.Core, shoptest.Event, 0))
 	h.finishesCancelling(shoptest.Event)
 	h.Has(c, 4, 8900, 0, "")
@@ -88,7 +89,7 @@ func TestThePlanOfAnExchangeNeedsTheCopyOnlyToChooseItsAddOns(t *testing.T) {
 	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
 	w := sale.Wish{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
 	cart := c.Exchanges(w, oneSeat("equal"))
-	c.AwaitCopy = stuckCopy
+	c.Copier = salestub.CopierFunc(stuckCopy)
 	if pl, err := c.ExchangeOf(t.Context(), cart.Now()); pl == nil || pl.Worth != 6500 {
 		t.Errorf("the exchange that has begun has the plan %+v: %v", pl, err)
 	}
@@ -102,10 +103,10 @@ func TestThePlanOfAnExchangeNeedsTheCopyOnlyToChooseItsAddOns(t *testing.T) {
 func TestABuyerCanRepeatAReturnWhoseAddOnsWereNotCopiedInTime(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
-	c.AwaitCopy = func(context.Context, string) error {
-		c.AwaitCopy = nil
+	c.Copier = salestub.CopierFunc(func(context.Context, string) error {
+		c.Copier = salestub.NoCopy{}
 		return context.DeadlineExceeded
-	}
+	})
 	w := sale.Wish{Kind: sale.ToRefund, Event: shoptest.Event}
 	if _, err := c.Plan(t.Context(), c.Now(), w); !errors.Is(err, sale.ErrBusy) {
 		t.Fatalf("the first plan gives %v", err)
@@ -183,11 +184,18 @@ func TestAddOnsFollowACancellationAtEveryCall(t *testing.T) {
 	})
 }
 
+// emptyEvents answers without a cluster.
+type emptyEvents struct{ sale.Catalog }
+
+func (emptyEvents) Event(context.Context, string, ...client.Option) (*catalog.Event, error) {
+	return &catalog.Event{}, nil
+}
+
 // Each of the 20,000 purchases has two tickets and a drink.
 func BenchmarkPlanOfACancellation(b *testing.B) {
 	const orders = 20_000
-	s := &sale.Sale{Store: storetest.Open(b, storetest.Database(b))}
-	s.ReadEvent = func(context.Context, string, ...client.Option) (*catalog.Event, error) { return &catalog.Event{}, nil }
+	s := salestub.Complete(&sale.Sale{Store: storetest.Open(b, storetest.Database(b))})
+	s.Catalog = emptyEvents{s.Catalog}
 	seats := saletest.BestOf("show", 2)
 	seats.Places = []client.Place{{Seat: "A-1-1", Category: "1", Price: 5000}, {Seat: "A-1-2", Category: "1", Price: 5000}}
 	lines, _ := json.Marshal([]*sale.Line{seats, oneAddOn("drink")})

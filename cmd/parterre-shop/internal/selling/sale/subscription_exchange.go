@@ -211,5 +211,5 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 	case slices.ContainsFunc(pl.Tickets, func(t Ticket) bool { return pl.soldIn(t).IsFromSeason() }):
 		return false, nil
 	}
-	return allows(ctx, s.MayReturn, pl.old, pl.performances())
+	return allows(ctx, s.Ticketing.MayReturn, pl.old, pl.performances())
 }

@@ -130,10 +130,8 @@ func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
 	ctx, cancel := context.WithTimeout(ctx, busyLimit)
 	defer cancel()
 	for _, event := range p.Events() {
-		if s.AwaitCopy != nil {
-			if err := s.AwaitCopy(ctx, event); err != nil {
-				return nil, err
-			}
+		if err := s.Copier.Await(ctx, event); err != nil {
+			return nil, err
 		}
 	}
 	tickets, err := s.Tickets(ctx, p)

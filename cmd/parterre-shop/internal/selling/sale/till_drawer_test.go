@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestNoMoreCashIsTakenOutThanTheDrawerHas(t *testing.T) {
 	t.Parallel()
-	shop := &sale.Sale{Store: storetest.Open(t, storetest.Database(t))}
+	shop := salestub.Complete(&sale.Sale{Store: storetest.Open(t, storetest.Database(t))})
 	move := func(id, till string, amount int64) error {
 		return shop.MoveCash(sale.Payment{ID: id, Till: till, Currency: "CHF", Amount: amount}, "")
 	}

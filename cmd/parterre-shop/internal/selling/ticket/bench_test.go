@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
@@ -25,7 +26,7 @@ func newCodes(n int) (codes []string) {
 func newMaker(t testing.TB) *Maker {
 	t.Helper()
 	return &Maker{
-		Sale: &sale.Sale{Store: storetest.Open(t, storetest.Database(t))}, Fonts: &pdf.Fonts{},
+		Sale: salestub.Complete(&sale.Sale{Store: storetest.Open(t, storetest.Database(t))}), Fonts: &pdf.Fonts{},
 		Shop: "Lake Theatre", URL: "https://shop.test", Zone: time.UTC,
 	}
 }

@@ -116,6 +116,9 @@ func (m *Maker) Path(cart string) string { return m.PathOf(&sale.Purchase{ID: ca
 // PathOf returns the path of a purchase's page. Anybody who has the path can show and return the tickets.
 func (m *Maker) PathOf(p *sale.Purchase) string { return "/o/" + m.Sale.Link(p.ID, p.Edition) }
 
+// URLAfterPayment returns the address to which the provider's page sends the buyer of a purchase back.
+func (m *Maker) URLAfterPayment(p *sale.Purchase) string { return m.URL + m.PathOf(p) + "/paid" }
+
 // Order reads a purchase. Its texts are in lang; "" = the language in which it was bought.
 func (m *Maker) Order(ctx context.Context, purchase, lang string) (*Order, error) {
 	p, err := m.Sale.Find(ctx, purchase)

@@ -19,7 +19,7 @@ func (t *Ticket) CanExchange() bool { return isAhead(t.ExchangeUntil) }
 // IsOpened reports whether the own deadline of a ticket's date still runs. A season's ticket can then be returned alone.
 func (t *Ticket) IsOpened() bool { return isAhead(OwnDeadline(t.Of)) }
 
-// MayReturn reports whether a buyer can still exchange all of some tickets. It is a hook for [sale.Sale].
+// MayReturn reports whether a buyer can still exchange all of some tickets. It is a part of [sale.Ticketing].
 func (m *Maker) MayReturn(ctx context.Context, p *sale.Purchase, tickets []sale.Ticket) (bool, error) {
 	o := &Order{Purchase: p, Words: m.Words(p.Language)}
 	isLate := func(t sale.Ticket) bool {

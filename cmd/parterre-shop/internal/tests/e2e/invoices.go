@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
@@ -107,7 +108,7 @@ func (o *Office) SetsAccount(fields ...string) {
 func (o *Office) PaperSays(number int64, texts ...string) (paper string) {
 	o.T.Helper()
 	(&House{DB: o.DB}).Becomes(o.T, 1, `select count(*) from invoices where number = $1`, number)
-	m := &ticket.Maker{Sale: &sale.Sale{Store: o.DB}, Zone: time.UTC}
+	m := &ticket.Maker{Sale: salestub.Complete(&sale.Sale{Store: o.DB}), Zone: time.UTC}
 	p, err := m.Sale.FindByInvoice(o.T.Context(), number)
 	Succeeds(o.T, err)
 	i, err := m.Invoice(o.T.Context(), p, number)

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -58,7 +59,7 @@ func (a *LinkAudit) Run() (namingOthers int) {
 	ids, err := a.DB.Texts(a.Context(), `select purchase from purchases
 		where step = 'failed' or payer != '' or purchase in (select payer from purchases)`)
 	Succeeds(a.T, err)
-	sales := &sale.Sale{Store: a.DB}
+	sales := salestub.Complete(&sale.Sale{Store: a.DB})
 	for _, id := range ids {
 		p, err := sales.Find(a.Context(), id)
 		Succeeds(a.T, err)

@@ -303,7 +303,7 @@ func (c *Counter) Moves(event string, begins time.Time) {
 func (c *Counter) PaysThrough(network http.RoundTripper) {
 	c.T.Helper()
 	shop := c.NewShop(c.T, network)
-	shop.MayReturn = c.MayReturn
+	shop.Ticketing = c.Ticketing
 	c.Must(shop.Checkout(c.T.Context(), c.ID, Ann))
 	if c.Now().Step == sale.Pay {
 		c.Bank.Pay(c.Now().Payment, fakestripe.Good)

@@ -1,12 +1,12 @@
 package saletest
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -23,7 +23,7 @@ func NewFair(t *testing.T) *Fair { return NewFairIn(t, NewWorld(t)) }
 
 func NewFairIn(t *testing.T, w *World) *Fair {
 	f := &Fair{w, t, w.NewShop(t, http.DefaultTransport)}
-	f.Sale.MayWaive = func(context.Context) (bool, error) { return true, nil }
+	f.Sale.Catalog = salestub.FixedWaiver{Catalog: f.Sale.Catalog, IsAllowed: true}
 	model, err := f.Sale.Core.Event(t.Context(), shoptest.Event)
 	must(t, err)
 	for key, price := range map[string]int64{"a": 6000, "b": 7500} {

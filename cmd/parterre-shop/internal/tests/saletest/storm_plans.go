@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -178,7 +179,7 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 func (m *Storm) actWithStuckCopy(do func(*sale.Sale) error) {
 	errStuck := errors.New("the copy is stuck")
 	m.act(func(s *sale.Sale) error {
-		s.AwaitCopy = func(context.Context, string) error { return errStuck }
+		s.Copier = salestub.CopierFunc(func(context.Context, string) error { return errStuck })
 		if err := do(s); !errors.Is(err, errStuck) {
 			return err
 		}

@@ -1,7 +1,6 @@
 package saletest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -19,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -67,14 +67,15 @@ func (w *World) NewShop(t *testing.T, network http.RoundTripper) *sale.Sale {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &sale.Sale{
-		Store: w.DB, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: w.log,
-		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
-		MayWaive: func(ctx context.Context) (bool, error) { return core.MayWaiveOrderFees(ctx) },
+	cache, err := client.New(client.Options{Endpoints: []string{w.Node}, HTTP: http.DefaultClient, Attempts: 1})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if w.HasLimits {
-		s.LimitOf = limitsIn(core)
-	}
+
+	s := salestub.Complete(&sale.Sale{
+		Store: w.DB, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: w.log, Look: time.Hour,
+	})
+	s.Catalog = salestub.Catalog{Core: core, Cache: cache, HasLimits: w.HasLimits}
 	return s
 }
 
@@ -175,17 +176,6 @@ func (w *World) Code(t *testing.T, name string, c codes.Code) string {
 		t.Fatal(err)
 	}
 	return codes.IDOf(w.DB.Keys, name)
-}
-
-// limitsIn reads limits from the core, without a cache.
-func limitsIn(core *client.Client) func(context.Context, string) (int, error) {
-	return func(ctx context.Context, event string) (int, error) {
-		e, err := core.Event(ctx, event, client.Strong())
-		if err != nil {
-			return 0, err
-		}
-		return e.MaxPlacesPerBuyer, nil
-	}
 }
 
 // FromMap returns the change for seats that a seat map holds under a name of its own.

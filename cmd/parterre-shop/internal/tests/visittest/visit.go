@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -25,7 +26,9 @@ func NewVisit(t *testing.T) (v *site.Visit, answer *httptest.ResponseRecorder) {
 	}
 	t.Cleanup(core.Close)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, Zone: time.UTC}
-	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core, Pay: &stripe.Client{}}
+	tickets.Sale = salestub.Complete(&sale.Sale{
+		Store: storetest.Open(t, storetest.Database(t)), Core: core, Pay: &stripe.Client{},
+	})
 	s := &site.Server{
 		Keys: tickets.Sale.Store.Keys,
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets,

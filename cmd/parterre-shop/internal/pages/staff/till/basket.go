@@ -134,8 +134,8 @@ func readBasket(v *frame.Visit, p *sale.Purchase) (b *basket, err error) {
 	b.Coded, failed[0] = v.Sale.FindCode(ctx, p.Code)
 	b.InCash, failed[1] = v.Sale.InCash(ctx, p.ID, p.Currency, p.ToPay())
 	b.Refundable, failed[2] = creditFor(v, p)
-	if v.Sale.MayWaive != nil && b.MayWaive {
-		b.MayWaive, failed[3] = v.Sale.MayWaive(ctx)
+	if b.MayWaive {
+		b.MayWaive, failed[3] = v.Sale.MayWaiveFees(ctx)
 	}
 	return b, errors.Join(failed[:]...)
 }

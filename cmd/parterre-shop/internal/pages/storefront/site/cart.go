@@ -37,7 +37,7 @@ func SharedFee(v *Visit, page *OrderPage, x *Exchange, at ...*catalog.Event) (fe
 			fee = max(fee, page.EventOf(l.Event).OrderFee())
 		}
 	}
-	if may, err := v.Sale.MayWaive(v.R.Context()); !may {
+	if may, err := v.Sale.MayWaiveFees(v.R.Context()); !may {
 		return 0, err
 	}
 	return fee, nil

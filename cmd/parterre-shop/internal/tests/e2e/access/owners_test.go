@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
@@ -38,11 +39,11 @@ func TestNamingAnOrderIsNotOwningIt(t *testing.T) {
 		t.Errorf("%s reveals a number by which a gate finds the giver's other tickets", offer)
 	}
 	// The first person accepts while another shop plans the same transfer, whose purchase then fails.
-	racing := &sale.Sale{Store: h.DB, Core: h.Config.Core, Log: h.Log}
-	racing.AwaitCopy = func(context.Context, string) error {
+	racing := salestub.Complete(&sale.Sale{Store: h.DB, Core: h.Config.Core, Log: h.Log})
+	racing.Copier = salestub.CopierFunc(func(context.Context, string) error {
 		first.Send("Accept the tickets", e2e.Who("ben")).Sees("Your tickets")
 		return nil
-	}
+	})
 	late := sale.Consent{NewID: rand.Text(), NewOwner: sale.Person{Name: "Eve", Mail: "eve@buyer.test"}}
 	_, err := racing.Accept(t.Context(), &sale.Purchase{ID: annasID}, sale.Wish{Kind: sale.ToTransfer, Tickets: tickets[:1]}, late)
 	if !errors.Is(err, sale.ErrTicketsChanged) {

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -113,7 +114,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 		t.Error("staff cannot print")
 	}
 
-	office := &sale.Sale{Store: h.DB, Core: h.Config.Core, Log: h.Log}
+	office := salestub.Complete(&sale.Sale{Store: h.DB, Core: h.Config.Core, Log: h.Log})
 	bens, err := office.Find(t.Context(), ben.CartID())
 	e2e.Succeeds(t, err)
 	byOlga, cleo := &orderhistory.Action{Who: "olga", What: "Passed on"},

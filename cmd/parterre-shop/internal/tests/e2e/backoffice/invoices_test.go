@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
@@ -221,7 +222,7 @@ func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 	o.Uploads(e2e.Statement("30.00", c.Reference))
 	o.MailSays(c, "Your tickets")
 
-	shop := &sale.Sale{Store: o.DB}
+	shop := salestub.Complete(&sale.Sale{Store: o.DB})
 	all, err := shop.FindInvoices(t.Context(), `purchase = $1 order by number`, c.Purchase)
 	var got []string
 	for _, i := range all {

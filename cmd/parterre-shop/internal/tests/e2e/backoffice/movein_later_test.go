@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 )
 
 func TestMoveInAdditionsGoWithTheirImport(t *testing.T) {
@@ -62,7 +63,7 @@ func TestMoveInEndsTheLinksOfAnEmailThatIsTakenBack(t *testing.T) {
 	h.MovesIn("tickets", file+"\n")
 	ids, err := h.DB.Texts(ctx, `select purchase from purchases`)
 	e2e.Succeeds(t, err)
-	sales := &sale.Sale{Store: h.DB}
+	sales := salestub.Complete(&sale.Sale{Store: h.DB})
 	for _, address := range []string{"anna@wrong.test", "anna@other.test"} {
 		h.MovesIn("tickets", file+address+"\n")
 		p, err := sales.Find(ctx, ids[0])

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
@@ -223,7 +224,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		if atA, atB := soldFor(t, h, a), soldFor(t, h, b); atA != 9950 || atB != 15000 {
 			t.Errorf("the orders are %d and %d", atA, atB)
 		}
-		shop := &sale.Sale{Store: h.DB}
+		shop := salestub.Complete(&sale.Sale{Store: h.DB})
 		e2e.Succeeds(t, shop.CancelEvent(t.Context(), h.Core, b, 0))
 		h.Becomes(t, 15000, `select refunded from purchases where purchase = $1`, ida.CartID())
 		if got := ida.Get(ida.At.String()).Sees("<strong>The Tempest, ").Tickets(); len(got) != 2 {

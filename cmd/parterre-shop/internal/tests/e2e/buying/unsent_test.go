@@ -11,12 +11,13 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 func TestStaffSendWhatAnEarlierReleaseDropped(t *testing.T) {
 	m := e2e.OpenTeam(t)
-	in, sales := m.NewInbox(t), &sale.Sale{Store: m.DB}
+	in, sales := m.NewInbox(t), salestub.Complete(&sale.Sale{Store: m.DB})
 	purchases := map[string]string{}
 	buy := func(name string) {
 		e2e.NewBuyer(t).Buy(m.Street, name, "1")

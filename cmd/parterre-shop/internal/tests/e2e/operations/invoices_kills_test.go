@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
 
@@ -203,7 +204,7 @@ func (s *storm) compareCodesAndInvoices() {
 			s.t.Errorf("%d %s", n, fault)
 		}
 	}
-	ctx, shop := s.t.Context(), &sale.Sale{Store: s.books}
+	ctx, shop := s.t.Context(), salestub.Complete(&sale.Sale{Store: s.books})
 	ids, err := s.books.Texts(ctx, `select purchase from purchases where billing != ''`)
 	e2e.Succeeds(s.t, err)
 	for _, id := range ids {
