@@ -266,3 +266,18 @@ func withKeyAdvice(err error) error {
 	}
 	return err
 }
+
+// checkKeysFit returns archive.ErrEncrypted or archive.ErrNotEncrypted unless keys, which may be nil, open what each
+// partition of a cluster has in a store.
+func checkKeysFit(
+	ctx context.Context, store archive.Store, about archive.Cluster, keys *disk.Keys,
+) (hasObjects bool, _ error) {
+	for n := range about.Partitions {
+		has, err := archive.CheckKeys(ctx, archive.Encrypted(store, keys), about.ID, uint32(n))
+		if err != nil {
+			return has, err
+		}
+		hasObjects = hasObjects || has
+	}
+	return hasObjects, nil
+}

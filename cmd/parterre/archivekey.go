@@ -2,19 +2,16 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"crypto/hkdf"
-	"crypto/sha256"
+	"errors"
 	"fmt"
-	"os"
+	"io/fs"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"filippo.io/age"
 
+	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/internal/server"
-	"github.com/parterre/parterre/raftlog/archive"
+	"github.com/parterre/parterre/internal/lastcopy"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -54,21 +51,6 @@ func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 	return disk.JoinKeys(all, recovery), nil
 }
 
-// checkKeysFit returns archive.ErrEncrypted or archive.ErrNotEncrypted unless keys, which may be nil, open what each
-// partition of a cluster has in a store.
-func checkKeysFit(
-	ctx context.Context, store archive.Store, about archive.Cluster, keys *disk.Keys,
-) (hasObjects bool, _ error) {
-	for n := range about.Partitions {
-		has, err := archive.CheckKeys(ctx, archive.Encrypted(store, keys), about.ID, uint32(n))
-		if err != nil {
-			return has, err
-		}
-		hasObjects = hasObjects || has
-	}
-	return hasObjects, nil
-}
-
 // checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
 func (c *serveConfig) checkArchiveKeyFile() error {
 	_, err := loadKeys(archiveKeySetting, c.ArchiveKeyFile)
@@ -77,77 +59,24 @@ func (c *serveConfig) checkArchiveKeyFile() error {
 
 // plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".
 func (c *serveConfig) plainArchiveWarning() string {
-	if !backupAddress(c.Archive).isSet() || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
+	if c.Archive == "" || c.Archive == lastcopy.Declined || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
 		return ""
 	}
 	return server.PlainArchiveWarning
 }
 
-// derivedKeyFile returns the content of the file of a key that a setup has made. Its checksum tells that key from a key
-// that an operator has put below the comment, also when the recovery key is gone.
-func derivedKeyFile(key string) string {
-	sum := sha256.Sum256([]byte(key))
-	return fmt.Sprintf("# parterre setup derives this key from recovery.pub. It opens the archive. Checksum: %x\n%s\n",
-		sum[:4], key)
-}
-
-// deriveArchiveKey returns the content of the archive's key file for an installation. Every host has the recovery key's
-// public half, and keeps it secret. So all hosts arrive at the same key, and no key must travel to a running host.
-func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
-	const secretBytes = 32
-	secret, err := hkdf.Key(sha256.New, []byte(recovery.String()), nil, "parterre archive key", secretBytes)
+// readKeyFile reads a half of the recovery key. It returns nil if the file does not exist.
+func readKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
+	text, err := typed.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	return derivedKeyFile(formatIdentity(secret)), nil
-}
-
-// formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
-func formatIdentity(secret []byte) string {
-	const prefix, letters, checkLetters = "age-secret-key-", "qpzry9x8gf2tvdw0s3jn54khce6mua7l", 6
-
-	values := make([]byte, (8*len(secret)+4)/5) // five bits each
-	for bit := range 8 * len(secret) {
-		values[bit/5] |= (secret[bit/8] >> (7 - bit%8) & 1) << (4 - bit%5)
+	key, err := parse(typed.Unquote(string(text)))
+	if err != nil {
+		return nil, fmt.Errorf("%s is damaged: put the recovery key into %s, as its only line", file, server.RecoveryKey)
 	}
-
-	var high, low []byte
-	for _, letter := range []byte(prefix) {
-		high, low = append(high, letter>>5), append(low, letter&31)
-	}
-
-	sum := uint32(1)
-	for _, value := range slices.Concat(high, []byte{0}, low, values, make([]byte, checkLetters)) {
-		top := sum >> 25
-		sum = (sum&0x1ffffff)<<5 ^ uint32(value)
-		for i, term := range []uint32{0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3} {
-			sum ^= (top >> i & 1) * term
-		}
-	}
-	for i := range checkLetters {
-		values = append(values, byte((sum^1)>>(5*(checkLetters-1-i))&31))
-	}
-
-	text := []byte(prefix + "1")
-	for _, value := range values {
-		text = append(text, letters[value])
-	}
-	return strings.ToUpper(string(text))
-}
-
-// hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
-func hasOwnArchiveKey(node server.Settings) bool {
-	file := node[archiveKeySetting]
-	if file != server.ArchiveKey {
-		return node.EncryptsArchive()
-	}
-
-	text, err := os.ReadFile(file)
-	return err == nil && !isDerivedKeyFile(string(text))
-}
-
-// isDerivedKeyFile reports whether a key file is as a setup has written it, except for white space.
-func isDerivedKeyFile(text string) bool {
-	words := strings.Fields(text)
-	return len(words) > 0 && slices.Equal(words, strings.Fields(derivedKeyFile(words[len(words)-1])))
+	return key, nil
 }

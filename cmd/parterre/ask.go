@@ -17,7 +17,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/internal/server"
@@ -34,9 +33,6 @@ type askConfig struct {
 	flags       *pflag.FlagSet
 }
 
-// apiKey is the environment variable with the API key of a command that asks nodes.
-const apiKey = cli.KeyVariable
-
 // localEndpoints returns the default HTTP addresses of local nodes: first for `parterre dev`, then for `parterre
 // serve`. The latter comes last because other programs often use its port.
 func localEndpoints() []string {
@@ -52,7 +48,7 @@ func (c *askConfig) register(f *pflag.FlagSet, timeout time.Duration, onTimeout 
 		"HTTP addresses of the nodes; the first that answers is asked")
 	f.StringVar(&c.ca, "ca", "",
 		"certificate authority that signed the nodes' certificates (PEM), for https endpoints (default: the system's)")
-	f.StringVar(&c.keyFile, "key-file", "", "file with the API key (default: the variable "+apiKey+", then the "+
+	f.StringVar(&c.keyFile, "key-file", "", "file with the API key (default: the variable "+cli.KeyVariable+", then the "+
 		"signed-in user)")
 	f.DurationVar(&c.timeout, "timeout", timeout, onTimeout)
 }
@@ -63,9 +59,6 @@ func (c *askConfig) registerOwner(f *pflag.FlagSet) {
 	f.StringVar(&c.data, "data", ownData(),
 		"data directory of a local node; if that node runs, it is asked instead of --endpoints")
 }
-
-// serviceData is the data directory of the service that the packages install.
-const serviceData = "/var/lib/parterre"
 
 // ownData returns the default data directory for commands on a node's machine.
 func ownData() string {
@@ -210,18 +203,6 @@ func (c *askConfig) client(ctx context.Context) (*client.Client, error) {
 		return nil, fmt.Errorf("--endpoints: %w", err)
 	}
 	return api, nil
-}
-
-// readKey returns the API key from the file, or from the environment if file is "".
-func readKey(file string) (string, error) {
-	if file == "" {
-		return typed.Key(os.Getenv(apiKey)), nil
-	}
-	key, err := typed.ReadFile(file)
-	if err != nil {
-		return "", fmt.Errorf("--key-file: %w", err)
-	}
-	return typed.Key(string(key)), nil
 }
 
 // overSocket returns an HTTP client that connects to a Unix socket.

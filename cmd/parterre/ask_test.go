@@ -46,10 +46,10 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 		{"", []string{"--ca", key}, cli.ExitUsage, "--ca"},
 		{"", []string{"--key-file", "none"}, cli.ExitUsage, "--key-file"},
 	} {
-		t.Setenv(apiKey, c.variable)
+		t.Setenv(cli.KeyVariable, c.variable)
 		code, _, errs := call(t, append([]string{"status", "--timeout", "1m", "--endpoints", node.URL}, c.flags...)...)
 		if code != c.want || !strings.Contains(errs, c.says) {
-			t.Errorf("%s=%s %v: exit code %d, want %d: %s", apiKey, c.variable, c.flags, code, c.want, errs)
+			t.Errorf("%s=%s %v: exit code %d, want %d: %s", cli.KeyVariable, c.variable, c.flags, code, c.want, errs)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestAKeyIsShownToTheNodeOfThisMachine(t *testing.T) {
 	node.Listener = socket
 	node.Start()
 	defer node.Close()
-	t.Setenv(apiKey, "ptk_1_secret")
+	t.Setenv(cli.KeyVariable, "ptk_1_secret")
 	code, _, errs := call(t, "status", "--data", dir)
 	if code != cli.ExitOK || shown.Load() != "Bearer ptk_1_secret" {
 		t.Errorf("exit code %d, shown %q: %s", code, shown.Load(), errs)

@@ -121,7 +121,7 @@ func TestCommandsOnTheHostTrustTheServicesAuthority(t *testing.T) {
 	everywhere := strings.Replace(node.URL, "https://127.0.0.1", "0.0.0.0", 1)
 	serviceConfig = file(t, "authority: "+path+"\nhttp: "+everywhere+"\n")
 	t.Setenv(envName("data"), t.TempDir())
-	t.Setenv(apiKey, "ptk_1_secret")
+	t.Setenv(cli.KeyVariable, "ptk_1_secret")
 	if _, out, errs := call(t, "key", "list"); !strings.Contains(out, "boss") {
 		t.Error(out, errs)
 	}

@@ -146,7 +146,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"role of a joining node: voter (learns, then votes once promoted) or gateway (never votes)")
 	f.StringVar(&c.KeyFile, "key-file", c.KeyFile,
 		"file with an API key of the role gateway, with which a gateway without --node joins by itself; it leaves when it is stopped "+
-			"(default: the variable "+apiKey+")")
+			"(default: the variable "+cli.KeyVariable+")")
 	f.StringVar(&c.Advertise, "advertise", c.Advertise,
 		"address at which the others reach a joining node's peer port (default: --peer)")
 	f.StringVar(&c.AdvertiseHTTP, "advertise-http", c.AdvertiseHTTP,

@@ -144,7 +144,7 @@ func unknownVariables(f *pflag.FlagSet, environ []string) []string {
 	for _, variable := range environ {
 		name, _, _ := strings.Cut(variable, "=")
 		flag, ours := strings.CutPrefix(name, "PARTERRE_")
-		if !ours || names[name] || name == apiKey || serviceLink.MatchString(variable) {
+		if !ours || names[name] || name == cli.KeyVariable || serviceLink.MatchString(variable) {
 			continue
 		}
 		text := name + " is not a setting and has no effect"

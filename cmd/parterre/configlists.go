@@ -6,6 +6,7 @@ import (
 	"math"
 	"net"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -210,4 +211,16 @@ func parseProxies(text string) ([]string, error) {
 		proxies = append(proxies, part)
 	}
 	return proxies, nil
+}
+
+// readKey returns the API key from the file, or from the environment if file is "".
+func readKey(file string) (string, error) {
+	if file == "" {
+		return typed.Key(os.Getenv(cli.KeyVariable)), nil
+	}
+	key, err := typed.ReadFile(file)
+	if err != nil {
+		return "", fmt.Errorf("--key-file: %w", err)
+	}
+	return typed.Key(string(key)), nil
 }

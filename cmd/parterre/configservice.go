@@ -12,6 +12,9 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// serviceData is the data directory of the service that the packages install.
+const serviceData = "/var/lib/parterre"
+
 // asService calls check with the rights of the service's user, if root checks a settings file of the service.
 // Otherwise it calls check with the caller's rights.
 func (c *serveConfig) asService(file string, check func() error) error {

@@ -122,7 +122,7 @@ func TestAKeyExpiresAtTheEndOfItsDay(t *testing.T) {
 }
 
 func TestTheLineEndBehindAKeyIsNotSent(t *testing.T) {
-	t.Setenv(apiKey, "ptk_x\n")
+	t.Setenv(cli.KeyVariable, "ptk_x\n")
 	got := ""
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		got = r.Header.Get("Authorization")

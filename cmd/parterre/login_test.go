@@ -59,7 +59,7 @@ func TestCommandsUseTheSignedInUsersToken(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("XDG_CONFIG_HOME", home)
-	t.Setenv(apiKey, "")
+	t.Setenv(cli.KeyVariable, "")
 	p := signintest.Start(t)
 	p.Say(time.Second, nil) // so that it is renewed at once
 	signInAt(t, "--issuer", p.URL, "--client", "parterre", "--acr", "gold")
@@ -83,11 +83,11 @@ func TestCommandsUseTheSignedInUsersToken(t *testing.T) {
 	if renewed == first.IDToken || renewed == "" || shownTo(t) != renewed {
 		t.Errorf("the token was to be renewed once: %q, then %q", first.IDToken, renewed)
 	}
-	t.Setenv(apiKey, "ptk_1_secret")
+	t.Setenv(cli.KeyVariable, "ptk_1_secret")
 	if key := shownTo(t); key != "ptk_1_secret" {
 		t.Errorf("a key was given, and %q was shown", key)
 	}
-	t.Setenv(apiKey, "")
+	t.Setenv(cli.KeyVariable, "")
 	signInAt(t) // with the settings of the first time
 	if code, _, errs := call(t, "logout"); code != cli.ExitOK {
 		t.Errorf("exit code %d: %s", code, errs)

@@ -4,12 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"strings"
 
 	"filippo.io/age"
 
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/internal/osuser"
 )
@@ -29,21 +27,6 @@ func readRecipient() (*age.X25519Recipient, error) {
 // readRecoveryKey returns the recovery key, or nil if this server does not have it.
 func readRecoveryKey() (*age.X25519Identity, error) {
 	return readKeyFile(server.RecoveryKey, age.ParseX25519Identity)
-}
-
-func readKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
-	text, err := typed.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	key, err := parse(typed.Unquote(string(text)))
-	if err != nil {
-		return nil, fmt.Errorf("%s is damaged: put the recovery key into %s, as its only line", file, server.RecoveryKey)
-	}
-	return key, nil
 }
 
 // ensureRecoveryKey creates the recovery key, unless the server has it or its public half.

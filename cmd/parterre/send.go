@@ -142,7 +142,9 @@ func pruneCopies(ctx context.Context, place offsite.Place, name offsite.Name, co
 
 // readSetting returns a setting of a node, read as the node reads it.
 func readSetting(node server.Settings, name string) (string, error) {
-	flags := newServe(cli.Streams{}).Flags()
+	serve := &cobra.Command{}
+	serveFlags(serve)
+	flags := serve.Flags()
 	cli.ReadAsTyped(flags)
 	if node[name] != "" {
 		if err := flags.Set(name, node[name]); err != nil {
