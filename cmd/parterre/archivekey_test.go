@@ -253,6 +253,17 @@ func TestVerifyingFailsIfTheCopysClusterIsMissingOrPlain(t *testing.T) {
 	verify(otherKey, "--recovery-key-file: this recovery key is not that of the backups")
 }
 
+func TestNoPlainBackupBeginsBesideAnAncestorsEncryptedArchive(t *testing.T) {
+	p := newBackupPlace(t)
+	p.add("a", p.own, 5)
+
+	successor := archive.Cluster{ID: idOf("b"), Partitions: 1, Origin: []byte(`{"cluster":"` + idOf("a") + `"}`)}
+	err := (&backupConfig{}).checkMayAdd(t.Context(), p, successor, nil)
+	if err == nil || !strings.Contains(err.Error(), "encrypted archive of this cluster or an ancestor") {
+		t.Errorf("got %v", err)
+	}
+}
+
 // wantBackup runs `parterre backup`, and checks its exit code and a part of its output.
 func wantBackup(t *testing.T, wantCode int, want string, args ...string) {
 	t.Helper()
@@ -294,11 +305,6 @@ func TestBackupCommandsAgreeWithARestoreAboutKeys(t *testing.T) {
 		create(t, encrypted, ownKey, cli.ExitOK, "is saved")
 		create(t, plain, "", cli.ExitOK, "is saved")
 		create(t, plain, ownKey, cli.ExitFailure, "no restore reads both kinds")
-
-		successor := archive.Cluster{ID: idOf("b"), Partitions: 2, Origin: []byte(`{"cluster":"` + about.ID + `"}`)}
-		if (&backupConfig{}).checkMayAdd(t.Context(), encrypted, successor, nil) == nil {
-			t.Error("a plain backup may stand beside its ancestor's encrypted archive")
-		}
 	})
 
 	t.Run("verify needs a copy, or the cluster's id", func(t *testing.T) {
@@ -312,7 +318,7 @@ func TestBackupCommandsAgreeWithARestoreAboutKeys(t *testing.T) {
 		place := newBackupPlace(t)
 		create(t, place, "", cli.ExitOK, "is saved")
 		sendCopy(t, place, nil)
-		verify(t, place, cli.ExitOK, unprovenArchive)
+		verify(t, place, cli.ExitOK, "THIS ARCHIVE IS NOT ENCRYPTED")
 
 		halved := about
 		halved.Partitions = 1

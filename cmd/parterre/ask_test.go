@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 // A node without a majority is reachable but cannot answer.
@@ -30,7 +32,7 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 	}))
 	defer node.Close()
 	ca, key := filepath.Join(t.TempDir(), "ca.crt"), filepath.Join(t.TempDir(), "key")
-	writeFile(t, ca, pemOf("CERTIFICATE", node.Certificate().Raw))
+	writeFile(t, ca, testcert.PEM("CERTIFICATE", node.Certificate().Raw))
 	writeFile(t, key, "ptk_1_secret\n")
 	for _, c := range []struct {
 		variable string
@@ -57,7 +59,7 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 // A node's owner needs no key, but the journal names the key if one is set.
 func TestAKeyIsShownToTheNodeOfThisMachine(t *testing.T) {
 	dir := t.TempDir()
-	socket, err := listenForOwner(dir)
+	socket, err := net.Listen("unix", filepath.Join(dir, ownerSocket))
 	if err != nil {
 		t.Fatal(err)
 	}

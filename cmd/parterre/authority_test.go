@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/internal/authority"
 	"github.com/parterre/parterre/internal/enrol"
 	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 // authorityFile writes a new authority with its ca.crt, and returns the authority's path and content.
@@ -77,7 +78,7 @@ func TestANodeRenewsItsCertificateEvenWhileTheFileIsWrong(t *testing.T) {
 func TestAnAuthorityLeavesTheAPIsCertificateAndExcludesThePeers(t *testing.T) {
 	path, _ := authorityFile(t)
 	dir := t.TempDir()
-	newAuthority(t).issue(t, dir, "n1", time.Hour)
+	testcert.NewAuthority(t).Issue(t, dir, "n1", time.Hour)
 	flags := []string{"--node=n1", "--data", dir, "--authority", path, "--http-cert", dir + "/n1.crt", "--http-key", dir + "/n1.key"}
 	if r := reloads(t, io.Discard, flags...); r.certificates["http"].own != nil || r.used["peer-names"] != "on" {
 		t.Error("want the operator's certificate for the API, and checked names")
@@ -165,6 +166,7 @@ func TestANewHostGetsTheSharedSettingsButNotTheRecoveryKey(t *testing.T) {
 	writeFile(t, filepath.Dir(path)+"/recovery.pub", "public")
 	writeFile(t, filepath.Dir(path)+"/recovery.key", "secret")
 	t.Setenv("AWS_ACCESS_KEY_ID", "me")
+	t.Setenv("OF_ANOTHER_PROGRAM", "secret")
 	r := reloads(t, io.Discard, "--node", "n1", "--authority", path, "--config", file(t, "raft-election: 3s\nstreams: 5\n"))
 	c := &serveConfig{Authority: path, Archive: "s3://backups", EncryptionKeyFile: file(t, "identities")}
 	s, err := c.enrolment(r).Shared()
@@ -172,7 +174,7 @@ func TestANewHostGetsTheSharedSettingsButNotTheRecoveryKey(t *testing.T) {
 		!maps.Equal(s.Files, map[string]string{"recovery.pub": "public"}) {
 		t.Errorf("%v, %v, %q: %v", s.Settings, s.Files, s.EncryptionKeys, err)
 	}
-	if s.Environment["AWS_ACCESS_KEY_ID"] != "me" || s.Environment[asNode] != "" {
+	if s.Environment["AWS_ACCESS_KEY_ID"] != "me" || s.Environment["OF_ANOTHER_PROGRAM"] != "" {
 		t.Error("want the bucket's variables, and no others")
 	}
 }

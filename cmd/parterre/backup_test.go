@@ -171,7 +171,10 @@ func wantLossFound(t *testing.T, place string) {
 func archivedUpTo(t *testing.T, place string, seen *client.ClusterStatus) bool {
 	t.Helper()
 	code, text, _ := call(t, "backup", "list", "--archive", place, "-o", "json")
-	var spans []archivedSpan
+	var spans []struct {
+		Partition uint32 `json:"partition"`
+		LastEntry uint64 `json:"last_entry"`
+	}
 	if code != cli.ExitOK || json.Unmarshal([]byte(text), &spans) != nil {
 		return false // nothing is there yet
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 func TestShortLivedCertificatesWarnOnlyWhenTheirRenewalIsLate(t *testing.T) {
@@ -25,11 +27,11 @@ func TestShortLivedCertificatesWarnOnlyWhenTheirRenewalIsLate(t *testing.T) {
 		"a long life after a short":   {365, day, 90 * day, 77 * day, "n1.crt ends"},
 		"a long life, and time to go": {365, 90 * day, 0, 75 * day, ""},
 	} {
-		dir, ca := t.TempDir(), authorityFor(t, c.authorityDays)
-		ca.issue(t, dir, "n1", c.life)
-		_, r := reads(t, io.Discard, "peer", dir+"/n1.crt", dir+"/n1.key", file(t, ca.pem()))
+		dir, ca := t.TempDir(), testcert.NewAuthorityFor(t, c.authorityDays*day)
+		ca.Issue(t, dir, "n1", c.life)
+		_, r := reads(t, io.Discard, "peer", dir+"/n1.crt", dir+"/n1.key", file(t, ca.PEM()))
 		if c.renewal > 0 {
-			ca.issue(t, dir, "n1", c.renewal)
+			ca.Issue(t, dir, "n1", c.renewal)
 			r.reloadCertificates()
 		}
 		got := strings.Join(endingCertificates(r.certificates, time.Now().Add(c.after)), "\n")

@@ -2,13 +2,8 @@ package main
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
 	"io"
 	"log/slog"
@@ -26,66 +21,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
-
-// testAuthority signs certificates for one test.
-type testAuthority struct {
-	certificate *x509.Certificate
-	key         *ecdsa.PrivateKey
-}
-
-func newAuthority(t *testing.T) *testAuthority {
-	t.Helper()
-	a := &testAuthority{certificate: &x509.Certificate{
-		Subject: pkix.Name{CommonName: t.Name()}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	}}
-	a.certificate, a.key = a.sign(t, a.certificate, time.Hour)
-	return a
-}
-
-// sign signs a certificate with a new key. The first call creates the authority's own certificate.
-func (a *testAuthority) sign(t *testing.T, c *x509.Certificate, life time.Duration) (*x509.Certificate, *ecdsa.PrivateKey) {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	signer := a.key
-	if signer == nil {
-		signer = key
-	}
-	c.SerialNumber, c.NotBefore, c.NotAfter = big.NewInt(time.Now().UnixNano()), time.Now().Add(-2*time.Hour), time.Now().Add(life)
-	der, err := x509.CreateCertificate(rand.Reader, c, a.certificate, &key.PublicKey, signer)
-	if err != nil {
-		t.Fatal(err)
-	}
-	signed, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return signed, key
-}
-
-// issue writes a certificate for a node at loopback, and its key.
-func (a *testAuthority) issue(t *testing.T, dir, node string, life time.Duration) {
-	t.Helper()
-	certificate, key := a.sign(t, &x509.Certificate{
-		DNSNames: []string{node, "localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-	}, life)
-	der, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	writeFile(t, filepath.Join(dir, node+".key"), pemOf("PRIVATE KEY", der))
-	writeFile(t, filepath.Join(dir, node+".crt"), pemOf("CERTIFICATE", certificate.Raw))
-}
-
-func (a *testAuthority) pem() string { return pemOf("CERTIFICATE", a.certificate.Raw) }
-
-func pemOf(kind string, der []byte) string {
-	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
-}
 
 func writeFile(t *testing.T, path, text string) {
 	t.Helper()
@@ -124,8 +62,8 @@ func reloads(t *testing.T, log io.Writer, args ...string) *reloader {
 }
 
 func TestNoRequestFailsWhileTheCertificateIsReplaced(t *testing.T) {
-	dir, ca := t.TempDir(), newAuthority(t)
-	ca.issue(t, dir, "n1", time.Hour)
+	dir, ca := t.TempDir(), testcert.NewAuthority(t)
+	ca.Issue(t, dir, "n1", time.Hour)
 	c, reloader := reads(t, io.Discard, "http", dir+"/n1.crt", dir+"/n1.key")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -136,7 +74,7 @@ func TestNoRequestFailsWhileTheCertificateIsReplaced(t *testing.T) {
 	defer f.close()
 
 	authorities := x509.NewCertPool()
-	authorities.AddCert(ca.certificate)
+	authorities.AddCert(ca.Certificate)
 	var serial atomic.Pointer[big.Int] // of the certificate that was seen last
 	ask := func(kept bool) {
 		transport := &http.Transport{
@@ -163,7 +101,7 @@ func TestNoRequestFailsWhileTheCertificateIsReplaced(t *testing.T) {
 		all.Go(func() { ask(i%2 == 0) })
 	}
 	for range 10 {
-		ca.issue(t, dir, "n1", time.Hour)
+		ca.Issue(t, dir, "n1", time.Hour)
 		reloader.reloadCertificates()
 	}
 	all.Wait()
@@ -174,18 +112,18 @@ func TestNoRequestFailsWhileTheCertificateIsReplaced(t *testing.T) {
 }
 
 func TestInvalidFilesLeaveTheCertificatesInUse(t *testing.T) {
-	dir, ca, other := t.TempDir(), newAuthority(t), newAuthority(t)
-	ca.issue(t, dir, "n1", time.Hour)
-	writeFile(t, dir+"/ca.crt", ca.pem())
+	dir, ca, other := t.TempDir(), testcert.NewAuthority(t), testcert.NewAuthority(t)
+	ca.Issue(t, dir, "n1", time.Hour)
+	writeFile(t, dir+"/ca.crt", ca.PEM())
 	var log strings.Builder
 	c, reloader := reads(t, &log, "peer", dir+"/n1.crt", dir+"/n1.key", dir+"/ca.crt")
 	before := c.current.Load()
 	for name, spoil := range map[string]func(){
 		"failed to find any PEM data": func() { writeFile(t, dir+"/n1.crt", "not a certificate") },
 		"n1.key: no such file":        func() { _ = os.Remove(dir + "/n1.key") },
-		"does not match":              func() { ca.issue(t, dir, "n2", time.Hour); _ = os.Rename(dir+"/n2.key", dir+"/n1.key") },
-		"expired at":                  func() { ca.issue(t, dir, "n1", -time.Hour) },
-		"signed by unknown authority": func() { other.issue(t, dir, "n1", time.Hour) },
+		"does not match":              func() { ca.Issue(t, dir, "n2", time.Hour); _ = os.Rename(dir+"/n2.key", dir+"/n1.key") },
+		"expired at":                  func() { ca.Issue(t, dir, "n1", -time.Hour) },
+		"signed by unknown authority": func() { other.Issue(t, dir, "n1", time.Hour) },
 		"ca.crt: the file has no CA":  func() { writeFile(t, dir+"/ca.crt", "") },
 	} {
 		log.Reset()
@@ -198,8 +136,8 @@ func TestInvalidFilesLeaveTheCertificatesInUse(t *testing.T) {
 		if text := log.String(); !strings.Contains(text, name) || !strings.Contains(text, dir) || strings.Count(text, "\n") != 1 {
 			t.Errorf("want one line with %q and the file's name: %s", name, text)
 		}
-		ca.issue(t, dir, "n1", time.Hour)
-		writeFile(t, dir+"/ca.crt", ca.pem())
+		ca.Issue(t, dir, "n1", time.Hour)
+		writeFile(t, dir+"/ca.crt", ca.PEM())
 		reloader.reloadCertificates()
 		before = c.current.Load()
 		if !strings.Contains(log.String(), "new certificates are in use") {
@@ -243,15 +181,15 @@ func TestARunningNodeTakesOverItsLogLevelAndLimits(t *testing.T) {
 
 // Three nodes get certificates of another authority, as docs/how-to/cluster/tls.md says, while they sell.
 func TestTheAuthorityOfTheNodesIsReplacedWhileSalesGoOn(t *testing.T) {
-	dir, before, after := t.TempDir(), newAuthority(t), newAuthority(t)
+	dir, before, after := t.TempDir(), testcert.NewAuthority(t), testcert.NewAuthority(t)
 	names := []string{"n1", "n2", "n3"}
-	issue := func(a *testAuthority) {
+	issue := func(a *testcert.Authority) {
 		for _, node := range names {
-			a.issue(t, dir, node, time.Hour)
+			a.Issue(t, dir, node, time.Hour)
 		}
 	}
 	issue(before)
-	writeFile(t, dir+"/ca.crt", before.pem())
+	writeFile(t, dir+"/ca.crt", before.PEM())
 	p := startNodesWith(t, 3, func(node string) []string {
 		return []string{
 			"--peer-cert", dir + "/" + node + ".crt", "--peer-key", dir + "/" + node + ".key", "--peer-ca", dir + "/ca.crt",
@@ -269,11 +207,11 @@ func TestTheAuthorityOfTheNodesIsReplacedWhileSalesGoOn(t *testing.T) {
 		}
 		p.waitLoggedTimes(t, "new certificates are in use", lines)
 	}
-	writeFile(t, dir+"/ca.crt", before.pem()+after.pem())
+	writeFile(t, dir+"/ca.crt", before.PEM()+after.PEM())
 	reload(3)
 	issue(after)
 	reload(6)
-	writeFile(t, dir+"/ca.crt", after.pem())
+	writeFile(t, dir+"/ca.crt", after.PEM())
 	reload(9)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

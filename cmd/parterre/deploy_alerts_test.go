@@ -27,6 +27,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 const deployed = "../../deploy/"
@@ -36,7 +37,7 @@ type monitored struct {
 	*processes
 	t          *testing.T
 	dir        string // files of faults and certificates, and the nodes' disks
-	authority  *testAuthority
+	authority  *testcert.Authority
 	prometheus string
 	fired      map[string]bool
 	seat       int // the last that was sold
@@ -44,7 +45,7 @@ type monitored struct {
 
 // TestDeployAlerts causes the fault behind each alert.
 func TestDeployAlerts(t *testing.T) {
-	m := &monitored{t: t, dir: t.TempDir(), authority: newAuthority(t), fired: map[string]bool{}}
+	m := &monitored{t: t, dir: t.TempDir(), authority: testcert.NewAuthority(t), fired: map[string]bool{}}
 	m.startNodes()
 	m.startPrometheus()
 	m.sell()
@@ -95,7 +96,7 @@ func TestDeployAlerts(t *testing.T) {
 	})
 
 	m.fires("ParterreCertificateExpires", func() {
-		m.authority.issue(t, m.dir, "n1", 24*time.Hour)
+		m.authority.Issue(t, m.dir, "n1", 24*time.Hour)
 		m.ok(m.Nodes[0].Signal(syscall.SIGHUP))
 	})
 	m.fires("ParterreArchiveBehind", func() {
@@ -176,9 +177,9 @@ func (m *monitored) disks(faults string) {
 
 // startNodes gives each node a small disk of its own and certificates.
 func (m *monitored) startNodes() {
-	writeFile(m.t, filepath.Join(m.dir, "ca.crt"), m.authority.pem())
+	writeFile(m.t, filepath.Join(m.dir, "ca.crt"), m.authority.PEM())
 	for _, node := range []string{"n1", "n2", "n3"} {
-		m.authority.issue(m.t, m.dir, node, 60*24*time.Hour)
+		m.authority.Issue(m.t, m.dir, node, 60*24*time.Hour)
 	}
 	m.ok(os.Mkdir(m.archive(), 0o700))
 	disk := func(node string) string { return filepath.Join(m.dir, node) }

@@ -91,8 +91,8 @@ func TestASaleIsWatchedThroughAnOutage(t *testing.T) {
 	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer stop()
 	printed, out := io.Pipe()
-	cmd := newEventWatch(cli.Streams{Out: out, Err: out})
-	cmd.SetArgs([]string{"tour:*", "--every", "1s", "--endpoints", p.Endpoints()[0]})
+	cmd := newRoot(cli.Streams{Out: out, Err: out})
+	cmd.SetArgs([]string{"event", "watch", "tour:*", "--every", "1s", "--endpoints", p.Endpoints()[0]})
 	go func() { _ = out.CloseWithError(cmd.ExecuteContext(ctx)) }()
 	lines := bufio.NewScanner(printed)
 	printsAfter := func(err error, want string) {
@@ -120,7 +120,7 @@ func TestASaleIsListedWithAWarningWithoutALeader(t *testing.T) {
 	}))
 	defer node.Close()
 	code, _, errs := call(t, "event", "list", "--endpoints", node.URL)
-	if code != cli.ExitOK || !strings.Contains(errs, staleWarning) {
+	if code != cli.ExitOK || !strings.Contains(errs, "no leader: the figures may be stale") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
 }

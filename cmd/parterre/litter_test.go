@@ -111,9 +111,8 @@ func TestARenamedNewestSegmentFailsVerifyAndAlarmsRestore(t *testing.T) {
 	if code != cli.ExitFailure || !strings.Contains(text, ` (1)" to "`+filepath.Base(newest)) {
 		t.Errorf("exit code %d\n%s", code, text)
 	}
-	var out strings.Builder
-	err = (&restoreConfig{from: place, format: "json"}).run(t.Context(), cli.Streams{Out: &out, Err: &out}, 0)
-	if err != nil || !strings.Contains(out.String(), "ORDERS MAY BE MISSING") {
-		t.Error(err, out.String())
+	code, out, errs := call(t, "restore", "--from", place, "-o", "json")
+	if code != cli.ExitOK || !strings.Contains(out+errs, "ORDERS MAY BE MISSING") {
+		t.Errorf("exit code %d\n%s%s", code, out, errs)
 	}
 }

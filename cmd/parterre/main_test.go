@@ -135,6 +135,15 @@ func (p *processes) waitReady(t *testing.T) {
 	}
 }
 
+// wantNoTrouble checks that `parterre status` finds nothing wrong.
+func (p *processes) wantNoTrouble(t *testing.T) {
+	t.Helper()
+	code, out, errs := call(t, "status", "--endpoints", strings.Join(p.Endpoints(), ","), "--timeout", patience.String())
+	if code != cli.ExitOK {
+		t.Errorf("status: exit code %d\n%s%s", code, out, errs)
+	}
+}
+
 // lead makes a node the leader of the first partition.
 func (p *processes) lead(t *testing.T, node *nodes.Node) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -16,9 +16,12 @@ import (
 func TestANodesMonitorThreadIsCalm(t *testing.T) {
 	runtime.LockOSThread() // the node inherits this thread's slack
 	defer runtime.UnlockOSThread()
-	ours := timerSlack()
+	ours, err := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
 	setTimerSlack(t, 50*time.Microsecond) // the default, which `make test` changes
-	defer setTimerSlack(t, ours)
+	defer setTimerSlack(t, time.Duration(ours))
 	node := startNodes(t, 1).Nodes[0]
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/timerslack_ns", node.PID()))
 	if errors.Is(err, fs.ErrPermission) {
@@ -27,8 +30,9 @@ func TestANodesMonitorThreadIsCalm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if slack, err := time.ParseDuration(strings.TrimSpace(string(text)) + "ns"); err != nil || slack != monitorSlack {
-		t.Errorf("the node's threads may wake up %s late (%v), want %s", slack, err, monitorSlack)
+	const want = time.Millisecond
+	if slack, err := time.ParseDuration(strings.TrimSpace(string(text)) + "ns"); err != nil || slack != want {
+		t.Errorf("the node's threads may wake up %s late (%v), want %s", slack, err, want)
 	}
 }
 

@@ -9,17 +9,18 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 // Over TLS, one node moves to a host name while the others run, then all three move to IPv6 at once. Their --cluster
 // stays unchanged, as in most operators' unit files.
 func TestNodesMoveOneByOneAndAllAtOnce(t *testing.T) {
 	t.Parallel() // most of it is waiting for processes
-	dir, ca, names := t.TempDir(), newAuthority(t), []string{"n1", "n2", "n3"}
-	writeFile(t, filepath.Join(dir, "ca.crt"), ca.pem())
+	dir, ca, names := t.TempDir(), testcert.NewAuthority(t), []string{"n1", "n2", "n3"}
+	writeFile(t, filepath.Join(dir, "ca.crt"), ca.PEM())
 	peers, founders := map[string]string{}, []string{}
 	for _, name := range names {
-		ca.issue(t, dir, name, patience)
+		ca.Issue(t, dir, name, patience)
 		peers[name] = freeAddress(t)
 		founders = append(founders, name+"="+peers[name])
 	}

@@ -1,13 +1,13 @@
 package main
 
 import (
-	"crypto/x509"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 func TestTheCheckComparesTheKnownAddressWithTheListeners(t *testing.T) {
@@ -43,18 +43,6 @@ func TestTheCheckComparesTheKnownAddressWithTheListeners(t *testing.T) {
 	}
 }
 
-// issueFor writes n1's certificate for some names only, and its key.
-func issueFor(t *testing.T, a *testAuthority, dir string, names ...string) {
-	t.Helper()
-	certificate, key := a.sign(t, &x509.Certificate{DNSNames: names}, time.Hour)
-	der, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	writeFile(t, dir+"/n1.key", pemOf("PRIVATE KEY", der))
-	writeFile(t, dir+"/n1.crt", pemOf("CERTIFICATE", certificate.Raw))
-}
-
 func TestARenewalThatDropsAnExpectedNameIsRefused(t *testing.T) {
 	for _, c := range []struct{ port, flags, keeps, lacks string }{
 		{"peer", "--cluster=n1=127.0.0.1:7080,n2=127.0.0.1:7081", "n1", "lacks 127.0.0.1"},
@@ -62,16 +50,16 @@ func TestARenewalThatDropsAnExpectedNameIsRefused(t *testing.T) {
 		{"peer", "--cluster=n1=localhost:7080,n2=localhost:7081 --peer-names=on", "localhost", "lacks n1"},
 		{"http", "--advertise-http=localhost:8080", "n1", "lacks localhost"},
 	} {
-		dir, ca := t.TempDir(), newAuthority(t)
-		ca.issue(t, dir, "n1", time.Hour)
+		dir, ca := t.TempDir(), testcert.NewAuthority(t)
+		ca.Issue(t, dir, "n1", time.Hour)
 		args := append(strings.Fields(c.flags), "--node=n1", "--"+c.port+"-cert", dir+"/n1.crt", "--"+c.port+"-key", dir+"/n1.key")
 		if c.port == "peer" {
-			args = append(args, "--peer-ca", file(t, ca.pem()))
+			args = append(args, "--peer-ca", file(t, ca.PEM()))
 		}
 		var log strings.Builder
 		isRenewed := func(r *reloader) bool {
 			before := r.certificates[c.port].current.Load()
-			issueFor(t, ca, dir, c.keeps)
+			ca.IssueFor(t, dir, "n1", c.keeps)
 			r.reloadCertificates()
 			r.gatherFacts(time.Now())
 			return r.certificates[c.port].current.Load() != before

@@ -11,9 +11,12 @@ import (
 
 	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/internal/testing/reference"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
-func TestReferenceOfCommands(t *testing.T) {
+func TestReferenceOfCommands(t *testing.T) { reference.Commands(t, newRoot, []string{"serve"}) }
+
+func TestReferenceOfSettings(t *testing.T) {
 	variable := func(flag string) string { return reference.Code(envName(flag)) }
 	key := func(flag string) string {
 		if flag == "config" {
@@ -22,13 +25,13 @@ func TestReferenceOfCommands(t *testing.T) {
 		return reference.Code(flag + ":")
 	}
 	onHangup := func(flag string) string { return map[bool]string{true: "also on SIGHUP"}[changeable[flag]] }
-	reference.Program(t, newRoot, []string{"serve"}, variable, key, onHangup)
+	reference.Settings(t, newRoot, []string{"serve"}, variable, key, onHangup)
 }
 
 // TestReferenceOfMetrics runs a node with each setting that adds metrics.
 func TestReferenceOfMetrics(t *testing.T) {
 	dir, cmd := t.TempDir(), &cobra.Command{}
-	newAuthority(t).issue(t, dir, "n1", time.Hour)
+	testcert.NewAuthority(t).Issue(t, dir, "n1", time.Hour)
 	settings, _ := serveFlags(cmd)
 	err := cmd.ParseFlags([]string{
 		"--node", "n1", "--data", t.TempDir(), "--drain-delay", "0", "--log-level", "error",

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 // awaitCall repeats a command until it has the exit code and prints all texts.
@@ -29,25 +30,16 @@ func awaitCall(t *testing.T, command string, want int, texts ...string) {
 	})
 }
 
-// authorityFor creates an authority that ends after some days.
-func authorityFor(t *testing.T, days time.Duration) *testAuthority {
-	t.Helper()
-	a := newAuthority(t)
-	a.key, a.certificate.PublicKey = nil, nil
-	a.certificate, a.key = a.sign(t, a.certificate, days*24*time.Hour)
-	return a
-}
-
 func TestStatusFailsForAnEndingCertificateAndNotForNotes(t *testing.T) {
-	dir, ca := t.TempDir(), authorityFor(t, 365)
-	ca.issue(t, dir, "n1", 13*24*time.Hour)
-	p := startNodes(t, 1, "--peer-cert", dir+"/n1.crt", "--peer-key", dir+"/n1.key", "--peer-ca", file(t, ca.pem()))
+	dir, ca := t.TempDir(), testcert.NewAuthorityFor(t, 365*24*time.Hour)
+	ca.Issue(t, dir, "n1", 13*24*time.Hour)
+	p := startNodes(t, 1, "--peer-cert", dir+"/n1.crt", "--peer-key", dir+"/n1.key", "--peer-ca", file(t, ca.PEM()))
 	at := " --endpoints " + p.Endpoints()[0]
 	awaitCall(t, "status"+at, cli.ExitFailure, "n1: certificate: the certificate in "+dir+"/n1.crt ends at")
 	awaitCall(t, "status --ignore=limit"+at, cli.ExitFailure, "n1: certificate:")
 	awaitCall(t, "status --ignore=limit,certificate"+at, cli.ExitOK, "note: n1: certificate:")
 	awaitCall(t, "status --ignore=limits"+at, cli.ExitUsage, `--ignore: "limits"`)
-	ca.issue(t, dir, "n1", 15*24*time.Hour)
+	ca.Issue(t, dir, "n1", 15*24*time.Hour)
 	if err := p.Nodes[0].Signal(syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
@@ -65,10 +57,12 @@ func TestLeadersArePreferredByACommand(t *testing.T) {
 }
 
 func TestOnlyTheEndOfTheSigningAuthorityCounts(t *testing.T) {
-	dir, ending, lasting := t.TempDir(), authorityFor(t, 13), authorityFor(t, 365)
-	for signer, want := range map[*testAuthority]bool{ending: true, lasting: false} {
-		signer.issue(t, dir, "n1", 100*24*time.Hour)
-		_, r := reads(t, io.Discard, "peer", dir+"/n1.crt", dir+"/n1.key", file(t, ending.pem()+lasting.pem()))
+	dir := t.TempDir()
+	ending := testcert.NewAuthorityFor(t, 13*24*time.Hour)
+	lasting := testcert.NewAuthorityFor(t, 365*24*time.Hour)
+	for signer, want := range map[*testcert.Authority]bool{ending: true, lasting: false} {
+		signer.Issue(t, dir, "n1", 100*24*time.Hour)
+		_, r := reads(t, io.Discard, "peer", dir+"/n1.crt", dir+"/n1.key", file(t, ending.PEM()+lasting.PEM()))
 		if warnings := fmt.Sprint(r.facts.Load().Warnings); strings.Contains(warnings, "the authority") != want {
 			t.Errorf("want a warning: %v, got %s", want, warnings)
 		}

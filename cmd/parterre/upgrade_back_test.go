@@ -44,12 +44,13 @@ func TestAnUpgradeCanBeTakenBack(t *testing.T) {
 			t.Fatalf("%d seats were sold, and n%d has %+v: %v", b.tried.Load(), i+1, places, err)
 		}
 	}
+	p.wantNoTrouble(t)
 	status, err := p.api.Cluster(t.Context())
-	if err == nil {
-		err = troubles(status)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if err != nil || status.FeatureLevel != int(feature.Newest) {
-		t.Errorf("%+v: %v", status, err)
+	if status.FeatureLevel != int(feature.Newest) {
+		t.Errorf("%+v", status)
 	}
 	t.Logf("%d sales, all kept, at feature level %d", b.tried.Load(), status.FeatureLevel)
 }

@@ -174,13 +174,7 @@ func TestARollingUpgradeHaltsNothing(t *testing.T) {
 		}
 	}
 	sold()
-	status, err := p.api.Cluster(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := troubles(status); err != nil {
-		t.Error(err)
-	}
+	p.wantNoTrouble(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if err := p.Nodes[0].Stop(ctx); err != nil {

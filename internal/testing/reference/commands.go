@@ -22,25 +22,50 @@ type Note func(flag string) string
 // settings, and stand only in settings.md.
 func Program(t *testing.T, newRoot func(cli.Streams) *cobra.Command, servers []string, notes ...Note) {
 	t.Helper()
+	if len(servers) > 0 {
+		Settings(t, newRoot, servers, notes...)
+	}
+	Commands(t, newRoot, servers)
+}
+
+// Settings checks only the part of settings.md. The root needs no other commands than the servers.
+func Settings(t *testing.T, newRoot func(cli.Streams) *cobra.Command, servers []string, notes ...Note) {
+	t.Helper()
+	root, serving := findServers(t, newRoot, servers)
+
+	var settings string
+	for _, cmd := range serving {
+		settings += "## " + cmd.CommandPath() + "\n\n" + block(cmd.Long) +
+			table(slices.Concat(visible(cmd.LocalFlags()), visible(cmd.InheritedFlags())), notes)
+	}
+	Part(t, "reference/settings.md", root.Name(), settings)
+}
+
+// Commands checks only the part of commands.md.
+func Commands(t *testing.T, newRoot func(cli.Streams) *cobra.Command, servers []string) {
+	t.Helper()
+	root, serving := findServers(t, newRoot, servers)
+	Part(t, "reference/commands.md", root.Name(), describe(root, serving))
+}
+
+// findServers creates a program's commands, and returns the root and the commands with some names.
+func findServers(
+	t *testing.T, newRoot func(cli.Streams) *cobra.Command, names []string,
+) (root *cobra.Command, servers []*cobra.Command) {
+	t.Helper()
 	for _, variable := range os.Environ() { // some flags take their defaults from there
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PARTERRE") {
 			t.Setenv(name, "")
 		}
 	}
-	root := newRoot(cli.Streams{Out: io.Discard, Err: io.Discard})
-	var settings string
-	var serving []*cobra.Command
-	for _, name := range servers {
+
+	root = newRoot(cli.Streams{Out: io.Discard, Err: io.Discard})
+	for _, name := range names {
 		cmd, _, err := root.Find([]string{name})
 		must(t, err)
-		serving = append(serving, cmd)
-		settings += "## " + cmd.CommandPath() + "\n\n" + block(cmd.Long) +
-			table(slices.Concat(visible(cmd.LocalFlags()), visible(cmd.InheritedFlags())), notes)
+		servers = append(servers, cmd)
 	}
-	if settings != "" {
-		Part(t, "reference/settings.md", root.Name(), settings)
-	}
-	Part(t, "reference/commands.md", root.Name(), describe(root, serving))
+	return root, servers
 }
 
 // describe returns the sections of a command and of those below it.
