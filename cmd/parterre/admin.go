@@ -49,13 +49,13 @@ func forMonitoring(path string) bool {
 	return path == "/metrics" || path == "/healthz" || path == "/readyz"
 }
 
-// ownerSocket is the name of the socket in the data directory.
-const ownerSocket = "admin.sock"
+// OwnerSocket is the name of the socket in the data directory.
+const OwnerSocket = "admin.sock"
 
 // listenForOwner opens the socket through which the data directory's owner sends requests without a key. This node has
 // locked the directory, so an existing socket was left by a crash.
 func listenForOwner(dir string) (net.Listener, error) {
-	path := filepath.Join(dir, ownerSocket)
+	path := filepath.Join(dir, OwnerSocket)
 	if most := len(syscall.RawSockaddrUnix{}.Path) - 1; len(path) > most {
 		return nil, fmt.Errorf("the path of a socket may have %d bytes, and %s has %d: name a shorter --data",
 			most, path, len(path))

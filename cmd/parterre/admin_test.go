@@ -54,7 +54,7 @@ func TestTheSocketOfACrashedNodeIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		listener.(*net.UnixListener).SetUnlinkOnClose(false) // as kill -9 leaves it
-		info, err := os.Stat(filepath.Join(dir, ownerSocket))
+		info, err := os.Stat(filepath.Join(dir, OwnerSocket))
 		if err != nil || info.Mode().Perm() != 0o600 {
 			t.Errorf("%v, %v", info.Mode(), err)
 		}
@@ -68,7 +68,7 @@ func TestTheSocketOfACrashedNodeIsReplaced(t *testing.T) {
 func TestTheOwnerOfTheDataDirectoryReachesTheAdminAPI(t *testing.T) {
 	p := startNodes(t, 1)
 	transport := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(p.Nodes[0].Dir, ownerSocket))
+		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(p.Nodes[0].Dir, OwnerSocket))
 	}}
 	defer transport.CloseIdleConnections()
 	p.waitLogged(t, "msg=serving")

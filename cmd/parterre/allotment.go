@@ -16,7 +16,7 @@ import (
 
 // allotmentConfig are the settings of the commands about allotments.
 type allotmentConfig struct {
-	askConfig
+	AskConfig
 	placeFilter
 	add, remove string // the lists as they were typed
 	request     client.AllotmentRequest
@@ -28,9 +28,9 @@ func newAllotment(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "allotment", Short: "Reserve an event's places in named allotments"}
 	cli.Group(root)
 	c := &allotmentConfig{remarks: std.Err}
-	c.register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
 	list := c.command(std, "list EVENT", "Show allotments, and how many places are in them", cobra.ExactArgs(1), c.list)
-	c.registerOutput(list.Flags())
+	c.RegisterOutput(list.Flags())
 	put := c.command(std, "put EVENT NAME", "Make or change an allotment", cobra.ExactArgs(2), c.put)
 	put.Example = "  parterre allotment put opening sponsors --sections A --releases 2027-03-01T10:00:00Z\n" +
 		"  parterre allotment put opening sponsors --add A-1-1,Floor=20 --remove B-3-7"
@@ -110,7 +110,7 @@ func (c *allotmentConfig) list(ctx context.Context, api *client.Client, args []s
 	if err != nil {
 		return err
 	}
-	return c.print(out, all, func(out io.Writer) error {
+	return c.Print(out, all, func(out io.Writer) error {
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "ALLOTMENT\tFREE\tHELD\tSOLD\tOPENS\tRELEASES")
 		for i := range all.Allotments {

@@ -46,13 +46,13 @@ func (a *archiveAccess) registerRecoveryKey(f *pflag.FlagSet) {
 
 // settingsOfNodeAt returns the settings of this host's node if the address is that node's, or else nil.
 func settingsOfNodeAt(address string) server.Settings {
-	node, _ := server.ReadSettings(server.NodeSettings) // most machines have no such file
-	own := backupAddress(node["archive"])
+	settings, _ := server.ReadSettings(server.NodeSettings) // most machines have no such file
+	own := backupAddress(settings["archive"])
 	above, _ := backupAddress(address).split()
 	if !own.isSet() || !own.isSameAs(above) && !own.isSameAs(backupAddress(address)) {
 		return nil
 	}
-	return node
+	return settings
 }
 
 // defaultToOwnKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
@@ -61,15 +61,15 @@ func (a *archiveAccess) defaultToOwnKeys(f *pflag.FlagSet, address string) {
 		return
 	}
 
-	node := settingsOfNodeAt(address)
-	if !f.Changed(archiveKeySetting) {
-		a.archiveKeys = cmp.Or(a.archiveKeys, node[archiveKeySetting])
+	settings := settingsOfNodeAt(address)
+	if !f.Changed(ArchiveKeySetting) {
+		a.archiveKeys = cmp.Or(a.archiveKeys, settings[ArchiveKeySetting])
 	}
-	if !f.Changed(encryptionKeySetting) {
-		a.encryptionKeys = cmp.Or(a.encryptionKeys, node[encryptionKeySetting])
+	if !f.Changed(EncryptionKeySetting) {
+		a.encryptionKeys = cmp.Or(a.encryptionKeys, settings[EncryptionKeySetting])
 	}
-	if node.EncryptsArchive() {
-		a.areOwnKeys, a.ownData = true, node.Data()
+	if settings.EncryptsArchive() {
+		a.areOwnKeys, a.ownData = true, settings.Data()
 	}
 }
 
@@ -79,7 +79,7 @@ func (a *archiveAccess) keys() (*disk.Keys, error) {
 	if a.areOwnKeys {
 		settingsFile = server.NodeSettings
 	}
-	return loadArchiveKeys(a.archiveKeys, a.encryptionKeys, settingsFile)
+	return LoadArchiveKeys(a.archiveKeys, a.encryptionKeys, settingsFile)
 }
 
 // openOne returns the address and the keys of the one cluster that an address stands for. With the recovery key, that
@@ -208,11 +208,11 @@ func (a *archiveAccess) openNewestCopy(
 ) (*openedCopy, error) {
 	text, err := typed.ReadFile(a.recoveryKey)
 	if err != nil {
-		return nil, wrong(recoveryKeyFlag, "%w", err)
+		return nil, FlagError(recoveryKeyFlag, "%w", err)
 	}
 	key, err := parseRecoveryKey(string(text))
 	if err != nil {
-		return nil, wrong(recoveryKeyFlag, "%w", err)
+		return nil, FlagError(recoveryKeyFlag, "%w", err)
 	}
 	given, err := a.keys()
 	if err != nil {
@@ -225,7 +225,7 @@ func (a *archiveAccess) openNewestCopy(
 		return nil, err
 	}
 	if owner == offsite.AnotherInstallation {
-		return nil, wrong(recoveryKeyFlag,
+		return nil, FlagError(recoveryKeyFlag,
 			"this recovery key is not that of the backups: check the key and the address's path")
 	}
 
@@ -259,10 +259,10 @@ func withKeyAdvice(err error) error {
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):
 		return fmt.Errorf("%w\nPut the recovery key into a file, and add --%s FILE. For a cluster without a recovery key, "+
-			"name its key file with --%s or --%s", err, recoveryKeyFlag, archiveKeySetting, encryptionKeySetting)
+			"name its key file with --%s or --%s", err, recoveryKeyFlag, ArchiveKeySetting, EncryptionKeySetting)
 	case errors.Is(err, archive.ErrNotEncrypted):
 		return fmt.Errorf("%w\nAnybody with the address's credentials may have written it. If it is from before "+
-			"you encrypted the archive, read it without keys: on a node's host, add --%s=", err, archiveKeySetting)
+			"you encrypted the archive, read it without keys: on a node's host, add --%s=", err, ArchiveKeySetting)
 	}
 	return err
 }

@@ -17,24 +17,24 @@ import (
 
 // The settings that name files of keys. Either makes a node encrypt its archive.
 const (
-	archiveKeySetting    = "archive-key-file"
-	encryptionKeySetting = "encryption-key-file"
+	ArchiveKeySetting    = "archive-key-file"
+	EncryptionKeySetting = "encryption-key-file"
 )
 
 // archiveKeys returns the keys of the node's archive, or nil if that is plain.
-func (c *serveConfig) archiveKeys() (*disk.Keys, error) {
-	return loadArchiveKeys(c.ArchiveKeyFile, c.EncryptionKeyFile, c.settingsFile)
+func (c *Config) archiveKeys() (*disk.Keys, error) {
+	return LoadArchiveKeys(c.ArchiveKeyFile, c.EncryptionKeyFile, c.settingsFile)
 }
 
-// loadArchiveKeys returns the keys of an archive, or nil if both files of keys are "". If the public half of a recovery
+// LoadArchiveKeys returns the keys of an archive, or nil if both files of keys are "". If the public half of a recovery
 // key lies beside the settings, the recovery key also opens all that these keys encrypt. So no change of those files
 // can lock a restore out.
-func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Keys, error) {
-	own, err := loadKeys(archiveKeySetting, archiveFile)
+func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Keys, error) {
+	own, err := loadKeys(ArchiveKeySetting, archiveFile)
 	if err != nil {
 		return nil, err
 	}
-	ofData, err := loadEncryptionKeys(encryptionFile)
+	ofData, err := LoadEncryptionKeys(encryptionFile)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 		return disk.JoinKeys(all), nil
 	}
 
-	recovery, err := readKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
+	recovery, err := ReadKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
 	if err != nil || recovery == nil { // sales must not depend on that file, and `backup send` reports its damage
 		return disk.JoinKeys(all), nil
 	}
@@ -52,21 +52,21 @@ func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 }
 
 // checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
-func (c *serveConfig) checkArchiveKeyFile() error {
-	_, err := loadKeys(archiveKeySetting, c.ArchiveKeyFile)
+func (c *Config) checkArchiveKeyFile() error {
+	_, err := loadKeys(ArchiveKeySetting, c.ArchiveKeyFile)
 	return mayPass(err)
 }
 
 // plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".
-func (c *serveConfig) plainArchiveWarning() string {
+func (c *Config) plainArchiveWarning() string {
 	if c.Archive == "" || c.Archive == lastcopy.Declined || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
 		return ""
 	}
 	return server.PlainArchiveWarning
 }
 
-// readKeyFile reads a half of the recovery key. It returns nil if the file does not exist.
-func readKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
+// ReadKeyFile reads a half of the recovery key. It returns nil if the file does not exist.
+func ReadKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
 	text, err := typed.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

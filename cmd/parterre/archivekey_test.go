@@ -81,7 +81,7 @@ func TestTheRecoveryKeyOpensAnArchiveWhoseKeyNoCopyHas(t *testing.T) {
 	hybrid := filepath.Join(dir, "hybrid.key")
 	mustSucceed(t, os.WriteFile(hybrid, []byte(postQuantum.String()), 0o600))
 
-	for _, c := range []serveConfig{{ArchiveKeyFile: classic}, {EncryptionKeyFile: classic}, {EncryptionKeyFile: hybrid}} {
+	for _, c := range []Config{{ArchiveKeyFile: classic}, {EncryptionKeyFile: classic}, {EncryptionKeyFile: hybrid}} {
 		c.settingsFile = filepath.Join(dir, "parterre.yaml")
 		keys, err := c.archiveKeys()
 		mustSucceed(t, err)
@@ -141,7 +141,7 @@ func TestARestoreTakesOnlyTheClusterThatTheCopyOrTheOperatorNames(t *testing.T) 
 	_, strangersFile := newKeyFile(t)
 	strangers, err := disk.LoadKeys(strangersFile)
 	mustSucceed(t, err)
-	encrypting := map[string]string{archiveKeySetting: "/etc/parterre/archive.key"}
+	encrypting := map[string]string{ArchiveKeySetting: "/etc/parterre/archive.key"}
 
 	for name, c := range map[string]struct {
 		isCopyPlain, hasNoCopy bool
@@ -232,7 +232,7 @@ func TestARestoreTakesOnlyTheClusterThatTheCopyOrTheOperatorNames(t *testing.T) 
 
 func TestVerifyingFailsIfTheCopysClusterIsMissingOrPlain(t *testing.T) {
 	p := newBackupPlace(t)
-	p.sendCopy(map[string]string{archiveKeySetting: "/etc/parterre/archive.key"})
+	p.sendCopy(map[string]string{ArchiveKeySetting: "/etc/parterre/archive.key"})
 	verify := func(keyFile, want string) {
 		t.Helper()
 		code, text := backup(t, "verify", "--archive", p.address, "--recovery-key-file", keyFile)

@@ -66,10 +66,10 @@ func formatIdentity(secret []byte) string {
 }
 
 // hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
-func hasOwnArchiveKey(node server.Settings) bool {
-	file := node[archiveKeySetting]
+func hasOwnArchiveKey(settings server.Settings) bool {
+	file := settings[ArchiveKeySetting]
 	if file != server.ArchiveKey {
-		return node.EncryptsArchive()
+		return settings.EncryptsArchive()
 	}
 
 	text, err := os.ReadFile(file)

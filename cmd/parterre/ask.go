@@ -23,13 +23,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// askConfig holds the settings of all commands that send requests to nodes.
-type askConfig struct {
+// AskConfig holds the settings of all commands that send requests to nodes.
+type AskConfig struct {
 	endpoints   []string
 	ca, keyFile string
 	timeout     time.Duration
 	output      string // table or json; "" where there is no choice
-	data        string // data directory of the local node to ask
+	Data        string // data directory of the local node to ask
 	flags       *pflag.FlagSet
 }
 
@@ -37,12 +37,12 @@ type askConfig struct {
 // serve`. The latter comes last because other programs often use its port.
 func localEndpoints() []string {
 	return []string{
-		"http://127.0.0.1:8081", "http://127.0.0.1:8082", "http://127.0.0.1:8083", "http://" + defaultServeConfig().HTTP,
+		"http://127.0.0.1:8081", "http://127.0.0.1:8082", "http://127.0.0.1:8083", "http://" + DefaultConfig().HTTP,
 	}
 }
 
-// register adds the flags. onTimeout is the help text of --timeout.
-func (c *askConfig) register(f *pflag.FlagSet, timeout time.Duration, onTimeout string) {
+// Register adds the flags. onTimeout is the help text of --timeout.
+func (c *AskConfig) Register(f *pflag.FlagSet, timeout time.Duration, onTimeout string) {
 	c.registerOwner(f)
 	f.StringSliceVar(&c.endpoints, "endpoints", localEndpoints(),
 		"HTTP addresses of the nodes; the first that answers is asked")
@@ -54,20 +54,20 @@ func (c *askConfig) register(f *pflag.FlagSet, timeout time.Duration, onTimeout 
 }
 
 // registerOwner adds --data. The owner of a node's data directory needs no key.
-func (c *askConfig) registerOwner(f *pflag.FlagSet) {
+func (c *AskConfig) registerOwner(f *pflag.FlagSet) {
 	c.flags = f
-	f.StringVar(&c.data, "data", ownData(),
+	f.StringVar(&c.Data, "data", ownData(),
 		"data directory of a local node; if that node runs, it is asked instead of --endpoints")
 }
 
 // ownData returns the default data directory for commands on a node's machine.
 func ownData() string {
-	here := cmp.Or(os.Getenv(envName("data")), defaultServeConfig().Data)
+	here := cmp.Or(os.Getenv(EnvName("data")), DefaultConfig().Data)
 	if _, err := os.Stat(here); err == nil {
 		return here
 	}
-	service, _ := server.ReadSettings(serviceConfig) // without settings, the directory is serviceData
-	_, err := os.Stat(filepath.Join(service.Data(), ownerSocket))
+	service, _ := server.ReadSettings(ServiceConfig) // without settings, the directory is serviceData
+	_, err := os.Stat(filepath.Join(service.Data(), OwnerSocket))
 	if err == nil || cluster.HasData(service.Data()) { // a node that waits for others has only its socket
 		return service.Data()
 	}
@@ -75,22 +75,22 @@ func ownData() string {
 }
 
 // askedSocket returns the socket of the local node to ask, or "" if the request goes to --endpoints.
-func (c *askConfig) askedSocket() string {
+func (c *AskConfig) askedSocket() string {
 	if c.flags.Changed("endpoints") && !c.flags.Changed("data") {
 		return ""
 	}
 	socket := c.runningSocket()
 	if socket == "" && c.flags.Changed("data") {
-		return filepath.Join(c.data, ownerSocket) // the error says what is wrong with it
+		return filepath.Join(c.Data, OwnerSocket) // the error says what is wrong with it
 	}
 	return socket
 }
 
 // runningSocket returns the socket of a node that runs on the data directory, or "" if the caller can reach no such
 // node.
-func (c *askConfig) runningSocket() string {
-	own := filepath.Join(c.data, ownerSocket)
-	ofDev, _ := filepath.Glob(filepath.Join(c.data, "*", ownerSocket)) // parterre dev has a directory for each node
+func (c *AskConfig) runningSocket() string {
+	own := filepath.Join(c.Data, OwnerSocket)
+	ofDev, _ := filepath.Glob(filepath.Join(c.Data, "*", OwnerSocket)) // parterre dev has a directory for each node
 	for _, socket := range append([]string{own}, ofDev...) {
 		if connection, err := net.Dial("unix", socket); err == nil {
 			_ = connection.Close()
@@ -100,7 +100,7 @@ func (c *askConfig) runningSocket() string {
 	return ""
 }
 
-func (c *askConfig) registerOutput(f *pflag.FlagSet) {
+func (c *AskConfig) RegisterOutput(f *pflag.FlagSet) {
 	f.StringVarP(&c.output, "output", "o", "table", "table or json")
 }
 
@@ -108,21 +108,21 @@ func (c *askConfig) registerOutput(f *pflag.FlagSet) {
 type action func(ctx context.Context, api *client.Client, args []string, out io.Writer) error
 
 // command makes a command that asks nodes.
-func (c *askConfig) command(std cli.Streams, use, short string, args cobra.PositionalArgs, do action) *cobra.Command {
+func (c *AskConfig) command(std cli.Streams, use, short string, args cobra.PositionalArgs, do action) *cobra.Command {
 	return &cobra.Command{Use: use, Short: short, Args: args, RunE: func(cmd *cobra.Command, args []string) error {
-		return c.run(cmd.Context(), func(ctx context.Context, api *client.Client) error { return do(ctx, api, args, std.Out) })
+		return c.Run(cmd.Context(), func(ctx context.Context, api *client.Client) error { return do(ctx, api, args, std.Out) })
 	}}
 }
 
-// print writes an answer as JSON, if that was asked for, or as text.
-func (c *askConfig) print(out io.Writer, answer any, text func(io.Writer) error) error {
+// Print writes an answer as JSON, if that was asked for, or as text.
+func (c *AskConfig) Print(out io.Writer, answer any, text func(io.Writer) error) error {
 	if c.output != "json" {
 		return text(out)
 	}
-	return printJSON(out, answer)
+	return PrintJSON(out, answer)
 }
 
-func printJSON(out io.Writer, answer any) error {
+func PrintJSON(out io.Writer, answer any) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(answer)
@@ -132,8 +132,8 @@ func printJSONLine(out io.Writer, value any) error {
 	return cli.Fail(cli.ExitFailure, json.NewEncoder(out).Encode(value))
 }
 
-// run calls do with a client. The exit code of its error distinguishes a refusal from no answer.
-func (c *askConfig) run(ctx context.Context, do func(context.Context, *client.Client) error) error {
+// Run calls do with a client. The exit code of its error distinguishes a refusal from no answer.
+func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Client) error) error {
 	if c.output != "" && c.output != "table" && c.output != "json" {
 		return fmt.Errorf("--output: %q is neither table nor json", c.output)
 	}
@@ -163,10 +163,10 @@ func (c *askConfig) run(ctx context.Context, do func(context.Context, *client.Cl
 }
 
 // whomElse returns a hint on how to ask other nodes, or "" if the caller named the nodes.
-func (c *askConfig) whomElse() string {
+func (c *AskConfig) whomElse() string {
 	switch {
 	case c.askedSocket() != "":
-		return fmt.Sprintf(". Only the node of %s was asked: name others with --endpoints", c.data)
+		return fmt.Sprintf(". Only the node of %s was asked: name others with --endpoints", c.Data)
 	case c.flags.Changed("endpoints"):
 		return ""
 	case server.IsFresh():
@@ -174,11 +174,11 @@ func (c *askConfig) whomElse() string {
 			"`sudo parterre-shop setup URL`. To ask other nodes, use --data DIR or --endpoints"
 	}
 	return fmt.Sprintf(". No node of yours runs with the data directory %s: name another one with --data DIR, "+
-		"or nodes with --endpoints", c.data)
+		"or nodes with --endpoints", c.Data)
 }
 
-func (c *askConfig) client(ctx context.Context) (*client.Client, error) {
-	key, err := readKey(c.keyFile)
+func (c *AskConfig) client(ctx context.Context) (*client.Client, error) {
+	key, err := ReadKey(c.keyFile)
 	if err != nil {
 		return nil, err
 	}

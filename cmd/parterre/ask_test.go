@@ -59,7 +59,7 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 // A node's owner needs no key, but the journal names the key if one is set.
 func TestAKeyIsShownToTheNodeOfThisMachine(t *testing.T) {
 	dir := t.TempDir()
-	socket, err := net.Listen("unix", filepath.Join(dir, ownerSocket))
+	socket, err := net.Listen("unix", filepath.Join(dir, OwnerSocket))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,17 +10,17 @@ import (
 
 // preferService replaces the default endpoints, which are plain HTTP, if this machine's service has an authority. So
 // users who cannot open the owner's socket need only their key.
-func (c *askConfig) preferService() {
+func (c *AskConfig) preferService() {
 	if c.flags.Changed("endpoints") {
 		return
 	}
 	cmd := &cobra.Command{}
-	service, _ := serveFlags(cmd)
-	if readSettings(cmd.Flags(), serviceConfig) != nil || service.Authority == "" || service.HTTPCert != "" {
+	service, _ := ServeFlags(cmd)
+	if ReadSettings(cmd.Flags(), ServiceConfig) != nil || service.Authority == "" || service.HTTPCert != "" {
 		return
 	}
 	address := service.HTTP
-	if _, port, err := net.SplitHostPort(address); err == nil && checkRemote(address) != nil {
+	if _, port, err := net.SplitHostPort(address); err == nil && CheckRemote(address) != nil {
 		address = net.JoinHostPort("127.0.0.1", port)
 	}
 	if service.HTTPPlain {

@@ -21,14 +21,14 @@ type ownCertificate struct {
 }
 
 // addOwnCertificates adds the ports whose certificates the node signs itself.
-func (c *serveConfig) addOwnCertificates(ports map[string]*certificates) error {
+func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 	switch {
 	case c.HTTPPlain && ports["http"] != nil:
-		return wrong("http-plain", "cannot be combined with --http-cert: remove one of them")
+		return FlagError("http-plain", "cannot be combined with --http-cert: remove one of them")
 	case c.Authority == "":
 		return nil
 	case ports["peer"] != nil:
-		return wrong("authority", "cannot be combined with --peer-cert, --peer-key and --peer-ca: "+
+		return FlagError("authority", "cannot be combined with --peer-cert, --peer-key and --peer-ca: "+
 			"a node signs its own certificate, or is given one")
 	}
 	node := c.Node
@@ -49,7 +49,7 @@ func (c *serveConfig) addOwnCertificates(ports map[string]*certificates) error {
 }
 
 // exposedAuthority returns a warning if the mode of the authority's file lets all users read or change it.
-func (c *serveConfig) exposedAuthority() []string {
+func (c *Config) exposedAuthority() []string {
 	const readOrWriteByOthers = 0o006
 	if file, err := os.Stat(c.Authority); err != nil || file.Mode()&readOrWriteByOthers == 0 {
 		return nil
@@ -59,7 +59,7 @@ func (c *serveConfig) exposedAuthority() []string {
 }
 
 // ownHosts returns the names and addresses at which settings and data say that this node is reached.
-func (c *serveConfig) ownHosts() []string {
+func (c *Config) ownHosts() []string {
 	addresses := []string{c.Peer, c.Advertise, c.HTTP, c.AdvertiseHTTP, cluster.KnownAddress(c.Data, c.Node)}
 	founders, _ := c.members() // validate reports the error
 	for _, m := range founders {
@@ -91,7 +91,7 @@ func (c *certificates) renew(now time.Time) (changed bool, err error) {
 		changed, err = failure == nil, errors.Join(err, failure)
 	}
 	if err != nil {
-		return changed, wrong("authority", "%w", err)
+		return changed, FlagError("authority", "%w", err)
 	}
 	return changed, nil
 }

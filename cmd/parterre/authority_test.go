@@ -118,10 +118,10 @@ func TestCommandsOnTheHostTrustTheServicesAuthority(t *testing.T) {
 	node.TLS = reloads(t, io.Discard, "--node", "n1", "--authority", path).certificates["http"].current.Load()
 	node.StartTLS()
 	defer node.Close()
-	defer func(before string) { serviceConfig = before }(serviceConfig)
+	defer func(before string) { ServiceConfig = before }(ServiceConfig)
 	everywhere := strings.Replace(node.URL, "https://127.0.0.1", "0.0.0.0", 1)
-	serviceConfig = file(t, "authority: "+path+"\nhttp: "+everywhere+"\n")
-	t.Setenv(envName("data"), t.TempDir())
+	ServiceConfig = file(t, "authority: "+path+"\nhttp: "+everywhere+"\n")
+	t.Setenv(EnvName("data"), t.TempDir())
 	t.Setenv(cli.KeyVariable, "ptk_1_secret")
 	if _, out, errs := call(t, "key", "list"); !strings.Contains(out, "boss") {
 		t.Error(out, errs)
@@ -168,7 +168,7 @@ func TestANewHostGetsTheSharedSettingsButNotTheRecoveryKey(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "me")
 	t.Setenv("OF_ANOTHER_PROGRAM", "secret")
 	r := reloads(t, io.Discard, "--node", "n1", "--authority", path, "--config", file(t, "raft-election: 3s\nstreams: 5\n"))
-	c := &serveConfig{Authority: path, Archive: "s3://backups", EncryptionKeyFile: file(t, "identities")}
+	c := &Config{Authority: path, Archive: "s3://backups", EncryptionKeyFile: file(t, "identities")}
 	s, err := c.enrolment(r).Shared()
 	if err != nil || s.EncryptionKeys != "identities" || !maps.Equal(s.Settings, map[string]string{"raft-election": "3s"}) ||
 		!maps.Equal(s.Files, map[string]string{"recovery.pub": "public"}) {

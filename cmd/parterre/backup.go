@@ -24,7 +24,7 @@ import (
 
 // backupConfig are the settings of `parterre backup create|list|verify`.
 type backupConfig struct {
-	askConfig
+	AskConfig
 	archiveAccess
 	archive  string
 	at       string
@@ -41,17 +41,17 @@ func newBackup(std cli.Streams) *cobra.Command {
 	}
 	cli.Group(root)
 	c := &backupConfig{warnings: std.Err}
-	root.PersistentFlags().StringVar(&c.archive, "archive", os.Getenv(envName("archive")),
+	root.PersistentFlags().StringVar(&c.archive, "archive", os.Getenv(EnvName("archive")),
 		"location of the backups: file:///directory or s3://bucket/prefix?endpoint=host:port&region=name; "+
 			"without TLS, add &insecure=true")
-	registerEncryptionKeys(root.PersistentFlags(), &c.encryptionKeys)
-	registerArchiveKeys(root.PersistentFlags(), &c.archiveKeys)
+	RegisterEncryptionKeys(root.PersistentFlags(), &c.encryptionKeys)
+	RegisterArchiveKeys(root.PersistentFlags(), &c.archiveKeys)
 	create := c.subcommand(std, "create", "Back up the current state", c.create)
 	create.Long = "Back up the current state. Run it on a node's machine, as the owner of its data directory.\n" +
 		"Any location works, even one that the nodes do not use."
-	c.register(create.Flags(), 10*time.Minute, "give up after this long")
+	c.Register(create.Flags(), 10*time.Minute, "give up after this long")
 	list := c.subcommand(std, "list", "Show which moments can be restored", c.list)
-	c.registerOutput(list.Flags())
+	c.RegisterOutput(list.Flags())
 	verify := c.subcommand(std, "verify",
 		"Rebuild the state from the backups, and compare it with the hashes that leaders logged", c.verify)
 	verify.Flags().StringVar(&c.at, "at", "",
@@ -78,11 +78,11 @@ func (c *backupConfig) subcommand(
 
 // defaultToOwnArchive takes the address and credentials of this host's node, unless an archive is named.
 func (c *backupConfig) defaultToOwnArchive(cmd *cobra.Command, _ []string) error {
-	node, _ := server.ReadSettings(server.NodeSettings) // without that file, the command asks for --archive
-	if c.archive != "" || cmd.Flags().Changed("archive") || !backupAddress(node["archive"]).isSet() {
+	settings, _ := server.ReadSettings(server.NodeSettings) // without that file, the command asks for --archive
+	if c.archive != "" || cmd.Flags().Changed("archive") || !backupAddress(settings["archive"]).isSet() {
 		return nil
 	}
-	c.archive = node["archive"]
+	c.archive = settings["archive"]
 	if err := server.LoadCredentials(); err != nil {
 		return fmt.Errorf("%w: run this with sudo, or name the backups with --archive", err)
 	}
@@ -91,7 +91,7 @@ func (c *backupConfig) defaultToOwnArchive(cmd *cobra.Command, _ []string) error
 
 // create asks the node to write snapshots, and copies them from its disk.
 func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
-	keys, err := loadEncryptionKeys(c.encryptionKeys)
+	keys, err := LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	about, err := cluster.ArchivedCluster(c.data, cli.Version())
+	about, err := cluster.ArchivedCluster(c.Data, cli.Version())
 	if err != nil {
 		return err
 	}
@@ -113,11 +113,11 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 
 	to = archive.Encrypted(to, archiveKeys)
 	snapshots := func(ctx context.Context, api *client.Client) error { return c.snapshots(ctx, api, keys) }
-	if err := c.run(ctx, snapshots); err != nil {
+	if err := c.Run(ctx, snapshots); err != nil {
 		return err
 	}
 	for n := range about.Partitions {
-		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.data, uint32(n)), keys)
+		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.Data, uint32(n)), keys)
 		if err != nil {
 			return err
 		}
@@ -150,7 +150,7 @@ func (c *backupConfig) checkMayAdd(
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):
 		return fmt.Errorf("%s has an encrypted archive of this cluster or an ancestor, and its key was not given: name "+
-			"that key with --%s, or name another location", c.archive, archiveKeySetting)
+			"that key with --%s, or name another location", c.archive, ArchiveKeySetting)
 	case errors.Is(err, archive.ErrNotEncrypted):
 		return fmt.Errorf("%s has an archive of this cluster that is not encrypted, and no restore reads both kinds "+
 			"together: name another location", c.archive)
@@ -172,7 +172,7 @@ func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *
 		if err := api.Snapshot(ctx); err != nil && (ctx.Err() != nil || refused(err)) {
 			return err
 		}
-		if !sleep(ctx, snapshotPoll) {
+		if !Sleep(ctx, snapshotPoll) {
 			return ctx.Err()
 		}
 	}
@@ -190,7 +190,7 @@ const snapshotPoll = 100 * time.Millisecond
 // reached reports whether the newest snapshots on disk cover all entries that any node had applied in before.
 func (c *backupConfig) reached(before *client.ClusterStatus, keys *disk.Keys) (bool, error) {
 	for _, p := range before.Partitions {
-		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.data, p.Partition), keys)
+		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.Data, p.Partition), keys)
 		if err != nil {
 			return false, err
 		}
@@ -250,7 +250,7 @@ func (c *backupConfig) list(ctx context.Context, out io.Writer) error {
 		spans, err := c.archivedSpans(ctx, one.store, one.Cluster)
 		all, damages = append(all, spans...), append(damages, err)
 	}
-	err = c.print(out, all, func(out io.Writer) error { return printSpans(out, all) })
+	err = c.Print(out, all, func(out io.Writer) error { return printSpans(out, all) })
 	return errors.Join(append(damages, err)...)
 }
 
@@ -309,7 +309,7 @@ func spanTime(at time.Time) string {
 }
 
 func (c *backupConfig) verify(ctx context.Context, out io.Writer) error {
-	at, err := parseMoment(c.at, time.Now())
+	at, err := ParseMoment(c.at, time.Now())
 	if err != nil {
 		return err
 	}

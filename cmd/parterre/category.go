@@ -14,7 +14,7 @@ import (
 
 // categoryConfig holds the settings of `parterre category put`.
 type categoryConfig struct {
-	askConfig
+	AskConfig
 	placeFilter
 	add, tables string // the lists as they were typed
 }
@@ -24,7 +24,7 @@ func newCategory(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "category", Short: "Move an event's seats to other price categories"}
 	cli.Group(root)
 	c := &categoryConfig{}
-	c.register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
 	put := c.command(std, "put EVENT CATEGORY", "Move seats of an event with live prices to a category of its chart",
 		cobra.ExactArgs(2), c.put)
 	put.Example = "  parterre category put opening platinum --rows A-1 --add A-2-7"

@@ -21,7 +21,7 @@ import (
 // If they are invalid, the port keeps its current certificate.
 type certificates struct {
 	port     string // http, admin or peer: the prefix of its flags
-	settings *serveConfig
+	settings *Config
 	files    []string
 	content  [][]byte // the files' content that is in use
 	current  atomic.Pointer[tls.Config]
@@ -35,7 +35,7 @@ type certificates struct {
 var certificateFlags = [...]string{"cert", "key", "ca"}
 
 // certificates reads the files of every port that has any.
-func (c *serveConfig) certificates() (map[string]*certificates, error) {
+func (c *Config) certificates() (map[string]*certificates, error) {
 	ports := map[string]*certificates{}
 	var errs []error
 	for port, files := range map[string][]string{

@@ -47,7 +47,7 @@ func reads(t *testing.T, log io.Writer, port string, files ...string) (*certific
 func reloads(t *testing.T, log io.Writer, args ...string) *reloader {
 	t.Helper()
 	cmd := &cobra.Command{}
-	settings, file := serveFlags(cmd)
+	settings, file := ServeFlags(cmd)
 	if err := cmd.ParseFlags(append(args, "--log-format", "text", "--data", t.TempDir())); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestNoRequestFailsWhileTheCertificateIsReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := startFront(&serveConfig{}, &listeners{http: listener}, map[string]*certificates{"http": c},
+	f := startFront(&Config{}, &listeners{http: listener}, map[string]*certificates{"http": c},
 		prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
 	defer f.close()
 
@@ -152,7 +152,7 @@ func TestARunningNodeTakesOverItsLogLevelAndLimits(t *testing.T) {
 	var log strings.Builder
 	r := reloads(t, &log, "--config", file)
 	limits := 0
-	r.limit(func(c *serveConfig) { limits = c.Streams })
+	r.limit(func(c *Config) { limits = c.Streams })
 	for _, step := range []struct {
 		file  string
 		level slog.Level

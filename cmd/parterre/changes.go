@@ -19,7 +19,7 @@ const tailPause = 500 * time.Millisecond
 
 // changesConfig are the settings of `parterre changes tail|verify|show`.
 type changesConfig struct {
-	askConfig
+	AskConfig
 	event, from    string
 	encryptionKeys string
 	at, chart, out string // flags of show
@@ -39,12 +39,12 @@ func newChanges(std cli.Streams) *cobra.Command {
 	cli.Group(root)
 	c := &changesConfig{}
 	f := root.PersistentFlags()
-	c.register(f, 0, "give up after this long; 0 = never")
-	c.registerOutput(f)
+	c.Register(f, 0, "give up after this long; 0 = never")
+	c.RegisterOutput(f)
 	f.StringVar(&c.event, "event", "", "key of an event (default: all events)")
 	f.Lookup("data").Usage = "data directory of a node of this machine, which is asked if it runs; " +
 		"if it is stopped and this flag is set, its files are read"
-	registerEncryptionKeys(f, &c.encryptionKeys)
+	RegisterEncryptionKeys(f, &c.encryptionKeys)
 	tail := c.subcommand("tail", "Print all changes, then follow new ones", func(cmd *cobra.Command) error {
 		return c.tail(cmd.Context(), std)
 	})
@@ -77,10 +77,10 @@ func (c *changesConfig) tail(ctx context.Context, std cli.Streams) error {
 	if c.readsFiles() {
 		return c.eachInFiles(show)
 	}
-	return c.run(ctx, func(ctx context.Context, api *client.Client) error {
+	return c.Run(ctx, func(ctx context.Context, api *client.Client) error {
 		r := c.reader(api, show)
 		err := r.readAll(ctx)
-		for err == nil && sleep(ctx, tailPause) {
+		for err == nil && Sleep(ctx, tailPause) {
 			err = r.readAll(ctx)
 		}
 		if c.event != "" && r.positions[0] != "" {
@@ -93,7 +93,7 @@ func (c *changesConfig) tail(ctx context.Context, std cli.Streams) error {
 	})
 }
 
-func sleep(ctx context.Context, pause time.Duration) bool {
+func Sleep(ctx context.Context, pause time.Duration) bool {
 	select {
 	case <-time.After(pause):
 		return true
@@ -107,7 +107,7 @@ func (c *changesConfig) each(ctx context.Context, visit visitChange) error {
 	if c.readsFiles() {
 		return c.eachInFiles(visit)
 	}
-	return c.run(ctx, func(ctx context.Context, api *client.Client) error { return c.reader(api, visit).readAll(ctx) })
+	return c.Run(ctx, func(ctx context.Context, api *client.Client) error { return c.reader(api, visit).readAll(ctx) })
 }
 
 // changeReader reads the changes of an event or of all partitions, page by page.

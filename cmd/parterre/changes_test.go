@@ -124,11 +124,11 @@ func TestATimeOfDayMeansItsMostRecentOccurrence(t *testing.T) {
 		"19:04": "2027-03-02T19:04:00+01:00", "20:04": "2027-03-01T20:04:00+01:00", "19:29:59": "2027-03-02T19:29:59+01:00",
 		"2027-01-05 20:04": "2027-01-05T20:04:00+01:00", "2027-01-05T20:04:00Z": "2027-01-05T20:04:00Z",
 	} {
-		if at, err := parseMoment(text, now); err != nil || at.Format(time.RFC3339) != want {
+		if at, err := ParseMoment(text, now); err != nil || at.Format(time.RFC3339) != want {
 			t.Errorf("%s: %s %v", text, at, err)
 		}
 	}
-	if at, err := parseMoment("2027-03-03 19:04", now); err == nil {
+	if at, err := ParseMoment("2027-03-03 19:04", now); err == nil {
 		t.Errorf("tomorrow is %s", at)
 	}
 }

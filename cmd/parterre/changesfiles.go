@@ -17,16 +17,16 @@ import (
 
 // eachInFiles visits the changes in a node's files, in the form that the API returns.
 func (c *changesConfig) eachInFiles(visit visitChange) error {
-	keys, err := loadEncryptionKeys(c.encryptionKeys)
+	keys, err := LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}
-	dirs, err := filepath.Glob(filepath.Join(c.data, "partitions", "*", "changes"))
+	dirs, err := filepath.Glob(filepath.Join(c.Data, "partitions", "*", "changes"))
 	dirs = slices.DeleteFunc(dirs, func(dir string) bool { // a copy of a partition's directory would count twice
 		return strings.Trim(filepath.Base(filepath.Dir(dir)), "0123456789") != ""
 	})
 	if err == nil && len(dirs) == 0 {
-		err = fmt.Errorf("--data: %s is not the data directory of a node that keeps changes", c.data)
+		err = fmt.Errorf("--data: %s is not the data directory of a node that keeps changes", c.Data)
 	}
 	for _, dir := range dirs {
 		if err == nil {

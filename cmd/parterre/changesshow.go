@@ -35,7 +35,7 @@ func newChangesShow(std cli.Streams, c *changesConfig) *cobra.Command {
 }
 
 func (c *changesConfig) show(cmd *cobra.Command, std cli.Streams) error {
-	at, err := parseMoment(c.at, time.Now())
+	at, err := ParseMoment(c.at, time.Now())
 	if err != nil {
 		return err
 	}
@@ -61,11 +61,11 @@ func (c *changesConfig) show(cmd *cobra.Command, std cli.Streams) error {
 		}
 	}
 	counts := p.counts(at)
-	return cli.Fail(cli.ExitFailure, c.print(std.Out, counts, func(out io.Writer) error { return counts.print(out) }))
+	return cli.Fail(cli.ExitFailure, c.Print(std.Out, counts, func(out io.Writer) error { return counts.print(out) }))
 }
 
-// parseMoment parses a date with a time, or a time of day, which means its last occurrence before now.
-func parseMoment(text string, now time.Time) (time.Time, error) {
+// ParseMoment parses a date with a time, or a time of day, which means its last occurrence before now.
+func ParseMoment(text string, now time.Time) (time.Time, error) {
 	if text == "" {
 		return now, nil
 	}
@@ -131,7 +131,7 @@ func newFreeMap(event string, d *chart.Document) *pastMap {
 
 // rewind takes a node's current seat map and undoes the changes after at. It does not need older changes.
 func (c *changesConfig) rewind(ctx context.Context, at time.Time) (p *pastMap, err error) {
-	err = c.run(ctx, func(ctx context.Context, api *client.Client) error {
+	err = c.Run(ctx, func(ctx context.Context, api *client.Client) error {
 		d, err := askChart(ctx, api, c.event)
 		if err != nil {
 			return err

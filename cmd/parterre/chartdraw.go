@@ -16,7 +16,7 @@ import (
 
 // chartDrawConfig are the settings of `parterre chart draw`.
 type chartDrawConfig struct {
-	askConfig
+	AskConfig
 	event, out string
 }
 
@@ -45,7 +45,7 @@ func newChartDraw(std cli.Streams) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&c.event, "event", "", "key of an event whose state to draw")
-	c.register(f, 10*time.Second, "give up after this long")
+	c.Register(f, 10*time.Second, "give up after this long")
 	outFlag(cmd, &c.out)
 	return cmd
 }
@@ -54,7 +54,7 @@ func newChartDraw(std cli.Streams) *cobra.Command {
 func drawChart(ctx context.Context, c chartDrawConfig, std cli.Streams, d *chart.Document) error {
 	o := svg.Options{}
 	if c.event != "" {
-		err := c.run(ctx, func(ctx context.Context, api *client.Client) (err error) {
+		err := c.Run(ctx, func(ctx context.Context, api *client.Client) (err error) {
 			if d == nil {
 				if d, err = askChart(ctx, api, c.event); err != nil {
 					return err

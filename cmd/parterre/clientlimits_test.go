@@ -36,7 +36,7 @@ func newShop(t *testing.T, nodes int) *shop {
 	t.Helper()
 	c := clustertest.Start(t, nodes, clustertest.Calm())
 	c.MakeEvent("opening", shopSeats)
-	settings := defaultServeConfig()
+	settings := DefaultConfig()
 	options, err := settings.httpOptions()
 	if err != nil {
 		t.Fatal(err)
@@ -143,7 +143,7 @@ func TestAReloadChangesWhatOneClientMayHold(t *testing.T) {
 	writeFile(t, file, "node: n1\n")
 	var log strings.Builder
 	r := reloads(t, &log, "--config", file)
-	r.limit(func(c *serveConfig) {
+	r.limit(func(c *Config) {
 		if options, err := c.httpOptions(); err == nil {
 			s.nodes[0].(*httpapi.Handler).SetLimits(options.Limits)
 		}

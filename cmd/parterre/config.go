@@ -17,9 +17,9 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
-// serveConfig holds the settings of `parterre serve`. In order of precedence they come from flags, the environment
+// Config holds the settings of `parterre serve`. In order of precedence they come from flags, the environment
 // (PARTERRE_ and the flag's name in capitals with underscores), the file, and defaults. YAML keys are the flags' names.
-type serveConfig struct {
+type Config struct {
 	Node              string `yaml:"node"`
 	Data              string `yaml:"data"`
 	HTTP              string `yaml:"http"`
@@ -110,8 +110,8 @@ type serveConfig struct {
 // gatewayName stays the same while this process runs, however often its settings are read.
 var gatewayName = sync.OnceValue(cluster.NewGatewayName)
 
-func defaultServeConfig() serveConfig {
-	return serveConfig{
+func DefaultConfig() Config {
+	return Config{
 		HTTP: "127.0.0.1:8080", Peer: "127.0.0.1:7080", Admin: "127.0.0.1:9080", Data: "data",
 		Role:          "voter",
 		RaftHeartbeat: raftlog.DefaultHeartbeat, RaftElection: raftlog.DefaultElection,
@@ -131,7 +131,7 @@ func defaultServeConfig() serveConfig {
 }
 
 // register makes a flag of every setting.
-func (c *serveConfig) register(f *pflag.FlagSet) {
+func (c *Config) register(f *pflag.FlagSet) {
 	f.StringVar(&c.Node, "node", c.Node, "this node's name, one of --cluster")
 	f.StringVar(&c.Data, "data", c.Data, "this node's data directory")
 	f.StringVar(&c.HTTP, "http", c.HTTP, "address of the HTTP API")
@@ -158,7 +158,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"(raft-boltdb); an existing one keeps its own (default wal)")
 	f.BoolVar(&c.DirectWrites, "direct-writes", c.DirectWrites,
 		"let the kernel write the log past the page cache, which can be faster; for wal on ext4 and xfs")
-	registerEncryptionKeys(f, &c.EncryptionKeyFile)
+	RegisterEncryptionKeys(f, &c.EncryptionKeyFile)
 	f.DurationVar(&c.RaftHeartbeat, "raft-heartbeat", c.RaftHeartbeat,
 		"a follower starts an election after this long without a message")
 	f.DurationVar(&c.RaftElection, "raft-election", c.RaftElection,
@@ -181,7 +181,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"interval between backups: this much may be lost if all nodes are lost")
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
 		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
-	registerArchiveKeys(f, &c.ArchiveKeyFile)
+	RegisterArchiveKeys(f, &c.ArchiveKeyFile)
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
 		"commands that may wait to be written to a partition's log; more get status 429")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
@@ -248,7 +248,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 }
 
 // registerClientLimits adds the flags for per-client limits. Their help texts explain the defaults.
-func (c *serveConfig) registerClientLimits(f *pflag.FlagSet) {
+func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 	f.StringVar(&c.RateNew, "rate-new", c.RateNew,
 		"rate limit for one IP address without an API key or token, on holds and sales, such as 20/s,40 (rate "+
 			"and burst); empty = no limit")
@@ -277,23 +277,23 @@ func (c *serveConfig) registerClientLimits(f *pflag.FlagSet) {
 }
 
 // resolve fills in unset flags from the environment and the file. f must have been parsed into c.
-func (c *serveConfig) resolve(f *pflag.FlagSet, file string, getenv func(string) (string, bool)) error {
+func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (string, bool)) error {
 	given := map[string]string{} // flags and environment override the file
 	var errs []error
 	cli.ReadAsTyped(f)
-	if value, ok := getenv(envName("config")); ok && file == "" {
+	if value, ok := getenv(EnvName("config")); ok && file == "" {
 		file = value
 	}
 	c.settingsFile = file
 	f.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed {
 			given[flag.Name] = flag.Value.String()
-		} else if value, ok := getenv(envName(flag.Name)); ok && flag.Name != "config" {
+		} else if value, ok := getenv(EnvName(flag.Name)); ok && flag.Name != "config" {
 			given[flag.Name] = value
 		}
 	})
 	if file != "" {
-		if err := readSettings(f, file); err != nil {
+		if err := ReadSettings(f, file); err != nil {
 			return fmt.Errorf("--config: %s: %w", file, err)
 		}
 	}
@@ -311,8 +311,8 @@ func (c *serveConfig) resolve(f *pflag.FlagSet, file string, getenv func(string)
 	return errors.Join(errs...)
 }
 
-// readSettings sets flags from a file. It does not mark them as changed, so that a reload can set them again.
-func readSettings(f *pflag.FlagSet, file string) error {
+// ReadSettings sets flags from a file. It does not mark them as changed, so that a reload can set them again.
+func ReadSettings(f *pflag.FlagSet, file string) error {
 	all, err := settingsfile.Read(file)
 	errs := []error{err}
 	for _, s := range all {

@@ -18,10 +18,10 @@ import (
 )
 
 // resolved parses args, environment and file as serve does.
-func resolved(t *testing.T, file string, env map[string]string, args ...string) (*serveConfig, error) {
+func resolved(t *testing.T, file string, env map[string]string, args ...string) (*Config, error) {
 	t.Helper()
 	cmd := &cobra.Command{}
-	c, path := serveFlags(cmd)
+	c, path := ServeFlags(cmd)
 	if file != "" {
 		name := filepath.Join(t.TempDir(), "parterre.yaml")
 		if err := os.WriteFile(name, []byte(file), 0o600); err != nil {
@@ -46,7 +46,7 @@ func TestPrecedenceIsFlagEnvironmentFileDefault(t *testing.T) {
 	if c.Node != "from-flag" || c.Partitions != 7 || c.LogStore != "wal" || c.RaftHeartbeat != time.Second {
 		t.Errorf("got node=%s partitions=%d log-store=%s heartbeat=%s", c.Node, c.Partitions, c.LogStore, c.RaftHeartbeat)
 	}
-	if want := defaultServeConfig().RaftElection; c.RaftElection != want {
+	if want := DefaultConfig().RaftElection; c.RaftElection != want {
 		t.Errorf("a setting that nobody made is %s, want its default %s", c.RaftElection, want)
 	}
 }
@@ -75,10 +75,10 @@ func TestABadEnvironmentVariableIsNamed(t *testing.T) {
 }
 
 func TestEverySettingThatBreaksARuleIsReported(t *testing.T) {
-	c := defaultServeConfig()
+	c := DefaultConfig()
 	c.Data = t.TempDir()
 	c.Node, c.LogStore, c.Partitions, c.RaftLease, c.Cluster = "n1", "paper", -1, time.Hour, "n2=127.0.0.1:1"
-	err := c.validate()
+	err := c.Validate()
 	if err == nil {
 		t.Fatal("accepted")
 	}
@@ -186,7 +186,7 @@ func TestEveryFlagRefusesNonsenseByItsName(t *testing.T) {
 	ended, end := context.WithCancel(t.Context())
 	end() // a serve that refuses nothing ends at once, with exit code 0
 	cmd := &cobra.Command{}
-	serveFlags(cmd)
+	ServeFlags(cmd)
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		// The error must be about this flag, not merely mention it.
 		blamed := regexp.MustCompile(`--` + flag.Name + `(:|, --| and --|\\?" flag)`)
@@ -231,7 +231,7 @@ func TestADirectoryThatIsNotThereYetIsNotMadeByTheCheck(t *testing.T) {
 
 func TestOnlyVariablesThatLookLikeSettingsAreReported(t *testing.T) {
 	cmd := &cobra.Command{}
-	serveFlags(cmd)
+	ServeFlags(cmd)
 	for variable, want := range map[string]string{
 		"PARTERRE_DRAIN_DELAY=1s":                        "",
 		"PARTERRE_CONFIG=/etc/parterre.yaml":             "",
@@ -281,7 +281,7 @@ func TestMembersOfTheClusterFlag(t *testing.T) {
 		{"n1", "not name=host:port"},
 		{"n1=here", "n1"},
 	} {
-		c := defaultServeConfig()
+		c := DefaultConfig()
 		c.Node, c.Cluster = "n1", test.cluster
 		_, err := c.members()
 		if test.wrong == "" && err != nil || test.wrong != "" && (err == nil || !strings.Contains(err.Error(), test.wrong)) {
@@ -306,16 +306,16 @@ func TestPrintedSettingsCanBeReadBack(t *testing.T) {
 
 func TestTheServicesSettingsAreCheckedUnlessOthersAreGiven(t *testing.T) {
 	t.Chdir(t.TempDir()) // the check writes beside ./data
-	defer func(before string) { serviceConfig = before }(serviceConfig)
-	serviceConfig = file(t, "node: two words\n")
-	if _, _, errs := call(t, "config", "check"); !strings.Contains(errs, serviceConfig) ||
+	defer func(before string) { ServiceConfig = before }(ServiceConfig)
+	ServiceConfig = file(t, "node: two words\n")
+	if _, _, errs := call(t, "config", "check"); !strings.Contains(errs, ServiceConfig) ||
 		!strings.Contains(errs, `"two words"`) {
 		t.Errorf("they are not read: %s", errs)
 	}
 	if code, _, errs := call(t, "config", "check", "--node", "n1"); code != cli.ExitOK || errs != "" {
 		t.Errorf("they count beside a flag: %s", errs)
 	}
-	serviceConfig = "none"
+	ServiceConfig = "none"
 	if _, _, errs := call(t, "config", "check"); !strings.Contains(errs, "--config") {
 		t.Errorf("nothing leads to the file: %s", errs)
 	}

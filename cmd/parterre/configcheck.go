@@ -20,8 +20,8 @@ import (
 	"github.com/parterre/parterre/httpapi"
 )
 
-// validate returns everything that is wrong with the settings, by the flags' names.
-func (c *serveConfig) validate() error {
+// Validate returns everything that is wrong with the settings, by the flags' names.
+func (c *Config) Validate() error {
 	var errs []error
 	for _, check := range []func() []error{c.checkChoices, c.checkAddresses, c.checkNumbers, c.checkTimes, c.checkLists} {
 		errs = append(errs, check()...)
@@ -32,86 +32,87 @@ func (c *serveConfig) validate() error {
 	return errors.Join(errs...)
 }
 
-// wrong returns an error about a flag.
-func wrong(flag, format string, args ...any) error {
+// FlagError returns an error about a flag.
+func FlagError(flag, format string, args ...any) error {
 	return fmt.Errorf("--%s: %w", flag, fmt.Errorf(format, args...))
 }
 
-func (c *serveConfig) checkChoices() (errs []error) {
+func (c *Config) checkChoices() (errs []error) {
 	if c.Node == "" {
-		errs = append(errs, wrong("node", "missing: give this node's name here, or in the file of --config"))
+		errs = append(errs, FlagError("node", "missing: give this node's name here, or in the file of --config"))
 	} else if !cluster.ValidName(c.Node) {
-		errs = append(errs, wrong("node", "%q is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ -",
+		errs = append(errs, FlagError("node", "%q is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ -",
 			c.Node, cluster.MaxNodeNameBytes))
 	}
 	if err := c.writable(c.Data); err != nil {
-		errs = append(errs, wrong("data", "%w", err))
+		errs = append(errs, FlagError("data", "%w", err))
 	}
 	if c.Record != "" {
 		if err := c.writable(c.Record); err != nil {
-			errs = append(errs, wrong("record", "%w", err))
+			errs = append(errs, FlagError("record", "%w", err))
 		}
 	}
 	if c.AccessLog != "" {
 		if err := c.writable(filepath.Dir(c.AccessLog)); err != nil {
-			errs = append(errs, wrong("access-log", "%w", err))
+			errs = append(errs, FlagError("access-log", "%w", err))
 		}
 	}
 	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
-		errs = append(errs, wrong("log-store", "%q is neither wal nor bolt", c.LogStore))
+		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
 	}
-	if _, err := loadEncryptionKeys(c.EncryptionKeyFile); err != nil {
+	if _, err := LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		errs = append(errs, mayPass(err))
 	}
 	errs = append(errs, c.checkArchiveKeyFile())
 	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
-		errs = append(errs, wrong("auth", "%q is neither off, warn nor on", c.Auth))
+		errs = append(errs, FlagError("auth", "%q is neither off, warn nor on", c.Auth))
 	}
 	if err := peerport.NameCheck(c.PeerNames).Check(); err != nil {
-		errs = append(errs, wrong("peer-names", "%w", err))
+		errs = append(errs, FlagError("peer-names", "%w", err))
 	}
 	switch {
 	case c.Role != "voter" && c.Role != "gateway":
-		errs = append(errs, wrong("role", "%q is neither voter nor gateway", c.Role))
+		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
 	case c.Role == "gateway" && c.Join == "" && (c.joinsItself || !cluster.HasData(c.Data)):
-		errs = append(errs, wrong("role", "a gateway joins a running cluster: name its members with --join"))
+		errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
 	}
-	if key, err := readKey(c.KeyFile); err != nil {
+	if key, err := ReadKey(c.KeyFile); err != nil {
 		errs = append(errs, mayPass(err))
 	} else if c.joinsItself && key == "" {
-		errs = append(errs, wrong("key-file", "missing: a gateway without --node joins by itself, with a key of the role gateway"))
+		errs = append(errs, FlagError("key-file",
+			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
 	}
 	_, err := newLogger(io.Discard, c.LogFormat, c.LogLevel, new(slog.LevelVar))
 	return append(errs, err)
 }
 
-func (c *serveConfig) checkAddresses() (errs []error) {
+func (c *Config) checkAddresses() (errs []error) {
 	taken := map[string]string{}
 	for _, port := range []struct{ flag, addr string }{{"http", c.HTTP}, {"peer", c.Peer}, {"admin", c.Admin}} {
 		if port.flag == "admin" && port.addr == "" {
 			continue
 		}
 		if err := checkAddress(port.addr); err != nil {
-			errs = append(errs, wrong(port.flag, "want host:port: %w", err))
+			errs = append(errs, FlagError(port.flag, "want host:port: %w", err))
 		} else if other := taken[port.addr]; other != "" && !strings.HasSuffix(port.addr, ":0") {
-			errs = append(errs, wrong(port.flag, "%s is the address of --%s", port.addr, other))
+			errs = append(errs, FlagError(port.flag, "%s is the address of --%s", port.addr, other))
 		}
 		taken[port.addr] = port.flag
 	}
 	if c.AdvertiseHTTP != "" {
-		if err := checkRemote(c.AdvertiseHTTP); err != nil {
-			errs = append(errs, wrong("advertise-http", "want host:port: %w", err))
+		if err := CheckRemote(c.AdvertiseHTTP); err != nil {
+			errs = append(errs, FlagError("advertise-http", "want host:port: %w", err))
 		}
 	}
 	if c.Advertise != "" {
-		if err := checkRemote(c.Advertise); err != nil {
-			errs = append(errs, wrong("advertise", "want host:port: %w", err))
+		if err := CheckRemote(c.Advertise); err != nil {
+			errs = append(errs, FlagError("advertise", "want host:port: %w", err))
 		}
 	}
 	return errs
 }
 
-func (c *serveConfig) checkNumbers() (errs []error) {
+func (c *Config) checkNumbers() (errs []error) {
 	for flag, n := range map[string]int64{
 		"queue-commands": int64(c.QueueCommands), "event-commands": int64(c.EventCommands),
 		"concurrent-requests": int64(c.ConcurrentRequests),
@@ -120,11 +121,11 @@ func (c *serveConfig) checkNumbers() (errs []error) {
 		"record-file-bytes": c.RecordFileBytes, "bodies-per-client": c.BodiesPerClient,
 	} {
 		if n < 1 {
-			errs = append(errs, wrong(flag, "%d, but must be at least 1", n))
+			errs = append(errs, FlagError(flag, "%d, but must be at least 1", n))
 		}
 	}
 	if c.Partitions > cluster.MaxPartitions {
-		errs = append(errs, wrong("partitions", "%d, but must be at most %d", c.Partitions, cluster.MaxPartitions))
+		errs = append(errs, FlagError("partitions", "%d, but must be at most %d", c.Partitions, cluster.MaxPartitions))
 	}
 	for flag, n := range map[string]int64{
 		"connections": int64(c.Connections), "connections-per-address": int64(c.ConnsPerAddress),
@@ -132,13 +133,13 @@ func (c *serveConfig) checkNumbers() (errs []error) {
 		"changes-bytes": c.ChangesBytes, "partitions": int64(c.Partitions), "archive-days": int64(c.ArchiveDays),
 	} {
 		if n < 0 {
-			errs = append(errs, wrong(flag, "%d, but must not be below 0", n))
+			errs = append(errs, FlagError(flag, "%d, but must not be below 0", n))
 		}
 	}
 	return errs
 }
 
-func (c *serveConfig) checkTimes() (errs []error) {
+func (c *Config) checkTimes() (errs []error) {
 	for flag, d := range map[string]struct{ is, least time.Duration }{
 		"raft-heartbeat": {c.RaftHeartbeat, minRaftTime}, "raft-election": {c.RaftElection, minRaftTime},
 		"raft-lease": {c.RaftLease, minRaftTime}, "raft-commit": {c.RaftCommit, time.Millisecond},
@@ -147,20 +148,21 @@ func (c *serveConfig) checkTimes() (errs []error) {
 		"drain-timeout": {c.DrainTimeout, time.Millisecond}, "drain-delay": {c.DrainDelay, 0},
 	} {
 		if d.is < d.least {
-			errs = append(errs, wrong(flag, "%s, but must be at least %s", d.is, d.least))
+			errs = append(errs, FlagError(flag, "%s, but must be at least %s", d.is, d.least))
 		}
 	}
 	if c.RaftLease > c.RaftHeartbeat {
-		errs = append(errs, wrong("raft-lease", "must not exceed --raft-heartbeat: a leader must step down before others may elect"))
+		errs = append(errs, FlagError("raft-lease",
+			"must not exceed --raft-heartbeat: a leader must step down before others may elect"))
 	}
 	if c.RaftElection < c.RaftHeartbeat {
-		errs = append(errs, wrong("raft-election", "must not be below --raft-heartbeat"))
+		errs = append(errs, FlagError("raft-election", "must not be below --raft-heartbeat"))
 	}
 	return errs
 }
 
 // checkLists reads the settings that have parts, and the files of certificates.
-func (c *serveConfig) checkLists() []error {
+func (c *Config) checkLists() []error {
 	_, certificates := c.certificates()
 	_, joins := c.joins()
 	_, urls := c.publicURLs()
@@ -169,11 +171,11 @@ func (c *serveConfig) checkLists() []error {
 	_, archived := c.archiveOptions(nil)
 	errs := []error{archived, certificates, joins, urls, members, signIn, c.clientLimits(&httpapi.Options{})}
 	if c.Join != "" && c.Cluster != "" {
-		errs = append(errs, wrong("join", "cannot be combined with --cluster: a node founds a cluster or joins one"))
+		errs = append(errs, FlagError("join", "cannot be combined with --cluster: a node founds a cluster or joins one"))
 	}
 	for _, host := range c.adminHosts() {
 		if strings.ContainsAny(host, ":/ ") {
-			errs = append(errs, wrong("admin-hosts", "%q is not a host name without a port", host))
+			errs = append(errs, FlagError("admin-hosts", "%q is not a host name without a port", host))
 		}
 	}
 	return errs
@@ -198,8 +200,8 @@ func checkAddress(addr string) error {
 	return err
 }
 
-// checkRemote requires an address that another machine can dial.
-func checkRemote(addr string) error {
+// CheckRemote requires an address that another machine can dial.
+func CheckRemote(addr string) error {
 	if err := checkAddress(addr); err != nil {
 		return err
 	}

@@ -24,17 +24,17 @@ func newConfig(std cli.Streams) *cobra.Command {
 	cli.Group(config)
 	for _, verb := range []struct {
 		use, short string
-		do         func(*serveConfig, *pflag.FlagSet, cli.Streams) error
+		do         func(*Config, *pflag.FlagSet, cli.Streams) error
 	}{
-		{"check", "Validate the settings; exit code 2 if they are invalid", (*serveConfig).check},
-		{"print", "Print the settings as a file that --config reads", (*serveConfig).print},
+		{"check", "Validate the settings; exit code 2 if they are invalid", (*Config).check},
+		{"print", "Print the settings as a file that --config reads", (*Config).print},
 	} {
 		cmd := &cobra.Command{Use: verb.use, Short: verb.short, Args: cobra.NoArgs}
-		settings, file := serveFlags(cmd)
+		settings, file := ServeFlags(cmd)
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 			if *file == "" && isServices(cmd.Flags()) {
-				*file = serviceConfig
-				fmt.Fprintf(std.Err, "parterre: using the settings of %s\n", serviceConfig)
+				*file = ServiceConfig
+				fmt.Fprintf(std.Err, "parterre: using the settings of %s\n", ServiceConfig)
 			}
 			if err := settings.resolve(cmd.Flags(), *file, os.LookupEnv); err != nil {
 				return err
@@ -46,17 +46,17 @@ func newConfig(std cli.Streams) *cobra.Command {
 	return config
 }
 
-// serviceConfig has the settings of the service that the packages install.
-var serviceConfig = "/etc/parterre/parterre.yaml"
+// ServiceConfig has the settings of the service that the packages install.
+var ServiceConfig = "/etc/parterre/parterre.yaml"
 
 // isServices reports whether to use the installed service's settings: its file exists and no other settings are given.
 func isServices(f *pflag.FlagSet) bool {
-	_, elsewhere := os.LookupEnv(envName("config"))
-	_, err := os.Stat(serviceConfig)
+	_, elsewhere := os.LookupEnv(EnvName("config"))
+	_, err := os.Stat(ServiceConfig)
 	return f.NFlag() == 0 && !elsewhere && err == nil
 }
 
-func (c *serveConfig) print(_ *pflag.FlagSet, std cli.Streams) error {
+func (c *Config) print(_ *pflag.FlagSet, std cli.Streams) error {
 	text, err := yaml.Marshal(c)
 	if err == nil {
 		_, err = std.Out.Write(text)
@@ -64,16 +64,16 @@ func (c *serveConfig) print(_ *pflag.FlagSet, std cli.Streams) error {
 	return cli.Fail(cli.ExitFailure, err)
 }
 
-func (c *serveConfig) check(f *pflag.FlagSet, std cli.Streams) error {
-	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(envName("config")))
+func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
+	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(EnvName("config")))
 	var warnings []string
-	err := c.asService(file, func() error {
+	err := c.AsService(file, func() error {
 		certificates, _ := c.certificates() // validate reports their errors
 		warnings = append(c.warnings(f, certificates), c.dataObstacles()...)
 		for _, warning := range warnings {
 			fmt.Fprintln(std.Err, "parterre: warning:", warning)
 		}
-		if err := c.validate(); err != nil {
+		if err := c.Validate(); err != nil {
 			return err
 		}
 		return c.tryArchive()
@@ -90,7 +90,7 @@ func (c *serveConfig) check(f *pflag.FlagSet, std cli.Streams) error {
 
 // tryArchive returns an error if the archive's directory is not writable; serve would still start. It does not try
 // buckets, since their credentials may exist only where the node runs.
-func (c *serveConfig) tryArchive() error {
+func (c *Config) tryArchive() error {
 	o, err := c.archiveOptions(nil)
 	if err != nil {
 		return err
@@ -99,27 +99,27 @@ func (c *serveConfig) tryArchive() error {
 		return nil
 	}
 	if err := archive.Try(context.Background(), o.Store); err != nil {
-		return wrong("archive", "%w", err)
+		return FlagError("archive", "%w", err)
 	}
 	return nil
 }
 
 // warnings returns likely mistakes that do not prevent a node from running.
-func (c *serveConfig) warnings(f *pflag.FlagSet, certificates map[string]*certificates) []string {
+func (c *Config) warnings(f *pflag.FlagSet, certificates map[string]*certificates) []string {
 	return slices.Concat(unknownVariables(f, os.Environ()), c.obstacles(certificates),
 		endingCertificates(certificates, time.Now()), c.exposedAuthority())
 }
 
-// serveFlags gives cmd the flags of serve.
-func serveFlags(cmd *cobra.Command) (settings *serveConfig, file *string) {
-	c := defaultServeConfig()
+// ServeFlags gives cmd the flags of serve.
+func ServeFlags(cmd *cobra.Command) (settings *Config, file *string) {
+	c := DefaultConfig()
 	c.register(cmd.Flags())
 	file = cmd.Flags().String("config", "", "settings as YAML; flags and PARTERRE_* variables override it")
 	return &c, file
 }
 
-// envName returns a flag's environment variable.
-func envName(flag string) string {
+// EnvName returns a flag's environment variable.
+func EnvName(flag string) string {
 	return "PARTERRE_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
@@ -137,7 +137,7 @@ func unknownVariables(f *pflag.FlagSet, environ []string) []string {
 	known := &cobra.Command{}
 	names := map[string]bool{}
 	f.VisitAll(func(flag *pflag.Flag) {
-		names[envName(flag.Name)] = true
+		names[EnvName(flag.Name)] = true
 		known.AddCommand(&cobra.Command{Use: flag.Name, Hidden: flag.Hidden, Run: func(*cobra.Command, []string) {}})
 	})
 	var unknown []string

@@ -24,7 +24,7 @@ import (
 )
 
 // joins returns the addresses of --join.
-func (c *serveConfig) joins() ([]string, error) {
+func (c *Config) joins() ([]string, error) {
 	if c.Join == "" {
 		return nil, nil
 	}
@@ -33,7 +33,7 @@ func (c *serveConfig) joins() ([]string, error) {
 		return nil, fmt.Errorf("--join: %w", err)
 	}
 	for _, addr := range addrs {
-		if err := checkRemote(addr); err != nil {
+		if err := CheckRemote(addr); err != nil {
 			return nil, fmt.Errorf("--join: %w", err)
 		}
 	}
@@ -41,14 +41,14 @@ func (c *serveConfig) joins() ([]string, error) {
 }
 
 // publicURLs returns the addresses of --public-urls, without trailing slashes.
-func (c *serveConfig) publicURLs() ([]string, error) {
+func (c *Config) publicURLs() ([]string, error) {
 	var addresses []string
 	for part := range strings.SplitSeq(c.PublicURLs, ",") {
 		part = strings.TrimSpace(part)
 		if part == "" {
 			continue
 		}
-		if !isBrowserAddress(part) {
+		if !IsBrowserAddress(part) {
 			return nil, fmt.Errorf("--public-urls: %q is not http://host or https://host, with or without a path", part)
 		}
 		addresses = append(addresses, strings.TrimRight(part, "/"))
@@ -56,8 +56,8 @@ func (c *serveConfig) publicURLs() ([]string, error) {
 	return addresses, nil
 }
 
-// isBrowserAddress reports whether a text is http://host or https://host, with or without a path.
-func isBrowserAddress(text string) bool {
+// IsBrowserAddress reports whether a text is http://host or https://host, with or without a path.
+func IsBrowserAddress(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
 		u.Scheme+"://"+u.Host+u.EscapedPath() == text
@@ -65,27 +65,27 @@ func isBrowserAddress(text string) bool {
 
 // archiveOptions returns the options for archiving the log. It does not try to write: an unavailable archive must not
 // prevent a start.
-func (c *serveConfig) archiveOptions(keys *disk.Keys) (archive.Options, error) {
+func (c *Config) archiveOptions(keys *disk.Keys) (archive.Options, error) {
 	o := archive.Options{Interval: c.ArchiveInterval, Keep: time.Duration(c.ArchiveDays) * 24 * time.Hour}
 	if c.Archive == "" || c.Archive == lastcopy.Declined {
 		return o, nil
 	}
 	var err error
 	if o.Store, err = archive.Open(c.Archive); err != nil {
-		return o, wrong("archive", "%w", err)
+		return o, FlagError("archive", "%w", err)
 	}
 	o.Store = archive.Encrypted(o.Store, keys)
 	return o, nil
 }
 
 // adminHosts returns the names of --admin-hosts.
-func (c *serveConfig) adminHosts() []string {
+func (c *Config) adminHosts() []string {
 	return slices.DeleteFunc(cli.List(c.AdminHosts), func(name string) bool { return name == "" })
 }
 
 // setMembers configures whether the node founds a cluster, joins one, or restarts as a member. A member's data
 // directory has the member list, so the settings of its first start are not needed.
-func (c *serveConfig) setMembers(into *cluster.Config) error {
+func (c *Config) setMembers(into *cluster.Config) error {
 	var err error
 	if c.Cluster == "" && (c.Join != "" || cluster.HasData(c.Data)) {
 		into.Role, into.Peer = cluster.Role(c.Role), c.Peer
@@ -94,7 +94,7 @@ func (c *serveConfig) setMembers(into *cluster.Config) error {
 		}
 		into.Join, err = c.joins()
 		if c.joinsItself && err == nil {
-			into.JoinKey, err = readKey(c.KeyFile)
+			into.JoinKey, err = ReadKey(c.KeyFile)
 		}
 		return err
 	}
@@ -104,15 +104,15 @@ func (c *serveConfig) setMembers(into *cluster.Config) error {
 }
 
 // members returns the founding nodes of --cluster. An empty flag means this node alone.
-func (c *serveConfig) members() ([]raftlog.Member, error) {
+func (c *Config) members() ([]raftlog.Member, error) {
 	if c.Cluster == "" {
 		return []raftlog.Member{{Node: c.Node, Peer: c.Peer}}, nil
 	}
-	check := checkRemote
+	check := CheckRemote
 	if cluster.HasData(c.Data) {
 		check = checkAddress // the cluster exists: an upgrade must not reject the addresses that founded it
 	}
-	members, err := readMembers(c.Cluster, check)
+	members, err := ReadMembers(c.Cluster, check)
 	if err != nil {
 		return nil, fmt.Errorf("--cluster: %w", err)
 	}
@@ -125,8 +125,8 @@ func (c *serveConfig) members() ([]raftlog.Member, error) {
 	return members, nil
 }
 
-// readMembers reads name=host:port,…
-func readMembers(text string, check func(addr string) error) ([]raftlog.Member, error) {
+// ReadMembers reads name=host:port,…
+func ReadMembers(text string, check func(addr string) error) ([]raftlog.Member, error) {
 	var members []raftlog.Member
 	seen := map[string]bool{}
 	for part := range strings.SplitSeq(text, ",") {
@@ -150,7 +150,7 @@ func readMembers(text string, check func(addr string) error) ([]raftlog.Member, 
 }
 
 // clientLimits copies --trusted-proxies and the per-client limits into o.
-func (c *serveConfig) clientLimits(o *httpapi.Options) error {
+func (c *Config) clientLimits(o *httpapi.Options) error {
 	l := &o.Limits
 	l.UnpaidPerBuyer, l.UnpaidPerAddress, l.ArrivingPerClient = c.UnpaidPerBuyer, c.UnpaidPerAddress, c.BodiesPerClient
 	var err error
@@ -213,8 +213,8 @@ func parseProxies(text string) ([]string, error) {
 	return proxies, nil
 }
 
-// readKey returns the API key from the file, or from the environment if file is "".
-func readKey(file string) (string, error) {
+// ReadKey returns the API key from the file, or from the environment if file is "".
+func ReadKey(file string) (string, error) {
 	if file == "" {
 		return typed.Key(os.Getenv(cli.KeyVariable)), nil
 	}

@@ -31,10 +31,10 @@ func TestBadLimitsOfClientsAreNamed(t *testing.T) {
 	for _, rate := range []string{
 		"20", "20/h", "20,40", "20/m,40", "0/s,40", "-1/s,40", "NaN/s,40", "+Inf/s,40", "20/s,0", "20/s,x", "/s,1",
 	} {
-		c := defaultServeConfig()
+		c := DefaultConfig()
 		c.Data = t.TempDir()
 		c.Node, c.RateNew, c.RateExisting, c.TrustedProxies = "n1", rate, rate, "proxy.example"
-		err := c.validate()
+		err := c.Validate()
 		for _, flag := range []string{"--rate-new", "--rate-existing", "--trusted-proxies"} {
 			if err == nil || !strings.Contains(err.Error(), flag) {
 				t.Errorf("%q: %v does not name %s", rate, err, flag)

@@ -15,11 +15,11 @@ import (
 // serviceData is the data directory of the service that the packages install.
 const serviceData = "/var/lib/parterre"
 
-// asService calls check with the rights of the service's user, if root checks a settings file of the service.
+// AsService calls check with the rights of the service's user, if root checks a settings file of the service.
 // Otherwise it calls check with the caller's rights.
-func (c *serveConfig) asService(file string, check func() error) error {
+func (c *Config) AsService(file string, check func() error) error {
 	path, err := filepath.Abs(file)
-	if err != nil || file == "" || os.Geteuid() != 0 || filepath.Dir(path) != filepath.Dir(serviceConfig) {
+	if err != nil || file == "" || os.Geteuid() != 0 || filepath.Dir(path) != filepath.Dir(ServiceConfig) {
 		return check()
 	}
 	user, err := osuser.Find(server.NodeUser)
@@ -40,7 +40,7 @@ func (c *serveConfig) asService(file string, check func() error) error {
 }
 
 // writable calls writableDir, except within the directory that systemd will give to the service at its start.
-func (c *serveConfig) writable(dir string) error {
+func (c *Config) writable(dir string) error {
 	if c.awaitsServiceData && strings.HasPrefix(filepath.Clean(dir)+"/", serviceData+"/") {
 		return nil
 	}

@@ -48,7 +48,7 @@ func (c *signInConfig) settings() (*signin.Settings, error) {
 			"oidc-audience": c.Audience, "oidc-role-map": c.RoleMap, "oidc-acr": c.ACR, "oidc-amr": c.AMR,
 		} {
 			if value != "" {
-				return nil, wrong(flag, "only with --oidc-issuer")
+				return nil, FlagError(flag, "only with --oidc-issuer")
 			}
 		}
 	}
@@ -58,7 +58,7 @@ func (c *signInConfig) settings() (*signin.Settings, error) {
 	s.ACR, errs[1] = listOf("oidc-acr", c.ACR)
 	s.AMR, errs[2] = listOf("oidc-amr", c.AMR)
 	if slices.Contains(strings.Split(c.RolesClaim, "."), "") {
-		errs[3] = wrong("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim)
+		errs[3] = FlagError("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim)
 	}
 	if c.Issuer == "" {
 		return nil, errors.Join(errs[:]...)
@@ -81,17 +81,17 @@ func (c *signInConfig) start(ctx context.Context, log *slog.Logger) func(context
 }
 
 func (c *signInConfig) checkProvider() error {
-	if err := checkIssuer(c.Issuer); err != nil {
-		return wrong("oidc-issuer", "%w", err)
+	if err := CheckIssuer(c.Issuer); err != nil {
+		return FlagError("oidc-issuer", "%w", err)
 	}
 	if c.Audience == "" {
-		return wrong("oidc-issuer", "needs --oidc-audience, since the provider also issues tokens for other clients")
+		return FlagError("oidc-issuer", "needs --oidc-audience, since the provider also issues tokens for other clients")
 	}
 	return nil
 }
 
-// checkIssuer requires a provider's address that cannot be spoofed: HTTPS, or HTTP on this machine.
-func checkIssuer(issuer string) error {
+// CheckIssuer requires a provider's address that cannot be spoofed: HTTPS, or HTTP on this machine.
+func CheckIssuer(issuer string) error {
 	u, err := url.Parse(issuer)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (c *signInConfig) roles() (map[string]string, error) {
 	for _, pair := range pairs {
 		at := strings.LastIndexByte(pair, '=')
 		if at < 1 || ops.RoleOf(pair[at+1:]) == 0 {
-			return nil, wrong("oidc-role-map",
+			return nil, FlagError("oidc-role-map",
 				"%q is not word=role, with reader, seller, pricing, box_office, gate, planner, gateway or "+
 					"operator for the role", pair)
 		}
@@ -129,7 +129,7 @@ func listOf(flag, text string) ([]string, error) {
 	for i := range list {
 		list[i] = strings.TrimSpace(list[i])
 		if list[i] == "" {
-			return nil, wrong(flag, "%q has an empty entry", text)
+			return nil, FlagError(flag, "%q has an empty entry", text)
 		}
 	}
 	return list, nil

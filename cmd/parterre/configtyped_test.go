@@ -26,7 +26,7 @@ func TestSettingsInEveryFormOfYAMLKeepTheirMeaning(t *testing.T) {
 		"snapshot-bytes: 1.5e+3\nqueue-commands: 1_000\n" +
 		"event-commands: 12.0\nauth: on\ncluster: >-\n  a=1:1,\n  b=2:2\n---\n"
 	c, err := resolved(t, file, nil)
-	if err != nil || c.Node != "n1" || c.Admin != defaultServeConfig().Admin || c.HTTP != "" || c.Streams != 16 ||
+	if err != nil || c.Node != "n1" || c.Admin != DefaultConfig().Admin || c.HTTP != "" || c.Streams != 16 ||
 		c.Connections != 16 || c.SnapshotBytes != 1500 || c.QueueCommands != 1000 || c.EventCommands != 12 ||
 		c.Auth != "on" || c.Cluster != "a=1:1, b=2:2" {
 		t.Errorf("%+v %v", c, err)
@@ -57,7 +57,7 @@ func TestAKeyFileIsReadAsPowerShellWritesIt(t *testing.T) {
 	if err := os.WriteFile(file, []byte("\xff\xfek\x00_\x001\x00\r\x00\n\x00"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if key, err := readKey(file); key != "k_1" || err != nil {
+	if key, err := ReadKey(file); key != "k_1" || err != nil {
 		t.Errorf("%q %v", key, err)
 	}
 }

@@ -47,7 +47,7 @@ func newDebug(std cli.Streams) *cobra.Command {
 
 // bundle is a debug archive that is being written.
 type bundle struct {
-	askConfig
+	AskConfig
 	std  cli.Streams
 	logs []string
 	cpu  time.Duration
@@ -95,11 +95,11 @@ func (b *bundle) fill(ctx context.Context) error {
 		b.add("bundle.txt", []byte("written by parterre "+cli.Version()+"\n"), nil),
 		b.askNode(ctx),
 		b.add("machine.txt", machine(), nil),
-		b.add("data.txt", dataFiles(b.data), nil),
+		b.add("data.txt", dataFiles(b.Data), nil),
 	)
 	for i, name := range b.logs {
 		text, readErr := readLog(name)
-		err = errors.Join(err, b.add(fmt.Sprintf("log%d.txt", i+1), redactLog(text), readErr))
+		err = errors.Join(err, b.add(fmt.Sprintf("log%d.txt", i+1), RedactLog(text), readErr))
 	}
 	return errors.Join(err, b.add("missing.txt", []byte(b.missing.String()), nil))
 }
@@ -108,9 +108,9 @@ func (b *bundle) fill(ctx context.Context) error {
 func (b *bundle) askNode(ctx context.Context) error {
 	socket := b.askedSocket()
 	if socket == "" {
-		socket = filepath.Join(b.data, ownerSocket) // the error says what is wrong with it
+		socket = filepath.Join(b.Data, OwnerSocket) // the error says what is wrong with it
 	}
-	node := overSocket(socket)
+	owner := overSocket(socket)
 	var errs []error
 	for _, part := range []struct{ file, path string }{
 		{"cluster.json", "/v1/cluster"},
@@ -122,18 +122,18 @@ func (b *bundle) askNode(ctx context.Context) error {
 		{"heap.pprof", "/debug/pprof/heap"},
 		{"cpu.pprof", fmt.Sprintf("/debug/pprof/profile?seconds=%d", max(1, int(b.cpu.Seconds())))},
 	} {
-		content, err := get(ctx, node, part.path)
+		content, err := get(ctx, owner, part.path)
 		errs = append(errs, b.add(part.file, content, err))
 	}
 	return errors.Join(errs...)
 }
 
-func get(ctx context.Context, node *http.Client, path string) ([]byte, error) {
+func get(ctx context.Context, owner *http.Client, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://owner"+path, http.NoBody)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := node.Do(request)
+	answer, err := owner.Do(request)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func (b *bundle) add(file string, content []byte, err error) error {
 		return nil
 	}
 	if !strings.HasSuffix(file, ".pprof") {
-		content = redact(content)
+		content = Redact(content)
 	}
 	header := &tar.Header{Name: "parterre-debug/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: time.Now()}
 	if err := b.archive.WriteHeader(header); err != nil {

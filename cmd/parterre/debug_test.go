@@ -135,7 +135,7 @@ func TestSecretsAreRemovedFromTexts(t *testing.T) {
 		"/raft@v1.7.3/raft.go:12 +0x1":             "/raft@v1.7.3/raft.go:12 +0x1",
 		"signed in with eyJhbGci.eyJzdWIi.c2lnbg ": "signed in with REMOVED ",
 	} {
-		if got := string(redact([]byte(text))); got != want {
+		if got := string(Redact([]byte(text))); got != want {
 			t.Errorf("%q, not %q", got, want)
 		}
 	}

@@ -8,19 +8,19 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
-func registerEncryptionKeys(f *pflag.FlagSet, file *string) {
-	f.StringVar(file, encryptionKeySetting, os.Getenv(envName(encryptionKeySetting)),
+func RegisterEncryptionKeys(f *pflag.FlagSet, file *string) {
+	f.StringVar(file, EncryptionKeySetting, os.Getenv(EnvName(EncryptionKeySetting)),
 		"file of age identities, one per line, that encrypt data directories and archives: the first encrypts new data, "+
 			"the others decrypt older data (default: no encryption)")
 }
 
-func registerArchiveKeys(f *pflag.FlagSet, file *string) {
-	f.StringVar(file, archiveKeySetting, os.Getenv(envName(archiveKeySetting)),
+func RegisterArchiveKeys(f *pflag.FlagSet, file *string) {
+	f.StringVar(file, ArchiveKeySetting, os.Getenv(EnvName(ArchiveKeySetting)),
 		"file like that of --encryption-key-file, whose keys encrypt only the archive; 'parterre setup' makes one")
 }
 
-// loadEncryptionKeys reads the file of --encryption-key-file. It returns nil if file is "".
-func loadEncryptionKeys(file string) (*disk.Keys, error) { return loadKeys(encryptionKeySetting, file) }
+// LoadEncryptionKeys reads the file of --encryption-key-file. It returns nil if file is "".
+func LoadEncryptionKeys(file string) (*disk.Keys, error) { return loadKeys(EncryptionKeySetting, file) }
 
 // loadKeys reads the key file that a flag names. It returns nil if file is "".
 func loadKeys(flag, file string) (*disk.Keys, error) {
@@ -29,7 +29,7 @@ func loadKeys(flag, file string) (*disk.Keys, error) {
 	}
 	keys, err := disk.LoadKeys(file)
 	if err != nil {
-		return nil, wrong(flag, "%w", err)
+		return nil, FlagError(flag, "%w", err)
 	}
 	return keys, nil
 }

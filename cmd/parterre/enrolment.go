@@ -22,7 +22,7 @@ var sharedSettings = []string{
 const sharedFile = "recovery.pub"
 
 // enrolment returns the server that lets hosts with a token in, or nil for a node without --authority.
-func (c *serveConfig) enrolment(r *reloader) *enrol.Server {
+func (c *Config) enrolment(r *reloader) *enrol.Server {
 	if c.Authority == "" {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (c *serveConfig) enrolment(r *reloader) *enrol.Server {
 		}
 	}
 	if c.ArchiveKeyFile != "" {
-		settings[archiveKeySetting] = server.ArchiveKey
+		settings[ArchiveKeySetting] = server.ArchiveKey
 	}
 	return &enrol.Server{
 		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
@@ -42,7 +42,7 @@ func (c *serveConfig) enrolment(r *reloader) *enrol.Server {
 }
 
 // shared returns the settings together with the secrets that they need.
-func (c *serveConfig) shared(settings map[string]string) (enrol.Shared, error) {
+func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 	s := enrol.Shared{Settings: settings, Files: map[string]string{}}
 	if strings.HasPrefix(c.Archive, "s3:") {
 		s.Environment = bucketVariables(os.Environ())
@@ -50,14 +50,14 @@ func (c *serveConfig) shared(settings map[string]string) (enrol.Shared, error) {
 	if c.EncryptionKeyFile != "" {
 		keys, err := os.ReadFile(c.EncryptionKeyFile)
 		if err != nil {
-			return s, wrong("encryption-key-file", "%w", err)
+			return s, FlagError("encryption-key-file", "%w", err)
 		}
 		s.EncryptionKeys = string(keys)
 	}
 	if c.ArchiveKeyFile != "" {
 		keys, err := os.ReadFile(c.ArchiveKeyFile)
 		if err != nil {
-			return s, wrong(archiveKeySetting, "%w", err)
+			return s, FlagError(ArchiveKeySetting, "%w", err)
 		}
 		s.Files[filepath.Base(server.ArchiveKey)] = string(keys)
 	}

@@ -22,7 +22,7 @@ func newEvent(std cli.Streams) *cobra.Command {
 }
 
 func newState(std cli.Streams) *cobra.Command {
-	c := &askConfig{}
+	c := &AskConfig{}
 	set := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 		for _, event := range args[1:] {
 			if _, err := api.PatchEvent(ctx, event, client.Settings{State: args[0]}); err != nil {
@@ -34,7 +34,7 @@ func newState(std cli.Streams) *cobra.Command {
 	}
 	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
 		cobra.MinimumNArgs(2), set)
-	c.register(cmd.Flags(), 5*time.Minute, "give up after this long")
+	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
 	return cmd
 }
 
@@ -42,11 +42,11 @@ func newState(std cli.Streams) *cobra.Command {
 func newDelete(
 	std cli.Streams, what, short string, forget func(*client.Client, context.Context, string, ...client.Option) error,
 ) *cobra.Command {
-	c := &askConfig{}
+	c := &AskConfig{}
 	do := func(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
 		return forget(api, ctx, args[0])
 	}
 	cmd := c.command(std, "delete "+what, short, cobra.ExactArgs(1), do)
-	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
 	return cmd
 }

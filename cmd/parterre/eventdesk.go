@@ -17,7 +17,7 @@ import (
 
 // deskConfig holds the settings of `parterre event desk`.
 type deskConfig struct {
-	askConfig
+	AskConfig
 	steers  bool
 	life    time.Duration
 	address string
@@ -33,8 +33,8 @@ func newEventDesk(std cli.Streams) *cobra.Command {
 	f.DurationVar(&c.life, "for", 12*time.Hour, "how long the link works: at most 24h, or 2h for a person without an API key")
 	f.StringVar(&c.address, "url", "",
 		"where browsers reach a node, as https://host (default: the first of its --public-urls, then the node that answers)")
-	c.register(f, 30*time.Second, "give up after this long")
-	c.registerOutput(f)
+	c.Register(f, 30*time.Second, "give up after this long")
+	c.RegisterOutput(f)
 	return cmd
 }
 
@@ -42,7 +42,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 	if c.life < time.Second || c.life > 24*time.Hour {
 		return cli.Fail(cli.ExitUsage, errors.New("--for: want 1s to 24h"))
 	}
-	if c.address != "" && !isBrowserAddress(c.address) {
+	if c.address != "" && !IsBrowserAddress(c.address) {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--url: %q is not http://host or https://host", c.address))
 	}
 	var meta client.Meta
@@ -61,7 +61,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 		}
 		token.Link = client.DeskLink(address, token.Events, token.Token)
 	}
-	return c.print(out, token, func(out io.Writer) error {
+	return c.Print(out, token, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, token.Link)
 		c.explain(token)
 		return cli.Fail(cli.ExitFailure, err)

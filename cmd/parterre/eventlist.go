@@ -16,7 +16,7 @@ import (
 
 // eventListConfig holds the settings of `parterre event list`.
 type eventListConfig struct {
-	askConfig
+	AskConfig
 	query   client.EventQuery
 	remarks io.Writer
 }
@@ -34,8 +34,8 @@ func newEventList(std cli.Streams) *cobra.Command {
 	cmd := c.command(std, "list", "List events with their sold, held and free places", cobra.NoArgs, c.list)
 	cmd.Flags().StringVar(&c.query.Group, "group", "", "only the events of this group")
 	cmd.Flags().StringVar(&c.query.State, "state", "", "only the events in this state, such as on_sale or paused")
-	c.register(cmd.Flags(), 5*time.Minute, "give up after this long")
-	c.registerOutput(cmd.Flags())
+	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
+	c.RegisterOutput(cmd.Flags())
 	return cmd
 }
 
@@ -67,7 +67,7 @@ func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []stri
 			return err
 		}
 	}
-	return c.print(out, events, func(out io.Writer) error {
+	return c.Print(out, events, func(out io.Writer) error {
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "EVENT\tSTATE\t"+countsHeading+"\tNAME")
 		for _, e := range events {

@@ -20,7 +20,7 @@ import (
 
 // pricesConfig holds the settings of `parterre event prices`.
 type pricesConfig struct {
-	askConfig
+	AskConfig
 	live    bool
 	remarks io.Writer
 }
@@ -40,8 +40,8 @@ func newPrices(std cli.Streams) *cobra.Command {
 		cobra.MinimumNArgs(1), c.changeAndShow)
 	cmd.Example = "  parterre event prices opening platinum=450 2=89.50"
 	cmd.Flags().BoolVar(&c.live, "live", false, "switch live prices on; this cannot be undone")
-	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
-	c.registerOutput(cmd.Flags())
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
+	c.RegisterOutput(cmd.Flags())
 	return cmd
 }
 
@@ -56,7 +56,7 @@ func (c *pricesConfig) changeAndShow(ctx context.Context, api *client.Client, ar
 		return err
 	}
 	prices := &eventPrices{e.Currency, e.Prices, e.LivePrices, e.TicketTypes}
-	return c.print(out, prices, prices.print)
+	return c.Print(out, prices, prices.print)
 }
 
 func (c *pricesConfig) change(ctx context.Context, api *client.Client, event string, pairs []string) error {

@@ -57,17 +57,17 @@ func readPulse(ctx context.Context, api *client.Client, events string, q client.
 }
 
 func newEventShow(std cli.Streams) *cobra.Command {
-	c := &askConfig{}
+	c := &AskConfig{}
 	show := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 		p, err := readPulse(ctx, api, args[0], client.PulseQuery{})
 		if err != nil {
 			return err
 		}
-		return c.print(out, p.answer, p.print)
+		return c.Print(out, p.answer, p.print)
 	}
 	cmd := c.command(std, "show "+eventOrGroup, "Show a sale's places, revenue, queues and refusals", cobra.ExactArgs(1), show)
-	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
-	c.registerOutput(cmd.Flags())
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
+	c.RegisterOutput(cmd.Flags())
 	return cmd
 }
 

@@ -16,7 +16,7 @@ import (
 
 // saleWatch holds the settings and the state of `parterre event watch`.
 type saleWatch struct {
-	askConfig
+	AskConfig
 	std    cli.Streams
 	events string
 	every  time.Duration
@@ -35,7 +35,7 @@ func newEventWatch(std cli.Streams) *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&w.every, "every", 10*time.Second, "time between two lines; at least 1s")
-	w.register(cmd.Flags(), 10*time.Second, "give up on one answer after this long")
+	w.Register(cmd.Flags(), 10*time.Second, "give up on one answer after this long")
 	return cmd
 }
 
@@ -79,7 +79,7 @@ func (w *saleWatch) read(ctx context.Context) (pulse *salePulse, err error) {
 	if w.last != nil {
 		query.After = w.last.At // a line needs no curves
 	}
-	err = w.run(ctx, func(ctx context.Context, api *client.Client) error {
+	err = w.Run(ctx, func(ctx context.Context, api *client.Client) error {
 		pulse, err = readPulse(ctx, api, w.events, query)
 		return err
 	})

@@ -78,7 +78,7 @@ func archiveID(address string) string {
 }
 
 // backupAdvice returns advice if this node has no backup address, or its host's copies do not arrive there.
-func (c *serveConfig) backupAdvice(lastCopy, started, now time.Time) []cluster.Warning {
+func (c *Config) backupAdvice(lastCopy, started, now time.Time) []cluster.Warning {
 	if c.Archive == lastcopy.Declined || c.Role == string(cluster.RoleGateway) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (c *serveConfig) backupAdvice(lastCopy, started, now time.Time) []cluster.W
 }
 
 // sendsCopies reports whether `setup` has given this node's host the key for which copies are encrypted.
-func (c *serveConfig) sendsCopies() bool {
+func (c *Config) sendsCopies() bool {
 	_, err := os.Stat(filepath.Join(filepath.Dir(c.Authority), sharedFile))
 	return c.Authority != "" && err == nil
 }

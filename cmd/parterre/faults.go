@@ -12,15 +12,15 @@ import (
 )
 
 // registerFaults creates the hidden flags by which `parterre-bench chaos` breaks a node on purpose.
-func (c *serveConfig) registerFaults(f *pflag.FlagSet) {
+func (c *Config) registerFaults(f *pflag.FlagSet) {
 	f.StringVar(&c.FaultDisk, "fault-disk", "", "file that says how this node's disk misbehaves")
 	f.StringVar(&c.FaultClock, "fault-clock", "", "file that says how this node's clock misbehaves")
 	f.Lookup("fault-disk").Hidden, f.Lookup("fault-clock").Hidden = true, true
 }
 
-// followFaults replaces this process by parterre-faults if the flags ask for faults: the normal build contains none.
+// FollowFaults replaces this process by parterre-faults if the flags ask for faults: the normal build contains none.
 // The build tag faults, and tests, replace this function.
-var followFaults = func(_ *cluster.Config, diskFile, clockFile string, _ *slog.Logger) error {
+var FollowFaults = func(_ *cluster.Config, diskFile, clockFile string, _ *slog.Logger) error {
 	if diskFile+clockFile == "" {
 		return nil
 	}

@@ -4,4 +4,4 @@ package main
 
 import "github.com/parterre/parterre/cluster/faults"
 
-func init() { followFaults = faults.Follow }
+func init() { FollowFaults = faults.Follow }

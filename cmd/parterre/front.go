@@ -27,7 +27,7 @@ type front struct {
 	files      nodeFiles
 	api, admin atomic.Pointer[http.Handler]
 	tokens     http.ServeMux // only for the owner; empty until the node runs
-	settings   atomic.Pointer[serveConfig]
+	settings   atomic.Pointer[Config]
 	started    chan struct{}          // closed when the node's API is in place
 	waiting    atomic.Pointer[string] // why the node waits for others; only the owner may read it
 	draining   atomic.Bool
@@ -43,7 +43,7 @@ const (
 )
 
 func startFront(
-	c *serveConfig, l *listeners, certificates map[string]*certificates, registry *prometheus.Registry, logger *slog.Logger,
+	c *Config, l *listeners, certificates map[string]*certificates, registry *prometheus.Registry, logger *slog.Logger,
 ) *front {
 	f := &front{
 		registry: registry, failed: make(chan error, 1), started: make(chan struct{}), leaving: make(chan struct{}),
@@ -179,7 +179,7 @@ func refuseWhileStarting(w http.ResponseWriter, reason string) {
 }
 
 // serveNode installs the node's API. The returned function applies the limits of reloaded settings.
-func (f *front) serveNode(o httpapi.Options) (setLimits func(*serveConfig)) {
+func (f *front) serveNode(o httpapi.Options) (setLimits func(*Config)) {
 	o.Draining = f.leaving
 	api := httpapi.New(o)
 	handler, admin := http.Handler(api), f.withSettings(api.Admin(f.registry))
@@ -188,7 +188,7 @@ func (f *front) serveNode(o httpapi.Options) (setLimits func(*serveConfig)) {
 	f.admin.Store(&admin)
 	close(f.started)
 	server := f.servers[0]
-	return func(c *serveConfig) {
+	return func(c *Config) {
 		f.settings.Store(c)
 		server.SetLimits(f.files.connections(c.Connections), c.ConnsPerAddress)
 		if options, err := c.httpOptions(); err == nil { // they were validated
@@ -207,7 +207,7 @@ func (f *front) withSettings(admin http.Handler) http.Handler {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		_, _ = w.Write(redact(text))
+		_, _ = w.Write(Redact(text))
 	})
 	return pages
 }

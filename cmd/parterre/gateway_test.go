@@ -22,7 +22,7 @@ func TestGatewaysComeAndGoDuringAnOnSale(t *testing.T) {
 	// Many processes starve each other on a small machine, so requests must be able to wait for an election.
 	calm := []string{
 		"--raft-heartbeat", "2s", "--raft-election", "2s", "--raft-lease", "2s", "--request-timeout", "45s",
-		"--drain-delay", defaultServeConfig().DrainDelay.String(),
+		"--drain-delay", DefaultConfig().DrainDelay.String(),
 	}
 	p := startProcesses(t, calm...)
 	p.makeEvent(t, "opening", 60_000)

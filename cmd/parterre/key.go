@@ -18,7 +18,7 @@ import (
 
 // keyConfig are the settings of the commands about API keys.
 type keyConfig struct {
-	askConfig
+	AskConfig
 	std cli.Streams
 	key client.KeySettings
 }
@@ -32,9 +32,9 @@ func newKey(std cli.Streams) *cobra.Command {
 	}
 	cli.Group(root)
 	c := &keyConfig{std: std}
-	c.register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
 	list := c.command(std, "list", "Show the keys and what they allow", cobra.NoArgs, c.list)
-	c.registerOutput(list.Flags())
+	c.RegisterOutput(list.Flags())
 	root.AddCommand(
 		c.newMake(), list,
 		c.command(std, "revoke NAME", "Revoke a key at every node", cobra.ExactArgs(1), c.revoke),
@@ -187,7 +187,7 @@ func (c *keyConfig) list(ctx context.Context, api *client.Client, _ []string, ou
 	if err != nil {
 		return err
 	}
-	return c.print(out, keys, func(out io.Writer) error { return printKeys(out, keys) })
+	return c.Print(out, keys, func(out io.Writer) error { return printKeys(out, keys) })
 }
 
 func printKeys(out io.Writer, keys []client.Key) error {
@@ -253,7 +253,7 @@ func newAccess(std cli.Streams) *cobra.Command {
 		"A node's own --auth overrides this setting."
 	cmd.ValidArgs = []string{"off", "warn", "on"}
 	cmd.Flags().BoolVar(&force, "force", false, "switch to on even if no API key exists")
-	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
 	return cmd
 }
 

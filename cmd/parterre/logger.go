@@ -37,7 +37,7 @@ func formatFor(w io.Writer, format string) string {
 
 // logExit logs a non-nil err as the reason why serve ends, if the log is JSON. Otherwise log collectors could not parse
 // the most important line.
-func (c *serveConfig) logExit(std cli.Streams, code int, err error) error {
+func (c *Config) logExit(std cli.Streams, code int, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -57,10 +57,10 @@ func (l *login) run(cmd *cobra.Command) error {
 		l.session = *before
 	}
 	if l.Client == "" {
-		return wrong("client", "missing: the client ID that the provider has for Parterre")
+		return FlagError("client", "missing: the client ID that the provider has for Parterre")
 	}
-	if err := checkIssuer(l.Issuer); err != nil {
-		return wrong("issuer", "%w", err)
+	if err := CheckIssuer(l.Issuer); err != nil {
+		return FlagError("issuer", "%w", err)
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), l.timeout)
 	defer cancel()

@@ -24,7 +24,7 @@ import (
 const asNode = "TEST_AS_PARTERRE"
 
 func TestMain(m *testing.M) {
-	followFaults = faults.Follow
+	FollowFaults = faults.Follow
 	if os.Getenv(asNode) != "" {
 		segmentsize.Bytes = segmentsize.Default // package clustertest has lowered it
 		main()

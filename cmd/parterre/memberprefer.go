@@ -44,7 +44,7 @@ func (c *memberConfig) prefer(ctx context.Context, api *client.Client, args []st
 	if len(nodes) > 0 {
 		text = "Leaders return to " + strings.Join(nodes, ", else ") + "."
 	}
-	return c.print(out, map[string][]string{"preferred_leaders": nodes}, func(out io.Writer) error {
+	return c.Print(out, map[string][]string{"preferred_leaders": nodes}, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, text)
 		return err
 	})

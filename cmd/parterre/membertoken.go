@@ -28,7 +28,7 @@ func (c *memberConfig) newToken(std cli.Streams) *cobra.Command {
 
 func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Writer) error {
 	if err := enrol.CheckLife(life); err != nil {
-		return cli.Fail(cli.ExitUsage, wrong("valid-for", "%w", err))
+		return cli.Fail(cli.ExitUsage, FlagError("valid-for", "%w", err))
 	}
 	const remedy = "run `sudo parterre member token` on the machine of a running member, without --endpoints. " +
 		"If its node is not the package's service, add --data DIR"
@@ -43,7 +43,7 @@ func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Wri
 	if err != nil {
 		return cli.Fail(cli.ExitFailure, err)
 	}
-	return c.print(out, map[string]string{"token": token.String(), "key": token.KeyName()}, func(out io.Writer) error {
+	return c.Print(out, map[string]string{"token": token.String(), "key": token.KeyName()}, func(out io.Writer) error {
 		_, err := fmt.Fprintf(out, "Keep this token secret: it opens the whole cluster. `parterre key revoke %s` ends it.\n"+
 			"Before %s, run on each new host:\n  sudo parterre setup %s\n",
 			token.KeyName(), time.Now().Add(life).Format("2006-01-02 15:04 MST"), token)

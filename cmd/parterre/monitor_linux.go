@@ -14,7 +14,7 @@ import (
 // monitorSlack is the timer slack: how late a sleeping thread may wake up.
 const monitorSlack = time.Millisecond
 
-// calmMonitor re-executes this program once, in the same process, with monitorSlack for all its threads.
+// CalmMonitor re-executes this program once, in the same process, with monitorSlack for all its threads.
 //
 // Go's monitor thread checks for goroutines in long system calls every 20 µs while there are any. A node under load
 // always has some, since it fsyncs, and the checks cost up to a tenth of its processor time. The interval cannot be set
@@ -22,7 +22,7 @@ const monitorSlack = time.Millisecond
 // starts before any of our code, hence the exec.
 //
 // A failure costs only that processor time.
-func calmMonitor() {
+func CalmMonitor() {
 	runtime.LockOSThread() // the slack belongs to this thread, and the new program inherits it
 	defer runtime.UnlockOSThread()
 	if timerSlack() >= monitorSlack {

@@ -2,6 +2,6 @@
 
 package main
 
-func calmMonitor() {}
+func CalmMonitor() {}
 
 func useLargePages(int) {}

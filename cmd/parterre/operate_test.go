@@ -126,7 +126,7 @@ func (b *balancer) sell(t *testing.T) (stop func()) {
 
 // During a normal start, upgrade and stop with default settings, no request fails and no node logs a warning.
 func TestAnUpgradeWithDefaultsFailsNothingAndWarnsOfNothing(t *testing.T) {
-	delay := defaultServeConfig().DrainDelay
+	delay := DefaultConfig().DrainDelay
 	if *oldVersion != "" {
 		delay = 2 * time.Second // the older version has no default that a balancer would notice
 	}
@@ -331,7 +331,7 @@ func TestKeepAliveConnectionsEndWhileDraining(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := startFront(&serveConfig{FastHTTP: true}, &listeners{http: listener}, nil,
+	f := startFront(&Config{FastHTTP: true}, &listeners{http: listener}, nil,
 		prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
 	defer f.close()
 	for _, draining := range []bool{false, true} {
@@ -351,7 +351,7 @@ func TestKeepAliveConnectionsEndWhileDraining(t *testing.T) {
 
 func TestEveryCommandFindsTheNodesOfDevAndServe(t *testing.T) {
 	dev := newDev(cli.Streams{}).Flags()
-	want := []string{"http://" + defaultServeConfig().HTTP, "http://127.0.0.1:" + dev.Lookup("http-port").DefValue}
+	want := []string{"http://" + DefaultConfig().HTTP, "http://127.0.0.1:" + dev.Lookup("http-port").DefValue}
 	asked := 0
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {

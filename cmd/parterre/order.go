@@ -19,10 +19,10 @@ import (
 
 // listConfig are the settings of the commands that list orders and holds.
 type listConfig struct {
-	askConfig
+	AskConfig
 	query  client.ListQuery
 	format string
-	sheet  spreadsheet
+	sheet  Spreadsheet
 
 	remarks io.Writer
 }
@@ -32,7 +32,7 @@ func newOrder(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "order", Short: "List, find, export, show, change and split an event's orders"}
 	cli.Group(root)
 	c := &listConfig{remarks: std.Err}
-	c.register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
+	c.Register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
 	list := c.command(std, "list EVENT", "List orders by confirmation time", cobra.ExactArgs(1), c.listOrders)
 	list.Long = "List orders by confirmation time: as CSV with a line for each ticket, including cancelled\n" +
 		"tickets, from one revision; or as JSON."
@@ -40,7 +40,7 @@ func newOrder(std cli.Streams) *cobra.Command {
 	c.registerQuery(list, "confirmed or cancelled (default: both)")
 	list.Flags().StringVar(&c.query.Reference, "reference", "", "only the orders with this payment reference")
 	show := c.command(std, "show EVENT ORDER", "Show an order", cobra.ExactArgs(2), c.showOrder)
-	c.registerOutput(show.Flags())
+	c.RegisterOutput(show.Flags())
 	root.AddCommand(list, show, newOrderChange(std, c), newOrderSplit(std, c), newOrderCancel(std, c))
 	return root
 }
@@ -50,7 +50,7 @@ func newHold(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "hold", Short: "List, find and release an event's holds"}
 	cli.Group(root)
 	c := &listConfig{remarks: std.Err}
-	c.register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
+	c.Register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
 	list := c.command(std, "list EVENT", "List holds by creation time", cobra.ExactArgs(1), c.listHolds)
 	c.registerQuery(list, "held or expired (default: held)")
 	release := c.command(std, "release EVENT [HOLD…]", "Give back places that are held and not paid",
@@ -100,7 +100,7 @@ func (c *listConfig) registerQuery(cmd *cobra.Command, states string) {
 	f.StringVar(&c.query.State, "state", "", states)
 	f.StringVar(&c.query.After, "after", "", "only entries after this id")
 	f.StringVarP(&c.format, "output", "o", "csv", "csv or json")
-	c.sheet.register(f)
+	c.sheet.Register(f)
 }
 
 func (c *listConfig) setAccount(text string) error {
@@ -157,7 +157,7 @@ func (c *listConfig) printFile(out io.Writer, print func(io.Writer) error) error
 	if c.format != "csv" {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--output: %q is neither csv nor json", c.format))
 	}
-	return c.sheet.write(out, print)
+	return c.sheet.Write(out, print)
 }
 
 func printAll[T any](out io.Writer, rows iter.Seq2[*T, error]) error {
@@ -168,7 +168,7 @@ func printAll[T any](out io.Writer, rows iter.Seq2[*T, error]) error {
 		}
 		all = append(all, row)
 	}
-	return printJSON(out, all)
+	return PrintJSON(out, all)
 }
 
 func (c *listConfig) showOrder(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
@@ -176,7 +176,7 @@ func (c *listConfig) showOrder(ctx context.Context, api *client.Client, args []s
 	if err != nil {
 		return err
 	}
-	return c.print(out, order, func(out io.Writer) error { return printOrder(out, order) })
+	return c.Print(out, order, func(out io.Writer) error { return printOrder(out, order) })
 }
 
 func printOrder(out io.Writer, o *client.Order) error {

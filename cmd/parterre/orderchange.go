@@ -40,7 +40,7 @@ func newOrderChange(std cli.Streams, c *listConfig) *cobra.Command {
 	f.StringArrayVar(&remove, "remove", nil, "`seats` to give back")
 	f.StringSliceVar(&r.Allotments, "allotments", nil, "where the new seats may come from (default: open places)")
 	f.BoolVar(&r.Override, "override", false, "ignore the sale's rules; needs the role box_office")
-	c.registerOutput(f)
+	c.RegisterOutput(f)
 	return change
 }
 
@@ -59,7 +59,7 @@ func newOrderSplit(std cli.Streams, c *listConfig) *cobra.Command {
 	f := split.Flags()
 	f.StringVar(&r.Buyer, "buyer", "", "the new order's buyer (default: unchanged)")
 	f.BoolVar(&r.Override, "override", false, "ignore the buyer's limit; needs the role box_office")
-	c.registerOutput(f)
+	c.RegisterOutput(f)
 	return split
 }
 
@@ -73,7 +73,7 @@ func newOrderCancel(std cli.Streams, c *listConfig) *cobra.Command {
 			return c.showChanged(out, order, err)
 		})
 	cancel.Flags().BoolVar(&r.Override, "override", false, "even if a ticket is checked in; needs the role box_office")
-	c.registerOutput(cancel.Flags())
+	c.RegisterOutput(cancel.Flags())
 	return cancel
 }
 
@@ -81,5 +81,5 @@ func (c *listConfig) showChanged(out io.Writer, order *client.Order, err error) 
 	if err != nil {
 		return err
 	}
-	return c.print(out, order, func(out io.Writer) error { return printOrder(out, order) })
+	return c.Print(out, order, func(out io.Writer) error { return printOrder(out, order) })
 }

@@ -14,7 +14,7 @@ import (
 
 // obstacles returns the reasons why others may not reach this node as they know it. `config check`, the start and
 // every reload call it. It dials nothing, and no obstacle prevents a start: settings do not show NAT and proxies.
-func (c *serveConfig) obstacles(ports map[string]*certificates) (found []string) {
+func (c *Config) obstacles(ports map[string]*certificates) (found []string) {
 	if obstacle := c.addressObstacle(c.knownAs()); obstacle != "" {
 		found = append(found, obstacle)
 	}
@@ -42,7 +42,7 @@ type knownPeer struct {
 }
 
 // knownAs returns this node's address by its data directory, or by its settings if it has no data yet.
-func (c *serveConfig) knownAs() knownPeer {
+func (c *Config) knownAs() knownPeer {
 	known := knownPeer{source: "the member list"}
 	members := cluster.KnownMembers(c.Data)
 	switch {
@@ -67,7 +67,7 @@ func (c *serveConfig) knownAs() knownPeer {
 func (k knownPeer) isDialled() bool { return k.address != "" && len(k.others) > 0 }
 
 // addressObstacle returns the reason why the known address may not lead to the peer port, or "".
-func (c *serveConfig) addressObstacle(known knownPeer) string {
+func (c *Config) addressObstacle(known knownPeer) string {
 	if !known.isDialled() {
 		return ""
 	}
@@ -117,7 +117,7 @@ func (e endpoint) accepts(dialled endpoint) bool {
 }
 
 // missingNames returns the names that others expect in a port's certificate and do not find, each with its reason.
-func (c *serveConfig) missingNames(port string, leaf *x509.Certificate) (missing []string) {
+func (c *Config) missingNames(port string, leaf *x509.Certificate) (missing []string) {
 	expect := func(address, reason string) {
 		if at := endpointOf(address); !at.isAny() && leaf.VerifyHostname(at.host) != nil {
 			missing = append(missing, at.host+", "+reason)
@@ -141,7 +141,7 @@ func (c *serveConfig) missingNames(port string, leaf *x509.Certificate) (missing
 
 // checkRenewal refuses a new certificate that drops a name which others expect. A name that the certificate in use
 // lacks too is no reason to let that certificate expire.
-func (c *serveConfig) checkRenewal(port string, used, renewed *x509.Certificate) error {
+func (c *Config) checkRenewal(port string, used, renewed *x509.Certificate) error {
 	before := c.missingNames(port, used)
 	for _, name := range c.missingNames(port, renewed) {
 		if !slices.Contains(before, name) {
@@ -152,7 +152,7 @@ func (c *serveConfig) checkRenewal(port string, used, renewed *x509.Certificate)
 }
 
 // dataObstacles returns the reason why the next start would refuse the data directory, if there is one.
-func (c *serveConfig) dataObstacles() []string {
+func (c *Config) dataObstacles() []string {
 	config := cluster.Config{Node: c.Node, Dir: c.Data, LogStore: c.LogStore}
 	if c.joinsItself || c.setMembers(&config) != nil {
 		return nil

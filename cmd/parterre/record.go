@@ -17,7 +17,7 @@ import (
 )
 
 // startRecorder starts recording shoppers' requests at this node. It returns nil if --record is not set.
-func (c *serveConfig) startRecorder(node *cluster.Node, registry prometheus.Registerer, log *slog.Logger) (*record.Recorder, error) {
+func (c *Config) startRecorder(node *cluster.Node, registry prometheus.Registerer, log *slog.Logger) (*record.Recorder, error) {
 	if c.Record == "" {
 		return nil, nil
 	}

@@ -17,7 +17,7 @@ func TestRecordSettingsComeFromEverywhere(t *testing.T) {
 	}
 	c.Data, c.Record = t.TempDir(), t.TempDir()
 	c.Node, c.RecordFileBytes, c.RecordFileAge = "n1", 0, 0
-	if err := c.validate(); err == nil || !strings.Contains(err.Error(), "--record-file-age") || !strings.Contains(err.Error(), "--record-file-bytes") {
+	if err := c.Validate(); err == nil || !strings.Contains(err.Error(), "--record-file-age") || !strings.Contains(err.Error(), "--record-file-bytes") {
 		t.Errorf("%v", err)
 	}
 }

@@ -55,13 +55,13 @@ func newRecover(std cli.Streams) *cobra.Command {
 
 func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
 	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+otherwise+")")
-	registerEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
+	RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
 	cmd.Flags().StringVar(&c.peer, "peer", "",
 		"host:port of the first node's peer port (default: that node's former address)")
 }
 
 func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) error {
-	keys, err := loadEncryptionKeys(c.encryptionKeys)
+	keys, err := LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}

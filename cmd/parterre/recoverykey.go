@@ -21,12 +21,12 @@ func readRecipient() (*age.X25519Recipient, error) {
 	case key != nil:
 		return key.Recipient(), nil
 	}
-	return readKeyFile(server.RecoveryRecipient, age.ParseX25519Recipient)
+	return ReadKeyFile(server.RecoveryRecipient, age.ParseX25519Recipient)
 }
 
 // readRecoveryKey returns the recovery key, or nil if this server does not have it.
 func readRecoveryKey() (*age.X25519Identity, error) {
-	return readKeyFile(server.RecoveryKey, age.ParseX25519Identity)
+	return ReadKeyFile(server.RecoveryKey, age.ParseX25519Identity)
 }
 
 // ensureRecoveryKey creates the recovery key, unless the server has it or its public half.
@@ -58,11 +58,11 @@ func writeRecoveryKey(key *age.X25519Identity) error {
 }
 
 func writeRecipient(key *age.X25519Recipient) error {
-	node, err := osuser.Find(server.NodeUser) // it passes the file to hosts that join
+	user, err := osuser.Find(server.NodeUser) // it passes the file to hosts that join
 	if err != nil {
 		return err
 	}
-	return server.Write(server.RecoveryRecipient, key.String()+"\n", osuser.User{Group: node.Group}, 0o640)
+	return server.Write(server.RecoveryRecipient, key.String()+"\n", osuser.User{Group: user.Group}, 0o640)
 }
 
 // printRecoveryKey prints the recovery key, if this server has it.

@@ -23,7 +23,7 @@ var secrets = []struct {
 	{regexp.MustCompile(`(?im)^([\w-]*(?:secret|password)[\w-]*: ).+`), "${1}REMOVED"}, // settings
 }
 
-func redact(text []byte) []byte {
+func Redact(text []byte) []byte {
 	for _, s := range secrets {
 		text = s.pattern.ReplaceAll(text, []byte(s.instead))
 	}
@@ -39,9 +39,9 @@ var (
 	}
 )
 
-// redactLog removes callers and their requests from a log. In the rare text format, the end of an attribute is
+// RedactLog removes callers and their requests from a log. In the rare text format, the end of an attribute is
 // ambiguous, so the whole line is removed.
-func redactLog(log []byte) []byte {
+func RedactLog(log []byte) []byte {
 	var kept bytes.Buffer
 	for line := range bytes.Lines(log) {
 		if !aboutRequest.Match(line) {

@@ -17,7 +17,7 @@ import (
 func TestReferenceOfCommands(t *testing.T) { reference.Commands(t, newRoot, []string{"serve"}) }
 
 func TestReferenceOfSettings(t *testing.T) {
-	variable := func(flag string) string { return reference.Code(envName(flag)) }
+	variable := func(flag string) string { return reference.Code(EnvName(flag)) }
 	key := func(flag string) string {
 		if flag == "config" {
 			return ""
@@ -32,7 +32,7 @@ func TestReferenceOfSettings(t *testing.T) {
 func TestReferenceOfMetrics(t *testing.T) {
 	dir, cmd := t.TempDir(), &cobra.Command{}
 	testcert.NewAuthority(t).Issue(t, dir, "n1", time.Hour)
-	settings, _ := serveFlags(cmd)
+	settings, _ := ServeFlags(cmd)
 	err := cmd.ParseFlags([]string{
 		"--node", "n1", "--data", t.TempDir(), "--drain-delay", "0", "--log-level", "error",
 		"--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--admin", "127.0.0.1:0",

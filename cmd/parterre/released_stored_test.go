@@ -43,7 +43,7 @@ func (s *storedNode) start(t *testing.T, data string) *released.Session {
 	t.Helper()
 	var stopped time.Time
 	released.ReadJSON(t, s.path("stopped.json"), &stopped)
-	keys, err := loadEncryptionKeys(s.keyFile)
+	keys, err := LoadEncryptionKeys(s.keyFile)
 	if err != nil {
 		t.Fatal(err)
 	}

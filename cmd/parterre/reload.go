@@ -30,14 +30,14 @@ type reloader struct {
 	level        *slog.LevelVar
 	certificates map[string]*certificates
 	failures     map[string]string // by port: the error of the last poll
-	started      *serveConfig      // the settings at the start
+	started      *Config           // the settings at the start
 	startedAt    time.Time
 	facts        atomic.Pointer[cluster.Facts]
 	accessLog    accessLog
 
 	mu        sync.Mutex
-	settings  *serveConfig       // last reloaded; nil = unchanged since the start
-	setLimits func(*serveConfig) // nil until the node serves
+	settings  *Config       // last reloaded; nil = unchanged since the start
+	setLimits func(*Config) // nil until the node serves
 }
 
 // changeable lists the settings that can change without a restart.
@@ -49,7 +49,7 @@ var changeable = map[string]bool{
 }
 
 // newReloader opens the log and reads the certificates that settings name. given are the flags of the settings.
-func newReloader(given *pflag.FlagSet, settings *serveConfig, out io.Writer) (*reloader, error) {
+func newReloader(given *pflag.FlagSet, settings *Config, out io.Writer) (*reloader, error) {
 	r := &reloader{given: given, used: map[string]string{}, level: new(slog.LevelVar), failures: map[string]string{}}
 	given.VisitAll(func(flag *pflag.Flag) { r.used[flag.Name] = flag.Value.String() })
 	var logErr, err error
@@ -113,13 +113,13 @@ func (r *reloader) reloadCertificates() {
 // reloadSettings applies the file's changes, or nothing if any setting is invalid.
 func (r *reloader) reloadSettings() {
 	cmd := &cobra.Command{}
-	settings, file := serveFlags(cmd)
+	settings, file := ServeFlags(cmd)
 	flags := cmd.Flags()
 	// The value was accepted before.
 	r.given.Visit(func(flag *pflag.Flag) { _ = flags.Set(flag.Name, flag.Value.String()) })
 	err := settings.resolve(flags, *file, os.LookupEnv)
 	if err == nil {
-		err = settings.validate()
+		err = settings.Validate()
 	}
 	if err != nil {
 		r.log.Error("the settings are wrong; the previous ones stay in use", "error", err)
@@ -140,7 +140,7 @@ func (r *reloader) reloadSettings() {
 }
 
 // limit registers the function that applies reloaded limits.
-func (r *reloader) limit(set func(*serveConfig)) {
+func (r *reloader) limit(set func(*Config)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.setLimits = set

@@ -71,9 +71,9 @@ func TestTheRemedyForADamagedSnapshotWorksAsItIsWritten(t *testing.T) {
 }
 
 func TestACommandThatFindsNoNodeSaysHowToNameOne(t *testing.T) {
-	t.Setenv(envName("data"), t.TempDir())
-	c := &askConfig{}
-	c.register(pflag.NewFlagSet("status", pflag.ContinueOnError), time.Second, "")
+	t.Setenv(EnvName("data"), t.TempDir())
+	c := &AskConfig{}
+	c.Register(pflag.NewFlagSet("status", pflag.ContinueOnError), time.Second, "")
 	if hint := c.whomElse(); !strings.Contains(hint, "--data DIR") {
 		t.Error(hint)
 	}

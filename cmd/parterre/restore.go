@@ -34,7 +34,7 @@ type restoreConfig struct {
 	partitions       []int
 	successorConfig
 	access archiveAccess
-	sheet  spreadsheet
+	sheet  Spreadsheet
 }
 
 func newRestore(std cli.Streams) *cobra.Command {
@@ -53,7 +53,7 @@ func newRestore(std cli.Streams) *cobra.Command {
 			}
 			until := int64(0)
 			if c.at != "" {
-				at, err := parseMoment(c.at, time.Now())
+				at, err := ParseMoment(c.at, time.Now())
 				if err != nil {
 					return err
 				}
@@ -74,9 +74,9 @@ func newRestore(std cli.Streams) *cobra.Command {
 	f.IntSliceVar(&c.partitions, "partition", nil,
 		"set only these partitions back to --at; the others keep everything (default: all go back)")
 	f.StringVarP(&c.format, "output", "o", "table", "how later orders are listed: table, csv or json")
-	c.sheet.register(f)
+	c.sheet.Register(f)
 	c.registerNode(cmd, "the directory's node")
-	registerArchiveKeys(f, &c.access.archiveKeys)
+	RegisterArchiveKeys(f, &c.access.archiveKeys)
 	c.access.registerRecoveryKey(f)
 	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd
@@ -86,7 +86,7 @@ func newRestore(std cli.Streams) *cobra.Command {
 func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 	if !c.fromArchive() {
 		if c.access.recoveryKey != "" {
-			return wrong(recoveryKeyFlag,
+			return FlagError(recoveryKeyFlag,
 				"it opens an archive, and --from names a data directory: write file:///… for an archive")
 		}
 		return nil
@@ -94,14 +94,14 @@ func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 
 	c.access.encryptionKeys = c.encryptionKeys
 	c.access.defaultToOwnKeys(f, c.from)
-	if !f.Changed(encryptionKeySetting) {
-		c.encryptionKeys = cmp.Or(c.encryptionKeys, settingsOfNodeAt(c.from)[encryptionKeySetting])
+	if !f.Changed(EncryptionKeySetting) {
+		c.encryptionKeys = cmp.Or(c.encryptionKeys, settingsOfNodeAt(c.from)[EncryptionKeySetting])
 	}
 	return nil
 }
 
 func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis int64) error {
-	keys, err := loadEncryptionKeys(c.encryptionKeys)
+	keys, err := LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	fmt.Fprintf(std.Err, "\nChanges of orders that came later: %d\n", len(later.changes))
 	c.printEnd(std.Err, all, untilMillis)
 	if c.format == "csv" {
-		return c.sheet.write(std.Out, func(out io.Writer) error { return later.print(out, c.format) })
+		return c.sheet.Write(std.Out, func(out io.Writer) error { return later.print(out, c.format) })
 	}
 	return later.print(std.Out, c.format)
 }
@@ -234,14 +234,14 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 	})
 	switch format {
 	case "json":
-		return printJSON(out, slices.Concat([]client.Change{}, l.changes))
+		return PrintJSON(out, slices.Concat([]client.Change{}, l.changes))
 	case "csv":
 		w := csv.NewWriter(out)
 		// w.Error reports a failure.
 		_ = w.Write([]string{"at", "type", "event", "order", "buyer", "reference", "price", "fees", "places"})
 		for i := range l.changes {
 			c := l.changes[i]
-			c.Buyer, c.Reference = noFormula(c.Buyer), noFormula(c.Reference)
+			c.Buyer, c.Reference = NoFormula(c.Buyer), NoFormula(c.Reference)
 			_ = w.Write(laterOrder(&c))
 		}
 		w.Flush()

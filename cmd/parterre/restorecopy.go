@@ -18,7 +18,7 @@ import (
 
 // copiedKeyFiles has the names that the files of these settings get in a copy.
 var copiedKeyFiles = map[string]string{
-	archiveKeySetting: offsite.ArchiveKeys, encryptionKeySetting: offsite.EncryptionKeys,
+	ArchiveKeySetting: offsite.ArchiveKeys, EncryptionKeySetting: offsite.EncryptionKeys,
 }
 
 // unprovenArchive warns before a plain archive is taken. An attacker can delete newer copies, and leave an old one.

@@ -22,7 +22,7 @@ import (
 
 // roomConfig are the settings of the commands about waiting rooms.
 type roomConfig struct {
-	askConfig
+	AskConfig
 	invite client.InviteRequest
 	lane   string // lane of the visitor to recall
 	room   string // "" = the general room
@@ -40,8 +40,8 @@ func newRoom(std cli.Streams) *cobra.Command {
 	}
 	cli.Group(root)
 	c := &roomConfig{remarks: std.Err}
-	c.register(root.PersistentFlags(), 10*time.Second, "give up after this long")
-	c.registerOutput(root.PersistentFlags())
+	c.Register(root.PersistentFlags(), 10*time.Second, "give up after this long")
+	c.RegisterOutput(root.PersistentFlags())
 	one, two := cobra.ExactArgs(1), cobra.ExactArgs(2)
 	set := c.command(std, "set EVENT NAME=VALUE...", "Change settings one by one; null = back to the default", cobra.MinimumNArgs(2), c.set)
 	set.Example = "  parterre room set opening opens_at=2027-03-02T10:00:00Z max_inside=800\n" +
@@ -125,7 +125,7 @@ func (c *roomConfig) printReceipt(out io.Writer, r *client.RoomReceipt, err erro
 	if err != nil {
 		return err
 	}
-	return c.print(out, r, func(out io.Writer) error {
+	return c.Print(out, r, func(out io.Writer) error {
 		_, err := fmt.Fprintf(out, "%s: %s\n", path.Join(r.Event, r.Room), r.Phase)
 		return err
 	})
@@ -137,7 +137,7 @@ func (c *roomConfig) signInvitation(ctx context.Context, api *client.Client, arg
 	if err != nil {
 		return err
 	}
-	return c.print(out, i, func(out io.Writer) error {
+	return c.Print(out, i, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, i.Invitation)
 		const remark = "The invitation is valid until %s. If the room or the sale opens later, that time moves.\n"
 		fmt.Fprintf(c.remarks, remark, i.ExpiresAt.Local().Format("2006-01-02 15:04 MST"))
@@ -156,7 +156,7 @@ func (c *roomConfig) show(ctx context.Context, api *client.Client, args []string
 }
 
 func (c *roomConfig) showRoom(out io.Writer, r *client.Room) error {
-	return c.print(out, r, func(out io.Writer) error { return printRoom(out, r) })
+	return c.Print(out, r, func(out io.Writer) error { return printRoom(out, r) })
 }
 
 func printRoom(w io.Writer, r *client.Room) error {

@@ -40,7 +40,7 @@ func (c *roomConfig) list(ctx context.Context, api *client.Client, args []string
 	} else if client.CodeOf(err) != client.CodeUnknownRoom {
 		return err
 	}
-	return c.print(out, list, func(out io.Writer) error {
+	return c.Print(out, list, func(out io.Writer) error {
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "ROOM\tMODE\tPHASE\tOPENS\tCLOSES\tWAITING\tINSIDE\tFREE\tALLOTMENTS")
 		for _, r := range list.Rooms {

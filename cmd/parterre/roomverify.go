@@ -66,7 +66,7 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 			}
 			return cli.Fail(cli.ExitFailure, v.verify(&room, std.Out))
 		}
-		return c.run(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return c.Run(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			room, err := api.Room(ctx, args[0], c.inRoom())
 			if err != nil {
 				return err

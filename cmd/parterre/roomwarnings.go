@@ -50,7 +50,7 @@ func opensBeforeItsSale(r *client.Room) bool {
 
 // visibleKeys returns the cluster's keys, or none if the caller may not list them. It asks for the caller's roles first,
 // since a refused request would count towards the alert on unauthorized requests.
-func (c *askConfig) visibleKeys(ctx context.Context, api *client.Client) ([]client.Key, error) {
+func (c *AskConfig) visibleKeys(ctx context.Context, api *client.Client) ([]client.Key, error) {
 	if c.askedSocket() != "" { // the node's owner needs no key
 		return api.Keys(ctx)
 	}
@@ -69,7 +69,7 @@ func (c *askConfig) visibleKeys(ctx context.Context, api *client.Client) ([]clie
 }
 
 // partnersBehind returns the sorted accounts of the partners whose keys may sell places that a room guards.
-func (c *askConfig) partnersBehind(ctx context.Context, api *client.Client, r *client.Room) ([]string, error) {
+func (c *AskConfig) partnersBehind(ctx context.Context, api *client.Client, r *client.Room) ([]string, error) {
 	keys, err := c.visibleKeys(ctx, api)
 	if err != nil {
 		return nil, err

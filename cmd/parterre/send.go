@@ -44,7 +44,7 @@ func newSend(std cli.Streams) *cobra.Command {
 			"old copies. After 'parterre setup --backup', a timer runs this every hour. It needs root and the package.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if slices.ContainsFunc([]string{"archive", archiveKeySetting, encryptionKeySetting}, cmd.Flags().Changed) {
+			if slices.ContainsFunc([]string{"archive", ArchiveKeySetting, EncryptionKeySetting}, cmd.Flags().Changed) {
 				return errors.New("leave the flags out: send reads " + server.NodeSettings)
 			}
 			if os.Geteuid() != 0 {
@@ -65,7 +65,7 @@ func newSend(std cli.Streams) *cobra.Command {
 
 // sendCopy stores a copy of this server at its backup address, and records the time.
 func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error) {
-	node, err := server.ReadSettings(server.NodeSettings)
+	settings, err := server.ReadSettings(server.NodeSettings)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	if err != nil {
 		return nil, err
 	}
-	address := backupAddress(node["archive"])
+	address := backupAddress(settings["archive"])
 	if !address.isSet() || key == nil {
 		return nil, errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
 	}
@@ -85,13 +85,13 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() { // this copy would get the name of that one
 		time.Sleep(time.Second)
 	}
-	name := offsite.Name{Node: cmp.Or(node["node"], "n1"), At: time.Now()}
-	content, err := gatherCopy(ctx, node) // first, so that the local backup is fresh also while the store fails
+	name := offsite.Name{Node: cmp.Or(settings["node"], "n1"), At: time.Now()}
+	content, err := gatherCopy(ctx, settings) // first, so that the local backup is fresh also while the store fails
 	if err != nil {
 		return nil, err
 	}
 	warnOfLinks(warnings, content)
-	place, err := address.claim(ctx, node, key)
+	place, err := address.claim(ctx, settings, key)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 		return nil, address.failure(err)
 	}
 	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
-	err = errors.Join(recordCopy(ctx, node, name.At), pruneCopies(ctx, place, name, content))
+	err = errors.Join(recordCopy(ctx, settings, name.At), pruneCopies(ctx, place, name, content))
 	return &serverCopy{place, name, content}, err
 }
 
@@ -111,8 +111,8 @@ func warnOfLinks(out io.Writer, content *offsite.Copy) {
 }
 
 // recordCopy stores a copy's time for node and shop. A copy does not count while the node cannot archive its sales.
-func recordCopy(ctx context.Context, node server.Settings, at time.Time) error {
-	api, err := node.Connect()
+func recordCopy(ctx context.Context, settings server.Settings, at time.Time) error {
+	api, err := settings.Connect()
 	if err != nil {
 		return err
 	}
@@ -141,21 +141,21 @@ func pruneCopies(ctx context.Context, place offsite.Place, name offsite.Name, co
 }
 
 // readSetting returns a setting of a node, read as the node reads it.
-func readSetting(node server.Settings, name string) (string, error) {
+func readSetting(settings server.Settings, name string) (string, error) {
 	serve := &cobra.Command{}
-	serveFlags(serve)
+	ServeFlags(serve)
 	flags := serve.Flags()
 	cli.ReadAsTyped(flags)
-	if node[name] != "" {
-		if err := flags.Set(name, node[name]); err != nil {
+	if settings[name] != "" {
+		if err := flags.Set(name, settings[name]); err != nil {
 			return "", err
 		}
 	}
 	return flags.Lookup(name).Value.String(), nil
 }
 
-func archiveDays(node server.Settings) (int, error) {
-	text, err := readSetting(node, "archive-days")
+func archiveDays(settings server.Settings) (int, error) {
+	text, err := readSetting(settings, "archive-days")
 	if err != nil {
 		return 0, err
 	}
@@ -171,19 +171,19 @@ func lockSending(ctx context.Context) (io.Closer, error) {
 	}
 	for {
 		lock, err := disk.Lock(dir)
-		if !errors.Is(err, disk.ErrLocked) || !sleep(ctx, sendPoll) {
+		if !errors.Is(err, disk.ErrLocked) || !Sleep(ctx, sendPoll) {
 			return lock, err
 		}
 	}
 }
 
 // gatherCopy reads this server's files. With a shop, it first renews the hourly backup of the database.
-func gatherCopy(ctx context.Context, node server.Settings) (_ *offsite.Copy, err error) {
-	c := &offsite.Copy{About: offsite.About{Version: cli.Version(), Settings: node}}
+func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy, err error) {
+	c := &offsite.Copy{About: offsite.About{Version: cli.Version(), Settings: settings}}
 	if c.Addresses, err = interfaceAddresses(); err != nil {
 		return nil, err
 	}
-	if own, err := cluster.ArchivedCluster(node.Data(), ""); err == nil { // the shop needs its copy in any case
+	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil { // the shop needs its copy in any case
 		c.Cluster = own.ID
 	}
 	var shop server.ShopFiles
@@ -193,10 +193,10 @@ func gatherCopy(ctx context.Context, node server.Settings) (_ *offsite.Copy, err
 		}
 	}
 	for setting, name := range copiedKeyFiles {
-		if node[setting] == "" {
+		if settings[setting] == "" {
 			continue
 		}
-		if err := c.AddAs(server.NodeUser, name, node[setting]); err != nil {
+		if err := c.AddAs(server.NodeUser, name, settings[setting]); err != nil {
 			return nil, err
 		}
 	}

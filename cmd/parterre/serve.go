@@ -35,7 +35,7 @@ func newServe(std cli.Streams) *cobra.Command {
 			"A gateway without --node joins by itself, under a name for this start only, and leaves when it is stopped.\n" +
 			"On SIGTERM the node drains: it fails /readyz, hands over its leaderships, and empties its queues.",
 	}
-	settings, file := serveFlags(cmd)
+	settings, file := ServeFlags(cmd)
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		return settings.logExit(std, cli.ExitUsage, cobra.NoArgs(cmd, args))
 	}
@@ -43,7 +43,7 @@ func newServe(std cli.Streams) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		err := settings.resolve(cmd.Flags(), *file, os.LookupEnv)
 		if err == nil {
-			err = settings.validate()
+			err = settings.Validate()
 		}
 		if err != nil {
 			return settings.logExit(std, cli.ExitUsage, err)
@@ -72,7 +72,7 @@ func newServe(std cli.Streams) *cobra.Command {
 
 // runningNode is a node while this process runs it.
 type runningNode struct {
-	*serveConfig
+	*Config
 	log   *slog.Logger
 	front *front
 	node  *cluster.Node
@@ -81,7 +81,7 @@ type runningNode struct {
 }
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
-func serve(ctx context.Context, c *serveConfig, r *reloader, registry *prometheus.Registry) error {
+func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Registry) error {
 	useLargePages(gcpace.Headroom)
 	defer gcpace.Start()()
 	for _, port := range r.certificates {
@@ -95,7 +95,7 @@ func serve(ctx context.Context, c *serveConfig, r *reloader, registry *prometheu
 		return err
 	}
 	config.Logger, config.Registerer = r.log, registry
-	if err := followFaults(&config, c.FaultDisk, c.FaultClock, r.log); err != nil {
+	if err := FollowFaults(&config, c.FaultDisk, c.FaultClock, r.log); err != nil {
 		return err
 	}
 	listeners, err := c.listen()
@@ -107,7 +107,7 @@ func serve(ctx context.Context, c *serveConfig, r *reloader, registry *prometheu
 			"data", c.Data, "remedy", "if there should be data, stop the node and name its directory with --data")
 	}
 	p := &runningNode{
-		serveConfig: c, log: r.log, front: startFront(c, listeners, r.certificates, registry, r.log), fatal: make(chan error, 1),
+		Config: c, log: r.log, front: startFront(c, listeners, r.certificates, registry, r.log), fatal: make(chan error, 1),
 	}
 	config.Listener, config.HTTP = listeners.peer, listeners.http.Addr().String()
 	config.PeerStrangers = listeners.files.peer
@@ -227,7 +227,7 @@ func (p *runningNode) drain(endRecording func()) error {
 }
 
 // clusterConfig returns the node's configuration from the settings, without the parts that need a running process.
-func (c *serveConfig) clusterConfig(peers *certificates) (cluster.Config, error) {
+func (c *Config) clusterConfig(peers *certificates) (cluster.Config, error) {
 	config := cluster.Config{
 		Node: c.Node, Dir: c.Data, Version: cli.Version(), LogStore: c.LogStore, NoFastFail: !c.FastFail,
 		Auth: access.Mode(c.Auth), CachedWrites: !c.DirectWrites, PublicHTTP: c.AdvertiseHTTP,
@@ -240,7 +240,7 @@ func (c *serveConfig) clusterConfig(peers *certificates) (cluster.Config, error)
 		},
 	}
 	var err error
-	if config.Keys, err = loadEncryptionKeys(c.EncryptionKeyFile); err != nil {
+	if config.Keys, err = LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		return config, err
 	}
 	archiveKeys, err := c.archiveKeys()
@@ -260,7 +260,7 @@ func (c *serveConfig) clusterConfig(peers *certificates) (cluster.Config, error)
 }
 
 // httpOptions returns the HTTP API's options from the settings.
-func (c *serveConfig) httpOptions() (httpapi.Options, error) {
+func (c *Config) httpOptions() (httpapi.Options, error) {
 	options := httpapi.Options{
 		NodeName: c.Node, Version: cli.Version(), Auth: access.Mode(c.Auth),
 		Limits: httpapi.Limits{
@@ -279,7 +279,7 @@ type listeners struct {
 	files             nodeFiles
 }
 
-func (c *serveConfig) listen() (*listeners, error) {
+func (c *Config) listen() (*listeners, error) {
 	budget, err := httpserver.OpenFiles()
 	if err != nil {
 		return nil, err

@@ -100,7 +100,8 @@ func (s *settingUp) readAddress(text string) error {
 	}
 	address, err := netip.ParseAddr(text)
 	if err != nil || !address.IsGlobalUnicast() {
-		return wrong("address", "%q is no IP address that other hosts can reach: give one such as 10.0.0.1, without a port", text)
+		return FlagError("address",
+			"%q is no IP address that other hosts can reach: give one such as 10.0.0.1, without a port", text)
 	}
 	s.address = address.Unmap()
 	return nil
@@ -112,7 +113,7 @@ func (s *settingUp) checkFlags(hasToken bool) error {
 			"leave them out")
 	}
 	if s.partitions < 0 || s.partitions > cluster.MaxPartitions {
-		return wrong("partitions", "%d, but must be 1 to %d", s.partitions, cluster.MaxPartitions)
+		return FlagError("partitions", "%d, but must be 1 to %d", s.partitions, cluster.MaxPartitions)
 	}
 	return nil
 }

@@ -113,7 +113,7 @@ func (s *settingUp) checkCanContinueArchive(ctx context.Context) error {
 	case errors.Is(err, archive.ErrEncrypted):
 		return fmt.Errorf("%s has an archive of this cluster that the key from this setup would not open: name another "+
 			"path, put back the %s from which that archive's key was made, or name its key file in the setting %s",
-			s.backup, server.RecoveryRecipient, archiveKeySetting)
+			s.backup, server.RecoveryRecipient, ArchiveKeySetting)
 	}
 	return s.backup.failure(err)
 }
@@ -121,7 +121,7 @@ func (s *settingUp) checkCanContinueArchive(ctx context.Context) error {
 // plannedKeys returns the keys that the node has after useArchiveKey. It changes no file.
 func (s *settingUp) plannedKeys() (*disk.Keys, error) {
 	if hasOwnArchiveKey(s.node) {
-		return loadArchiveKeys(s.node[archiveKeySetting], s.node[encryptionKeySetting], "")
+		return LoadArchiveKeys(s.node[ArchiveKeySetting], s.node[EncryptionKeySetting], "")
 	}
 
 	recovery, err := readRecipient()
@@ -144,7 +144,7 @@ func (s *settingUp) plannedKeys() (*disk.Keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	ofData, err := loadEncryptionKeys(s.node[encryptionKeySetting])
+	ofData, err := LoadEncryptionKeys(s.node[EncryptionKeySetting])
 	return disk.JoinKeys([]*disk.Keys{derived, ofData}), err
 }
 
@@ -174,7 +174,7 @@ func (s *settingUp) useArchiveKey(changes server.Settings) error {
 		return err
 	}
 
-	changes[archiveKeySetting] = server.ArchiveKey
+	changes[ArchiveKeySetting] = server.ArchiveKey
 	return s.set(changes)
 }
 
@@ -194,7 +194,7 @@ func (s *settingUp) keepFormerKey(next string) error {
 		return err
 	}
 	fmt.Fprintf(s.out, "The archive gets a new key. The former key is kept in %s: with --%s, it opens the former "+
-		"archive. Delete it with that archive.\n", kept, archiveKeySetting)
+		"archive. Delete it with that archive.\n", kept, ArchiveKeySetting)
 	return nil
 }
 

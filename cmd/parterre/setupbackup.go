@@ -67,23 +67,23 @@ func (b *backupFlags) read(f *pflag.FlagSet, hasToken bool) (err error) {
 			continue
 		}
 		if *address, err = parseBackupAddress(string(*address)); err != nil {
-			return wrong(name, "%w", err)
+			return FlagError(name, "%w", err)
 		}
 	}
 	switch {
 	case b.restore == lastcopy.Declined:
-		return wrong("restore", "name the address that --backup had")
+		return FlagError("restore", "name the address that --backup had")
 	case f.Changed("cluster") && (b.restore == "" || hasToken):
-		return wrong("cluster", "it needs --restore, and no token")
+		return FlagError("cluster", "it needs --restore, and no token")
 	case f.Changed("cluster") && !clusterIDText.MatchString(b.clusterID):
-		return wrong("cluster", "%q is no id of a cluster: `parterre backup list` shows the ids", b.clusterID)
+		return FlagError("cluster", "%q is no id of a cluster: `parterre backup list` shows the ids", b.clusterID)
 	case b.restore == "" && (f.Changed("copy") || b.hasNoBackup || len(b.recovery.Flags()) > 0):
 		return errors.New("--copy, --next-invoice, --give-up-events, --new-payment-account and --without-backup need --restore")
 	case b.restore != "" && slices.ContainsFunc([]string{"backup", "partitions", "regions", "http-plain"}, f.Changed):
 		return errors.New("--restore brings the former settings back: leave --backup, --partitions, --regions and " +
 			"--http-plain out")
 	case b.backup != "" && hasToken:
-		return wrong("backup", "a host that joins takes the cluster's address: leave the flag out")
+		return FlagError("backup", "a host that joins takes the cluster's address: leave the flag out")
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (s *settingUp) runBackupStep(ctx context.Context) error {
 		}
 		return s.finishBackup(ctx)
 	}
-	return wrong("backup-step", "%q is no step", s.step)
+	return FlagError("backup-step", "%q is no step", s.step)
 }
 
 // checkBackup returns all that keeps this host from using the address of --backup.
@@ -122,9 +122,9 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{"archive", "archive-days", archiveKeySetting, encryptionKeySetting, "data", "node"} {
-		if variables[envName(name)] != "" {
-			return fmt.Errorf("%s sets %s: move that to %s, as %s", server.Environment, envName(name), server.NodeSettings, name)
+	for _, name := range []string{"archive", "archive-days", ArchiveKeySetting, EncryptionKeySetting, "data", "node"} {
+		if variables[EnvName(name)] != "" {
+			return fmt.Errorf("%s sets %s: move that to %s, as %s", server.Environment, EnvName(name), server.NodeSettings, name)
 		}
 	}
 	members, _ := s.roster(ctx) // a node that does not answer loses nothing by a restart
@@ -193,7 +193,7 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	if err := s.useArchive(ctx, s.backup, encrypts); err != nil {
 		return err
 	}
-	key, _ := os.ReadFile(s.node[archiveKeySetting]) // the archive may have no such key
+	key, _ := os.ReadFile(s.node[ArchiveKeySetting]) // the archive may have no such key
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
 		return err
@@ -241,9 +241,9 @@ func (s *settingUp) useArchive(ctx context.Context, address backupAddress, encry
 }
 
 // archiveSettings returns the changes that give a node an archive.
-func archiveSettings(node server.Settings, address backupAddress) server.Settings {
+func archiveSettings(settings server.Settings, address backupAddress) server.Settings {
 	changes := server.Settings{"archive": string(address)}
-	if address.isSet() && node["archive-interval"] == "" {
+	if address.isSet() && settings["archive-interval"] == "" {
 		changes["archive-interval"] = backupInterval
 	}
 	return changes

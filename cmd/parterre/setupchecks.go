@@ -45,11 +45,11 @@ func (s *settingUp) readHost() (err error) {
 }
 
 // readServiceSettings reads the node's file as the node does.
-func readServiceSettings() (*serveConfig, error) {
+func readServiceSettings() (*Config, error) {
 	serve := &cobra.Command{}
-	settings, _ := serveFlags(serve)
+	settings, _ := ServeFlags(serve)
 	cli.ReadAsTyped(serve.Flags())
-	return settings, wrongInFile(readSettings(serve.Flags(), server.NodeSettings))
+	return settings, wrongInFile(ReadSettings(serve.Flags(), server.NodeSettings))
 }
 
 func wrongInFile(err error) error {
@@ -65,7 +65,7 @@ func checkOtherSettings() error {
 	if err != nil {
 		return err
 	}
-	usual := defaultServeConfig()
+	usual := DefaultConfig()
 	c.Node, c.Authority, c.Join, c.HTTPPlain = cmp.Or(c.Node, firstNode), "", "", false
 	if c.ArchiveKeyFile == server.ArchiveKey && !server.Exists(server.ArchiveKey) { // the setup writes it again
 		c.ArchiveKeyFile = ""
@@ -73,7 +73,7 @@ func checkOtherSettings() error {
 	if c.Data == usual.Data {
 		c.Data = server.NodeData
 	}
-	return wrongInFile(c.asService(server.NodeSettings, c.validate))
+	return wrongInFile(c.AsService(server.NodeSettings, c.Validate))
 }
 
 // hasData reports whether the data directory has a node's data, or remains of it. A waiting node leaves only its lock.
@@ -263,7 +263,8 @@ func (s *settingUp) checkSameFlags(ctx context.Context) error {
 	var errs []error
 	host, _, _ := net.SplitHostPort(cmp.Or(s.node["advertise"], s.node["peer"]))
 	if s.address.IsValid() && s.address.String() != host {
-		errs = append(errs, wrong("address", `this node is at %s. To change that, follow the manual's page "Move a node"`, host))
+		errs = append(errs, FlagError("address",
+			`this node is at %s. To change that, follow the manual's page "Move a node"`, host))
 	}
 	for name, value := range s.flagSettings() {
 		if s.node[name] != value {
@@ -281,5 +282,5 @@ func (s *settingUp) checkSamePartitions(ctx context.Context) error {
 	if seen, err := s.api.Cluster(ctx); err == nil && len(seen.Partitions) == s.partitions {
 		return nil
 	}
-	return wrong("partitions", "the number was fixed when this cluster was founded: leave the flag out")
+	return FlagError("partitions", "the number was fixed when this cluster was founded: leave the flag out")
 }

@@ -140,7 +140,7 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	own := s.ownSettings(answer.Node)
 	maps.Copy(own, answer.Settings)
 	own["join"], own["partitions"] = strings.Join(answer.Peers(), ","), ""
-	own[archiveKeySetting] = answer.Settings[archiveKeySetting] // the host may have had a former cluster's key
+	own[ArchiveKeySetting] = answer.Settings[ArchiveKeySetting] // the host may have had a former cluster's key
 	if answer.EncryptionKeys != "" {
 		own["encryption-key-file"] = s.encryptionKeyFile()
 	}

@@ -200,7 +200,7 @@ func (s *settingUp) invite(ctx context.Context) error {
 	}
 	var token enrol.Token
 	err = server.Await(ctx, func(ctx context.Context) (err error) {
-		token, err = enrol.RequestToken(ctx, filepath.Join(s.node.Data(), ownerSocket), enrol.DefaultLife)
+		token, err = enrol.RequestToken(ctx, filepath.Join(s.node.Data(), OwnerSocket), enrol.DefaultLife)
 		return err
 	})
 	if err != nil {

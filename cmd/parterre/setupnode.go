@@ -37,7 +37,7 @@ func (s *settingUp) ownSettings(name string) server.Settings {
 		_, port, _ := net.SplitHostPort(cmp.Or(s.node[setting], usual))
 		return net.JoinHostPort(s.address.String(), port)
 	}
-	usual := defaultServeConfig()
+	usual := DefaultConfig()
 	own := s.flagSettings()
 	own["node"], own["data"], own["authority"] = name, s.node.Data(), server.Authority
 	own["http"], own["peer"] = at("http", usual.HTTP), at("peer", usual.Peer)
@@ -55,8 +55,8 @@ func (s *settingUp) set(changes server.Settings) (err error) {
 }
 
 // isPlain reports whether a node with these settings serves its API without TLS.
-func isPlain(node server.Settings) bool {
-	plain, _ := typed.YesOrNo(node["http-plain"]) // a missing setting means no
+func isPlain(settings server.Settings) bool {
+	plain, _ := typed.YesOrNo(settings["http-plain"]) // a missing setting means no
 	return plain
 }
 

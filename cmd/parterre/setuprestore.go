@@ -132,7 +132,7 @@ func (r *restoring) unpackServer(ctx context.Context) error {
 	if err := inTurn(ctx, r.unpackSettings, r.unpackShop); err != nil {
 		return err
 	}
-	keys, err := loadEncryptionKeys(r.node["encryption-key-file"])
+	keys, err := LoadEncryptionKeys(r.node["encryption-key-file"])
 	if err := cmp.Or(err, r.checkDataDirectory(r.node), server.MakeDirectory(server.NodeData, server.NodeUser)); err != nil {
 		return err
 	}
@@ -188,16 +188,16 @@ func (r *restoring) movedSettings() server.Settings {
 }
 
 // movedProxies returns a node's trusted proxies, with this host in place of the former host.
-func (r *restoring) movedProxies(node server.Settings) string {
-	proxies := cli.List(node["trusted-proxies"])
+func (r *restoring) movedProxies(settings server.Settings) string {
+	proxies := cli.List(settings["trusted-proxies"])
 	if i := slices.Index(proxies, peerHost(r.former().node)); i >= 0 {
 		proxies[i] = r.address.String()
 	}
 	return strings.Join(proxies, ",")
 }
 
-func peerHost(node server.Settings) string {
-	host, _, _ := net.SplitHostPort(node["peer"])
+func peerHost(settings server.Settings) string {
+	host, _, _ := net.SplitHostPort(settings["peer"])
 	return host
 }
 
@@ -245,8 +245,8 @@ func (r *restoring) report(ctx context.Context) error {
 	if !r.isFromSetup() {
 		if r.node["cluster"] != "" || r.node["join"] != "" {
 			fmt.Fprintln(r.out, `This node is alone. Add the others as on the manual's page "Add, remove and replace nodes".`)
-			if file := r.node[archiveKeySetting]; file != "" {
-				fmt.Fprintf(r.out, "Each of them needs the file %s, and the setting %s.\n", file, archiveKeySetting)
+			if file := r.node[ArchiveKeySetting]; file != "" {
+				fmt.Fprintf(r.out, "Each of them needs the file %s, and the setting %s.\n", file, ArchiveKeySetting)
 			}
 		}
 		return nil

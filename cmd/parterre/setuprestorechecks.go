@@ -126,7 +126,7 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 	if r.copyName != "" {
 		i := slices.IndexFunc(names, func(n offsite.Name) bool { return n.String() == r.copyName })
 		if i < 0 {
-			return wrong("copy", "there is no such copy. The newest are %v", newestOfEach(names, 3))
+			return FlagError("copy", "there is no such copy. The newest are %v", newestOfEach(names, 3))
 		}
 		candidates = names[i : i+1]
 	}
@@ -216,7 +216,7 @@ func (r *restoring) checkNodeFits(context.Context) error {
 			return err
 		}
 	} else if r.address.IsValid() {
-		return wrong("address", "this server keeps the addresses of its settings: leave the flag out")
+		return FlagError("address", "this server keeps the addresses of its settings: leave the flag out")
 	}
 	if former.hasData() && !r.hasBegun {
 		return fmt.Errorf("%s has a node's data: move it away", former.node.Data())
@@ -232,13 +232,13 @@ func (r *restoring) checkNodeFits(context.Context) error {
 
 // checkDataDirectory returns an error if a copy names a directory that the operator has not given to the node. A forged
 // copy could name one such as /etc.
-func (r *restoring) checkDataDirectory(node server.Settings) error {
-	info, err := os.Stat(node.Data())
-	if node.Data() == server.NodeData || err == nil && info.IsDir() && osuser.Of(info).ID == r.user.ID {
+func (r *restoring) checkDataDirectory(settings server.Settings) error {
+	info, err := os.Stat(settings.Data())
+	if settings.Data() == server.NodeData || err == nil && info.IsDir() && osuser.Of(info).ID == r.user.ID {
 		return nil
 	}
 	return fmt.Errorf("the copy keeps the node's data in %q. If the former server did so, create that directory for the "+
-		"user %s, and add it to ReadWritePaths with `systemctl edit parterre`", node.Data(), server.NodeUser)
+		"user %s, and add it to ReadWritePaths with `systemctl edit parterre`", settings.Data(), server.NodeUser)
 }
 
 // readArchive rebuilds the cluster's state in memory, and makes sure that the former cluster has ended.
@@ -270,7 +270,7 @@ func (r *restoring) readArchive(ctx context.Context) error {
 		return r.restore.failure(err)
 	}
 	for time.Since(began) < quietTime {
-		if !sleep(ctx, quietPoll) {
+		if !Sleep(ctx, quietPoll) {
 			return ctx.Err()
 		}
 		if err := checkQuiet(); err != nil {
@@ -288,9 +288,9 @@ func (r *restoring) readArchive(ctx context.Context) error {
 }
 
 // quietTimeOf returns how long a node's archive must stay as it is. A selling cluster ships meanwhile.
-func quietTimeOf(node server.Settings) time.Duration {
+func quietTimeOf(settings server.Settings) time.Duration {
 	const margin = 20 * time.Second
-	text, _ := readSetting(node, "archive-interval") // no node runs with a wrong value
+	text, _ := readSetting(settings, "archive-interval") // no node runs with a wrong value
 	interval, _ := time.ParseDuration(text)
 	return max(interval, archive.DefaultInterval) + margin
 }
@@ -321,8 +321,9 @@ func (r *restoring) chooseCluster(ctx context.Context) (archive.Cluster, []uint6
 		return c, nil, r.restore.failure(err)
 	}
 	if isReplaced {
-		return c, nil, wrong("cluster", "a restore has replaced %s. To undo that restore, see \"If a former server comes "+
-			"back\" on the manual's page \"Restore a cluster\"", id)
+		return c, nil, FlagError("cluster",
+			"a restore has replaced %s. To undo that restore, see \"If a former server comes "+
+				"back\" on the manual's page \"Restore a cluster\"", id)
 	}
 
 	ends, err := r.place.Ends(ctx, c)

@@ -13,17 +13,17 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// spreadsheet writes CSV so that it opens with a double click.
-type spreadsheet struct{ semicolons bool }
+// Spreadsheet writes CSV so that it opens with a double click.
+type Spreadsheet struct{ semicolons bool }
 
-func (s *spreadsheet) register(f *pflag.FlagSet) {
+func (s *Spreadsheet) Register(f *pflag.FlagSet) {
 	f.BoolVar(&s.semicolons, "semicolons", false, "separate CSV cells with semicolons, for Excel in countries that "+
 		"write 12,50")
 }
 
-// write copies the CSV that a function writes to out. A new file gets a byte order mark, which Excel needs to read
+// Write copies the CSV that a function writes to out. A new file gets a byte order mark, which Excel needs to read
 // UTF-8. A pipe gets no mark, since a program reads it.
-func (s *spreadsheet) write(out io.Writer, write func(io.Writer) error) error {
+func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	if isNewFile(out) || s.semicolons {
 		out = &markedWriter{out, "\ufeff"}
 	}
@@ -75,8 +75,8 @@ func (w *markedWriter) Write(b []byte) (int, error) {
 	return w.Writer.Write(b)
 }
 
-// noFormula puts an apostrophe before a text that a spreadsheet would treat as a formula.
-func noFormula(text string) string {
+// NoFormula puts an apostrophe before a text that a spreadsheet would treat as a formula.
+func NoFormula(text string) string {
 	first, _ := utf8.DecodeRuneInString(strings.TrimLeftFunc(text, unicode.IsSpace))
 	if strings.ContainsRune("=+-@＝＋－＠", first) {
 		return "'" + text

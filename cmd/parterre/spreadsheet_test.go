@@ -27,9 +27,9 @@ func TestCSVIsMarkedInFilesAndPlainInPipes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, semicolons := &spreadsheet{}, &strings.Builder{}
-	err = errors.Join(plain.write(file, write), plain.write(file, write), plain.write(pipe, write), pipe.Close(),
-		(&spreadsheet{semicolons: true}).write(semicolons, write))
+	plain, semicolons := &Spreadsheet{}, &strings.Builder{}
+	err = errors.Join(plain.Write(file, write), plain.Write(file, write), plain.Write(pipe, write), pipe.Close(),
+		(&Spreadsheet{semicolons: true}).Write(semicolons, write))
 	inFile, unread := os.ReadFile(file.Name())
 	inPipe, unpiped := io.ReadAll(reading)
 	if err := errors.Join(err, unread, unpiped, file.Close(), reading.Close()); err != nil {
@@ -45,7 +45,7 @@ func TestCSVIsMarkedInFilesAndPlainInPipes(t *testing.T) {
 		}
 	}
 	cut := func(io.Writer) error { return fmt.Errorf("the node has gone: %w", io.EOF) }
-	if err := (&spreadsheet{semicolons: true}).write(io.Discard, cut); err == nil {
+	if err := (&Spreadsheet{semicolons: true}).Write(io.Discard, cut); err == nil {
 		t.Error("a list that was cut off passes for a whole one")
 	}
 }

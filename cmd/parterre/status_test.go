@@ -72,16 +72,16 @@ func TestOnlyTheEndOfTheSigningAuthorityCounts(t *testing.T) {
 func TestAdviceAboutBackups(t *testing.T) {
 	dir, now := t.TempDir(), time.Now()
 	writeFile(t, filepath.Join(dir, sharedFile), "")
-	byHand, bySetup := serveConfig{Archive: "file:///b"}, serveConfig{Archive: "file:///b", Authority: dir + "/authority.pem"}
+	byHand, bySetup := Config{Archive: "file:///b"}, Config{Archive: "file:///b", Authority: dir + "/authority.pem"}
 	never, lately, early := time.Time{}, now.Add(-179*time.Minute), now.Add(-3*time.Hour)
 	for name, c := range map[string]struct {
-		settings          serveConfig
+		settings          Config
 		lastCopy, started time.Time
 		want              string
 	}{
-		"no address":       {serveConfig{}, never, now, "backup"},
-		"declined":         {serveConfig{Archive: "none"}, early, early, ""},
-		"a gateway":        {serveConfig{Role: "gateway"}, never, early, ""},
+		"no address":       {Config{}, never, now, "backup"},
+		"declined":         {Config{Archive: "none"}, early, early, ""},
+		"a gateway":        {Config{Role: "gateway"}, never, early, ""},
 		"only the archive": {byHand, never, early, ""},
 		"just set up":      {bySetup, never, lately, ""},
 		"never a copy":     {bySetup, never, early, "copy"},

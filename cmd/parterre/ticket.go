@@ -16,8 +16,8 @@ import (
 func newTicket(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "ticket", Short: "Show a ticket, and check it in or out"}
 	cli.Group(root)
-	c, scan := &askConfig{}, client.Scan{}
-	c.register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+	c, scan := &AskConfig{}, client.Scan{}
+	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
 	ask := func(use, short string, do func(*client.Client, context.Context, string, string) (*client.Ticket, error)) *cobra.Command {
 		command := c.command(std, use+" EVENT TICKET", short, cobra.ExactArgs(2),
 			func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
@@ -25,9 +25,9 @@ func newTicket(std cli.Streams) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return c.print(out, ticket, func(out io.Writer) error { return printTicket(out, ticket) })
+				return c.Print(out, ticket, func(out io.Writer) error { return printTicket(out, ticket) })
 			})
-		c.registerOutput(command.Flags())
+		c.RegisterOutput(command.Flags())
 		root.AddCommand(command)
 		return command
 	}
