@@ -50,7 +50,8 @@ ARCH      ?= $(shell $(GO) env GOARCH)
 # Packages whose tests start real nodes, as processes. The tests of cluster, raftlog and httpapi already run a node's
 # code under the race detector. Here it would take half of all processor time, so only `make test-race` enables it.
 # The shop's packages are among them, because its SQLite is written in Go and is slow under the race detector.
-PROCESSES := ./cmd/parterre ./cmd/released ./cmd/parterre-bench ./cmd/parterre-shop/...
+PROCESSES := ./cmd/parterre $(addprefix ./cmd/parterre/internal/,node ctl setup) ./cmd/released ./cmd/parterre-bench \
+	./cmd/parterre-shop/...
 
 # Packages without goroutines, and the simulator, whose order of goroutines the race detector would shuffle.
 PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... \

@@ -10,29 +10,30 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/internal/testing/testcert"
 )
 
 // A node without a majority is reachable but cannot answer.
 func TestACommandThatTimesOutMentionsTheMajority(t *testing.T) {
-	node := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
-	defer node.Close()
-	code, _, errs := call(t, "member", "remove", "n3", "--endpoints", node.URL, "--timeout", "50ms")
+	fake := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	defer fake.Close()
+	code, _, errs := call(t, "member", "remove", "n3", "--endpoints", fake.URL, "--timeout", "50ms")
 	if code != cli.ExitUnreachable || !strings.Contains(errs, "majority") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
 }
 
 func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
-	node := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	fake := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "Bearer ptk_1_secret" {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
 		_, _ = w.Write([]byte("{}"))
 	}))
-	defer node.Close()
+	defer fake.Close()
 	ca, key := filepath.Join(t.TempDir(), "ca.crt"), filepath.Join(t.TempDir(), "key")
-	writeFile(t, ca, testcert.PEM("CERTIFICATE", node.Certificate().Raw))
+	writeFile(t, ca, testcert.PEM("CERTIFICATE", fake.Certificate().Raw))
 	writeFile(t, key, "ptk_1_secret\n")
 	for _, c := range []struct {
 		variable string
@@ -49,7 +50,7 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 		{"", []string{"--key-file", "none"}, cli.ExitUsage, "--key-file"},
 	} {
 		t.Setenv(cli.KeyVariable, c.variable)
-		code, _, errs := call(t, append([]string{"status", "--timeout", "1m", "--endpoints", node.URL}, c.flags...)...)
+		code, _, errs := call(t, append([]string{"status", "--timeout", "1m", "--endpoints", fake.URL}, c.flags...)...)
 		if code != c.want || !strings.Contains(errs, c.says) {
 			t.Errorf("%s=%s %v: exit code %d, want %d: %s", cli.KeyVariable, c.variable, c.flags, code, c.want, errs)
 		}
@@ -59,19 +60,19 @@ func TestCommandsBringAKeyAndTrustAnAuthority(t *testing.T) {
 // A node's owner needs no key, but the journal names the key if one is set.
 func TestAKeyIsShownToTheNodeOfThisMachine(t *testing.T) {
 	dir := t.TempDir()
-	socket, err := net.Listen("unix", filepath.Join(dir, OwnerSocket))
+	socket, err := net.Listen("unix", filepath.Join(dir, node.OwnerSocket))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var shown atomic.Value
-	node := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	fake := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		shown.Store(r.Header.Get("Authorization"))
 		_, _ = w.Write([]byte("{}"))
 	}))
-	_ = node.Listener.Close()
-	node.Listener = socket
-	node.Start()
-	defer node.Close()
+	_ = fake.Listener.Close()
+	fake.Listener = socket
+	fake.Start()
+	defer fake.Close()
 	t.Setenv(cli.KeyVariable, "ptk_1_secret")
 	code, _, errs := call(t, "status", "--data", dir)
 	if code != cli.ExitOK || shown.Load() != "Bearer ptk_1_secret" {

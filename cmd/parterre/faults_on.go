@@ -2,6 +2,10 @@
 
 package main
 
-import "github.com/parterre/parterre/cluster/faults"
+import (
+	"github.com/parterre/parterre/cluster/faults"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+)
 
-func init() { FollowFaults = faults.Follow }
+// Only the program parterre-faults has a disk and a clock that misbehave on purpose.
+func init() { node.FollowFaults = faults.Follow }

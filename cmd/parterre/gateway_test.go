@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
@@ -22,7 +23,7 @@ func TestGatewaysComeAndGoDuringAnOnSale(t *testing.T) {
 	// Many processes starve each other on a small machine, so requests must be able to wait for an election.
 	calm := []string{
 		"--raft-heartbeat", "2s", "--raft-election", "2s", "--raft-lease", "2s", "--request-timeout", "45s",
-		"--drain-delay", DefaultConfig().DrainDelay.String(),
+		"--drain-delay", node.DefaultConfig().DrainDelay.String(),
 	}
 	p := startProcesses(t, calm...)
 	p.makeEvent(t, "opening", 60_000)

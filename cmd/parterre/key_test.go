@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/internal/testing/poll"
@@ -105,18 +104,6 @@ func TestAnEmptyValueDoesNotMeanEverything(t *testing.T) {
 		code, _, errs := call(t, "key", "make", "shop", "--role", "seller", flag, "", "--endpoints", "http://127.0.0.1:1")
 		if code != cli.ExitUsage || !strings.Contains(errs, flag) {
 			t.Errorf("%s: %d %s", flag, code, errs)
-		}
-	}
-}
-
-func TestAKeyExpiresAtTheEndOfItsDay(t *testing.T) {
-	for text, want := range map[string]time.Time{
-		"2027-12-31":           time.Date(2028, 1, 1, 0, 0, 0, 0, time.Local),
-		"2027-12-31T18:00:00Z": time.Date(2027, 12, 31, 18, 0, 0, 0, time.UTC),
-	} {
-		c := &keyConfig{}
-		if err := c.setExpiry(text); err != nil || !c.key.ExpiresAt.Equal(want) {
-			t.Errorf("%s: %v, %v", text, c.key.ExpiresAt, err)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cluster/faults"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/segmentsize"
 	"github.com/parterre/parterre/internal/testing/poll"
@@ -24,7 +25,7 @@ import (
 const asNode = "TEST_AS_PARTERRE"
 
 func TestMain(m *testing.M) {
-	FollowFaults = faults.Follow
+	node.FollowFaults = faults.Follow
 	if os.Getenv(asNode) != "" {
 		segmentsize.Bytes = segmentsize.Default // package clustertest has lowered it
 		main()
@@ -192,5 +193,26 @@ func (p *processes) makeEvent(t *testing.T, event string, seats int) {
 	settings := client.Settings{Chart: "hall", Currency: "CHF", Prices: map[string]int64{"1": 5_000}, State: "on_sale"}
 	if _, err := p.api.PutEvent(t.Context(), event, settings); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestExitCodes(t *testing.T) {
+	t.Chdir(t.TempDir()) // the check writes beside ./data
+	for _, test := range []struct {
+		args []string
+		want int
+	}{
+		{[]string{"version"}, cli.ExitOK},
+		{[]string{"sell-everything"}, cli.ExitUsage},
+		{[]string{"serve", "--no-such-flag"}, cli.ExitUsage},
+		{[]string{"config", "check"}, cli.ExitUsage}, // no --node
+		{[]string{"config", "check", "--node", "n1"}, cli.ExitOK},
+		{[]string{"config", "check", "--node", "n1", "--archive", "file:///proc/nope"}, cli.ExitUsage},
+		{[]string{"status", "--endpoints", "http://127.0.0.1:1", "--timeout", "1s"}, cli.ExitUnreachable},
+	} {
+		var out, errs strings.Builder
+		if got := run(t.Context(), test.args, cli.Streams{Out: &out, Err: &errs}); got != test.want {
+			t.Errorf("%v: exit code %d, want %d (%s)", test.args, got, test.want, errs.String())
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -22,10 +21,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
@@ -126,7 +125,7 @@ func (b *balancer) sell(t *testing.T) (stop func()) {
 
 // During a normal start, upgrade and stop with default settings, no request fails and no node logs a warning.
 func TestAnUpgradeWithDefaultsFailsNothingAndWarnsOfNothing(t *testing.T) {
-	delay := DefaultConfig().DrainDelay
+	delay := node.DefaultConfig().DrainDelay
 	if *oldVersion != "" {
 		delay = 2 * time.Second // the older version has no default that a balancer would notice
 	}
@@ -326,32 +325,9 @@ func TestAPortInUseIsReportedInTheLogsFormat(t *testing.T) {
 	}
 }
 
-func TestKeepAliveConnectionsEndWhileDraining(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := startFront(&Config{FastHTTP: true}, &listeners{http: listener}, nil,
-		prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
-	defer f.close()
-	for _, draining := range []bool{false, true} {
-		if draining {
-			f.unready()
-		}
-		answer, err := http.Get("http://" + listener.Addr().String() + "/healthz")
-		if err != nil {
-			t.Fatal(err)
-		}
-		_ = answer.Body.Close()
-		if answer.StatusCode != http.StatusOK || answer.Close != draining {
-			t.Errorf("draining: %t: status %d, connection ends: %t", draining, answer.StatusCode, answer.Close)
-		}
-	}
-}
-
 func TestEveryCommandFindsTheNodesOfDevAndServe(t *testing.T) {
 	dev := newDev(cli.Streams{}).Flags()
-	want := []string{"http://" + DefaultConfig().HTTP, "http://127.0.0.1:" + dev.Lookup("http-port").DefValue}
+	want := []string{"http://" + node.DefaultConfig().HTTP, "http://127.0.0.1:" + dev.Lookup("http-port").DefValue}
 	asked := 0
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {

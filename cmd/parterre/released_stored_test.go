@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/cmd/released"
 )
 
@@ -43,7 +44,7 @@ func (s *storedNode) start(t *testing.T, data string) *released.Session {
 	t.Helper()
 	var stopped time.Time
 	released.ReadJSON(t, s.path("stopped.json"), &stopped)
-	keys, err := LoadEncryptionKeys(s.keyFile)
+	keys, err := node.LoadEncryptionKeys(s.keyFile)
 	if err != nil {
 		t.Fatal(err)
 	}

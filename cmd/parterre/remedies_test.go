@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/internal/testing/poll"
@@ -68,13 +66,4 @@ func TestTheRemedyForADamagedSnapshotWorksAsItIsWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.makeEvent(t, "with-the-new-vote", 10)
-}
-
-func TestACommandThatFindsNoNodeSaysHowToNameOne(t *testing.T) {
-	t.Setenv(EnvName("data"), t.TempDir())
-	c := &AskConfig{}
-	c.Register(pflag.NewFlagSet("status", pflag.ContinueOnError), time.Second, "")
-	if hint := c.whomElse(); !strings.Contains(hint, "--data DIR") {
-		t.Error(hint)
-	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/httpserver"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
 
@@ -58,24 +57,4 @@ func TestAStalledClientFailsNoDrain(t *testing.T) {
 		text := member(t, cli.ExitOK, p.Endpoints(), "list")
 		return poll.Expect(!strings.Contains(text, "gateway"), "the gateway is still a member:\n%s", text)
 	})
-}
-
-func TestAllPortsTogetherLeaveFilesForDiskAndPeers(t *testing.T) {
-	for _, limit := range []int{192, 256, 1_024, 1 << 20} {
-		f := divideFiles(httpserver.NewBudget(limit))
-		left := limit - f.connections(1<<30) - f.admin - f.owner - f.peer
-		if left < f.peer+processFiles+2*partitionFiles || min(f.admin, f.owner) < 4 || f.http < limit/3 {
-			t.Errorf("%d files: %+v leave %d", limit, f, left)
-		}
-	}
-	few := divideFiles(httpserver.NewBudget(256))
-	if err := few.check(3, 3); err != nil {
-		t.Error(err)
-	}
-	if err := few.check(16, 1); err == nil || !strings.Contains(err.Error(), "at least 832") {
-		t.Errorf("16 partitions: %v", err)
-	}
-	if err := few.check(3, 9); err == nil || !strings.Contains(err.Error(), "at least 528") {
-		t.Errorf("9 members: %v", err)
-	}
 }

@@ -2,8 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,52 +52,6 @@ func TestLeadersArePreferredByACommand(t *testing.T) {
 	awaitCall(t, "member prefer n1"+at, cli.ExitOK, "Leaders return to n1.")
 	awaitCall(t, "status"+at, cli.ExitOK, "preferred leaders: n1\n")
 	awaitCall(t, "member prefer --none"+at, cli.ExitOK, "No leader is preferred.")
-}
-
-func TestOnlyTheEndOfTheSigningAuthorityCounts(t *testing.T) {
-	dir := t.TempDir()
-	ending := testcert.NewAuthorityFor(t, 13*24*time.Hour)
-	lasting := testcert.NewAuthorityFor(t, 365*24*time.Hour)
-	for signer, want := range map[*testcert.Authority]bool{ending: true, lasting: false} {
-		signer.Issue(t, dir, "n1", 100*24*time.Hour)
-		_, r := reads(t, io.Discard, "peer", dir+"/n1.crt", dir+"/n1.key", file(t, ending.PEM()+lasting.PEM()))
-		if warnings := fmt.Sprint(r.facts.Load().Warnings); strings.Contains(warnings, "the authority") != want {
-			t.Errorf("want a warning: %v, got %s", want, warnings)
-		}
-	}
-}
-
-func TestAdviceAboutBackups(t *testing.T) {
-	dir, now := t.TempDir(), time.Now()
-	writeFile(t, filepath.Join(dir, sharedFile), "")
-	byHand, bySetup := Config{Archive: "file:///b"}, Config{Archive: "file:///b", Authority: dir + "/authority.pem"}
-	never, lately, early := time.Time{}, now.Add(-179*time.Minute), now.Add(-3*time.Hour)
-	for name, c := range map[string]struct {
-		settings          Config
-		lastCopy, started time.Time
-		want              string
-	}{
-		"no address":       {Config{}, never, now, "backup"},
-		"declined":         {Config{Archive: "none"}, early, early, ""},
-		"a gateway":        {Config{Role: "gateway"}, never, early, ""},
-		"only the archive": {byHand, never, early, ""},
-		"just set up":      {bySetup, never, lately, ""},
-		"never a copy":     {bySetup, never, early, "copy"},
-		"a recent copy":    {bySetup, lately, early, ""},
-		"an old copy":      {bySetup, early, now, "copy"},
-	} {
-		got := ""
-		for _, advice := range c.settings.backupAdvice(c.lastCopy, c.started, now) {
-			got += advice.Check
-		}
-		if got != c.want {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
-		}
-	}
-	if archiveID("s3://b/t/?region=r&endpoint=e") != archiveID("s3://b/t?endpoint=e&region=r") ||
-		archiveID("s3://b/t") == archiveID("s3://b/u") {
-		t.Error("addresses are not compared by their meaning")
-	}
 }
 
 func TestAWaitingNodeSaysWhy(t *testing.T) {

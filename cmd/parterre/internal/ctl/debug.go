@@ -1,0 +1,211 @@
+package ctl
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+)
+
+// newDebug creates `parterre debug bundle`.
+func newDebug(std cli.Streams) *cobra.Command {
+	root := &cobra.Command{Use: "debug", Short: "Collect diagnostics for a maintainer"}
+	cli.Group(root)
+	b := &bundle{std: std}
+	cmd := &cobra.Command{
+		Use:   "bundle",
+		Short: "Write diagnostics for a maintainer into one file, without secrets",
+		Long: "Write diagnostics for a maintainer into one file: the cluster as this node sees it, settings, metrics,\n" +
+			"goroutines, profiles, and the logs that you name. API keys, tokens, and callers' requests are removed.\n" +
+			"Run it on the node's machine, as the owner of its data directory. If the node is down, only files are read.",
+		Example: "  parterre debug bundle --data /var/lib/parterre\n" +
+			"  journalctl -u parterre -o cat --since -2h | parterre debug bundle --data /var/lib/parterre --log -",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cli.Fail(cli.ExitFailure, b.write(cmd.Context())) },
+	}
+	f := cmd.Flags()
+	b.registerOwner(f)
+	f.StringArrayVar(&b.logs, "log", nil, "`file` with logs of the node; - = standard input; may be repeated")
+	f.DurationVar(&b.cpu, "cpu", 10*time.Second, "profile the processor for this long")
+	f.StringVar(&b.out, "out", "", "file to write; - = standard output (default: parterre-debug-TIME.tar.gz)")
+	root.AddCommand(cmd)
+	return root
+}
+
+// bundle is a debug archive that is being written.
+type bundle struct {
+	AskConfig
+	std  cli.Streams
+	logs []string
+	cpu  time.Duration
+	out  string
+
+	archive *tar.Writer
+	missing strings.Builder // the parts that are missing, and why
+}
+
+func (b *bundle) write(ctx context.Context) error {
+	name, out, err := b.create()
+	if err != nil {
+		return err
+	}
+	packed := gzip.NewWriter(out)
+	b.archive = tar.NewWriter(packed)
+	err = errors.Join(b.fill(ctx), b.archive.Close(), packed.Close(), out.Close())
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	_, err = fmt.Fprintf(b.std.Err, "%s is written. Check its content before you send it.\n", name)
+	return err
+}
+
+// create opens the file, which only its owner may read.
+func (b *bundle) create() (name string, out io.WriteCloser, err error) {
+	if b.out == "-" {
+		return "standard output", keptOpen{b.std.Out}, nil
+	}
+	name = b.out
+	if name == "" {
+		name = "parterre-debug-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"
+	}
+	out, err = os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	return name, out, err
+}
+
+type keptOpen struct{ io.Writer }
+
+func (keptOpen) Close() error { return nil }
+
+// fill adds all parts. It fails only if the archive cannot be written, since an incomplete bundle is still useful.
+func (b *bundle) fill(ctx context.Context) error {
+	err := errors.Join(
+		b.add("bundle.txt", []byte("written by parterre "+cli.Version()+"\n"), nil),
+		b.askNode(ctx),
+		b.add("machine.txt", machine(), nil),
+		b.add("data.txt", dataFiles(b.Data), nil),
+	)
+	for i, name := range b.logs {
+		text, readErr := readLog(name)
+		err = errors.Join(err, b.add(fmt.Sprintf("log%d.txt", i+1), node.RedactLog(text), readErr))
+	}
+	return errors.Join(err, b.add("missing.txt", []byte(b.missing.String()), nil))
+}
+
+// askNode adds the running node's reports about itself.
+func (b *bundle) askNode(ctx context.Context) error {
+	socket := b.askedSocket()
+	if socket == "" {
+		socket = filepath.Join(b.Data, node.OwnerSocket) // the error says what is wrong with it
+	}
+	owner := overSocket(socket)
+	var errs []error
+	for _, part := range []struct{ file, path string }{
+		{"cluster.json", "/v1/cluster"},
+		{"members.json", "/v1/cluster/members"},
+		{"ready.json", "/readyz?verbose"},
+		{"settings.yaml", "/debug/settings"},
+		{"metrics.txt", "/metrics"},
+		{"goroutines.txt", "/debug/pprof/goroutine?debug=2"},
+		{"heap.pprof", "/debug/pprof/heap"},
+		{"cpu.pprof", fmt.Sprintf("/debug/pprof/profile?seconds=%d", max(1, int(b.cpu.Seconds())))},
+	} {
+		content, err := get(ctx, owner, part.path)
+		errs = append(errs, b.add(part.file, content, err))
+	}
+	return errors.Join(errs...)
+}
+
+func get(ctx context.Context, owner *http.Client, path string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://owner"+path, http.NoBody)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := owner.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	unready := path == "/readyz?verbose" && answer.StatusCode == http.StatusServiceUnavailable // a valid answer
+	if err == nil && answer.StatusCode != http.StatusOK && !unready {
+		err = errors.New(answer.Status)
+	}
+	return body, err
+}
+
+// add adds a file, or notes why it is missing.
+func (b *bundle) add(file string, content []byte, err error) error {
+	if err != nil {
+		fmt.Fprintf(&b.missing, "%s: %v\n", file, err)
+		fmt.Fprintf(b.std.Err, "parterre: warning: the bundle lacks %s: %v\n", file, err)
+		return nil
+	}
+	if !strings.HasSuffix(file, ".pprof") {
+		content = node.Redact(content)
+	}
+	header := &tar.Header{Name: "parterre-debug/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: time.Now()}
+	if err := b.archive.WriteHeader(header); err != nil {
+		return err
+	}
+	_, err = b.archive.Write(content)
+	return err
+}
+
+// machine returns Linux's information about the system. On other systems it is empty.
+func machine() []byte {
+	var text bytes.Buffer
+	for _, file := range []string{"version", "loadavg", "meminfo", "pressure/cpu", "pressure/io", "pressure/memory"} {
+		if content, err := os.ReadFile("/proc/" + file); err == nil {
+			fmt.Fprintf(&text, "%s:\n%s\n", file, content)
+		}
+	}
+	return text.Bytes()
+}
+
+// dataFiles lists the files of a data directory, without their content.
+func dataFiles(dir string) []byte {
+	var text bytes.Buffer
+	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			fmt.Fprintln(&text, err)
+			return nil
+		}
+		if info, err := entry.Info(); err == nil {
+			fmt.Fprintf(&text, "%s %12d %s %s\n", info.Mode(), info.Size(), info.ModTime().UTC().Format(time.RFC3339), path)
+		}
+		return nil
+	})
+	return text.Bytes()
+}
+
+// maxLogBytes limits how much is read from the end of a log file.
+const maxLogBytes = 64 << 20
+
+func readLog(name string) ([]byte, error) {
+	if name == "-" {
+		return io.ReadAll(os.Stdin)
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err == nil && info.Size() > maxLogBytes {
+		_, _ = file.Seek(-maxLogBytes, io.SeekEnd) // a pipe cannot seek
+	}
+	return io.ReadAll(file)
+}

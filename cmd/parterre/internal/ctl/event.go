@@ -1,0 +1,52 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// newEvent creates `parterre event list|show|watch|desk|state|prices|delete`.
+func newEvent(std cli.Streams) *cobra.Command {
+	root := &cobra.Command{Use: "event", Short: "List events, watch and steer their sales, and delete them"}
+	cli.Group(root)
+	root.AddCommand(newEventList(std), newEventShow(std), newEventWatch(std), newEventDesk(std), newState(std), newPrices(std),
+		newDelete(std, "EVENT", "Delete an event that is no longer in use", (*client.Client).DeleteEvent))
+	return root
+}
+
+func newState(std cli.Streams) *cobra.Command {
+	c := &AskConfig{}
+	set := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
+		for _, event := range args[1:] {
+			if _, err := api.PatchEvent(ctx, event, client.Settings{State: args[0]}); err != nil {
+				return fmt.Errorf("%s: %w", event, err)
+			}
+			fmt.Fprintln(out, event, args[0])
+		}
+		return nil
+	}
+	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
+		cobra.MinimumNArgs(2), set)
+	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
+	return cmd
+}
+
+// newDelete creates a command that deletes something from the cluster by name.
+func newDelete(
+	std cli.Streams, what, short string, forget func(*client.Client, context.Context, string, ...client.Option) error,
+) *cobra.Command {
+	c := &AskConfig{}
+	do := func(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
+		return forget(api, ctx, args[0])
+	}
+	cmd := c.command(std, "delete "+what, short, cobra.ExactArgs(1), do)
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
+	return cmd
+}

@@ -1,0 +1,308 @@
+package ctl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// keyConfig are the settings of the commands about API keys.
+type keyConfig struct {
+	AskConfig
+	std cli.Streams
+	key client.KeySettings
+}
+
+func newKey(std cli.Streams) *cobra.Command {
+	root := &cobra.Command{
+		Use:   "key",
+		Short: "Make, list and revoke API keys",
+		Long: "Make, list and revoke API keys. The owner of a node's data directory needs no key for that: on the node's\n" +
+			"own machine, these commands use the socket in --data, unless --endpoints are given.",
+	}
+	cli.Group(root)
+	c := &keyConfig{std: std}
+	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+	list := c.command(std, "list", "Show the keys and what they allow", cobra.NoArgs, c.list)
+	c.RegisterOutput(list.Flags())
+	root.AddCommand(
+		c.newMake(), list,
+		c.command(std, "revoke NAME", "Revoke a key at every node", cobra.ExactArgs(1), c.revoke),
+		c.command(std, "rotate-tokens", "Make a new key that signs buyer and desk tokens, and keep only the previous one",
+			cobra.NoArgs, c.rotate),
+	)
+	return root
+}
+
+func (c *keyConfig) newMake() *cobra.Command {
+	cmd := c.command(c.std, "make NAME", "Make a key and print its secret; or change an existing key's permissions",
+		cobra.ExactArgs(1), c.make)
+	cmd.Example = "  KEY=$(parterre key make shop --role seller --events 'tour-2027:*')\n" +
+		"  parterre key make agency-1 --role seller --partner --account agency --allotments agency"
+	f, k := cmd.Flags(), &c.key
+	f.Func("role",
+		"`roles`: reader, seller, pricing, box_office, gate, planner, gateway or operator; several are possible",
+		listInto(&k.Roles))
+	f.Func("events",
+		"`events` that the key may use; a name may end with *, to match a prefix (default: all)", listInto(&k.Events))
+	f.Func("charts",
+		"`charts` that the key may use; a name may end with *, to match a prefix (default: all)", listInto(&k.Charts))
+	f.Func("allotments",
+		"`allotments` that the key may sell from, written as for --events; open = places in no allotment "+
+			"(default: open)", listInto(&k.Allotments))
+	f.Func("origins", "`origins` of web pages that may use buyer tokens of this key, as https://shop.example",
+		listInto(&k.Origins))
+	f.Func("addresses",
+		"IP `addresses` and networks from which the key may be used (default: all)", listInto(&k.Addresses))
+	f.BoolVar(&k.PersonalIDs, "personal-ids", false,
+		"allow buyers and references that look like names or e-mail addresses")
+	f.Func("account",
+		"`name` of the key's account; API keys of one account share their idempotency keys, so give a "+
+			"replacement the old key's account (default: the key's name)",
+		func(text string) error {
+			k.Account = text
+			return notEmpty(text)
+		})
+	f.BoolVar(&k.Partner, "partner", false,
+		"permanently confine the key to the holds and orders of its account; needs --account and --allotments")
+	f.Func("expires", "`when` it expires: after a day, as 2027-12-31 (local time), or at a time, as 2027-12-31T18:00:00Z "+
+		"(default: never)", c.setExpiry)
+	_ = cmd.MarkFlagRequired("role") // the flag exists
+	return cmd
+}
+
+// notEmpty rejects an empty value, as from an unset shell variable, which would otherwise mean all events, addresses
+// and so on.
+func notEmpty(text string) error {
+	if strings.TrimSpace(text) == "" {
+		return errors.New("it is empty: give a value, or leave the flag out")
+	}
+	return nil
+}
+
+// listInto returns a parser for a list flag, whose values may be comma-separated or repeated.
+func listInto(list *[]string) func(string) error {
+	return func(text string) error {
+		*list = append(*list, cli.List(text)...)
+		return notEmpty(text)
+	}
+}
+
+// setExpiry parses --expires. A date without a time means the end of that day.
+func (c *keyConfig) setExpiry(text string) error {
+	end, err := cli.Time(text)
+	if err != nil {
+		return err
+	}
+	if end.IsDay {
+		end.Time = end.AddDate(0, 0, 1)
+	}
+	c.key.ExpiresAt = &end.Time
+	return nil
+}
+
+// make creates a key. Only the secret goes to standard output, so that a script can capture it.
+func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
+	old, err := api.Key(ctx, args[0])
+	if err != nil && client.CodeOf(err) != unknownKey {
+		return err
+	}
+	made, err := api.PutKey(ctx, args[0], c.key)
+	if err != nil {
+		return err
+	}
+	c.warnOf(made.PendingNodes)
+	if made.Secret == "" {
+		c.tellChange(old, made)
+		return nil
+	}
+	fmt.Fprintf(c.std.Err, "The key %s allows: %s.\nThis is its secret, which is shown only now:\n", made.Key,
+		strings.Join(allowed(made), "; "))
+	_, err = fmt.Fprintln(out, made.Secret)
+	return err
+}
+
+// unknownKey is the code of a problem.
+const unknownKey = "unknown_key"
+
+// tellChange prints how an existing key has changed.
+func (c *keyConfig) tellChange(old, made *client.Key) {
+	fmt.Fprintf(c.std.Err, "The key %s was there already, and keeps its secret.\n", made.Key)
+	now := allowed(made)
+	if old == nil { // another command made it meanwhile
+		old = made
+	}
+	for i, before := range allowed(old) {
+		if before != now[i] {
+			fmt.Fprintf(c.std.Err, "Changed: %s → %s\n", before, now[i])
+		}
+	}
+	fmt.Fprintf(c.std.Err, "It allows: %s.\n"+
+		"Is its secret lost? Revoke the key and make it again, or make another one with --account %s.\n",
+		strings.Join(now, "; "), made.Account)
+}
+
+// allowed describes a key's permissions, always in the same order.
+func allowed(k *client.Key) []string {
+	personal := "pseudonyms only"
+	if k.PersonalIDs {
+		personal = "also names and e-mail addresses"
+	}
+	return []string{
+		"roles: " + strings.Join(k.Roles, ", "), "events: " + orAll(k.Events), "charts: " + orAll(k.Charts),
+		"allotments: " + cmp.Or(strings.Join(k.Allotments, ", "), "open"),
+		"from: " + orAll(k.Addresses), "pages of: " + cmp.Or(strings.Join(k.Origins, ", "), "no other origin"),
+		"buyers: " + personal, "account: " + describeAccount(k), "expires: " + expiry(k),
+	}
+}
+
+func describeAccount(k *client.Key) string {
+	if k.Partner {
+		return k.Account + ", a partner that reaches only its own holds and orders"
+	}
+	return k.Account
+}
+
+func orAll(list []string) string { return cmp.Or(strings.Join(list, ", "), "all") }
+
+func expiry(k *client.Key) string {
+	if k.ExpiresAt == nil {
+		return "never"
+	}
+	return k.ExpiresAt.Local().Format(time.RFC3339)
+}
+
+func (c *keyConfig) list(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
+	keys, err := api.Keys(ctx)
+	if err != nil {
+		return err
+	}
+	return c.Print(out, keys, func(out io.Writer) error { return printKeys(out, keys) })
+}
+
+func printKeys(out io.Writer, keys []client.Key) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "NAME\tID\tROLES\tEVENTS\tCHARTS\tFROM\tEXPIRES\tMADE\tBY\tPARTNER")
+	for i := range keys {
+		k, partner := &keys[i], ""
+		if k.Partner {
+			partner = k.Account
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", k.Key, k.ID, strings.Join(k.Roles, ", "),
+			orAll(k.Events), orAll(k.Charts), orAll(k.Addresses), expiry(k), k.CreatedAt.Format(time.DateOnly), k.CreatedBy,
+			partner)
+	}
+	return table.Flush()
+}
+
+func (c *keyConfig) revoke(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
+	if _, err := api.Key(ctx, args[0]); client.CodeOf(err) == unknownKey {
+		return cli.Fail(cli.ExitFailure, fmt.Errorf("there is no key %s: `parterre key list` shows all", args[0]))
+	}
+	after, err := api.DeleteKey(ctx, args[0])
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(c.std.Err, "The key %s is revoked.\n", args[0])
+	c.warnOf(after.PendingNodes)
+	return nil
+}
+
+func (c *keyConfig) rotate(ctx context.Context, api *client.Client, _ []string, _ io.Writer) error {
+	after, err := api.RotateTokenKeys(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.std.Err, "A new key signs buyer and desk tokens.")
+	c.warnOf(after.PendingNodes)
+	return nil
+}
+
+// warnOf prints the nodes that have not received a change yet.
+func (c *keyConfig) warnOf(pending []string) {
+	if len(pending) > 0 {
+		fmt.Fprintf(c.std.Err, "Unreachable or slow nodes that do not have the change yet: %s\n",
+			strings.Join(pending, ", "))
+	}
+}
+
+// newAccess creates `parterre access [off|warn|on]`.
+func newAccess(std cli.Streams) *cobra.Command {
+	c := &keyConfig{std: std}
+	force := false
+	do := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
+		if len(args) == 0 {
+			return c.showAccess(ctx, api, out)
+		}
+		return c.setAccess(ctx, api, args[0], force)
+	}
+	cmd := c.command(std, "access [off|warn|on]", "Show or set what happens to requests that no key allows",
+		cobra.MatchAll(cobra.MaximumNArgs(1), cobra.OnlyValidArgs), do)
+	cmd.Long = "Set what happens to requests that no key allows: off allows them, warn allows and logs them,\n" +
+		"on refuses them. Without an argument: show what each node does.\n" +
+		"A node's own --auth overrides this setting."
+	cmd.ValidArgs = []string{"off", "warn", "on"}
+	cmd.Flags().BoolVar(&force, "force", false, "switch to on even if no API key exists")
+	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
+	return cmd
+}
+
+func (c *keyConfig) setAccess(ctx context.Context, api *client.Client, mode string, force bool) error {
+	before, err := api.Access(ctx)
+	if err != nil {
+		return err
+	}
+	if mode == "on" && before.Keys == 0 && !force {
+		return cli.Fail(cli.ExitFailure, errors.New("there is no key yet: all requests would be refused except from the "+
+			"nodes' own machines. Make one first (parterre key make NAME --role operator), or add --force"))
+	}
+	after, err := api.SetAccess(ctx, mode)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(c.std.Err, "Access control is %s. Keys: %d.\n", after.Mode, after.Keys)
+	c.warnOf(after.PendingNodes)
+	_, err = c.modes(ctx, api, after.Mode)
+	return err
+}
+
+func (c *keyConfig) showAccess(ctx context.Context, api *client.Client, out io.Writer) error {
+	now, err := api.Access(ctx)
+	if err != nil {
+		return err
+	}
+	nodes, err := c.modes(ctx, api, now.Mode)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "cluster: %s, keys: %d\n", now.Mode, now.Keys)
+	for i := range nodes {
+		fmt.Fprintf(out, "%s: %s\n", nodes[i].Node, cmp.Or(nodes[i].Auth, "not known"))
+	}
+	return nil
+}
+
+// modes returns the nodes' statuses, and warns about nodes whose access mode differs from the cluster's.
+func (c *keyConfig) modes(ctx context.Context, api *client.Client, mode string) ([]client.NodeStatus, error) {
+	seen, err := api.Cluster(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i := range seen.Nodes {
+		if n := &seen.Nodes[i]; n.Auth != "" && n.Auth != mode {
+			fmt.Fprintf(c.std.Err, "WARNING: access control is %s at %s, which was started with --auth %s.\n",
+				n.Auth, n.Node, n.Auth)
+		}
+	}
+	return seen.Nodes, nil
+}

@@ -1,0 +1,97 @@
+package ctl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// chartNames holds the names in an event's chart. They distinguish the comma in "Parkett, links" from a comma between
+// two names.
+type chartNames struct{ places, rows, sections, categories *chart.Names }
+
+// askNames fetches the names. If the key may not read the chart, there are no names, and lists are split at every
+// comma.
+func askNames(ctx context.Context, api *client.Client, event string) (*chartNames, error) {
+	d, err := askChart(ctx, api, event)
+	if errors.As(err, new(*client.Problem)) { // the next request reports any other problem
+		return &chartNames{}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &chartNames{
+		chart.NewNames(d.Labels()), chart.NewNames(d.RowLabels()), chart.NewNames(d.SectionKeys()),
+		chart.NewNames(d.CategoryKeys()),
+	}, nil
+}
+
+// linesInto collects a flag's values, one per line. They are split later, when the chart's names are known.
+func linesInto(lines *string) func(string) error {
+	return func(text string) error {
+		*lines += text + "\n"
+		return notEmpty(typed.Trim(text))
+	}
+}
+
+// cutAtSign splits a text at the equals sign for which fits returns true, or else at the first one.
+func cutAtSign(text string, fits func(before, after string) bool) (before, after string, found bool) {
+	for i := range len(text) {
+		if text[i] == '=' && fits(text[:i], text[i+1:]) {
+			return text[:i], text[i+1:], true
+		}
+	}
+	return strings.Cut(text, "=")
+}
+
+// selection reads labels of seats, and areas with a number of places, as Floor=20.
+func (n *chartNames) selection(text string) (s client.Selection, err error) {
+	isArea := func(area, number string) bool {
+		_, err := strconv.Atoi(typed.Trim(number))
+		return err == nil && n.places.Has(area)
+	}
+	isKnown := func(item string) bool {
+		area, number, _ := cutAtSign(item, isArea)
+		return n.places.Has(item) || isArea(area, number)
+	}
+	for _, item := range n.places.Split(text, isKnown) {
+		area, number, hasNumber := cutAtSign(item, isArea)
+		if !hasNumber || n.places.Has(item) {
+			s.Seats = append(s.Seats, n.places.Spell(item))
+			continue
+		}
+		quantity, err := strconv.Atoi(typed.Trim(number))
+		if err != nil {
+			return s, cli.Fail(cli.ExitUsage, fmt.Errorf("%s: want a number of places, as Floor=20", item))
+		}
+		s.Areas = append(s.Areas, client.AreaQuantity{Area: n.places.Spell(area), Quantity: quantity})
+	}
+	return s, nil
+}
+
+// swaps reads pairs of seats, as A-1-5=C-3-4; nil = there are none.
+func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
+	areSeats := func(from, to string) bool { return n.places.Has(from) && n.places.Has(to) }
+	isKnown := func(item string) bool {
+		from, to, _ := cutAtSign(item, areSeats)
+		return areSeats(from, to)
+	}
+	for _, item := range n.places.Split(text, isKnown) {
+		from, to, isPair := cutAtSign(item, areSeats)
+		if !isPair {
+			return nil, cli.Fail(cli.ExitUsage, fmt.Errorf("--swap: %s: want two seats, as A-1-5=C-3-4", item))
+		}
+		if swaps == nil {
+			swaps = map[string]string{}
+		}
+		swaps[n.places.Spell(from)] = n.places.Spell(to)
+	}
+	return swaps, nil
+}

@@ -1,0 +1,138 @@
+package ctl
+
+import (
+	"bufio"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/actors/waitroom/draw"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// verifyConfig are the settings of `parterre room verify`.
+type verifyConfig struct {
+	file, hash, lane string
+	number           int64
+	all              bool
+	remarks          io.Writer
+}
+
+var (
+	errNotDrawn  = errors.New("there was no draw yet, or the room does not use one")
+	errOtherSeed = errors.New("the seed is NOT the one that was promised")
+)
+
+func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
+	v := verifyConfig{remarks: std.Err}
+	cmd := &cobra.Command{
+		Use:   "verify [EVENT]",
+		Short: "Check that the draw is the one that was promised, and compute places from the published data",
+		Long: "Check that the draw is the one that was promised, and compute places from the published data: the seed must have the\n" +
+			"SHA-256 that was shown before the pre-queue opened (--hash, as you noted it then), and every place follows from the\n" +
+			"seed, the lane, and how many numbers were drawn. With --file nothing is asked of any node: the file is what\n" +
+			"GET /v1/events/EVENT/room or /v1/events/EVENT/rooms/ROOM answered.",
+		Args: cobra.MaximumNArgs(1),
+	}
+	f := cmd.Flags()
+	f.StringVar(&v.file, "file", "", "read the room's figures from a file; - = standard input")
+	f.StringVar(&v.hash, "hash", "", "the seed's SHA-256 as published before the draw (default: the room's current value)")
+	f.StringVar(&v.lane, "lane", "public", "lane whose draw is checked")
+	f.Int64Var(&v.number, "number", -1, "show the place of this number")
+	f.BoolVar(&v.all, "all", false, "list the place of every number that was drawn, as CSV")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if (v.file == "") == (len(args) == 0) {
+			return errors.New("name an event, or --file")
+		}
+		if v.file != "" {
+			data, err := readIn(cmd, v.file, chart.MaxDocumentBytes)
+			if err != nil {
+				return err
+			}
+			var room client.Room
+			if err := json.Unmarshal(data, &room); err != nil {
+				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", v.file, err))
+			}
+			if c.room != "" && c.room != room.Room {
+				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s does not show the room %s", v.file, c.room))
+			}
+			return cli.Fail(cli.ExitFailure, v.verify(&room, std.Out))
+		}
+		return c.Run(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			room, err := api.Room(ctx, args[0], c.inRoom())
+			if err != nil {
+				return err
+			}
+			return cli.Fail(cli.ExitFailure, v.verify(room, std.Out))
+		})
+	}
+	return cmd
+}
+
+// verify checks the seed and recomputes the draw.
+func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
+	var seed [draw.SeedBytes]byte
+	if r.Seed == "" {
+		return errNotDrawn
+	}
+	raw, err := hex.DecodeString(r.Seed)
+	if err != nil || copy(seed[:], raw) != len(raw) || len(raw) != len(seed) {
+		return fmt.Errorf("the seed %q is not 32 bytes in hexadecimal", r.Seed)
+	}
+	promised, hash := v.hash, draw.SeedHash(&seed)
+	if promised == "" {
+		promised = r.SeedHash
+	}
+	if got := hex.EncodeToString(hash[:]); got != promised || got != r.SeedHash {
+		return fmt.Errorf("%w: its SHA-256 is %s, the promised hash is %s, and the room shows %s",
+			errOtherSeed, got, promised, r.SeedHash)
+	}
+	lane := slices.IndexFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Lane == v.lane })
+	if lane < 0 {
+		return fmt.Errorf("the room has no lane %q", v.lane)
+	}
+	d := draw.New(&seed, uint8(lane), r.Lanes[lane].Drawn)
+	if v.hash == "" {
+		fmt.Fprintln(v.remarks, "Without --hash, the seed is only compared with the hash that came with it, which does not "+
+			"prove the promise.\nGive --hash the SHA-256 that was published before the draw.")
+	}
+	if v.all {
+		return listPlaces(out, d)
+	}
+	fmt.Fprintf(out, "The seed is the one that was promised: its SHA-256 is %s.\n", promised)
+	if d.Count() == 1 {
+		fmt.Fprintf(out, "1 number of lane %s was drawn.\n", v.lane)
+	} else {
+		fmt.Fprintf(out, "%d numbers of lane %s were drawn.\n", d.Count(), v.lane)
+	}
+	printOtherDraws(out, r)
+	if v.number < 0 {
+		return nil
+	}
+	if given := r.Lanes[lane].Given; uint64(v.number) >= given {
+		return fmt.Errorf("the number %d was not given: lane %s has %d", v.number, v.lane, given)
+	}
+	place, how := d.Place(uint64(v.number)), "drawn"
+	if uint64(v.number) >= d.Count() {
+		how = "it came after the draw, so its place is its number"
+	}
+	_, err = fmt.Fprintf(out, "Number %d has place %d (position %d; %s).\n", v.number, place, place+1, how)
+	return err
+}
+
+func listPlaces(out io.Writer, d *draw.Draw) error {
+	w := bufio.NewWriter(out)
+	fmt.Fprintln(w, "number,place")
+	for n := range d.Count() {
+		fmt.Fprintf(w, "%d,%d\n", n, d.Place(n))
+	}
+	return w.Flush()
+}

@@ -1,0 +1,82 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/internal/lastcopy"
+	"github.com/parterre/parterre/raftlog/disk"
+)
+
+// The settings that name files of keys. Either makes a node encrypt its archive.
+const (
+	ArchiveKeySetting    = "archive-key-file"
+	EncryptionKeySetting = "encryption-key-file"
+)
+
+// archiveKeys returns the keys of the node's archive, or nil if that is plain.
+func (c *Config) archiveKeys() (*disk.Keys, error) {
+	return LoadArchiveKeys(c.ArchiveKeyFile, c.EncryptionKeyFile, c.settingsFile)
+}
+
+// LoadArchiveKeys returns the keys of an archive, or nil if both files of keys are "". If the public half of a recovery
+// key lies beside the settings, the recovery key also opens all that these keys encrypt. So no change of those files
+// can lock a restore out.
+func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Keys, error) {
+	own, err := loadKeys(ArchiveKeySetting, archiveFile)
+	if err != nil {
+		return nil, err
+	}
+	ofData, err := LoadEncryptionKeys(encryptionFile)
+	if err != nil {
+		return nil, err
+	}
+
+	all := []*disk.Keys{own, ofData}
+	if settingsFile == "" || cmp.Or(all...) == nil {
+		return disk.JoinKeys(all), nil
+	}
+
+	recovery, err := ReadKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
+	if err != nil || recovery == nil { // sales must not depend on that file, and `backup send` reports its damage
+		return disk.JoinKeys(all), nil
+	}
+	return disk.JoinKeys(all, recovery), nil
+}
+
+// checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
+func (c *Config) checkArchiveKeyFile() error {
+	_, err := loadKeys(ArchiveKeySetting, c.ArchiveKeyFile)
+	return mayPass(err)
+}
+
+// plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".
+func (c *Config) plainArchiveWarning() string {
+	if c.Archive == "" || c.Archive == lastcopy.Declined || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
+		return ""
+	}
+	return server.PlainArchiveWarning
+}
+
+// ReadKeyFile reads a half of the recovery key. It returns nil if the file does not exist.
+func ReadKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
+	text, err := typed.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	key, err := parse(typed.Unquote(string(text)))
+	if err != nil {
+		return nil, fmt.Errorf("%s is damaged: put the recovery key into %s, as its only line", file, server.RecoveryKey)
+	}
+	return key, nil
+}

@@ -1,0 +1,157 @@
+package node
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/parterre/parterre/actors/typed"
+)
+
+// certificates holds one port's TLS files and their last valid content. The files are reloaded while the port serves.
+// If they are invalid, the port keeps its current certificate.
+type certificates struct {
+	port     string // http, admin or peer: the prefix of its flags
+	settings *Config
+	files    []string
+	content  [][]byte // the files' content that is in use
+	current  atomic.Pointer[tls.Config]
+	verified atomic.Pointer[verifiedChain]
+	own      *ownCertificate // nil unless the node signs the certificate itself
+
+	renewedShort atomic.Bool // the certificate in use has replaced a short-lived one
+}
+
+// certificateFlags are the suffixes of a port's TLS flags.
+var certificateFlags = [...]string{"cert", "key", "ca"}
+
+// certificates reads the files of every port that has any.
+func (c *Config) certificates() (map[string]*certificates, error) {
+	ports := map[string]*certificates{}
+	var errs []error
+	for port, files := range map[string][]string{
+		"http": {c.HTTPCert, c.HTTPKey}, "admin": {c.AdminCert, c.AdminKey}, "peer": {c.PeerCert, c.PeerKey, c.PeerCA},
+	} {
+		if strings.Join(files, "") == "" {
+			continue
+		}
+		ports[port] = &certificates{port: port, files: files, settings: c}
+		_, err := ports[port].reload()
+		if !slices.Contains(files, "") {
+			err = mayPass(err)
+		}
+		errs = append(errs, err)
+	}
+	errs = append(errs, c.addOwnCertificates(ports))
+	return ports, errors.Join(errs...)
+}
+
+// reload reads the files and reports whether the certificates in use have changed.
+func (c *certificates) reload() (changed bool, err error) {
+	if c.own != nil {
+		return c.renew(time.Now())
+	}
+	if slices.Contains(c.files, "") {
+		return false, fmt.Errorf("%s: TLS needs all of these flags", c.flags())
+	}
+	content := make([][]byte, len(c.files))
+	for i, file := range c.files {
+		if content[i], err = typed.ReadFile(file); err != nil {
+			return false, fmt.Errorf("--%s-%s: %w", c.port, certificateFlags[i], err)
+		}
+	}
+	if slices.EqualFunc(content, c.content, bytes.Equal) {
+		return false, nil
+	}
+	config, err := parseCertificates(content)
+	if used := c.current.Load(); err == nil && used != nil { // only on reload: at the start there is no fallback
+		err = cmp.Or(doubt(config), c.settings.checkRenewal(c.port, used.Certificates[0].Leaf, config.Certificates[0].Leaf))
+	}
+	if err != nil {
+		return false, fmt.Errorf("%s: %s: %w", c.flags(), strings.Join(c.files, ", "), err)
+	}
+	c.content = content
+	c.noteRenewal(config)
+	c.current.Store(config)
+	return true, nil
+}
+
+// flags returns the names of the port's flags.
+func (c *certificates) flags() string {
+	var names []string
+	for i := range c.files {
+		names = append(names, "--"+c.port+"-"+certificateFlags[i])
+	}
+	return strings.Join(names, ", ")
+}
+
+// parseCertificates parses a certificate with its chain, its key and, if there is a third file, the peers' authorities.
+func parseCertificates(content [][]byte) (*tls.Config, error) {
+	pair, err := tls.X509KeyPair(content[0], content[1])
+	if err != nil {
+		return nil, err
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}}
+	if len(content) > 2 {
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(content[2]) {
+			return nil, errors.New("the file has no CA certificate")
+		}
+	}
+	return config, nil
+}
+
+// doubt returns the reason why others will reject a certificate: it is not valid now, or the shared authorities did not
+// sign it for both server and client use.
+func doubt(config *tls.Config) error {
+	leaf := config.Certificates[0].Leaf
+	if time.Now().After(leaf.NotAfter) {
+		return fmt.Errorf("the certificate expired at %s", leaf.NotAfter.Format(time.RFC3339))
+	}
+	if time.Now().Before(leaf.NotBefore) {
+		return fmt.Errorf("the certificate is not valid before %s", leaf.NotBefore.Format(time.RFC3339))
+	}
+	if config.RootCAs == nil {
+		return nil // not the peer port: the clients' authorities are unknown
+	}
+	_, chain := shownChain(config)
+	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
+		options := x509.VerifyOptions{Roots: config.RootCAs, Intermediates: chain, KeyUsages: []x509.ExtKeyUsage{usage}}
+		if _, err := leaf.Verify(options); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// serverTLS returns the configuration for an HTTP server, or nil if the port has no certificate.
+func (c *certificates) serverTLS() *tls.Config {
+	if c == nil {
+		return nil
+	}
+	return &tls.Config{
+		MinVersion: tls.VersionTLS12,
+		// HTTP/1.1 costs a node less, but browsers offer both, and would then have only six live streams.
+		NextProtos: []string{"h2", "http/1.1"},
+		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+			return &c.current.Load().Certificates[0], nil
+		},
+	}
+}
+
+// expiry returns a metric with the time at which the certificate expires.
+func (c *certificates) expiry() prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "parterre_tls_not_after_seconds", Help: "When the port's certificate expires, in Unix time.",
+		ConstLabels: prometheus.Labels{"port": c.port},
+	}, func() float64 { return float64(c.current.Load().Certificates[0].Leaf.NotAfter.Unix()) })
+}

@@ -1,0 +1,110 @@
+package node
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// certificateNotice is how long before its end a certificate causes a warning.
+	certificateNotice = 14 * 24 * time.Hour
+	// A certificate is taken to be renewed by a program if its whole life is under shortLife, or under renewedShortLife
+	// once the node has seen such a renewal. Both have a day to spare, since issuers backdate.
+	shortLife        = 11 * 24 * time.Hour
+	renewedShortLife = 15 * 24 * time.Hour
+	// shortNoticeDivisor gives the last part of such a life, which causes a warning. Some programs renew very late.
+	shortNoticeDivisor = 20
+)
+
+// inUse returns the ports whose certificates could be read, in the order of their names.
+func inUse(ports map[string]*certificates) (used []*certificates) {
+	for _, name := range slices.Sorted(maps.Keys(ports)) {
+		if ports[name].current.Load() != nil {
+			used = append(used, ports[name])
+		}
+	}
+	return used
+}
+
+// verifiedChain caches the result of chain, since verifying is slow.
+type verifiedChain struct {
+	of    *tls.Config
+	chain []*x509.Certificate
+}
+
+// chain returns the port's certificate and the authorities above it. Of several chains it returns the last to end.
+func (c *certificates) chain() []*x509.Certificate {
+	config, verified := c.current.Load(), c.verified.Load()
+	if verified == nil || verified.of != config {
+		chain := slices.MaxFunc(chainsOf(config), func(a, b []*x509.Certificate) int {
+			return byEnd(slices.MinFunc(a, byEnd), slices.MinFunc(b, byEnd))
+		})
+		verified = &verifiedChain{of: config, chain: chain}
+		c.verified.Store(verified)
+	}
+	return verified.chain
+}
+
+// firstToEnd returns the port's certificate, or the authority above it that ends earlier.
+func (c *certificates) firstToEnd() *x509.Certificate { return slices.MinFunc(c.chain(), byEnd) }
+
+// firstOverdue returns the first to end of the chain's certificates that should have been replaced by now, or nil.
+func (c *certificates) firstOverdue(now time.Time) *x509.Certificate {
+	for _, certificate := range slices.SortedStableFunc(slices.Values(c.chain()), byEnd) {
+		if certificate.NotAfter.Sub(now) <= c.noticeFor(certificate) {
+			return certificate
+		}
+	}
+	return nil
+}
+
+// noticeFor returns how long before its end a certificate causes a warning.
+func (c *certificates) noticeFor(certificate *x509.Certificate) time.Duration {
+	life := lifeOf(certificate)
+	if c.own == nil && (life < shortLife || life < renewedShortLife && c.renewedShort.Load()) {
+		return life / shortNoticeDivisor
+	}
+	return certificateNotice
+}
+
+// noteRenewal records that the certificate in use is about to be replaced.
+func (c *certificates) noteRenewal(renewed *tls.Config) {
+	used := c.current.Load()
+	if used != nil && byEnd(renewed.Certificates[0].Leaf, used.Certificates[0].Leaf) > 0 {
+		c.renewedShort.Store(lifeOf(used.Certificates[0].Leaf) < renewedShortLife)
+	}
+}
+
+func lifeOf(c *x509.Certificate) time.Duration { return c.NotAfter.Sub(c.NotBefore) }
+
+func byEnd(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
+
+// chainsOf returns the chains by which others can verify a certificate. If their authorities are unknown, it returns
+// the certificate and its issuer: clients may not need the rest of the file.
+func chainsOf(config *tls.Config) [][]*x509.Certificate {
+	shown, intermediates := shownChain(config)
+	if config.RootCAs != nil {
+		for _, at := range []time.Time{time.Now(), shown[0].NotBefore} { // the authority may have ended already
+			options := x509.VerifyOptions{Roots: config.RootCAs, Intermediates: intermediates, CurrentTime: at}
+			if chains, err := shown[0].Verify(options); err == nil {
+				return chains
+			}
+		}
+	}
+	return [][]*x509.Certificate{shown[:min(2, len(shown))]}
+}
+
+// shownChain returns the certificates that a port shows, its own first, and a pool of the others.
+func shownChain(config *tls.Config) (shown []*x509.Certificate, intermediates *x509.CertPool) {
+	shown, intermediates = []*x509.Certificate{config.Certificates[0].Leaf}, x509.NewCertPool()
+	for _, der := range config.Certificates[0].Certificate[1:] {
+		if certificate, err := x509.ParseCertificate(der); err == nil {
+			shown = append(shown, certificate)
+			intermediates.AddCert(certificate)
+		}
+	}
+	return shown, intermediates
+}

@@ -1,0 +1,239 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cluster/access"
+	"github.com/parterre/parterre/cluster/peerport"
+	"github.com/parterre/parterre/httpapi"
+)
+
+// Validate returns everything that is wrong with the settings, by the flags' names.
+func (c *Config) Validate() error {
+	var errs []error
+	for _, check := range []func() []error{c.checkChoices, c.checkAddresses, c.checkNumbers, c.checkTimes, c.checkLists} {
+		errs = append(errs, check()...)
+	}
+	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+	// Some errors come from maps, whose order is random.
+	slices.SortFunc(errs, func(a, b error) int { return cmp.Compare(a.Error(), b.Error()) })
+	return errors.Join(errs...)
+}
+
+// FlagError returns an error about a flag.
+func FlagError(flag, format string, args ...any) error {
+	return fmt.Errorf("--%s: %w", flag, fmt.Errorf(format, args...))
+}
+
+func (c *Config) checkChoices() (errs []error) {
+	if c.Node == "" {
+		errs = append(errs, FlagError("node", "missing: give this node's name here, or in the file of --config"))
+	} else if !cluster.ValidName(c.Node) {
+		errs = append(errs, FlagError("node", "%q is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ -",
+			c.Node, cluster.MaxNodeNameBytes))
+	}
+	if err := c.writable(c.Data); err != nil {
+		errs = append(errs, FlagError("data", "%w", err))
+	}
+	if c.Record != "" {
+		if err := c.writable(c.Record); err != nil {
+			errs = append(errs, FlagError("record", "%w", err))
+		}
+	}
+	if c.AccessLog != "" {
+		if err := c.writable(filepath.Dir(c.AccessLog)); err != nil {
+			errs = append(errs, FlagError("access-log", "%w", err))
+		}
+	}
+	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
+		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
+	}
+	if _, err := LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
+		errs = append(errs, mayPass(err))
+	}
+	errs = append(errs, c.checkArchiveKeyFile())
+	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
+		errs = append(errs, FlagError("auth", "%q is neither off, warn nor on", c.Auth))
+	}
+	if err := peerport.NameCheck(c.PeerNames).Check(); err != nil {
+		errs = append(errs, FlagError("peer-names", "%w", err))
+	}
+	switch {
+	case c.Role != "voter" && c.Role != "gateway":
+		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
+	case c.Role == "gateway" && c.Join == "" && (c.joinsItself || !cluster.HasData(c.Data)):
+		errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
+	}
+	if key, err := ReadKey(c.KeyFile); err != nil {
+		errs = append(errs, mayPass(err))
+	} else if c.joinsItself && key == "" {
+		errs = append(errs, FlagError("key-file",
+			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
+	}
+	_, err := newLogger(io.Discard, c.LogFormat, c.LogLevel, new(slog.LevelVar))
+	return append(errs, err)
+}
+
+func (c *Config) checkAddresses() (errs []error) {
+	taken := map[string]string{}
+	for _, port := range []struct{ flag, addr string }{{"http", c.HTTP}, {"peer", c.Peer}, {"admin", c.Admin}} {
+		if port.flag == "admin" && port.addr == "" {
+			continue
+		}
+		if err := checkAddress(port.addr); err != nil {
+			errs = append(errs, FlagError(port.flag, "want host:port: %w", err))
+		} else if other := taken[port.addr]; other != "" && !strings.HasSuffix(port.addr, ":0") {
+			errs = append(errs, FlagError(port.flag, "%s is the address of --%s", port.addr, other))
+		}
+		taken[port.addr] = port.flag
+	}
+	if c.AdvertiseHTTP != "" {
+		if err := CheckRemote(c.AdvertiseHTTP); err != nil {
+			errs = append(errs, FlagError("advertise-http", "want host:port: %w", err))
+		}
+	}
+	if c.Advertise != "" {
+		if err := CheckRemote(c.Advertise); err != nil {
+			errs = append(errs, FlagError("advertise", "want host:port: %w", err))
+		}
+	}
+	return errs
+}
+
+func (c *Config) checkNumbers() (errs []error) {
+	for flag, n := range map[string]int64{
+		"queue-commands": int64(c.QueueCommands), "event-commands": int64(c.EventCommands),
+		"concurrent-requests": int64(c.ConcurrentRequests),
+		"streams":             int64(c.Streams), "stream-operations": int64(c.StreamOperations),
+		"snapshot-bytes": c.SnapshotBytes, "snapshot-send-bytes": c.SnapshotSendBytes,
+		"record-file-bytes": c.RecordFileBytes, "bodies-per-client": c.BodiesPerClient,
+	} {
+		if n < 1 {
+			errs = append(errs, FlagError(flag, "%d, but must be at least 1", n))
+		}
+	}
+	if c.Partitions > cluster.MaxPartitions {
+		errs = append(errs, FlagError("partitions", "%d, but must be at most %d", c.Partitions, cluster.MaxPartitions))
+	}
+	for flag, n := range map[string]int64{
+		"connections": int64(c.Connections), "connections-per-address": int64(c.ConnsPerAddress),
+		"unpaid-per-buyer": int64(c.UnpaidPerBuyer), "unpaid-per-address": int64(c.UnpaidPerAddress),
+		"changes-bytes": c.ChangesBytes, "partitions": int64(c.Partitions), "archive-days": int64(c.ArchiveDays),
+	} {
+		if n < 0 {
+			errs = append(errs, FlagError(flag, "%d, but must not be below 0", n))
+		}
+	}
+	return errs
+}
+
+func (c *Config) checkTimes() (errs []error) {
+	for flag, d := range map[string]struct{ is, least time.Duration }{
+		"raft-heartbeat": {c.RaftHeartbeat, minRaftTime}, "raft-election": {c.RaftElection, minRaftTime},
+		"raft-lease": {c.RaftLease, minRaftTime}, "raft-commit": {c.RaftCommit, time.Millisecond},
+		"request-timeout": {c.RequestTimeout, time.Millisecond}, "record-file-age": {c.RecordFileAge, time.Millisecond},
+		"changes-age": {c.ChangesAge, time.Second}, "archive-interval": {c.ArchiveInterval, minArchiveInterval},
+		"drain-timeout": {c.DrainTimeout, time.Millisecond}, "drain-delay": {c.DrainDelay, 0},
+	} {
+		if d.is < d.least {
+			errs = append(errs, FlagError(flag, "%s, but must be at least %s", d.is, d.least))
+		}
+	}
+	if c.RaftLease > c.RaftHeartbeat {
+		errs = append(errs, FlagError("raft-lease",
+			"must not exceed --raft-heartbeat: a leader must step down before others may elect"))
+	}
+	if c.RaftElection < c.RaftHeartbeat {
+		errs = append(errs, FlagError("raft-election", "must not be below --raft-heartbeat"))
+	}
+	return errs
+}
+
+// checkLists reads the settings that have parts, and the files of certificates.
+func (c *Config) checkLists() []error {
+	_, certificates := c.certificates()
+	_, joins := c.joins()
+	_, urls := c.publicURLs()
+	_, members := c.members()
+	_, signIn := c.SignIn.settings()
+	_, archived := c.archiveOptions(nil)
+	errs := []error{archived, certificates, joins, urls, members, signIn, c.clientLimits(&httpapi.Options{})}
+	if c.Join != "" && c.Cluster != "" {
+		errs = append(errs, FlagError("join", "cannot be combined with --cluster: a node founds a cluster or joins one"))
+	}
+	for _, host := range c.adminHosts() {
+		if strings.ContainsAny(host, ":/ ") {
+			errs = append(errs, FlagError("admin-hosts", "%q is not a host name without a port", host))
+		}
+	}
+	return errs
+}
+
+// minArchiveInterval is a lower bound because each interval creates an object in the archive.
+const minArchiveInterval = 100 * time.Millisecond
+
+// minRaftTime is the shortest of these timeouts that Raft takes.
+const minRaftTime = 5 * time.Millisecond
+
+// checkAddress requires a host:port whose port is a number or a known service.
+func checkAddress(addr string) error {
+	_, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return err
+	}
+	if port == "" {
+		return errors.New("the port is missing")
+	}
+	_, err = net.LookupPort("tcp", port)
+	return err
+}
+
+// CheckRemote requires an address that another machine can dial.
+func CheckRemote(addr string) error {
+	if err := checkAddress(addr); err != nil {
+		return err
+	}
+	host, port, err := net.SplitHostPort(addr)
+	if ip := net.ParseIP(host); host == "" || port == "0" || ip != nil && ip.IsUnspecified() {
+		return fmt.Errorf("%q is not an address that another node can dial", addr)
+	}
+	return err
+}
+
+// writableDir returns an error if a directory cannot be written or created. It creates and removes a test directory in
+// it, or in its nearest existing parent, because permission bits do not reveal read-only or special file systems.
+func writableDir(path string) error {
+	if path == "" {
+		return errors.New("missing: a directory must be named")
+	}
+	there, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	for {
+		if _, err = os.Stat(there); !errors.Is(err, fs.ErrNotExist) || there == filepath.Dir(there) {
+			break
+		}
+		there = filepath.Dir(there)
+	}
+	if err != nil {
+		return mayPass(err)
+	}
+	probe, err := os.MkdirTemp(there, ".parterre-check-")
+	if err != nil {
+		return mayPass(fmt.Errorf("%s cannot be written: %w", there, err))
+	}
+	return os.Remove(probe)
+}

@@ -1,0 +1,161 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/raftlog/archive"
+)
+
+// newConfig creates `parterre config check|print`, which read the settings of serve without starting a node.
+func newConfig(std cli.Streams) *cobra.Command {
+	config := &cobra.Command{Use: "config", Short: "Check or print the settings that serve would run with"}
+	cli.Group(config)
+	for _, verb := range []struct {
+		use, short string
+		do         func(*Config, *pflag.FlagSet, cli.Streams) error
+	}{
+		{"check", "Validate the settings; exit code 2 if they are invalid", (*Config).check},
+		{"print", "Print the settings as a file that --config reads", (*Config).print},
+	} {
+		cmd := &cobra.Command{Use: verb.use, Short: verb.short, Args: cobra.NoArgs}
+		settings, file := ServeFlags(cmd)
+		cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+			if *file == "" && isServices(cmd.Flags()) {
+				*file = ServiceConfig
+				fmt.Fprintf(std.Err, "parterre: using the settings of %s\n", ServiceConfig)
+			}
+			if err := settings.resolve(cmd.Flags(), *file, os.LookupEnv); err != nil {
+				return err
+			}
+			return verb.do(settings, cmd.Flags(), std)
+		}
+		config.AddCommand(cmd)
+	}
+	return config
+}
+
+// ServiceConfig has the settings of the service that the packages install.
+var ServiceConfig = "/etc/parterre/parterre.yaml"
+
+// isServices reports whether to use the installed service's settings: its file exists and no other settings are given.
+func isServices(f *pflag.FlagSet) bool {
+	_, elsewhere := os.LookupEnv(EnvName("config"))
+	_, err := os.Stat(ServiceConfig)
+	return f.NFlag() == 0 && !elsewhere && err == nil
+}
+
+func (c *Config) print(_ *pflag.FlagSet, std cli.Streams) error {
+	text, err := yaml.Marshal(c)
+	if err == nil {
+		_, err = std.Out.Write(text)
+	}
+	return cli.Fail(cli.ExitFailure, err)
+}
+
+func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
+	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(EnvName("config")))
+	var warnings []string
+	err := c.AsService(file, func() error {
+		certificates, _ := c.certificates() // validate reports their errors
+		warnings = append(c.warnings(f, certificates), c.dataObstacles()...)
+		for _, warning := range warnings {
+			fmt.Fprintln(std.Err, "parterre: warning:", warning)
+		}
+		if err := c.Validate(); err != nil {
+			return err
+		}
+		return c.tryArchive()
+	})
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(std.Out, "ok") // scripts expect it, and the exit code 0, also after a warning
+	if len(warnings) > 0 {
+		fmt.Fprintln(std.Err, "parterre: valid, but with warnings: read them before you start the node")
+	}
+	return cli.Fail(cli.ExitFailure, err)
+}
+
+// tryArchive returns an error if the archive's directory is not writable; serve would still start. It does not try
+// buckets, since their credentials may exist only where the node runs.
+func (c *Config) tryArchive() error {
+	o, err := c.archiveOptions(nil)
+	if err != nil {
+		return err
+	}
+	if !strings.HasPrefix(c.Archive, "file:") {
+		return nil
+	}
+	if err := archive.Try(context.Background(), o.Store); err != nil {
+		return FlagError("archive", "%w", err)
+	}
+	return nil
+}
+
+// warnings returns likely mistakes that do not prevent a node from running.
+func (c *Config) warnings(f *pflag.FlagSet, certificates map[string]*certificates) []string {
+	return slices.Concat(unknownVariables(f, os.Environ()), c.obstacles(certificates),
+		endingCertificates(certificates, time.Now()), c.exposedAuthority())
+}
+
+// ServeFlags gives cmd the flags of serve.
+func ServeFlags(cmd *cobra.Command) (settings *Config, file *string) {
+	c := DefaultConfig()
+	c.register(cmd.Flags())
+	file = cmd.Flags().String("config", "", "settings as YAML; flags and PARTERRE_* variables override it")
+	return &c, file
+}
+
+// EnvName returns a flag's environment variable.
+func EnvName(flag string) string {
+	return "PARTERRE_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+// serviceLink matches the variables that Kubernetes sets in every container for each service. For a service called
+// parterre or parterre-something, they have the same prefix as ours.
+var serviceLink = regexp.MustCompile(`_SERVICE_(HOST|PORT(_\w+)?)=|_PORT=\w+://|_PORT_\d+_(TCP|UDP|SCTP)(_\w+)?=`)
+
+// maxTypos is the largest edit distance at which a misspelt variable gets a suggestion.
+const maxTypos = 3
+
+// unknownVariables returns a warning, with a suggestion, for each variable ("NAME=value") that looks like a setting but
+// is not one. These are not errors, since other software may have set them.
+func unknownVariables(f *pflag.FlagSet, environ []string) []string {
+	// Reuse Cobra's suggestions for misspelt commands by making each flag a command.
+	known := &cobra.Command{}
+	names := map[string]bool{}
+	f.VisitAll(func(flag *pflag.Flag) {
+		names[EnvName(flag.Name)] = true
+		known.AddCommand(&cobra.Command{Use: flag.Name, Hidden: flag.Hidden, Run: func(*cobra.Command, []string) {}})
+	})
+	var unknown []string
+	for _, variable := range environ {
+		name, _, _ := strings.Cut(variable, "=")
+		flag, ours := strings.CutPrefix(name, "PARTERRE_")
+		if !ours || names[name] || name == cli.KeyVariable || serviceLink.MatchString(variable) {
+			continue
+		}
+		text := name + " is not a setting and has no effect"
+		for typos := range maxTypos {
+			known.SuggestionsMinimumDistance = typos + 1
+			if meant := known.SuggestionsFor(strings.ReplaceAll(flag, "_", "-")); len(meant) > 0 {
+				text += "; is it meant for --" + strings.Join(meant, " or --") + "?"
+				break
+			}
+		}
+		unknown = append(unknown, text)
+	}
+	return unknown
+}

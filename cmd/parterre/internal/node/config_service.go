@@ -1,0 +1,48 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+// serviceData is the data directory of the service that the packages install.
+const serviceData = "/var/lib/parterre"
+
+// AsService calls check with the rights of the service's user, if root checks a settings file of the service.
+// Otherwise it calls check with the caller's rights.
+func (c *Config) AsService(file string, check func() error) error {
+	path, err := filepath.Abs(file)
+	if err != nil || file == "" || os.Geteuid() != 0 || filepath.Dir(path) != filepath.Dir(ServiceConfig) {
+		return check()
+	}
+	user, err := osuser.Find(server.NodeUser)
+	if err != nil {
+		return check() // the package is not installed
+	}
+	data, err := os.Stat(serviceData)
+	c.awaitsServiceData = err != nil || osuser.Of(data).ID != user.ID
+	err = user.Do(func() error {
+		_, unread := os.ReadFile(path)
+		return errors.Join(unread, check())
+	})
+	if errors.Is(err, fs.ErrPermission) {
+		return fmt.Errorf("%w\nThe service runs as the user %[2]s. For a file: chown root:%[2]s FILE && chmod 640 FILE. "+
+			"For a directory that it writes: chown %[2]s DIRECTORY", err, server.NodeUser)
+	}
+	return err
+}
+
+// writable calls writableDir, except within the directory that systemd will give to the service at its start.
+func (c *Config) writable(dir string) error {
+	if c.awaitsServiceData && strings.HasPrefix(filepath.Clean(dir)+"/", serviceData+"/") {
+		return nil
+	}
+	return writableDir(dir)
+}

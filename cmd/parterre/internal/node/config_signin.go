@@ -1,0 +1,136 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/actors/ops"
+	"github.com/parterre/parterre/cluster/access"
+	"github.com/parterre/parterre/httpapi/signin"
+	"github.com/parterre/parterre/internal/guard"
+)
+
+// signInConfig names the OpenID Connect provider whose tokens a node accepts in place of API keys.
+type signInConfig struct {
+	Issuer     string `yaml:"oidc-issuer"`
+	Audience   string `yaml:"oidc-audience"`
+	RolesClaim string `yaml:"oidc-roles-claim"`
+	RoleMap    string `yaml:"oidc-role-map"`
+	ACR        string `yaml:"oidc-acr"`
+	AMR        string `yaml:"oidc-amr"`
+}
+
+func (c *signInConfig) register(f *pflag.FlagSet) {
+	f.StringVar(&c.Issuer, "oidc-issuer", "",
+		"OpenID Connect provider whose tokens are accepted in place of API keys, as https://…; empty = none")
+	f.StringVar(&c.Audience, "oidc-audience", "",
+		"Parterre's client ID at the provider; tokens for other clients are refused")
+	f.StringVar(&c.RolesClaim, "oidc-roles-claim", c.RolesClaim, "token claim that lists the roles; dots select "+
+		"nested fields")
+	f.StringVar(&c.RoleMap, "oidc-role-map", "",
+		"the provider's role names, as word=role,…; other names are ignored (default: the provider uses Parterre's names)")
+	f.StringVar(&c.ACR, "oidc-acr", "", "values,… of the claim acr, one of which a token must have; empty = any")
+	f.StringVar(&c.AMR, "oidc-amr", "",
+		"values,… of the claim amr, such as mfa, one of which a token must have; empty = any")
+}
+
+// settings returns the validated sign-in settings, or nil if there is no provider.
+func (c *signInConfig) settings() (*signin.Settings, error) {
+	if c.Issuer == "" {
+		for flag, value := range map[string]string{
+			"oidc-audience": c.Audience, "oidc-role-map": c.RoleMap, "oidc-acr": c.ACR, "oidc-amr": c.AMR,
+		} {
+			if value != "" {
+				return nil, FlagError(flag, "only with --oidc-issuer")
+			}
+		}
+	}
+	s := &signin.Settings{Issuer: c.Issuer, Audience: c.Audience, RolesClaim: c.RolesClaim}
+	var errs [5]error
+	s.Roles, errs[0] = c.roles()
+	s.ACR, errs[1] = listOf("oidc-acr", c.ACR)
+	s.AMR, errs[2] = listOf("oidc-amr", c.AMR)
+	if slices.Contains(strings.Split(c.RolesClaim, "."), "") {
+		errs[3] = FlagError("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim)
+	}
+	if c.Issuer == "" {
+		return nil, errors.Join(errs[:]...)
+	}
+	errs[4] = c.checkProvider()
+	return s, errors.Join(errs[:]...)
+}
+
+// start returns a function that verifies tokens until ctx ends, or nil if there is no provider.
+func (c *signInConfig) start(ctx context.Context, log *slog.Logger) func(context.Context, string) (*access.Grant, error) {
+	settings, _ := c.settings() // they were validated
+	if settings == nil {
+		return nil
+	}
+	settings.Logger = log
+	verifier := signin.New(*settings)
+	task := guard.Task(log, "reading the provider's keys")
+	task.Go(task.Restarting(ctx, func() { verifier.Run(ctx) }))
+	return verifier.Check
+}
+
+func (c *signInConfig) checkProvider() error {
+	if err := CheckIssuer(c.Issuer); err != nil {
+		return FlagError("oidc-issuer", "%w", err)
+	}
+	if c.Audience == "" {
+		return FlagError("oidc-issuer", "needs --oidc-audience, since the provider also issues tokens for other clients")
+	}
+	return nil
+}
+
+// CheckIssuer requires a provider's address that cannot be spoofed: HTTPS, or HTTP on this machine.
+func CheckIssuer(issuer string) error {
+	u, err := url.Parse(issuer)
+	if err != nil {
+		return err
+	}
+	ip := net.ParseIP(u.Hostname())
+	local := u.Hostname() == "localhost" || ip.IsLoopback()
+	if u.Host == "" || u.Scheme != "https" && !(u.Scheme == "http" && local) {
+		return errors.New("want https://…, or http://… on this machine")
+	}
+	return nil
+}
+
+// roles parses --oidc-role-map into a map from the provider's roles to ours.
+func (c *signInConfig) roles() (map[string]string, error) {
+	pairs, err := listOf("oidc-role-map", c.RoleMap)
+	roles := map[string]string{}
+	for _, pair := range pairs {
+		at := strings.LastIndexByte(pair, '=')
+		if at < 1 || ops.RoleOf(pair[at+1:]) == 0 {
+			return nil, FlagError("oidc-role-map",
+				"%q is not word=role, with reader, seller, pricing, box_office, gate, planner, gateway or "+
+					"operator for the role", pair)
+		}
+		roles[pair[:at]] = pair[at+1:]
+	}
+	return roles, err
+}
+
+// listOf splits a list at its commas.
+func listOf(flag, text string) ([]string, error) {
+	if text == "" {
+		return nil, nil
+	}
+	list := strings.Split(text, ",")
+	for i := range list {
+		list[i] = strings.TrimSpace(list[i])
+		if list[i] == "" {
+			return nil, FlagError(flag, "%q has an empty entry", text)
+		}
+	}
+	return list, nil
+}

@@ -1,0 +1,84 @@
+package node
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/internal/enrol"
+)
+
+// sharedSettings lists the settings that a new host takes over from a member.
+var sharedSettings = []string{
+	"archive", "archive-interval", "archive-days", "raft-heartbeat", "raft-election", "raft-lease", "raft-commit",
+	"request-timeout", "http-plain", "trusted-proxies",
+}
+
+// sharedFile lies beside the authority's file, and has the public half of the recovery key. The secret half never
+// travels: it opens the copies of the shop.
+const sharedFile = "recovery.pub"
+
+// enrolment returns the server that lets hosts with a token in, or nil for a node without --authority.
+func (c *Config) enrolment(r *reloader) *enrol.Server {
+	if c.Authority == "" {
+		return nil
+	}
+	settings := map[string]string{}
+	for _, name := range sharedSettings {
+		if flag := r.given.Lookup(name); flag.Value.String() != flag.DefValue {
+			settings[name] = flag.Value.String()
+		}
+	}
+	if c.ArchiveKeyFile != "" {
+		settings[ArchiveKeySetting] = server.ArchiveKey
+	}
+	return &enrol.Server{
+		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
+		Shared: func() (enrol.Shared, error) { return c.shared(settings) },
+	}
+}
+
+// shared returns the settings together with the secrets that they need.
+func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
+	s := enrol.Shared{Settings: settings, Files: map[string]string{}}
+	if strings.HasPrefix(c.Archive, "s3:") {
+		s.Environment = bucketVariables(os.Environ())
+	}
+	if c.EncryptionKeyFile != "" {
+		keys, err := os.ReadFile(c.EncryptionKeyFile)
+		if err != nil {
+			return s, FlagError("encryption-key-file", "%w", err)
+		}
+		s.EncryptionKeys = string(keys)
+	}
+	if c.ArchiveKeyFile != "" {
+		keys, err := os.ReadFile(c.ArchiveKeyFile)
+		if err != nil {
+			return s, FlagError(ArchiveKeySetting, "%w", err)
+		}
+		s.Files[filepath.Base(server.ArchiveKey)] = string(keys)
+	}
+	switch text, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), sharedFile)); {
+	case err == nil:
+		s.Files[sharedFile] = string(text)
+	case !errors.Is(err, fs.ErrNotExist):
+		return s, err
+	}
+	return s, nil
+}
+
+// bucketVariables returns the variables that hold a bucket's credentials. They come from the node's own process, since
+// only root reads the service's file of variables.
+func bucketVariables(environ []string) map[string]string {
+	variables := map[string]string{}
+	for _, variable := range environ {
+		if strings.HasPrefix(variable, "AWS_") || strings.HasPrefix(variable, "MINIO_") {
+			name, value, _ := strings.Cut(variable, "=")
+			variables[name] = value
+		}
+	}
+	return variables
+}

@@ -1,0 +1,109 @@
+package node
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/internal/lastcopy"
+)
+
+// factsInterval is how often the facts are brought up to date.
+const factsInterval = time.Second
+
+// gatherFacts stores what `status` shows about this node's certificates and backups.
+func (r *reloader) gatherFacts(now time.Time) {
+	c := r.started
+	facts := cluster.Facts{Strict: c.Authority != "", Archive: archiveID(c.Archive)}
+	warn := func(detail string) {
+		facts.Warnings = append(facts.Warnings, cluster.Warning{Check: "certificate", Detail: detail})
+	}
+	for _, ending := range endingCertificates(r.certificates, now) {
+		warn(ending)
+	}
+	for _, port := range inUse(r.certificates) {
+		if port.own != nil {
+			facts.CertificateRenews = true
+		} else if end := port.firstToEnd().NotAfter; facts.CertificateEnds.IsZero() || end.Before(facts.CertificateEnds) {
+			facts.CertificateEnds = end
+		}
+		if failure := r.failures[port.port]; failure != "" {
+			warn("the previous certificate stays in use only until the next start, so correct the new files: " + failure)
+		}
+	}
+	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
+	if warning := c.plainArchiveWarning(); warning != "" { // a note, or an upgrade would change the exit code of `status`
+		facts.Notes = []cluster.Warning{{Check: "backup", Detail: warning}}
+	}
+	r.facts.Store(&facts)
+}
+
+// endingCertificates returns a warning for each certificate or authority that has ended, or ends soon.
+func endingCertificates(ports map[string]*certificates, now time.Time) (warnings []string) {
+	for _, port := range inUse(ports) {
+		first := port.firstOverdue(now)
+		if first == nil {
+			continue
+		}
+		subject, ends := "the certificate in", "ends"
+		if port.own != nil {
+			subject = "the authority in"
+		} else if !first.Equal(port.current.Load().Certificates[0].Leaf) {
+			subject = fmt.Sprintf("the authority %q that signed", first.Subject.CommonName)
+		}
+		if now.After(first.NotAfter) {
+			ends = "ended"
+		}
+		warnings = append(warnings, fmt.Sprintf("%s %s %s at %s: replace it, or new connections fail. No restart is needed",
+			subject, port.files[0], ends, first.NotAfter.UTC().Format(time.RFC3339)))
+	}
+	return slices.Compact(warnings) // ports may share a file
+}
+
+// archiveID returns a text that is equal for all spellings of a backup address, and does not reveal it.
+func archiveID(address string) string {
+	if address == "" {
+		return ""
+	}
+	if u, err := url.Parse(address); err == nil {
+		address = fmt.Sprintln(u.Scheme, u.Host, path.Join("/", u.Path), u.Query().Get("endpoint"))
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(address)))
+}
+
+// backupAdvice returns advice if this node has no backup address, or its host's copies do not arrive there.
+func (c *Config) backupAdvice(lastCopy, started, now time.Time) []cluster.Warning {
+	if c.Archive == lastcopy.Declined || c.Role == string(cluster.RoleGateway) {
+		return nil
+	}
+	if c.Archive == "" {
+		remedy := "set `archive`"
+		if c.Data == serviceData {
+			remedy = "run `sudo parterre setup --backup ADDRESS` on each host"
+		}
+		return []cluster.Warning{{
+			Check: "backup", Detail: "no backup address is set: " + remedy + ", or decline with `archive: none`",
+		}}
+	}
+	if lastCopy.IsZero() && c.sendsCopies() {
+		lastCopy = started
+	}
+	if lastCopy.IsZero() || now.Sub(lastCopy) < lastcopy.Patience {
+		return nil
+	}
+	return []cluster.Warning{{Check: "copy", Detail: fmt.Sprintf(
+		"no copy of this host has reached the backup address since %s: `sudo parterre backup send` there says why",
+		lastCopy.UTC().Format(time.RFC3339))}}
+}
+
+// sendsCopies reports whether `setup` has given this node's host the key for which copies are encrypted.
+func (c *Config) sendsCopies() bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(c.Authority), sharedFile))
+	return c.Authority != "" && err == nil
+}

@@ -1,0 +1,32 @@
+package node
+
+import (
+	"fmt"
+	"log/slog"
+	"os"
+	"syscall"
+
+	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/cluster"
+)
+
+// registerFaults creates the hidden flags by which `parterre-bench chaos` breaks a node on purpose.
+func (c *Config) registerFaults(f *pflag.FlagSet) {
+	f.StringVar(&c.FaultDisk, "fault-disk", "", "file that says how this node's disk misbehaves")
+	f.StringVar(&c.FaultClock, "fault-clock", "", "file that says how this node's clock misbehaves")
+	f.Lookup("fault-disk").Hidden, f.Lookup("fault-clock").Hidden = true, true
+}
+
+// FollowFaults replaces this process by parterre-faults if the flags ask for faults: the normal build contains none.
+// The build tag faults, and tests, replace this function.
+var FollowFaults = func(_ *cluster.Config, diskFile, clockFile string, _ *slog.Logger) error {
+	if diskFile+clockFile == "" {
+		return nil
+	}
+	self, err := os.Executable()
+	if err == nil {
+		err = syscall.Exec(self+"-faults", os.Args, os.Environ())
+	}
+	return fmt.Errorf("--fault-disk and --fault-clock need %s-faults, which `make build` builds: %w", self, err)
+}

@@ -1,0 +1,50 @@
+package node
+
+import (
+	"fmt"
+
+	"github.com/parterre/parterre/internal/httpserver"
+)
+
+const (
+	// diskParts is the part of the limit on open files that is kept for the disk and the process itself.
+	diskParts = 4
+	// peerParts is the part for each direction of the connections with peers.
+	peerParts = 6
+	// processFiles are the logs, listeners and pollers of the process. partitionFiles are a partition's log, votes,
+	// journal, and a snapshot and an archive's file that are being written.
+	processFiles, partitionFiles = 16, 12
+	// memberConnections are a member's link and greeting. partitionConnections are for heartbeats, entries and votes.
+	memberConnections, partitionConnections = 2, 3
+)
+
+// nodeFiles divides a node's open files among its disk, its peers and its listeners.
+type nodeFiles struct {
+	budget                   *httpserver.Budget
+	http, admin, owner, peer int // incoming connections
+}
+
+func divideFiles(b *httpserver.Budget) nodeFiles {
+	b.Share(diskParts, 1_024)
+	b.Share(peerParts, 1_024) // connections to peers
+	f := nodeFiles{budget: b, peer: b.Share(peerParts, 1_024), admin: b.MetricsShare(), owner: b.Share(32, 256)}
+	f.http = b.Left()
+	return f
+}
+
+// check returns an error if disk or peers may need more than their shares. They then take files that the clients do not
+// use, so the node runs until its ports are nearly full.
+func (f nodeFiles) check(partitions, members int) error {
+	disk := processFiles + partitions*partitionFiles
+	peers := (members - 1) * (memberConnections + partitions*partitionConnections)
+	return f.budget.Require(max(diskParts*disk, peerParts*peers),
+		fmt.Sprintf("a node with %d partitions among %d members", partitions, members))
+}
+
+// connections returns the HTTP API's limit: wanted, but no more than its share. 0 wants the whole share.
+func (f nodeFiles) connections(wanted int) int {
+	if wanted == 0 {
+		return f.http
+	}
+	return min(wanted, f.http)
+}

@@ -1,0 +1,234 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/goccy/go-yaml"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/httpapi"
+	"github.com/parterre/parterre/httpapi/http1"
+	"github.com/parterre/parterre/internal/enrol"
+	"github.com/parterre/parterre/internal/httpserver"
+)
+
+// front is a node's HTTP API and admin listener. Both answer from the start, so that an orchestrator sees a node that
+// is waiting for its peers as alive but not ready.
+type front struct {
+	servers    []*httpserver.Server // the HTTP API's is the first
+	files      nodeFiles
+	api, admin atomic.Pointer[http.Handler]
+	tokens     http.ServeMux // only for the owner; empty until the node runs
+	settings   atomic.Pointer[Config]
+	started    chan struct{}          // closed when the node's API is in place
+	waiting    atomic.Pointer[string] // why the node waits for others; only the owner may read it
+	draining   atomic.Bool
+	leaving    chan struct{} // closed when streams must end
+	registry   *prometheus.Registry
+	log        *slog.Logger
+	failed     chan error // the first error of a listener
+}
+
+const (
+	adminWriteTimeout = 2 * time.Minute // leaves time for a CPU profile
+	adminIdleTimeout  = 2 * time.Minute // the port has few connections, and no load balancer keeps them
+)
+
+func startFront(
+	c *Config, l *listeners, certificates map[string]*certificates, registry *prometheus.Registry, logger *slog.Logger,
+) *front {
+	f := &front{
+		registry: registry, failed: make(chan error, 1), started: make(chan struct{}), leaving: make(chan struct{}),
+		files: l.files, log: logger,
+	}
+	patience := time.Duration(0)
+	if cluster.HasData(c.Data) {
+		patience = restartPatience
+	}
+	for _, handler := range []*atomic.Pointer[http.Handler]{&f.api, &f.admin} {
+		starting := f.whileStarting(handler, patience)
+		handler.Store(&starting)
+	}
+	f.settings.Store(c)
+	server := httpapi.NewServer(f.answer(&f.api))
+	options := httpserver.Options{
+		Name: "http", Connections: f.files.connections(c.Connections), PerAddress: c.ConnsPerAddress,
+		TLS: certificates["http"].serverTLS(),
+	}
+	if c.FastHTTP {
+		options.Front = func(port net.Listener) httpserver.Front {
+			together := http1.Together{Serve: httpapi.ServeTogether, Group: f.group}
+			return http1.ListenTLS(port, server, together, options.TLS)
+		}
+	}
+	f.serve(l.http, server, options)
+	if l.admin != nil {
+		f.serve(l.admin, newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin))),
+			httpserver.Options{Name: "admin", Connections: f.files.admin, TLS: certificates["admin"].serverTLS()})
+	}
+	return f
+}
+
+func newAdmin(handler http.Handler) *http.Server {
+	server := httpapi.NewServer(handler)
+	server.WriteTimeout, server.IdleTimeout = httpserver.Timeout(adminWriteTimeout), httpserver.Timeout(adminIdleTimeout)
+	return server
+}
+
+// serveOwner serves the whole API and the admin routes to the owner of the data directory.
+func (f *front) serveOwner(listener net.Listener) {
+	api, admin := f.answer(&f.api), f.answer(&f.admin)
+	all := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if reason := f.waiting.Load(); reason != nil && r.URL.Path != "/healthz" {
+			refuseWhileStarting(w, *reason)
+			return
+		}
+		if strings.HasPrefix(r.URL.Path, "/v1/") {
+			api.ServeHTTP(w, r)
+			return
+		}
+		if r.URL.Path == enrol.TokenPath {
+			f.tokens.ServeHTTP(w, r)
+			return
+		}
+		admin.ServeHTTP(w, r)
+	})
+	f.serve(listener, newAdmin(httpapi.AsOwner(all)),
+		httpserver.Options{Name: "owner", Connections: f.files.owner, PerAddress: f.files.owner})
+}
+
+// serve serves until the front is closed.
+func (f *front) serve(listener net.Listener, server *http.Server, o httpserver.Options) {
+	o.Log, o.Registerer = f.log, f.registry
+	o.Failed = func(err error) {
+		select {
+		case f.failed <- err:
+		default:
+		}
+	}
+	f.servers = append(f.servers, httpserver.Start(listener, server, o))
+}
+
+// answer serves with the pointer's current handler. While the node drains, /readyz always fails, and keep-alive
+// connections close after their next answer, since a TCP load balancer moves only new connections.
+func (f *front) answer(handler *atomic.Pointer[http.Handler]) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		draining := f.draining.Load()
+		if draining {
+			w.Header().Set("Connection", "close")
+		}
+		if draining && r.URL.Path == "/readyz" {
+			http.Error(w, "draining", http.StatusServiceUnavailable)
+			return
+		}
+		(*handler.Load()).ServeHTTP(w, r)
+	})
+}
+
+// group implements the grouping of http1.Together. Until the node runs, requests are not grouped, since they may have
+// to wait.
+func (f *front) group(r *http.Request) (uint32, bool) {
+	if api, started := (*f.api.Load()).(*httpapi.Handler); started {
+		return api.Group(r)
+	}
+	return 0, false
+}
+
+// restartPatience is how long requests wait for a restarting node, since a load balancer may not have noticed the
+// restart. A new node may wait much longer for its peers, so it refuses at once.
+const restartPatience = 3 * time.Second
+
+// whileStarting waits up to patience for the node and then calls the pointer's handler. Otherwise it answers that the
+// node is starting.
+func (f *front) whileStarting(handler *atomic.Pointer[http.Handler], patience time.Duration) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/healthz":
+			_, _ = w.Write([]byte("ok\n"))
+			return
+		case "/readyz":
+		default:
+			select {
+			case <-f.started:
+				(*handler.Load()).ServeHTTP(w, r)
+				return
+			case <-time.After(patience):
+			case <-r.Context().Done():
+			}
+		}
+		refuseWhileStarting(w, "it waits for the other nodes")
+	})
+}
+
+func refuseWhileStarting(w http.ResponseWriter, reason string) {
+	w.Header().Set("Retry-After", "1")
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_ = json.NewEncoder(w).Encode(map[string]any{
+		"type": "urn:parterre:problem:no_leader", "title": "No leader", "status": http.StatusServiceUnavailable,
+		"doc_url": "/errors#no_leader", "detail": "this node is starting: " + reason, "code": "no_leader",
+	})
+}
+
+// serveNode installs the node's API. The returned function applies the limits of reloaded settings.
+func (f *front) serveNode(o httpapi.Options) (setLimits func(*Config)) {
+	o.Draining = f.leaving
+	api := httpapi.New(o)
+	handler, admin := http.Handler(api), f.withSettings(api.Admin(f.registry))
+	f.waiting.Store(nil)
+	f.api.Store(&handler)
+	f.admin.Store(&admin)
+	close(f.started)
+	server := f.servers[0]
+	return func(c *Config) {
+		f.settings.Store(c)
+		server.SetLimits(f.files.connections(c.Connections), c.ConnsPerAddress)
+		if options, err := c.httpOptions(); err == nil { // they were validated
+			api.SetLimits(options.Limits)
+		}
+	}
+}
+
+// withSettings adds an admin page that shows the latest settings, without secrets.
+func (f *front) withSettings(admin http.Handler) http.Handler {
+	pages := http.NewServeMux()
+	pages.Handle("/", admin)
+	pages.HandleFunc("GET /debug/settings", func(w http.ResponseWriter, _ *http.Request) {
+		text, err := yaml.Marshal(f.settings.Load())
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		_, _ = w.Write(Redact(text))
+	})
+	return pages
+}
+
+// unready makes /readyz fail, so that load balancers turn away while requests are still served.
+func (f *front) unready() { f.draining.Store(true) }
+
+// endStreams ends open streams gracefully. Their clients continue at another node.
+func (f *front) endStreams() { close(f.leaving) }
+
+// shutdown stops accepting connections and finishes the requests in flight. It cuts stalled clients, and all others
+// when ctx ends.
+func (f *front) shutdown(ctx context.Context) {
+	for _, server := range f.servers {
+		server.Shutdown(ctx)
+	}
+}
+
+// close closes all connections at once.
+func (f *front) close() {
+	for _, server := range f.servers {
+		server.Close()
+	}
+}

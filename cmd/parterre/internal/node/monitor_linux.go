@@ -1,0 +1,61 @@
+package node
+
+import (
+	"os"
+	"runtime"
+	"runtime/debug"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// monitorSlack is the timer slack: how late a sleeping thread may wake up.
+const monitorSlack = time.Millisecond
+
+// CalmMonitor re-executes this program once, in the same process, with monitorSlack for all its threads.
+//
+// Go's monitor thread checks for goroutines in long system calls every 20 µs while there are any. A node under load
+// always has some, since it fsyncs, and the checks cost up to a tenth of its processor time. The interval cannot be set
+// (golang/go#18236), but timer slack stretches it. A thread inherits its slack from its creator, and the monitor thread
+// starts before any of our code, hence the exec.
+//
+// A failure costs only that processor time.
+func CalmMonitor() {
+	runtime.LockOSThread() // the slack belongs to this thread, and the new program inherits it
+	defer runtime.UnlockOSThread()
+	if timerSlack() >= monitorSlack {
+		return
+	}
+	err := unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(monitorSlack), 0, 0, 0)
+	if err != nil || timerSlack() < monitorSlack { // a thread with real-time priority has no slack
+		return
+	}
+	if self, err := os.Executable(); err == nil {
+		_ = syscall.Exec(self, os.Args, os.Environ())
+	}
+}
+
+// timerSlack returns the current thread's timer slack.
+func timerSlack() time.Duration {
+	slack, err := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
+	if err != nil {
+		return monitorSlack // it cannot be set either
+	}
+	return time.Duration(slack)
+}
+
+// largePage is the size of a huge page.
+const largePage = 2 << 20
+
+// useLargePages asks the kernel to back the next bytes of the heap with huge pages. The heap grows fast when a sale
+// begins, and faults on small pages cost an eighth of the processor time.
+func useLargePages(bytes int) {
+	heap := make([]byte, bytes) // freed below, and then used first
+	begin := -uintptr(unsafe.Pointer(unsafe.SliceData(heap))) % largePage
+	_ = unix.Madvise(heap[begin:], unix.MADV_HUGEPAGE) // harmless if huge pages are unavailable
+
+	// Go clears the whole block if any of it was used before, and an idle node would then keep it resident.
+	debug.FreeOSMemory()
+}

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package node
+
+func CalmMonitor() {}
+
+func useLargePages(int) {}

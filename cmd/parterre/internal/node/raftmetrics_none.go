@@ -1,0 +1,5 @@
+//go:build !hashicorpmetrics
+
+package node
+
+const raftMetrics = false

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	gometrics "github.com/hashicorp/go-metrics"
+	raftsink "github.com/hashicorp/go-metrics/prometheus"
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// maxRaftSamples limits the series kept here. Further series go to the standard sink.
+const maxRaftSamples = 1_024
+
+// raftSink is go-metrics' Prometheus sink with cheaper samples. Raft records dozens of samples per entry on every
+// replica. The standard sink allocates for each and keeps ten-second quantiles, which costs 1.4 % of all CPU under
+// load. This sink keeps only a count and a sum, which give a rate and a mean. Our own histograms provide the important
+// quantiles.
+type raftSink struct {
+	*raftsink.PrometheusSink
+	registerer prometheus.Registerer
+
+	mu      sync.RWMutex
+	samples map[string]*raftSeries // by sampleKey
+	sweptAt time.Time
+}
+
+type raftSeries struct {
+	prometheus.Summary
+	isOfPeer bool
+	isUsed   atomic.Bool // since the last sweep
+}
+
+var _ gometrics.MetricSink = (*raftSink)(nil)
+
+func newRaftSink(registerer prometheus.Registerer) (*raftSink, error) {
+	usual, err := raftsink.NewPrometheusSinkFrom(raftsink.PrometheusOpts{
+		Registerer: registerer, Expiration: raftMetricExpiration, Name: "raft_sink",
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &raftSink{PrometheusSink: usual, registerer: registerer, samples: make(map[string]*raftSeries)}, nil
+}
+
+// AddSample implements gometrics.MetricSink.
+func (s *raftSink) AddSample(parts []string, value float32) { s.AddSampleWithLabels(parts, value, nil) }
+
+// AddSampleWithLabels implements gometrics.MetricSink.
+func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []gometrics.Label) {
+	var room [192]byte
+	key := sampleKey(room[:0], parts, labels)
+	s.mu.RLock()
+	sample := s.samples[string(key)]
+	s.mu.RUnlock()
+	if sample == nil {
+		sample = s.newSample(string(key), parts, labels)
+		if sample == nil {
+			s.PrometheusSink.AddSampleWithLabels(parts, value, labels)
+			return
+		}
+	}
+	sample.isUsed.Store(true)
+	sample.Observe(float64(value))
+}
+
+// sweep drops the series of peers that have had no sample since the last sweep: each run of a gateway has a new name.
+func (s *raftSink) sweep(now time.Time) {
+	if now.Sub(s.sweptAt) < raftMetricExpiration {
+		return
+	}
+	s.sweptAt = now
+	for key, series := range s.samples {
+		if series.isOfPeer && !series.isUsed.Swap(false) {
+			s.registerer.Unregister(series.Summary)
+			delete(s.samples, key)
+		}
+	}
+}
+
+// newSample returns a key's series, and registers it if it is new. It returns nil if the limit is reached.
+func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Label) *raftSeries {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.sweep(time.Now())
+	if sample := s.samples[key]; sample != nil || len(s.samples) >= maxRaftSamples {
+		return sample
+	}
+	name := strings.NewReplacer(" ", "_", ".", "_", "=", "_", "-", "_", "/", "_").Replace(strings.Join(parts, "_"))
+	constant := make(prometheus.Labels, len(labels))
+	for _, label := range labels {
+		constant[label.Name] = label.Value
+	}
+	sample := prometheus.NewSummary(prometheus.SummaryOpts{Name: name, Help: name, ConstLabels: constant})
+	if err := s.registerer.Register(sample); err != nil {
+		existing, ok := errors.AsType[prometheus.AlreadyRegisteredError](err)
+		if !ok {
+			return nil // the name clashes with another; the standard sink handles that
+		}
+		sample = existing.ExistingCollector.(prometheus.Summary)
+	}
+	s.samples[key] = &raftSeries{Summary: sample, isOfPeer: constant["peer_id"] != ""}
+	return s.samples[key]
+}
+
+// sampleKey appends the key that identifies a series.
+func sampleKey(b []byte, parts []string, labels []gometrics.Label) []byte {
+	for _, part := range parts {
+		b = append(append(b, part...), 0)
+	}
+	for _, label := range labels {
+		b = append(append(append(append(b, 1), label.Name...), 0), label.Value...)
+	}
+	return b
+}

@@ -1,0 +1,41 @@
+package node
+
+import (
+	"errors"
+	"slices"
+)
+
+// Go exits with code 2 after a panic, lack of memory or SIGQUIT, and so does serve for invalid settings. A service
+// manager must restart only after a crash, so --sysexits gives invalid settings the codes of sysexits(3).
+const (
+	exitTryAgain      = 75 // EX_TEMPFAIL
+	exitWrongSettings = 78 // EX_CONFIG
+)
+
+// notYet is a possibly temporary error of a file that a setting names: a disk is full or not mounted, or a certificate
+// is being written.
+type notYet struct{ error }
+
+func (e notYet) Unwrap() error { return e.error }
+
+// mayPass marks an error as notYet; nil stays nil.
+func mayPass(err error) error {
+	if err == nil {
+		return nil
+	}
+	return notYet{err}
+}
+
+// sysexitOf returns exitTryAgain if all errors may be temporary, or else exitWrongSettings.
+func sysexitOf(err error) int {
+	if joined, is := err.(interface{ Unwrap() []error }); is {
+		if slices.ContainsFunc(joined.Unwrap(), func(one error) bool { return sysexitOf(one) == exitWrongSettings }) {
+			return exitWrongSettings
+		}
+		return exitTryAgain
+	}
+	if _, is := errors.AsType[notYet](err); is {
+		return exitTryAgain
+	}
+	return exitWrongSettings
+}

@@ -1,0 +1,84 @@
+package setup
+
+import (
+	"crypto/hkdf"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+)
+
+// derivedKeyFile returns the content of the file of a key that a setup has made. Its checksum tells that key from a key
+// that an operator has put below the comment, also when the recovery key is gone.
+func derivedKeyFile(key string) string {
+	sum := sha256.Sum256([]byte(key))
+	return fmt.Sprintf("# parterre setup derives this key from recovery.pub. It opens the archive. Checksum: %x\n%s\n",
+		sum[:4], key)
+}
+
+// deriveArchiveKey returns the content of the archive's key file for an installation. Every host has the recovery key's
+// public half, and keeps it secret. So all hosts arrive at the same key, and no key must travel to a running host.
+func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
+	const secretBytes = 32
+	secret, err := hkdf.Key(sha256.New, []byte(recovery.String()), nil, "parterre archive key", secretBytes)
+	if err != nil {
+		return "", err
+	}
+	return derivedKeyFile(formatIdentity(secret)), nil
+}
+
+// formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
+func formatIdentity(secret []byte) string {
+	const prefix, letters, checkLetters = "age-secret-key-", "qpzry9x8gf2tvdw0s3jn54khce6mua7l", 6
+
+	values := make([]byte, (8*len(secret)+4)/5) // five bits each
+	for bit := range 8 * len(secret) {
+		values[bit/5] |= (secret[bit/8] >> (7 - bit%8) & 1) << (4 - bit%5)
+	}
+
+	var high, low []byte
+	for _, letter := range []byte(prefix) {
+		high, low = append(high, letter>>5), append(low, letter&31)
+	}
+
+	sum := uint32(1)
+	for _, value := range slices.Concat(high, []byte{0}, low, values, make([]byte, checkLetters)) {
+		top := sum >> 25
+		sum = (sum&0x1ffffff)<<5 ^ uint32(value)
+		for i, term := range []uint32{0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3} {
+			sum ^= (top >> i & 1) * term
+		}
+	}
+	for i := range checkLetters {
+		values = append(values, byte((sum^1)>>(5*(checkLetters-1-i))&31))
+	}
+
+	text := []byte(prefix + "1")
+	for _, value := range values {
+		text = append(text, letters[value])
+	}
+	return strings.ToUpper(string(text))
+}
+
+// hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
+func hasOwnArchiveKey(settings server.Settings) bool {
+	file := settings[node.ArchiveKeySetting]
+	if file != server.ArchiveKey {
+		return settings.EncryptsArchive()
+	}
+
+	text, err := os.ReadFile(file)
+	return err == nil && !isDerivedKeyFile(string(text))
+}
+
+// isDerivedKeyFile reports whether a key file is as a setup has written it, except for white space.
+func isDerivedKeyFile(text string) bool {
+	words := strings.Fields(text)
+	return len(words) > 0 && slices.Equal(words, strings.Fields(derivedKeyFile(words[len(words)-1])))
+}

@@ -1,0 +1,226 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
+	"github.com/parterre/parterre/internal/lastcopy"
+	"github.com/parterre/parterre/internal/osuser"
+	"github.com/parterre/parterre/raftlog/archive"
+)
+
+// backupAddress is a value of the setting archive. The servers' copies go there, too.
+type backupAddress string
+
+// parseBackupAddress reads an address as the setups take it, where a directory needs no file://.
+func parseBackupAddress(text string) (backupAddress, error) {
+	if filepath.IsAbs(text) {
+		text = (&url.URL{Scheme: "file", Path: filepath.Clean(text)}).String()
+	}
+	if text == lastcopy.Declined {
+		return lastcopy.Declined, nil
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.User != nil || strings.Contains(text, "#") {
+		return "", errors.New("write s3://bucket/path without credentials, or a directory as /mnt/backup")
+	}
+	_, err = archive.Open(text)
+	return backupAddress(text), err
+}
+
+func (a backupAddress) isSet() bool { return a != "" && a != lastcopy.Declined }
+
+// directory returns the directory that the address names, or "".
+func (a backupAddress) directory() string {
+	if u, err := url.Parse(string(a)); err == nil && u.Scheme == "file" {
+		return filepath.Clean(u.Path)
+	}
+	return ""
+}
+
+// isSameAs reports whether two addresses name the same place.
+func (a backupAddress) isSameAs(other backupAddress) bool { return a.canonical() == other.canonical() }
+
+// canonical returns one spelling for all addresses of a place.
+func (a backupAddress) canonical() string {
+	if dir := a.directory(); dir != "" {
+		target, _ := filepath.EvalSymlinks(dir) // a missing directory keeps its name
+		return cmp.Or(target, dir)
+	}
+	u, err := url.Parse(string(a))
+	if err != nil {
+		return string(a)
+	}
+	return u.Host + "/" + strings.Trim(u.Path, "/") + "?" + strings.ToLower(u.Query().Get("endpoint"))
+}
+
+// below returns the address of one cluster's archive.
+func (a backupAddress) below(id string) string {
+	base, query, hasQuery := strings.Cut(string(a), "?")
+	address := strings.TrimRight(base, "/") + "/" + id
+	if hasQuery {
+		address += "?" + query
+	}
+	return address
+}
+
+// clusterIDText matches the id of a cluster.
+var clusterIDText = regexp.MustCompile(`^[0-9a-f]{32}$`)
+
+// split reverses below. If the address does not end with a cluster's id, split returns it whole, and "".
+func (a backupAddress) split() (above backupAddress, id string) {
+	base, query, hasQuery := strings.Cut(string(a), "?")
+	base, id = path.Split(strings.TrimRight(base, "/"))
+	if !clusterIDText.MatchString(id) {
+		return a, ""
+	}
+	if hasQuery {
+		base += "?" + query
+	}
+	return backupAddress(base), id
+}
+
+// open returns the address's store, with the credentials of this process or else of the node.
+func (a backupAddress) open() (offsite.Place, error) {
+	if err := server.LoadCredentials(); err != nil {
+		return offsite.Place{}, err
+	}
+	store, err := archive.Open(string(a))
+	return offsite.Place{Store: store}, err
+}
+
+// failure adds the address and the remedy to an error of its store.
+func (a backupAddress) failure(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case a.directory() != "":
+		return fmt.Errorf("%s fails: %w\nCheck that it is mounted and has room, and that root and the node can write to "+
+			"it: sudo chown -R %s: %[1]q", a.directory(), err, server.NodeUser)
+	}
+	return fmt.Errorf("%s fails: %w\nCheck that the bucket exists, the address's endpoint and region, and that the "+
+		"credentials may list, read, write and delete objects. To give others, export AWS_ACCESS_KEY_ID and "+
+		"AWS_SECRET_ACCESS_KEY, and run setup with sudo -E", a, err)
+}
+
+// checkElsewhere returns an error if the address is a directory that would be lost with the data.
+func (a backupAddress) checkElsewhere(node server.Settings) error {
+	dir := a.directory()
+	if dir == "" {
+		return nil
+	}
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return fmt.Errorf("%s is no directory: mount a share of another machine, and create the directory there", dir)
+	}
+	for _, data := range []string{node.Data(), server.ShopData} {
+		if isOnSameDevice(dir, data) {
+			return fmt.Errorf("%s is on the file system of %s, and would be lost with it: mount a share of another "+
+				"machine there, or name a bucket", dir, data)
+		}
+	}
+	for _, hidden := range []string{"/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/", "/usr/", "/etc/"} {
+		if strings.HasPrefix(dir+"/", hidden) {
+			return fmt.Errorf("the services cannot write below %s: mount the share below /mnt", hidden)
+		}
+	}
+	return nil
+}
+
+// isOnSameDevice reports whether a directory is on the file system on which another directory is, or would be created.
+func isOnSameDevice(dir, other string) bool {
+	for !server.Exists(other) {
+		other = filepath.Dir(other)
+	}
+	var a, b syscall.Stat_t
+	return syscall.Stat(dir, &a) == nil && syscall.Stat(other, &b) == nil && a.Dev == b.Dev
+}
+
+// try returns an error unless root and the node can use the address.
+func (a backupAddress) try(ctx context.Context, place offsite.Place) error {
+	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	defer cancel()
+	if a.directory() != "" {
+		owner, err := osuser.Find(server.NodeUser)
+		if err != nil {
+			return err
+		}
+		if err := owner.Do(func() error { return place.Try(ctx) }); err != nil {
+			return a.failure(err)
+		}
+	}
+	return a.failure(place.Try(ctx))
+}
+
+// check returns an error unless this server can keep its backups at the address. It changes no file of the server.
+func (a backupAddress) check(ctx context.Context, node server.Settings) error {
+	if !a.isSet() {
+		return nil
+	}
+	key, err := readRecipient()
+	if err := cmp.Or(err, a.checkElsewhere(node)); err != nil {
+		return err
+	}
+	place, err := a.open()
+	if err != nil {
+		return err
+	}
+	if err := a.try(ctx, place); err != nil {
+		return err
+	}
+	_, err = a.checkOwner(ctx, place, node, key)
+	return err
+}
+
+// checkOwner returns an error if the address has the backups of another installation, or of this server's successor.
+func (a backupAddress) checkOwner(
+	ctx context.Context, place offsite.Place, node server.Settings, key *age.X25519Recipient,
+) (offsite.Owner, error) {
+	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	defer cancel()
+	owner, err := place.Owner(ctx, key)
+	if err != nil {
+		return owner, a.failure(err)
+	}
+	hasArchive, err := place.HasArchive(ctx)
+	if err != nil {
+		return owner, a.failure(err)
+	}
+	_, noData := cluster.ArchivedCluster(node.Data(), "")
+	mayHaveArchived := noData == nil && (owner == offsite.ThisInstallation || a.isSameAs(backupAddress(node["archive"])))
+	if owner == offsite.AnotherInstallation || hasArchive && !mayHaveArchived {
+		return owner, fmt.Errorf("%s has the backups of another installation: name another path.\n"+
+			"To bring that installation back on an empty server, run: sudo parterre setup --restore '%[1]s'\n"+
+			"If another host of this cluster sends its copies there, first copy %s from that host", a, server.RecoveryRecipient)
+	}
+	return owner, a.checkNotReplaced(ctx, node)
+}
+
+// claim opens the address, and marks it as this installation's if it is nobody's.
+func (a backupAddress) claim(ctx context.Context, node server.Settings, key *age.X25519Recipient) (offsite.Place, error) {
+	place, err := a.open()
+	if err := cmp.Or(err, a.checkElsewhere(node)); err != nil { // a share may no longer be mounted
+		return place, err
+	}
+	owner, err := a.checkOwner(ctx, place, node, key)
+	if err != nil {
+		return place, err
+	}
+	if owner == offsite.ThisInstallation {
+		return place, nil
+	}
+	return place, a.failure(place.Claim(ctx, key))
+}

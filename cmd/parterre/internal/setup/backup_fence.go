@@ -1,0 +1,77 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+// fenceLimit is how long a failing backup address may delay node and shop at a boot.
+const fenceLimit = 10 * time.Second
+
+// newFence returns the command of parterre-fence.service.
+func newFence() *cobra.Command {
+	return &cobra.Command{
+		Use:    "fence",
+		Short:  "Keep node and shop from starting if a restore has replaced this server",
+		Hidden: true,
+		Args:   cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			// A hung share ignores the context. If systemd had to end this unit, it would run it again before each start.
+			done := make(chan error, 1)
+			guard.Process("the command has no other work").Go(func() { done <- fence(cmd.Context()) })
+			select {
+			case err := <-done:
+				return cli.Fail(cli.ExitFailure, err)
+			case <-time.After(fenceLimit + time.Second):
+				return cli.Fail(cli.ExitFailure, errors.New("the backup address hangs: check its mount"))
+			}
+		},
+	}
+}
+
+// fence asks the backup address whether a restore has replaced this server. If so, it writes the file that keeps node
+// and shop from starting, and returns server.ErrReplaced.
+func fence(ctx context.Context) error {
+	node, err := server.ReadSettings(server.NodeSettings)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, fenceLimit)
+	defer cancel()
+	err = backupAddress(node["archive"]).checkNotReplaced(ctx, node)
+	if errors.Is(err, server.ErrReplaced) {
+		return errors.Join(err, server.Write(server.Replaced, err.Error()+"\n", osuser.User{}, 0o644))
+	}
+	return err
+}
+
+// checkNotReplaced returns server.ErrReplaced if the address says that a restore has replaced this server.
+func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Settings) error {
+	key, err := readRecipient()
+	if key == nil || !a.isSet() || !cluster.HasData(node.Data()) {
+		return err
+	}
+	own, err := cluster.ArchivedCluster(node.Data(), "")
+	if err != nil {
+		return err
+	}
+	place, err := a.open()
+	if err != nil {
+		return err
+	}
+	isReplaced, err := place.IsReplaced(ctx, key, own.ID, cmp.Or(node["node"], "n1"))
+	if isReplaced {
+		return server.ErrReplaced
+	}
+	return a.failure(err)
+}

@@ -1,0 +1,270 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/ctl"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
+	"github.com/parterre/parterre/internal/diskfree"
+	"github.com/parterre/parterre/internal/lastcopy"
+	"github.com/parterre/parterre/internal/osuser"
+	"github.com/parterre/parterre/raftlog/disk"
+)
+
+const (
+	// storeLimit bounds the small accesses to a backup address, for which an operator waits.
+	storeLimit = 30 * time.Second
+	// spareBytes must stay free beside a backup of the database, since a full disk stops sales.
+	spareBytes = 256 << 20
+	// sendPoll is the time between two checks whether another copy is still being sent.
+	sendPoll = 250 * time.Millisecond
+)
+
+func newSend(std cli.Streams) *cobra.Command {
+	return &cobra.Command{
+		Use:   "send",
+		Short: "Send an encrypted copy of this server's settings and shop to its backup address",
+		Long: "Send an encrypted copy of this server's settings and shop to its backup address, read it back, and delete\n" +
+			"old copies. After 'parterre setup --backup', a timer runs this every hour. It needs root and the package.",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if slices.ContainsFunc([]string{"archive", node.ArchiveKeySetting, node.EncryptionKeySetting}, cmd.Flags().Changed) {
+				return errors.New("leave the flags out: send reads " + server.NodeSettings)
+			}
+			if os.Geteuid() != 0 {
+				return cli.Fail(cli.ExitFailure, errors.New("only root can read all files of a copy: run this with sudo"))
+			}
+			if err := fence(cmd.Context()); errors.Is(err, server.ErrReplaced) { // sending reports all other errors
+				stopping := server.Systemctl(cmd.Context(), "stop", server.ShopUnit, server.NodeUnit)
+				return cli.Fail(cli.ExitFailure, errors.Join(err, stopping))
+			}
+			if err := server.CheckNoRestore(); err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+			_, err := sendCopy(cmd.Context(), std.Out, std.Err)
+			return cli.Fail(cli.ExitFailure, err)
+		},
+	}
+}
+
+// sendCopy stores a copy of this server at its backup address, and records the time.
+func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error) {
+	settings, err := server.ReadSettings(server.NodeSettings)
+	if err != nil {
+		return nil, err
+	}
+	key, err := readRecipient()
+	if err != nil {
+		return nil, err
+	}
+	address := backupAddress(settings["archive"])
+	if !address.isSet() || key == nil {
+		return nil, errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
+	}
+	lock, err := lockSending(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer lock.Close()
+	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() { // this copy would get the name of that one
+		time.Sleep(time.Second)
+	}
+	name := offsite.Name{Node: cmp.Or(settings["node"], "n1"), At: time.Now()}
+	content, err := gatherCopy(ctx, settings) // first, so that the local backup is fresh also while the store fails
+	if err != nil {
+		return nil, err
+	}
+	warnOfLinks(warnings, content)
+	place, err := address.claim(ctx, settings, key)
+	if err != nil {
+		return nil, err
+	}
+	if err := place.Send(ctx, name, key, content, server.HourlyDatabase); err != nil {
+		return nil, address.failure(err)
+	}
+	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
+	err = errors.Join(recordCopy(ctx, settings, name.At), pruneCopies(ctx, place, name, content))
+	return &serverCopy{place, name, content}, err
+}
+
+// warnOfLinks names the directories whose files a copy lacks.
+func warnOfLinks(out io.Writer, content *offsite.Copy) {
+	for _, link := range content.LinkedDirectories {
+		fmt.Fprintf(out, "The copy lacks the files below the link %q: put them into a real directory of that name.\n", link)
+	}
+}
+
+// recordCopy stores a copy's time for node and shop. A copy does not count while the node cannot archive its sales.
+func recordCopy(ctx context.Context, settings server.Settings, at time.Time) error {
+	api, err := settings.Connect()
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	defer cancel()
+	if readiness, err := api.Ready(ctx); err == nil { // a stopped node sells nothing
+		for _, check := range readiness.Checks {
+			if check.Check == "archive" && !check.OK {
+				return fmt.Errorf("the node's sales do not reach the address: %s. `journalctl -u parterre` says more", check.Detail)
+			}
+		}
+	}
+	return server.Write(lastcopy.File, at.UTC().Format(time.RFC3339)+"\n", osuser.User{}, 0o644)
+}
+
+func pruneCopies(ctx context.Context, place offsite.Place, name offsite.Name, content *offsite.Copy) error {
+	days, err := archiveDays(content.Settings)
+	if err == nil {
+		err = place.Prune(ctx, name, days, content.HasShop)
+	}
+	if err != nil {
+		return fmt.Errorf("old copies were not deleted: %w", err)
+	}
+	return nil
+}
+
+// readSetting returns a setting of a node, read as the node reads it.
+func readSetting(settings server.Settings, name string) (string, error) {
+	serve := &cobra.Command{}
+	node.ServeFlags(serve)
+	flags := serve.Flags()
+	cli.ReadAsTyped(flags)
+	if settings[name] != "" {
+		if err := flags.Set(name, settings[name]); err != nil {
+			return "", err
+		}
+	}
+	return flags.Lookup(name).Value.String(), nil
+}
+
+func archiveDays(settings server.Settings) (int, error) {
+	text, err := readSetting(settings, "archive-days")
+	if err != nil {
+		return 0, err
+	}
+	days, err := strconv.Atoi(text)
+	return max(0, days), err
+}
+
+// lockSending waits until no other copy is being sent.
+func lockSending(ctx context.Context) (io.Closer, error) {
+	dir := filepath.Dir(lastcopy.File)
+	if err := errors.Join(os.MkdirAll(dir, 0o755), os.Chmod(dir, 0o755)); err != nil {
+		return nil, err
+	}
+	for {
+		lock, err := disk.Lock(dir)
+		if !errors.Is(err, disk.ErrLocked) || !ctl.Sleep(ctx, sendPoll) {
+			return lock, err
+		}
+	}
+}
+
+// gatherCopy reads this server's files. With a shop, it first renews the hourly backup of the database.
+func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy, err error) {
+	c := &offsite.Copy{About: offsite.About{Version: cli.Version(), Settings: settings}}
+	if c.Addresses, err = interfaceAddresses(); err != nil {
+		return nil, err
+	}
+	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil { // the shop needs its copy in any case
+		c.Cluster = own.ID
+	}
+	var shop server.ShopFiles
+	if server.Exists(server.ShopSettings) {
+		if shop, err = gatherShop(ctx, c); err != nil {
+			return nil, err
+		}
+	}
+	for setting, name := range copiedKeyFiles {
+		if settings[setting] == "" {
+			continue
+		}
+		if err := c.AddAs(server.NodeUser, name, settings[setting]); err != nil {
+			return nil, err
+		}
+	}
+	return c, c.AddSettings(filepath.Dir(server.NodeSettings), func(file string) bool {
+		isOfDatabase := shop.Database != "" && (file == shop.Database || strings.HasPrefix(file, shop.Database+"-"))
+		return isOfDatabase || isWorkFile(file)
+	})
+}
+
+// isWorkFile reports whether a file belongs to a command that is under way, and so into no copy.
+func isWorkFile(file string) bool {
+	return strings.HasSuffix(file, "-unfinished") || strings.HasSuffix(file, ".partial")
+}
+
+func gatherShop(ctx context.Context, c *offsite.Copy) (server.ShopFiles, error) {
+	shop, err := server.FindShopFiles()
+	if err != nil {
+		return shop, err
+	}
+	settings, err := server.ReadSettings(server.ShopSettings)
+	if err != nil {
+		return shop, err
+	}
+	c.HasShop, c.ShopURL = true, settings["url"]
+	if err := backUpShop(ctx, shop); err != nil {
+		return shop, err
+	}
+	// After the database, so that the file has all keys of that backup.
+	return shop, c.AddAs(server.ShopUser, offsite.ShopKeys, shop.Keys)
+}
+
+// backUpShop replaces the hourly backup of the shop's database by a checked new backup.
+func backUpShop(ctx context.Context, shop server.ShopFiles) error {
+	dir, work := filepath.Dir(server.HourlyDatabase), server.HourlyDatabase+".partial"
+	defer func() { _ = os.RemoveAll(work) }()
+	owner, err := osuser.Find(server.ShopUser)
+	if err := cmp.Or(err, server.MakeDirectory(dir, server.ShopUser), os.RemoveAll(work)); err != nil {
+		return err
+	}
+	// The shop's user can replace this directory with a link, which root must not follow.
+	if err := owner.Do(func() error { return os.Mkdir(work, 0o700) }); err != nil {
+		return err
+	}
+	needed := int64(spareBytes)
+	if info, err := os.Stat(cmp.Or(shop.Database, server.HourlyDatabase)); err == nil {
+		needed += info.Size()
+	}
+	if diskfree.Bytes(dir) < float64(needed) {
+		return fmt.Errorf("%s needs %d MiB free: enlarge the disk, or delete old backups there", dir, needed>>20)
+	}
+	fresh := filepath.Join(work, "copy")
+	err = server.RunShop(ctx, io.Discard, "backup", fresh,
+		"--previous", server.HourlyDatabase, "--previous", server.NightlyDatabase)
+	if err != nil {
+		return err
+	}
+	return owner.Do(func() error { return os.Rename(fresh, server.HourlyDatabase) })
+}
+
+// interfaceAddresses returns the addresses at which other machines may reach this server.
+func interfaceAddresses() (all []netip.Addr, _ error) {
+	networks, err := net.InterfaceAddrs()
+	for _, network := range networks {
+		if prefix, err := netip.ParsePrefix(network.String()); err == nil && prefix.Addr().IsGlobalUnicast() {
+			all = append(all, prefix.Addr())
+		}
+	}
+	return all, err
+}

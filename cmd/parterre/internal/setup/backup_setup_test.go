@@ -1,0 +1,115 @@
+package setup
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/raftlog/archive"
+)
+
+func TestBackupAddressesAreReadAsTyped(t *testing.T) {
+	for text, want := range map[string]string{
+		"s3://backups/tickets/?endpoint=127.0.0.1:1": "s3://backups/tickets/id?endpoint=127.0.0.1:1",
+		"/mnt/100% #1?/":  "file:///mnt/100%25%20%231%3F/id",
+		"file:///mnt/nas": "file:///mnt/nas/id",
+	} {
+		if got, err := parseBackupAddress(text); err != nil || got.below("id") != want {
+			t.Errorf("%q gives %q, %v", text, got, err)
+		}
+	}
+	for _, text := range []string{"", "backups", "s3://", "file://mnt", "s3://id:secret@backups", "s3://id:secret/x@backups"} {
+		if _, err := parseBackupAddress(text); err == nil || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%q gives %v", text, err)
+		}
+	}
+}
+
+func TestARecoveryKeyIsReadAsPasted(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := key.String()
+	for _, pasted := range []string{strings.ToLower(text), "Keep this recovery key elsewhere: " + text, text[:30] + " " + text[30:]} {
+		if got, err := parseRecoveryKey(pasted); err != nil || got.String() != text {
+			t.Errorf("%q gives %v", pasted, err)
+		}
+	}
+}
+
+func TestCopiesAreKeptForTheNodesDays(t *testing.T) {
+	for text, want := range map[string]int{"": 30, "0": 0, "010": 10} {
+		if got, err := archiveDays(server.Settings{"archive-days": text}); got != want || err != nil {
+			t.Errorf("%q gives %d, %v", text, got, err)
+		}
+	}
+}
+
+func TestABackupAddressHasSeveralSpellings(t *testing.T) {
+	for pair, want := range map[[2]backupAddress]bool{
+		{"file:///mnt/our nas/", "file:///mnt/our%20nas"}:        true,
+		{"s3://b/t/?region=r&endpoint=e", "s3://b/t?endpoint=e"}: true,
+		{"s3://b/t?endpoint=e", "s3://b/t?endpoint=f"}:           false,
+		{"s3://b/t", "s3://b/u"}:                                 false,
+		{"file:///mnt/nas", ""}:                                  false,
+	} {
+		if pair[0].isSameAs(pair[1]) != want {
+			t.Errorf("%q: want %t", pair, want)
+		}
+	}
+}
+
+func TestBackupAndRestoreRespectAnOwnInterval(t *testing.T) {
+	const name = "archive-interval"
+	own := server.Settings{name: "2m"}
+	if archiveSettings(nil, "s3://b")[name] != "4s" || archiveSettings(own, "s3://b")[name] != "" {
+		t.Error("exactly the nodes without an interval must get one")
+	}
+	if quietTimeOf(nil) != 30*time.Second || quietTimeOf(own) <= 2*time.Minute {
+		t.Errorf("a restore watches for %s and %s", quietTimeOf(nil), quietTimeOf(own))
+	}
+}
+
+func TestARestoreMarksOnlyWhatItReplaces(t *testing.T) {
+	succeeds := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	is := func(answer bool, err error) bool {
+		t.Helper()
+		succeeds(err)
+		return answer
+	}
+	ctx := t.Context()
+	key, err := age.GenerateX25519Identity()
+	succeeds(err)
+	s := succession{key: key.Recipient(), own: archive.Cluster{ID: "c", Origin: []byte(`{"cluster":"b","earlier":["a"]}`)}}
+	s.Store, err = archive.Open("file://" + t.TempDir())
+	succeeds(err)
+	succeeds(s.MarkUnfinished(ctx, s.key, "c"))
+	if !is(s.IsUnfinished(ctx, s.key, "c")) {
+		t.Error("another restore would take the unfinished cluster")
+	}
+	succeeds(s.MarkSuccessor(ctx, s.key, s.own))
+	if is(s.IsUnfinished(ctx, s.key, "c")) || !is(s.IsReplaced(ctx, s.key, "a", "")) {
+		t.Error("the cluster has not replaced all its ancestors")
+	}
+	for _, isOwnMark := range []bool{false, true} {
+		p := restoreProgress{FormerCluster: "b", FormerEnds: []uint64{1}, IsReplacing: isOwnMark}
+		if is(s.isOvertaken(ctx, p)) == isOwnMark {
+			t.Errorf("only another restore's mark must end %+v", p)
+		}
+	}
+	r := &restoring{settingUp: &settingUp{out: &strings.Builder{}}}
+	r.progress = restoreProgress{FormerCluster: "b", Copy: "server/n1/2027-03-01T194000Z.age"}
+	succeeds(r.succeedShopsHost(ctx, s))
+	if is(s.IsReplaced(ctx, s.key, "c", "n1")) {
+		t.Error("an earlier cluster's copy has stopped the host that has its name now")
+	}
+}

@@ -1,0 +1,105 @@
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The names of a new cluster's node and key.
+const (
+	firstNode = "n1"
+	firstKey  = "first"
+)
+
+// checkFounding returns all that keeps a host without data from founding a cluster.
+func (s *settingUp) checkFounding(ctx context.Context) error {
+	hasAuthority := server.Exists(server.Authority)
+	switch {
+	case hasAuthority && s.pending == taskJoin:
+		return errors.New("this host has begun to join a cluster: run this with its token. " + s.startOver())
+	case hasAuthority && s.isFromSetup() && (s.pending != taskFound || s.node["join"] != ""):
+		return fmt.Errorf("this host was %s of a cluster, but %s is empty. If its disk is not mounted, mount it. If the disk "+
+			"is lost, run `parterre member remove %[1]s` and `parterre member token` on another node, and then this with the "+
+			"token. %[3]s", s.node["node"], s.node.Data(), s.startOver())
+	case server.Exists(server.ShopSettings):
+		return fmt.Errorf("this host has a shop, whose orders a new cluster would not have: restore its node, or move %s away",
+			server.ShopSettings)
+	case server.Exists(server.Backups + "/node/latest"):
+		return fmt.Errorf("%s has backups of a node, which a new node's backups would replace: restore them, or move them away",
+			server.Backups)
+	case s.backup == "" && backupAddress(s.node["archive"]).isSet(): // clusters founded at one address share their id
+		return fmt.Errorf("%s names an archive, which may be another cluster's. To join that cluster, run this with a token. "+
+			"To found a new one, add --backup with its address, which checks it", server.NodeSettings)
+	}
+	wanted := s.flagSettings()
+	if s.partitions != 0 {
+		wanted["partitions"] = strconv.Itoa(s.partitions)
+	}
+	if err := errors.Join(s.checkEmpty(), s.checkNoAuthority(), s.checkKeeps(wanted), s.chooseAddress()); err != nil {
+		return err
+	}
+	if s.pending == taskFound && s.isFromSetup() && hasAuthority { // the node may be founding at this moment
+		return s.checkSameFlags(ctx)
+	}
+	return s.checkPorts(ctx)
+}
+
+// found makes this host the only node of a new cluster.
+func (s *settingUp) found(ctx context.Context) error {
+	if err := s.beginTask(taskFound); err != nil {
+		return err
+	}
+	own := s.ownSettings(firstNode)
+	own["join"] = "" // until the cluster exists
+	if s.partitions != 0 {
+		own["partitions"] = strconv.Itoa(s.partitions)
+	}
+	if err := s.set(own); err != nil {
+		return err
+	}
+	if err := s.createAuthority(); err != nil {
+		return err
+	}
+	return s.finishFounding(ctx)
+}
+
+// finishFounding starts the first node, and prints its first key and a token. The task ends only once the key is
+// printed, so that the next run replaces a key that nobody has seen.
+func (s *settingUp) finishFounding(ctx context.Context) error {
+	if err := s.startNode(ctx); err != nil {
+		return err
+	}
+	if err := s.set(server.Settings{"join": s.node["peer"]}); err != nil {
+		return err
+	}
+	if err := server.Await(ctx, s.demandKeys); err != nil {
+		return err
+	}
+	key, err := s.node.NewKey(ctx, firstKey, client.KeySettings{Roles: []string{"seller", "planner"}})
+	if err != nil {
+		return err
+	}
+	s.printAddress()
+	if _, err := fmt.Fprintf(s.out, "The first key (seller, planner), shown once: %s\n", key); err != nil {
+		return err
+	}
+	if err := s.endTask(); err != nil {
+		return err
+	}
+	return s.invite(ctx)
+}
+
+// demandKeys makes the new cluster refuse requests without a key. A node that was restarted in its first second counts
+// as upgraded: it would allow such requests, and wait before it raises its feature level.
+func (s *settingUp) demandKeys(ctx context.Context) error {
+	if err := s.api.RaiseLevel(ctx); err != nil {
+		return err
+	}
+	_, err := s.api.SetAccess(ctx, "on")
+	return err
+}

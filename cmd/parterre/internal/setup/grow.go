@@ -1,0 +1,178 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/raftlog"
+)
+
+// checkGrowing returns all that keeps a single node on loopback from becoming the first node of a cluster.
+func (s *settingUp) checkGrowing(ctx context.Context) error {
+	err := errors.Join(s.checkNotHandMade(), s.checkNoAuthority(), s.checkKeeps(s.flagSettings()), s.chooseAddress())
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.checkSingleNode(ctx), s.checkSamePartitions(ctx), s.checkPorts(ctx), s.checkShopUsesNode())
+}
+
+// checkGrowingAgain checks the command line of a run that finishes the growth. The node may be stopped.
+func (s *settingUp) checkGrowingAgain(ctx context.Context) error {
+	if s.isFromSetup() {
+		return s.checkSameFlags(ctx)
+	}
+	return errors.Join(s.checkKeeps(s.flagSettings()), s.chooseAddress())
+}
+
+// checkSingleNode returns an error unless the node runs alone, can make tokens, and demands keys from other hosts.
+func (s *settingUp) checkSingleNode(ctx context.Context) error {
+	seen, err := s.api.Cluster(ctx)
+	switch {
+	case err != nil:
+		return fmt.Errorf("this server's node does not answer (%w): run `systemctl start parterre`", err)
+	case len(seen.Nodes) > 1:
+		return errors.New(`this node has other members already: follow the manual's page "Add, remove and replace nodes"`)
+	case seen.FeatureLevel < int(feature.Newest):
+		return fmt.Errorf("the node is still at feature level %d. Finish its upgrade: run `systemctl restart parterre`, and "+
+			"then `parterre member raise-level`", seen.FeatureLevel)
+	}
+	access, err := s.api.Access(ctx)
+	if err == nil && access.Mode != "on" {
+		return errors.New("the node allows requests without a key, and other hosts will reach it: give each of its clients " +
+			"a key, and run `parterre access on`")
+	}
+	return err
+}
+
+// overridingShopLine matches the lines of the shop's unit and environment that would keep it at the node's old address.
+var overridingShopLine = regexp.MustCompile(`(?m)^[^#\n]*(PARTERRE_SHOP_(?:ENDPOINTS|CA)|--endpoints|--ca)[= ]`)
+
+// checkShopUsesNode returns an error if this host has a shop that a setup cannot lead to the node's new address.
+func (s *settingUp) checkShopUsesNode() error {
+	if !server.Exists(server.ShopSettings) {
+		return nil
+	}
+	shop, err := server.ReadSettings(server.ShopSettings)
+	if want := "http://" + s.node["http"]; err == nil && shop["endpoints"] != want {
+		return fmt.Errorf("%s has its own value for endpoints: if the shop uses this server's node, write `endpoints: %s`",
+			server.ShopSettings, want)
+	}
+	const ownUnit = "/etc/systemd/system/" + server.ShopUnit
+	return errors.Join(err, checkNoOverrides(overridingShopLine, server.ShopUnit, server.ShopEnvironment, ownUnit))
+}
+
+// grow backs a single server up, and moves its node from loopback to the host's address.
+func (s *settingUp) grow(ctx context.Context) error {
+	if s.pending != taskGrow {
+		if err := server.Systemctl(ctx, "start", "parterre-shop-backup.service", "parterre-backup.service"); err != nil {
+			return fmt.Errorf("the backup has failed, and the server runs as before: %w", err)
+		}
+		fmt.Fprintf(s.out, "A new backup is in %s. Sales pause while the services restart.\n", server.Backups)
+		if err := s.beginTask(taskGrow); err != nil {
+			return err
+		}
+	}
+	if err := s.createAuthority(); err != nil {
+		return err
+	}
+	if err := s.moveNode(ctx); err != nil {
+		return err
+	}
+	if err := s.startNode(ctx); err != nil {
+		return err
+	}
+	if err := server.Await(ctx, s.checkMoved); err != nil {
+		return err
+	}
+	if err := s.settle(ctx); err != nil {
+		return err
+	}
+	if server.Exists(server.ShopSettings) {
+		fmt.Fprintln(s.out, "Then run `sudo parterre setup` here again: it gives the shop all three addresses.")
+	}
+	fmt.Fprintln(s.out, "Other clients of the node, such as a relay, need its new address now.")
+	return nil
+}
+
+// moveNode stops the node, and gives it the host's address. The settings come last, so they show that this is done.
+func (s *settingUp) moveNode(ctx context.Context) error {
+	if s.isFromSetup() {
+		return nil
+	}
+	own := s.ownSettings(s.node["node"])
+	if server.Exists(server.ShopSettings) { // it passes on its customers' addresses
+		own["trusted-proxies"] = strings.TrimPrefix(s.node["trusted-proxies"]+","+s.address.String(), ",")
+	}
+	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil {
+		return err
+	}
+	moved := []raftlog.Member{{Node: own["node"], Peer: own["peer"]}}
+	if err := s.user.Do(func() error { return cluster.Readdress(s.node.Data(), moved) }); err != nil {
+		return err
+	}
+	return s.set(own)
+}
+
+// checkMoved returns an error until the list of members has the node's new address, which tokens name.
+func (s *settingUp) checkMoved(ctx context.Context) error {
+	members, err := s.roster(ctx)
+	if err == nil && !slices.ContainsFunc(members.voters, func(m client.Member) bool { return m.Peer == s.node["peer"] }) {
+		return errors.New("the node has not stored its new address: `journalctl -u parterre` says more")
+	}
+	return err
+}
+
+// updateShop gives this host's shop the addresses of all voters, and restarts it. It leaves a shop alone that reaches
+// the cluster in another way, as through a load balancer.
+func (s *settingUp) updateShop(ctx context.Context, members roster) error {
+	if !server.Exists(server.ShopSettings) {
+		return nil
+	}
+	shop, err := server.ReadSettings(server.ShopSettings)
+	if err != nil {
+		return err
+	}
+	endpoints := s.endpointsOf(members)
+	changes := server.Settings{"endpoints": strings.Join(endpoints, ",")}
+	isVoter := func(endpoint string) bool { return slices.Contains(endpoints, endpoint) }
+	switch {
+	case s.pending == taskGrow:
+		changes["ca"] = server.TrustedAuthority
+	case !slices.ContainsFunc(cli.List(shop["endpoints"]), isVoter):
+		return nil
+	case s.pending == "" && shop["endpoints"] == changes["endpoints"]:
+		return nil
+	}
+	if err := s.beginTask(cmp.Or(s.pending, taskRestartShop)); err != nil {
+		return err
+	}
+	if err := server.Set(server.ShopSettings, changes); err != nil {
+		return err
+	}
+	if err := server.Systemctl(ctx, "try-restart", server.ShopUnit); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.out, "The shop uses %s.\n", strings.Join(endpoints, ", "))
+	return nil
+}
+
+// endpointsOf returns the URLs of the voters. A voter that has not reported its address gets this node's port.
+func (s *settingUp) endpointsOf(members roster) (endpoints []string) {
+	_, port, _ := net.SplitHostPort(s.node["http"])
+	for _, m := range members.voters {
+		host, _, _ := net.SplitHostPort(m.Peer)
+		endpoints = append(endpoints, s.apiURL(cmp.Or(m.HTTP, net.JoinHostPort(host, port))))
+	}
+	return endpoints
+}

@@ -1,0 +1,166 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/internal/authority"
+	"github.com/parterre/parterre/internal/enrol"
+)
+
+// planJoining checks host and token. Its last step asks the cluster for a name, which a repeated run gets again.
+func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
+	own, err := authority.Load(server.Authority)
+	isOfCluster := err == nil && own.Fingerprint() == s.token.Fingerprint
+	if isOfCluster && s.isFromSetup() && s.hasData() {
+		return s.resumeWithToken, errors.Join(s.checkStillMember(ctx), s.checkSameFlags(ctx))
+	}
+	if err := s.checkEmpty(); err != nil {
+		return nil, err
+	}
+	if !isOfCluster && server.Exists(server.Authority) {
+		return nil, fmt.Errorf("%s is the authority of another cluster. %s", server.Authority, s.startOver())
+	}
+	answer, err := enrol.Ask(ctx, *s.token)
+	if err != nil {
+		return nil, err
+	}
+	if !s.address.IsValid() {
+		s.address, _ = netip.ParseAddr(answer.LocalHost) // else chooseAddress looks for one
+	}
+	if err := errors.Join(s.checkNoAuthority(), s.checkShared(answer.Shared), s.chooseAddress()); err != nil {
+		return nil, err
+	}
+	if err := s.checkPorts(ctx); err != nil {
+		return nil, err
+	}
+	answer, err = enrol.Join(ctx, *s.token, s.ownSettings("")["peer"])
+	return func(ctx context.Context) error { return s.join(ctx, answer) }, err
+}
+
+// resumeWithToken finishes a member's joining, or says that it needs no token.
+func (s *settingUp) resumeWithToken(ctx context.Context) error {
+	if s.pending != taskJoin && s.restore == "" {
+		fmt.Fprintf(s.out, "This host is the member %s already. A token is for another host: to add a node, run this there.\n",
+			s.node["node"])
+	}
+	return s.resume(ctx)
+}
+
+// checkStillMember returns an error if the token's cluster does not count this host's node. A member needs no token, so
+// a token that has ended is no error.
+func (s *settingUp) checkStillMember(ctx context.Context) error {
+	if s.pending == taskFound || s.pending == taskGrow {
+		return errors.New("this is the cluster's first host, and its setup is unfinished: run this without the token")
+	}
+	isOwn := func(m enrol.Member) bool {
+		return m.Node == s.node["node"] && m.Peer == cmp.Or(s.node["advertise"], s.node["peer"])
+	}
+	if answer, err := enrol.Ask(ctx, *s.token); err == nil && !slices.ContainsFunc(answer.Members, isOwn) {
+		return fmt.Errorf("%s has the data of %s, which is no member any more. To join under a new name, run "+
+			"`systemctl stop parterre`, move that directory away, and run this again", s.node.Data(), s.node["node"])
+	}
+	return nil
+}
+
+// encryptionKeyFile returns the place for the cluster's encryption keys.
+func (s *settingUp) encryptionKeyFile() string {
+	return cmp.Or(s.node["encryption-key-file"], "/etc/parterre/encryption.key")
+}
+
+// sharedFiles returns the contents of the files that all hosts have, by path.
+func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
+	files := map[string]string{}
+	for name, text := range shared.Files {
+		files[filepath.Join(filepath.Dir(server.Authority), filepath.Base(name))] = text
+	}
+	if shared.EncryptionKeys != "" {
+		files[s.encryptionKeyFile()] = shared.EncryptionKeys
+	}
+	return files
+}
+
+// checkShared returns an error for each setting and file of this host that differs from the cluster's.
+func (s *settingUp) checkShared(shared enrol.Shared) error {
+	errs := []error{s.checkKeeps(shared.Settings)}
+	if isPlain(s.node) && !isPlain(shared.Settings) {
+		errs = append(errs, handMade("http-plain"))
+	}
+	if backupAddress(s.node["archive"]).isSet() && shared.Settings["archive"] == "" { // it may be a former cluster's
+		errs = append(errs, handMade("archive"))
+	}
+	if s.node["http-cert"] != "" && isPlain(shared.Settings) {
+		errs = append(errs, handMade("http-cert"))
+	}
+	if s.node["encryption-key-file"] != "" && shared.EncryptionKeys == "" { // the others could not read its backups
+		errs = append(errs, fmt.Errorf("%s sets encryption-key-file, but the cluster is not encrypted: remove that line, "+
+			`join, and then follow the manual's page "Encrypt the data"`, server.NodeSettings))
+	}
+	for path, text := range s.sharedFiles(shared) {
+		if own, err := os.ReadFile(path); !errors.Is(err, fs.ErrNotExist) && string(own) != text {
+			errs = append(errs, fmt.Errorf("%s differs from the cluster's file: move it away", path))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// join writes the files of a new member, and starts it.
+func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
+	signer, err := authority.Parse([]byte(answer.Authority))
+	if err != nil {
+		return err
+	}
+	if err := s.beginTask(taskJoin); err != nil {
+		return err
+	}
+	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil { // it may be waiting under a former name
+		return err
+	}
+	if err := errors.Join(s.writeAuthority(signer), addEnvironment(answer.Environment)); err != nil {
+		return err
+	}
+	for path, text := range s.sharedFiles(answer.Shared) {
+		if path == s.node["encryption-key-file"] && server.Exists(path) { // it is equal, and may be kept off this disk
+			continue
+		}
+		if err := s.writeForNode(path, text); err != nil {
+			return err
+		}
+	}
+	own := s.ownSettings(answer.Node)
+	maps.Copy(own, answer.Settings)
+	own["join"], own["partitions"] = strings.Join(answer.Peers(), ","), ""
+	own[node.ArchiveKeySetting] = answer.Settings[node.ArchiveKeySetting] // the host may have had a former cluster's key
+	if answer.EncryptionKeys != "" {
+		own["encryption-key-file"] = s.encryptionKeyFile()
+	}
+	if err := s.set(own); err != nil {
+		return err
+	}
+	return s.resume(ctx)
+}
+
+// addEnvironment gives the node's service the cluster's variables. The host's own values stay.
+func addEnvironment(variables map[string]string) error {
+	own, err := server.ReadVariables(server.Environment)
+	added := maps.Clone(variables)
+	maps.DeleteFunc(added, func(name, _ string) bool { return own[name] != "" })
+	if err != nil {
+		return err
+	}
+	if len(added) == 0 {
+		return nil
+	}
+	return server.SetVariables(server.Environment, added)
+}

@@ -1,0 +1,221 @@
+package setup
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/raftlog"
+	"github.com/parterre/parterre/raftlog/rebuild"
+)
+
+// recoverConfig are the settings of `parterre recover`.
+type recoverConfig struct {
+	dirs []string
+	successorConfig
+}
+
+// successorConfig describes the first node of a cluster that is rebuilt from another cluster's data.
+type successorConfig struct{ dir, node, peer, encryptionKeys string }
+
+func newRecover(std cli.Streams) *cobra.Command {
+	c := &recoverConfig{}
+	cmd := &cobra.Command{
+		Use:   "recover --data DIR [--to NEWDIR]",
+		Short: "After a lost majority: make a new cluster of one node from a surviving data directory",
+		Long: "After a lost majority: make a new cluster of one node from a surviving data directory, which stays as\n" +
+			"it is. The other nodes join the new cluster. Without --to, only show how recent the data is.",
+		Example: "  parterre recover --data /var/lib/parterre\n" +
+			"  parterre recover --data /var/lib/parterre --to /var/lib/parterre.new",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), cmd.InOrStdin(), std))
+		},
+	}
+	f := cmd.Flags()
+	f.StringArrayVar(&c.dirs, "data", nil,
+		"data directory of a stopped node; repeat for each survivor: each partition uses the newest data")
+	f.StringVar(&c.dir, "to", "", "new data directory, empty or not yet created (default: only show the data)")
+	c.registerNode(cmd, "the node of the first --data")
+	_ = cmd.MarkFlagRequired("data") // the flag exists
+	return cmd
+}
+
+func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
+	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+otherwise+")")
+	node.RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
+	cmd.Flags().StringVar(&c.peer, "peer", "",
+		"host:port of the first node's peer port (default: that node's former address)")
+}
+
+func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) error {
+	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
+	if err != nil {
+		return err
+	}
+	remains, err := cluster.OpenRemains(c.dirs, keys, newWarningLog(std))
+	if err != nil {
+		return err
+	}
+	defer remains.Close()
+	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(std.Err)})
+	if err != nil {
+		return withWayOut(err, c.dirs[0])
+	}
+	defer cluster.CloseRebuilt(all)
+	newest := moment(newestOf(all))
+	if err := printRebuilt(std.Out, all); err != nil {
+		return err
+	}
+	fmt.Fprintf(std.Out, "\nThe newest surviving data is from %s.\n", newest)
+	if c.dir == "" {
+		fmt.Fprintln(std.Out, "Nothing was changed. To make a new cluster from it, add --to NEWDIR.")
+		return nil
+	}
+	self, err := c.self(ctx, remains)
+	if err == nil {
+		err = consent(in, std.Out, newest, remains, self)
+	}
+	if err != nil {
+		return err
+	}
+	return c.found(std.Out, remains, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys})
+}
+
+// withWayOut adds the moment to restore to an error, if a rebuild met an entry that panics.
+func withWayOut(err error, from string) error {
+	fatal, ok := errors.AsType[*rebuild.PanicError](err)
+	if !ok {
+		return err
+	}
+	return fmt.Errorf("%w\n"+
+		"This version cannot apply that entry. Use a mended version, or restore the moment before it:\n"+
+		"  parterre restore --from %s --partition %d --at %s\n"+
+		"First read \"All nodes halt at one index\" in the runbook",
+		err, from, fatal.Partition, moment(fatal.Millis-1))
+}
+
+// newWarningLog returns a logger that shows the operator the warnings of a rebuild.
+func newWarningLog(std cli.Streams) *slog.Logger {
+	return slog.New(slog.NewTextHandler(std.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
+}
+
+// consent asks the operator to type the newest time, as proof of having read how much data survives.
+func consent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, self raftlog.Member) error {
+	var others []string
+	for _, m := range r.Members() {
+		if m.Node != self.Node {
+			others = append(others, m.Node)
+		}
+	}
+	if len(others) > 0 {
+		fmt.Fprintf(out, "Orders that only the lost nodes had are lost. Never start the former nodes again\n"+
+			"(%s): they could sell seats a second time. Keep their data directories.\n", strings.Join(others, ", "))
+	}
+	fmt.Fprint(out, "To continue, type the time of the newest data: ")
+	line, err := bufio.NewReader(in).ReadString('\n')
+	if strings.TrimSpace(line) == newest {
+		return nil
+	}
+	if errors.Is(err, io.EOF) {
+		fmt.Fprintln(out)
+	}
+	return errors.New("that is not the time of the newest data: nothing was changed")
+}
+
+// self returns the new cluster's first node. While former members still answer, it must not reuse a member's address:
+// they would find it there, and stop.
+func (c *successorConfig) self(ctx context.Context, r *cluster.Remains) (raftlog.Member, error) {
+	self := raftlog.Member{Node: cmp.Or(c.node, r.Node()), Peer: c.peer}
+	members := r.Members()
+	named := slices.IndexFunc(members, func(m raftlog.Member) bool { return m.Node == self.Node })
+	if self.Peer == "" && named >= 0 {
+		self.Peer = members[named].Peer
+	}
+	if self.Peer == "" {
+		return self, fmt.Errorf("%s was not a member: name the address of its peer port with --peer", self.Node)
+	}
+	if !slices.ContainsFunc(members, func(m raftlog.Member) bool { return m.Peer == self.Peer }) {
+		return self, nil
+	}
+	if there := r.Answering(ctx); len(there) > 0 {
+		return self, fmt.Errorf("the former cluster may not be lost: there is an answer at the address of %s. "+
+			"Stop all its nodes first. To rehearse beside a running cluster, name an address with --peer that no member has",
+			strings.Join(there, ", "))
+	}
+	return self, nil
+}
+
+func (c *successorConfig) found(
+	out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, s cluster.Successor,
+) error {
+	id, err := r.Found(s, all)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, `
+%s holds the new cluster %s, made from %s. Start its first node:
+  parterre serve --node %s --peer %s --data %s …
+Then each other one, with an empty data directory, under its old name or a new one:
+  parterre serve --node NAME --peer HOST:PORT --join %[5]s …
+  parterre member add NAME --peer HOST:PORT --wait
+  parterre member promote NAME
+On a host from 'parterre setup', do this instead: make that directory the service's data directory, and run
+'sudo parterre setup'. It starts the node, and prints the command for the other hosts.
+`, s.Dir, id, r.Cluster(), s.Self.Node, s.Self.Peer, s.Dir)
+	return err
+}
+
+func newestOf(all []*cluster.Rebuilt) (millis int64) {
+	for _, r := range all {
+		millis = max(millis, r.Machine.NowMillis())
+	}
+	return millis
+}
+
+func moment(millis int64) string {
+	return time.UnixMilli(millis).UTC().Format("2006-01-02T15:04:05.000Z")
+}
+
+func printRebuilt(out io.Writer, all []*cluster.Rebuilt) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "PARTITION\tUP TO\tENTRY\tTERM\tSTATE HASH\tPROVEN UP TO ENTRY\tEVENTS")
+	for p, r := range all {
+		index, term := r.Position()
+		fmt.Fprintf(table, "%d\t%s\t%d\t%d\t%016x\t%d\t%d\n",
+			p, moment(r.Machine.NowMillis()), index, term, r.Machine.Hash(), min(index, r.Proven), r.Machine.Stats().Events)
+	}
+	return table.Flush()
+}
+
+// progressPause is the time between two lines about a rebuild that takes long.
+const progressPause = 5 * time.Second
+
+// progress returns a function that prints a rebuild's progress at intervals.
+func progress(out io.Writer) func(partition, partitions int, snapshotBytes, nowMillis int64) {
+	last := time.Now()
+	return func(partition, partitions int, snapshotBytes, nowMillis int64) {
+		if time.Since(last) < progressPause {
+			return
+		}
+		last = time.Now()
+		fmt.Fprintf(out, "partition %d of %d: read %d MiB of the snapshot", partition+1, partitions, snapshotBytes>>20)
+		if nowMillis > 0 {
+			fmt.Fprintf(out, ", and the log up to %s", moment(nowMillis))
+		}
+		fmt.Fprintln(out)
+	}
+}

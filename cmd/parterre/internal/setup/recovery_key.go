@@ -1,0 +1,90 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+// readRecipient returns the public half of this installation's recovery key, or nil if the server has none.
+func readRecipient() (*age.X25519Recipient, error) {
+	key, err := readRecoveryKey()
+	switch {
+	case err != nil:
+		return nil, err
+	case key != nil:
+		return key.Recipient(), nil
+	}
+	return node.ReadKeyFile(server.RecoveryRecipient, age.ParseX25519Recipient)
+}
+
+// readRecoveryKey returns the recovery key, or nil if this server does not have it.
+func readRecoveryKey() (*age.X25519Identity, error) {
+	return node.ReadKeyFile(server.RecoveryKey, age.ParseX25519Identity)
+}
+
+// ensureRecoveryKey creates the recovery key, unless the server has it or its public half.
+func ensureRecoveryKey() error {
+	key, err := readRecoveryKey()
+	if err != nil {
+		return err
+	}
+	if key == nil && server.Exists(server.RecoveryRecipient) {
+		copied, err := readRecipient()
+		if copied == nil {
+			return err
+		}
+		return writeRecipient(copied) // the node cannot read a file that root has copied here
+	}
+	if key == nil {
+		if key, err = age.GenerateX25519Identity(); err != nil {
+			return err
+		}
+	}
+	return writeRecoveryKey(key)
+}
+
+func writeRecoveryKey(key *age.X25519Identity) error {
+	if err := server.Write(server.RecoveryKey, key.String()+"\n", osuser.User{}, 0o600); err != nil {
+		return err
+	}
+	return writeRecipient(key.Recipient())
+}
+
+func writeRecipient(key *age.X25519Recipient) error {
+	user, err := osuser.Find(server.NodeUser) // it passes the file to hosts that join
+	if err != nil {
+		return err
+	}
+	return server.Write(server.RecoveryRecipient, key.String()+"\n", osuser.User{Group: user.Group}, 0o640)
+}
+
+// printRecoveryKey prints the recovery key, if this server has it.
+func printRecoveryKey(out io.Writer) error {
+	key, err := readRecoveryKey()
+	if key != nil {
+		fmt.Fprintf(out, "Keep this recovery key elsewhere: %s\n", key)
+	}
+	return err
+}
+
+// parseRecoveryKey reads a key as people paste it: also in small letters, with spaces, or with the words before it.
+func parseRecoveryKey(pasted string) (*age.X25519Identity, error) {
+	const prefix = "AGE-SECRET-KEY-1"
+	_, rest, hasPrefix := strings.Cut(strings.ToUpper(strings.Join(strings.Fields(pasted), "")), prefix)
+	if !hasPrefix {
+		return nil, errors.New("that is no recovery key: give the line that setup has printed, which begins with " + prefix)
+	}
+	key, err := age.ParseX25519Identity(prefix + rest)
+	if err != nil {
+		return nil, errors.New("the recovery key is incomplete or mistyped: give all its 74 characters, on one line")
+	}
+	return key, nil
+}

@@ -1,0 +1,283 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/actors"
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre/internal/ctl"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/httpapi"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/raftlog/disk"
+	"github.com/parterre/parterre/raftlog/journal"
+)
+
+// restoreConfig are the settings of `parterre restore`.
+type restoreConfig struct {
+	from, at, format string
+	partitions       []int
+	successorConfig
+	access archiveAccess
+	sheet  ctl.Spreadsheet
+}
+
+func newRestore(std cli.Streams) *cobra.Command {
+	c := &restoreConfig{}
+	cmd := &cobra.Command{
+		Use:   "restore --from ARCHIVE|DIR [--data NEWDIR] [--at TIME]",
+		Short: "Restore a cluster's state at a given time into a new one-node cluster, and list later orders",
+		Long: "Restore a cluster's state at a given time into a new one-node cluster. Its events are paused.\n" +
+			"API keys keep their latest state. Later changes to orders are listed, so that payments can be settled.",
+		Example: "  parterre restore --from file:///mnt/backup --node n1 --data /var/lib/parterre \\\n" +
+			"    --at 2027-03-01T20:04:00Z -o csv > later.csv",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if c.format != "table" && c.format != "csv" && c.format != "json" {
+				return fmt.Errorf("--output: %q is neither table, csv nor json", c.format)
+			}
+			until := int64(0)
+			if c.at != "" {
+				at, err := ctl.ParseMoment(c.at, time.Now())
+				if err != nil {
+					return err
+				}
+				until = at.UnixMilli()
+			} else if len(c.partitions) > 0 {
+				return errors.New("--partition needs --at: name the time to which it goes back")
+			}
+			if err := c.readKeyFlags(cmd.Flags()); err != nil {
+				return err
+			}
+			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, until))
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&c.from, "from", "", "archive, as 'serve --archive' names it, or data directory of a stopped node")
+	f.StringVar(&c.dir, "data", "", "new data directory, empty or not yet created (default: only list later orders)")
+	f.StringVar(&c.at, "at", "", "time: 20:04 means the most recent 20:04, local time (default: the end of the log)")
+	f.IntSliceVar(&c.partitions, "partition", nil,
+		"set only these partitions back to --at; the others keep everything (default: all go back)")
+	f.StringVarP(&c.format, "output", "o", "table", "how later orders are listed: table, csv or json")
+	c.sheet.Register(f)
+	c.registerNode(cmd, "the directory's node")
+	node.RegisterArchiveKeys(f, &c.access.archiveKeys)
+	c.access.registerRecoveryKey(f)
+	_ = cmd.MarkFlagRequired("from") // the flag exists
+	return cmd
+}
+
+// readKeyFlags completes the flags that name keys. The data directory gets the keys that this host's node expects.
+func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
+	if !c.fromArchive() {
+		if c.access.recoveryKey != "" {
+			return node.FlagError(recoveryKeyFlag,
+				"it opens an archive, and --from names a data directory: write file:///… for an archive")
+		}
+		return nil
+	}
+
+	c.access.encryptionKeys = c.encryptionKeys
+	c.access.defaultToOwnKeys(f, c.from)
+	if !f.Changed(node.EncryptionKeySetting) {
+		c.encryptionKeys = cmp.Or(c.encryptionKeys, settingsOfNodeAt(c.from)[node.EncryptionKeySetting])
+	}
+	return nil
+}
+
+func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis int64) error {
+	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
+	if err != nil {
+		return err
+	}
+	remains, err := c.open(ctx, std, keys)
+	if err != nil {
+		return err
+	}
+	defer remains.Close()
+	if c.dir != "" && c.node == "" && remains.Node() == "" {
+		return fmt.Errorf("name this machine's node with --node, as %s", remains.Members()[0].Node)
+	}
+	var later laterOrders
+	all, err := remains.Rebuild(cluster.RebuildOptions{
+		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progress(std.Err),
+	})
+	if err != nil {
+		return withKeyAdvice(withWayOut(err, c.from))
+	}
+	defer cluster.CloseRebuilt(all)
+	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {
+		return err
+	}
+	if c.dir != "" {
+		if err := c.foundPaused(ctx, std.Err, remains, all, keys); err != nil {
+			return err
+		}
+	}
+	for p, r := range all {
+		if r.Later != nil {
+			fmt.Fprintf(std.Err, "LATER ORDERS OF PARTITION %d ARE NOT ALL LISTED: %v\n", p, r.Later)
+		}
+	}
+	fmt.Fprintf(std.Err, "\nChanges of orders that came later: %d\n", len(later.changes))
+	c.printEnd(std.Err, all, untilMillis)
+	if c.format == "csv" {
+		return c.sheet.Write(std.Out, func(out io.Writer) error { return later.print(out, c.format) })
+	}
+	return later.print(std.Out, c.format)
+}
+
+func (c *restoreConfig) foundPaused(
+	ctx context.Context, out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, keys *disk.Keys,
+) error {
+	self, err := c.self(ctx, r)
+	if err == nil {
+		err = c.found(out, r, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys, Pause: true})
+	}
+	var paused []string
+	for _, one := range all {
+		paused = append(paused, one.Paused...)
+	}
+	if err == nil && len(paused) > 0 {
+		_, err = fmt.Fprintf(out,
+			"\nEvents that were on sale are paused. With a shop, run parterre-shop recover first.\n"+
+				"On a node's machine, this puts them on sale again:\n"+
+				"  parterre event state on_sale %s\n", strings.Join(paused, " "))
+	}
+	return err
+}
+
+// open opens the former cluster's data. dataKeys are the keys of a data directory.
+func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *disk.Keys) (*cluster.Remains, error) {
+	if !c.fromArchive() {
+		return cluster.OpenRemains([]string{c.from}, dataKeys, newWarningLog(std))
+	}
+
+	address, keys, err := c.access.openOne(ctx, std.Err, c.from)
+	if err != nil {
+		return nil, err
+	}
+	return cluster.OpenArchive(ctx, address, keys, newWarningLog(std))
+}
+
+func (c *restoreConfig) fromArchive() bool { return strings.Contains(c.from, "://") }
+
+// printEnd prints warnings that are easy to miss: --at after the end of the log excludes nothing, and killed nodes had
+// not yet archived their last orders.
+func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMillis int64) {
+	newest := int64(0)
+	for _, r := range all {
+		newest = max(newest, r.NewestMillis)
+	}
+	unread := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
+	if untilMillis >= newest && !unread {
+		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", moment(newest))
+	}
+	if ahead := time.Until(time.UnixMilli(newest)); ahead > maxAhead {
+		fmt.Fprintf(out, "THE LOG TIME IS %s AHEAD of this machine's clock. --at leaves out every order since it went ahead.\n"+
+			"To keep them, restore without --at, start the nodes, and run: parterre member set-time-back\n",
+			ahead.Round(time.Second))
+	}
+	if c.fromArchive() {
+		at := c.at
+		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
+			at = moment(newest)
+		}
+		if strings.ContainsFunc(at, unicode.IsSpace) {
+			at = "'" + at + "'"
+		}
+		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Later orders are not listed. They may be in the data directories of\n"+
+			"the former nodes, or in a cluster that was made from this one: 'parterre backup list' shows all clusters.\n"+
+			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n", moment(newest), at)
+	}
+}
+
+// laterOrders are the changes of orders that a restored cluster does not have.
+type laterOrders struct {
+	changes []client.Change
+	err     error
+}
+
+// note collects an entry's changes to orders.
+func (l *laterOrders) note(index uint64, nowMillis int64, changes []byte) {
+	entry := &journal.Entry{Index: index, NowMillis: nowMillis, Changes: changes}
+	err := actors.EachChange(changes, "", func(event string, record *seatmap.Change) {
+		var change client.Change
+		if err := json.Unmarshal(httpapi.EncodeChange(event, entry, record), &change); err != nil {
+			l.err = errors.Join(l.err, err)
+		} else if strings.HasPrefix(change.Type, "order.") && change.Type != client.ChangeOrderMoved &&
+			change.Type != client.ChangeOrderMetadata {
+			l.changes = append(l.changes, change)
+		}
+	})
+	l.err = errors.Join(l.err, err)
+}
+
+func (l *laterOrders) print(out io.Writer, format string) error {
+	slices.SortStableFunc(l.changes, func(a, b client.Change) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Event, b.Event), cmp.Compare(a.Revision, b.Revision))
+	})
+	switch format {
+	case "json":
+		return ctl.PrintJSON(out, slices.Concat([]client.Change{}, l.changes))
+	case "csv":
+		w := csv.NewWriter(out)
+		// w.Error reports a failure.
+		_ = w.Write([]string{"at", "type", "event", "order", "buyer", "reference", "price", "fees", "places"})
+		for i := range l.changes {
+			c := l.changes[i]
+			c.Buyer, c.Reference = ctl.NoFormula(c.Buyer), ctl.NoFormula(c.Reference)
+			_ = w.Write(laterOrder(&c))
+		}
+		w.Flush()
+		return w.Error()
+	}
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "TIME\tWHAT\tEVENT\tORDER\tBUYER\tREFERENCE\tPRICE\tFEES\tPLACES")
+	for i := range l.changes {
+		fmt.Fprintln(table, strings.Join(laterOrder(&l.changes[i]), "\t"))
+	}
+	return table.Flush()
+}
+
+// laterOrder returns the row for a change. The price is the cost of its places minus the cost of returned places. The
+// fees are the order's total fees after the change.
+func laterOrder(c *client.Change) []string {
+	var price, fees int64
+	var places []string
+	for i := range c.Places {
+		p := &c.Places[i]
+		amount := p.Price * int64(max(1, p.Quantity))
+		if sold := p.Is == "sold"; sold != (p.Was == "sold") {
+			if !sold {
+				amount = -amount
+			}
+			price += amount
+		}
+		places = append(places, p.Seat+p.Table+p.Area+":"+p.Is)
+	}
+	for _, fee := range c.Fees {
+		fees += fee.Amount
+	}
+	return []string{
+		c.At.UTC().Format(time.RFC3339Nano), c.Type, c.Event, c.Order, c.Buyer, c.Reference,
+		strconv.FormatInt(price, 10), strconv.FormatInt(fees, 10), strings.Join(places, " "),
+	}
+}

@@ -1,0 +1,194 @@
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
+	"github.com/parterre/parterre/raftlog/archive"
+	"github.com/parterre/parterre/raftlog/disk"
+)
+
+// copiedKeyFiles has the names that the files of these settings get in a copy.
+var copiedKeyFiles = map[string]string{
+	node.ArchiveKeySetting: offsite.ArchiveKeys, node.EncryptionKeySetting: offsite.EncryptionKeys,
+}
+
+// unprovenArchive warns before a plain archive is taken. An attacker can delete newer copies, and leave an old one.
+const unprovenArchive = "THIS ARCHIVE IS NOT ENCRYPTED, so anybody who could write to the address may have " +
+	"changed it.\nIf you have encrypted the archive since this copy was sent, do not use the result."
+
+// serverCopy is an hourly copy at a backup address.
+type serverCopy struct {
+	place   offsite.Place
+	name    offsite.Name
+	content *offsite.Copy
+}
+
+// copiedKeys returns the keys of the archive that the copy has.
+func (c *serverCopy) copiedKeys() (all []*disk.Keys, _ error) {
+	for setting, name := range copiedKeyFiles {
+		if c.content.Settings[setting] == "" {
+			continue
+		}
+
+		keys, err := disk.ParseKeys(c.content.Content(name))
+		if err != nil {
+			return nil, fmt.Errorf("the file of %s: %w", setting, err)
+		}
+		all = append(all, keys)
+	}
+	return all, nil
+}
+
+// openedCopy is a copy that the recovery key has opened. The credentials of its address cannot make one, so a restore
+// believes the copy, and not the archive beside it. The content is nil if no copy could be read.
+type openedCopy struct {
+	serverCopy
+	key       *age.X25519Identity
+	givenKeys *disk.Keys // the keys that the operator has named beside the recovery key; nil = none
+}
+
+// keysOf returns the keys of a cluster's archive. It returns nil only if that archive is plain, and the copy agrees.
+func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) {
+	derived, err := deriveArchiveKey(c.key.Recipient())
+	if err != nil {
+		return nil, err
+	}
+	ofRecovery, err := disk.ParseKeys([]byte(derived + c.key.String()))
+	if err != nil {
+		return nil, err
+	}
+	keys := disk.JoinKeys([]*disk.Keys{ofRecovery, c.givenKeys})
+	if c.content == nil {
+		return keys, nil
+	}
+
+	// The recovery key has opened the archive since release 1.1.0, so a copy with a damaged key file does not matter then.
+	copied, _ := c.copiedKeys()
+	keys = disk.JoinKeys(append(copied, keys))
+	if server.Settings(c.content.Settings).EncryptsArchive() {
+		return keys, nil
+	}
+
+	_, err = archive.CheckKeys(ctx, c.place.Store, id, 0)
+	if errors.Is(err, archive.ErrEncrypted) { // a later cluster than the copy's
+		return keys, nil
+	}
+	return nil, err
+}
+
+// namedCluster returns the cluster that the copy names. It refuses if that cluster is missing or replaced, or if
+// another cluster may have later sales: only the operator can tell a successor from a rehearsal. how says how to name a
+// cluster.
+func (c *openedCopy) namedCluster(
+	ctx context.Context, out io.Writer, found []archive.Cluster, how string,
+) (archive.Cluster, error) {
+	var usable []archive.Cluster
+	for _, one := range found {
+		isUsable, err := c.isUsable(ctx, out, one.ID)
+		if err != nil {
+			return archive.Cluster{}, err
+		}
+		if isUsable {
+			usable = append(usable, one)
+		}
+	}
+
+	i := slices.IndexFunc(usable, func(one archive.Cluster) bool { return c.names(one.ID) })
+	if i >= 0 && !slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, usable[i]) }) {
+		return usable[i], nil
+	}
+
+	var problem string
+	switch {
+	case c.content == nil:
+		problem = "the address has no hourly copy, which would name the cluster"
+	case c.content.Cluster == "":
+		problem = fmt.Sprintf("the copy %s names no cluster", c.name)
+	case i < 0:
+		problem = fmt.Sprintf("the copy %s names the cluster %s, whose archive is missing or replaced",
+			c.name, c.content.Cluster)
+	default:
+		problem = fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later", c.name, c.content.Cluster)
+	}
+	if len(usable) == 0 {
+		return archive.Cluster{}, errors.New(problem + ", and no other cluster there can be restored")
+	}
+
+	var lines strings.Builder
+	for _, one := range usable {
+		fmt.Fprintf(&lines, "  %s\n", one.Summary())
+	}
+	return archive.Cluster{}, fmt.Errorf("%s. The address has:\n%sAfter `parterre recover` or a restore, the "+
+		"later cluster is the right one. A rehearsal's or a stranger's is not.\n"+
+		"Name the cluster that has sold your tickets, %s", problem, &lines, how)
+}
+
+// names reports whether the copy was sent by a host of a cluster.
+func (c *openedCopy) names(id string) bool { return c.content != nil && c.content.Cluster == id }
+
+// mayFollow reports whether another cluster was made from the named cluster, or has run after it or after the copy was
+// sent. Times alone cannot tell: a cluster that went back has earlier times, and a change of API keys has none.
+func (c *openedCopy) mayFollow(other, named archive.Cluster) bool {
+	if other.ID == named.ID {
+		return false
+	}
+	return slices.Contains(other.Ancestors(), named.ID) || other.Newest().After(named.Newest()) ||
+		other.Newest().After(c.name.At)
+}
+
+// isUsable reports whether a restore could take a cluster. It tells the operator why it skips one, unless it is
+// replaced.
+func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bool, error) {
+	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, "")
+	if err != nil {
+		return false, err
+	}
+	if isReplaced {
+		return false, nil
+	}
+	if c.names(id) { // the restore reports all that is wrong with it
+		return true, nil
+	}
+
+	isUnfinished, err := c.place.IsUnfinished(ctx, c.key.Recipient(), id)
+	if err != nil {
+		return false, err
+	}
+	if isUnfinished {
+		fmt.Fprintf(out, "Skipping the cluster %s of an unfinished restore. If it has sold anything, name it instead.\n", id)
+		return false, nil
+	}
+
+	keys, err := c.keysOf(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	return opensCluster(ctx, out, archive.Encrypted(c.place.Store, keys), id)
+}
+
+// opensCluster reports whether a store has objects of a cluster, and the keys for them. It warns if the keys do not
+// fit.
+func opensCluster(ctx context.Context, warnings io.Writer, store archive.Store, id string) (bool, error) {
+	hasObjects, err := archive.CheckKeys(ctx, store, id, 0)
+	switch {
+	case errors.Is(err, archive.ErrNotEncrypted):
+		fmt.Fprintf(warnings,
+			"Skipping the cluster %s: its archive is not encrypted. If it is a former cluster of yours, %s.\n",
+			id, retirePlainArchive)
+	case errors.Is(err, archive.ErrEncrypted):
+		fmt.Fprintf(warnings, "Skipping the cluster %s: this installation's keys do not open its archive.\n", id)
+	default:
+		return hasObjects, err
+	}
+	return false, nil
+}

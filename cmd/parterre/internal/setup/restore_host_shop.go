@@ -1,0 +1,158 @@
+package setup
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+const (
+	// skippedInvoices exceeds the invoices that a shop writes between two shipments to the archive.
+	skippedInvoices = "100"
+	// postgresDump gets the copy's database if that is of PostgreSQL, which may have outlived the server.
+	postgresDump = server.ShopData + "/restored.backup"
+)
+
+// unpackBesideNode writes the shop's files on a host that has joined the survivors. The node keeps its own files.
+func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
+	if r.address, err = netip.ParseAddr(peerHost(r.node)); err != nil {
+		return err
+	}
+	err = cmp.Or(r.content.WriteSettings(filepath.Dir(server.NodeSettings), server.Exists), writeRecoveryKey(r.key))
+	if err != nil {
+		return err
+	}
+	if err := r.unpackShop(ctx); err != nil {
+		return err
+	}
+	if peerHost(r.former().node) == peerHost(r.node) {
+		return nil
+	}
+	if err := r.set(server.Settings{"trusted-proxies": r.movedProxies(r.node)}); err != nil {
+		return err
+	}
+	return server.Systemctl(ctx, "restart", server.NodeUnit)
+}
+
+// unpackShop writes the shop's key file and database to the places that its settings name.
+func (r *restoring) unpackShop(ctx context.Context) error {
+	if !r.content.HasShop {
+		return nil
+	}
+	shop, err := server.FindShopFiles()
+	if err := cmp.Or(err, server.MakeDirectory(server.ShopData, server.ShopUser)); err != nil {
+		return err
+	}
+	if !server.Exists(shop.Keys) || filepath.Dir(shop.Keys) == server.ShopData { // else it came with the settings
+		if err := writeForShop(shop.Keys, bytes.NewReader(r.content.Content(offsite.ShopKeys))); err != nil {
+			return err
+		}
+	}
+	file := cmp.Or(shop.Database, postgresDump)
+	// A disk that has outlived the server may have a newer database.
+	if filepath.Dir(file) != server.ShopData && server.Exists(file) {
+		fmt.Fprintf(r.out, "%s exists, and is kept.\n", file)
+		return r.pointShopAtNode()
+	}
+	_, err = r.place.Read(ctx, r.name, r.key, func(database io.Reader) error { return writeForShop(file, database) })
+	if err != nil {
+		return err
+	}
+	return r.pointShopAtNode()
+}
+
+// writeForShop writes a file with the rights of the shop's user alone, since its path comes from the copy.
+func writeForShop(file string, content io.Reader) error {
+	owner, err := osuser.Find(server.ShopUser)
+	if err != nil {
+		return err
+	}
+	if err := owner.Do(func() error { return server.WriteFrom(file, content, owner, 0o600) }); err != nil {
+		return fmt.Errorf("%w: check that %s exists, has room, and belongs to %s", err, filepath.Dir(file), server.ShopUser)
+	}
+	return nil
+}
+
+// pointShopAtNode makes the shop use this host's node, if it has used the former host's node. A shop that reaches the
+// cluster through a load balancer stays as it is.
+func (r *restoring) pointShopAtNode() error {
+	shop, err := server.ReadSettings(server.ShopSettings)
+	if err != nil {
+		return err
+	}
+	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.former().node["http"]) {
+		return nil
+	}
+	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(r.node["http"])})
+}
+
+// startShop makes database and cluster agree, and starts the shop.
+func (r *restoring) startShop(ctx context.Context) error {
+	if !server.Exists(server.ShopSettings) {
+		return nil
+	}
+	if !r.progress.IsRecovered {
+		if err := r.recoverShop(ctx); err != nil {
+			return err
+		}
+		r.progress.IsRecovered = true
+		if err := r.saveProgress(); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintln(r.out, "Starting the shop, and backing it up.")
+	return server.Start(ctx, server.ShopUnit)
+}
+
+func (r *restoring) recoverShop(ctx context.Context) error {
+	shop, err := server.FindShopFiles()
+	if err != nil {
+		return err
+	}
+	var flags []string
+	if len(r.recovery.NextInvoices) == 0 && !r.progress.Joins { // survivors know the last invoice
+		flags = []string{"--skip-invoices=" + skippedInvoices}
+	}
+	isPostgres := server.Exists(postgresDump)
+	// Any copy may be older than the first purchase. A database in another place may not be the copy's.
+	if r.hasNoBackup || filepath.Dir(shop.Database) == server.ShopData {
+		flags = append(flags, "--without-backup")
+	}
+	if err := server.Systemctl(ctx, "stop", server.ShopUnit); err != nil {
+		return err
+	}
+	err = r.recovery.Run(ctx, r.out, flags...)
+	if err != nil && isPostgres {
+		return fmt.Errorf("%w\nIf PostgreSQL has lost the database, load %s with pg_restore", err, postgresDump)
+	}
+	if err != nil {
+		return err
+	}
+	return os.RemoveAll(postgresDump)
+}
+
+func (r *restoring) reportShop() error {
+	shop, err := server.ReadSettings(server.ShopSettings)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(r.out, "Restored %s. Its name must point to this server.\n", shop["url"])
+	fmt.Fprintln(r.out, server.SignInAdvice())
+	if r.progress.Joins {
+		fmt.Fprintf(r.out, "Check that trusted-proxies has %s on each other host; restart a node after a change.\n"+
+			"Then run `sudo parterre setup` here again: it gives the shop all nodes' addresses.\n", peerHost(r.node))
+	} else {
+		fmt.Fprintln(r.out, `The events that were on sale are paused: settle the open items, then press "Go on selling".`)
+	}
+	return nil
+}

@@ -1,0 +1,26 @@
+package setup
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func TestRestoreAdvisesACommandThatRuns(t *testing.T) {
+	for at, want := range map[string]string{"2026-12-25 20:07:05": "'2026-12-25 20:07:05'", "20:04": "20:04"} {
+		var out strings.Builder
+		(&restoreConfig{from: "file:///archive", at: at}).printEnd(&out, nil, 0)
+		if !strings.HasSuffix(out.String(), "--from DIR --at "+want+"\n") {
+			t.Error(out.String())
+		}
+	}
+}
+
+func TestLaterOrdersHaveNoFormulas(t *testing.T) {
+	later, out := &laterOrders{changes: []client.Change{{At: time.Now(), Buyer: "=1+1"}}}, &strings.Builder{}
+	if err := later.print(out, "csv"); err != nil || !strings.Contains(out.String(), ",'=1+1,") {
+		t.Errorf("%s %v", out, err)
+	}
+}

@@ -1,0 +1,181 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/internal/authority"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+// regionTimeout outlasts a TCP retransmission between regions, so that a lost packet causes no election.
+// A failover can take five such timeouts and some round trips, which must stay within 5 s.
+const regionTimeout = "750ms"
+
+// flagSettings returns the settings that --regions and --http-plain ask for.
+func (s *settingUp) flagSettings() server.Settings {
+	wanted := server.Settings{}
+	if s.regions {
+		wanted = server.Settings{"raft-heartbeat": regionTimeout, "raft-election": regionTimeout, "raft-lease": regionTimeout}
+	}
+	if s.httpPlain {
+		wanted["http-plain"] = "true"
+	}
+	return wanted
+}
+
+// ownSettings returns the settings of a node at this host's address, with the ports that its file has. Its `join` keeps
+// the node from founding a second cluster if its disk is ever emptied.
+func (s *settingUp) ownSettings(name string) server.Settings {
+	at := func(setting, usual string) string {
+		_, port, _ := net.SplitHostPort(cmp.Or(s.node[setting], usual))
+		return net.JoinHostPort(s.address.String(), port)
+	}
+	usual := node.DefaultConfig()
+	own := s.flagSettings()
+	own["node"], own["data"], own["authority"] = name, s.node.Data(), server.Authority
+	own["http"], own["peer"] = at("http", usual.HTTP), at("peer", usual.Peer)
+	own["join"] = own["peer"]
+	return own
+}
+
+// set changes the node's settings.
+func (s *settingUp) set(changes server.Settings) (err error) {
+	if err := server.Set(server.NodeSettings, changes); err != nil {
+		return err
+	}
+	s.node, err = server.ReadSettings(server.NodeSettings)
+	return err
+}
+
+// isPlain reports whether a node with these settings serves its API without TLS.
+func isPlain(settings server.Settings) bool {
+	plain, _ := typed.YesOrNo(settings["http-plain"]) // a missing setting means no
+	return plain
+}
+
+// apiURL returns the URL of the API at a member's host:port.
+func (s *settingUp) apiURL(address string) string {
+	if isPlain(s.node) {
+		return "http://" + address
+	}
+	return "https://" + address
+}
+
+// writeForNode writes a file that only root and the node can read.
+func (s *settingUp) writeForNode(path, text string) error {
+	return server.Write(path, text, osuser.User{Group: s.user.Group}, 0o640)
+}
+
+// createAuthority writes a new authority, or completes the files of an interrupted run.
+func (s *settingUp) createAuthority() error {
+	signer, err := authority.New()
+	if server.Exists(server.Authority) {
+		signer, err = authority.Load(server.Authority)
+	}
+	if err != nil {
+		return err
+	}
+	return s.writeAuthority(signer)
+}
+
+func (s *settingUp) writeAuthority(signer *authority.Authority) error {
+	if err := s.writeForNode(server.Authority, string(signer.PEM())); err != nil {
+		return err
+	}
+	return server.Write(server.TrustedAuthority, string(signer.CertificatesPEM()), osuser.User{}, 0o644)
+}
+
+// checkNoAuthority returns an error if writeAuthority would replace a file that no setup has written.
+func (s *settingUp) checkNoAuthority() error {
+	for _, file := range []string{server.Authority, server.TrustedAuthority} {
+		if server.Exists(file) && !s.isFromSetup() && s.pending == "" {
+			return fmt.Errorf("%s exists already: move it away, or %s", file, setUpByHand)
+		}
+	}
+	return nil
+}
+
+// startNode starts the node, now and at each boot, and waits until it is ready. It restarts a running node only for
+// --backup.
+func (s *settingUp) startNode(ctx context.Context) error {
+	if err := s.prepareBackup(ctx); err != nil {
+		return err
+	}
+	if err := server.Start(ctx, server.NodeUnit); err != nil {
+		return err
+	}
+	return s.awaitNode(ctx)
+}
+
+// awaitNode waits until the node is ready, or systemd has given it up.
+func (s *settingUp) awaitNode(ctx context.Context) error {
+	const log = "`journalctl -u parterre` says more"
+	var unready, unusable error
+	hasFailed := false
+	err := server.Await(ctx, func(ctx context.Context) error {
+		if err := s.checkReady(ctx); ctx.Err() == nil || unready == nil { // the end of the wait is no reason
+			unready = err
+		}
+		hasFailed = unready != nil && server.Systemctl(ctx, "is-failed", server.NodeUnit) == nil
+		unusable = s.checkDataUsable()
+		if hasFailed || unusable != nil {
+			return nil
+		}
+		return unready
+	})
+	switch {
+	case unusable != nil:
+		return unusable
+	case hasFailed:
+		return errors.New("the node cannot start: run `parterre config check`. " + log)
+	case err != nil && s.token != nil:
+		return fmt.Errorf("the node has not caught up yet (%w). Much data takes longer. Check that no firewall keeps the "+
+			"other nodes from %s. %s", err, s.node["peer"], log)
+	case err != nil:
+		return fmt.Errorf("the node is not ready (%w): %s", err, log)
+	}
+	return nil
+}
+
+// checkDataUsable returns an error if the node will never start with its data, as after its removal.
+func (s *settingUp) checkDataUsable() error {
+	err := cluster.CheckData(cluster.Config{Node: s.node["node"], Dir: s.node.Data()})
+	if refusal, is := errors.AsType[*cluster.StartError](err); is && s.isFromSetup() {
+		return fmt.Errorf(`%s. Follow "Replace a lost node" on the manual's page "Add, remove and replace nodes"`, refusal.Problem)
+	}
+	return nil
+}
+
+// checkReady returns the first reason why the node is not ready.
+func (s *settingUp) checkReady(ctx context.Context) error {
+	readiness, err := s.api.Ready(ctx)
+	if err != nil {
+		return err
+	}
+	if readiness.Status == "ready" {
+		return nil
+	}
+	for _, check := range readiness.Checks {
+		if !check.OK {
+			return errors.New(check.Detail)
+		}
+	}
+	return errors.New("it is starting")
+}
+
+// printAddress tells where clients find the node.
+func (s *settingUp) printAddress() {
+	trust := " Clients trust " + server.TrustedAuthority + "."
+	if isPlain(s.node) || s.node["http-cert"] != "" {
+		trust = ""
+	}
+	fmt.Fprintf(s.out, "%s runs at %s.%s\n", s.node["node"], s.apiURL(s.node["http"]), trust)
+}

@@ -1,0 +1,195 @@
+package setup
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/enrol"
+	"github.com/parterre/parterre/internal/osuser"
+)
+
+// settingUp is one run of `parterre setup`. It plans first, which changes no file. Each later step can be repeated.
+type settingUp struct {
+	out io.Writer
+	in  *bufio.Reader
+
+	token              *enrol.Token // nil = none was given
+	address            netip.Addr   // this host's address, at which the other nodes reach it
+	partitions         int
+	regions, httpPlain bool
+	backupFlags
+
+	node    server.Settings // the node's file as it is now
+	user    osuser.User     // the user of the node's service
+	api     *client.Client  // asks this host's node through the owner's socket
+	pending setupTask       // the content of pendingSetup
+
+	isBackupRepeated bool          // --backup has changed nothing
+	leftPlainArchive backupAddress // the address of a plain archive that --backup has left; "" = there is none
+}
+
+// setupWork makes the changes that a plan has checked.
+type setupWork func(context.Context) error
+
+// setupTask names work that a later run must finish if this run is killed.
+type setupTask string
+
+const (
+	taskFound       setupTask = "found a cluster"
+	taskJoin        setupTask = "join a cluster"
+	taskGrow        setupTask = "grow to a cluster"
+	taskRestartShop setupTask = "restart the shop"
+
+	// pendingSetup has a setupTask, from the task's first change until its last.
+	pendingSetup = "/etc/parterre/node-setup-is-unfinished"
+)
+
+func newSetup(std cli.Streams) *cobra.Command {
+	s, address := &settingUp{out: std.Out}, ""
+	cmd := &cobra.Command{
+		Use:   "setup [TOKEN]",
+		Short: "Found a cluster on this host, or join one with a token",
+		Long: "Make this host a node, with TLS, and start its service. Without a token it founds a cluster, and prints the\n" +
+			"first key and a token. With a token it joins that cluster; the token - is read from standard input. New nodes\n" +
+			"vote once they make three or five. With --address, the server of a shop becomes the first node of a cluster.\n" +
+			"--backup also works on a running server, whose node then restarts. --restore asks for the recovery key.\n" +
+			"A failed check changes nothing, and an interrupted run can be repeated. It needs root, systemd and the package.",
+		Example: "  sudo parterre setup --address 10.0.0.1\n  sudo parterre setup ptj1_…",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.in = bufio.NewReader(cmd.InOrStdin())
+			if err := errors.Join(s.readAddress(address), s.checkFlags(len(args) > 0)); err != nil {
+				return err
+			}
+			if err := s.backupFlags.read(cmd.Flags(), len(args) > 0); err != nil {
+				return err
+			}
+			if s.step != "" {
+				return cli.Fail(cli.ExitFailure, s.runBackupStep(cmd.Context()))
+			}
+			if err := s.readToken(cmd.Context(), args); err != nil {
+				return err
+			}
+			return cli.Fail(cli.ExitFailure, s.run(cmd.Context()))
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&address, "address", "",
+		"this host's IP address, for nodes and clients (default: its only one, or the one that leads to the token's cluster)")
+	f.IntVar(&s.partitions, "partitions", 0, "number of Raft groups of a new cluster; it cannot change later (default 1)")
+	f.BoolVar(&s.regions, "regions", false, "give a new cluster the timeouts for nodes in several regions")
+	f.BoolVar(&s.httpPlain, "http-plain", false, "serve a new cluster's API without TLS; the nodes still use TLS between them")
+	s.backupFlags.define(f)
+	return cmd
+}
+
+func (s *settingUp) readAddress(text string) error {
+	if text == "" {
+		return nil
+	}
+	address, err := netip.ParseAddr(text)
+	if err != nil || !address.IsGlobalUnicast() {
+		return node.FlagError("address",
+			"%q is no IP address that other hosts can reach: give one such as 10.0.0.1, without a port", text)
+	}
+	s.address = address.Unmap()
+	return nil
+}
+
+func (s *settingUp) checkFlags(hasToken bool) error {
+	if hasToken && (s.partitions != 0 || s.regions || s.httpPlain) {
+		return errors.New("--partitions, --regions and --http-plain are for the first host, and the others take its settings: " +
+			"leave them out")
+	}
+	if s.partitions < 0 || s.partitions > cluster.MaxPartitions {
+		return node.FlagError("partitions", "%d, but must be 1 to %d", s.partitions, cluster.MaxPartitions)
+	}
+	return nil
+}
+
+// readToken reads the token, if there are arguments. An empty argument is an error, so that a script's empty variable
+// founds no cluster.
+func (s *settingUp) readToken(ctx context.Context, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	text := strings.Join(args, " ")
+	if text == "-" {
+		text = s.prompt().ReadLine(ctx)
+	}
+	token, err := enrol.ParseToken(text)
+	s.token = &token
+	return err
+}
+
+func (s *settingUp) run(ctx context.Context) error {
+	end, err := server.Begin(setUpByHand)
+	if err != nil {
+		return server.Unchanged(err)
+	}
+	defer end()
+	if err := s.readHost(); err != nil {
+		return server.Unchanged(err)
+	}
+	defer s.api.Close()
+	if s.restore != "" {
+		return s.runRestore(ctx)
+	}
+	if err := s.checkBackup(ctx); err != nil {
+		return server.Unchanged(err)
+	}
+	work, err := s.plan(ctx)
+	if err != nil {
+		return server.Unchanged(err)
+	}
+	if err := inTurn(ctx, work, s.finishBackup); err != nil {
+		return server.Unfinished(err)
+	}
+	return nil
+}
+
+// plan chooses the work by the command line and the host's state, and makes all checks.
+func (s *settingUp) plan(ctx context.Context) (setupWork, error) {
+	switch {
+	case s.token != nil:
+		return s.planJoining(ctx)
+	case !s.hasData():
+		return s.found, s.checkFounding(ctx)
+	case s.pending == taskFound:
+		return s.finishFounding, s.checkSameFlags(ctx)
+	case s.pending == taskGrow:
+		return s.grow, s.checkGrowingAgain(ctx)
+	case s.isFromSetup():
+		return s.resume, errors.Join(s.checkDataUsable(), s.checkSameFlags(ctx))
+	case s.address.IsValid():
+		return s.grow, s.checkGrowing(ctx)
+	case s.backup != "":
+		return s.startNode, s.checkSameFlags(ctx)
+	}
+	return nil, fmt.Errorf("%s has a node's data already. To make a single server the first node of a cluster, add "+
+		"--address with this host's address", s.node.Data())
+}
+
+// beginTask stores the task that this run begins.
+func (s *settingUp) beginTask(task setupTask) error {
+	s.pending = task
+	return server.Write(pendingSetup, string(task)+"\n", osuser.User{}, 0o644)
+}
+
+// endTask stores that no task is pending.
+func (s *settingUp) endTask() error {
+	s.pending = ""
+	return os.RemoveAll(pendingSetup)
+}

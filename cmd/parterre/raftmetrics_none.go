@@ -1,5 +1,0 @@
-//go:build !hashicorpmetrics
-
-package main
-
-const raftMetrics = false
