@@ -59,10 +59,16 @@ func (t *translator) value(depth int) error {
 		return err
 	case msgpcode.IsFixedArray(code) || code == msgpcode.Array16 || code == msgpcode.Array32:
 		n, err := t.dec.DecodeArrayLen()
-		return errors.Join(err, t.elements("[]", n, depth))
+		if err != nil {
+			return err
+		}
+		return t.elements("[]", n, depth)
 	case msgpcode.IsFixedMap(code) || code == msgpcode.Map16 || code == msgpcode.Map32:
 		n, err := t.dec.DecodeMapLen()
-		return errors.Join(err, t.elements("{}", n, depth))
+		if err != nil {
+			return err
+		}
+		return t.elements("{}", n, depth)
 	case msgpcode.IsBin(code) || msgpcode.IsExt(code):
 		return fmt.Errorf("a chart has no values of type %#x", code)
 	}
@@ -77,8 +83,12 @@ func (t *translator) elements(brackets string, n, depth int) error {
 			t.out = append(t.out, ',')
 		}
 		if brackets == "{}" {
-			if code, err := t.dec.PeekCode(); err != nil || !msgpcode.IsString(code) {
-				return errors.Join(err, errors.New("want a text as a field's name"))
+			code, err := t.dec.PeekCode()
+			if err != nil {
+				return err
+			}
+			if !msgpcode.IsString(code) {
+				return errors.New("want a text as a field's name")
 			}
 			if err := t.scalar(); err != nil {
 				return err
@@ -102,7 +112,11 @@ func (t *translator) scalar() error {
 	if s, ok := v.(string); ok && !utf8.ValidString(s) {
 		return errors.New("a text that is not UTF-8")
 	}
+
 	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
 	t.out = append(t.out, text...)
-	return err
+	return nil
 }

@@ -102,7 +102,10 @@ func TestTimesAreReadOrAskedFor(t *testing.T) {
 	const evening, midnight = "2027-03-01T18:30:00Z", "2027-02-28T23:00:00Z"
 	expect(t, func(text string) (string, error) {
 		m, err := OneTime(text, zurich)
-		return m.UTC().Format(time.RFC3339Nano), err
+		if err != nil {
+			return "", err
+		}
+		return m.UTC().Format(time.RFC3339Nano), nil
 	}, map[string]string{
 		evening: evening, "2027-03-01T19:30": evening, "2027-03-01 19:30:00": evening, "2027-03-01 18:30 UTC": evening,
 		"2027-03-01 19:30:00+01": evening, "2027-03-01 19:30:00 +0100 CET": evening, "2027-03-01t13:30-05:00": evening,

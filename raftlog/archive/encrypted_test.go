@@ -109,8 +109,11 @@ func TestANodeWithoutKeysAddsNothingToAnEncryptedArchive(t *testing.T) {
 		time.Sleep(3 * DefaultInterval)
 
 		segments, err := store.List(s.t.Context(), partitionDir(cluster, 0)+"/log", "")
-		if len(segments) > 0 || err != nil || s.metric(0, "failures_total") == 0 {
-			t.Errorf("the node has shipped %v, or reports no failure: %v", segments, err)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		if len(segments) > 0 || s.metric(0, "failures_total") == 0 {
+			t.Errorf("the node has shipped %v, or reports no failure", segments)
 		}
 	})
 }

@@ -139,8 +139,12 @@ func sortByAge(ctx context.Context, store Store, all []Cluster) error {
 
 // clusters returns the clusters that have an archive in the store.
 func clusters(ctx context.Context, store Store) (found []Cluster, err error) {
-	var renamed error
 	names, err := store.List(ctx, "", "")
+	if err != nil {
+		return nil, err
+	}
+
+	var renamed error
 	for _, name := range names {
 		id, isDir := strings.CutSuffix(name, "/")
 		if !isDir || disk.IsLitter(id) {
@@ -157,10 +161,11 @@ func clusters(ctx context.Context, store Store) (found []Cluster, err error) {
 			found = append(found, c)
 		}
 	}
-	if err == nil && len(found) == 0 {
-		err = renamed
+
+	if len(found) == 0 {
+		return nil, renamed
 	}
-	return found, err
+	return found, nil
 }
 
 // up treats s as a cluster's directory, and returns its parent store and its name. It returns nil if s has no parent.

@@ -206,12 +206,16 @@ func (s *Shipper) put(ctx context.Context, a access, name string, content []byte
 func (s *Shipper) list(ctx context.Context, a access, dir, after string) ([]string, error) {
 	return attempt(ctx, a, accessLimit, func(ctx context.Context) ([]string, error) {
 		own, foreign, err := listOwn(ctx, s.Store, s.dir(dir), after)
+		if err != nil {
+			return nil, err
+		}
+
 		for _, name := range foreign {
 			if _, told := s.foreign.LoadOrStore(name, nil); !told {
 				s.log.Warn(PassedOver, "name", name)
 			}
 		}
-		return own, err
+		return own, nil
 	})
 }
 

@@ -88,11 +88,17 @@ func (s *snapshots) ship(ctx context.Context) error {
 		s.wanted = s.Replica.RequestSnapshot()
 		return nil
 	}
+
 	shipped, err := s.shipSnapshot(ctx, s.access, s.wanted)
-	if shipped != nil {
-		s.newest, s.wanted, s.due = *shipped, 0, time.Now().Add(s.snapshotInterval)
+	if err != nil {
+		return err
 	}
-	return err
+	if shipped != nil {
+		s.newest = *shipped
+		s.wanted = 0
+		s.due = time.Now().Add(s.snapshotInterval)
+	}
+	return nil
 }
 
 // cleanUp deletes the objects that no restore within Keep needs: everything before the newest snapshot that is at least
@@ -102,6 +108,7 @@ func (s *snapshots) cleanUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	base := -1
 	for i := range all {
 		if s.age(all[i].millis) >= s.Keep {
@@ -111,6 +118,8 @@ func (s *snapshots) cleanUp(ctx context.Context) error {
 	if base < 0 {
 		return nil
 	}
+
+	// Partial result: objects that were deleted before a failure are logged too.
 	deleted, err := attempt(ctx, s.access, cleanUpLimit, func(ctx context.Context) (int, error) {
 		return s.deleteBefore(ctx, all[:base], &all[base])
 	})

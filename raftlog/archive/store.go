@@ -134,12 +134,16 @@ func (d directory) makeDir(dir string, top fs.FileInfo) error {
 
 func (d directory) removeUnfinished() error {
 	files, err := os.ReadDir(d.path(unfinishedDir))
+	if err != nil {
+		return err
+	}
+
 	for _, file := range files {
 		if info, err := file.Info(); err == nil && time.Since(info.ModTime()) > unfinishedAge {
 			_ = os.Remove(filepath.Join(d.path(unfinishedDir), file.Name())) // retried by the next call
 		}
 	}
-	return err
+	return nil
 }
 
 func (d directory) Get(_ context.Context, name string) (io.ReadCloser, error) {

@@ -85,8 +85,15 @@ func checkStore(t *testing.T, address string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if b, err := io.ReadAll(r); string(b) != "2" || r.Close() != nil {
-		t.Errorf("read %q, %v", b, err)
+	b, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if string(b) != "2" {
+		t.Errorf("read %q", b)
 	}
 	checkFind(t, s, address)
 }

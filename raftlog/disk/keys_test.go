@@ -44,10 +44,13 @@ func wantNowhere(t *testing.T, dir, secret string) {
 			return err
 		}
 		content, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
 		if bytes.Contains(content, []byte(secret)) {
 			t.Errorf("%s has it in the open", path)
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		t.Fatal(err)

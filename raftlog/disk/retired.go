@@ -34,8 +34,13 @@ func HasState(dir string) (has bool, err error) {
 	if err := s.openFiles(o, m); err != nil {
 		return false, err
 	}
-	if names, err := snapshotNames(filepath.Join(dir, snapshotsDir)); len(names) > 0 || err != nil {
-		return err == nil, err
+
+	names, err := snapshotNames(filepath.Join(dir, snapshotsDir))
+	if err != nil {
+		return false, err
+	}
+	if len(names) > 0 {
+		return true, nil
 	}
 	return raft.HasExistingState(s.backend.log, s.backend.stable, s.backend.snapshots)
 }

@@ -28,23 +28,32 @@ var segmentName = regexp.MustCompile(`^\d{20}-[0-9a-f]{16}\.wal$`)
 // ListDir omits foreign files. raft-wal would report a corrupt log if such a file had its extension.
 func (s segmentFiles) ListDir(dir string) ([]string, error) {
 	names, err := s.FS.ListDir(dir)
-	return slices.DeleteFunc(names, func(name string) bool { return !segmentName.MatchString(name) }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return !segmentName.MatchString(name) }), nil
 }
 
 func (s segmentFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
 	made, err := nofile.Retry(func() (types.WritableFile, error) { return s.FS.Create(dir, name, size) })
-	if file, ok := made.(*walfs.File); ok && err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if file, ok := made.(*walfs.File); ok {
 		return &segmentFile{WritableFile: made, file: &file.File, direct: s.direct}, nil
 	}
-	return made, err
+	return made, nil
 }
 
 func (s segmentFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 	opened, err := s.FS.OpenWriter(dir, name)
-	if file, ok := opened.(*os.File); ok && err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if file, ok := opened.(*os.File); ok {
 		return &segmentFile{WritableFile: opened, file: file, direct: s.direct}, nil
 	}
-	return opened, err
+	return opened, nil
 }
 
 // segmentFile is a segment that is open for writing.

@@ -149,13 +149,17 @@ func pathOf(dir string, base uint64) string {
 // filesIn returns the sorted paths of the journal's files with the given suffix. It ignores foreign files.
 func filesIn(dir, ending string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, entry := range entries {
 		number, ends := strings.CutSuffix(entry.Name(), ending)
 		if base, err := strconv.ParseUint(number, 16, 64); err == nil && ends && number == fmt.Sprintf("%016x", base) {
 			paths = append(paths, filepath.Join(dir, entry.Name()))
 		}
 	}
-	return paths, err
+	return paths, nil
 }
 
 func baseOf(path string) (uint64, error) {

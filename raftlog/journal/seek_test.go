@@ -15,8 +15,11 @@ func TestBeforeFindsATimeWithinItsBytes(t *testing.T) {
 	check := func(millis, maxBytes int64, want uint64) {
 		t.Helper()
 		after, fromMillis, err := j.Before(millis, maxBytes)
-		if after != want || fromMillis != int64(want+1)*1000 || err != nil {
-			t.Errorf("before %d within %d bytes: %d at %d, want %d (%v)", millis, maxBytes, after, fromMillis, want, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if after != want || fromMillis != int64(want+1)*1000 {
+			t.Errorf("before %d within %d bytes: %d at %d, want %d", millis, maxBytes, after, fromMillis, want)
 		}
 	}
 	check(0, DefaultKeepBytes, 0)

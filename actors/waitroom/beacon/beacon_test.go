@@ -16,8 +16,11 @@ const round1000 = "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1
 func TestARealRoundIsValidOnlyForItsNumber(t *testing.T) {
 	for _, signature := range []string{round1000, strings.ToUpper(round1000)} {
 		random, err := Quicknet().random(1000, signature)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if got := hex.EncodeToString(random); !strings.HasPrefix(got, "fe290bec") || !strings.HasSuffix(got, "30e54fdd") {
-			t.Errorf("round 1000 gives %s, %v", got, err)
+			t.Errorf("round 1000 gives %s", got)
 		}
 	}
 	if Quicknet().Verify(1001, round1000) == nil {

@@ -67,14 +67,20 @@ func appendIndex(path string) (start uint64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
+
 	index, end, isSealed, err := readOffsets(file)
-	if err != nil || isSealed { // raft-wal has filled the segment, but could not begin the next one
-		return uint64(end + frameHeaderBytes), err
+	if err != nil {
+		return 0, err
 	}
+	if isSealed { // raft-wal has filled the segment, but could not begin the next one
+		return uint64(end + frameHeaderBytes), nil
+	}
+
 	frames := appendFrameHeader(nil, segment.FrameIndex, uint32(len(index)))
 	frames = append(frames, index...)
 	frames = append(frames, make([]byte, padded(len(index))-len(index))...)
 	frames = appendFrameHeader(frames, segment.FrameCommit, crc32.Checksum(frames, crc32.MakeTable(crc32.Castagnoli)))
+
 	if _, err := file.WriteAt(frames, int64(end)); err != nil {
 		return 0, err
 	}
