@@ -14,8 +14,8 @@ type waiters struct {
 	count   atomic.Int32 // so that the apply goroutine need not lock while nobody waits
 	mu      sync.Mutex
 	waiting map[*waiter]struct{}
-	ended   error
-	stalled bool
+	ended   error // why no caller may wait any more
+	stalled bool  // see Group.SetStalled
 }
 
 type waiter struct {
@@ -29,6 +29,7 @@ func newWaiters() *waiters { return &waiters{waiting: make(map[*waiter]struct{})
 // wait returns once applied() has reached index. It returns ErrOverloaded if too many callers wait.
 func (w *waiters) wait(ctx context.Context, index uint64, applied func() uint64) error {
 	one := &waiter{index: index, done: make(chan struct{})}
+
 	w.mu.Lock()
 	if w.ended != nil {
 		defer w.mu.Unlock()
@@ -45,11 +46,13 @@ func (w *waiters) wait(ctx context.Context, index uint64, applied func() uint64)
 	w.waiting[one] = struct{}{}
 	w.count.Add(1)
 	w.mu.Unlock()
+
 	// Check after registering: if the index was applied before the waiter was in the map, nothing would wake it.
 	if applied() >= index {
 		w.forget(one)
 		return nil
 	}
+
 	select {
 	case <-one.done:
 		return one.err
@@ -82,9 +85,11 @@ func (w *waiters) end(reason error) {
 		w.ended = reason
 	}
 	w.mu.Unlock()
+
 	w.wake(func(*waiter) bool { return true }, reason)
 }
 
+// wake ends the selected waits, with err as their result.
 func (w *waiters) wake(which func(*waiter) bool, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

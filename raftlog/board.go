@@ -13,6 +13,7 @@ type board[T any] struct {
 	changed chan struct{}
 }
 
+// current returns the newest value.
 func (b *board[T]) current() (v T) {
 	if shown := b.value.Load(); shown != nil {
 		v = *shown
@@ -20,6 +21,7 @@ func (b *board[T]) current() (v T) {
 	return v
 }
 
+// show publishes v, and wakes all goroutines that wait for a change.
 func (b *board[T]) show(v T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -43,20 +43,24 @@ func (c *checkpointer) dueAt() time.Time {
 // settled notes that d was applied.
 func (c *checkpointer) settled(d *draft, now time.Time) {
 	if d.kind == kindCheckpoint {
-		c.entries, c.lastAt = 0, now
+		c.entries = 0
+		c.lastAt = now
 		return
 	}
+
 	if d.count > 0 {
 		if c.entries == 0 && c.lastAt.IsZero() {
 			c.lastAt = now
 		}
 		c.entries++
 	}
+
 	if d.hashed {
 		c.pending = &checkpoint{applied: d.index, hash: d.hash}
 	}
 }
 
+// takePending returns the checkpoint that must be the next entry, if there is any, and forgets it.
 func (c *checkpointer) takePending() (checkpoint, bool) {
 	if c.pending == nil {
 		return checkpoint{}, false

@@ -14,9 +14,9 @@ import (
 // Limits of the expiry tick. Every command first expires the due holds of its event, so the tick matters only for idle
 // events. Work beyond the limits waits for the next tick.
 const (
-	expiryInterval   = 100 * time.Millisecond
-	expiryEvents     = 256 // events per tick
-	expiryHoldsLimit = 512 // holds per event and tick
+	expiryInterval  = 100 * time.Millisecond
+	maxExpiryEvents = 256 // events per tick
+	maxExpiryHolds  = 512 // holds per event and tick
 )
 
 // expiry proposes timed work while this node is a ready leader: expiring holds and advancing waiting rooms.
@@ -31,7 +31,11 @@ type expiry struct {
 
 func newExpiry(m *actors.Partition, p *proposer, clock func() int64) *expiry {
 	e := &expiry{
-		machine: m, proposer: p, clock: clock, decided: make(chan struct{}, 1), steerer: steerer{machine: m, proposer: p},
+		machine:  m,
+		proposer: p,
+		steerer:  steerer{machine: m, proposer: p},
+		clock:    clock,
+		decided:  make(chan struct{}, 1),
 	}
 	e.batch.Done = func(*Batch) { e.decided <- struct{}{} }
 	e.decided <- struct{}{}
@@ -51,6 +55,7 @@ func (e *expiry) run(stop <-chan struct{}) {
 	}
 }
 
+// tick submits one batch with the work that is due, unless the previous batch is undecided.
 func (e *expiry) tick() {
 	if !e.proposer.isReady() {
 		return
@@ -60,17 +65,24 @@ func (e *expiry) tick() {
 	default:
 		return // the previous batch is still in flight
 	}
-	due := e.machine.Due(max(e.clock(), e.machine.NowMillis()), expiryEvents)
+
+	due := e.machine.Due(max(e.clock(), e.machine.NowMillis()), maxExpiryEvents)
 	e.batch.Commands = e.batch.Commands[:0]
 	for _, event := range due {
 		e.batch.Commands = append(e.batch.Commands, command.Command{
 			Kind: command.KindEvent, Event: event,
-			Request: seatmap.Request{Op: seatmap.OpExpire, Limit: expiryHoldsLimit},
+			Request: seatmap.Request{Op: seatmap.OpExpire, Limit: maxExpiryHolds},
 		})
 	}
 	e.batch.Commands = e.steerer.append(e.batch.Commands)
-	if len(e.batch.Commands) == 0 || e.proposer.submit(&e.batch, true) != nil {
+
+	// Done returns the token only for a batch that was queued.
+	if len(e.batch.Commands) == 0 {
 		e.decided <- struct{}{}
+		return
+	}
+	if err := e.proposer.submit(&e.batch, true); err != nil {
+		e.decided <- struct{}{} // the next tick tries again
 	}
 }
 
@@ -78,18 +90,19 @@ func (e *expiry) tick() {
 // before the shop is overloaded. The rule is additive increase, multiplicative decrease (Chiu and Jain, "Analysis of
 // the increase and decrease algorithms for congestion avoidance", 1989).
 const (
-	steerTicks = 5   // expiry ticks between adjustments: half a second
-	steerRooms = 256 // rooms per adjustment
-	fullRate   = 1_000
-	minRate    = 50  // thousandths: steering never stops a room
-	rateUp     = 50  // thousandths, added when the cluster keeps up
-	rateDown   = 700 // thousandths, multiplied when it does not
+	steerTicks      = 5     // expiry ticks between adjustments: half a second
+	maxSteeredRooms = 256   // rooms per adjustment
+	fullRate        = 1_000 // thousandths
+	minRate         = 50    // thousandths: steering never stops a room
+	rateUp          = 50    // thousandths, added when the cluster keeps up
+	rateDown        = 700   // thousandths, multiplied when it does not
 	// The cluster counts as overloaded when more than 1/fullQueue of the proposer's queue is used, however fast entries
 	// are.
 	fullQueue = 4
 )
 
-// latencies is a histogram of entry latencies since the last reading, in half octaves of microseconds.
+// latencies is a histogram of entry latencies since the last reading, in microseconds. It has two buckets for each
+// doubling, which are called half octaves.
 type latencies struct {
 	counts [2 * 32]atomic.Uint32
 }
@@ -98,7 +111,7 @@ func (l *latencies) note(took time.Duration) {
 	l.counts[halfOctave(uint64(max(took.Microseconds(), 1)))].Add(1)
 }
 
-// halfOctave returns twice the binary logarithm, rounded down.
+// halfOctave returns the bucket of v: twice its binary logarithm, plus one if its second highest bit is set.
 func halfOctave(v uint64) int {
 	octave := min(bits.Len64(v)-1, 31)
 	if octave > 0 && v>>(octave-1)&1 == 1 {
@@ -118,13 +131,15 @@ func (l *latencies) p99() time.Duration {
 	if total == 0 {
 		return 0
 	}
+
+	// Walk down from the slowest bucket, until more than a hundredth of the samples are passed.
 	above := total / 100
 	for i := len(counts) - 1; i >= 0; i-- {
-		if n := uint64(counts[i]); n > above {
+		n := uint64(counts[i])
+		if n > above {
 			return upperMicros(i)
-		} else {
-			above -= n
 		}
+		above -= n
 	}
 	return 0
 }
@@ -151,9 +166,12 @@ func (s *steerer) append(commands []command.Command) []command.Command {
 	if s.ticks%steerTicks != 0 {
 		return commands
 	}
+
 	p99 := s.proposer.latencies.p99()
-	full := s.proposer.depth() > s.proposer.queueMax/fullQueue
-	for _, room := range s.machine.SteeredRooms(steerRooms) {
+	full := s.proposer.depth() > s.proposer.maxQueued/fullQueue
+
+	// A room's Pressure is its current share, in thousandths of its rate.
+	for _, room := range s.machine.SteeredRooms(maxSteeredRooms) {
 		next := min(room.Pressure+rateUp, fullRate)
 		if full || p99 > room.Target {
 			next = max(room.Pressure*rateDown/1_000, minRate)

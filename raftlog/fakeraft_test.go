@@ -121,11 +121,12 @@ func (r *fakeRaft) events(t *testing.T) []string {
 }
 
 // withProposer runs a scenario in synthetic time with a proposer that is ready, its opening entry and checkpoint done.
-func withProposer(t *testing.T, queueMax int, scenario func(p *proposer, r *fakeRaft)) {
+func withProposer(t *testing.T, maxQueued int, scenario func(p *proposer, r *fakeRaft)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := &fakeRaft{delay: time.Millisecond, fsm: make(chan struct{}, 1)}
-		p := newProposer(func() int64 { return time.Now().UnixMilli() }, func() int64 { return 0 }, queueMax, newMetrics(nil, 0))
+		clock := func() int64 { return time.Now().UnixMilli() }
+		p := newProposer(clock, func() int64 { return 0 }, maxQueued, newMetrics(nil, 0))
 		r.proposer = p
 		p.use(r)
 		go p.run()

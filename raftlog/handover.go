@@ -40,6 +40,7 @@ type handovers struct {
 func (h *handovers) may(term uint64, to string, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	at, failed := h.failed[to]
 	return term != h.term || !failed || now.Sub(at) >= handoverPause
 }
@@ -48,8 +49,10 @@ func (h *handovers) may(term uint64, to string, now time.Time) bool {
 func (h *handovers) fail(term uint64, to string, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if term != h.term || h.failed == nil {
-		h.term, h.failed = term, map[string]time.Time{}
+		h.term = term
+		h.failed = map[string]time.Time{}
 	}
 	h.failed[to] = now
 }
@@ -67,6 +70,7 @@ func (g *Group) TransferLeadership(ctx context.Context, to string) error {
 	return g.wait(ctx, func() error { return g.transfer(to) })
 }
 
+// transfer offers the leadership to one voter, and waits for the outcome.
 func (g *Group) transfer(to string) error {
 	return g.withInstance(func(in *instance) error {
 		// Raft's future is answered only while its main loop runs; withInstance keeps the instance open until then.
@@ -75,6 +79,7 @@ func (g *Group) transfer(to string) error {
 		if r.State() != raft.Leader {
 			return ErrNotLeader
 		}
+
 		address, ok := voterAddress(r, to)
 		if !ok {
 			return fmt.Errorf("raftlog: transfer: %q is not a voter of the group", to)
@@ -82,6 +87,7 @@ func (g *Group) transfer(to string) error {
 		if !g.handovers.may(term, to, time.Now()) {
 			return errHandoverFailed
 		}
+
 		in.transport.Hurry(raft.ServerID(to))
 		err := r.LeadershipTransferToServer(raft.ServerID(to), address).Error()
 		switch {
@@ -110,11 +116,16 @@ func (g *Group) resign() error {
 	if err != nil {
 		return err
 	}
+
 	var errs []error
 	for _, m := range others {
-		if may := g.config.MayTakeOver; m.Node == g.config.Node || may != nil && !may(m.Node) {
+		if m.Node == g.config.Node {
 			continue
 		}
+		if may := g.config.MayTakeOver; may != nil && !may(m.Node) {
+			continue
+		}
+
 		err := g.transfer(m.Node)
 		if err == nil {
 			return nil
@@ -135,18 +146,22 @@ func (g *Group) resignLoop() {
 	case <-g.closing:
 		return
 	}
+
 	g.mu.RLock()
 	if g.instance != nil {
 		g.instance.leadership.show() // publish that it is not ready
 	}
 	g.mu.RUnlock()
+
 	ticker := time.NewTicker(resignInterval)
 	defer ticker.Stop()
 	for {
 		err := g.resign()
-		if err != nil && !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrClosed) && !errors.Is(err, errReopening) {
+		expected := errors.Is(err, ErrNotLeader) || errors.Is(err, ErrClosed) || errors.Is(err, errReopening)
+		if err != nil && !expected {
 			g.logger.Warn("a halted leader could not transfer its leadership", "error", err.Error())
 		}
+
 		select {
 		case <-ticker.C:
 		case <-g.closing:

@@ -94,12 +94,15 @@ func (g *Group) Confirm(ctx context.Context) error {
 	return g.whileLeading(ctx, func(r *raft.Raft) error { return r.Apply(entry, 0).Error() })
 }
 
+// whileLeading runs f if this node is a ready leader. It turns f's error into ErrNotLeader if Raft has logged nothing,
+// and otherwise into ErrOutcomeUnknown.
 func (g *Group) whileLeading(ctx context.Context, f func(*raft.Raft) error) error {
 	return g.wait(ctx, func() error {
 		return g.withRaft(func(r *raft.Raft) error {
 			if l := g.Leadership(); !l.Self || !l.Ready {
 				return ErrNotLeader
 			}
+
 			switch err := f(r); {
 			case err == nil:
 				return nil
@@ -137,6 +140,7 @@ func Bootstrap(c Config) (err error) {
 		return fmt.Errorf("raftlog: bootstrap: %w", err)
 	}
 	defer func() { err = errors.Join(err, stores.Close()) }()
+
 	conf := raft.DefaultConfig()
 	conf.LocalID = raft.ServerID(c.Node)
 	// Protocol 3 needs no transport to write a configuration.

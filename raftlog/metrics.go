@@ -12,8 +12,8 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// words is the number of values of the label "command": operations of events, then the other kinds.
-const words = seatmap.Ops + command.Kinds
+// commandLabels is the number of values of the label "command": operations of events, then the other kinds.
+const commandLabels = seatmap.Ops + command.Kinds
 
 // metrics holds a group's series, each with the label "partition". Commands are counted only on the leader, where
 // results exist, and in plain arrays, so that a command needs no label lookup. Values of Raft and of the state machine
@@ -33,7 +33,7 @@ type metrics struct {
 	snapshotTime   prometheus.Gauge
 	reopens        prometheus.Counter
 
-	results [words][seatmap.Codes]atomic.Uint64
+	results [commandLabels][seatmap.Codes]atomic.Uint64 // counts commands
 
 	registerer prometheus.Registerer
 }
@@ -42,6 +42,7 @@ func newMetrics(registerer prometheus.Registerer, partition uint32) *metrics {
 	labels := prometheus.Labels{"partition": strconv.FormatUint(uint64(partition), 10)}
 	registerer = prometheus.WrapRegistererWithPrefix("parterre_raftlog_", prometheus.WrapRegistererWith(labels, registerer))
 	factory := promauto.With(registerer)
+
 	histogram := func(name, help string, buckets []float64) prometheus.Histogram {
 		return factory.NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets})
 	}
@@ -51,6 +52,7 @@ func newMetrics(registerer prometheus.Registerer, partition uint32) *metrics {
 	gauge := func(name, help string) prometheus.Gauge {
 		return factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
+
 	entries := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "entries_total", Help: "Entries proposed by this node, by kind.",
 	}, []string{"kind"})
@@ -72,6 +74,7 @@ func newMetrics(registerer prometheus.Registerer, partition uint32) *metrics {
 		reopens: counter("reopens_total", "Raft instances reopened: after repeated snapshot installs (raft#697), "+
 			"or a stuck leadership transfer."),
 	}
+
 	m.byKind[kindCommands] = entries.WithLabelValues("commands")
 	m.byKind[kindCheckpoint] = entries.WithLabelValues("checkpoint")
 	return m
@@ -87,12 +90,12 @@ func (m *metrics) proposed(d *draft) {
 
 // decided counts a command by its kind and its result.
 func (m *metrics) decided(c *command.Command, r *command.Result) {
-	word := int(c.Request.Op)
+	label := int(c.Request.Op)
 	if c.Kind != command.KindEvent {
-		word = seatmap.Ops + int(c.Kind)
+		label = seatmap.Ops + int(c.Kind)
 	}
-	if word < words && int(r.Answer.Code) < seatmap.Codes {
-		m.results[word][r.Answer.Code].Add(1)
+	if label < commandLabels && int(r.Answer.Code) < seatmap.Codes {
+		m.results[label][r.Answer.Code].Add(1)
 	}
 }
 
@@ -141,8 +144,10 @@ func (c *collector) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(out chan<- prometheus.Metric) {
-	s, config := c.group.Status(), &c.group.config
+	s := c.group.Status()
+	config := &c.group.config
 	ahead := max(0, config.Machine.NowMillis()-config.ClockMillis())
+
 	for _, g := range []struct {
 		desc  *prometheus.Desc
 		value float64
@@ -158,18 +163,20 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	} {
 		out <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, g.value)
 	}
+
 	c.collectCommands(out)
 }
 
 // collectCommands omits zero counts, since most pairs of command and result are impossible.
 func (c *collector) collectCommands(out chan<- prometheus.Metric) {
-	for word := range c.group.metrics.results {
-		name := seatmap.Op(word).String()
-		if word >= seatmap.Ops {
-			name = command.Kind(word - seatmap.Ops).String()
+	for label := range c.group.metrics.results {
+		name := seatmap.Op(label).String()
+		if label >= seatmap.Ops {
+			name = command.Kind(label - seatmap.Ops).String()
 		}
-		for code := range c.group.metrics.results[word] {
-			if n := c.group.metrics.results[word][code].Load(); n > 0 {
+
+		for code := range c.group.metrics.results[label] {
+			if n := c.group.metrics.results[label][code].Load(); n > 0 {
 				out <- prometheus.MustNewConstMetric(commandsDesc, prometheus.CounterValue, float64(n),
 					name, seatmap.Code(code).String())
 			}

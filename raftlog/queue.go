@@ -31,7 +31,9 @@ type Batch struct {
 
 // reset prepares b for a submission.
 func (b *Batch) reset() {
-	b.Decided, b.Err = 0, nil
+	b.Decided = 0
+	b.Err = nil
+
 	if n := len(b.Commands); cap(b.Results) >= n {
 		b.Results = b.Results[:n]
 	} else {
@@ -46,7 +48,8 @@ const (
 	preEncodeBytes = 64 << 10
 	// maxSpareDrafts bounds the drafts kept for another use.
 	maxSpareDrafts = 4
-	minDraftBytes  = 1 << 10
+	// minDraftBytes is the smallest capacity of a draft's buffer.
+	minDraftBytes = 1 << 10
 )
 
 // draft is an entry that is being filled or is in flight. The submitting goroutines encode the commands, so that the
@@ -55,13 +58,13 @@ type draft struct {
 	// data is the entry's bytes, including the header. Raft's log cache keeps it, so it is never reused.
 	data     []byte
 	kind     entryKind
-	count    int
+	count    int // commands
 	segments []segment
 
 	// Set by the proposer, then by the FSM if it takes the draft (see proposer.takeAwaited).
 	results  []command.Result
-	wantHash bool
-	index    uint64
+	wantHash bool   // the FSM must hash the state after this entry, for a checkpoint
+	index    uint64 // log index of the entry, if hashed
 	hash     uint64
 	hashed   bool
 	// outcome is set by the proposer; nil = results are valid.
@@ -101,7 +104,8 @@ func hasLarge(b *Batch) bool {
 	return false
 }
 
-// encodeLarge encodes a batch's large commands, each with room for an entry's header before it.
+// encodeLarge encodes a batch's large commands, each with room for an entry's header before it. The elements for the
+// other commands are nil.
 func encodeLarge(b *Batch) [][]byte {
 	encoded := make([][]byte, len(b.Commands))
 	for i := range b.Commands {
@@ -113,14 +117,17 @@ func encodeLarge(b *Batch) [][]byte {
 	return encoded
 }
 
-// add appends the batch's commands, all of them or none.
+// add appends the batch's commands, all of them or none. encoded is nil, or the result of encodeLarge.
 func (q *queue) add(b *Batch, encoded [][]byte) error {
-	before, added := q.mark(), false
+	// The rollback is deferred, so that it also runs if the encoder panics.
+	before := q.mark()
+	added := false
 	defer func() {
 		if !added {
 			q.rollBack(before)
 		}
 	}()
+
 	for i := range b.Commands {
 		var err error
 		if encoded != nil && encoded[i] != nil {
@@ -132,11 +139,14 @@ func (q *queue) add(b *Batch, encoded [][]byte) error {
 			return err
 		}
 	}
+
 	added = true
 	return nil
 }
 
+// addCommand encodes command i of b into the open draft.
 func (q *queue) addCommand(b *Batch, i int) error {
+	// The size of a command is known only after it is encoded.
 	d := q.open()
 	start := len(d.data)
 	d.data = command.AppendCommand(d.data, &b.Commands[i])
@@ -145,6 +155,8 @@ func (q *queue) addCommand(b *Batch, i int) error {
 		d.data = d.data[:start:start]
 		return fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
 	}
+
+	// A command that overfills the draft moves to a new draft. Only a command that is alone may exceed MaxEntryBytes.
 	if len(d.data)-entryHeaderBytes > MaxEntryBytes && d.count > 0 {
 		next := q.newDraft(nil)
 		next.data = append(next.data, d.data[start:]...)
@@ -154,6 +166,7 @@ func (q *queue) addCommand(b *Batch, i int) error {
 		}
 		d = next
 	}
+
 	q.count(d, b, i, size)
 	return nil
 }
@@ -164,22 +177,26 @@ func (q *queue) addEncoded(b *Batch, i int, code []byte) error {
 	if size > MaxLoneCommandBytes {
 		return fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
 	}
+
 	d := q.open()
 	if d.count == 0 {
-		d.data = code
+		d.data = code // no copy: code has room for the header
 	} else if len(d.data)+size-entryHeaderBytes > MaxEntryBytes {
 		d = q.newDraft(code)
 	} else {
 		d.data = append(d.data, code[entryHeaderBytes:]...)
 	}
+
 	q.count(d, b, i, size)
 	return nil
 }
 
+// count records that command i of b, of size bytes, was appended to d.
 func (q *queue) count(d *draft, b *Batch, i, size int) {
 	d.count++
 	q.commands++
 	q.bytes += size
+
 	if n := len(d.segments); n > 0 && d.segments[n-1].batch == b {
 		d.segments[n-1].to++
 		return
@@ -198,17 +215,21 @@ func (q *queue) open() *draft {
 	return q.newDraft(nil)
 }
 
+// newDraft appends an empty draft to the queue. Its buffer is data, or a new buffer if data is nil.
 func (q *queue) newDraft(data []byte) *draft {
 	d := q.reuse()
 	if data == nil {
-		room := min(max(q.hint+q.hint/4, minDraftBytes), MaxEntryBytes+minDraftBytes)
-		data = make([]byte, entryHeaderBytes, room)
+		// A quarter more than the last entry, so that the buffer rarely has to grow.
+		data = make([]byte, entryHeaderBytes, min(max(q.hint+q.hint/4, minDraftBytes), MaxEntryBytes+minDraftBytes))
 	}
-	d.data, d.kind = data, kindCommands
+
+	d.data = data
+	d.kind = kindCommands
 	q.drafts = append(q.drafts, d)
 	return d
 }
 
+// reuse returns an empty draft that is not in the queue.
 func (q *queue) reuse() *draft {
 	if n := len(q.spare); n > 0 {
 		d := q.spare[n-1]
@@ -223,10 +244,12 @@ func (q *queue) pop() *draft {
 	if len(q.drafts) == 0 {
 		return nil
 	}
+
 	d := q.drafts[0]
 	copy(q.drafts, q.drafts[1:]) // at most QueueCommands/1,024 long, and nearly always 1
 	q.drafts[len(q.drafts)-1] = nil
 	q.drafts = q.drafts[:len(q.drafts)-1]
+
 	q.commands -= d.count
 	q.bytes -= len(d.data) - entryHeaderBytes
 	q.hint = len(d.data)
@@ -238,6 +261,7 @@ func (q *queue) pop() *draft {
 func (q *queue) recycle(d *draft) {
 	clear(d.segments)
 	*d = draft{segments: d.segments[:0]}
+
 	if len(q.spare) < maxSpareDrafts {
 		q.spare = append(q.spare, d)
 	}
@@ -245,26 +269,33 @@ func (q *queue) recycle(d *draft) {
 
 // position is a state of the queue to which it can be rolled back.
 type position struct {
-	drafts, commands, bytes int
-	dataBytes, count        int // size of the last draft
-	segments                int
+	drafts, commands, bytes    int
+	dataBytes, count, segments int // of the last draft
 }
 
+// mark returns the queue's current position.
 func (q *queue) mark() position {
 	p := position{drafts: len(q.drafts), commands: q.commands, bytes: q.bytes}
 	if p.drafts > 0 {
 		last := q.drafts[p.drafts-1]
-		p.dataBytes, p.count, p.segments = len(last.data), last.count, len(last.segments)
+		p.dataBytes = len(last.data)
+		p.count = last.count
+		p.segments = len(last.segments)
 	}
 	return p
 }
 
+// rollBack removes all that was added since p was marked. The lock must have been held since then.
 func (q *queue) rollBack(p position) {
 	clear(q.drafts[p.drafts:])
-	q.drafts, q.commands, q.bytes = q.drafts[:p.drafts], p.commands, p.bytes
+	q.drafts = q.drafts[:p.drafts]
+	q.commands = p.commands
+	q.bytes = p.bytes
+
 	if p.drafts > 0 {
 		last := q.drafts[p.drafts-1]
-		last.data, last.count = last.data[:p.dataBytes], p.count
+		last.data = last.data[:p.dataBytes]
+		last.count = p.count
 		clear(last.segments[p.segments:])
 		last.segments = last.segments[:p.segments]
 	}

@@ -23,7 +23,7 @@ type RegisterNumber uint8
 const (
 	MembersRegister RegisterNumber = 0
 	AccessRegister  RegisterNumber = 1 // needs feature.Access
-	registers                      = 2
+	registers                      = 2 // how many there are
 )
 
 // Size limits of the registers' values.
@@ -72,17 +72,21 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 	if known := g.proposer.entryLevel(); known < n.level() {
 		return fmt.Errorf("%w: register %d needs level %d, this node has %d", errLevel, n, n.level(), known)
 	}
+
 	entry := sealRegister(n, version, value, g.config.ClockMillis())
-	var answer any
+	var answer any // of applyRegister: an error, or whether the write took effect
 	err := g.whileLeading(ctx, func(r *raft.Raft) error {
 		f := r.Apply(entry, 0)
-		err := f.Error()
+		if err := f.Error(); err != nil {
+			return err
+		}
 		answer = f.Response()
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	if refusal, ok := answer.(error); ok {
 		return refusal
 	}
@@ -95,6 +99,7 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 // neverVersion is a version that no register has: a write that expects it changes nothing.
 const neverVersion = math.MaxUint64
 
+// sealRegister returns an entry that writes value, if the register has that version.
 func sealRegister(n RegisterNumber, version uint64, value []byte, timeMillis int64) []byte {
 	b := make([]byte, entryHeaderBytes, entryHeaderBytes+8+len(value)+entryTrailerBytes)
 	b = binary.LittleEndian.AppendUint64(b, version)
@@ -106,6 +111,7 @@ func (e *entry) register() (RegisterNumber, Register, error) {
 	if e.count >= registers {
 		return 0, Register{}, fmt.Errorf("%w: register %d", ErrUnknownEntry, e.count)
 	}
+
 	n := RegisterNumber(e.count)
 	if len(e.payload) < 8 || len(e.payload) > 8+n.maxBytes() {
 		return 0, Register{}, fmt.Errorf("%w: register of %d bytes", ErrDamagedEntry, len(e.payload))
@@ -121,6 +127,7 @@ func (f *fsm) applyRegister(l *raft.Log, e *entry) any {
 		return f.refuse(l, err)
 	}
 	f.machine.NoteApplied(l.Index, f.machine.NowMillis())
+
 	if f.registers[n].current().Version != write.Version {
 		return false
 	}
@@ -176,10 +183,16 @@ func appendRegister(b []byte, n RegisterNumber, r Register) []byte {
 // readRegisters reads the registers at the beginning of a snapshot. It leaves all other bytes for the state's reader to
 // check.
 func readRegisters(r *bufio.Reader) (all [registers]Register, err error) {
-	for next := 0; ; {
-		if magic, err := r.Peek(len(registerMagic)); err != nil || string(magic) != registerMagic {
+	next := 0 // the lowest number that may follow
+	for {
+		magic, err := r.Peek(len(registerMagic))
+		if err != nil {
+			return all, nil // the state's reader reports a snapshot that is too short
+		}
+		if string(magic) != registerMagic {
 			return all, nil
 		}
+
 		n, one, err := readRegister(r)
 		if err != nil {
 			return all, err
@@ -187,7 +200,8 @@ func readRegisters(r *bufio.Reader) (all [registers]Register, err error) {
 		if int(n) < next || one.Version == 0 {
 			return all, fmt.Errorf("%w: register %d of the snapshot, version %d", ErrDamagedEntry, n, one.Version)
 		}
-		all[n], next = one, int(n)+1
+		all[n] = one
+		next = int(n) + 1
 	}
 }
 
@@ -196,16 +210,19 @@ func readRegister(r *bufio.Reader) (RegisterNumber, Register, error) {
 	if _, err := io.ReadFull(r, head); err != nil {
 		return 0, Register{}, fmt.Errorf("raftlog: the snapshot's register is truncated: %w", err)
 	}
+
 	number := binary.LittleEndian.Uint16(head[8:])
 	if number == 0 || number > registers {
 		return 0, Register{}, fmt.Errorf("%w: the snapshot has an unexpected register %d",
 			ErrUnknownEntry, int(number)-1)
 	}
-	n, length := RegisterNumber(number-1), binary.LittleEndian.Uint32(head[18:])
+	n := RegisterNumber(number - 1)
+	length := binary.LittleEndian.Uint32(head[18:])
 	if int64(length) > int64(n.maxBytes()) {
 		return 0, Register{}, fmt.Errorf("%w: the snapshot's register has %d bytes", ErrDamagedEntry, length)
 	}
-	rest := make([]byte, length+4)
+
+	rest := make([]byte, length+4) // value and checksum
 	if _, err := io.ReadFull(r, rest); err != nil {
 		return 0, Register{}, fmt.Errorf("raftlog: the snapshot's register is truncated: %w", err)
 	}
@@ -213,6 +230,7 @@ func readRegister(r *bufio.Reader) (RegisterNumber, Register, error) {
 	if binary.LittleEndian.Uint32(rest[length:]) != sum {
 		return 0, Register{}, fmt.Errorf("%w: the snapshot's register has a wrong checksum", ErrDamagedEntry)
 	}
+
 	return n, Register{Version: binary.LittleEndian.Uint64(head[10:]), Value: rest[:length:length]}, nil
 }
 
@@ -227,6 +245,7 @@ func (f *fsm) restore(from io.Reader) error {
 	if err := f.machine.RestoreWith(r, f.pace()); err != nil {
 		return err
 	}
+
 	for n, one := range all {
 		if board := &f.registers[n]; one.Version > board.current().Version {
 			board.show(one)

@@ -24,8 +24,12 @@ type Replay struct {
 // NewReplay creates a replay without state. The machine must be empty, and its owner stops it.
 func NewReplay(partition uint32, machine *actors.Partition, logger *slog.Logger) *Replay {
 	return &Replay{fsm: &fsm{
-		machine: machine, proposer: &proposer{}, logger: logger, metrics: newMetrics(nil, partition),
-		onHalt: func(error) {}, decoder: command.NewDecoder(nil),
+		machine:  machine,
+		proposer: &proposer{}, // it awaits no entry
+		logger:   logger,
+		metrics:  newMetrics(nil, partition),
+		onHalt:   func(error) {},
+		decoder:  command.NewDecoder(nil),
 	}}
 }
 
@@ -38,11 +42,12 @@ func SnapshotTime(partition uint32, from io.Reader) (int64, error) {
 	return actors.SnapshotTime(partition, r)
 }
 
-// Restore takes a snapshot, registers and state. A damaged one is an error, and changes nothing.
+// Restore loads a snapshot's registers and state. A damaged snapshot is an error, and changes nothing.
 func (r *Replay) Restore(meta *raft.SnapshotMeta, from io.Reader) error {
 	if err := r.fsm.restore(from); err != nil {
 		return err
 	}
+
 	// Raft's internal entries never reach state machines, but they count for the snapshot's index.
 	if machine := r.fsm.machine; meta.Index > machine.AppliedIndex() {
 		machine.NoteApplied(meta.Index, machine.NowMillis())
@@ -62,7 +67,9 @@ func (r *Replay) Apply(l *raft.Log) error {
 	if index, _ := r.Position(); l.Index != index+1 {
 		return fmt.Errorf("%w: entry %d comes after entry %d", ErrLogGap, l.Index, index)
 	}
-	if err, failed := r.fsm.applyLog(l).(error); failed {
+
+	response := r.fsm.applyLog(l)
+	if err, failed := response.(error); failed {
 		return err
 	}
 	r.term = l.Term
@@ -96,6 +103,8 @@ func (r *Replay) Bootstrap(c Config, following []LogEntry) (err error) {
 		return fmt.Errorf("raftlog: bootstrap: %w", err)
 	}
 	defer func() { err = errors.Join(err, stores.Close()) }()
+
+	// Raft reads its term from this key of the stable store.
 	index, term := r.Position()
 	if err := stores.Stable.SetUint64([]byte("CurrentTerm"), term); err != nil {
 		return fmt.Errorf("raftlog: bootstrap: %w", err)
@@ -103,6 +112,7 @@ func (r *Replay) Bootstrap(c Config, following []LogEntry) (err error) {
 	if err := r.writeSnapshot(stores.Snapshots, c.Members, index, term); err != nil {
 		return err
 	}
+
 	if len(following) == 0 {
 		return nil
 	}
@@ -119,11 +129,13 @@ func (r *Replay) writeSnapshot(to raft.SnapshotStore, members []Member, index, t
 	if err != nil {
 		return fmt.Errorf("raftlog: snapshot: %w", err)
 	}
+
 	frozen, err := r.fsm.machine.Freeze()
 	if err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	defer frozen.Release()
+
 	s := snapshot{frozen: frozen, registers: r.fsm.currentRegisters(), metrics: r.fsm.metrics}
 	return s.Persist(sink)
 }

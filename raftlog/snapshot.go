@@ -50,6 +50,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	start := time.Now()
 	out := &countingWriter{to: sink, abort: s.abort}
 	buffered := bufio.NewWriterSize(out, snapshotBufferBytes)
+
 	// A bufio.Writer keeps its error for the next Write.
 	_, _ = buffered.Write(appendRegisters(nil, &s.registers))
 	if err := s.frozen.Encode(buffered); err != nil {
@@ -60,15 +61,18 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 		_ = sink.Cancel()
 		return fmt.Errorf("raftlog: write snapshot: %w", err)
 	}
+
 	if s.journal != nil { // Raft trims the log once the snapshot is complete
 		if err := s.journal.Sync(); err != nil {
 			_ = sink.Cancel()
 			return err
 		}
 	}
+
 	if err := sink.Close(); err != nil {
 		return fmt.Errorf("raftlog: close snapshot: %w", err)
 	}
+
 	s.metrics.snapshotTaken(out.bytes, time.Since(start))
 	return nil
 }
@@ -76,6 +80,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 // Release lets the actors write in place again.
 func (s *snapshot) Release() { s.frozen.Release() }
 
+// countingWriter counts the bytes that it passes on. It fails once abort is closed.
 type countingWriter struct {
 	to    io.Writer
 	abort <-chan struct{}
@@ -88,6 +93,7 @@ func (w *countingWriter) Write(b []byte) (int, error) {
 		return 0, ErrClosed
 	default:
 	}
+
 	n, err := w.to.Write(b)
 	w.bytes += int64(n)
 	return n, err
@@ -110,12 +116,14 @@ func newBacklog(maxBytes int64, maxEntries uint64) *backlog {
 	return b
 }
 
+// add counts an entry of that size, and requests a snapshot if a limit is reached.
 func (b *backlog) add(bytes int) {
 	b.bytes += float64(bytes)
 	b.entries++
 	if b.bytes < b.stretch*b.maxBytes && b.entries < b.stretch*b.maxEntries {
 		return
 	}
+
 	if b.bytes >= overdueFactor*b.maxBytes || b.entries >= overdueFactor*b.maxEntries {
 		b.overdue.Store(true)
 	}
@@ -129,12 +137,15 @@ func (b *backlog) ask() {
 
 // reset starts the count again: the state up to here is in a snapshot, or is about to be.
 func (b *backlog) reset() {
-	b.bytes, b.entries = 0, 0
+	b.bytes = 0
+	b.entries = 0
 	b.overdue.Store(false)
+
 	select {
-	case <-b.due: // that snapshot answers it
+	case <-b.due: // that snapshot answers a pending request
 	default:
 	}
+
 	b.stretch = 1 + snapshotJitter*rand.Float64()
 }
 
@@ -157,6 +168,7 @@ func (g *Group) snapshotLoop() {
 		case <-g.closing:
 			return
 		}
+
 		if g.sending() && !g.backlog.overdue.Load() {
 			select {
 			case <-time.After(sendingPoll):
@@ -166,6 +178,7 @@ func (g *Group) snapshotLoop() {
 			}
 			continue
 		}
+
 		err := g.snapshot()
 		if err == nil {
 			continue
@@ -173,6 +186,7 @@ func (g *Group) snapshotLoop() {
 		if errors.Is(err, ErrHalted) || errors.Is(err, ErrClosed) {
 			return
 		}
+
 		g.logger.Warn("snapshot failed, trying again", "error", err.Error(), "pause", snapshotRetry)
 		select {
 		case <-time.After(snapshotRetry):
@@ -191,6 +205,7 @@ func (g *Group) Snapshot(ctx context.Context) error {
 		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err
 		}
+
 		select {
 		case <-time.After(transferPoll):
 		case <-ctx.Done():
@@ -199,10 +214,12 @@ func (g *Group) Snapshot(ctx context.Context) error {
 	}
 }
 
+// snapshot lets Raft take a snapshot, and waits until it is written.
 func (g *Group) snapshot() error {
 	if err := g.config.Machine.Halted(); err != nil {
 		return fmt.Errorf("%w: %w", ErrHalted, err)
 	}
+
 	return g.withRaft(func(r *raft.Raft) error {
 		err := r.Snapshot().Error()
 		if err == nil || errors.Is(err, raft.ErrNothingNewToSnapshot) {

@@ -11,6 +11,7 @@ package raftlog
 func (g *Group) SetStalled(stalled bool) {
 	g.proposer.setStalled(stalled)
 	g.waiters.setStalled(stalled)
+
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	if g.instance != nil {

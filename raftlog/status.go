@@ -24,18 +24,25 @@ type Status struct {
 // Status returns the group's current status.
 func (g *Group) Status() Status {
 	s := Status{
-		Partition: g.config.Partition, Leadership: g.Leadership(),
-		Applied: g.config.Machine.AppliedIndex(), QueueCommands: g.proposer.depth(),
+		Partition:     g.config.Partition,
+		Leadership:    g.Leadership(),
+		Applied:       g.config.Machine.AppliedIndex(),
+		QueueCommands: g.proposer.depth(),
 	}
 	s.Lead = s.Leadership
+
 	if c := g.fsm.lastCheckpoint.Load(); c != nil {
-		s.HashIndex, s.Hash = c.applied, c.hash
+		s.HashIndex = c.applied
+		s.Hash = c.hash
 	}
 	if err := g.config.Machine.Halted(); err != nil {
 		s.Halted = err.Error()
 	}
+
+	// These fields stay empty while Raft is not running.
 	_ = g.withInstance(func(in *instance) error {
-		s.Committed, s.Last = in.committed(), in.raft.LastIndex()
+		s.Committed = in.committed()
+		s.Last = in.raft.LastIndex()
 		s.Voters = voters(in.raft)
 		return nil
 	})

@@ -31,18 +31,26 @@ func newStreams(layer raft.StreamLayer) *streams {
 func (s *streams) accept() {
 	defer close(s.done)
 	const pause = 5 * time.Millisecond
+
 	for {
 		conn, err := s.StreamLayer.Accept()
+
 		s.mu.Lock()
-		current, closed := s.current, s.closed
+		current := s.current
+		closed := s.closed
 		s.mu.Unlock()
+
 		switch {
 		case err != nil && closed:
 			return
 		case err != nil:
 			time.Sleep(pause)
-		case current == nil || !current.give(conn):
+		case current == nil:
 			_ = conn.Close()
+		default:
+			if taken := current.give(conn); !taken {
+				_ = conn.Close()
+			}
 		}
 	}
 }
@@ -61,6 +69,7 @@ func (s *streams) close() error {
 	s.mu.Lock()
 	s.closed = true
 	s.mu.Unlock()
+
 	err := s.StreamLayer.Close()
 	<-s.done
 	return err
@@ -77,6 +86,7 @@ type lease struct {
 
 var _ raft.StreamLayer = (*lease)(nil)
 
+// give passes conn to the instance's Accept. It returns false if the lease has ended.
 func (l *lease) give(conn net.Conn) bool {
 	select {
 	case l.incoming <- conn:
