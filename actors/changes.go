@@ -32,13 +32,17 @@ func (reader *ChangeReader) Each(
 	changes []byte, wanted func(event string) bool, visit func(event string, c *seatmap.Change),
 ) error {
 	c := &reader.change
-	r, records := pack.NewReader(changes), pack.NewReader(nil)
+	r := pack.NewReader(changes)
+	records := pack.NewReader(nil)
 	for r.Remaining() > 0 && r.Err() == nil {
-		key, of := r.String(math.MaxInt32), r.Bytes(math.MaxInt32)
+		key := r.String(math.MaxInt32)
+		encoded := r.Bytes(math.MaxInt32)
 		if !wanted(key) {
 			continue
 		}
-		for records.Reset(of); records.Remaining() > 0; {
+
+		records.Reset(encoded)
+		for records.Remaining() > 0 {
 			if err := seatmap.ReadChange(records, c); err != nil {
 				return fmt.Errorf("actors: changes of %s: %w", key, err)
 			}

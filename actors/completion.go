@@ -26,13 +26,18 @@ type awaitable interface{ message() *pendingMessage }
 func (m *pendingMessage) message() *pendingMessage { return m }
 
 func (m *pendingMessage) reset(e *Event, group *completion) {
-	m.event, m.group = e, group
+	m.event = e
+	m.group = group
 	m.completed.Store(false)
 }
 
 // complete signals that the actor is done with the message. The actor must not touch the message afterwards.
 func (m *pendingMessage) complete() {
-	if !m.completed.Swap(true) && m.group.pending.Add(-1) == 0 {
+	// Both the actor and await may complete the message of a failed actor. Only the first call counts.
+	if m.completed.Swap(true) {
+		return
+	}
+	if m.group.pending.Add(-1) == 0 {
 		m.group.all <- struct{}{}
 	}
 }

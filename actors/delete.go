@@ -9,6 +9,7 @@ import (
 // deleteEvent deletes an event unless it is still in use. A repeated request succeeds while the name is remembered.
 func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
+
 	e := p.state.byKey[c.Event]
 	name, deleted := p.state.deleted.byName.Get(c.Event)
 	switch {
@@ -21,10 +22,12 @@ func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err 
 	case p.Level() < feature.ForgottenNames && p.state.deleted.byName.Len() >= p.limits.deletedNames:
 		result.Answer = overloaded("The partition has deleted too many events. Finish the upgrade to feature level 7.")
 		return result, nil
-	case p.entry.nowMillis-e.madeMillis < seatmap.KeyLifeMillis:
+	case p.entry.nowMillis-e.madeMillis < seatmap.KeyLifeMillis: // a retry of its creation would make it again
 		result.Answer = inUse("The event was made less than 24 hours ago.")
 		return result, nil
 	}
+
+	// The seat map decides whether the event is still in use.
 	var results [1]command.Result
 	if err := p.decideParts([]command.Command{*c}, results[:], seatmap.ID{}); err != nil {
 		return result, err
@@ -42,12 +45,15 @@ func (p *Partition) forgetEvent(e *Event) {
 	e.deleted = true
 	p.registry.Unlock()
 	close(e.gone)
+
 	p.sum.replace(e.term, 0)
 	p.rememberName(e)
 	p.state.groupOrders.forget(e)
+
 	p.deadlines.unset(&e.deadlineEntry)
 	p.publisher.due.unset(&e.viewEntry)
 	p.publisher.due.unset(&e.roomViewEntry)
+
 	p.root.Stop(e.pid)
 	p.dropPlan(e.venue.Load().plan)
 }
@@ -58,6 +64,7 @@ func (p *Partition) rememberName(e *Event) {
 	if p.Level() >= feature.ForgottenNames {
 		name.index = p.entry.index
 	}
+
 	p.registry.Lock()
 	defer p.registry.Unlock()
 	p.state.deleted.put(&p.sum, name)
@@ -73,6 +80,7 @@ func (p *Partition) deleteChart(name string) seatmap.Answer {
 	if event, used := p.EventIn(name); used {
 		return inUse("The event " + event + " takes place in it.")
 	}
+
 	p.registry.Lock()
 	p.state.removeChart(stored)
 	p.registry.Unlock()

@@ -24,6 +24,7 @@ func (n deletedName) isOlderThan(other deletedName) bool {
 	return cmp.Or(cmp.Compare(n.index, other.index), cmp.Compare(n.name, other.name)) < 0
 }
 
+// term returns the name's term in the state sum. An unknown index is left out, as it was before feature.ForgottenNames.
 func (n deletedName) term() uint64 {
 	return mix(deletedSeed, xxhash.Sum64(n.appendFields(nil, n.index != 0)))
 }
@@ -110,6 +111,7 @@ func (s *staged) readDeleted() error {
 	if s.header.Deleted == 0 {
 		return nil
 	}
+
 	s.in.begin(frameDeleted)
 	last := ""
 	for i := uint32(0); i < s.header.Deleted && s.in.err == nil; i++ {
@@ -117,6 +119,7 @@ func (s *staged) readDeleted() error {
 		if s.level >= uint16(feature.ForgottenNames) {
 			n.index = s.in.uint64()
 		}
+
 		if n.name <= last || s.state.byKey[n.name] != nil {
 			return fmt.Errorf("%w: deleted event %q stands where none may", ErrSnapshotContent, n.name)
 		}

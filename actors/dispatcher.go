@@ -41,6 +41,7 @@ func (p *Partition) dispatch(batches []*batch, commands int) {
 		endsProcess.Go(func() { p.send(some) })
 		batches = batches[share:]
 	}
+
 	p.send(batches)
 }
 

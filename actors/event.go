@@ -23,11 +23,11 @@ type Event struct {
 	venue atomic.Pointer[venue]
 
 	// Set at creation; these fields never change.
-	createKey   seatmap.Key
-	fingerprint [32]byte
-	bornAt      uint64 // revision right after creation
-	madeMillis  int64  // log time; 0 = created before feature.BoxOffice
-	identity    uint64 // hash of these fields, the venue and the key
+	createKey   seatmap.Key // idempotency key of the command that created the event
+	fingerprint [32]byte    // of that command: see creationFingerprint
+	bornAt      uint64      // revision right after creation
+	madeMillis  int64       // log time; 0 = created before feature.BoxOffice
+	identity    uint64      // hash of these fields, the venue and the key
 
 	view     atomic.Pointer[View]
 	revision atomic.Uint64 // newest decided revision; the actor sets it before it completes a batch
@@ -40,13 +40,13 @@ type Event struct {
 	roomRevision atomic.Uint64             // like revision, for the rooms
 	entries      atomic.Uint64             // see Entries
 
-	publishing    publish
+	publishing    publish       // the event's only publish message
 	viewEntry     scheduleEntry // in the publisher's schedule
 	roomViewEntry scheduleEntry // as above
 	dispatcher    dispatcher
 
 	// Owned by the apply goroutine.
-	touched       *batch
+	touched       *batch // collects the event's commands until the next flush; nil = none yet
 	listed        bool   // listed in eventsWithRoom
 	hash          uint64 // of the actor's state
 	term          uint64 // this event's term in the state sum
@@ -61,14 +61,14 @@ type venue struct {
 
 // generation groups all events that exist between two snapshot restores.
 type generation struct {
-	ended chan struct{}
-	over  bool // guarded by the registry lock: nothing may be sent to the generation's actors any more
+	ended    chan struct{} // closed once the events are replaced or stopped
+	stopping bool          // guarded by the registry lock: nothing may be sent to the generation's actors any more
 }
 
 func newGeneration() *generation { return &generation{ended: make(chan struct{})} }
 
-// isOver reports whether e's actor accepts no more messages. The caller holds the registry lock.
-func (e *Event) isOver() bool { return e.generation.over || e.deleted }
+// hasEnded reports whether e's actor accepts no more messages. The caller holds the registry lock.
+func (e *Event) hasEnded() bool { return e.generation.stopping || e.deleted }
 
 // Key returns the event's key.
 func (e *Event) Key() string { return e.key }
@@ -100,6 +100,7 @@ func (e *Event) Recent(ctx context.Context) *View {
 	if recent {
 		return v
 	}
+
 	bound, cancel := context.WithTimeout(ctx, ViewInterval)
 	defer cancel()
 	if newer, err := e.ViewAt(bound, e.revision.Load()); err == nil {
@@ -118,12 +119,13 @@ func (e *Event) Current() (v *View, ok bool) {
 // look marks the newest view as read, so that the next view follows soon.
 func (e *Event) look() (v *View, recent bool) {
 	v = e.view.Load()
-	if !e.looked.Load() {
+	if !e.looked.Load() { // most readers need no write to memory that all of them share
 		e.looked.Store(true)
 	}
 	return v, e.isRecent(v)
 }
 
+// isRecent reports whether v is up to date, or younger than ViewInterval.
 func (e *Event) isRecent(v *View) bool {
 	return v.Revision() >= e.revision.Load() || e.partition.uptime()-v.shownAt < ViewInterval
 }
@@ -146,10 +148,14 @@ func (e *Event) ViewAt(ctx context.Context, revision uint64) (*View, error) {
 		if v.Revision() >= revision {
 			return v, nil
 		}
+
+		// The wanted revision is stored before the revision is read. So either the actor sees it after its next batch,
+		// or this call sees the decided revision and asks for the view.
 		raise(&e.wanted, revision)
 		if e.revision.Load() >= revision {
 			e.partition.publish(e)
 		}
+
 		var err error
 		if e, err = e.await(ctx, v.renewed); err != nil {
 			return nil, err
@@ -169,6 +175,8 @@ func (e *Event) await(ctx context.Context, done <-chan struct{}) (*Event, error)
 	case <-e.generation.ended:
 	case <-e.gone:
 	}
+
+	// e was deleted, replaced by a restore, or stopped.
 	return e.partition.successor(e)
 }
 
@@ -178,12 +186,15 @@ func (e *Event) Fresh(ctx context.Context) (*View, error) {
 	if err := e.partition.Halted(); err != nil {
 		return nil, err
 	}
+
 	for {
 		// An actor sets the revision before it completes its batch, and so before the applied index rises.
 		v, err := e.ViewAt(ctx, e.revision.Load())
 		if err != nil {
 			return nil, err
 		}
+
+		// If a snapshot was restored meanwhile, v may lack what that snapshot has brought.
 		successor, err := e.partition.successor(e)
 		if err != nil {
 			return nil, err
@@ -214,6 +225,7 @@ func (e *Event) RecordsAndView(ctx context.Context) (*seatmap.Records, *seatmap.
 	return l.records, l.view, nil
 }
 
+// askForList sends a list message to the event's actor, and waits for the answer.
 func (e *Event) askForList(ctx context.Context, withView bool) (*list, error) {
 	for {
 		l := &list{taken: make(chan struct{}), withView: withView}
@@ -222,6 +234,7 @@ func (e *Event) askForList(ctx context.Context, withView bool) (*list, error) {
 		if e, err = e.await(ctx, l.taken); err != nil {
 			return nil, err
 		}
+
 		select {
 		case <-l.taken:
 			return l, nil
@@ -237,9 +250,11 @@ func (e *Event) AppliedIndex() uint64 { return e.partition.AppliedIndex() }
 func (e *Event) ShownUpTo(v *View) uint64 {
 	applied := e.partition.AppliedIndex() // read first: a later decision has a revision that v lacks
 	e.partition.registry.RLock()
-	over := e.isOver()
+	ended := e.hasEnded()
 	e.partition.registry.RUnlock()
-	if over || e.revision.Load() != v.Revision() {
+
+	// A view of the newest revision also covers the later entries, which have not changed the event.
+	if ended || e.revision.Load() != v.Revision() {
 		return v.AppliedIndex
 	}
 	return max(applied, v.AppliedIndex)
@@ -247,7 +262,9 @@ func (e *Event) ShownUpTo(v *View) uint64 {
 
 // showView replaces the newest view and wakes all readers that wait for it. Only the actor calls it.
 func (e *Event) showView(v *View) {
-	v.Picture, v.renewed = v.View, make(chan struct{})
+	v.Picture = v.View
+	v.renewed = make(chan struct{})
+
 	old := e.view.Swap(v)
 	if old != nil {
 		close(old.renewed)
@@ -265,7 +282,7 @@ func (p *Partition) publish(e *Event) {
 func (p *Partition) notify(e *Event, message any) {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
-	if !e.isOver() {
+	if !e.hasEnded() {
 		p.root.Send(e.pid, message)
 	}
 }
@@ -277,7 +294,8 @@ func (p *Partition) successor(e *Event) (*Event, error) {
 	if p.stopped {
 		return nil, ErrStopped
 	}
-	if !e.isOver() {
+
+	if !e.hasEnded() {
 		return e, nil
 	}
 	if found := p.state.byKey[e.key]; found != nil {

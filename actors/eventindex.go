@@ -14,7 +14,7 @@ type eventIndex struct {
 	byKey          map[string]*Event
 	events         btree.Map[string, *Event]
 	eventsWithRoom btree.Map[string, *Event]
-	eventsInChart  map[string]*btree.Set[string]
+	eventsInChart  map[string]*btree.Set[string] // the events' keys, by their chart's name
 	charts         btree.Map[string, *StoredChart]
 	plans          map[seatmap.PlanHash]*storedPlan
 	unusedPlans    btree.Map[string, *storedPlan] // by hash
@@ -52,49 +52,49 @@ func newEventIndex() eventIndex {
 	}
 }
 
-func (d *eventIndex) addEvent(e *Event) {
-	d.byKey[e.key] = e
-	d.events.Set(e.key, e)
-	d.enterVenue(e)
+func (x *eventIndex) addEvent(e *Event) {
+	x.byKey[e.key] = e
+	x.events.Set(e.key, e)
+	x.enterVenue(e)
 }
 
-func (d *eventIndex) removeEvent(e *Event) {
-	delete(d.byKey, e.key)
-	d.events.Delete(e.key)
-	d.eventsWithRoom.Delete(e.key)
-	d.leaveVenue(e)
+func (x *eventIndex) removeEvent(e *Event) {
+	delete(x.byKey, e.key)
+	x.events.Delete(e.key)
+	x.eventsWithRoom.Delete(e.key)
+	x.leaveVenue(e)
 }
 
 // enterVenue counts an event as a user of its chart and its plan.
-func (d *eventIndex) enterVenue(e *Event) {
+func (x *eventIndex) enterVenue(e *Event) {
 	in := e.venue.Load()
-	if d.eventsInChart[in.chart] == nil {
-		d.eventsInChart[in.chart] = &btree.Set[string]{}
+	if x.eventsInChart[in.chart] == nil {
+		x.eventsInChart[in.chart] = &btree.Set[string]{}
 	}
-	d.eventsInChart[in.chart].Insert(e.key)
-	d.usePlan(in.plan)
+	x.eventsInChart[in.chart].Insert(e.key)
+	x.usePlan(in.plan)
 }
 
 // leaveVenue undoes enterVenue.
-func (d *eventIndex) leaveVenue(e *Event) {
+func (x *eventIndex) leaveVenue(e *Event) {
 	in := e.venue.Load()
-	d.eventsInChart[in.chart].Delete(e.key)
-	if d.eventsInChart[in.chart].Len() == 0 {
-		delete(d.eventsInChart, in.chart)
+	x.eventsInChart[in.chart].Delete(e.key)
+	if x.eventsInChart[in.chart].Len() == 0 {
+		delete(x.eventsInChart, in.chart)
 	}
-	d.leavePlan(in.plan)
+	x.leavePlan(in.plan)
 }
 
-func (d *eventIndex) addChart(c *StoredChart) {
-	d.charts.Set(c.Name, c)
-	d.bytes += int64(len(c.Document))
-	d.usePlan(c.Plan)
+func (x *eventIndex) addChart(c *StoredChart) {
+	x.charts.Set(c.Name, c)
+	x.bytes += int64(len(c.Document))
+	x.usePlan(c.Plan)
 }
 
-func (d *eventIndex) removeChart(c *StoredChart) {
-	d.charts.Delete(c.Name)
-	d.bytes -= int64(len(c.Document))
-	d.leavePlan(c.Plan)
+func (x *eventIndex) removeChart(c *StoredChart) {
+	x.charts.Delete(c.Name)
+	x.bytes -= int64(len(c.Document))
+	x.leavePlan(c.Plan)
 }
 
 // EventIn returns an event that uses a chart. Any goroutine may call it.
@@ -142,7 +142,7 @@ func page[T any](table *btree.Map[string, T], after string, limit int) (rows []T
 		if len(rows) >= min(limit, MaxList) {
 			return false
 		}
-		if key != after {
+		if key != after { // Ascend begins with that key itself
 			rows = append(rows, row)
 		}
 		return true
@@ -157,6 +157,7 @@ func (p *Partition) Due(nowMillis int64, limit int) []string {
 	if p.Halted() != nil {
 		return nil
 	}
+
 	due := p.deadlines.due(nowMillis, limit)
 	if len(due) == 0 {
 		return nil

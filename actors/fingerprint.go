@@ -17,6 +17,7 @@ func creationFingerprint(c *command.Create) [32]byte {
 	b := make([]byte, 0, 512)
 	b = appendField(b, 1, c.Chart)
 	b = appendField(b, 2, string(c.Plan[:]))
+
 	f := &c.Config
 	b = appendField(b, 3, f.Name)
 	b = appendNumber(b, 4, f.StartsAtMillis)
@@ -31,6 +32,7 @@ func creationFingerprint(c *command.Create) [32]byte {
 	b = appendNumber(b, 13, int64(f.PlacesPerBuyer))
 	b = appendNumber(b, 14, int64(f.Orphans))
 	b = appendNumber(b, 15, int64(f.Buyers))
+
 	for i := range f.TicketTypes {
 		t := &f.TicketTypes[i]
 		b = appendField(b, 16, t.Key)
@@ -40,11 +42,13 @@ func creationFingerprint(c *command.Create) [32]byte {
 			b = appendNumber(b, 19, 1)
 		}
 	}
+
 	for i := range f.Fees {
 		b = appendField(b, 20, f.Fees[i].Key)
 		b = appendNumber(b, 21, int64(f.Fees[i].Per.Stored(f.Fees[i].PaidOnly)))
 		b = appendNumber(b, 22, f.Fees[i].Amount)
 	}
+
 	b = appendNumber(b, 23, f.DoorsOpenMillis)
 	b = appendField(b, 25, f.TimeZone)
 	if f.LivePrices {
@@ -71,6 +75,7 @@ func appendPrices(b []byte, number byte, prices []seatmap.CategoryPrice) []byte 
 	if len(prices) == 0 {
 		return b
 	}
+
 	sorted := slices.SortedStableFunc(slices.Values(prices), func(x, y seatmap.CategoryPrice) int {
 		return cmp.Compare(x.Category, y.Category)
 	})

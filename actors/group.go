@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file decides commands about a group: several events whose keys begin with the group's name and a colon. Such a
+// command has a part for each event, and succeeds in all of them or in none. A hold of this kind is a group hold
+// (groupholds.go). A joint command confirms single holds of several events together.
+
 // groupStep holds a command about several events while it is decided.
 type groupStep struct {
 	p       *Partition
@@ -41,8 +45,11 @@ func (s *groupStep) holdsAtTotal() bool {
 // events, and a delayed first attempt finds the refusal that a later attempt received.
 func (p *Partition) decideGroup(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
+
+	// No timer ends group holds or forgets keys. Each command about a group does some of that work.
 	p.state.groupHolds.advance(&p.sum, p.entry.nowMillis)
 	p.state.spentKeys.advance(&p.sum, p.entry.nowMillis)
+
 	s := &groupStep{p: p, c: c}
 	if s.pays() && c.Request.CallerKey && p.Level() >= feature.GroupKeys {
 		return s.decidePayment()
@@ -50,12 +57,16 @@ func (p *Partition) decideGroup(c *command.Command) (result command.Result, err 
 	return s.decide()
 }
 
+// decide tries the command in each event, and then refuses it, repeats its first answer, or applies it.
 func (s *groupStep) decide() (result command.Result, err error) {
-	if answer := s.begin(); answer.Code == seatmap.CodeUnknownHold && s.pays() {
+	refusal := s.begin()
+	if refusal.Code == seatmap.CodeUnknownHold && s.pays() {
 		return s.confirmForgotten()
-	} else if answer.Code != seatmap.CodeOK {
-		return command.Result{Answer: answer}, nil
 	}
+	if refusal.Code != seatmap.CodeOK {
+		return command.Result{Answer: refusal}, nil
+	}
+
 	if err := s.recallInEvents(); err != nil {
 		return result, err
 	}
@@ -65,25 +76,37 @@ func (s *groupStep) decide() (result command.Result, err error) {
 	if !s.joint() {
 		s.dropReleased()
 	}
+
+	// A payment's history comes before any refusal of the trial, since a shop refunds a payment that is refused.
 	if s.pays() {
-		if result, paid, err := s.paidBefore(); paid || err != nil {
+		earlier, paid, err := s.paidBefore()
+		if err != nil {
 			return result, err
+		}
+		if paid {
+			return earlier, nil
 		}
 	}
 	if s.spent != nil && !s.repeatsValidAnswer() {
 		return s.answerSpent()
 	}
+
 	if part := s.refusing(); part >= 0 {
 		return s.refuse(part)
 	}
-	if answer := s.disagreement(); answer.Code == seatmap.CodeTotalMismatch && (s.pays() || s.holdsAtTotal()) {
+	refusal = s.disagreement()
+	if refusal.Code == seatmap.CodeTotalMismatch && (s.pays() || s.holdsAtTotal()) {
 		return s.refuseTotal()
-	} else if answer.Code != seatmap.CodeOK {
-		return command.Result{Answer: answer}, nil
 	}
+	if refusal.Code != seatmap.CodeOK {
+		return command.Result{Answer: refusal}, nil
+	}
+
 	if s.repeated() {
 		s.keepKnown()
-	} else if err := s.do(); err != nil {
+		return s.answer(), nil
+	}
+	if err := s.do(); err != nil {
 		return result, err
 	}
 	return s.answer(), nil
@@ -91,10 +114,12 @@ func (s *groupStep) decide() (result command.Result, err error) {
 
 // begin finds the events and builds their parts, or returns a refusal.
 func (s *groupStep) begin() seatmap.Answer {
-	holds, q := &s.p.state.groupHolds, &s.c.Request
 	if s.joint() {
 		return s.addParts()
 	}
+
+	holds := &s.p.state.groupHolds
+	q := &s.c.Request
 	switch q.Op {
 	case seatmap.OpHold:
 		s.hold = holds.byKey[q.Key]
@@ -115,6 +140,8 @@ func (s *groupStep) begin() seatmap.Answer {
 	default:
 		return invalid("op", "is not for groups")
 	}
+
+	// The hold exists, so its own events get the command. That includes a retry of the hold's creation.
 	for _, event := range s.hold.events {
 		s.add(event, command.Command{Kind: command.KindEvent, Request: *q}, s.hold.id)
 	}
@@ -124,7 +151,7 @@ func (s *groupStep) begin() seatmap.Answer {
 // keyHasSucceeded returns the refusal of a request whose key was used by another request, which was carried out.
 func (s *groupStep) keyHasSucceeded() seatmap.Answer {
 	refusal := keyWasUsed(seatmap.CodeOK)
-	if s.p.Level() < feature.FreeKeys {
+	if s.p.Level() < feature.FreeKeys { // refusals do not name the first answer yet
 		refusal.Labels = nil
 	}
 	return refusal
@@ -138,8 +165,10 @@ func keyWasUsed(first seatmap.Code) seatmap.Answer {
 	}
 }
 
+// beginHold builds the parts of a new group hold, or returns a refusal.
 func (s *groupStep) beginHold() seatmap.Answer {
-	holds, q := &s.p.state.groupHolds, &s.c.Request
+	holds := &s.p.state.groupHolds
+	q := &s.c.Request
 	switch {
 	case q.Key == seatmap.Key{} || len(s.c.Parts) == 0:
 		return invalid("events", "name at least one")
@@ -167,9 +196,11 @@ func (s *groupStep) addParts() seatmap.Answer {
 		if s.p.state.byKey[last] == nil {
 			return seatmap.Answer{Code: seatmap.CodeUnknownEvent, Field: s.fieldOfPart(last, "")}
 		}
+
 		if s.joint() {
 			own := command.Command{Kind: command.KindEvent, Event: last, Request: s.c.Request}
-			own.Request.ID, own.Request.Joint = part.Request.ID, true
+			own.Request.ID = part.Request.ID
+			own.Request.Joint = true
 			s.parts = append(s.parts, own)
 		} else {
 			s.add(last, *part, s.c.Request.ID)
@@ -180,18 +211,30 @@ func (s *groupStep) addParts() seatmap.Answer {
 
 // add adds the command for one event, with the fields that all parts share.
 func (s *groupStep) add(event string, part command.Command, hold seatmap.ID) {
-	q, all := &part.Request, &s.c.Request
-	q.Op, q.Key, q.CallerKey, q.Fingerprint = all.Op, all.Key, all.CallerKey, all.Fingerprint
-	q.Buyer, q.Account, q.By, q.RequestID = all.Buyer, all.Account, all.By, all.RequestID
+	q := &part.Request
+	all := &s.c.Request
+	q.Op = all.Op
+	q.Key = all.Key
+	q.CallerKey = all.CallerKey
+	q.Fingerprint = all.Fingerprint
+	q.Buyer = all.Buyer
+	q.Account = all.Account
+	q.By = all.By
+	q.RequestID = all.RequestID
+
 	if all.Op == seatmap.OpHold && all.SetsMetadata() {
 		own := *q.WithBoxOffice() // the entry's command must not change
-		own.Metadata, q.BoxOffice = all.BoxOffice.Metadata, &own
+		own.Metadata = all.BoxOffice.Metadata
+		q.BoxOffice = &own
 	}
 	if s.holdsAtTotal() {
 		own := *q.WithBoxOffice()
-		own.ExpectedTotal, q.BoxOffice = all.BoxOffice.ExpectedTotal, &own
+		own.ExpectedTotal = all.BoxOffice.ExpectedTotal
+		q.BoxOffice = &own
 	}
-	part.Event, q.ID = event, partID(hold, event)
+
+	part.Event = event
+	q.ID = partID(hold, event)
 	s.parts = append(s.parts, part)
 }
 
@@ -210,6 +253,7 @@ func (s *groupStep) take(step seatmap.GroupStep) error {
 		s.parts[i].Request.Group = step
 	}
 	s.results = make([]command.Result, len(s.parts))
+
 	var belongs seatmap.ID // the group hold that is changed; a trial only expires holds
 	if step == seatmap.GroupDo && s.hold != nil {
 		belongs = s.hold.id
@@ -217,18 +261,31 @@ func (s *groupStep) take(step seatmap.GroupStep) error {
 	return s.p.decideParts(s.parts, s.results, belongs)
 }
 
-// decideParts decides commands as parts of the command that is being decided.
+// decideParts decides commands as parts of the command that is being decided. belongs is the group hold that the
+// recorded changes name, or zero.
 func (p *Partition) decideParts(parts []command.Command, results []command.Result, belongs seatmap.ID) error {
 	w := &p.entry
 	limit := w.limitOfParts(len(parts))
-	commands, outer, next := w.commands, w.results, w.next
-	w.commands, w.results, w.next = parts, results, make([]int32, len(parts))
-	defer func() { w.commands, w.results, w.next = commands, outer, next }()
+
+	// The parts take the place of the entry's commands for one flush.
+	outerCommands := w.commands
+	outerResults := w.results
+	outerNext := w.next
+	w.commands = parts
+	w.results = results
+	w.next = make([]int32, len(parts))
+	defer func() {
+		w.commands = outerCommands
+		w.results = outerResults
+		w.next = outerNext
+	}()
+
 	for i := range parts {
 		if e := p.state.byKey[parts[i].Event]; e != nil {
 			w.addToBatch(e, int32(i))
 			e.touched.recorder.GroupHold = belongs
-			e.touched.budget, e.touched.partLimit = nil, limit
+			e.touched.budget = nil
+			e.touched.partLimit = limit
 		} else {
 			w.answer(i, seatmap.Answer{Code: seatmap.CodeUnknownEvent})
 		}
@@ -239,7 +296,7 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 // dropReleased drops the events that have left an open hold. Only a cancelled event releases its part alone. If all
 // events have left, all parts are kept and report that.
 func (s *groupStep) dropReleased() {
-	left := 0
+	kept := 0
 	for i := range s.results {
 		switch s.results[i].Answer.Code {
 		case seatmap.CodeHoldReleased:
@@ -249,13 +306,17 @@ func (s *groupStep) dropReleased() {
 				continue
 			}
 		}
-		if left < i {
-			s.parts[left], s.results[left] = s.parts[i], s.results[i]
+
+		if kept < i {
+			s.parts[kept] = s.parts[i]
+			s.results[kept] = s.results[i]
 		}
-		left++
+		kept++
 	}
-	if left > 0 {
-		s.parts, s.results = s.parts[:left], s.results[:left]
+
+	if kept > 0 {
+		s.parts = s.parts[:kept]
+		s.results = s.results[:kept]
 	}
 }
 
@@ -275,20 +336,29 @@ func (s *groupStep) refusing() (part int) {
 // refuse answers with the refusal of one event.
 func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	s.keepKnown()
-	refused, s.parts = s.results[part], s.parts[part:part+1]
+	refused = s.results[part]
+	s.parts = s.parts[part : part+1]
+
+	// A key that has an order in one of the events must not get a refusal after which the shop refunds.
 	if s.boughtInEvent && s.c.Request.IsRefundedAfter(refused.Answer.Code) {
 		return command.Result{Answer: s.keyHasSucceeded()}, nil
 	}
-	// After CodeInGroup, the payment needs its key for the group's hold.
+
+	// The event is asked again alone, so that it remembers its refusal under the key. Two refusals leave the key free:
+	// after CodeWaitingRoom the caller comes back with a pass, and after CodeInGroup the payment needs its key for the
+	// group's hold.
 	leavesKeyFree := refused.Answer.Code == seatmap.CodeWaitingRoom ||
 		refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments
 	if !leavesKeyFree && !refused.Answer.Replayed {
-		err = s.take(seatmap.GroupDo)
+		if err := s.take(seatmap.GroupDo); err != nil {
+			return refused, err
+		}
 	}
+
 	if refused.Answer.Code != seatmap.CodeTotalMismatch { // the total is that of all parts
 		refused.Answer.Field = s.fieldOfPart(s.parts[0].Event, refused.Answer.Field)
 	}
-	return refused, err
+	return refused, nil
 }
 
 // disagreement returns a refusal if the parts do not form one new hold.
@@ -296,15 +366,16 @@ func (s *groupStep) disagreement() seatmap.Answer {
 	for i := range s.results {
 		a := &s.results[i].Answer
 		switch {
-		case s.c.Request.Op != seatmap.OpHold && !s.joint():
+		case s.c.Request.Op != seatmap.OpHold && !s.joint(): // the parts agreed when the hold was made
 		case a.Currency != s.results[0].Answer.Currency:
 			return invalid(s.fieldOfPart(s.parts[i].Event, ""), "has another currency than the first one")
-		case a.Replayed != (s.hold != nil) && !s.joint():
+		case a.Replayed != (s.hold != nil) && !s.joint(): // either the event or the partition has forgotten the key
 			return seatmap.Answer{
 				Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used more than a day ago",
 			}
 		}
 	}
+
 	if (s.c.Request.Op == seatmap.OpConfirm || s.holdsAtTotal()) && !s.repeated() {
 		return s.c.Request.CheckTotal(s.total())
 	}
@@ -340,22 +411,30 @@ func (s *groupStep) repeated() bool {
 // do applies the parts that the events tried, and records the result. A part that is refused now would leave half a
 // purchase. Only a bug can cause that, so do panics.
 func (s *groupStep) do() error {
-	q, nowMillis, over := &s.c.Request, s.p.entry.nowMillis, true
+	q := &s.c.Request
+	nowMillis := s.p.entry.nowMillis
+
+	// A confirmation and a release end the group hold now.
 	untilMillis := nowMillis
+	ended := true
 	switch q.Op {
 	case seatmap.OpHold:
-		untilMillis, over = s.earliestDeadline(), false
+		// All parts get the earliest deadline of the trial, so that they expire together.
+		untilMillis = s.earliestDeadline()
+		ended = false
 		s.hold = &groupHold{id: q.ID, key: q.Key, fingerprint: q.Fingerprint, account: strings.Clone(q.Account)}
 		for i := range s.parts {
 			s.parts[i].Request.TTLSeconds = int32((untilMillis - nowMillis) / 1000)
 			s.hold.events = append(s.hold.events, s.p.state.byKey[s.parts[i].Event].key)
 		}
 	case seatmap.OpExtend:
-		untilMillis, over = nowMillis+int64(q.TTLSeconds)*1000, false
+		untilMillis = nowMillis + int64(q.TTLSeconds)*1000
+		ended = false
 	}
 	if !s.joint() {
-		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(untilMillis, over))
+		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(untilMillis, ended))
 	}
+
 	if err := s.take(seatmap.GroupDo); err != nil {
 		return err
 	}
@@ -376,7 +455,7 @@ func (s *groupStep) earliestDeadline() int64 {
 
 // keepKnown keeps an ended hold for as long as the events remember this command.
 func (s *groupStep) keepKnown() {
-	if s.hold != nil && s.hold.over {
+	if s.hold != nil && s.hold.ended {
 		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(s.p.entry.nowMillis, true))
 	}
 }
@@ -385,17 +464,22 @@ func (s *groupStep) keepKnown() {
 func (s *groupStep) answer() (result command.Result) {
 	first := &s.results[0].Answer
 	whole := &result.Answer
-	whole.ID, whole.State, whole.Replayed = first.ID, first.State, s.repeated()
+	whole.ID = first.ID
 	if !s.joint() {
 		whole.ID = s.hold.id
 	}
-	whole.Buyer, whole.Reference, whole.Currency = first.Buyer, first.Reference, first.Currency
+	whole.State = first.State
+	whole.Replayed = s.repeated()
+	whole.Buyer = first.Buyer
+	whole.Reference = first.Reference
+	whole.Currency = first.Currency
 	whole.ExpiresAtMillis = first.ExpiresAtMillis
+
 	for i := range s.results {
 		part := &s.results[i]
 		whole.Created = whole.Created || part.Answer.Created
 		whole.Total += part.Answer.Total
-		if part.Answer.Buyer != first.Buyer {
+		if part.Answer.Buyer != first.Buyer { // joint holds may have different buyers
 			whole.Buyer = ""
 		}
 		result.Parts = append(result.Parts, command.Part{Event: s.parts[i].Event, Result: *part})

@@ -25,14 +25,14 @@ type groupHold struct {
 	// untilMillis is the deadline while the hold is open, and afterwards the time of the last request about it. The
 	// events remember keys for a day, so the list of events is kept equally long.
 	untilMillis int64
-	over        bool
+	ended       bool
 
-	place int // in the queue; no part of the state
+	position int // in the queue; no part of the state
 }
 
 // dueMillis returns when the hold next changes without a request.
 func (h *groupHold) dueMillis() int64 {
-	if h.over {
+	if h.ended {
 		return h.untilMillis + seatmap.KeyLifeMillis
 	}
 	return h.untilMillis
@@ -43,7 +43,7 @@ type groupHolds struct {
 	byID  map[seatmap.ID]*groupHold
 	byKey map[seatmap.Key]*groupHold
 	queue groupQueue
-	open  int
+	open  int // holds that have not ended
 }
 
 func newGroupHolds() groupHolds {
@@ -70,19 +70,22 @@ func (g *groupHolds) put(sum *stateSum, h *groupHold) {
 	if old != nil {
 		sum.replace(old.term(), 0)
 		g.count(old, -1)
-		h.place = old.place
-		g.queue[h.place] = h
-		heap.Fix(&g.queue, h.place)
+		h.position = old.position
+		g.queue[h.position] = h
+		heap.Fix(&g.queue, h.position)
 	} else {
 		heap.Push(&g.queue, h)
 	}
-	g.byID[h.id], g.byKey[h.key] = h, h
+
+	g.byID[h.id] = h
+	g.byKey[h.key] = h
 	sum.replace(0, h.term())
 	g.count(h, 1)
 }
 
+// count adds n to the number of open holds, if h is open.
 func (g *groupHolds) count(h *groupHold, n int) {
-	if !h.over {
+	if !h.ended {
 		g.open += n
 	}
 }
@@ -93,11 +96,13 @@ func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
 		if len(g.queue) == 0 || g.queue[0].dueMillis() > nowMillis {
 			return
 		}
+
 		h := g.queue[0]
-		if !h.over {
+		if !h.ended {
 			g.put(sum, h.until(h.untilMillis, true))
 			continue
 		}
+
 		heap.Pop(&g.queue)
 		delete(g.byID, h.id)
 		delete(g.byKey, h.key)
@@ -105,35 +110,41 @@ func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
 	}
 }
 
-// until returns the group hold with a different end.
-func (h *groupHold) until(millis int64, over bool) *groupHold {
+// until returns a copy of the group hold with another untilMillis.
+func (h *groupHold) until(millis int64, ended bool) *groupHold {
 	next := *h
-	next.untilMillis, next.over = millis, over
+	next.untilMillis = millis
+	next.ended = ended
 	return &next
 }
 
+// term returns the hold's term in the state sum.
 func (h *groupHold) term() uint64 {
 	return mix(groupHoldSeed, xxhash.Sum64(h.appendFields(make([]byte, 0, 512))))
 }
 
 // The flags of a group hold in a snapshot.
 const (
-	groupHoldIsOver     = 1 << iota
+	groupHoldHasEnded   = 1 << iota
 	groupHoldHasAccount // it follows the events
 )
 
+// appendFields appends the hold as it stands in a snapshot. The hash uses the same bytes.
 func (h *groupHold) appendFields(b []byte) []byte {
-	b = append(append(b, h.id[:]...), h.key[:]...)
+	b = append(b, h.id[:]...)
+	b = append(b, h.key[:]...)
 	b = binary.LittleEndian.AppendUint64(b, h.fingerprint)
 	b = binary.LittleEndian.AppendUint64(b, uint64(h.untilMillis))
+
 	flags := uint32(0)
-	if h.over {
-		flags |= groupHoldIsOver
+	if h.ended {
+		flags |= groupHoldHasEnded
 	}
 	if h.account != "" {
 		flags |= groupHoldHasAccount
 	}
 	b = binary.LittleEndian.AppendUint32(b, flags)
+
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(h.events)))
 	for _, event := range h.events {
 		b = appendText(b, event)
@@ -148,14 +159,18 @@ func (h *groupHold) appendFields(b []byte) []byte {
 func (r *recordReader) groupHold() *groupHold {
 	h := &groupHold{}
 	r.fields(h.id[:], h.key[:])
-	h.fingerprint, h.untilMillis = r.uint64(), int64(r.uint64())
-	numbers := r.uint64()
-	flags, events := uint32(numbers), uint32(numbers>>32)
-	h.over = flags&groupHoldIsOver != 0
-	if flags > groupHoldIsOver|groupHoldHasAccount || events == 0 || events > command.MaxGroupEvents {
+	h.fingerprint = r.uint64()
+	h.untilMillis = int64(r.uint64())
+
+	numbers := r.uint64() // two numbers of 32 bits
+	flags := uint32(numbers)
+	events := uint32(numbers >> 32)
+	h.ended = flags&groupHoldHasEnded != 0
+	if flags > groupHoldHasEnded|groupHoldHasAccount || events == 0 || events > command.MaxGroupEvents {
 		r.refuse(ErrSnapshotContent, "group hold of %d events", events)
 		return h
 	}
+
 	for range events {
 		h.events = append(h.events, r.text(command.MaxEventKeyBytes))
 	}
@@ -170,6 +185,7 @@ func (s *staged) readGroupHolds() error {
 	if s.header.GroupHolds == 0 {
 		return nil
 	}
+
 	s.in.begin(frameGroupHolds)
 	last := seatmap.ID{}
 	for n := uint32(0); n < s.header.GroupHolds && s.in.err == nil; n++ {
@@ -203,13 +219,13 @@ func (q groupQueue) Less(i, j int) bool {
 
 func (q groupQueue) Swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
-	q[i].place, q[j].place = i, j
+	q[i].position, q[j].position = i, j
 }
 
 // Push implements heap.Interface.
 func (q *groupQueue) Push(x any) {
 	h := x.(*groupHold)
-	h.place = len(*q)
+	h.position = len(*q)
 	*q = append(*q, h)
 }
 

@@ -16,7 +16,7 @@ type spentKey struct {
 	key         seatmap.Key // see keyInGroup
 	fingerprint uint64      // of the request that got the answer; 0 = unknown
 	atMillis    int64
-	code        seatmap.Code
+	code        seatmap.Code // the key's answer; CodeOK = it has bought
 }
 
 // keyInGroup returns another key for each group, since one payment may buy in several groups.
@@ -25,6 +25,7 @@ func keyInGroup(key seatmap.Key, group string) seatmap.Key {
 	return seatmap.Key(sum[:len(key)])
 }
 
+// term returns the key's term in the state sum.
 func (k *spentKey) term() uint64 {
 	return mix(spentKeySeed, xxhash.Sum64(k.appendFields(make([]byte, 0, 64))))
 }
@@ -38,8 +39,8 @@ func (k *spentKey) appendFields(b []byte) []byte {
 
 // spentKeys remembers each spentKey for a day. The events cannot do that, since a retry may name other events.
 type spentKeys struct {
-	queue   pages.Queue[spentKey] // the oldest first
-	numbers map[seatmap.Key]uint64
+	queue   pages.Queue[spentKey]  // the oldest first
+	numbers map[seatmap.Key]uint64 // positions in the queue
 }
 
 const spentKeysPageShift = 8
@@ -71,13 +72,14 @@ func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
 		if nowMillis-oldest.atMillis < seatmap.KeyLifeMillis {
 			return
 		}
+
 		delete(s.numbers, oldest.key)
 		sum.replace(oldest.term(), 0)
 		s.queue.Pop()
 	}
 }
 
-// setTimeBack dates all keys at toMillis at the latest.
+// setTimeBack lowers the time of each key to toMillis, if it is later.
 func (s *spentKeys) setTimeBack(sum *stateSum, toMillis int64) {
 	for number := s.queue.Head; number < s.queue.Tail; number++ {
 		k := s.queue.Edit(number)
@@ -104,6 +106,7 @@ func (s *staged) readSpentKeys() error {
 	if s.header.SpentKeys == 0 {
 		return nil
 	}
+
 	s.in.begin(frameSpentKeys)
 	for n := uint32(0); n < s.header.SpentKeys && s.in.err == nil; n++ {
 		var k spentKey
@@ -113,6 +116,7 @@ func (s *staged) readSpentKeys() error {
 		k.atMillis = int64(s.in.uint64())
 		s.in.fields(code[:])
 		k.code = seatmap.Code(code[0])
+
 		if int(k.code) >= seatmap.Codes || s.state.spentKeys.find(k.key) != nil {
 			return fmt.Errorf("%w: the group's key %s is there twice, or has an unknown code", ErrSnapshotContent, k.key)
 		}

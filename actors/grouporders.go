@@ -10,14 +10,15 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// groupOrders finds the events in which a group's hold has become orders, also after the hold is forgotten.
+// groupOrders finds the events in which a group's hold has become orders, also after the hold is forgotten. It knows a
+// hold by its mark, which is a hash: see markOf.
 //
 // It is derived from the events, and is in neither hash nor snapshot. Its candidates differ between replicas, so only
 // eventsWithOrders may read them.
 type groupOrders struct {
 	// confirmed has the events of each hold that was confirmed since the last restore, by its mark.
 	confirmed map[uint64][]*Event
-	marks     map[*Event][]uint64 // under which confirmed names an event
+	marks     map[*Event][]uint64 // the marks under which confirmed lists an event
 	// restored has a number for each order that an event of a group had at the last restore, in ascending order: the
 	// order's mark, plus the index of its event in restoredEvents. An order does not say whether a group's hold made it.
 	restored       []uint64
@@ -45,6 +46,7 @@ func (g *groupOrders) restore(events []*Event, seats []*seatmap.Map) {
 		}
 		g.restoredEvents = append(g.restoredEvents, e.key)
 	}
+
 	slices.Sort(numbers)
 	g.restored = slices.Clone(slices.Compact(numbers))
 }
@@ -76,6 +78,7 @@ func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string
 	for _, e := range g.confirmed[mark] {
 		events = append(events, e.key)
 	}
+
 	first, _ := slices.BinarySearch(g.restored, mark)
 	for _, number := range g.restored[first:] {
 		if number&^eventMask != mark {
@@ -83,6 +86,7 @@ func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string
 		}
 		events = append(events, g.restoredEvents[number&eventMask])
 	}
+
 	slices.Sort(events)
 	return slices.Compact(events)
 }
@@ -98,9 +102,11 @@ func (p *Partition) eventsWithOrders(group string, hold seatmap.ID) (events []st
 			questions = append(questions, question)
 		}
 	}
+
 	if err := sendAll(p, questions); err != nil {
 		return nil, err
 	}
+
 	for _, question := range questions {
 		if question.found {
 			events = append(events, question.event.key)

@@ -8,13 +8,17 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// The seat map's rule for payments holds for groups, too. The events remember the answers, and the partition remembers
-// that a key is spent. The parts of a purchase are forgotten at different times, so a confirmation looks for its orders
-// before it is refused.
+// This file decides the payments of groups. The seat map's rule for payments holds for them, too: a shop gives the
+// money back after a final refusal, so a key that got such a refusal must never buy, and a key that has bought must
+// never get one. Either answer spends the key.
+//
+// The events remember the answers, and the partition remembers that a key is spent. The parts of a purchase are
+// forgotten at different times, so a confirmation looks for its orders before it is refused.
 
 // decidePayment decides a confirmation whose key the caller chose. It gives no final refusal that it cannot remember.
 func (s *groupStep) decidePayment() (command.Result, error) {
-	keys, limit := &s.p.state.spentKeys, s.p.limits.spentKeys
+	keys := &s.p.state.spentKeys
+	limit := s.p.limits.spentKeys
 	names := s.namesOfKey()
 	s.spent = keys.find(names[len(names)-1])
 	if s.spent != nil {
@@ -23,18 +27,23 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	if keys.count()+len(names) > limit {
 		return tooManyPayments(), nil
 	}
+
 	result, err := s.decide()
-	answer := &result.Answer
 	if err != nil {
 		return result, err
 	}
+	answer := &result.Answer
 	if !s.c.Request.SpendsKey(answer.Code) {
 		return result, nil
 	}
+
 	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
 	if answer.Code == seatmap.CodeIdempotencyMismatch { // only an event knew that the key is spent
-		spent.fingerprint, spent.code = 0, firstAnswer(answer)
+		spent.fingerprint = 0
+		spent.code = firstAnswer(answer)
 	}
+
+	// Refusals may fill only a quarter of the table, so that they leave room for purchases.
 	switch {
 	case answer.Created || keys.count() < limit/4:
 		for _, name := range names {
@@ -77,6 +86,8 @@ func (s *groupStep) repeatsValidAnswer() bool {
 func (s *groupStep) answerSpent() (command.Result, error) {
 	bought := s.spent.code == seatmap.CodeOK
 	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
+
+	// The orders answer the request that bought them. After a refusal, the request's reference may still have orders.
 	if bought && sameRequest || !bought && s.c.Request.Reference != "" {
 		result, found, err := s.readOrders(bought)
 		if err != nil {
@@ -86,6 +97,7 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 			return result, nil
 		}
 	}
+
 	if sameRequest && !bought {
 		return command.Result{Answer: seatmap.Answer{Code: s.spent.code, Replayed: true}}, nil
 	}
@@ -95,38 +107,45 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 // paidBefore answers a confirmation whose payment has orders, if its trial cannot: because a part was refused, or the
 // events know the key from different requests.
 func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
-	bought, sameRequest := false, false // under this key
+	// The trial shows what the events know about the key.
+	bought := false // under this key
+	sameRequest := false
 	for i := range s.results {
 		a := &s.results[i].Answer
+		repeatsOrder := a.Replayed && a.Code == seatmap.CodeOK
+		boughtForOther := a.Code == seatmap.CodeIdempotencyMismatch && slices.Contains(a.Labels, seatmap.CodeOK.String())
 		sameRequest = sameRequest || a.Replayed
-		bought = bought || a.Replayed && a.Code == seatmap.CodeOK ||
-			a.Code == seatmap.CodeIdempotencyMismatch && slices.Contains(a.Labels, seatmap.CodeOK.String())
+		bought = bought || repeatsOrder || boughtForOther
 	}
+
 	passed := s.refusing() < 0
 	switch {
 	case passed && (s.repeated() || !bought && s.disagreement().Code == seatmap.CodeOK):
-		return result, false, nil
-	case bought && !sameRequest:
+		return result, false, nil // a plain retry, or a new purchase
+	case bought && !sameRequest: // another request has bought with the key, and this request does not get its orders
 	case bought || !sameRequest || s.c.Request.Reference != "": // without a reference, only the key names the payment
 		result, paid, err = s.readOrders(bought)
 		if err != nil {
-			return result, paid, err
+			return result, false, err
 		}
 		if paid {
-			return result, paid, nil
+			return result, true, nil
 		}
 	}
-	if bought {
-		s.keepKnown()
+
+	if !bought {
+		return command.Result{}, false, nil
 	}
-	return command.Result{Answer: s.keyHasSucceeded()}, bought, nil
+	s.keepKnown()
+	return command.Result{Answer: s.keyHasSucceeded()}, true, nil
 }
 
 // readOrders answers with the orders that the parts have become with the request's reference, or with any reference if
 // the key has bought them. Joint holds must all be such orders. A group's hold needs one, since events may have left.
 // If only some joint holds are such orders, the answer is a mismatch in place of a refund.
 func (s *groupStep) readOrders(anyReference bool) (result command.Result, found bool, err error) {
-	reads, results := make([]command.Command, len(s.parts)), make([]command.Result, len(s.parts))
+	reads := make([]command.Command, len(s.parts))
+	results := make([]command.Result, len(s.parts))
 	for i := range s.parts {
 		reads[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
 		reads[i].Request = seatmap.Request{
@@ -136,13 +155,17 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 	if err := s.p.decideParts(reads, results, seatmap.ID{}); err != nil {
 		return result, false, err
 	}
+
+	// The matching orders form a step of their own, only to be joined into one answer.
 	orders := groupStep{c: s.c, hold: &groupHold{id: s.c.Request.ID}}
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK && (anyReference || a.Reference == s.c.Request.Reference) {
 			a.Replayed = anyReference
-			orders.parts, orders.results = append(orders.parts, reads[i]), append(orders.results, results[i])
+			orders.parts = append(orders.parts, reads[i])
+			orders.results = append(orders.results, results[i])
 		}
 	}
+
 	if len(orders.parts) == 0 {
 		return result, false, nil
 	}
@@ -155,7 +178,8 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 
 // wouldRefundReference reports whether the trial would give back a payment that its reference names.
 func (s *groupStep) wouldRefundReference() bool {
-	q, part := &s.c.Request, s.refusing()
+	q := &s.c.Request
+	part := s.refusing()
 	return s.p.Level() >= feature.FinalPayments && q.Reference != "" && part >= 0 &&
 		q.IsRefundedAfter(s.results[part].Answer.Code)
 }
@@ -170,14 +194,18 @@ func (s *groupStep) confirmForgotten() (command.Result, error) {
 	for _, event := range events {
 		s.add(event, command.Command{}, s.c.Request.ID)
 	}
+
 	if s.spent != nil {
 		return s.answerSpent()
 	}
 	result, found, err := s.readOrders(false)
+	if err != nil {
+		return command.Result{}, err
+	}
 	if !found {
 		result.Answer.Code = seatmap.CodeUnknownHold
 	}
-	return result, err
+	return result, nil
 }
 
 // eventsToAsk returns the sorted keys of the events that may have orders of a forgotten hold. Holds expire in each event
@@ -187,6 +215,7 @@ func (s *groupStep) eventsToAsk() (events []string, err error) {
 	if s.p.Level() >= feature.GroupOrders {
 		return s.p.eventsWithOrders(group, s.c.Request.ID)
 	}
+
 	s.p.state.events.Ascend(group+":", func(key string, _ *Event) bool {
 		if !isInGroup(key, group) {
 			return false
@@ -200,10 +229,14 @@ func (s *groupStep) eventsToAsk() (events []string, err error) {
 // refuseTotal lets the first event refuse the total of all parts, and so remember the refusal.
 func (s *groupStep) refuseTotal() (command.Result, error) {
 	s.keepKnown()
+
 	box := *s.parts[0].Request.BoxOffice // the entry's command must not change
 	box.GroupTotal = seatmap.AmountOf(s.total())
 	s.parts = s.parts[:1]
 	s.parts[0].Request.BoxOffice = &box
-	err := s.take(seatmap.GroupDo)
-	return s.results[0], err
+
+	if err := s.take(seatmap.GroupDo); err != nil {
+		return command.Result{}, err
+	}
+	return s.results[0], nil
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// A caller's key has one digest in a group, and another in single events. But a shop whose cart has changed may send
-// one payment to both. So a group's confirmation carries the other digest, too, and each route looks at the other.
+// A payment can take two routes: the API's route for a group, or its route for a single event. A caller's key has
+// another digest on each route. But a shop whose cart has changed may send one payment to both. So a group's
+// confirmation carries the other digest, too, and each route looks at the other.
 
 // namesOfKey returns the names under which the partition remembers the command's key. The group's own name is the last,
 // and so is forgotten last.
@@ -26,7 +27,9 @@ func (s *groupStep) recallInEvents() error {
 	if s.spent != nil || key == (seatmap.Key{}) {
 		return nil
 	}
-	questions, results := make([]command.Command, len(s.parts)), make([]command.Result, len(s.parts))
+
+	questions := make([]command.Command, len(s.parts))
+	results := make([]command.Result, len(s.parts))
 	for i := range s.parts {
 		questions[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
 		questions[i].Request = seatmap.Request{Op: seatmap.OpConfirm, Key: key, Group: seatmap.GroupRecall}
@@ -34,6 +37,7 @@ func (s *groupStep) recallInEvents() error {
 	if err := s.p.decideParts(questions, results, seatmap.ID{}); err != nil {
 		return err
 	}
+
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK {
 			s.boughtInEvent = true
@@ -49,27 +53,37 @@ func (s *groupStep) recallInEvents() error {
 
 // spentInGroup returns the record of a payment's key, if the group of its event has spent that key; otherwise nil.
 func (p *Partition) spentInGroup(c *command.Command) *spentKey {
-	q := &c.Request
-	if p.state.spentKeys.count() == 0 || !q.CallerKey || q.Op != seatmap.OpSale && q.Op != seatmap.OpConfirm {
+	if p.state.spentKeys.count() == 0 {
 		return nil
 	}
+	q := &c.Request
+	if isPayment := q.CallerKey && (q.Op == seatmap.OpSale || q.Op == seatmap.OpConfirm); !isPayment {
+		return nil
+	}
+
 	group, _, inGroup := strings.Cut(c.Event, ":")
 	if !inGroup {
 		return nil
 	}
+
 	spent := p.state.spentKeys.find(keyInGroup(q.Key, group))
-	if spent == nil || p.entry.nowMillis-spent.atMillis >= seatmap.KeyLifeMillis {
+	if spent == nil || p.entry.nowMillis-spent.atMillis >= seatmap.KeyLifeMillis { // only commands of groups forget keys
 		return nil
 	}
 	return spent
 }
 
-// decideAfterGroup decides a payment in one event, whose group has spent the key.
+// decideAfterGroup decides a payment in one event, whose group has spent the key. The event's seat map gets the group's
+// answer with the request.
 func (p *Partition) decideAfterGroup(c *command.Command) (command.Result, error) {
-	informed, results := *c, make([]command.Result, 1)
+	informed := *c
 	box := *informed.Request.WithBoxOffice() // the entry's command must not change
 	box.GroupAnswer = new(p.spentInGroup(c).code)
 	informed.Request.BoxOffice = &box
-	err := p.decideParts([]command.Command{informed}, results, seatmap.ID{})
-	return results[0], err
+
+	results := make([]command.Result, 1)
+	if err := p.decideParts([]command.Command{informed}, results, seatmap.ID{}); err != nil {
+		return command.Result{}, err
+	}
+	return results[0], nil
 }

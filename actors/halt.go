@@ -17,6 +17,7 @@ func (p *Partition) Halt(reason error) {
 		}
 		p.reason = fmt.Errorf("%w: partition %d: %w", ErrHalted, p.number, reason)
 		close(p.halted)
+
 		attrs := []any{"reason", reason.Error(), "applied_index", p.applied.Load()}
 		if fault, ok := errors.AsType[*PanicError](reason); ok {
 			attrs = append(attrs, "event", fault.Event, "log_index", fault.Index, "op", fault.Op.String(),
@@ -42,6 +43,7 @@ func (p *Partition) reportHalt(ended <-chan struct{}) {
 	case <-p.halted:
 	case <-ended:
 	}
+	// A halt just before Stop is reported too, whichever case the select has chosen.
 	if reason := p.Halted(); reason != nil {
 		p.onHalt(reason)
 	}

@@ -46,7 +46,7 @@ const (
 	mailboxThroughput = 300
 )
 
-// limits are the limits of one partition, so that tests can reach them.
+// limits are the limits of one partition. They are fields, so that tests can lower them.
 type limits struct {
 	events, charts, plans, deletedNames, spentKeys int
 	planBytes                                      int64

@@ -11,13 +11,18 @@ import (
 // moveEvent moves an event to another chart, whose plan is installed here.
 func (p *Partition) moveEvent(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
-	part, box := *c, seatmap.BoxOfficeRequest{}
+
+	// The actor cannot read the partition's tables, so a copy of the command brings it the plan. The original belongs
+	// to the log, and must not change.
+	part := *c
+	var box seatmap.BoxOfficeRequest
 	if c.Request.BoxOffice != nil {
 		box = *c.Request.BoxOffice
 	}
-	if box.Move != nil { // the command belongs to the log
+	if box.Move != nil {
 		move := *box.Move
-		part.Request.BoxOffice, box.Move = &box, &move
+		box.Move = &move
+		part.Request.BoxOffice = &box
 		if e := p.state.byKey[c.Event]; e != nil {
 			move.OwnChart = e.Chart() == move.Chart
 		}
@@ -27,10 +32,13 @@ func (p *Partition) moveEvent(c *command.Command) (result command.Result, err er
 			}
 		}
 	}
+
 	var results [1]command.Result
 	if err := p.decideParts([]command.Command{part}, results[:], seatmap.ID{}); err != nil {
 		return result, err
 	}
+
+	// The tables follow only a move that happened just now.
 	if ans := &results[0].Answer; ans.Code == seatmap.CodeOK && ans.Created && !ans.Replayed {
 		p.changeVenue(p.state.byKey[c.Event], &venue{chart: strings.Clone(box.Move.Chart), plan: box.Move.Plan})
 	}
@@ -44,6 +52,7 @@ func (p *Partition) changeVenue(e *Event, to *venue) {
 	from := e.venue.Swap(to)
 	p.state.enterVenue(e)
 	p.registry.Unlock()
+
 	e.identity = e.identify()
 	p.countEvent(e)
 	if p.Level() >= feature.UnusedPlans {

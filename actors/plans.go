@@ -22,36 +22,36 @@ type storedPlan struct {
 }
 
 // addPlan adds a plan that nothing uses yet.
-func (d *eventIndex) addPlan(p *storedPlan) {
-	d.plans[p.hash] = p
-	d.bytes += int64(len(p.code))
-	d.listUnused(p)
+func (x *eventIndex) addPlan(p *storedPlan) {
+	x.plans[p.hash] = p
+	x.bytes += int64(len(p.code))
+	x.listUnused(p)
 }
 
-func (d *eventIndex) usePlan(hash seatmap.PlanHash) {
-	p := d.plans[hash]
+func (x *eventIndex) usePlan(hash seatmap.PlanHash) {
+	p := x.plans[hash]
 	if p.users == 0 {
-		d.unlistUnused(p)
+		x.unlistUnused(p)
 	}
 	p.users++
 }
 
-func (d *eventIndex) leavePlan(hash seatmap.PlanHash) {
-	p := d.plans[hash]
+func (x *eventIndex) leavePlan(hash seatmap.PlanHash) {
+	p := x.plans[hash]
 	p.users--
 	if p.users == 0 {
-		d.listUnused(p)
+		x.listUnused(p)
 	}
 }
 
-func (d *eventIndex) listUnused(p *storedPlan) {
-	d.unusedPlans.Set(string(p.hash[:]), p)
-	d.unusedBytes += int64(len(p.code))
+func (x *eventIndex) listUnused(p *storedPlan) {
+	x.unusedPlans.Set(string(p.hash[:]), p)
+	x.unusedBytes += int64(len(p.code))
 }
 
-func (d *eventIndex) unlistUnused(p *storedPlan) {
-	d.unusedPlans.Delete(string(p.hash[:]))
-	d.unusedBytes -= int64(len(p.code))
+func (x *eventIndex) unlistUnused(p *storedPlan) {
+	x.unusedPlans.Delete(string(p.hash[:]))
+	x.unusedBytes -= int64(len(p.code))
 }
 
 // HasPlan reports whether the plan is installed. Any goroutine may call it.
@@ -68,23 +68,28 @@ func (p *Partition) installPlan(c *command.Chart) seatmap.Answer {
 	return answer
 }
 
-// keepPlan stores the plan if it is new and valid. If an event needs the plan next, the decoded form is kept too.
-// beside is the number of other bytes that the command will store.
-func (p *Partition) keepPlan(c *command.Chart, decoded bool, beside int64) (answer seatmap.Answer, created bool) {
+// keepPlan stores the plan if it is new and valid. With keepDecoded the decoded form is kept too, for an event that
+// needs it next. otherBytes is how much else the command will store.
+func (p *Partition) keepPlan(
+	c *command.Chart, keepDecoded bool, otherBytes int64,
+) (answer seatmap.Answer, created bool) {
 	if p.state.plans[c.Plan] != nil {
 		return seatmap.Answer{}, false
 	}
-	if !p.makeRoom(1, int64(len(c.PlanCode))+beside) {
+
+	if fits := p.makeRoom(1, int64(len(c.PlanCode))+otherBytes); !fits {
 		return p.tooManyCharts(), false
 	}
 	plan, err := decodePlan(c.PlanCode, c.Plan)
 	if err != nil {
 		return invalid("chart", err.Error()), false
 	}
+
 	stored := &storedPlan{hash: c.Plan, code: bytes.Clone(c.PlanCode)}
-	if decoded {
+	if keepDecoded {
 		stored.plan = plan
 	}
+
 	p.registry.Lock()
 	p.state.addPlan(stored)
 	p.registry.Unlock()
@@ -99,6 +104,8 @@ func (p *Partition) makeRoom(plans int, size int64) bool {
 	fits := func(withoutPlans int, withoutBytes int64) bool {
 		return len(s.plans)+plans-withoutPlans <= p.limits.plans && s.bytes+size-withoutBytes <= p.limits.planBytes
 	}
+
+	// Plans are dropped only if that makes enough room. All replicas drop the same plans, in the order of their hashes.
 	if p.Level() >= feature.UnusedPlans && fits(s.unusedPlans.Len(), s.unusedBytes) {
 		for !fits(0, 0) {
 			_, unused, _ := s.unusedPlans.Min()
@@ -115,6 +122,7 @@ func (p *Partition) dropPlan(hash seatmap.PlanHash) {
 	if stored.users > 0 {
 		return
 	}
+
 	p.registry.Lock()
 	p.state.unlistUnused(stored)
 	delete(p.state.plans, hash)

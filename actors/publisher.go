@@ -22,6 +22,8 @@ func (h *publisher) uptime() time.Duration { return time.Since(h.started) }
 // publishAt schedules e's event for the given uptime. It is called by actors and never waits.
 func (h *publisher) publishAt(e *scheduleEntry, at time.Duration) {
 	h.due.set(e, int64(at))
+
+	// The goroutine needs a new timer only if this is the earliest entry.
 	if first, _ := h.due.next(); first == int64(at) {
 		select {
 		case h.wake <- struct{}{}:
@@ -34,12 +36,14 @@ func (h *publisher) publishAt(e *scheduleEntry, at time.Duration) {
 func (h *publisher) run(ended <-chan struct{}) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
-		var alarm <-chan time.Time
+		var alarm <-chan time.Time // nil while nothing is scheduled
 		if first, ok := h.due.next(); ok {
 			timer.Reset(time.Duration(first) - h.uptime())
 			alarm = timer.C
 		}
+
 		select {
 		case <-ended:
 			return

@@ -12,10 +12,14 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// The registry is the partition's tables of charts, plans and events (eventIndex). The apply goroutine decides the
+// commands that change them.
+
 // decideRegistry decides a command about charts or a new event. A panic halts the partition, as it does in an actor.
 func (p *Partition) decideRegistry(c *command.Command) (answer seatmap.Answer, err error) {
 	defer p.haltAtPanic(c.Event, &err)
 	p.inject("registry", c.Event, c)
+
 	switch c.Kind {
 	case command.KindPutChart:
 		return p.putChart(c.Chart), nil
@@ -46,18 +50,25 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 		replayed := sameAttempt(old.key, c.Key)
 		return seatmap.Answer{Created: replayed, Replayed: replayed}
 	}
+
 	if c.Name == "" {
 		return invalid("chart", "must have a name")
 	}
 	if len(c.Document) > command.MaxDocumentBytes {
 		return invalid("chart", "drawing is larger than the limit")
 	}
-	if p.state.charts.Len() >= p.limits.charts || !p.makeRoom(0, int64(len(c.Document))) {
+
+	size := int64(len(c.Document))
+	if p.state.charts.Len() >= p.limits.charts {
 		return p.tooManyCharts()
 	}
-	if answer, _ := p.keepPlan(c, false, int64(len(c.Document))); answer.Code != seatmap.CodeOK {
+	if fits := p.makeRoom(0, size); !fits {
+		return p.tooManyCharts()
+	}
+	if answer, _ := p.keepPlan(c, false, size); answer.Code != seatmap.CodeOK {
 		return answer
 	}
+
 	stored := &StoredChart{
 		Name:     strings.Clone(c.Name), // the command's bytes belong to the log
 		Document: bytes.Clone(c.Document),
@@ -66,6 +77,7 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 		PlanCode: p.state.plans[c.Plan].code,
 		key:      c.Key,
 	}
+
 	p.registry.Lock()
 	p.state.addChart(stored)
 	p.registry.Unlock()
@@ -79,6 +91,7 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if old := p.state.byKey[key]; old != nil {
 		return createdBefore(old, c, fingerprint)
 	}
+
 	stored := p.state.plans[c.Plan]
 	switch {
 	case key == "":
@@ -94,6 +107,7 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if err != nil {
 		return invalid("chart", err.Error())
 	}
+
 	config := c.Config
 	if config.Buyers == seatmap.BuyersUnsaid && p.Level() >= feature.BuyerRule {
 		config.Buyers = seatmap.BuyersByLimit
@@ -105,10 +119,13 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if err != nil {
 		return refusedConfig(err)
 	}
+
+	// Nothing can be refused from here on. The event's revisions continue those of a deleted event of its name.
 	p.registry.Lock()
 	firstRevision := p.state.deleted.take(&p.sum, key)
 	p.registry.Unlock()
 	seats.CountOn(firstRevision)
+
 	e := &Event{
 		key: strings.Clone(key), createKey: c.Key, fingerprint: fingerprint, bornAt: seats.Revision(),
 	}
@@ -116,13 +133,16 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if p.Level() >= feature.BoxOffice {
 		e.madeMillis = p.entry.nowMillis
 	}
+
 	// Later commands of this entry may be about the event, so its first view cannot claim to show the entry.
 	p.initEvent(e, seats, nil, p.state.generation, p.applied.Load(), p.entry.nowMillis)
 	p.startActor(e, seats, nil)
+
 	p.registry.Lock()
 	p.state.addEvent(e)
 	p.registry.Unlock()
 	p.sum.replace(0, e.term)
+
 	if p.onChange != nil {
 		var r seatmap.Recorder
 		r.Created(e.bornAt, e.Chart(), seats.Config(), c.By, c.RequestID)
@@ -131,6 +151,8 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	return seatmap.Answer{Created: true, Revision: e.bornAt}
 }
 
+// createdBefore answers a request to create an event that exists. A retry gets its first answer, and an equal request
+// under another key succeeds without creating anything.
 func createdBefore(old *Event, c *command.Create, fingerprint [32]byte) seatmap.Answer {
 	switch {
 	case old.fingerprint != fingerprint:
@@ -146,20 +168,26 @@ func createdBefore(old *Event, c *command.Create, fingerprint [32]byte) seatmap.
 func (p *Partition) initEvent(
 	e *Event, seats *seatmap.Map, rooms *rooms, in *generation, index uint64, nowMillis int64,
 ) {
-	e.partition, e.generation, e.gone = p, in, make(chan struct{})
+	e.partition = p
+	e.generation = in
+	e.gone = make(chan struct{})
+
 	e.identity = e.identify()
 	e.hash = eventHash(seats, rooms)
 	e.term = mix(e.identity, e.hash)
+
 	e.publishing.event = e
 	e.viewEntry.event = e
 	e.roomViewEntry.event = e
 	e.deadlineEntry.event = e
+
 	e.revision.Store(seats.Revision())
 	e.showView(&View{View: seats.View(), AppliedIndex: index, NowMillis: nowMillis})
 	e.publishRooms(rooms, index, nowMillis)
 	e.roomRevision.Store(e.Rooms().revision)
 }
 
+// actorName returns a name that no actor of the partition has had.
 func (p *Partition) actorName(key string) string {
 	p.spawned++
 	return key + "$" + strconv.FormatUint(p.spawned, 10)

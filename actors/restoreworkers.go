@@ -52,7 +52,7 @@ func newRestoreWorkers(pace Pace) *restoreWorkers {
 // restore builds the next event's map from the rest of its record. The work may finish after restore has returned; wait
 // reports the result. restore must not be called again after an error.
 func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan) error {
-	record := <-w.buffers
+	record := <-w.buffers // waits for a free worker
 	record.Reset()
 	if _, err := record.ReadFrom(io.LimitReader(in, int64(w.ahead))); err != nil {
 		return err
@@ -61,14 +61,17 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 	if err != nil {
 		return err
 	}
+
+	// The record may be longer than the buffer, so this goroutine restores it as a stream.
 	if record.Len() == w.ahead {
 		seats, err := seatmap.Restore(plan, io.MultiReader(record, in))
-		if in.err == nil {
+		if in.err == nil { // otherwise the reader's error is the cause
 			w.put(number, e, seats, err)
 		}
 		w.buffers <- record
 		return in.err
 	}
+
 	endsProcess.GoIn(&w.working, func() {
 		begin := time.Now()
 		seats, err := seatmap.Restore(plan, record)
@@ -87,12 +90,14 @@ func (w *restoreWorkers) next() (int, error) {
 	return len(w.maps) - 1, w.err
 }
 
+// put stores a worker's result. The error of the earliest event is kept, whichever worker ends first.
 func (w *restoreWorkers) put(number int, e *Event, seats *seatmap.Map, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.maps[number] = seats
 	if err != nil && (w.err == nil || number < w.first) {
-		w.first, w.err = number, fmt.Errorf("%w: event %q: %w", ErrSnapshotContent, e.key, err)
+		w.first = number
+		w.err = fmt.Errorf("%w: event %q: %w", ErrSnapshotContent, e.key, err)
 	}
 }
 

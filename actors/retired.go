@@ -12,6 +12,7 @@ func (e *Event) NextRoom(ctx context.Context, than *RoomView) (*Event, *RoomView
 		if room := v.Named(""); room != than && room != nil {
 			return e, room, nil
 		}
+
 		var err error
 		if e, err = e.await(ctx, v.renewed); err != nil {
 			return nil, nil, err

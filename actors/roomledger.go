@@ -24,6 +24,7 @@ type roomLedger struct {
 	draws            []waitroom.Draw // the largest of these draws, in the order of deletion; replaced, never changed
 }
 
+// slotRecord is what the ledger knows about one slot.
 type slotRecord struct {
 	name      string           // "" for the general room, and in a vacant slot
 	round     uint32           // the event's deletions before the room was made
@@ -39,18 +40,20 @@ func (l *roomLedger) noteDeletion(nowMillis int64, slot uint8, room *waitroom.Ro
 		draw.DeletedMillis = nowMillis
 		l.keepDraw(draw)
 	}
+
 	l.slots[slot] = slotRecord{deleted: room.Serials(), deletedBy: by}
 	l.deletions++
 	l.deletedRevisions += room.Revision() + 1
 }
 
-// keepDraw adds a draw. At the limit the smallest draw gives way, so that trials cannot push a real draw out.
+// keepDraw adds a draw. At the limit the smallest draw is dropped, so that trials cannot push a real draw out.
 func (l *roomLedger) keepDraw(draw waitroom.Draw) {
 	l.deletedDraws++
 	l.draws = append(slices.Clone(l.draws), draw)
 	if len(l.draws) <= maxKeptDraws {
 		return
 	}
+
 	smallest := 0
 	for i := range l.draws {
 		if l.draws[i].Numbers < l.draws[smallest].Numbers {
@@ -82,9 +85,11 @@ func (l *roomLedger) code(c *coder.Coder) error {
 		coder.Number(c, "session", &s.deleted.Session, math.MaxUint64)
 		c.Hash("deletion", &s.deletedBy)
 	}
+
 	c.Want("the general room's name", l.slots[waitroom.GeneralSlot].name == "")
 	c.Words("deletions", &l.deletions, &l.deletedDraws)
 	coder.Number(c, "revisions", &l.deletedRevisions, math.MaxUint64)
+
 	for _, draw := range coder.List(c, "draws", &l.draws, maxKeptDraws) {
 		c.Text("room", &draw.Room, waitroom.MaxRoomName)
 		coder.Number(c, "opening", &draw.OpensMillis, math.MaxInt64)

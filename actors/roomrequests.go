@@ -20,12 +20,14 @@ func (a *eventActor) decideRoomRequest(nowMillis int64, q *waitroom.Request, res
 	if a.rooms == nil {
 		a.rooms = &rooms{}
 	}
+
 	var answer waitroom.Answer
 	refusal := a.operateRoom(nowMillis, q, &answer)
 	revision := a.rooms.revision()
-	if revision == 0 { // the event has still had no room
+	if revision == 0 { // the event has never had a room, so its commands keep the path without rooms
 		a.rooms = nil
 	}
+
 	if result == nil {
 		return
 	}
@@ -39,15 +41,17 @@ func (a *eventActor) decideRoomRequest(nowMillis int64, q *waitroom.Request, res
 	}
 }
 
+// operateRoom carries out q. The room writes its answer into answer, and a refusal by the event is returned.
 func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *waitroom.Answer) (refusal seatmap.Answer) {
 	slot, room := a.rooms.find(q.Room)
 	if q.Op == waitroom.OpPut && q.Room != "" {
 		refusal = a.checkGuarded(nowMillis, q)
 	}
+
 	switch {
 	case refusal.Code != seatmap.CodeOK:
-	case q.Op == waitroom.OpDelete && a.rooms.hasDeletedFor(q):
-	case q.Op == waitroom.OpPut && room == nil && q.Set == 0:
+	case q.Op == waitroom.OpDelete && a.rooms.hasDeletedFor(q): // a retry succeeds, and deletes nothing
+	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // a change of single settings creates no room
 		return a.createRoom(nowMillis, q, answer)
 	case room == nil, q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round:
 		answer.Code = waitroom.CodeNoRoom
@@ -65,9 +69,10 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 
 // checkGuarded checks the allotments that a request gives to a named room.
 func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal seatmap.Answer) {
-	if q.Config == nil || q.Set != 0 && q.Set&waitroom.SetAllotments == 0 {
+	if q.Config == nil || q.Set != 0 && q.Set&waitroom.SetAllotments == 0 { // the allotments stay as they are
 		return refusal
 	}
+
 	if len(q.Config.Allotments) == 0 {
 		return invalid("allotments", "a named room needs 1 to 16")
 	}
@@ -84,22 +89,27 @@ func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal
 
 // createRoom decides the first OpPut of a room. A named room takes the first vacant slot.
 func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *waitroom.Answer) (refusal seatmap.Answer) {
-	s, slot := a.rooms, uint8(waitroom.GeneralSlot)
+	s := a.rooms
+	slot := uint8(waitroom.GeneralSlot)
 	var counted []string // the general room has always begun with the stock of open places
 	if q.Room != "" && q.Config != nil {
-		slot, counted = uint8(bits.TrailingZeros16(^uint16(s.used|generalRoom))), q.Config.Allotments
+		slot = uint8(bits.TrailingZeros16(^uint16(s.used | generalRoom)))
+		counted = q.Config.Allotments
 	}
 	if slot == roomSlots {
 		const reason = "The event has as many named rooms as it may. Delete the room of a past phase first."
 		return seatmap.Answer{Code: seatmap.CodeLimitReached, Reason: reason}
 	}
+
 	record := &s.ledger.slots[slot]
 	room := waitroom.NewAfter(record.deleted)
 	room.At(a.level)
 	room.Do(nowMillis, q, a.stock(nowMillis, slot, counted), answer)
+
 	if answer.Code == waitroom.CodeOK {
 		s.occupy(slot, room)
-		record.name, record.round = strings.Clone(q.Room), s.ledger.deletions
+		record.name = strings.Clone(q.Room)
+		record.round = s.ledger.deletions
 		a.noteOtherRooms()
 	}
 	return refusal
@@ -107,11 +117,14 @@ func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *wa
 
 // deleteRoom deletes a room unless visitors or places still need it.
 func (a *eventActor) deleteRoom(nowMillis int64, slot uint8, q *waitroom.Request) (refusal seatmap.Answer) {
-	s, room := a.rooms, a.rooms.inSlot[slot]
-	a.advanceRooms(nowMillis, 1<<slot)
+	s := a.rooms
+	room := s.inSlot[slot]
+
+	a.advanceRooms(nowMillis, 1<<slot) // visits that have expired must not count
 	if reason := cmp.Or(neededByVisitors(nowMillis, slot, room), a.neededByPlaces(nowMillis, slot)); reason != "" {
 		return inUse(reason)
 	}
+
 	s.ledger.noteDeletion(nowMillis, slot, room, deletionHash(q))
 	s.inSlot[slot] = nil
 	s.used &^= 1 << slot
@@ -151,14 +164,18 @@ func adviceOnVisits(nowMillis int64, room *waitroom.Room) string {
 
 // neededByPlaces returns which places on sale would need no pass without a room, or "".
 func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
-	with, without := a.rooms, *a.rooms
+	with := a.rooms
+	without := *a.rooms
 	without.used &^= 1 << slot
+
 	for _, name := range a.seats.SellableAllotments() {
 		state := a.seats.AllotmentState(nowMillis, name)
-		if !state.OnSale || !with.needPass(nowMillis, with.guardsOf(name, state)) ||
-			without.needPass(nowMillis, without.guardsOf(name, state)) {
+		losesGuard := state.OnSale && with.needPass(nowMillis, with.guardsOf(name, state)) &&
+			!without.needPass(nowMillis, without.guardsOf(name, state))
+		if !losesGuard {
 			continue
 		}
+
 		if left, _, _ := a.seats.Stock(nowMillis, []string{name}); left.Free+left.Held > 0 {
 			return fmt.Sprintf("The places in %q are on sale, and would need no pass any more. Pause the sale first, "+
 				`as with "parterre event state paused %s".`, name, a.event.key)

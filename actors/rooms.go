@@ -8,6 +8,8 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// roomSlots is the number of rooms that an event can have. Each room stands in a slot, and the general room has its
+// own.
 const roomSlots = 1 + waitroom.MaxNamedRooms
 
 // slotSet has a bit for each slot.
@@ -29,14 +31,16 @@ type rooms struct {
 // in yields the rooms that stand in some slots.
 func (s *rooms) in(slots slotSet) iter.Seq2[uint8, *waitroom.Room] {
 	return func(yield func(uint8, *waitroom.Room) bool) {
-		for left := slots & s.used; left != 0; left &= left - 1 {
-			if slot := uint8(bits.TrailingZeros16(uint16(left))); !yield(slot, s.inSlot[slot]) {
+		for left := slots & s.used; left != 0; left &= left - 1 { // clears the lowest bit
+			slot := uint8(bits.TrailingZeros16(uint16(left)))
+			if !yield(slot, s.inSlot[slot]) {
 				return
 			}
 		}
 	}
 }
 
+// named returns the slots of the named rooms.
 func (s *rooms) named() slotSet { return s.used &^ generalRoom }
 
 // find returns the room of that name, or nil. The general room's name is empty.
@@ -79,6 +83,8 @@ func rehashEvent(seats *seatmap.Map, s *rooms) uint64 {
 	return s.mixInto(seats.Rehash(), s.ledger.hash(), (*waitroom.Room).Rehash)
 }
 
+// mixInto adds the rooms and the ledger to a seat map's hash. An empty ledger adds nothing, so that an event with only
+// a general room keeps the hash that it had before there were named rooms.
 func (s *rooms) mixInto(hash, ledgerHash uint64, hashOf func(*waitroom.Room) uint64) uint64 {
 	for _, room := range s.in(s.used) {
 		hash = mix(hash, hashOf(room))
@@ -95,9 +101,11 @@ func nextDue(seats *seatmap.Map, s *rooms) (atMillis int64, ok bool) {
 	if s == nil {
 		return atMillis, ok
 	}
+
 	for _, room := range s.in(s.used) {
 		if at, due := room.NextDueMillis(); due && (!ok || at < atMillis) {
-			atMillis, ok = at, true
+			atMillis = at
+			ok = true
 		}
 	}
 	return atMillis, ok

@@ -44,6 +44,7 @@ func encodeRooms(out *recordWriter, events []*freeze) {
 			out.stream(frameRoom, appendText(nil, e.event.key), e.rooms.general)
 		}
 	}
+
 	for _, e := range events {
 		if e.rooms.ledger != nil {
 			out.stream(frameRoomLedger, appendText(nil, e.event.key), e.rooms.ledger)
@@ -72,14 +73,18 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 		if s.in.err != nil {
 			return s.in.err
 		}
+
 		e := s.state.byKey[key]
 		if e == nil || key <= last {
 			return fmt.Errorf("%w: the room of event %q stands where none may", ErrSnapshotContent, key)
 		}
 		if !e.listed {
-			e.listed, s.rooms[e] = true, &rooms{}
+			e.listed = true
+			s.rooms[e] = &rooms{}
 			s.state.eventsWithRoom.Set(e.key, e)
 		}
+
+		// The reader's own error comes first: a damaged frame also makes the content look wrong.
 		err := readRest(s.rooms[e])
 		if s.in.err != nil {
 			return s.in.err
@@ -98,14 +103,21 @@ func (s *staged) readLedger(into *rooms) error {
 		return err
 	}
 	into.ledgerHash = into.ledger.hash()
-	err := s.in.end()
-	for slot := uint8(0); slot < roomSlots && err == nil; slot++ {
-		if into.ledger.slots[slot].name != "" {
-			s.in.begin(frameNamedRoom)
-			err = s.readRoom(into, slot)
+
+	if err := s.in.end(); err != nil {
+		return err
+	}
+
+	for slot := range uint8(roomSlots) {
+		if into.ledger.slots[slot].name == "" {
+			continue
+		}
+		s.in.begin(frameNamedRoom)
+		if err := s.readRoom(into, slot); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 func (s *staged) readRoom(into *rooms, slot uint8) error {

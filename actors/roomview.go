@@ -23,7 +23,7 @@ type RoomView struct {
 	// Round tells the room from deleted rooms of its name. Requests about visitors must name it.
 	Round uint32
 
-	among *RoomsView
+	among *RoomsView // the view that this view is a part of
 }
 
 // OtherDraws returns the draws of the event's deleted rooms, and then those of its other rooms. The count of deleted
@@ -100,20 +100,24 @@ func (e *Event) FreshRoom(ctx context.Context) (*RoomView, error) {
 func (e *Event) FreshRooms(ctx context.Context) (*RoomsView, error) {
 	wanted := e.roomRevision.Load()
 	for {
+		// A view that is new enough counts only if e is still the event. Otherwise wait for the next view.
+		v := e.Rooms()
 		var next *Event
 		var err error
-		v := e.Rooms()
 		if v.revision >= wanted {
 			next, err = e.partition.successor(e)
 		} else {
 			e.partition.publish(e)
 			next, err = e.await(ctx, v.renewed)
 		}
-		switch {
-		case err != nil:
+		if err != nil {
 			return nil, err
-		case next != e:
-			e, wanted = next, next.roomRevision.Load()
+		}
+
+		switch {
+		case next != e: // restored or created again
+			e = next
+			wanted = next.roomRevision.Load()
 		case v.revision >= wanted:
 			return v, nil
 		}
@@ -131,13 +135,18 @@ func (e *Event) publishRooms(s *rooms, index uint64, nowMillis int64) {
 	}
 }
 
+// show fills v with the current state of the rooms.
 func (v *RoomsView) show(s *rooms, index uint64, nowMillis int64) {
-	v.revision, v.draws, v.deletedDraws = s.revision(), slices.Clip(s.ledger.draws), s.ledger.deletedDraws
+	v.revision = s.revision()
+	v.draws = slices.Clip(s.ledger.draws) // so that append below copies the ledger's list
+	v.deletedDraws = s.ledger.deletedDraws
 	for slot := range roomSlots {
 		v.deletedKeys[slot] = s.ledger.slots[slot].deleted.Key
 	}
+
 	for slot, room := range s.in(s.used) {
-		record, view := &s.ledger.slots[slot], room.View()
+		record := &s.ledger.slots[slot]
+		view := room.View()
 		v.rooms = append(v.rooms, &RoomView{
 			View: view, Picture: view, AppliedIndex: index, NowMillis: nowMillis,
 			Name: record.name, Slot: slot, Round: record.round, among: v,
@@ -156,12 +165,15 @@ func (a *eventActor) showRooms(now bool) {
 	if a.rooms == nil || e.roomRevision.Load() == e.Rooms().revision || a.partition.Halted() != nil {
 		return
 	}
+
 	uptime := a.partition.uptime()
 	if !now && a.roomShown != 0 && uptime-a.roomShown < ViewInterval {
 		a.partition.publisher.publishAt(&e.roomViewEntry, a.roomShown+ViewInterval)
 		return
 	}
-	a.doing, a.roomShown = "publish", uptime
+
+	a.doing = "publish"
+	a.roomShown = uptime
 	e.publishRooms(a.rooms, a.shown, a.nowMillis)
 }
 
@@ -196,6 +208,7 @@ func (p *Partition) SteeredRooms(limit int) []Steered {
 			}
 		}
 	}
+
 	slices.SortStableFunc(rooms, func(a, b Steered) int { return cmp.Compare(visitors[b], visitors[a]) })
 	return rooms[:max(0, min(limit, len(rooms)))]
 }

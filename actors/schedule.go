@@ -15,9 +15,9 @@ type schedule struct {
 
 // scheduleEntry is an event's entry in a schedule.
 type scheduleEntry struct {
-	event *Event
-	at    int64
-	place int // in the heap plus one; 0 = not listed
+	event    *Event
+	at       int64
+	position int // in the heap plus one; 0 = not listed
 }
 
 type scheduleHeap []*scheduleEntry
@@ -34,13 +34,13 @@ func (h scheduleHeap) Less(i, j int) bool {
 
 func (h scheduleHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].place, h[j].place = i+1, j+1
+	h[i].position, h[j].position = i+1, j+1
 }
 
 func (h *scheduleHeap) Push(x any) {
 	e := x.(*scheduleEntry)
 	*h = append(*h, e)
-	e.place = len(*h)
+	e.position = len(*h)
 }
 
 func (h *scheduleHeap) Pop() any {
@@ -48,7 +48,7 @@ func (h *scheduleHeap) Pop() any {
 	e := (*h)[last]
 	(*h)[last] = nil
 	*h = (*h)[:last]
-	e.place = 0
+	e.position = 0
 	return e
 }
 
@@ -57,12 +57,12 @@ func (s *schedule) set(e *scheduleEntry, at int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case e.place == 0:
+	case e.position == 0:
 		e.at = at
 		heap.Push(&s.entries, e)
 	case e.at != at:
 		e.at = at
-		heap.Fix(&s.entries, e.place-1)
+		heap.Fix(&s.entries, e.position-1)
 	}
 }
 
@@ -70,8 +70,8 @@ func (s *schedule) set(e *scheduleEntry, at int64) {
 func (s *schedule) unset(e *scheduleEntry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if e.place != 0 {
-		heap.Remove(&s.entries, e.place-1)
+	if e.position != 0 {
+		heap.Remove(&s.entries, e.position-1)
 	}
 }
 
@@ -80,7 +80,7 @@ func (s *schedule) clear() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range s.entries {
-		e.place = 0
+		e.position = 0
 	}
 	s.entries = nil
 }
@@ -109,6 +109,8 @@ func (s *schedule) take(now int64) *Event {
 func (s *schedule) due(now int64, limit int) (events []*Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	// A heap gives only its first entry, so the due entries are taken out and put back.
 	var found []*scheduleEntry
 	for len(found) < limit && len(s.entries) > 0 && s.entries[0].at <= now {
 		found = append(found, heap.Pop(&s.entries).(*scheduleEntry))

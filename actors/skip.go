@@ -7,9 +7,11 @@ import "github.com/parterre/parterre/actors/feature"
 func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	p.deciding.Lock()
 	defer p.deciding.Unlock()
+
 	if err := p.Halted(); err != nil {
 		return err
 	}
+
 	events := p.state.events.Values()
 	skips := make([]*skip, len(events))
 	for i, e := range events {
@@ -23,6 +25,8 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 		e.hash = skips[i].hash
 		p.countEvent(e)
 	}
+
+	// Deleted events skip too, since a new event of such a name continues their revisions.
 	p.registry.Lock()
 	defer p.registry.Unlock()
 	deleted := &p.state.deleted
@@ -33,6 +37,7 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	if deleted.firstRevision > 0 {
 		deleted.raiseFirstRevision(&p.sum, deleted.firstRevision+revisions)
 	}
+
 	p.applied.Add(indexes)
 	return nil
 }
@@ -61,16 +66,18 @@ func (p *Partition) Revisions() map[string]uint64 {
 func (p *Partition) RememberNames(revisions map[string]uint64) {
 	p.registry.Lock()
 	defer p.registry.Unlock()
+
 	deleted := &p.state.deleted
 	if highest, found := revisions[forgottenNames]; found {
 		deleted.raiseFirstRevision(&p.sum, highest+1)
 	}
+
 	// If the other history has forgotten names, the cluster has that level, though this state may be older.
 	mayForget := p.Level() >= feature.ForgottenNames || deleted.firstRevision > 0
 	for name, revision := range revisions {
 		known, isKnown := deleted.byName.Get(name)
 		switch {
-		case name == forgottenNames || p.state.byKey[name] != nil:
+		case name == forgottenNames || p.state.byKey[name] != nil: // handled above, or the event exists
 		case isKnown || deleted.byName.Len() < p.limits.deletedNames:
 			deleted.put(&p.sum, deletedName{name: name, revision: max(revision, known.revision), index: known.index})
 		case mayForget:

@@ -37,12 +37,13 @@ func newRecordReader(r io.Reader) *recordReader {
 	}
 }
 
-// preamble checks magic and version.
+// preamble checks magic and version. The version is the state's feature level.
 func (r *recordReader) preamble() (level uint16) {
 	var b [len(snapshotMagic) + 2]byte
-	if r.fill(b[:]) != nil {
+	if err := r.fill(b[:]); err != nil {
 		return 0
 	}
+
 	if string(b[:len(snapshotMagic)]) != snapshotMagic {
 		r.refuse(ErrSnapshotFormat, "it begins with %q", b[:len(snapshotMagic)])
 	}
@@ -56,8 +57,12 @@ func (r *recordReader) preamble() (level uint16) {
 
 // begin opens the next record, which must be of the given kind.
 func (r *recordReader) begin(kind byte) {
-	r.kind, r.taken = kind, 0
-	if r.nextFrame() == nil && kind != frameTrailer {
+	r.kind = kind
+	r.taken = 0
+	if err := r.nextFrame(); err != nil {
+		return // end reports it
+	}
+	if kind != frameTrailer {
 		r.records++
 	}
 }
@@ -68,7 +73,11 @@ func (r *recordReader) nextFrame() error {
 	if err := r.fill(r.frame); err != nil {
 		return err
 	}
-	kind, flags, length := r.frame[0], r.frame[1], binary.LittleEndian.Uint32(r.frame[2:])
+
+	// The prefix is checked before its length is trusted.
+	kind := r.frame[0]
+	flags := r.frame[1]
+	length := binary.LittleEndian.Uint32(r.frame[2:])
 	switch {
 	case kind != r.kind:
 		return r.refuse(ErrSnapshotKind, "%d where %d must stand (record %d)", kind, r.kind, r.records)
@@ -79,19 +88,26 @@ func (r *recordReader) nextFrame() error {
 	case length > maxFrameBytes:
 		return r.refuse(ErrSnapshotLimit, "frame of %d bytes, at most %d", length, maxFrameBytes)
 	}
+
+	// A record has only one form: all frames before the last are full, and the last is empty only if it is alone.
 	r.last = flags&flagLast != 0
-	if !r.last && length != maxFrameBytes || r.last && length == 0 && r.taken > 0 {
+	tooShort := !r.last && length != maxFrameBytes
+	needless := r.last && length == 0 && r.taken > 0
+	if tooShort || needless {
 		return r.refuse(ErrSnapshotContent, "frame of %d bytes within a record", length)
 	}
+
 	r.taken += uint64(length)
 	r.frame = r.frame[:framePrefixBytes+int(length)+frameSuffixBytes]
 	if err := r.fill(r.frame[framePrefixBytes:]); err != nil {
 		return err
 	}
-	body, sum := r.frame[:len(r.frame)-frameSuffixBytes], r.frame[len(r.frame)-frameSuffixBytes:]
+	body := r.frame[:len(r.frame)-frameSuffixBytes]
+	sum := r.frame[len(body):]
 	if crc32.Checksum(body, castagnoli) != binary.LittleEndian.Uint32(sum) {
 		return r.refuse(ErrSnapshotChecksum, "frame of kind %d (record %d)", kind, r.records)
 	}
+
 	if kind != frameTrailer {
 		r.digest.Write(r.frame)
 	}
@@ -109,6 +125,7 @@ func (r *recordReader) Read(b []byte) (int, error) {
 			return 0, err
 		}
 	}
+
 	n := copy(b, r.payload)
 	r.payload = r.payload[n:]
 	return n, nil
@@ -146,6 +163,7 @@ func (r *recordReader) text(limit int) string {
 		r.refuse(ErrSnapshotLimit, "text of %d bytes, at most %d (record %d)", n, limit, r.records)
 		return ""
 	}
+
 	b := make([]byte, n)
 	r.fields(b)
 	return string(b)
@@ -162,19 +180,22 @@ func (r *recordReader) rest(limit int) []byte {
 
 // exhausted checks that nothing follows.
 func (r *recordReader) exhausted() error {
-	if _, err := r.r.ReadByte(); err == nil {
-		return r.refuse(ErrSnapshotContent, "bytes after the trailer")
-	} else if !errors.Is(err, io.EOF) {
+	_, err := r.r.ReadByte()
+	switch {
+	case errors.Is(err, io.EOF):
+		return nil
+	case err != nil:
 		return r.refuse(errReading, "%w", err)
 	}
-	return nil
+	return r.refuse(ErrSnapshotContent, "bytes after the trailer")
 }
 
-// fill reads beyond the newest frame.
+// fill fills b from the underlying reader, without regard to frames.
 func (r *recordReader) fill(b []byte) error {
 	if r.err != nil {
 		return r.err
 	}
+
 	_, err := io.ReadFull(r.r, b)
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -13,6 +13,7 @@ import (
 // touches.
 type stateSum uint64
 
+// replace exchanges an item's term in the sum. old is 0 for a new item, and term is 0 for a removed item.
 func (s *stateSum) replace(old, term uint64) { *s += stateSum(term - old) }
 
 // Hash returns the state hash at AppliedIndex. It covers all replicated state, log time included. Apply goroutine only.

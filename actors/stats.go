@@ -18,19 +18,25 @@ type LimitUse struct {
 	Used, Max int64
 }
 
-// Limits returns the use of the partition's limits. Unused plans and deleted names count only at the feature levels at
-// which they do not give way. Any goroutine may call it. (It is no field of Stats, which must stay comparable.)
+// Limits returns the use of the partition's limits. Unused plans and deleted names count only below the feature levels
+// from which they are dropped to make room. Any goroutine may call it. (It is no field of Stats, which must stay
+// comparable.)
 func (p *Partition) Limits() []LimitUse {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
+
 	s := &p.state
-	plans, bytes, names := len(s.plans), s.bytes, s.deleted.byName.Len()
+	plans := len(s.plans)
+	bytes := s.bytes
+	names := s.deleted.byName.Len()
 	if p.Level() >= feature.UnusedPlans {
-		plans, bytes = plans-s.unusedPlans.Len(), bytes-s.unusedBytes
+		plans -= s.unusedPlans.Len()
+		bytes -= s.unusedBytes
 	}
 	if p.Level() >= feature.ForgottenNames {
 		names = 0
 	}
+
 	return []LimitUse{
 		{Name: "events", Used: int64(s.events.Len()), Max: int64(p.limits.events)},
 		{Name: "charts", Used: int64(s.charts.Len()), Max: int64(p.limits.charts)},
@@ -45,6 +51,7 @@ func (p *Partition) Stats() Stats {
 	p.registry.RLock()
 	events := p.state.events.Values()
 	p.registry.RUnlock()
+
 	s := Stats{Events: len(events)}
 	for _, e := range events {
 		c := e.view.Load().Counts()
@@ -70,6 +77,8 @@ func (p *Partition) FullestEvents() (fullest []FullestEvent) {
 	p.registry.RLock()
 	events := p.state.events.Values()
 	p.registry.RUnlock()
+
+	// Every event yields the same limits in the same order, so a limit is known by its position.
 	for _, e := range events {
 		at := 0
 		for name, use := range e.limitUses {

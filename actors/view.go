@@ -53,14 +53,17 @@ func (v *View) Encoding(key string, encode func(*View) []byte) *Encoded {
 	return v.named(key, encode).once()
 }
 
+// named returns the cached encoding with that key, or a new encoding. encode runs later, outside the lock.
 func (v *View) named(key string, encode func(*View) []byte) *namedEncoding {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	for _, n := range v.encodings {
 		if n.key == key {
 			return n
 		}
 	}
+
 	n := &namedEncoding{key: key, once: sync.OnceValue(func() *Encoded { return newEncoded(encode(v)) })}
 	if len(v.encodings) < MaxEncodings {
 		v.encodings = append(v.encodings, n)
@@ -88,6 +91,7 @@ func compress(plain []byte) []byte {
 	var b bytes.Buffer
 	w := compressors.Get().(*gzip.Writer)
 	defer compressors.Put(w)
+
 	w.Reset(&b)
 	// Writing to a bytes.Buffer cannot fail.
 	_, _ = w.Write(plain)

@@ -38,14 +38,17 @@ func (d *Decoder) Command(c *Command) error {
 // readCommand reads a part of a group's command.
 func readCommand(r *pack.Reader, c *Command) { readCommandOf(r, c, int(KindEvent)+1) }
 
-// readCommandOf reads a command of a kind below the given one.
+// readCommandOf reads a command whose kind is below kinds. The reader keeps its first error, so no step checks one.
 func readCommandOf(r *pack.Reader, c *Command, kinds int) {
 	c.Reset()
+
 	start := r.Offset()
 	length := r.Array(math.MaxInt)
 	readVersion(r)
 	c.Kind = Kind(readNumbered(r, 1, kinds))
 	c.Event = r.String(MaxEventKeyBytes)
+
+	// The array's length must match the values that the kind and the present bits announce.
 	want := envelopeLength + 1
 	switch c.Kind {
 	case KindEvent, KindGroup:
@@ -71,6 +74,7 @@ func readCommandOf(r *pack.Reader, c *Command, kinds int) {
 	default:
 		want = envelopeLength
 	}
+
 	if length != want {
 		r.Fail(start, ErrShape)
 	}
@@ -85,12 +89,14 @@ func (d *Decoder) Result(res *Result) error {
 
 func readResult(r *pack.Reader, res *Result) {
 	res.Reset()
+
 	start := r.Offset()
 	length := r.Array(math.MaxInt)
 	readVersion(r)
 	res.Index = r.Uint(math.MaxUint64)
 	res.NowMillis = r.Int(math.MinInt64, math.MaxInt64)
 	res.Answer.Code = seatmap.Code(readNumbered(r, 0, seatmap.Codes))
+
 	p := readPresent(r, resultBits)
 	if length != resultLength+p.values(resultFlags) {
 		r.Fail(start, ErrShape)
@@ -116,11 +122,11 @@ func readVersion(r *pack.Reader) {
 	}
 }
 
-// readNumbered reads an enumerated value in [least, below). Any other number is an error.
-func readNumbered(r *pack.Reader, least, below int) uint64 {
+// readNumbered reads an enumerated value in [lowest, end). Any other number is an error.
+func readNumbered(r *pack.Reader, lowest, end int) uint64 {
 	at := r.Offset()
 	v := r.Uint(math.MaxUint64)
-	if v < uint64(least) || v >= uint64(below) {
+	if v < uint64(lowest) || v >= uint64(end) {
 		r.Fail(at, ErrUnknown)
 		return 0
 	}
@@ -136,10 +142,10 @@ func readPresent(r *pack.Reader, known present) present {
 func readLength(r *pack.Reader, n int) { readLengthBetween(r, n, n) }
 
 // readLengthBetween reads the header of an array to which later versions added values.
-func readLengthBetween(r *pack.Reader, least, most int) int {
+func readLengthBetween(r *pack.Reader, minLength, maxLength int) int {
 	at := r.Offset()
 	n := r.Array(math.MaxInt)
-	if n < least || n > most {
+	if n < minLength || n > maxLength {
 		r.Fail(at, ErrShape)
 	}
 	return n
@@ -256,5 +262,5 @@ var (
 // present says which optional values follow. The bits are stored in logs: never renumber, only append.
 type present uint32
 
-// values returns the number of values that follow p.
+// values returns the number of values that follow p. The bits in flags stand for themselves, and have no value.
 func (p present) values(flags present) int { return bits.OnesCount32(uint32(p &^ flags)) }

@@ -27,7 +27,8 @@ const (
 // LargeBytes returns the approximate size of a large result, and 0 for a small result. A short command can have a large
 // result, since it names a hold or order by its id.
 func (r *Result) LargeBytes() int {
-	entries, metadataBytes := listedEntries(&r.Answer), len(r.Answer.Metadata)
+	entries := listedEntries(&r.Answer)
+	metadataBytes := len(r.Answer.Metadata)
 	for i := range r.Parts {
 		entries += 1 + listedEntries(&r.Parts[i].Answer)
 		metadataBytes += len(r.Parts[i].Answer.Metadata)
@@ -90,13 +91,15 @@ func (b *ResultBudget) Take(size int) bool {
 func (b *ResultBudget) Give(size int) { b.bytes.Add(-int64(size)) }
 
 // Drop frees a large result of c that has found no room. A read then counts as refused with CodeOverloaded. A write was
-// decided, so it must not: its result becomes Dropped.
+// decided, so it must not count as refused: its result becomes Dropped.
 func (r *Result) Drop(c *Command) {
 	r.Answer = seatmap.Answer{Code: r.Answer.Code, Revision: r.Answer.Revision}
-	r.Room, r.Parts = nil, nil
+	r.Room = nil
+	r.Parts = nil
 
 	if c.Kind == KindEvent && c.Request.Op.ReadOnly() {
-		r.Answer.Code, r.Answer.Reason = seatmap.CodeOverloaded, "Too many large answers were waiting."
+		r.Answer.Code = seatmap.CodeOverloaded
+		r.Answer.Reason = "Too many large answers were waiting."
 	} else {
 		r.Dropped = true
 	}
@@ -118,7 +121,9 @@ func (r *Result) FitDecoder() {
 		a.Moved = &moved
 		a.MarkTruncated()
 	}
-	a.Field, a.Reason = shortened(a.Field, MaxFieldBytes), shortened(a.Reason, MaxReasonBytes)
+
+	a.Field = shortened(a.Field, MaxFieldBytes)
+	a.Reason = shortened(a.Reason, MaxReasonBytes)
 }
 
 func shortened(text string, maxBytes int) string {

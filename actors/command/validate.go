@@ -42,16 +42,19 @@ func checkTexts(field string, texts []string, limit int) *LimitError {
 // Validate checks c against the limits of every Decoder, and returns the first violation as a *LimitError. A node calls
 // it before proposing, because an entry that no replica can decode would halt the partition.
 func (c *Command) Validate() error {
+	// Returning fault's result directly would turn a nil *LimitError into an error that is not nil.
 	if err := c.fault(); err != nil {
 		return err
 	}
 	return nil
 }
 
+// fault returns the first violation of a limit, or nil. The check functions that it calls are generated.
 func (c *Command) fault() *LimitError {
 	if len(c.Event) > MaxEventKeyBytes {
 		return tooLong("event", MaxEventKeyBytes)
 	}
+
 	switch {
 	case (c.Kind == KindEvent || c.Kind == KindGroup) && !c.Request.Op.Valid():
 		return unknown("op")
@@ -79,6 +82,7 @@ func (c *Command) fault() *LimitError {
 	return unknown("kind")
 }
 
+// partsReadable reports whether each part is a valid command for one event, without parts of its own.
 func (c *Command) partsReadable() bool {
 	for i := range c.Parts {
 		p := &c.Parts[i]
