@@ -19,6 +19,7 @@ func OpenFiles() (*Budget, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the limit on open files: %w", err)
 	}
+
 	b := NewBudget(int(min(limit, maxFiles)))
 	return b, b.Require(minFiles, "this program")
 }
@@ -38,9 +39,9 @@ func (b *Budget) Require(files int, user string) error {
 // Take takes files out of the budget.
 func (b *Budget) Take(files int) { b.left -= files }
 
-// Share takes and returns one of so many equal parts of the limit, but at most most files.
-func (b *Budget) Share(parts, most int) int {
-	files := min(b.limit/parts, most)
+// Share takes and returns one of so many equal parts of the limit, but no more than maxShare files.
+func (b *Budget) Share(parts, maxShare int) int {
+	files := min(b.limit/parts, maxShare)
 	b.Take(files)
 	return files
 }

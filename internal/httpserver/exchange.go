@@ -25,6 +25,7 @@ type pace struct {
 	moved  int           // bytes since the last progress
 }
 
+// begin records that a read or write begins.
 func (p *pace) begin() {
 	p.calls++
 	if p.calls == 1 {
@@ -32,14 +33,17 @@ func (p *pace) begin() {
 	}
 }
 
+// end records that a read or write has ended, after it has moved so many bytes.
 func (p *pace) end(bytes int) {
 	p.calls--
 	if p.calls == 0 {
 		p.waited += now() - p.begun
 	}
+
 	p.moved += bytes
 	if p.moved >= pieceBytes {
-		p.moved, p.waited = 0, 0
+		p.moved = 0
+		p.waited = 0
 	}
 }
 
@@ -56,8 +60,8 @@ type exchange struct {
 
 	// Guarded by slot.mu.
 	in, out   pace
-	bodyEnded bool // the connection's read deadline is no longer this request's
-	streams   bool
+	bodyEnded bool        // the connection's read deadline is no longer this request's
+	streams   bool        // it is a live stream
 	idle      func() bool // see Streams
 }
 
@@ -68,12 +72,14 @@ func (x *exchange) serve(handler http.Handler, r *http.Request) {
 		x.body = body{r.Body, x}
 		x.request.Body = &x.body
 	}
+
 	s := x.slot
 	s.mu.Lock()
 	isCut := s.isCut
 	s.exchanges = append(s.exchanges, x)
 	s.mu.Unlock()
 	defer x.end(r)
+
 	if isCut {
 		panic(http.ErrAbortHandler)
 	}
@@ -83,12 +89,18 @@ func (x *exchange) serve(handler http.Handler, r *http.Request) {
 // end records that the handler has returned.
 func (x *exchange) end(r *http.Request) {
 	r.MultipartForm = x.request.MultipartForm // net/http removes its files
+
 	s := x.slot
 	s.mu.Lock()
 	s.waits()
+
+	// HTTP/2 has several exchanges on one connection. The last of the list fills this one's place.
 	last := len(s.exchanges) - 1
-	s.exchanges[slices.Index(s.exchanges, x)], s.exchanges[last] = s.exchanges[last], nil
-	x.bodyEnded, s.exchanges = true, s.exchanges[:last]
+	s.exchanges[slices.Index(s.exchanges, x)] = s.exchanges[last]
+	s.exchanges[last] = nil
+	s.exchanges = s.exchanges[:last]
+
+	x.bodyEnded = true
 	x.renewWrite() // for the rest of the answer, which net/http has buffered
 	s.mu.Unlock()
 }
@@ -97,10 +109,13 @@ func (x *exchange) end(r *http.Request) {
 func (x *exchange) state(at time.Duration) (state, time.Duration) {
 	switch {
 	case x.out.calls > 0 && (!x.streams || at-x.out.begun >= minWait):
+		// The client does not read. A stream's short write does not count, so that it stays a stream.
 		return waiting, x.out.waited + at - x.out.begun
 	case x.streams && (x.idle == nil || x.in.calls > 0 && x.idle()):
+		// A stream that takes operations counts only while it waits for input and has none in flight.
 		return streaming, 0
 	case x.in.calls > 0 && !x.streams:
+		// The rest of the body has not arrived.
 		return waiting, x.in.waited + at - x.in.begun
 	}
 	return deciding, 0
@@ -131,11 +146,13 @@ func Innermost(w http.ResponseWriter) http.ResponseWriter {
 	return w
 }
 
+// stream marks the exchange as a live stream. Only the first call counts.
 func (x *exchange) stream(idle func() bool) {
 	x.slot.mu.Lock()
 	defer x.slot.mu.Unlock()
 	if !x.streams {
-		x.streams, x.idle = true, idle
+		x.streams = true
+		x.idle = idle
 		x.slot.waits()
 	}
 }
@@ -144,7 +161,7 @@ func (x *exchange) stream(idle func() bool) {
 func (x *exchange) Unwrap() http.ResponseWriter { return x.ResponseWriter }
 
 func (x *exchange) WriteHeader(status int) {
-	if x.closes { // a proxy replaces all headers
+	if x.closes { // it was set before the handler ran, but a handler that is a proxy replaces all headers
 		closeAfter(x)
 	}
 	x.ResponseWriter.WriteHeader(status)
@@ -155,6 +172,8 @@ func (x *exchange) Write(b []byte) (written int, err error) {
 	if x.written <= bufferedBytes { // this cannot wait
 		return x.ResponseWriter.Write(b)
 	}
+
+	// A long write is cut into pieces, so that a slow client's progress is seen.
 	for {
 		x.beginWrite()
 		n, err := x.ResponseWriter.Write(b[written:min(written+pieceBytes, len(b))])
@@ -177,6 +196,7 @@ func (x *exchange) FlushError() error {
 	if media := x.Header()["Content-Type"]; len(media) > 0 && strings.HasPrefix(media[0], "text/event-stream") {
 		x.stream(nil)
 	}
+
 	x.beginWrite()
 	defer x.endWrite(0)
 	return http.NewResponseController(x.ResponseWriter).Flush()
@@ -224,22 +244,28 @@ func (b *body) Close() error {
 	return b.ReadCloser.Close()
 }
 
+// begin records that a read begins. On a paced server, it gives the client the rest of the time for the current piece.
 func (b *body) begin() {
 	x := b.x
 	x.slot.mu.Lock()
 	defer x.slot.mu.Unlock()
+
 	x.in.begin()
 	if x.server.paced && !x.bodyEnded {
 		_ = x.slot.socket.SetReadDeadline(time.Now().Add(x.server.http.ReadTimeout - x.in.waited))
 	}
 }
 
+// end records that a read has ended, and reports whether the port has cut the connection.
 func (b *body) end(bytes int, ended bool) (isCut bool) {
 	x := b.x
 	x.slot.mu.Lock()
 	defer x.slot.mu.Unlock()
+
 	if ended {
-		x.bodyEnded, x.in.calls, x.in.waited = true, x.in.calls-1, 0
+		x.bodyEnded = true
+		x.in.calls--
+		x.in.waited = 0
 	} else {
 		x.in.end(bytes)
 	}

@@ -25,11 +25,14 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if closes {
 		closeAfter(w)
 	}
+
 	if slot == nil || h.server == nil {
 		h.next.ServeHTTP(w, r)
 		return
 	}
-	(&exchange{ResponseWriter: w, server: h.server, slot: slot, closes: closes}).serve(h.next, r)
+
+	x := &exchange{ResponseWriter: w, server: h.server, slot: slot, closes: closes}
+	x.serve(h.next, r)
 }
 
 // closeAfter makes the connection close after this answer.

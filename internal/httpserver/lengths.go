@@ -6,15 +6,18 @@ import (
 	"sync/atomic"
 )
 
-const contentLength, transferEncoding = "content-length:", "transfer-encoding:"
+const (
+	contentLength    = "content-length:"
+	transferEncoding = "transfer-encoding:"
+)
 
 // lengths watches a connection's input for a header with both Content-Length and Transfer-Encoding. It takes any lines
 // between two empty lines for a header, so it may find one in a body, but it misses none.
 type lengths struct {
 	start           [len(transferEncoding)]byte // of a line that began in earlier input
-	started         int
-	length, encoded bool // seen since the last empty line
-	both            atomic.Bool
+	started         int                         // bytes in start
+	length, encoded bool                        // seen since the last empty line
+	both            atomic.Bool                 // stays set for the rest of the connection
 }
 
 // watch takes the next input.
@@ -22,12 +25,16 @@ func (l *lengths) watch(input []byte) {
 	for end := bytes.IndexByte(input, '\n'); end >= 0; end = bytes.IndexByte(input, '\n') {
 		line := input[:end]
 		input = input[end+1:]
-		if l.started > 0 {
-			line, l.started = l.start[:l.started+copy(l.start[l.started:], line)], 0
+		if l.started > 0 { // only the line's start matters, so a longer line is cut
+			copied := copy(l.start[l.started:], line)
+			line = l.start[:l.started+copied]
+			l.started = 0
 		}
+
 		switch {
 		case len(line) == 0 || string(line) == "\r":
-			l.length, l.encoded = false, false
+			l.length = false
+			l.encoded = false
 		case hasName(line, contentLength):
 			l.length = true
 		case hasName(line, transferEncoding):
@@ -37,6 +44,7 @@ func (l *lengths) watch(input []byte) {
 			l.both.Store(true)
 		}
 	}
+
 	l.started += copy(l.start[l.started:], input)
 }
 
@@ -54,7 +62,7 @@ func hasName(line []byte, name string) bool {
 // watch through TLS.
 func mayHaveTwoLengths(r *http.Request, s *Slot) bool {
 	switch {
-	case r.ProtoMajor != 1 || len(r.TransferEncoding) == 0 && r.ProtoMinor > 0:
+	case r.ProtoMajor != 1 || len(r.TransferEncoding) == 0 && r.ProtoMinor > 0: // HTTP/2, or HTTP/1.1 without chunks
 		return false
 	case s == nil:
 		return true

@@ -19,7 +19,8 @@ const (
 	minWait = 250 * time.Millisecond
 	// fullPatience is how long newcomers wait for room. Then they are refused at once, and can try another server.
 	fullPatience = time.Second
-	roomPoll     = 5 * time.Millisecond
+	// roomPoll is how often a newcomer looks for room.
+	roomPoll = 5 * time.Millisecond
 	// maxCompared bounds the connections among which the longest wait is sought. On a larger port they are a sample.
 	maxCompared = 1_024
 )
@@ -29,7 +30,8 @@ type slots map[*Slot]struct{}
 // port is a listener that limits its open connections, in total and for each address.
 type port struct {
 	net.Listener
-	most, perAddress, open atomic.Int64
+	maxOpen, maxPerAddress atomic.Int64
+	open                   atomic.Int64 // the size of all, for readers without the lock
 	closed                 atomic.Bool
 	encrypted              bool
 	watches                atomic.Bool // see mayHaveTwoLengths
@@ -44,7 +46,9 @@ type port struct {
 func newPort(l net.Listener, o Options) *port {
 	p := &port{Listener: l, encrypted: o.TLS != nil, all: slots{}, addresses: map[netip.Addr]slots{}}
 	p.setLimits(o.Connections, o.PerAddress)
-	metrics, labels := promauto.With(o.Registerer), prometheus.Labels{"port": o.Name}
+
+	metrics := promauto.With(o.Registerer)
+	labels := prometheus.Labels{"port": o.Name}
 	p.refused = metrics.NewCounter(prometheus.CounterOpts{
 		Name: "parterre_http_refused_connections_total", ConstLabels: labels,
 		Help: "New connections that were closed because a limit was reached and no other connection could make room.",
@@ -58,22 +62,22 @@ func newPort(l net.Listener, o Options) *port {
 	}, func() float64 { return float64(p.open.Load()) })
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_http_connections_limit", Help: "Connections that may be open.", ConstLabels: labels,
-	}, func() float64 { return float64(p.most.Load()) })
+	}, func() float64 { return float64(p.maxOpen.Load()) })
 	return p
 }
 
-func (p *port) setLimits(most, perAddress int) {
+func (p *port) setLimits(limit, perAddress int) {
 	if perAddress == 0 {
-		perAddress = most - most/8
+		perAddress = limit - limit/8
 	}
-	p.most.Store(int64(most))
-	p.perAddress.Store(int64(perAddress))
+	p.maxOpen.Store(int64(limit))
+	p.maxPerAddress.Store(int64(perAddress))
 }
 
 // crowded reports whether seven eighths of the port are in use.
 func (p *port) crowded() bool {
-	most := p.most.Load()
-	return p.open.Load() >= most-most/8
+	limit := p.maxOpen.Load()
+	return p.open.Load() >= limit-limit/8
 }
 
 // Network returns the address that limits count by. For IPv6 that is the /64, since one client owns all of it.
@@ -82,6 +86,7 @@ func Network(address netip.Addr) netip.Addr {
 	if !address.Is6() {
 		return address
 	}
+
 	if translated.Contains(address) {
 		bytes := address.As16()
 		return netip.AddrFrom4([4]byte(bytes[12:]))
@@ -99,13 +104,16 @@ func (p *port) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		s := &Slot{port: p}
 		if from, ok := c.RemoteAddr().(*net.TCPAddr); ok { // a Unix socket has one address
 			s.address = Network(from.AddrPort().Addr())
 		}
-		if own := s.Attach(c); p.admit(s) {
+		own := s.Attach(c)
+		if p.admit(s) {
 			return own, nil
 		}
+
 		p.refused.Inc()
 		_ = c.Close()
 	}
@@ -121,13 +129,18 @@ func (p *port) Close() error {
 func (p *port) admit(s *Slot) bool {
 	for !p.closed.Load() {
 		added, victim, state := p.add(s)
-		switch {
-		case added:
+		if added {
 			p.fullSince = 0
 			return true
-		case victim != nil && victim.cutAfter(state, minWait):
+		}
+
+		// The victim was chosen under the port's lock, and may have begun a request since. So cutAfter checks again.
+		if victim != nil && victim.cutAfter(state, minWait) {
 			p.cut.Inc()
 			continue
+		}
+
+		switch {
 		case !p.crowded(): // one address is at its limit, and must not make the other addresses wait
 			return false
 		case p.fullSince == 0:
@@ -140,48 +153,59 @@ func (p *port) admit(s *Slot) bool {
 	return false
 }
 
-// add adds a connection if there is room. Otherwise it returns the connection that should make room, if there is any.
-func (p *port) add(s *Slot) (added bool, victim *Slot, of state) {
+// add adds a connection if there is room. Otherwise it returns the connection that should make room, if there is any,
+// and its state.
+func (p *port) add(s *Slot) (added bool, victim *Slot, victimState state) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	// An address at its own limit makes room among its own connections.
 	same := p.addresses[s.address]
 	switch {
-	case int64(len(same)) >= p.perAddress.Load():
-		victim, of = same.victim()
-		return false, victim, of
-	case int64(len(p.all)) >= p.most.Load():
-		victim, of = p.all.victim()
-		return false, victim, of
+	case int64(len(same)) >= p.maxPerAddress.Load():
+		victim, victimState = same.victim()
+		return false, victim, victimState
+	case int64(len(p.all)) >= p.maxOpen.Load():
+		victim, victimState = p.all.victim()
+		return false, victim, victimState
 	case same == nil:
 		same = slots{}
 		p.addresses[s.address] = same
 	}
+
 	s.waits()
-	same[s], p.all[s] = struct{}{}, struct{}{}
+	same[s] = struct{}{}
+	p.all[s] = struct{}{}
 	p.open.Add(1)
-	return true, nil, of
+	return true, nil, victimState
 }
 
 // victim returns the connection that should make room and its state, or nil.
 func (among slots) victim() (*Slot, state) {
+	// For each state, this has the number of connections, and the connection that has been in it longest.
 	var oldest [states]struct {
 		slot   *Slot
 		waited time.Duration
 		count  int
 	}
-	compared, at := 0, now()
+	compared := 0
+	at := now()
 	for s := range among {
 		state, waited := s.state(at)
 		of := &oldest[state]
 		of.count++
 		if waited >= max(of.waited, minWait) {
-			of.slot, of.waited = s, waited
+			of.slot = s
+			of.waited = waited
 		}
+
 		compared++
 		if compared == maxCompared {
 			break
 		}
 	}
+
+	// A stream is cut only if no waiting connection can be cut, and streams have more than half of the port.
 	if oldest[waiting].slot == nil && oldest[streaming].count > compared/2 {
 		return oldest[streaming].slot, streaming
 	}
@@ -195,6 +219,7 @@ func (p *port) remove(s *Slot) {
 	if _, ok := p.all[s]; !ok {
 		return
 	}
+
 	delete(p.all, s)
 	delete(p.addresses[s.address], s)
 	if len(p.addresses[s.address]) == 0 {
@@ -203,11 +228,13 @@ func (p *port) remove(s *Slot) {
 	p.open.Add(-1)
 }
 
-// cutAll closes the connections that have been in a state for least, and returns their number.
+// cutAll closes the connections that have been in a state for at least that long, and returns their number.
 func (p *port) cutAll(in state, least time.Duration) (cut int) {
+	// Closing a connection takes the lock, so the loop works on a copy.
 	p.mu.Lock()
 	all := slices.Collect(maps.Keys(p.all))
 	p.mu.Unlock()
+
 	for _, s := range all {
 		if s.cutAfter(in, least) {
 			cut++

@@ -74,16 +74,21 @@ func Start(l net.Listener, server *http.Server, o Options) *Server {
 	o.Connections = cmp.Or(o.Connections, localConnections)
 	s := &Server{http: server, port: newPort(l, o), paced: o.Paced, log: cmp.Or(o.Log, slog.Default())}
 	s.log = s.log.With("port", o.Name)
+
 	server.Handler = &handler{next: Inner(server.Handler), server: s}
-	server.ErrorLog, server.TLSConfig = log.New(serverLog{s.log}, "", 0), o.TLS
+	server.ErrorLog = log.New(serverLog{s.log}, "", 0)
+	server.TLSConfig = o.TLS
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, slotKey{}, slotOf(c))
 	}
+
+	// net/http accepts from the Front, the Front from the port, and the port from the caller's listener.
 	l = s.port
 	if o.Front != nil {
 		s.front = o.Front(l)
 		l = s.front
 	}
+
 	if o.Failed == nil {
 		o.Failed = func(err error) { s.log.Error("a port no longer serves", "error", err) }
 	}
@@ -105,6 +110,7 @@ func (s *Server) SetLimits(connections, perAddress int) { s.port.setLimits(conne
 // Shutdown stops accepting connections, and finishes the requests under way. It ends live streams and cuts stalled
 // clients. When ctx ends, it cuts all connections. The log says how many were cut.
 func (s *Server) Shutdown(ctx context.Context) {
+	// One goroutine waits for the requests, while this one cuts the clients that would keep it waiting.
 	finishing, finished := context.WithCancel(context.Background())
 	var waiter sync.WaitGroup
 	guard.Task(s.log, "finishing requests").GoIn(&waiter, func() {
@@ -114,6 +120,7 @@ func (s *Server) Shutdown(ctx context.Context) {
 			_ = s.front.Shutdown(finishing)
 		}
 	})
+
 	poll := time.NewTicker(drainPoll)
 	defer poll.Stop()
 	stalled, unfinished := 0, 0
@@ -124,7 +131,7 @@ func (s *Server) Shutdown(ctx context.Context) {
 			unfinished = int(s.port.open.Load())
 			finished()
 		case <-poll.C:
-			if now()-begun >= minWait { // a handler may first end its stream with a last word
+			if now()-begun >= minWait { // a handler may first end its stream with a last message
 				s.port.cutAll(streaming, 0)
 			}
 			if now()-begun >= drainPatience {
@@ -132,6 +139,7 @@ func (s *Server) Shutdown(ctx context.Context) {
 			}
 		}
 	}
+
 	waiter.Wait()
 	s.Close()
 	if stalled+unfinished > 0 {

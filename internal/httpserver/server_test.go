@@ -180,6 +180,9 @@ func TestNoProgramMakesItsOwnServer(t *testing.T) {
 				return err
 			}
 			text, err := os.ReadFile(path)
+			if err != nil {
+				return err
+			}
 			read++
 			for line := range strings.Lines(string(text)) {
 				// The pattern is slow under the race detector, so it sees only the lines that may match.
@@ -187,7 +190,7 @@ func TestNoProgramMakesItsOwnServer(t *testing.T) {
 					t.Errorf("%s: use httpserver.New and httpserver.Start: %s", path, line)
 				}
 			}
-			return err
+			return nil
 		})
 		if err != nil || read == 0 {
 			t.Fatal(dir, err)

@@ -23,7 +23,7 @@ const (
 
 var started = time.Now()
 
-// now returns the monotonic time, which is above 0.
+// now returns the monotonic time. It is above 0, so that 0 can stand for no time.
 func now() time.Duration { return time.Since(started) + 1 }
 
 // Slot is one connection's place in its port. Only a Front calls its methods, which do nothing for a nil Slot.
@@ -48,10 +48,12 @@ func Detach(c net.Conn, cut func() bool) *Slot {
 	if !ok {
 		return nil
 	}
+
 	s := own.slot
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.socket, s.cutFront = nil, cut
+	s.socket = nil
+	s.cutFront = cut
 	return s
 }
 
@@ -70,13 +72,16 @@ func (s *Slot) Attach(c net.Conn) net.Conn {
 	if s == nil {
 		return c
 	}
+
 	if s.port.watches.Load() {
 		s.lengths = new(lengths)
 	}
 	s.since.CompareAndSwap(0, int64(now()))
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.socket, s.cutFront = &socket{Conn: c, slot: s}, nil
+	s.socket = &socket{Conn: c, slot: s}
+	s.cutFront = nil
 	return s.socket
 }
 
@@ -108,40 +113,51 @@ func (s *Slot) state(at time.Duration) (state, time.Duration) {
 	return s.lockedState(at)
 }
 
+// lockedState works like state. The caller holds mu.
 func (s *Slot) lockedState(at time.Duration) (state, time.Duration) {
 	since := time.Duration(s.since.Load())
 	if since == 0 {
 		return deciding, 0
 	}
-	all, least := waiting, at-since
+
+	// Without a handler, the connection waits for a request. With handlers, it decides if any of them does, and streams
+	// if all of them do. Otherwise it waits, for as long as the shortest of their waits.
+	combined := waiting
+	shortest := at - since
 	if len(s.exchanges) > 0 {
-		all = streaming
+		combined = streaming
 	}
 	for _, x := range s.exchanges {
 		switch state, waited := x.state(at); state {
 		case deciding:
 			return deciding, 0
 		case waiting:
-			all, least = waiting, min(least, waited)
+			combined = waiting
+			shortest = min(shortest, waited)
 		}
 	}
-	return all, least
+	return combined, shortest
 }
 
-// cutAfter closes the connection if it has been in a state for least, and reports whether it did.
+// cutAfter closes the connection if it has been in a state for at least that long, and reports whether it did.
 func (s *Slot) cutAfter(in state, least time.Duration) bool {
+	// isCut is set under the same lock as the state is read, so that no handler can start in between.
 	s.mu.Lock()
 	state, waited := s.lockedState(now())
-	socket, cutFront := s.socket, s.cutFront
+	socket := s.socket
+	cutFront := s.cutFront
 	due := state == in && waited >= least
-	s.isCut = s.isCut || due && socket != nil
+	if due && socket != nil {
+		s.isCut = true
+	}
 	s.mu.Unlock()
+
 	switch {
 	case !due:
 		return false
 	case socket != nil:
 		_ = socket.Close()
-	case !cutFront():
+	case !cutFront(): // the Front has begun a request meanwhile
 		return false
 	}
 	s.port.remove(s)
@@ -176,8 +192,10 @@ func (c *socket) Read(b []byte) (int, error) {
 	return n, err
 }
 
+// Close closes the socket, and frees its slot unless a Front has taken that over.
 func (c *socket) Close() error {
 	err := c.Conn.Close()
+
 	c.slot.mu.Lock()
 	attached := c.slot.socket == c
 	c.slot.mu.Unlock()

@@ -24,6 +24,7 @@ func Timeout(d time.Duration) time.Duration {
 	if longestTimeout == "" {
 		return d
 	}
+
 	longest, err := time.ParseDuration(longestTimeout)
 	if err != nil {
 		panic("httpserver: longestTimeout: " + err.Error())
@@ -35,8 +36,10 @@ func Timeout(d time.Duration) time.Duration {
 func New(h http.Handler) *http.Server {
 	return &http.Server{
 		Handler:           &handler{next: h},
-		ReadHeaderTimeout: Timeout(HeaderTimeout), ReadTimeout: Timeout(BodyTimeout),
-		WriteTimeout: Timeout(AnswerTimeout), IdleTimeout: Timeout(IdleTimeout),
+		ReadHeaderTimeout: Timeout(HeaderTimeout),
+		ReadTimeout:       Timeout(BodyTimeout),
+		WriteTimeout:      Timeout(AnswerTimeout),
+		IdleTimeout:       Timeout(IdleTimeout),
 		// A stream's write deadline only queues a reset, behind the write that is blocked.
 		HTTP2: &http.HTTP2Config{WriteByteTimeout: Timeout(StallTimeout)},
 	}
