@@ -9,6 +9,7 @@ import (
 	"time"
 )
 
+// closing is the value of the header Connection in a connection's last answer. It is shared, and must not be changed.
 var closing = []string{"close"}
 
 // buffers are for answers.
@@ -18,18 +19,23 @@ var buffers = sync.Pool{New: func() any { return new([]byte) }}
 func (c *conn) serve() {
 	for ready := true; ready; ready = c.proceed() {
 		c.begin(false)
-		c.reply(c.l.serveTogether(c.requests))
+		served := c.l.serveTogether(c.requests)
+		c.reply(served)
 	}
 }
 
-// begin prepares for the answers to the requests.
+// begin prepares for the answers to the requests. shared means that other connections are served in the same round.
 func (c *conn) begin(shared bool) {
 	c.tell(http.StateActive)
+
 	c.buffer = buffers.Get().(*[]byte)
-	c.out, c.answered, c.shared = (*c.buffer)[:0], 0, shared
+	c.out = (*c.buffer)[:0]
+	c.answered = 0
+	c.shared = shared
 }
 
-// reply collects the answers to the first n requests.
+// reply collects the answers to the first n requests. If the server is stopping or nearly full, the last answer tells
+// the client that the connection ends.
 func (c *conn) reply(n int) {
 	if n > 0 && (c.l.isClosed() || c.slot.Crowded()) {
 		c.requests[n-1].header["Connection"] = closing
@@ -52,14 +58,19 @@ func (c *conn) writeSome(b []byte) (int, error) {
 	return syscall.Write(c.fd, b)
 }
 
-// proceed writes the remaining answers, and then continues like next.
+// proceed writes the remaining answers, and then reads on as next does, with the same result.
 func (c *conn) proceed() (ready bool) {
 	c.write(nil)
+
+	// out may have outgrown the pooled buffer, and then takes its place.
 	*c.buffer = c.out
 	if cap(c.out) <= maxPooledBytes {
 		buffers.Put(c.buffer)
 	}
-	c.out, c.buffer = nil, nil
+	c.out = nil
+	c.buffer = nil
+
+	// If the first unanswered request needs net/http, its bytes stay in the input, and are handed over.
 	declined := c.answered < len(c.requests) && c.requests[c.answered].declined
 	c.free()
 	switch {
@@ -70,8 +81,12 @@ func (c *conn) proceed() (ready bool) {
 		c.start(c.handOver)
 		return false
 	}
+
 	c.tell(http.StateIdle)
-	c.partly, c.until = false, time.Now().Add(c.l.server.IdleTimeout)
+	c.partly = false
+	c.until = time.Now().Add(c.l.server.IdleTimeout)
+
+	// Without buffered input or a new event, a read would find nothing.
 	if c.end == 0 {
 		c.release()
 		if c.rest() {
@@ -88,11 +103,13 @@ func (c *conn) encode(n int) {
 		if c.over || x.declined {
 			return
 		}
+
 		if !x.sent {
 			c.append(x)
 		}
 		c.answered++
 		c.over = c.over || x.closes()
+
 		c.blanks = 0
 		if x.Request.Method == http.MethodPost {
 			c.blanks = maxBlanks
@@ -107,6 +124,7 @@ func (c *conn) append(x *Exchange) {
 		c.write(x.answer)
 		return
 	}
+
 	c.out = append(c.out, x.answer...)
 	if !c.shared && len(c.out) > longWriteBytes {
 		c.write(nil)
@@ -114,9 +132,9 @@ func (c *conn) append(x *Exchange) {
 }
 
 // send writes a long answer while its handler runs, after the earlier answers. That avoids a copy, and the request
-// keeps its slot in the handler's limits until the client has read it. It returns false if other handlers are
-// unfinished, since they must not hold their slots while they wait for this client.
+// keeps its slot in the handler's limits until the client has read it. It returns false if the answer must be buffered.
 func (c *conn) send(x *Exchange, answer []byte) bool {
+	// Other unfinished handlers must not hold their slots while they wait for this client.
 	if c.shared {
 		return false
 	}
@@ -125,10 +143,12 @@ func (c *conn) send(x *Exchange, answer []byte) bool {
 			return false
 		}
 	}
+
 	c.encode(slices.Index(c.requests, x))
 	if c.over {
 		return true // nobody will read it
 	}
+
 	if c.l.isClosed() || c.slot.Crowded() {
 		x.header["Connection"] = closing
 	}
@@ -140,39 +160,44 @@ func (c *conn) send(x *Exchange, answer []byte) bool {
 // write writes the buffered answers and then a body. It waits a limited time for a client that does not read.
 func (c *conn) write(body []byte) {
 	if len(body) <= longWriteBytes { // a copy costs less than another call
-		c.out, body = append(c.out, body...), nil
+		c.out = append(c.out, body...)
+		body = nil
 	}
-	var late <-chan time.Time
+
+	var timeout <-chan time.Time // set when the first write blocks, which few do
 	for out := c.out; len(out) > 0 && !c.failed; {
 		n, err := c.writeSome(out)
-		out = out[max(n, 0):]
-		if len(out) == 0 {
-			out, body = body, nil
-		}
 		switch {
-		case err == nil, errors.Is(err, syscall.EINTR):
+		case err == nil:
+			out = out[n:]
+			if len(out) == 0 { // a long body follows
+				out = body
+				body = nil
+			}
+		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
-			if late == nil {
-				late = time.After(c.l.server.WriteTimeout)
+			if timeout == nil {
+				timeout = time.After(c.l.server.WriteTimeout)
 			}
 			c.stall(len(out))
 			select {
 			case <-c.writable:
-			case <-late:
+			case <-timeout:
 				c.failed = true
 			}
 		default:
 			c.failed = true
 		}
 	}
-	if late != nil {
+
+	if timeout != nil {
 		c.stall(0)
 	}
 	c.out = c.out[:0]
 	c.over = c.over || c.failed
 }
 
-// free makes room for the next requests.
+// free frees all parsed requests, and removes the answered ones from the input. The others will be parsed again.
 func (c *conn) free() {
 	taken := 0
 	for i, x := range c.requests {
@@ -183,5 +208,6 @@ func (c *conn) free() {
 	}
 	clear(c.requests)
 	c.requests = c.requests[:0]
+
 	c.end = copy(c.in, c.in[taken:c.end])
 }

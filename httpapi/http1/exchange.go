@@ -70,6 +70,7 @@ func newExchange(ctx context.Context) *Exchange {
 	if x, ok := exchanges.Get().(*Exchange); ok && x.ctx.Context == ctx {
 		return x
 	}
+
 	x := &Exchange{header: http.Header{}}
 	x.ctx = requestContext{ctx, x}
 	x.Request = (&http.Request{Header: http.Header{}}).WithContext(&x.ctx)
@@ -82,16 +83,25 @@ func (x *Exchange) free() {
 	if len(x.values) > maxPooledHeaders {
 		return
 	}
+
 	clear(x.Request.Header)
-	clear(x.header)
 	clear(x.values)
+	x.values = x.values[:0]
 	x.body.Reset(nil)
-	x.Attached, x.conn, x.Request.TLS = nil, nil, nil
+	x.Request.TLS = nil
+	x.Attached = nil
+	x.conn = nil
+
+	clear(x.header)
 	if cap(x.answer) > maxPooledBytes {
 		x.answer = nil
 	}
-	x.values, x.answer, x.status = x.values[:0], x.answer[:0], 0
-	x.sent, x.declined, x.broken = false, false, false
+	x.answer = x.answer[:0]
+	x.status = 0
+	x.sent = false
+	x.declined = false
+	x.broken = false
+
 	exchanges.Put(x)
 }
 
@@ -113,11 +123,13 @@ func (x *Exchange) Serve(handler http.Handler) {
 		if cause == nil {
 			return
 		}
-		x.broken = !x.declined
+
+		x.broken = !x.declined // HandOver panics, too, but its request is served again
 		if cause != http.ErrAbortHandler {
 			x.conn.logPanic(cause)
 		}
 	}()
+
 	handler.ServeHTTP(x, x.Request)
 }
 
@@ -127,6 +139,7 @@ func (x *Exchange) Last() bool {
 	return len(x.conn.requests) > 1 && (x.declined || x.broken || x.closes() || len(x.answer) > longAnswerBytes)
 }
 
+// closes reports whether the answer ends the connection.
 func (x *Exchange) closes() bool {
 	given := x.header["Connection"]
 	return len(given) > 0 && given[0] == closing[0]
@@ -145,6 +158,7 @@ func (x *Exchange) WriteHeader(status int) {
 	}
 }
 
+// Write adds b to the answer's body.
 func (x *Exchange) Write(b []byte) (int, error) {
 	x.WriteHeader(http.StatusOK)
 	if !x.hasBody() {
@@ -153,12 +167,14 @@ func (x *Exchange) Write(b []byte) (int, error) {
 	if x.sent {
 		return 0, http.ErrContentLength
 	}
+
 	if len(b) > longAnswerBytes && x.isWhole(b) {
 		x.sent = x.conn.send(x, b)
 		if x.sent {
 			return len(b), nil
 		}
 	}
+
 	x.answer = append(x.answer, b...)
 	return len(b), nil
 }
@@ -179,12 +195,14 @@ func (x *Exchange) appendHead(b []byte) []byte {
 	b = append(b, "HTTP/1.1 "...)
 	b = strconv.AppendInt(b, int64(x.status), 10)
 	b = append(append(b, ' '), http.StatusText(x.status)...)
+
 	for name, values := range x.header {
 		for _, value := range values {
 			b = append(append(b, "\r\n"...), name...)
 			b = appendValue(append(b, ": "...), value)
 		}
 	}
+
 	if x.hasBody() {
 		b = x.appendBodyHeader(b)
 	}
@@ -214,7 +232,7 @@ func appendValue(b []byte, value string) []byte {
 	return b
 }
 
-// dated caches the Date header for one second.
+// dated is the text of the Date header in one second.
 type dated struct {
 	second int64
 	text   string
@@ -222,6 +240,7 @@ type dated struct {
 
 var lastDate atomic.Pointer[dated]
 
+// date returns the Date header. It is formatted about once a second.
 func date() string {
 	now := time.Now()
 	last := lastDate.Load()

@@ -20,19 +20,23 @@ func ListenTLS(l net.Listener, server *http.Server, together Together, config *t
 func (l *Listener) startHandshake(c net.Conn) {
 	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.all, func() {
 		s := newSession(c, l.tls)
-		if !l.handshake(s) || !l.serve(c, s) {
-			l.leave(accepted{conn: s.tls}) // a failed handshake repeats its error, which net/http answers and logs
+		if l.handshake(s) && l.serve(c, s) {
+			return
 		}
+
+		// net/http gets all other connections. A failed handshake repeats its error there, to be answered and logged.
+		l.leave(accepted{conn: s.tls})
 	})
 }
 
 // handshake reports whether a session's handshake has succeeded, and the client speaks HTTP/1.1.
 func (l *Listener) handshake(s *session) bool {
 	_ = s.tls.SetDeadline(time.Now().Add(l.server.ReadHeaderTimeout)) // on a closed connection the handshake fails, too
-	if s.tls.HandshakeContext(l.open) != nil {
+	if err := s.tls.HandshakeContext(l.open); err != nil {
 		return false
 	}
 	_ = s.tls.SetDeadline(time.Time{})
+
 	s.state = new(s.tls.ConnectionState())
 	return s.state.NegotiatedProtocol == "" || s.state.NegotiatedProtocol == "http/1.1"
 }

@@ -29,9 +29,9 @@ const (
 	// maxPooledHeaders is the most headers that a request may have for its memory to be reused.
 	maxPooledHeaders = 64
 
-	longAnswerBytes  = 2 << 10 // a body that is written before the next request is served
-	longWriteBytes   = 64 << 10
-	firstBufferBytes = 4 << 10
+	longAnswerBytes  = 2 << 10  // a body that is written before the next request is served
+	longWriteBytes   = 64 << 10 // buffered answers beyond this are written, and a longer body is not copied
+	firstBufferBytes = 4 << 10  // the input buffer that each connection has
 	longBufferBytes  = 64 << 10 // for a connection with long requests, or many at once
 	maxLongBuffers   = 1_024    // for all connections together; the rest keep their small buffers
 
@@ -61,9 +61,9 @@ type Listener struct {
 	task     guard.Scope     // a panic is written to the server's ErrorLog
 	poller   *poller         // nil = unsupported here, and the server serves all connections
 
-	begin  sync.Once
-	open   context.Context // ends when the listener is closed
-	end    context.CancelFunc
+	begin  sync.Once          // starts the loops at the first Accept
+	open   context.Context    // ends when the listener is closed
+	end    context.CancelFunc // ends open
 	left   chan accepted      // connections that are handed to the server
 	all    sync.WaitGroup     // counts the goroutines
 	rounds map[uint32][]*conn // used by watch only: the next round of each group
@@ -72,6 +72,7 @@ type Listener struct {
 	conns map[int]*conn // by file descriptor
 }
 
+// accepted is a result of Accept.
 type accepted struct {
 	conn net.Conn
 	err  error
@@ -86,12 +87,20 @@ func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 	if server.BaseContext != nil {
 		ctx = server.BaseContext(l)
 	}
+
 	own := &Listener{
-		Listener: l, server: server, together: together, ctx: ctx, left: make(chan accepted),
-		rounds: map[uint32][]*conn{}, conns: map[int]*conn{},
-		task: guard.Task(slog.New(slog.NewTextHandler(errorLog{server}, nil)), "serving a connection"),
+		Listener: l,
+		server:   server,
+		together: together,
+		ctx:      ctx,
+		left:     make(chan accepted),
+		rounds:   map[uint32][]*conn{},
+		conns:    map[int]*conn{},
+		task:     guard.Task(slog.New(slog.NewTextHandler(errorLog{server}, nil)), "serving a connection"),
 	}
 	own.open, own.end = context.WithCancel(context.WithoutCancel(ctx))
+
+	// Without a poller the listener still works: net/http then serves all connections.
 	if poller, err := newPoller(); err == nil {
 		own.poller = poller
 	}
@@ -110,20 +119,25 @@ func (e errorLog) Write(line []byte) (int, error) {
 func (l *Listener) accept() {
 	for {
 		c, err := l.Listener.Accept()
-		if err == nil && l.tls != nil {
+		if err != nil {
+			if isOpen := l.leave(accepted{err: err}); !isOpen {
+				return
+			}
+			continue
+		}
+
+		if l.tls != nil {
 			l.startHandshake(c)
 			continue
 		}
+
 		taken := false
-		if err == nil && l.task.Call(func() { taken = l.serve(c, nil) }) != nil {
+		if err := l.task.Call(func() { taken = l.serve(c, nil) }); err != nil { // it has panicked
 			_ = c.Close()
 			continue
 		}
-		if taken {
-			continue
-		}
-		if !l.leave(accepted{conn: c, err: err}) && err != nil {
-			return
+		if !taken {
+			l.leave(accepted{conn: c})
 		}
 	}
 }
@@ -134,13 +148,18 @@ func (l *Listener) serve(c net.Conn, s *session) bool {
 	if !ok || l.poller == nil {
 		return false
 	}
+
+	// If ConnState panics, or closes the connection itself, duplicate returns -1 and add fails below.
 	own := newConn(l, c, s)
-	if !own.tellGuarded(http.StateNew) { // the callback, too, may close the connection
+	if !own.tellGuarded(http.StateNew) {
 		_ = c.Close()
 	}
+
+	// The slot is taken over before the original is closed, which would otherwise free it.
 	own.fd = duplicate(file)
 	own.follow()
 	_ = c.Close()
+
 	if own.slot.IsCut() || !l.add(own) {
 		_ = unix.Close(own.fd)
 		own.tellGuarded(http.StateClosed)
@@ -158,10 +177,15 @@ func duplicate(c syscall.Conn) int {
 	return fd
 }
 
+// add lists a connection and lets the poller watch it, or returns false.
 func (l *Listener) add(c *conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.isClosed() || l.poller.add(c.fd) != nil {
+
+	if l.isClosed() {
+		return false
+	}
+	if err := l.poller.add(c.fd); err != nil {
 		return false
 	}
 	l.conns[c.fd] = c
@@ -174,12 +198,14 @@ func (l *Listener) forget(c *conn) {
 	delete(l.conns, c.fd)
 	last := len(l.conns) == 0
 	l.mu.Unlock()
-	if last && l.isClosed() {
+
+	if last && l.isClosed() { // watch can end now
 		l.sweepNow()
 	}
 }
 
-func (l *Listener) sweepNow() { _ = l.poller.SetReadDeadline(time.Unix(1, 0)) } // fails when watch has ended
+// sweepNow interrupts watch's wait with a deadline in the past. That fails only when watch has ended.
+func (l *Listener) sweepNow() { _ = l.poller.SetReadDeadline(time.Unix(1, 0)) }
 
 // leave passes a connection or error to the server. It returns false if the listener is closed.
 func (l *Listener) leave(a accepted) bool {
@@ -203,6 +229,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			loop.GoIn(&l.all, l.watch)
 		}
 	})
+
 	select {
 	case a := <-l.left:
 		return a.conn, a.err
@@ -211,7 +238,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 	}
 }
 
-// Close accepts no more, and ends handshakes and idle connections. The others end with their next answer.
+// Close stops accepting connections, and ends handshakes and idle connections. The others end with their next answer.
 func (l *Listener) Close() error {
 	err := l.Listener.Close()
 	l.end()
@@ -226,16 +253,19 @@ func (l *Listener) Shutdown(ctx context.Context) error {
 	if err := l.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		return err
 	}
+
 	done := make(chan struct{})
 	l.task.Go(func() {
 		defer close(done)
 		l.all.Wait()
 	})
+
 	select {
 	case <-done:
 		return nil
 	case <-ctx.Done():
 	}
+
 	l.Sever()
 	return ctx.Err()
 }
@@ -243,6 +273,7 @@ func (l *Listener) Shutdown(ctx context.Context) error {
 // Sever closes all connections at once. Like net/http, it does not wait for handlers, which may be stuck.
 func (l *Listener) Sever() {
 	_ = l.Close()
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for fd := range l.conns {

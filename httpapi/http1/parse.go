@@ -11,15 +11,16 @@ import (
 type state uint8
 
 const (
-	part  state = iota // an incomplete request that may be plain
-	whole              // a plain request
+	part  state = iota // an incomplete request that may be ordinary
+	whole              // an ordinary request
 	odd                // a request that net/http must serve
 )
 
 var endOfHead = []byte("\r\n\r\n")
 
 // parse reads the request at the start of b and returns its length, even if its body is incomplete. The body is read
-// from b in place.
+// from b in place. The functions below return false for all that is not ordinary, and never refuse a request: net/http
+// then parses it again, and decides.
 func (x *Exchange) parse(b []byte) (int, state) {
 	end := bytes.Index(b, endOfHead)
 	if end < 0 {
@@ -28,12 +29,14 @@ func (x *Exchange) parse(b []byte) (int, state) {
 	if end > maxHeadBytes {
 		return 0, odd
 	}
+
 	// Copy both separately: names in the path may be kept for long, and must not keep the headers alive.
 	line, headers, _ := bytes.Cut(b[:end], endOfHead[:2])
 	length := 0
 	if !x.requestLine(string(line)) || !x.headers(string(headers), &length) {
 		return 0, odd
 	}
+
 	from := end + len(endOfHead)
 	if len(b) < from+length {
 		return from + length, part
@@ -44,8 +47,9 @@ func (x *Exchange) parse(b []byte) (int, state) {
 
 // begun classifies an incomplete head. Lines that end in LF alone go to net/http without waiting.
 func begun(b []byte) state {
-	first := bytes.IndexByte(b, '\n')
-	if len(b) > maxHeadBytes || first == 0 || first > 0 && b[first-1] != '\r' || b[0] < 'A' || b[0] > 'Z' {
+	lineEnd := bytes.IndexByte(b, '\n')
+	hasBareLF := lineEnd == 0 || lineEnd > 0 && b[lineEnd-1] != '\r'
+	if len(b) > maxHeadBytes || hasBareLF || b[0] < 'A' || b[0] > 'Z' { // each method begins with a capital
 		return odd
 	}
 	return part
@@ -61,6 +65,7 @@ func (x *Exchange) setBody(b []byte) {
 	x.Request.Body = &x.body
 }
 
+// requestLine reads the method, the target and the version.
 func (x *Exchange) requestLine(line string) bool {
 	method, rest, _ := strings.Cut(line, " ")
 	target, version, _ := strings.Cut(rest, " ")
@@ -72,20 +77,26 @@ func (x *Exchange) requestLine(line string) bool {
 	if version != "HTTP/1.1" || !strings.HasPrefix(target, "/") || !x.target(target) {
 		return false
 	}
+
 	r := x.Request
-	r.Method, r.RequestURI = method, target
-	r.Proto, r.ProtoMajor, r.ProtoMinor = version, 1, 1
+	r.Method = method
+	r.RequestURI = target
+	r.Proto = version
+	r.ProtoMajor, r.ProtoMinor = 1, 1
 	return true
 }
 
-// target reads the path and query, unless they need unescaping.
+// target reads the path and query.
 func (x *Exchange) target(target string) bool {
-	path, query, asked := strings.Cut(target, "?")
 	x.Request.URL = &x.url
-	if isPlainPath(path) && (query != "" || !asked) && !strings.Contains(query, "#") {
+
+	// A usual target needs no unescaping and no allocation. Package url has rules of its own for an empty query.
+	path, query, hasQuery := strings.Cut(target, "?")
+	if isPlainPath(path) && (query != "" || !hasQuery) && !strings.Contains(query, "#") {
 		x.url = url.URL{Path: path, RawQuery: query}
 		return isText(query)
 	}
+
 	parsed, err := url.ParseRequestURI(target)
 	if err != nil {
 		return false
@@ -94,6 +105,7 @@ func (x *Exchange) target(target string) bool {
 	return true
 }
 
+// isPlainPath reports whether a path has only characters that need no escaping.
 func isPlainPath(path string) bool {
 	for i := range len(path) {
 		switch c := path[i]; {
@@ -113,10 +125,12 @@ func (x *Exchange) headers(lines string, length *int) bool {
 		var line string
 		line, lines, _ = strings.Cut(lines, "\r\n")
 		name, value, found := strings.Cut(line, ":")
-		name, value = canonical(name), strings.Trim(value, " \t")
+		name = canonical(name)
+		value = strings.Trim(value, " \t")
 		if !found || name == "" || !isText(value) {
 			return false
 		}
+
 		switch name {
 		case "Host":
 			hosts++
@@ -124,7 +138,7 @@ func (x *Exchange) headers(lines string, length *int) bool {
 			if !isHost(value) {
 				return false
 			}
-			continue
+			continue // net/http keeps Host out of the header, too
 		case "Content-Length":
 			lengths++
 			if !readLength(value, length) {
@@ -135,10 +149,13 @@ func (x *Exchange) headers(lines string, length *int) bool {
 				return false
 			}
 		case "Transfer-Encoding", "Trailer", "Expect", "Upgrade", "Http2-Settings", "Pragma":
+			// net/http acts on these itself. For Pragma, it may add a Cache-Control.
 			return false
 		}
 		x.add(name, value)
 	}
+
+	// With two lengths, a proxy may have seen another end of the request.
 	return hosts == 1 && lengths <= 1
 }
 
@@ -149,11 +166,15 @@ func (x *Exchange) add(name, value string) {
 		header[name] = append(before, value)
 		return
 	}
+
+	// The capacity of 1 keeps an append from overwriting the next header's value.
 	x.values = append(x.values, value)
 	n := len(x.values)
 	header[name] = x.values[n-1 : n : n]
 }
 
+// readLength reads a Content-Length of at most maxBodyBytes. It stops early at a long number, which cannot overflow
+// then.
 func readLength(text string, length *int) bool {
 	n := 0
 	for i := range len(text) {
@@ -168,20 +189,22 @@ func readLength(text string, length *int) bool {
 
 // canonical returns a header's name in net/http's spelling, or "" if it is invalid.
 func canonical(name string) string {
-	upper, asIs := true, true
+	wantsUpper := true // at the start, and after a hyphen
+	asIs := true       // the name has that spelling already
 	for i := range len(name) {
 		c := name[i]
 		switch {
 		case c >= 'a' && c <= 'z':
-			asIs = asIs && !upper
+			asIs = asIs && !wantsUpper
 		case c >= 'A' && c <= 'Z':
-			asIs = asIs && upper
+			asIs = asIs && wantsUpper
 		case c >= '0' && c <= '9', c == '-', c == '_':
 		default:
 			return ""
 		}
-		upper = c == '-'
+		wantsUpper = c == '-'
 	}
+
 	if asIs {
 		return name
 	}

@@ -23,13 +23,22 @@ func newPoller() (*poller, error) {
 		return nil, err
 	}
 	_ = unix.SetNonblock(fd, true) // else the file has no deadlines
+
+	// Setting a deadline shows whether Go's poller has accepted the file.
 	p := &poller{File: os.NewFile(uintptr(fd), "epoll"), fd: fd}
-	if err = p.SetReadDeadline(time.Time{}); err == nil {
-		p.raw, err = p.SyscallConn()
+	if err := p.SetReadDeadline(time.Time{}); err != nil {
+		return nil, err
 	}
-	return p, err
+
+	p.raw, err = p.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
+// add watches a connection for input, for room to write and for the client's hang-up. Events are edge-triggered: each
+// is reported once, so a connection needs no further call while a goroutine owns it.
 func (p *poller) add(fd int) error {
 	const what = unix.EPOLLIN | unix.EPOLLOUT | unix.EPOLLRDHUP | unix.EPOLLET
 	return unix.EpollCtl(p.fd, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: what, Fd: int32(fd)})
@@ -40,12 +49,14 @@ func (p *poller) remove(fd int) { _ = unix.EpollCtl(p.fd, unix.EPOLL_CTL_DEL, fd
 // wait waits for events and reports each once; ended means that the client sends no more. An error means that the
 // deadline has passed.
 func (p *poller) wait(take func(fd int, ended bool)) error {
+	// EpollWait does not block. If it finds nothing, the goroutine sleeps in Go's poller, which then calls again.
 	n := 0
 	err := p.raw.Read(func(fd uintptr) bool {
 		n, _ = unix.EpollWait(int(fd), p.events[:], 0)
 		return n != 0
 	})
-	for _, e := range p.events[:max(n, 0)] {
+
+	for _, e := range p.events[:max(n, 0)] { // n is -1 after a signal
 		take(int(e.Fd), e.Events&(unix.EPOLLRDHUP|unix.EPOLLHUP|unix.EPOLLERR) != 0)
 	}
 	return err

@@ -36,16 +36,26 @@ func newSession(c net.Conn, config *tls.Config) *session {
 // decrypt works like receive for a connection with TLS. crypto/tls keeps a partial record until its rest arrives.
 func (c *conn) decrypt() input {
 	s := c.session
-	s.wire.drained, s.wire.allowed = false, maxTurnBytes
+	s.wire.drained = false
+	s.wire.allowed = maxTurnBytes
+
 	for records := 0; !s.ended; records++ {
-		if c.end == len(c.in) && !c.grow() || records == maxRecords || s.wire.allowed <= 0 {
+		// The buffer grows even at the end of a turn, since next hands a full buffer to net/http.
+		isFull := c.end == len(c.in) && !c.grow()
+		if isFull || records == maxRecords || s.wire.allowed <= 0 {
 			return unread
 		}
+
 		n, err := s.tls.Read(c.in[c.end:])
 		c.end += n
 		waits := errors.Is(err, syscall.EAGAIN)
-		backlogged := s.wire.flush() != nil && len(*s.wire.unsent) > maxUnsentBytes
+
+		// Reading may have made crypto/tls write, to answer a KeyUpdate: see maxUnsentBytes.
+		flushErr := s.wire.flush()
+		backlogged := flushErr != nil && len(*s.wire.unsent) > maxUnsentBytes
 		s.ended = backlogged || err != nil && !waits
+
+		// EAGAIN at the end of a turn does not mean that the socket is empty.
 		if waits && !s.ended && s.wire.allowed > 0 {
 			return drained
 		}
@@ -63,6 +73,7 @@ func (s *session) write(b []byte) (int, error) {
 		}
 		s.sealed = n
 	}
+
 	if err := s.wire.flush(); err != nil {
 		return 0, err
 	}
@@ -80,7 +91,8 @@ func (s *session) close() {
 // continueOn moves the session to a socket that waits, and returns the connection that net/http must serve.
 func (s *session) continueOn(socket net.Conn, begun []byte) net.Conn {
 	remote := s.wire.RemoteAddr()
-	s.wire.Conn, s.wire.watched = socket, nil
+	s.wire.Conn = socket
+	s.wire.watched = nil
 	return &begunSession{begunConn{Conn: s.tls, begun: begun, remote: remote}, s.state}
 }
 

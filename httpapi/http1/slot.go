@@ -8,10 +8,14 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
+// A port of package httpserver limits its open connections. Each has a slot there, and a full port cuts connections
+// that only wait for their clients. This file lets it do so with the connections that this package serves.
+
 // follow takes over the connection's slot, so that a full port can cut the connection.
 func (c *conn) follow() { c.slot = httpserver.Detach(c.Conn, c.cut) }
 
-// stall records that a write waits for the client with so many bytes left, or with 0 that the write has ended.
+// stall records that a write waits for the client with so many bytes left, or with 0 that the write has ended. The port
+// measures the wait from the client's last progress.
 func (c *conn) stall(left int) {
 	switch before := c.unsent.Swap(int64(left)); {
 	case left == 0:
@@ -23,6 +27,7 @@ func (c *conn) stall(left int) {
 
 // cut closes a connection that waits for its client. It returns false if a request is being decided.
 func (c *conn) cut() bool {
+	// While the lock is held and the connection is listed, nobody closes its descriptor.
 	c.l.mu.Lock()
 	listed := c.l.conns[c.fd] == c
 	blocked := listed && c.unsent.Load() > 0
@@ -31,6 +36,8 @@ func (c *conn) cut() bool {
 	}
 	taken := listed && c.state.CompareAndSwap(idle, busy)
 	c.l.mu.Unlock()
+
+	// finish takes the lock itself.
 	if taken {
 		c.finish()
 	}

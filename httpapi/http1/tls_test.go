@@ -108,8 +108,12 @@ func TestHTTP2OverTLSGoesToNetHTTP(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
-	if body, err := io.ReadAll(answer.Body); !bytes.HasPrefix(body, []byte("fast=false HTTP/2.0")) {
-		t.Errorf("%q, %v", body, err)
+	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.HasPrefix(body, []byte("fast=false HTTP/2.0")) {
+		t.Errorf("%q", body)
 	}
 }
 

@@ -11,11 +11,14 @@ import (
 // watch waits for input on idle connections, until the listener and all its connections are closed.
 func (l *Listener) watch() {
 	defer func() { _ = l.poller.Close() }()
+
 	for {
 		_ = l.poller.SetReadDeadline(time.Now().Add(sweepEvery)) // newPoller has tried it
 		if !l.sweep() {
 			return
 		}
+
+		// The deadline ends this loop, for the next sweep.
 		for l.poller.wait(l.takeEvent) == nil {
 			l.startRounds()
 		}
@@ -25,10 +28,14 @@ func (l *Listener) watch() {
 // sweep ends connections that were idle for too long. It returns false when the listener is closed and no connection is
 // left.
 func (l *Listener) sweep() (more bool) {
-	now, closed := time.Now(), l.isClosed()
+	now := time.Now()
+	closed := l.isClosed()
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, c := range l.conns {
+		// Only a connection's owner may read its deadline. No event is lost meanwhile, since this goroutine also takes
+		// the events.
 		if !c.state.CompareAndSwap(idle, busy) {
 			continue
 		}
@@ -38,6 +45,7 @@ func (l *Listener) sweep() (more bool) {
 		}
 		c.state.Store(idle)
 	}
+
 	return !closed || len(l.conns) > 0
 }
 
@@ -46,12 +54,18 @@ func (l *Listener) takeEvent(fd int, hungUp bool) {
 	l.mu.Lock()
 	c := l.conns[fd]
 	l.mu.Unlock()
-	if c != nil && hungUp {
-		c.hungUp.Store(true)
-	}
-	if c == nil || !c.take() {
+	if c == nil { // it was closed or handed over after the event
 		return
 	}
+
+	if hungUp {
+		c.hungUp.Store(true)
+	}
+	if !c.take() {
+		return
+	}
+
+	// A panic must end only this connection, and not the goroutine that watches all.
 	_ = c.guard.Call(func() {
 		if c.next() {
 			l.assign(c)
@@ -70,6 +84,8 @@ func (l *Listener) assign(c *conn) {
 	c.start(c.serve)
 }
 
+// startRounds starts a goroutine for each round. A round is up to maxRound connections of one group, whose requests
+// have arrived at the same time.
 func (l *Listener) startRounds() {
 	for group, conns := range l.rounds {
 		for some := range slices.Chunk(conns, maxRound) {
@@ -87,13 +103,16 @@ func (l *Listener) round(conns []*conn) {
 			c.finish()
 		}
 	}()
+
 	requests := make([]*Exchange, 0, len(conns))
 	for _, c := range conns {
 		c.begin(len(conns) > 1)
 		requests = append(requests, c.requests...)
 	}
 	served := l.serveTogether(requests)
+
 	for i, c := range conns {
+		// The request of a connection beyond served stays in its input, and is parsed again.
 		c.reply(min(max(served-i, 0), 1))
 		switch {
 		case !c.push(): // the others do not wait until the client takes its answer
@@ -116,12 +135,14 @@ func (l *Listener) serveTogether(requests []*Exchange) (served int) {
 		if cause == nil {
 			return
 		}
+
 		requests[0].conn.logPanic(cause)
 		for _, x := range requests {
 			x.broken = true
 		}
 		served = len(requests)
 	}()
+
 	return l.together.Serve(httpserver.Inner(l.server.Handler), requests)
 }
 

@@ -26,6 +26,7 @@ func (w *wire) Read(b []byte) (int, error) {
 	if w.watched == nil {
 		return w.Conn.Read(b)
 	}
+
 	for !w.drained && w.allowed > 0 {
 		n, err := syscall.Read(w.watched.fd, b)
 		switch {
@@ -35,6 +36,7 @@ func (w *wire) Read(b []byte) (int, error) {
 		case n == 0:
 			return 0, io.EOF
 		default:
+			// As in receive, a short read has emptied the socket.
 			w.drained = n < len(b) && !w.watched.hungUp.Load()
 			w.allowed -= n
 			return n, nil
@@ -48,6 +50,7 @@ func (w *wire) Write(b []byte) (int, error) {
 	if w.watched == nil {
 		return w.writeWaiting(b)
 	}
+
 	if w.unsent == nil {
 		w.unsent = buffers.Get().(*[]byte)
 		*w.unsent = (*w.unsent)[:0]
@@ -72,6 +75,7 @@ func (w *wire) flush() error {
 	if w.unsent == nil {
 		return nil
 	}
+
 	for records := w.unsent; len(*records) > 0; {
 		n, err := syscall.Write(w.watched.fd, *records)
 		if err != nil {
@@ -79,6 +83,7 @@ func (w *wire) flush() error {
 		}
 		*records = append((*records)[:0], (*records)[n:]...)
 	}
+
 	buffers.Put(w.unsent)
 	w.unsent = nil
 	return nil
