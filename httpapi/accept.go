@@ -13,7 +13,7 @@ func answersMsgpack(r *http.Request) (msgpack, ok bool) {
 	if len(given) == 0 {
 		return false, true
 	}
-	if len(given) == 1 {
+	if len(given) == 1 { // the usual values need no parsing
 		switch given[0] {
 		case "", "*/*", mediaJSON:
 			return false, true
@@ -21,8 +21,10 @@ func answersMsgpack(r *http.Request) (msgpack, ok bool) {
 			return true, true
 		}
 	}
+
 	header := strings.Join(given, ",")
-	forJSON, forMsgpack := weight(header, mediaJSON), weight(header, mediaMsgpack)
+	forJSON := weight(header, mediaJSON)
+	forMsgpack := weight(header, mediaMsgpack)
 	return forMsgpack > forJSON, forJSON > 0 || forMsgpack > 0
 }
 
@@ -35,11 +37,13 @@ func wantsCSV(r *http.Request) bool {
 // weight returns the q (0 to 1) of the most specific range in an Accept header that matches a media type.
 func weight(header, media string) float64 {
 	kind, _, _ := strings.Cut(media, "/")
-	best, q := 0, 0.0
+	bestRank := 0
+	q := 0.0
+
 	for part := range strings.SplitSeq(header, ",") {
-		media2, parameters, _ := strings.Cut(part, ";")
+		mediaRange, parameters, _ := strings.Cut(part, ";")
 		rank := 0
-		switch strings.ToLower(strings.TrimSpace(media2)) {
+		switch strings.ToLower(strings.TrimSpace(mediaRange)) {
 		case media:
 			rank = 3
 		case kind + "/*":
@@ -47,8 +51,10 @@ func weight(header, media string) float64 {
 		case "*/*":
 			rank = 1
 		}
-		if rank > best {
-			best, q = rank, quality(parameters)
+
+		if rank > bestRank {
+			bestRank = rank
+			q = quality(parameters)
 		}
 	}
 	return q
@@ -58,13 +64,18 @@ func weight(header, media string) float64 {
 func quality(parameters string) float64 {
 	for p := range strings.SplitSeq(parameters, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(p), "=")
-		if strings.EqualFold(name, "q") {
-			q, err := strconv.ParseFloat(value, 64)
-			if err != nil || q < 0 || q > 1 {
-				return 0
-			}
-			return q
+		if !strings.EqualFold(name, "q") {
+			continue
 		}
+
+		q, err := strconv.ParseFloat(value, 64)
+		if err != nil {
+			return 0
+		}
+		if q < 0 || q > 1 {
+			return 0
+		}
+		return q
 	}
 	return 1
 }

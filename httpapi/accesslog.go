@@ -27,23 +27,29 @@ var traceparentForm = regexp.MustCompile(`^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]
 
 // adoptIDs adopts the request's ids, or generates them.
 func adoptIDs(c *gin.Context) {
-	given := c.Request.Header
-	names := []string{first(given, headerRequestID), first(given, headerTraceparent)}
-	if names[1] == "" || !traceparentForm.MatchString(names[1]) {
-		names[1] = newTraceparent()
+	id := first(c.Request.Header, headerRequestID)
+	traceparent := first(c.Request.Header, headerTraceparent)
+	if traceparent == "" || !traceparentForm.MatchString(traceparent) {
+		traceparent = newTraceparent()
 	}
-	if !fitsRequestID(names[0]) {
-		names[0] = names[1][3:35] // the trace's id
+	if !fitsRequestID(id) {
+		id = traceparent[3:35] // the trace's id
 	}
+
+	// Both headers share one allocation. Their capacities keep an append to one from overwriting the other.
+	values := []string{id, traceparent}
 	h := c.Writer.Header()
-	h[headerRequestID], h[headerTraceparent] = names[:1:1], names[1:2:2]
+	h[headerRequestID] = values[:1:1]
+	h[headerTraceparent] = values[1:2:2]
 }
 
+// newTraceparent returns the header of a new trace: version, trace id, span id, and the flags for "not sampled".
 func newTraceparent() string {
 	var random [24]byte
 	for i := 0; i < len(random); i += 8 {
 		binary.BigEndian.PutUint64(random[i:], rand.Uint64())
 	}
+
 	b := append(make([]byte, 0, 64), "00-"...)
 	b = hex.AppendEncode(b, random[:16])
 	b = hex.AppendEncode(append(b, '-'), random[16:])
@@ -70,7 +76,7 @@ func requestIDOf(c *gin.Context) string {
 	if id := c.Writer.Header()[headerRequestID]; len(id) > 0 {
 		return id[0]
 	}
-	return "" // of the admin listener's own routes
+	return "" // the admin listener's own routes have no ids
 }
 
 // about returns the log attributes of a failed request.
@@ -81,7 +87,8 @@ func (r *request) about() []any {
 // requestKey is the key in gin's context of a request that will be logged.
 const requestKey = "parterre.request"
 
-// willLog keeps the request for logRequest, if it is audited or all are logged.
+// willLog keeps the request for logRequest, if it is audited or all are logged. A change by a planner or operator is
+// audited.
 func (a *api) willLog(r *request, t *route) {
 	r.audited = t.role >= ops.Planner && r.Request.Method != http.MethodGet
 	if r.audited || a.accessLog != nil {
@@ -91,16 +98,20 @@ func (a *api) willLog(r *request, t *route) {
 
 // logRequest logs the changes of planners and operators, and writes every request to the access log, if it is on.
 func (a *api) logRequest(c *gin.Context, took time.Duration) {
-	r := &request{Context: c}
+	r := &request{Context: c} // for a request that has not reached a route
 	if kept, ok := c.Get(requestKey); ok {
 		r = kept.(*request)
 	}
+
 	if r.audited {
-		a.logger.LogAttrs(context.Background(), slog.LevelInfo, "audit", append(r.attributes(), slog.Bool("audit", true))...)
+		attributes := append(r.attributes(), slog.Bool("audit", true))
+		a.logger.LogAttrs(context.Background(), slog.LevelInfo, "audit", attributes...)
 	}
+
 	if a.accessLog != nil {
-		a.accessLog.LogAttrs(context.Background(), slog.LevelInfo, "request", append(r.attributes(),
-			slog.Int("bytes", c.Writer.Size()), slog.Float64("seconds", took.Seconds()))...)
+		attributes := append(r.attributes(),
+			slog.Int("bytes", c.Writer.Size()), slog.Float64("seconds", took.Seconds()))
+		a.accessLog.LogAttrs(context.Background(), slog.LevelInfo, "request", attributes...)
 	}
 }
 

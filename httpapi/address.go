@@ -29,6 +29,7 @@ func addressOf(c *gin.Context) netip.Addr {
 func distrustRealIP(e *gin.Engine) gin.HandlerFunc {
 	const realIP = "X-Real-Ip"
 	usual := slices.Clone(e.RemoteIPHeaders)
+
 	return func(c *gin.Context) {
 		header := c.Request.Header
 		if header[realIP] == nil || header[headerForwarded] == nil {
@@ -37,7 +38,10 @@ func distrustRealIP(e *gin.Engine) gin.HandlerFunc {
 		if e.TrustedPlatform != "" || !slices.Equal(e.RemoteIPHeaders, usual) {
 			return
 		}
-		claimed, believed := header[realIP], addressOf(c)
+
+		// Gin does not say which header it has used, so it is asked with X-Real-IP and without.
+		claimed := header[realIP]
+		believed := addressOf(c)
 		delete(header, realIP)
 		if addressOf(c) == believed { // it made no difference, and a program's own handlers may read it
 			header[realIP] = claimed
@@ -61,11 +65,13 @@ func (a *api) behindUnnamedProxy(c *gin.Context) bool {
 	if !cameThroughProxy(c.Request) {
 		return false
 	}
+
 	address := addressOf(c)
 	isSilentProxy := a.proxies.Has(address) && address == clientaddr.Peer(c.Request)
 	if clientaddr.IsPublic(address) && !isSilentProxy {
 		return false
 	}
+
 	if a.warnings.due(warned{route: headerForwarded}, a.now()) {
 		a.logger.Warn("buyers are not limited by address: their requests come through a proxy that --trusted-proxies "+
 			"does not name, or that sends no X-Forwarded-For (a shop: set its --trusted-proxies)", "proxy", textOf(address))

@@ -12,12 +12,18 @@ import (
 
 // These classes of operations and routes must not starve each other.
 const (
-	classNew, classExisting, classCustomer, classBulk, classList = ops.New, ops.Existing, ops.Customer,
-		ops.Bulk, ops.List
+	classNew      = ops.New      // new holds and sales
+	classExisting = ops.Existing // existing holds and orders, and reads of events
+	classCustomer = ops.Customer // reads of single holds, orders and tickets
+	classBulk     = ops.Bulk     // large bodies, such as charts and blocks
+	classList     = ops.List     // lists of holds and orders
+)
 
+// These classes exist only in this package. Their numbers follow those of package ops.
+const (
 	// classBatch and classStream bound the memory of batches and streams; their operations count in the classes
 	// above, or against Limits.StreamedOperations.
-	classBatch = ops.List + iota
+	classBatch = ops.List + 1 + iota
 	classStream
 	// classJoin is for joining a waiting room, which waits for the log. classRoom is for polling a place, which the view
 	// answers. classRoomEvents is for streams of a place.
@@ -61,18 +67,26 @@ func (a *api) setClasses() {
 
 // setLimits sets the limits of all classes and clients. It may be called while requests are in flight.
 func (a *api) setLimits(l Limits) {
+	// New demand cannot take the last quarter, so that a rush does not starve buyers who already hold something.
 	reserved := max(l.ConcurrentRequests/4, 1)
 	limits := [classCount]int{
-		classNew:      max(l.ConcurrentRequests-reserved, 1),
-		classExisting: reserved - reserved/2, classCustomer: max(reserved/2, 1),
-		classBulk: l.BulkRequests, classList: l.BulkRequests, classBatch: l.BatchRequests, classStream: l.Streams,
-		classJoin: l.RoomJoins, classRoom: l.RoomRequests, classRoomEvents: l.RoomEvents,
-		classLive:    l.Followers,
-		classChanges: l.ChangeReaders,
+		classNew:        max(l.ConcurrentRequests-reserved, 1),
+		classExisting:   reserved - reserved/2,
+		classCustomer:   max(reserved/2, 1),
+		classBulk:       l.BulkRequests,
+		classList:       l.BulkRequests,
+		classBatch:      l.BatchRequests,
+		classStream:     l.Streams,
+		classJoin:       l.RoomJoins,
+		classRoom:       l.RoomRequests,
+		classRoomEvents: l.RoomEvents,
+		classLive:       l.Followers,
+		classChanges:    l.ChangeReaders,
 	}
 	for i := range a.classes {
 		a.classes[i].limit.Store(int64(limits[i]))
 	}
+
 	a.setRates(&l)
 	a.unpaid.perBuyer.Store(int64(l.UnpaidPerBuyer))
 	a.unpaid.perAddress.Store(int64(l.UnpaidPerAddress))
@@ -85,16 +99,21 @@ func (a *api) enter(number ops.Class, n int) bool {
 	if n == 0 { // the batch needs no slot of this class
 		return true
 	}
+
+	// Adding first, and undoing it on a refusal, needs no lock.
 	class := &a.classes[number]
-	if class.atWork.Add(int64(n))-int64(n) >= class.limit.Load() {
+	before := class.atWork.Add(int64(n)) - int64(n)
+	if before >= class.limit.Load() {
 		class.atWork.Add(int64(-n))
 		class.full.Add(float64(n))
 		return false
 	}
+
 	class.inFlight.Add(float64(n))
 	return true
 }
 
+// leave frees the slots that enter or admit has taken.
 func (a *api) leave(number ops.Class, n int) {
 	a.classes[number].inFlight.Sub(float64(n))
 	a.classes[number].atWork.Add(int64(-n))
@@ -111,15 +130,17 @@ func (a *api) admit(r *request, number ops.Class) bool {
 // countRequest charges a request to the client's rate limit, or refuses it.
 func (a *api) countRequest(r *request, number ops.Class) bool {
 	b := a.bucketsOf(r.Context, &r.who, number)
-	if b == (buckets{}) {
+	if b == (buckets{}) { // the client has no limit
 		return true
 	}
+
 	now := a.now()
 	p := b.take(now, 1)
 	if p != nil {
 		a.classes[number].limited.Inc()
 		r.refuse(p)
 	}
+
 	b.tell(r.Writer.Header(), now, r.who.buyer != nil)
 	return p == nil
 }
@@ -135,17 +156,22 @@ func (a *api) checkHeader(r *request, t *route) {
 		r.refuse(&problem{code: codeMalformed, detail: "Authorization was sent twice: send one key or token."})
 		return
 	}
+
 	if t.asksWho() {
 		r.who = a.identify(r.Context)
 	}
+	needed := need{
+		route: r.FullPath(), role: t.role, traits: t.traits, event: eventsInPath(r.Context), chart: r.Param("chart"),
+	}
+	denied := a.authorize(&r.who, needed)
+
 	class := &a.classes[t.class]
-	denied := a.authorize(&r.who, need{r.FullPath(), t.role, t.traits, eventsInPath(r.Context), r.Param("chart")})
 	_, acceptable := answersMsgpack(r.Request)
 	switch {
 	case denied != nil:
 		r.refuse(denied)
-	case !a.countRequest(r, t.class):
-	case class.atWork.Load() >= class.limit.Load():
+	case !a.countRequest(r, t.class): // it has refused the request
+	case class.atWork.Load() >= class.limit.Load(): // this saves reading the body; admit takes the slot later
 		class.full.Inc()
 		r.refuse(&problem{code: codeOverloaded})
 	case !acceptable && !t.is(anyFormat):

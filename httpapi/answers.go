@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/cluster"
 )
 
+// A small request can have a large answer. This file bounds the memory of such answers by Limits.AnswerBytes: for
+// batches and streams, for single requests, and for pages of lists.
+
 // answerShares is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
 const answerShares = 4
 
@@ -31,7 +34,7 @@ type answerShare struct {
 }
 
 // droppedError returns the error of an operation whose large answer has found no room. A read counts as refused. A
-// write was decided, so it must not.
+// write was decided, so its error must not promise that nothing was changed.
 func droppedError(op seatmap.Op) error {
 	if op.ReadOnly() {
 		return cluster.ErrOverloaded
@@ -45,7 +48,7 @@ func (s *answerShare) keep(b *batch) {
 	for i := range min(len(m.Commands), len(m.Results)) {
 		size := int64(m.Results[i].LargeBytes())
 		switch {
-		case size == 0:
+		case size == 0: // the answer is small
 			continue
 		case m.Errs[i] != nil: // the result is of no use
 		case s.take(size):
@@ -62,9 +65,15 @@ func (s *answerShare) keep(b *batch) {
 func (s *answerShare) take(size int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ended || s.bytes > 0 && (s.bytes+size > s.limit/answerShares || s.node.Load()+size > s.limit) {
+
+	if s.ended {
 		return false
 	}
+	isFirst := s.bytes <= 0
+	if !isFirst && (s.bytes+size > s.limit/answerShares || s.node.Load()+size > s.limit) {
+		return false
+	}
+
 	s.bytes += size
 	s.node.Add(size)
 	return true
@@ -76,6 +85,7 @@ func (s *answerShare) release(b *batch) {
 		return
 	}
 	clear(b.many.Results)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.bytes -= b.answerBytes
@@ -88,7 +98,8 @@ func (s *answerShare) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.node.Add(-s.bytes)
-	s.bytes, s.ended = 0, true
+	s.bytes = 0
+	s.ended = true
 }
 
 // usualGroupBytes is the answer to a group's largest hold, with short labels. Holds that are confirmed together may
@@ -99,7 +110,7 @@ const usualGroupBytes = command.MaxGroupPlaces * 128
 // for it. The caller must subtract the size again in either case.
 func (a *api) countAnswer(size int64) (fits bool) {
 	all := a.answerBytes.Add(size)
-	return size <= usualGroupBytes || all <= max(size, a.limits.AnswerBytes)
+	return size <= usualGroupBytes || all <= max(size, a.limits.AnswerBytes) // an answer that is alone always fits
 }
 
 // countGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if other
@@ -131,9 +142,9 @@ func (a *api) releaseEventAnswer(r *request) {
 // pageShare counts a page of a list from its first bytes until it is sent.
 type pageShare struct {
 	answerShare
-	counted    int // bytes of the page
-	beforeLast int // its size when it last asked to grow
-	hasLarge   bool
+	counted    int  // bytes of the page
+	beforeLast int  // its size when it last asked to grow
+	hasLarge   bool // one of its entries has at least pageStepBytes
 }
 
 // pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.

@@ -38,16 +38,21 @@ type denial struct {
 	detail string // the field's reason, or the problem's detail; "" = the kind's
 }
 
+// notAllowed returns a denial with the code not_allowed. reason is for metrics, and the rest makes the detail.
 func notAllowed(reason, format string, args ...any) *denial {
 	return &denial{codeNotAllowed, reason, "", fmt.Sprintf(format, args...)}
 }
 
 // authorize returns the problem of a request or operation that its sender may not send, or nil.
 func (a *api) authorize(who *identity, n need) *problem {
+	// The modes Off and Warn do not apply to the routes that manage keys.
 	guarded := n.traits&guarded != 0
-	if n.role == ops.Anyone && !guarded || who.free || who.mode == access.Off && !guarded {
+	isPublic := n.role == ops.Anyone && !guarded
+	isOff := who.mode == access.Off && !guarded
+	if isPublic || who.free || isOff {
 		return nil
 	}
+
 	d := who.lacks(&n)
 	if d == nil {
 		return nil
@@ -59,12 +64,14 @@ func (a *api) authorize(who *identity, n need) *problem {
 func (a *api) deny(who *identity, route string, d *denial, warning bool) *problem {
 	reason := cmp.Or(d.reason, d.code)
 	a.metrics.unauthorized.WithLabelValues(route, reason).Inc()
+
 	if !warning && d.field != "" {
 		return invalid(d.field, d.detail)
 	}
 	if !warning {
 		return &problem{code: d.code, detail: d.detail}
 	}
+
 	if address := addressOf(who.request); a.warnings.due(warned{who.name(), route, address}, a.now()) {
 		agent := who.request.Request.UserAgent()
 		a.logger.Warn("this will be refused when access is on", "key", who.name(), "route", route, "reason", reason,
@@ -85,7 +92,7 @@ func (who *identity) lacks(n *need) *denial {
 		return nil
 	case who.buyer != nil:
 		return notAllowed("role", "A buyer token is for looking at the event and for the buyer's own holds.")
-	case !key.Has(n.role) && !(n.traits&forGates != 0 && key.Has(ops.Gate)):
+	case !key.Has(n.role) && !(n.traits&forGates != 0 && key.Has(ops.Gate)): // from here on, the caller has a valid key
 		return notAllowed("role", "The key %s lacks the role %s.", key.Name, n.role)
 	case n.event != "" && !key.AllowsEvent(n.event):
 		return notAllowed("event", "The key %s is not for the event %s.", key.Name, n.event)
@@ -120,12 +127,16 @@ type warned struct {
 	address    netip.Addr
 }
 
+// due reports whether a warning should be logged now, and remembers it if so.
 func (w *warnings) due(about warned, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if now.Sub(w.began) >= time.Minute {
-		w.began, w.logged = now, map[warned]bool{}
+		w.began = now
+		w.logged = map[warned]bool{}
 	}
+
 	if w.logged[about] || len(w.logged) >= maxWarnings {
 		return false
 	}

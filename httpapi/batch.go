@@ -17,9 +17,9 @@ import (
 type batchRequest struct {
 	operationReader
 	body    bytes.Buffer
-	places  []place  // of the answers, in the order asked
-	batches []*batch // to submit
-	idle    []*batch
+	places  []place         // of the answers, in the order asked
+	batches []*batch        // to submit, one for each partition
+	idle    []*batch        // empty, and kept from earlier requests
 	asked   [classCount]int // operations by class
 	waiting sync.WaitGroup  // for the batches
 	tally   tally
@@ -46,22 +46,30 @@ func (a *api) postBatch(r *request) {
 		r.refuse(p)
 		return
 	}
+
 	b := batchRequests.Get().(*batchRequest)
-	b.a, b.who, b.route = a, r.who, batchRoute
-	b.answers.node, b.answers.limit = &a.answerBytes, a.limits.AnswerBytes
+	b.a = a
+	b.who = r.who
+	b.route = batchRoute
+	b.answers.node = &a.answerBytes
+	b.answers.limit = a.limits.AnswerBytes
 	defer b.free()
+
+	// As on other routes, the body is read before a slot is taken. admit also fails if read has refused the request.
 	b.read(r, msgpack)
 	if !a.admit(r, classBatch) {
 		a.countRefusedBatch(b, r.problem)
 		return
 	}
 	defer a.leave(classBatch, 1)
+
 	r.refuse(a.enterBatch(r, b))
 	if r.problem != nil {
 		a.countRefusedBatch(b, r.problem)
 		return
 	}
 	defer a.leaveBatch(b, batchClasses[:])
+
 	b.decide(time.Now().Add(a.limits.RequestTimeout))
 	r.answer(http.StatusOK, b.encode)
 	b.tally.flush(a.metrics, batchRoute)
@@ -75,14 +83,17 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 	} else {
 		r.refuseMisspeltKey()
 	}
+
 	if r.problem == nil {
 		r.refuse(b.a.readBodyInto(r, b.a.limits.BatchBytes, &b.body))
 	}
 	if r.problem != nil {
 		return
 	}
+
+	// The commands' texts alias the body, which is not written to until all answers are sent.
 	body := withoutByteOrderMark(b.body.Bytes(), msgpack)
-	b.d.Reset(unsafe.String(unsafe.SliceData(body), len(body)), msgpack) // body is not written until all answers are sent
+	b.d.Reset(unsafe.String(unsafe.SliceData(body), len(body)), msgpack)
 	b.nanos = b.a.nowNanos()
 	b.operations()
 	r.refuse(b.d.problem())
@@ -90,11 +101,13 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 
 // operations reads {"operations": […]}.
 func (b *batchRequest) operations() {
-	d, there := &b.d, false
+	d := &b.d
+	there := false
 	d.Object(func(name string) bool {
 		if name != "operations" {
 			return false
 		}
+
 		there = true
 		d.Array(maxBatchOperations, b.operation)
 		if len(b.places) == 0 && !d.Stopped() && len(d.Errors) == 0 {
@@ -112,6 +125,7 @@ func (b *batchRequest) operation() {
 		b.places = append(b.places, place{refusal: refusal{problem: p, op: b.now.op, event: b.now.event}})
 		return
 	}
+
 	b.asked[ops.Operations[b.now.op].Class]++
 	b.places = append(b.places, place{batch: b.now.batch, number: b.now.number})
 }
@@ -120,7 +134,8 @@ func (b *batchRequest) operation() {
 func (b *batchRequest) another() *batch {
 	var part *batch
 	if n := len(b.idle); n > 0 {
-		part, b.idle = b.idle[n-1], b.idle[:n-1]
+		part = b.idle[n-1]
+		b.idle = b.idle[:n-1]
 	} else {
 		part = &batch{}
 		part.many.Done = func(*cluster.Many) {
@@ -128,6 +143,7 @@ func (b *batchRequest) another() *batch {
 			b.waiting.Done()
 		}
 	}
+
 	b.batches = append(b.batches, part)
 	return part
 }
@@ -143,20 +159,26 @@ func (b *batchRequest) decide(deadline time.Time) {
 		part.many.Deadline = deadline
 		b.a.node.SubmitMany(&part.many)
 	}
+
 	b.waiting.Wait()
 }
 
+// encode writes the answers in the order of the operations.
 func (b *batchRequest) encode(w *writer) {
 	w.Bytes = slices.Grow(w.Bytes, int(b.answers.bytes))
+
 	w.BeginObject()
 	w.BeginArray("results")
 	for i := range b.places {
 		p := &b.places[i]
 		if p.batch == nil {
-			b.tally.count(p.refusal.op, b.a.refusedOutcome(w, &p.refusal))
+			status := b.a.refusedOutcome(w, &p.refusal)
+			b.tally.count(p.refusal.op, status)
 			continue
 		}
-		b.tally.count(p.batch.many.Commands[p.number].Request.Op, b.a.outcome(w, p.batch, p.number))
+
+		status := b.a.outcome(w, p.batch, p.number)
+		b.tally.count(p.batch.many.Commands[p.number].Request.Op, status)
 	}
 	w.EndArray()
 	w.EndObject()
@@ -170,17 +192,25 @@ func (b *batchRequest) free() {
 	if b.body.Cap() > maxPooledBytes {
 		return
 	}
+
 	for _, part := range b.batches {
 		part.reset()
 		b.idle = append(b.idle, part)
 	}
 	clear(b.filling)
 	clear(b.places)
-	b.batches, b.places, b.asked, b.base = b.batches[:0], b.places[:0], [classCount]int{}, ""
-	b.now, b.who = operation{}, identity{}
+	b.batches = b.batches[:0]
+	b.places = b.places[:0]
+	b.asked = [classCount]int{}
+	b.base = ""
+	b.now = operation{}
+	b.who = identity{}
+
+	// Only the Reader's memory is kept.
 	b.d = decoder{Reader: b.d.Reader}
 	b.d.Reset("", false)
 	b.body.Reset()
+
 	batchRequests.Put(b)
 }
 
@@ -192,6 +222,7 @@ func (a *api) enterBatch(r *request, b *batchRequest) *problem {
 	if p := a.countBatch(r, b); p != nil {
 		return p
 	}
+
 	for i, number := range batchClasses {
 		if !a.enter(number, b.asked[number]) {
 			a.leaveBatch(b, batchClasses[:i])
@@ -203,12 +234,15 @@ func (a *api) enterBatch(r *request, b *batchRequest) *problem {
 
 // countBatch charges all operations to the client's rate limit, or refuses them all.
 func (a *api) countBatch(r *request, b *batchRequest) *problem {
+	// All classes are asked before any is charged, so that a refused batch costs no tokens.
 	if p := a.countEachClass(r, b, (*buckets).lacks); p != nil {
 		return p
 	}
 	return a.countEachClass(r, b, (*buckets).take)
 }
 
+// countEachClass calls count with the client's buckets and the batch's operations of each class, up to the first
+// problem.
 func (a *api) countEachClass(r *request, b *batchRequest, count func(*buckets, time.Time, int) *problem) *problem {
 	now := a.now()
 	for _, number := range batchClasses {

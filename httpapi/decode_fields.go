@@ -16,10 +16,13 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// decoder reads the bodies of this API's requests.
+// decoder reads the bodies of this API's requests. Most readers of whole bodies are generated from openapi.json
+// (bodies_gen.go). This file has the fields that need code of their own, and the rules that span several fields. A
+// method that rejects a value records the error and goes on, so that one answer names all wrong fields.
 type decoder struct {
 	body.Reader
 	arena *textArena // nil = slices are allocated
+
 	// about names the hold or order in the body, and tickets the order's tickets.
 	about    string
 	tickets  []string
@@ -46,23 +49,34 @@ func (d *decoder) problem() *problem {
 
 // operation reads an operation's body. If it names an id that cannot exist, it returns the problem code for that.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
-	d.about, d.tickets, d.named, d.splits, d.contradicts = "", nil, nil, r.Op == seatmap.OpSplit, false
-	d.unset, d.bestIsBlank = 0, false
+	// A batch or stream reads all its operations with one decoder.
+	d.about = ""
+	d.tickets = nil
+	d.named = nil
+	d.splits = r.Op == seatmap.OpSplit
+	d.contradicts = false
+	d.unset = 0
+	d.bestIsBlank = false
+
 	if r.Op == seatmap.OpCancel && d.refuseBlankForAll("tickets", "all tickets") {
 		return ""
 	}
+
 	read(d, r)
 	d.putFares(r)
 	if d.writesUnset() {
 		dropNullMetadata(r)
 	}
 	dropEmptyBoxOffice(r)
+
 	if d.about != "" && !d.contradicts {
 		unknown = named(r, d.about)
 		if unknown != "" {
 			return unknown
 		}
 	}
+
+	// The rules that span fields would only add confusing errors if a field is wrong already.
 	if !d.Stopped() && len(d.Errors) == 0 {
 		d.check(r)
 	}
@@ -112,16 +126,18 @@ func (d *decoder) check(r *seatmap.Request) {
 
 // onlyMetadata turns a change without places into the operation for metadata, or refuses it if it has none either.
 func (d *decoder) onlyMetadata(r *seatmap.Request, op seatmap.Op, reason string) {
-	if r.SetsMetadata() {
-		r.Op = op
-		if r.BoxOffice.ExpectedTotal.Said() {
-			d.RejectAt("expected_total", "needs a change of places")
-		}
-	} else {
+	if !r.SetsMetadata() {
 		d.RejectAt("add", reason+", or send metadata with at least one name")
+		return
+	}
+
+	r.Op = op
+	if r.BoxOffice.ExpectedTotal.Said() {
+		d.RejectAt("expected_total", "needs a change of places")
 	}
 }
 
+// readTickets checks the named tickets against their order, and fills in their numbers.
 func (d *decoder) readTickets(r *seatmap.Request) {
 	stem := r.ID.String() + "-"
 	for i, text := range d.tickets {
@@ -157,6 +173,7 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	if best.MaxPrice != 0 && best.MaxPrice < best.MinPrice {
 		d.RejectAt("best_available.max_price", "must be at least min_price")
 	}
+
 	switch n := places(&r.Add) + int(best.Quantity); {
 	case len(d.Errors) > 0:
 	case best.Quantity > 0 && len(r.Add.Seats) > 0:
@@ -168,6 +185,7 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	case n > command.MaxSelection:
 		d.RejectAt(largestField(r), "a hold has at most 1000 places")
 	}
+
 	d.bestIsBlank = false
 }
 
@@ -241,11 +259,18 @@ func (d *decoder) readSelectionOrSeats(s *seatmap.Selection) {
 	d.readSelection(s)
 }
 
-// ticketNumber reads what follows the order's id in a ticket's name.
+// ticketNumber reads the number that follows stem in a ticket's name. The stem is the order's id and a hyphen.
 func ticketNumber(text, stem string) (uint32, bool) {
 	digits, ok := strings.CutPrefix(text, stem)
+	if !ok {
+		return 0, false
+	}
+
 	number, err := strconv.ParseUint(digits, 10, 32)
-	if !ok || err != nil || digits != strconv.FormatUint(number, 10) {
+	if err != nil {
+		return 0, false
+	}
+	if digits != strconv.FormatUint(number, 10) { // a ticket has one name, without leading zeros
 		return 0, false
 	}
 	return uint32(number), true
@@ -268,10 +293,13 @@ func newEvent() *command.Create {
 // mean.
 func (d *decoder) readEventPatch(r *seatmap.Request) {
 	r.Patch = &seatmap.ConfigPatch{}
+
+	// A null may mean "erase this setting", or come from a serializer that writes all fields. So the nulls are
+	// collected apart from the patch, and judged at the end.
 	doubtful := formOfEventPatch.doubtful
 	f := form{names: formOfEventPatch.names, nullable: formOfEventPatch.nullable + " " + doubtful}
 	var cleared seatmap.ConfigPatch
-	var nullInDoubt, emptied string
+	var nullInDoubt, emptied string // the last doubtful field that was null, and the last that was empty
 	d.fields(&f, func(name string) bool {
 		switch {
 		case name == "if_version":
@@ -292,12 +320,13 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 		}
 		return true
 	})
+
 	switch {
 	case d.writesUnset() && emptied != "":
 		d.RejectAt(emptied, doubtfulEmpty)
 	case d.writesUnset() && r.Patch.Set == 0 && len(d.Errors) == 0:
 		d.Reject("has only settings that are null, so they count as not set: send only the fields that you want to change")
-	case d.writesUnset():
+	case d.writesUnset(): // its nulls erase nothing
 	case nullInDoubt != "":
 		d.RejectAt(nullInDoubt, doubtfulNull)
 	default:
@@ -340,15 +369,19 @@ func (d *decoder) timeZone() string {
 	if d.Null() {
 		return ""
 	}
+
+	const reason = "must be the IANA name of a time zone, as Europe/Zurich"
 	name := d.Line(seatmap.MaxTimeZoneBytes, false)
-	if _, err := time.LoadLocation(name); err != nil || name == "Local" {
-		d.Reject("must be the IANA name of a time zone, as Europe/Zurich")
+	if _, err := time.LoadLocation(name); err != nil {
+		d.Reject(reason)
+	} else if name == "Local" { // Go's name for the zone of each machine
+		d.Reject(reason)
 	}
 	return name
 }
 
-// swaps reads {"<seat>": "<seat>", …} into order of the seats that are given back, so that equal bodies make equal
-// commands.
+// swaps reads {"<seat>": "<seat>", …}. It sorts the swaps by the seats that are given back, so that equal bodies make
+// equal commands.
 func (d *decoder) swaps() (swaps []seatmap.Swap) {
 	d.Entries(func(from string) {
 		if reason := body.LineReason(from, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
@@ -357,18 +390,23 @@ func (d *decoder) swaps() (swaps []seatmap.Swap) {
 		if slices.ContainsFunc(swaps, func(s seatmap.Swap) bool { return s.From == from }) {
 			d.Reject("is named twice")
 		}
-		swaps = append(swaps, seatmap.Swap{From: from, To: d.Words(seatmap.MaxLabelChars, true)})
+
+		to := d.Words(seatmap.MaxLabelChars, true)
+		swaps = append(swaps, seatmap.Swap{From: from, To: to})
 		if len(swaps) == command.MaxSelection+1 {
 			d.RejectAt("swap", "must have at most 1000 entries")
 		}
 	})
+
 	slices.SortFunc(swaps, func(x, y seatmap.Swap) int { return strings.Compare(x.From, y.From) })
 	return swaps
 }
 
-// prices reads {"<category>": <minor units>, …} into order of category, so that equal bodies make equal commands.
+// prices reads {"<category>": <minor units>, …}. It sorts the prices by category, so that equal bodies make equal
+// commands.
 func (d *decoder) prices() []seatmap.CategoryPrice {
-	prices, seen := []seatmap.CategoryPrice{}, map[string]struct{}{}
+	prices := []seatmap.CategoryPrice{}
+	seen := map[string]struct{}{}
 	d.Entries(func(category string) {
 		if _, twice := seen[category]; twice {
 			d.Reject("is named twice")
@@ -379,12 +417,14 @@ func (d *decoder) prices() []seatmap.CategoryPrice {
 		if reason := body.LineReason(category, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
 			d.Reject("its name " + reason)
 		}
+
 		price := d.Money(0, seatmap.MaxPriceMinorUnits)
 		prices = append(prices, seatmap.CategoryPrice{Category: category, Price: price})
 		if len(prices) == seatmap.MaxCategories+1 {
 			d.RejectAt("prices", "must have at most 4096 entries")
 		}
 	})
+
 	slices.SortFunc(prices, func(x, y seatmap.CategoryPrice) int { return strings.Compare(x.Category, y.Category) })
 	return prices
 }
@@ -420,10 +460,12 @@ func (r *textArena) keep(list []string) []string {
 	if r == nil {
 		return list
 	}
+
+	// A list that fits was appended in place.
 	if n := len(r.texts) + len(list); len(list) <= cap(r.texts)-len(r.texts) {
 		r.texts = r.texts[:n]
 	} else { // the list outgrew the arena: allocate more for later lists, and leave earlier lists in place
 		r.texts = make([]string, 0, 2*n)
 	}
-	return list[:len(list):len(list)]
+	return list[:len(list):len(list)] // an append must not overwrite the next list
 }

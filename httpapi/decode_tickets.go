@@ -9,10 +9,11 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// A request may give a place a ticket type or price: {"seat": "A-1-6", "type": "child"}. Most requests do not, and for
-// them this file allocates no fares.
+// A request may give a place a fare, which is a ticket type or price: {"seat": "A-1-6", "type": "child"}. Most requests
+// do not, and for them this file allocates no fares.
 
-// namedFares holds a body's ticket types and prices, by the list that they appear in.
+// namedFares holds a body's ticket types and prices, by the list that they appear in. A fare has the index of its
+// place, and each list ends with its last fare.
 type namedFares struct {
 	seats, tables, areas []seatmap.Fare
 	removed              []string // ticket types of the removed areas
@@ -37,9 +38,13 @@ func (d *decoder) putFares(r *seatmap.Request) {
 	if d.named == nil {
 		return
 	}
+
 	b := r.WithBoxOffice()
-	b.SeatFares, b.TableFares, b.AreaFares = d.named.seats, d.named.tables, d.named.areas
-	b.RemovedTypes, b.PartyTypes = d.named.removed, d.named.party
+	b.SeatFares = d.named.seats
+	b.TableFares = d.named.tables
+	b.AreaFares = d.named.areas
+	b.RemovedTypes = d.named.removed
+	b.PartyTypes = d.named.party
 }
 
 // seatTickets reads seats, as labels or as objects with a fare.
@@ -49,6 +54,7 @@ func (d *decoder) seatTickets(limit int) []string {
 	return d.arena.keep(labels)
 }
 
+// seatTicket reads the seat with the index at.
 func (d *decoder) seatTicket(at int) string {
 	switch d.Peek() {
 	case body.TokenText: // the common case, with a single peek
@@ -60,9 +66,10 @@ func (d *decoder) seatTicket(at int) string {
 		}
 		return label
 	}
-	return d.Words(seatmap.MaxLabelChars, true)
+	return d.Words(seatmap.MaxLabelChars, true) // this rejects the value
 }
 
+// tableTickets reads whole tables with their fares.
 func (d *decoder) tableTickets(limit int) (keys []string) {
 	d.Array(limit, func() {
 		key, fare := d.ticket("table", &tableForms)
@@ -74,9 +81,11 @@ func (d *decoder) tableTickets(limit int) (keys []string) {
 	return keys
 }
 
+// areaTickets reads quantities of areas with their fares.
 func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 	d.Array(limit, func() {
-		a, fare := seatmap.AreaQuantity{}, seatmap.Fare{}
+		var a seatmap.AreaQuantity
+		var fare seatmap.Fare
 		there := d.fields(d.formOf(&areaForms), func(name string) bool {
 			switch name {
 			case "area":
@@ -92,6 +101,7 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 		})
 		d.Required("area", !there || a.Area != "")
 		d.Required("quantity", !there || a.Quantity != 0)
+
 		at := len(areas)
 		areas = append(areas, a)
 		switch {
@@ -122,7 +132,8 @@ func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare sea
 	return label, fare
 }
 
-// placeForms has the forms of one kind of place. A place that leaves a hold has no fare.
+// placeForms has the forms of one kind of place. A place that leaves a hold has no fare. An area keeps its type then,
+// which says which of its places leave.
 type placeForms struct{ taken, leaving form }
 
 var (
@@ -140,6 +151,7 @@ func (d *decoder) formOf(forms *placeForms) *form {
 	return &forms.taken
 }
 
+// ownPrice reads the field price of a place, and reports whether name is that field and is allowed here.
 func (d *decoder) ownPrice(name string, fare *seatmap.Fare) bool {
 	if name != "price" || d.leaves() {
 		return false
@@ -166,12 +178,16 @@ func (d *decoder) partyTypes() (quantity int32) {
 		if reason := body.LineReason(name, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
 			d.Reject("its name " + reason)
 		}
+
 		t := seatmap.TypeQuantity{Type: name, Quantity: int32(d.Number(1, command.MaxSelection))}
-		party, quantity = append(party, t), quantity+t.Quantity
+		party = append(party, t)
+		quantity += t.Quantity
 		if len(party) == seatmap.MaxTicketTypes+1 {
 			d.Reject("must have at most 100 entries")
 		}
 	})
+
+	// Equal bodies must make equal commands, whatever the order of their entries.
 	slices.SortFunc(party, func(t, u seatmap.TypeQuantity) int { return strings.Compare(t.Type, u.Type) })
 	d.fares().party = party
 	return quantity

@@ -24,6 +24,7 @@ const (
 		"send only the fields that you want to change"
 )
 
+// listed reports whether name is one of the names, which have spaces between them.
 func listed(names, name string) bool {
 	for known := range strings.FieldsSeq(names) {
 		if known == name {
@@ -36,7 +37,13 @@ func listed(names, name string) bool {
 // fields reads an object as Object does, but does not call read for a field that is not set.
 func (d *decoder) fields(f *form, read func(name string) bool) bool {
 	return d.Object(func(name string) bool {
-		return d.Blank() && d.skipUnset(f, name) || read(name) || d.Unknown(f.names)
+		if d.Blank() && d.skipUnset(f, name) {
+			return true
+		}
+		if read(name) {
+			return true
+		}
+		return d.Unknown(f.names)
 	})
 }
 
@@ -53,6 +60,7 @@ func (d *decoder) skipUnset(f *form, name string) bool {
 	default:
 		return false
 	}
+
 	d.Skip()
 	return true
 }

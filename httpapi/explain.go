@@ -27,7 +27,9 @@ func sentence(reason string) string {
 
 // explainMismatch adds the answer to the key's first request to the problem.
 func (p *problem) explainMismatch(first string) {
-	p.firstAnswer, p.seats = first, nil
+	p.firstAnswer = first
+	p.seats = nil // the decision's labels carried the first answer, and no seats
+
 	outcome := "was refused with " + first
 	if first == seatmap.CodeOK.String() {
 		outcome = "was carried out"
@@ -36,7 +38,7 @@ func (p *problem) explainMismatch(first string) {
 		". Nothing was changed. Send a new action with a new key, but never the same payment."
 }
 
-// explain adds to a refusal what there is in the event: the form of its labels, or its ticket types.
+// explain adds facts about the event to a refusal: the form of its labels, or its ticket types.
 func (a *api) explain(p *problem, event string) {
 	if p.code != codeUnknownSeat && p.code != codeInvalid {
 		return
@@ -46,9 +48,11 @@ func (a *api) explain(p *problem, event string) {
 		return
 	}
 	view := e.Latest()
+
 	if p.code == codeUnknownSeat && len(p.seats) > 0 {
 		p.detail = kinds[p.code].detail + labelHint(view.Plan(), p.seats[0])
 	}
+
 	for i := range p.errors {
 		switch wrong := &p.errors[i]; wrong.Reason {
 		case seatmap.ReasonUnknownType:
@@ -59,6 +63,7 @@ func (a *api) explain(p *problem, event string) {
 	}
 }
 
+// typesHint returns the end of a reason that names the event's ticket types.
 func typesHint(c *seatmap.Config) string {
 	if len(c.TicketTypes) == 0 {
 		return "; the event has no ticket_types"
@@ -75,6 +80,7 @@ var labelParts = [...]*regexp.Regexp{regexp.MustCompile(`[\pL\pN]+`), regexp.Mus
 
 // labelHint returns a sentence with the label that was probably meant, or with an example of each kind of place.
 func labelHint(plan *seatmap.Plan, label string) string {
+	// The label may differ from a real one only in its separators or case.
 	for _, parts := range labelParts {
 		joined := strings.Join(parts.FindAllString(label, -1), "-")
 		for _, meant := range []string{joined, strings.ToUpper(joined)} {
@@ -83,6 +89,7 @@ func labelHint(plan *seatmap.Plan, label string) string {
 			}
 		}
 	}
+
 	hint := ""
 	if plan.Seats() > 0 {
 		hint += " Labels of seats are as " + plan.Label(0) + "."

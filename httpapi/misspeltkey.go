@@ -13,9 +13,10 @@ func (r *request) refuseMisspeltKey() {
 	}
 }
 
+// shortKeyHeader matches abbreviations, such as X-Idem-Key.
 var shortKeyHeader = regexp.MustCompile(`(?i)^(x[-_.]?)?idem(po?)?[-_.]?(key|id|token)$`)
 
-// resemblesKeyHeader reports whether a header's name has a form of the word "idempotent", even with two slips.
+// resemblesKeyHeader reports whether a header's name has a form of the word "idempotent", even with two typos.
 func resemblesKeyHeader(name string) bool {
 	const maxName = 64
 	switch name {
@@ -35,18 +36,23 @@ func slipsFromKeyStem(name string) int {
 	for i := range slips {
 		slips[i] = i
 	}
+
 	least := len(stem)
 	for _, letter := range []byte(name) {
-		letter |= 'a' - 'A'
+		letter |= 'a' - 'A' // to lower case
 		if letter < 'a' || letter > 'z' {
 			continue
 		}
+
+		// This computes the table's next column in place. diagonal is the previous column's entry one row up.
 		diagonal := 0
 		for i := range len(stem) {
 			if letter != stem[i] {
 				diagonal++
 			}
-			diagonal, slips[i+1] = slips[i+1], min(diagonal, slips[i]+1, slips[i+1]+1)
+			distance := min(diagonal, slips[i]+1, slips[i+1]+1)
+			diagonal = slips[i+1]
+			slips[i+1] = distance
 		}
 		least = min(least, slips[len(stem)])
 	}

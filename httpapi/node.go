@@ -109,9 +109,12 @@ type Balancer interface {
 	PreferLeaders(ctx context.Context, nodes []string) error
 }
 
-var _ Balancer = (*cluster.Node)(nil)
-
-var _, _, _ = Cluster((*cluster.Node)(nil)), Clock((*cluster.Node)(nil)), Guide((*cluster.Node)(nil))
+var (
+	_ Cluster  = (*cluster.Node)(nil)
+	_ Clock    = (*cluster.Node)(nil)
+	_ Guide    = (*cluster.Node)(nil)
+	_ Balancer = (*cluster.Node)(nil)
+)
 
 // nodeMillis returns the cluster's time, or the machine's time if the node is no Clock.
 func (a *api) nodeMillis() int64 {

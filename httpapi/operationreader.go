@@ -50,7 +50,8 @@ func (b *batch) add() *command.Command {
 func (b *batch) reset() {
 	b.many.Commands = b.many.Commands[:0]
 	clear(b.refusals)
-	b.tags, b.refusals = b.tags[:0], b.refusals[:0]
+	b.tags = b.tags[:0]
+	b.refusals = b.refusals[:0]
 	b.arena.reset()
 	b.chunk = nil
 }
@@ -62,10 +63,10 @@ type operation struct {
 	event  string
 	key    string
 	pass   string
-	body   int // offset of a body that came before the fields needed to read it; 0 = none
-	read   bool
-	batch  *batch
-	number int // of its command in the batch
+	body   int    // offset of a body that came before the fields needed to read it; 0 = none
+	read   bool   // the body has been read into a command
+	batch  *batch // has that command; nil = there is none yet
+	number int    // of its command in the batch
 
 	badPass *problem // see check
 }
@@ -77,37 +78,44 @@ type operationReader struct {
 	d     decoder
 	who   identity
 	route string
-	// ids: every operation has an id.
-	ids   bool
-	spare func() *batch // gives an empty batch
+	ids   bool          // every operation has an id, as in a stream
+	spare func() *batch // returns an empty batch
 	// filling are the batches that are being filled, by partition; nil = none.
 	filling []*batch
-	now     operation // the one that is being read
+
+	now     operation // the operation that is being read
 	missing string    // the problem code of an id that cannot exist, or ""
-	nanos   int64     // Unix time of the next hold's name, ns
+	nanos   int64     // the time in the next new hold's id, Unix ns
 	// base is the batch's key, for operations without their own; number is the operation's index.
 	base   string
 	number int
-	errors []fieldError
+	errors []fieldError // reused memory for one operation's errors
 }
 
 // next reads one operation into its partition's batch, or returns its problem. The caller must check for malformed
 // input.
 func (g *operationReader) next() *problem {
+	// An operation's errors are its own. Those of the batch around it are set aside meanwhile.
 	d := &g.d
-	outerErrors, outer := d.Errors, d.Enter()
+	outerErrors := d.Errors
+	outerScope := d.Enter()
 	d.Errors = g.errors[:0]
-	g.now, g.missing = operation{}, ""
+	g.now = operation{}
+	g.missing = ""
+
 	d.Peek() // past white space
 	start := d.Mark()
 	g.envelope()
+
 	p := g.refusal()
 	if p == nil {
 		p = g.allowed()
 	}
 	if p != nil {
 		g.drop()
-		if d.Malformed() == "" && len(d.Errors) >= body.MaxErrors { // reading stopped within it
+
+		// At MaxErrors the decoder has stopped within the operation. A second pass finds its id and its end.
+		if d.Malformed() == "" && len(d.Errors) >= body.MaxErrors {
 			d.Rewind(start)
 			d.Errors = d.Errors[:0]
 			d.Entries(g.onlyID)
@@ -115,12 +123,14 @@ func (g *operationReader) next() *problem {
 	} else {
 		g.complete()
 	}
+
 	g.errors = d.Errors
-	d.Errors, d.Scope = outerErrors, outer
+	d.Errors = outerErrors
+	d.Scope = outerScope
 	return p
 }
 
-// envelope reads the operation's fields, and its body once the fields that this needs are known.
+// envelope reads the fields around the operation's body. It reads the body once op and event are known.
 func (g *operationReader) envelope() {
 	d := &g.d
 	if t := d.Peek(); t != body.TokenObject && t != body.TokenBad {
@@ -128,15 +138,19 @@ func (g *operationReader) envelope() {
 		d.Skip()
 		return
 	}
+
 	if !d.Object(g.field) || d.Stopped() {
 		return
 	}
+
 	if g.ids {
 		d.Required("id", g.now.id != "")
 	}
 	d.Required("op", g.now.op != 0)
 	d.Required("event", g.now.event != "")
 	d.Required("body", g.now.read || g.now.body != 0)
+
+	// A body that came before op or event was skipped, and is read now.
 	if g.now.body == 0 || g.now.op == 0 || g.now.event == "" {
 		return
 	}
@@ -166,17 +180,22 @@ func (g *operationReader) refusal() *problem {
 func (g *operationReader) allowed() *problem {
 	o := &g.now
 	c := &o.batch.many.Commands[o.number]
+
+	// A batch or stream is never for buyer tokens, even if the operation's own route is.
 	declared := &ops.Operations[o.op]
 	needed := need{route: g.route, role: declared.Role, traits: traitsOf(declared) & forPartners, event: o.event}
 	if p := g.a.authorize(&g.who, needed); p != nil {
 		return p
 	}
-	var p *problem
+
+	keyed := o.key != "" || g.base != ""
 	pass := func(string) (string, bool) { return o.pass, o.pass != "" }
-	p, o.badPass = g.a.check(&g.who, g.route, c, o.key != "" || g.base != "", pass)
+	var p *problem
+	p, o.badPass = g.a.check(&g.who, g.route, c, keyed, pass)
 	if p != nil {
 		return p
 	}
+
 	g.a.nameCaller(&g.who, "", c) // a stream's request id would not identify the operation
 	if err := g.a.node.Permits(c); err != nil {
 		return problemOfError(err, false)
@@ -220,6 +239,8 @@ func (g *operationReader) field(name string) bool {
 			g.body()
 			return true
 		}
+
+		// The op says how to read the body, and the event says into which batch. So envelope comes back to it.
 		d.Peek() // past white space
 		g.now.body = d.Mark()
 		d.Skip()
@@ -256,6 +277,7 @@ func (g *operationReader) id() {
 	if d.Malformed() != "" {
 		return
 	}
+
 	if id := d.Since(from); len(id) <= maxStreamID {
 		g.now.id = id
 	} else {
@@ -263,11 +285,13 @@ func (g *operationReader) id() {
 	}
 }
 
+// word reads the field op.
 func (g *operationReader) word() {
 	d := &g.d
 	if !d.Want(body.TokenText, "must be a string") {
 		return
 	}
+
 	word := d.Text()
 	for o := range manyBodies {
 		if manyBodies[o] != nil && seatmap.Op(o).String() == word {
@@ -275,6 +299,7 @@ func (g *operationReader) word() {
 			return
 		}
 	}
+
 	if d.Malformed() == "" {
 		d.Reject("must be one of " + strings.Join(manyWords(), ", "))
 	}
@@ -293,16 +318,21 @@ func manyWords() (words []string) {
 // body reads the body into a command of the batch that the event belongs to. Its fields are named as on the operation's
 // own route.
 func (g *operationReader) body() {
-	d, o := &g.d, &g.now
+	d := &g.d
+	o := &g.now
 	if o.read { // a duplicate field, which is already refused
 		return
 	}
 	o.read = true
+
 	o.batch = g.batch(o.event)
 	d.arena = &o.batch.arena
 	c := o.batch.add()
 	o.number = len(o.batch.many.Commands) - 1
-	c.Kind, c.Event, c.Request.Op = command.KindEvent, o.event, o.op
+	c.Kind = command.KindEvent
+	c.Event = o.event
+	c.Request.Op = o.op
+
 	outer := d.Enter()
 	g.missing = d.operation(&c.Request, manyBodies[o.op])
 	d.Scope = outer
@@ -314,6 +344,7 @@ func (g *operationReader) batch(event string) *batch {
 	for p >= len(g.filling) {
 		g.filling = append(g.filling, nil)
 	}
+
 	if g.filling[p] == nil {
 		g.filling[p] = g.spare()
 	}
@@ -333,25 +364,31 @@ func (g *operationReader) complete() {
 	c := &o.batch.many.Commands[o.number]
 	r := &c.Request
 	t := tag{id: o.id, badPass: o.badPass}
+
 	if ops.Operations[r.Op].Splits {
 		r.WithBoxOffice().Into = holdIDAt(g.nanos)
 		g.nanos++
 	}
+
 	if !r.Op.ReadOnly() {
 		switch {
 		case o.key != "":
-			r.Key, r.CallerKey = g.who.digest(o.key), true
+			r.Key = g.who.digest(o.key)
+			r.CallerKey = true
 		case g.base != "":
-			r.Key, r.CallerKey = g.who.digestOfPlace(g.base, g.number), true
+			r.Key = g.who.digestOfPlace(g.base, g.number)
+			r.CallerKey = true
 		default:
 			t.seed = keySeed()
 			r.Key = g.who.digestOfSeed(t.seed)
 		}
 		r.Fingerprint = command.Fingerprint(c)
 	}
+
 	if ops.Operations[r.Op].MakesID() {
 		r.ID = holdIDAt(g.nanos)
 		g.nanos++
 	}
+
 	o.batch.tags = append(o.batch.tags, t)
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/parterre/parterre/cluster"
 )
 
-// The answer to an operation has the status, headers and body that its own route would send.
+// An outcome is the answer to one operation of a batch or stream. It has the status, headers and body that the
+// operation's own route would send.
 //
 //	{"id": 7, "status": 201, "replayed": true, "revision": 42, "key": "…", "body": {…}}
 //
@@ -18,18 +19,22 @@ import (
 
 // outcome writes the answer to the i-th command of a batch, and returns its status.
 func (a *api) outcome(w *writer, b *batch, i int) int {
-	t, c, err := &b.tags[i], &b.many.Commands[i], b.many.Errs[i]
-	if err != nil {
+	t := &b.tags[i]
+	c := &b.many.Commands[i]
+	if err := b.many.Errs[i]; err != nil {
 		return a.failedOutcome(w, t, c, err)
 	}
+
 	a.recordDecision(c.Event, &c.Request, &b.many.Results[i])
 	ans := &b.many.Results[i].Answer
-	replayed := ans.Replayed && t.seed.IsZero()
+	replayed := ans.Replayed && t.seed.IsZero() // with a generated key, only the node itself can have retried
+
 	if ans.Code != seatmap.CodeOK {
 		p := problemOf(&b.many.Results[i])
 		p = *p.orBadPass(t.badPass)
 		a.explain(&p, c.Event)
 		a.countRefusedOperation(c.Request.Op, c.Event, &p)
+
 		status := beginOutcome(w, t.id, kinds[p.code].status, replayed)
 		if ans.Code != seatmap.CodeUnknownEvent {
 			w.Revision(ans.Revision)
@@ -39,6 +44,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 		w.EndObject()
 		return status
 	}
+
 	o := &ops.Operations[c.Request.Op]
 	status := beginOutcome(w, t.id, successOf(o, ans), replayed)
 	if o.Answer == ops.Nothing {
@@ -59,6 +65,7 @@ func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) in
 		p.detail = answerDroppedDetail
 	}
 	a.countRefusedOperation(c.Request.Op, c.Event, p)
+
 	status := beginOutcome(w, t.id, kinds[p.code].status, false)
 	if !t.seed.IsZero() && p.code == codeOutcomeUnknown {
 		w.Raw("key", seatmap.IDTextLength, t.seed.AppendText)
@@ -79,6 +86,7 @@ func (a *api) refusedOutcome(w *writer, r *refusal) int {
 	return status
 }
 
+// beginOutcome writes the fields that all outcomes begin with, and returns status. id is encoded already.
 func beginOutcome(w *writer, id string, status int, replayed bool) int {
 	w.BeginObject()
 	if id != "" {

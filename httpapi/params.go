@@ -15,6 +15,9 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// This file reads what a request has outside its body: names in the path, the query, and the idempotency key. It also
+// generates keys and the ids of holds.
+
 // event returns the event's key in the path.
 func (r *request) event() string { return r.name("event", eventKeyReason) }
 
@@ -50,6 +53,7 @@ func eventKeyReason(key string) string {
 	return reason
 }
 
+// eventKeyPartsReason checks the parts of a key, which is a name, or a group and a name with a colon between them.
 func eventKeyPartsReason(key string) string {
 	group, name, grouped := strings.Cut(key, ":")
 	switch {
@@ -62,6 +66,7 @@ func eventKeyPartsReason(key string) string {
 	case len(key) > command.MaxEventKeyBytes:
 		return nameReason(key, command.MaxEventKeyBytes)
 	}
+
 	if reason := nameReason(group, command.MaxEventKeyBytes); reason != "" {
 		return reason
 	}
@@ -72,10 +77,12 @@ func chartNameReason(name string) string { return nameReason(name, command.MaxCh
 
 const characterReason = "must be made of A-Z, a-z, 0-9, '.', '_' and '-'"
 
+// nameReason returns why a name is invalid, or "".
 func nameReason(name string, limit int) string {
 	if name == "" || len(name) > limit {
 		return "must have 1 to 128 characters"
 	}
+
 	for i := range len(name) {
 		switch c := name[i]; {
 		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '.', c == '_', c == '-':
@@ -92,11 +99,13 @@ func (r *request) query(known ...string) url.Values {
 	if r.Request.URL.RawQuery == "" {
 		return nil
 	}
+
 	values, err := url.ParseQuery(r.Request.URL.RawQuery)
 	if err != nil {
 		r.refuse(&problem{code: codeMalformed, detail: "The query is malformed."})
 		return nil
 	}
+
 	var wrong []fieldError
 	for name, given := range values {
 		if !slices.Contains(known, name) {
@@ -108,6 +117,7 @@ func (r *request) query(known ...string) url.Values {
 			break
 		}
 	}
+
 	if len(wrong) > 0 {
 		slices.SortFunc(wrong, func(x, y fieldError) int { return strings.Compare(x.Field, y.Field) })
 		r.refuse(&problem{code: codeInvalid, errors: wrong})
@@ -122,10 +132,11 @@ type freshness struct {
 	revision uint64
 }
 
-// freshness reads consistency and min_revision. The query may have further parameters.
+// freshness reads consistency and min_revision. The query may also have the parameters that further names.
 func (r *request) freshness(further ...string) (f freshness) {
 	values := r.query(append(further, "consistency", "min_revision")...)
 	f.strong = r.strong(values)
+
 	f.atLeast = values.Has("min_revision")
 	if f.atLeast {
 		var err error
@@ -167,6 +178,7 @@ func (r *request) key() callKey {
 		text := madeKey()
 		return callKey{text: text, digest: r.who.digest(text)}
 	}
+
 	if len(given) != 1 {
 		r.refuse(invalid(headerKey, "must be sent once"))
 		return callKey{}
@@ -174,9 +186,11 @@ func (r *request) key() callKey {
 	if reason := keyReason(given[0]); reason != "" {
 		r.refuse(invalid(headerKey, reason))
 	}
+
 	return callKey{text: given[0], digest: r.who.digest(given[0]), callers: true}
 }
 
+// keyReason returns why an idempotency key is invalid, or "".
 func keyReason(key string) string {
 	if key == "" || len(key) > maxIdempotency {
 		return "must have 1 to 255 characters"
@@ -222,10 +236,10 @@ func (who *identity) digestOfPlace(base string, number int) seatmap.Key {
 	return who.digest(base + "\x00" + strconv.Itoa(number))
 }
 
-// nowNanos returns the cluster's time for the name of a hold. The machine's clock supplies the finer digits.
+// nowNanos returns the cluster's time for the id of a hold. The machine's clock supplies the finer digits.
 func (a *api) nowNanos() int64 {
 	now := time.Now()
-	if off := a.nodeMillis() - now.UnixMilli(); max(off, -off) > 500 { // smaller errors would only shuffle names
+	if off := a.nodeMillis() - now.UnixMilli(); max(off, -off) > 500 { // a smaller correction would only shuffle ids
 		now = now.Add(time.Duration(off) * time.Millisecond)
 	}
 	return now.UnixNano()
@@ -235,7 +249,8 @@ func (a *api) nowNanos() int64 {
 // sees the same id. It is a UUIDv7 with the random bits of a generated key.
 func holdIDAt(nanos int64) (id seatmap.ID) {
 	const perMilli = 1_000_000
-	// RFC 9562, 6.2, method 3: names sort by time within a millisecond.
+
+	// RFC 9562, 6.2, method 3: ids sort by time within a millisecond. The constants are the version and the variant.
 	fraction := uint64(nanos%perMilli) << 12 / perMilli
 	binary.BigEndian.PutUint64(id[:8], uint64(nanos/perMilli)<<16|0x7000|fraction)
 	binary.BigEndian.PutUint64(id[8:], rand.Uint64()>>2|0x8000_0000_0000_0000)

@@ -7,15 +7,18 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// A partner reaches only its own holds and orders. The log decides that for commands, by the account that check puts
-// into them. Lists and feeds are read outside the log, so this file confines them.
+// A partner is an outside seller, such as an agency, with a key and an account of its own. It reaches only its own
+// holds and orders. The log decides that for commands, by the account that check puts into them. Lists and feeds are
+// read outside the log, so this file confines them.
 
 // listedAccount returns the account whose holds or orders a list shows; "" = the organiser has named none.
 func (r *request) listedAccount(values url.Values) string {
-	named, own := values.Get("account"), r.who.partner
+	named := values.Get("account")
 	if reason := eventKeyReason(named); named != "" && reason != "" {
 		r.refuse(invalid("account", reason))
 	}
+
+	own := r.who.partner
 	if own == "" {
 		return named
 	}
@@ -25,8 +28,8 @@ func (r *request) listedAccount(values url.Values) string {
 	return own
 }
 
-// refusePartnerInShop refuses to tell a shop the roles of a partner's key. Shops up to 0.4.0 ignore the mark: they would
-// sign the partner in as staff, and show it all orders from their own database.
+// refusePartnerInShop refuses to tell a shop the roles of a partner's key. Shops up to 0.4.0 do not know partners: they
+// would sign the partner in as staff, and show it all orders from their own database.
 func (r *request) refusePartnerInShop() {
 	if r.who.partner != "" && strings.HasPrefix(r.Request.UserAgent(), "parterre-shop/") {
 		r.refuse(&problem{code: codeNotAllowed, detail: "A partner's key cannot be used in a shop, which shows all orders."})
@@ -40,7 +43,8 @@ func reachesUsedTickets(r *seatmap.Request) bool {
 	return r.Op == seatmap.OpCheckOut || r.Effects().Has(seatmap.Reprices)
 }
 
-// shows reports whether the reader may see a change of an event.
+// shows reports whether the reader may see a change of an event. A partner sees the changes of its own account, and
+// those of the event itself.
 func (f *changeReader) shows(event string, c *seatmap.Change) bool {
 	return f.allowed(event) && (f.partner == "" || c.Account == f.partner || strings.HasPrefix(typeOfChange(c), "event."))
 }

@@ -20,9 +20,9 @@ import (
 type pipeline struct {
 	handler http.Handler
 	node    Cluster
-	filling []*cluster.Many // by partition; nil = none
-	used    []*cluster.Many
-	waiting []*worker
+	filling []*cluster.Many // batches that are not submitted yet, by partition; nil = none
+	used    []*cluster.Many // submitted batches, whose results the handlers read
+	waiting []*worker       // their handlers wait for a result
 	idle    []*worker
 }
 
@@ -36,9 +36,13 @@ var manies = sync.Pool{New: func() any { return &cluster.Many{} }}
 type worker struct {
 	pipeline *pipeline
 	exchange *http1.Exchange
-	next     func() (over, alive bool)
-	stop     func()
-	yield    func(over bool) bool
+
+	// The pipeline calls next to run the handler. The handler calls yield to give control back: with true if it has
+	// answered, and with false if it waits for a result.
+	next  func() (answered, alive bool)
+	stop  func()
+	yield func(answered bool) bool
+
 	// The position of the command that the handler waits for.
 	batch  *cluster.Many
 	number int
@@ -46,17 +50,20 @@ type worker struct {
 
 // ServeTogether implements the Serve of http1.Together for this package's handlers.
 func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int) {
-	if len(requests) == 1 {
+	if len(requests) == 1 { // it has nothing to share, and needs no coroutine
 		requests[0].Serve(handler)
 		return 1
 	}
+
 	p := &pipeline{handler: handler}
 	defer p.end()
+
 	for i, x := range requests {
 		if _, waits := sells(x.Request); !waits {
 			p.decide() // it must see the effects of earlier requests
 		}
 		p.serve(x)
+
 		if p.servesAgain(x.Status()) {
 			requests = requests[:i]
 			break
@@ -66,6 +73,7 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 			break
 		}
 	}
+
 	p.decide()
 	return len(requests)
 }
@@ -82,7 +90,7 @@ func (r *request) isServedAgain() bool {
 	return together && w.pipeline.servesAgain(kinds[r.problem.code].status)
 }
 
-// sells reports whether a request only submits one command about an event's hold or order.
+// sells reports whether a request only submits one command about an event's hold or order, and returns that event.
 func sells(r *http.Request) (event string, does bool) {
 	path, ofEvent := strings.CutPrefix(r.URL.Path, "/v1/events/")
 	event, rest, _ := strings.Cut(path, "/")
@@ -90,15 +98,22 @@ func sells(r *http.Request) (event string, does bool) {
 	return event, ofEvent && r.Method != http.MethodGet && (what == "holds" || what == "orders" || what == "sales")
 }
 
-// Group implements the Group of http1.Together: sales in one partition are submitted together. Their handlers wait for
-// nothing else, unless they must check a credential that is not an API key. A request without an idempotency key can be
-// refused without the log, but only if it is submitted alone.
+// Group implements the Group of http1.Together: sales in one partition are submitted together, also if they come on
+// different connections.
 func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
 	event, sells := sells(r)
+
+	// A handler in a group must wait for nothing but its command. It might wait for the keys after a start, or for the
+	// check of a credential that is not an API key.
 	credential := credentialOf(r)
-	known := h.api.auth == access.Off || h.api.node.Access().Known
-	if !sells || !known || first(r.Header, headerKey) == "" ||
-		credential != "" && !strings.HasPrefix(credential, access.KeyPrefix) {
+	knowsKeys := h.api.auth == access.Off || h.api.node.Access().Known
+	hasToken := credential != "" && !strings.HasPrefix(credential, access.KeyPrefix)
+	if !sells || !knowsKeys || hasToken {
+		return 0, false
+	}
+
+	// A request without an idempotency key can be refused without the log, but only if it is submitted alone.
+	if first(r.Header, headerKey) == "" {
 		return 0, false
 	}
 	return h.api.node.PartitionOf(event), true
@@ -107,24 +122,28 @@ func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
 // serve runs the handler until it has answered, or waits.
 func (p *pipeline) serve(x *http1.Exchange) {
 	w := p.worker()
-	w.exchange, x.Attached = x, w
+	w.exchange = x
+	x.Attached = w // api.submit finds the worker there
 	p.resume(w)
 }
 
+// resume runs a worker's handler until it has answered, or waits again.
 func (p *pipeline) resume(w *worker) {
-	if over, _ := w.next(); over {
+	if answered, _ := w.next(); answered {
 		p.idle = append(p.idle, w)
 		return
 	}
 	p.waiting = append(p.waiting, w)
 }
 
+// worker returns a worker without a request: one of this pipeline, a pooled one, or a new one.
 func (p *pipeline) worker() *worker {
 	if n := len(p.idle); n > 0 {
 		w := p.idle[n-1]
 		p.idle = p.idle[:n-1]
 		return w
 	}
+
 	select {
 	case w := <-workers:
 		w.pipeline = p
@@ -150,21 +169,26 @@ func (p *pipeline) end() {
 	for _, w := range p.waiting { // another handler panicked
 		w.stop()
 	}
+
 	for _, w := range p.idle {
-		w.pipeline, w.exchange, w.batch = nil, nil, nil
+		w.pipeline = nil
+		w.exchange = nil
+		w.batch = nil
 		select {
 		case workers <- w:
 		default:
 			w.stop()
 		}
 	}
+
 	if len(p.waiting) > 0 {
 		return // the node may still be deciding the batches, so no other request may get them
 	}
 	for _, many := range p.used {
 		clear(many.Commands)
 		clear(many.Results)
-		many.Commands, many.Done = many.Commands[:0], nil
+		many.Commands = many.Commands[:0]
+		many.Done = nil
 		manies.Put(many)
 	}
 }
@@ -175,9 +199,12 @@ func (a *api) submit(ctx context.Context, c *command.Command) (*command.Result, 
 	if !together {
 		return a.node.Submit(ctx, c)
 	}
+
 	if err := a.node.Permits(c); err != nil {
 		return nil, err // fail alone, without the other commands
 	}
+
+	// The handler pauses here, until the pipeline has the results.
 	w.pipeline.add(a, w, c)
 	if !w.yield(false) {
 		return nil, cluster.ErrOutcomeUnknown // another handler panicked
@@ -192,13 +219,16 @@ func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 	for part >= len(p.filling) {
 		p.filling = append(p.filling, nil)
 	}
+
 	many := p.filling[part]
 	if many == nil {
 		many = manies.Get().(*cluster.Many)
 		many.Deadline = time.Now().Add(a.limits.RequestTimeout)
 		p.filling[part] = many
 	}
-	w.batch, w.number = many, len(many.Commands)
+
+	w.batch = many
+	w.number = len(many.Commands)
 	many.Commands = append(many.Commands, *c)
 }
 
@@ -206,6 +236,8 @@ func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 func (p *pipeline) decide() {
 	for len(p.waiting) > 0 {
 		p.submit()
+
+		// A resumed handler may submit another command, and then waits again.
 		waiting := p.waiting
 		p.waiting = nil
 		for _, w := range waiting {
@@ -223,9 +255,11 @@ func (p *pipeline) submit() {
 		}
 		p.filling[i] = nil
 		p.used = append(p.used, many)
+
 		undecided.Add(1)
 		many.Done = func(*cluster.Many) { undecided.Done() }
 		p.node.SubmitMany(many)
 	}
+
 	undecided.Wait()
 }

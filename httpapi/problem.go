@@ -68,6 +68,7 @@ func (p *problem) encodeFor(w *writer, requestID string) {
 	w.Raw("doc_url", len(errorsRoute)+1+len(p.code), func(b []byte) []byte {
 		return append(append(b, errorsRoute+"#"...), p.code...)
 	})
+
 	if requestID != "" {
 		w.Text("request_id", requestID)
 	}
@@ -104,7 +105,7 @@ func (p *problem) encodeFor(w *writer, requestID string) {
 }
 
 // problemOfError returns the problem for an error of the cluster. If write is true, a command may have been proposed,
-// so a timeout means an unknown outcome.
+// so a timeout means an unknown outcome. An error that it does not know is internal.
 func problemOfError(err error, write bool) *problem {
 	if limit := (*command.LimitError)(nil); errors.As(err, &limit) {
 		return invalid(limit.Field, limit.Reason)
@@ -120,6 +121,7 @@ func problemOfError(err error, write bool) *problem {
 	if member := (*cluster.MemberError)(nil); errors.As(err, &member) {
 		return problemOfMember(member)
 	}
+
 	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	switch {
 	case errors.Is(err, cluster.ErrOutcomeUnknown):
@@ -171,6 +173,7 @@ func problemOf(result *command.Result) problem {
 	if ans.Code == seatmap.CodeWaitingRoom && result.Room != nil {
 		return problemOfRoom(result.Room)
 	}
+
 	p := problem{code: ans.Code.String(), seats: ans.Labels}
 	if ans.Code == seatmap.CodeOverloaded {
 		p.retrySeconds = fullTableSeconds
@@ -178,17 +181,22 @@ func problemOf(result *command.Result) problem {
 	if ans.Code == seatmap.CodeTotalMismatch {
 		p.total = seatmap.AmountOf(ans.Total)
 	}
-	if ans.Code == seatmap.CodeAlreadyInside && ans.Reason == "" { // at the gate
+
+	// A gate's refusal has no reason. Its labels are not seats, but the time and the gate of the earlier check-in.
+	if ans.Code == seatmap.CodeAlreadyInside && ans.Reason == "" {
 		p.checkedIn, _ = strconv.ParseInt(ans.Labels[0], 10, 64)
-		p.gate, p.seats = ans.Labels[1], nil
+		p.gate = ans.Labels[1]
+		p.seats = nil
 		p.detail = fmt.Sprintf("Somebody came in with this ticket at %s, gate %q. Nothing was changed.",
 			time.UnixMilli(p.checkedIn).UTC().Format(time.RFC3339), p.gate)
 	}
+
 	if ans.Code == seatmap.CodeInvalid {
 		p.errors = []fieldError{{Field: ans.Field, Reason: ans.Reason}}
 	} else if ans.Reason != "" {
 		p.detail = sentence(ans.Reason)
 	}
+
 	if ans.Code == seatmap.CodeIdempotencyMismatch && len(ans.Labels) > 0 {
 		p.explainMismatch(ans.Labels[0])
 	}
@@ -200,6 +208,7 @@ func problemOfRoom(ans *waitroom.Answer) problem {
 	if int(ans.Code) >= len(roomCodes) || roomCodes[ans.Code] == "" {
 		return problem{code: codeInternal}
 	}
+
 	p := problem{code: roomCodes[ans.Code], rooms: ans.Rooms}
 	switch {
 	case ans.Code == waitroom.CodePassRequired && len(ans.Rooms) > 0 && ans.Reason == "":
@@ -207,7 +216,8 @@ func problemOfRoom(ans *waitroom.Answer) problem {
 	case ans.Code == waitroom.CodeFull && ans.Field == "origins":
 		p.code = codeAddressLimit
 	case ans.Code == waitroom.CodeFull && ans.Field == "keys":
-		p.errors, p.retrySeconds = []fieldError{{Field: ans.Field, Reason: ans.Reason}}, fullTableSeconds
+		p.errors = []fieldError{{Field: ans.Field, Reason: ans.Reason}}
+		p.retrySeconds = fullTableSeconds
 		p.detail = "The room has as many keys as it may. The oldest goes when its tokens have expired, " +
 			"and no token expires while the room calls nobody."
 	case ans.Code == waitroom.CodeUnknownLane:

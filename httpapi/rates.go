@@ -17,7 +17,7 @@ import (
 // clientRates holds the clients' rate limits. An API key has its own limit, since it serves a whole shop. A buyer token
 // counts by buyer and by address. An anonymous request counts by address and class.
 type clientRates struct {
-	anyone                      [classCount]*rates
+	anyone                      [classCount]*rates // for anonymous requests; nil = no limit
 	key, buyer, buyersAddresses *rates
 }
 
@@ -27,14 +27,17 @@ func (a *api) setRates(l *Limits) {
 	if old == nil {
 		old = &clientRates{}
 	}
+
 	renew := func(old *rates, name string, r Rate) *rates {
 		if old != nil && old.rate == r {
 			return old
 		}
 		return newRates(name, r, l.RateClients, a.now)
 	}
+
 	next := &clientRates{
-		key: renew(old.key, "key", l.KeyRate), buyer: renew(old.buyer, "buyer", l.BuyerRate),
+		key:             renew(old.key, "key", l.KeyRate),
+		buyer:           renew(old.buyer, "buyer", l.BuyerRate),
 		buyersAddresses: renew(old.buyersAddresses, "address", l.BuyersAddressRate),
 	}
 	for class, r := range map[ops.Class]Rate{
@@ -43,6 +46,7 @@ func (a *api) setRates(l *Limits) {
 	} {
 		next.anyone[class] = renew(old.anyone[class], "client", r)
 	}
+
 	a.rates.Store(next)
 }
 
@@ -71,6 +75,7 @@ func newRates(name string, r Rate, clients int, now func() time.Time) *rates {
 	if r.PerSecond <= 0 {
 		return nil
 	}
+
 	r.Burst = max(r.Burst, 1)
 	rs := &rates{name: name, rate: r, now: now, perShard: max(clients/rateShards, 1)}
 	for i := range rs.shards {
@@ -84,9 +89,11 @@ func (rs *rates) bucket(client string) *bucket {
 	if rs == nil {
 		return nil
 	}
+
 	s := &rs.shards[xxhash.Sum64String(client)%rateShards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	b := s.clients[client]
 	if b == nil {
 		if len(s.clients) >= rs.perShard {
@@ -102,20 +109,26 @@ func (rs *rates) bucket(client string) *bucket {
 // client cannot evict its empty bucket by using many addresses.
 func (s *rateShard) forgetFullest(now time.Time) {
 	const sample = 16
-	fullest, most, looked := "", math.Inf(-1), 0
-	for client, b := range s.clients {
-		if tokens := b.TokensAt(now); tokens > most {
-			fullest, most = client, tokens
+
+	fullest := ""
+	fullestTokens := math.Inf(-1)
+	looked := 0
+	for client, b := range s.clients { // a map's order is random
+		if tokens := b.TokensAt(now); tokens > fullestTokens {
+			fullest = client
+			fullestTokens = tokens
 		}
 		looked++
 		if looked == sample {
 			break
 		}
 	}
+
 	delete(s.clients, fullest)
 }
 
-// buckets are the buckets that a client's operations of one class are charged to.
+// buckets are the buckets that a client's operations of one class are charged to. Only a buyer token has a second one,
+// for its address. An entry without a limit is nil.
 type buckets [2]*bucket
 
 // bucketsOf returns a client's buckets for a class. Batches and streams are charged per operation, and waiting rooms'
@@ -123,7 +136,7 @@ type buckets [2]*bucket
 func (a *api) bucketsOf(c *gin.Context, who *identity, class ops.Class) (b buckets) {
 	limits := a.rates.Load()
 	switch {
-	case class > classList:
+	case class > classList: // batches, streams, rooms and feeds
 	case who.wrong == nil && who.buyer != nil:
 		b[0] = limits.buyer.bucket(c.Param("event") + "/" + who.buyerName())
 		if limits.buyersAddresses != nil && !a.behindUnnamedProxy(c) {
@@ -156,6 +169,7 @@ func (b *buckets) take(now time.Time, n int) *problem {
 			return p
 		}
 	}
+
 	for _, one := range b {
 		if one != nil && !one.AllowN(now, n) {
 			return one.refusal(now, n)
@@ -174,12 +188,17 @@ func (b *buckets) tell(h http.Header, now time.Time, always bool) {
 			continue
 		}
 		if tokens := max(int(one.TokensAt(now)), 0); least == nil || tokens < left {
-			least, left = one, tokens
+			least = one
+			left = tokens
 		}
 	}
-	if least == nil || left > least.of.rate.Burst/2 && !always {
+	if least == nil {
 		return
 	}
+	if !always && left > least.of.rate.Burst/2 {
+		return
+	}
+
 	limit := least.of
 	h.Set("RateLimit-Policy", fmt.Sprintf(`%q;q=%d;w=%d`, limit.name, limit.rate.Burst, limit.secondsFor(limit.rate.Burst)))
 	h.Set("RateLimit", fmt.Sprintf(`%q;r=%d;t=%d`, limit.name, left, limit.secondsFor(1)))
@@ -191,11 +210,14 @@ func (b *bucket) wait(now time.Time, n int) float64 {
 	return math.Round(seconds*1e9) / 1e9 // as the limiter counts
 }
 
+// refusal returns the problem of n operations for which the bucket lacks tokens.
 func (b *bucket) refusal(now time.Time, n int) *problem {
 	r := b.of.rate
 	p := &problem{code: codeRateLimited, retrySeconds: wholeSeconds(b.wait(now, n)), errors: []fieldError{{
 		Field: b.of.name, Reason: fmt.Sprintf("may ask for %g operations a second, and %d at once", r.PerSecond, r.Burst),
 	}}}
+
+	// Waiting would not help such a batch.
 	if n > r.Burst {
 		p.detail = fmt.Sprintf("One %s may ask for %d of these operations at once, and the batch has %d: "+
 			"send smaller ones. Nothing was changed.", b.of.name, r.Burst, n)

@@ -30,23 +30,29 @@ func bodyIsMsgpack(r *http.Request) (bool, *problem) {
 	if coding := first(r.Header, "Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		return false, wrongMedia("Content-Encoding", "must be left out")
 	}
-	switch given := first(r.Header, "Content-Type"); given {
+
+	given := first(r.Header, "Content-Type")
+	switch given { // the usual values need no parsing
 	case mediaJSON, "":
 		return false, nil
 	case mediaMsgpack:
 		return true, nil
-	default:
-		media, parameters, err := mime.ParseMediaType(given)
-		charset := parameters["charset"]
-		switch {
-		case err != nil:
-		case media == mediaMsgpack:
-			return true, nil
-		case media == mediaJSON && (charset == "" || strings.EqualFold(charset, "utf-8")):
-			return false, nil
-		}
-		return false, wrongMedia("Content-Type", "must be application/json or application/msgpack")
 	}
+
+	const reason = "must be application/json or application/msgpack"
+	media, parameters, err := mime.ParseMediaType(given)
+	if err != nil {
+		return false, wrongMedia("Content-Type", reason)
+	}
+
+	charset := parameters["charset"]
+	switch {
+	case media == mediaMsgpack:
+		return true, nil
+	case media == mediaJSON && (charset == "" || strings.EqualFold(charset, "utf-8")):
+		return false, nil
+	}
+	return false, wrongMedia("Content-Type", reason)
 }
 
 func wrongMedia(header, reason string) *problem {
@@ -59,10 +65,12 @@ func (a *api) receive(r *request, limit int64) {
 	if r.problem != nil {
 		return
 	}
+
 	r.unread = false
 	if r.Request.ContentLength == 0 {
 		return
 	}
+
 	var p *problem
 	r.body, p = a.readBody(r, limit)
 	r.refuse(p)
@@ -71,6 +79,7 @@ func (a *api) receive(r *request, limit int64) {
 // readBody reads at most limit bytes. The result is not pooled, since a command may alias it after the request has
 // ended.
 func (a *api) readBody(r *request, limit int64) ([]byte, *problem) {
+	// The usual short body gets exactly its memory at once.
 	if length := r.Request.ContentLength; length > 0 && length <= min(limit, trustedBytes) {
 		body := make([]byte, length)
 		if _, err := io.ReadFull(r.Request.Body, body); err != nil {
@@ -78,6 +87,7 @@ func (a *api) readBody(r *request, limit int64) ([]byte, *problem) {
 		}
 		return body, nil
 	}
+
 	var body bytes.Buffer
 	p := a.readBodyInto(r, limit, &body)
 	return body.Bytes(), p
@@ -91,9 +101,12 @@ func (a *api) readBodyInto(r *request, limit int64, body *bytes.Buffer) *problem
 		closesAfter(r.Context) // rather than read and throw away what is coming
 		return beyondLimit(limit)
 	}
+
+	// A length is also trusted if a reused buffer has room for it already.
 	if length > 0 && length <= int64(max(body.Cap()-bytes.MinRead, trustedBytes)) {
 		body.Grow(int(length) + bytes.MinRead) // with room for the read that finds the end
 	}
+
 	coming := &arriving{ReadCloser: r.Request.Body, a: a, request: r}
 	defer coming.end()
 	if _, err := body.ReadFrom(http.MaxBytesReader(r.Writer, coming, limit)); err != nil {
@@ -108,6 +121,7 @@ func beyondLimit(limit int64) *problem {
 	return &problem{code: codeTooLarge, detail: detail}
 }
 
+// unreadable returns the problem of a body whose reading has failed.
 func unreadable(err error) *problem {
 	if beyond := (*http.MaxBytesError)(nil); errors.As(err, &beyond) {
 		return beyondLimit(beyond.Limit)
@@ -138,18 +152,21 @@ type arrivals struct {
 	clients map[string]int64
 }
 
-// add adds bytes, which may be negative, to the counts.
-func (s *arrivals) add(client string, bytes, most int64) error {
+// add adds bytes, which may be negative, to the counts. It returns an error if the total exceeds limit, or the client's
+// count exceeds its share. The bytes are counted in that case, too, so the caller must always subtract them again.
+func (s *arrivals) add(client string, bytes, limit int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.bytes += bytes
 	s.clients[client] += bytes
 	if s.clients[client] == 0 {
 		delete(s.clients, client)
 	}
+
 	switch {
 	case bytes < 0:
-	case s.bytes > most:
+	case s.bytes > limit:
 		return errArriving
 	case s.clients[client] > s.perClient.Load():
 		return errArrivingOfOne
@@ -170,6 +187,7 @@ type arriving struct {
 func (r *arriving) Read(b []byte) (int, error) {
 	n, err := r.ReadCloser.Read(b)
 	r.bytes += int64(n)
+
 	if more := r.bytes - trustedBytes - r.counted; more > 0 {
 		if r.counted == 0 {
 			r.client = r.request.sender()
@@ -182,6 +200,7 @@ func (r *arriving) Read(b []byte) (int, error) {
 	return n, err
 }
 
+// end subtracts what was counted for the body.
 func (r *arriving) end() {
 	if r.counted > 0 {
 		r.a.arriving.add(r.client, -r.counted, 0)

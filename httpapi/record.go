@@ -28,6 +28,7 @@ func (a *api) recordDecision(event string, r *seatmap.Request, result *command.R
 	if ans.Code == seatmap.CodeOverloaded {
 		a.classes[ops.Operations[r.Op].Class].full.Inc()
 	}
+
 	switch {
 	case a.recorder == nil || ans.Code == seatmap.CodeOverloaded || ans.Code == seatmap.CodeUnknownEvent:
 	case ans.Code != seatmap.CodeOK:
@@ -76,13 +77,16 @@ func Describe(node Cluster, event string) (*Description, error) {
 	if err != nil {
 		return nil, fmt.Errorf("httpapi: describe: chart %q: %w", e.Chart(), err)
 	}
-	config, w := e.Latest().Config(), &writer{}
+
+	config := e.Latest().Config()
+	w := &writer{}
 	w.BeginObject()
 	w.Text("name", config.Name)
 	w.Text("state", saleStateWords[seatmap.SaleOn-seatmap.SaleDraft])
 	encodePrices(w, config)
 	encodeRules(w, config)
 	w.EndObject()
+
 	d := &Description{
 		Chart: e.Chart(), Document: document, Settings: w.Bytes, HoldTTLSeconds: config.HoldTTLSeconds,
 		HasRooms: len(e.Rooms().All()) > 0,

@@ -8,6 +8,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// A change of an order may replace tickets: each gets another seat, type or price. This file reads these replacements,
+// and writes what the tickets were before.
+
 var formOfReplace = form{names: "ticket seat type price", blank: "seat type"}
 
 // replacements reads the list replace of an order's change. numberReplaced fills in the tickets' numbers.
@@ -17,7 +20,8 @@ func (d *decoder) replacements() []seatmap.Replacement {
 }
 
 func (d *decoder) replacement(r *seatmap.Replacement) {
-	ticket, before := "", len(d.Errors)
+	ticket := ""
+	before := len(d.Errors)
 	there := d.fields(&formOfReplace, func(name string) bool {
 		switch name {
 		case "ticket":
@@ -33,10 +37,12 @@ func (d *decoder) replacement(r *seatmap.Replacement) {
 		}
 		return true
 	})
+
 	d.Required("ticket", !there || ticket != "")
 	if *r == (seatmap.Replacement{}) && len(d.Errors) == before && !d.Stopped() {
 		d.Reject("name a seat, a type or a price for the ticket")
 	}
+
 	d.tickets = append(d.tickets, ticket)
 }
 
@@ -56,6 +62,7 @@ func encodeRepriced(w *writer, ans *seatmap.Answer) {
 	if !slices.ContainsFunc(ans.Cancelled, func(c seatmap.Cancelled) bool { return c.Why == seatmap.RemovedRepriced }) {
 		return
 	}
+
 	w.BeginArray("repriced")
 	for i := range ans.Cancelled {
 		if c := &ans.Cancelled[i]; c.Why == seatmap.RemovedRepriced {
@@ -69,11 +76,12 @@ func encodeRepriced(w *writer, ans *seatmap.Answer) {
 	w.EndArray()
 }
 
-// encodeReplaced writes what the tickets were that a change has replaced, if there are any.
+// encodeReplaced writes the former places of the tickets that a change has replaced, if there are any.
 func encodeReplaced(w *writer, c *seatmap.Change) {
 	if len(c.Replaced) == 0 {
 		return
 	}
+
 	w.BeginArray("replaced")
 	for i := range c.Replaced {
 		r := &c.Replaced[i]

@@ -29,9 +29,11 @@ type request struct {
 // handler.
 func (a *api) serve(t *route) gin.HandlerFunc {
 	return func(c *gin.Context) {
+		// Package http1 cannot stream. It starts the request again under net/http, so nothing may have happened yet.
 		if t.is(streamed) {
 			http1.HandOver(rawWriter(c))
 		}
+
 		r := &request{Context: c, unread: true}
 		a.willLog(r, t)
 		if t.is(anyOrigin) {
@@ -40,6 +42,8 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 		if t.is(tokenInURL) {
 			r.takeTokenFromURL()
 		}
+
+		// The first problem stands. After it, the body is not read, no slot is taken, and the handler does not run.
 		if !t.is(anyLoad) {
 			a.checkHeader(r, t)
 		}
@@ -49,18 +53,21 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 				defer a.leave(t.class, 1)
 			}
 		}
+
 		if r.who.desk != nil {
 			a.checkDeskFields(r)
 		}
 		if r.audited {
 			a.refuseAfterPause(r)
 		}
+
 		if r.problem == nil {
 			t.handle(r)
 		}
 		if r.problem == nil {
 			return
 		}
+
 		a.countRefusedRequest(r)
 		if r.unread {
 			refuseUnread(c, r.problem)
@@ -96,6 +103,7 @@ func (r *request) answer(status int, encode func(*writer)) {
 	if r.problem != nil {
 		return
 	}
+
 	msgpack, _ := answersMsgpack(r.Request) // admission has checked that a format is acceptable
 	w := body.NewWriter(msgpack)
 	defer w.Free()
@@ -141,6 +149,7 @@ func refuse(c *gin.Context, p *problem) {
 	w := body.NewWriter(false)
 	defer w.Free()
 	p.encodeFor(w, requestIDOf(c))
+
 	h := c.Writer.Header()
 	if kinds[p.code].status == http.StatusUnauthorized {
 		h.Set("WWW-Authenticate", "Bearer")
@@ -148,27 +157,35 @@ func refuse(c *gin.Context, p *problem) {
 	if seconds := p.retryAfter(); seconds > 0 {
 		h.Set("Retry-After", strconv.Itoa(seconds))
 	}
+
+	// The handler may have set these for an answer that is now not sent.
 	h["Cache-Control"] = noStore
 	h.Del("Content-Encoding")
 	h.Del("ETag")
+
 	c.Abort()
 	send(c, kinds[p.code].status, problemMedia, w.Bytes)
 }
 
-// refuseUnread refuses a request whose body was not read. By default net/http reads the body before it lets the answer
-// out, and so makes the refusal wait for a slow sender. With full duplex the answer leaves first. The body is then read
-// (up to a bound) and thrown away here and not by the server, which would panic on the next request of the connection
-// (golang/go#68560); closing the connection instead would make overload worse by handshakes. A client that waits for
-// 100 Continue sends no body now, and net/http closes its connection.
+// refuseUnread refuses a request whose body was not read.
+//
+// By default net/http reads the body before it sends the answer, so the refusal would wait for a slow sender. With full
+// duplex the answer leaves first. Closing the connection instead would make overload worse, by new handshakes.
 func refuseUnread(c *gin.Context, p *problem) {
 	server := http.NewResponseController(c.Writer)
+
+	// A client that waits for 100 Continue sends no body now, and net/http closes its connection.
 	if c.Request.Header.Get("Expect") != "" || server.EnableFullDuplex() != nil {
 		refuse(c, p)
 		return
 	}
+
 	refuse(c, p)
-	_ = server.Flush()         // the client is gone if this fails
-	_ = c.Request.Body.Close() // as above
+	_ = server.Flush() // fails only if the client has disconnected
+
+	// Close reads the body, up to a limit, and discards it. If the server did that, it would panic on the connection's
+	// next request (golang/go#68560).
+	_ = c.Request.Body.Close()
 }
 
 // writer writes an answer as JSON or as msgpack.

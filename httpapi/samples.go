@@ -14,7 +14,10 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
-// sampledNode is an optional part of a Cluster. Without it no event is followed.
+// The sampler (internal/samples) keeps recent figures of each event for its on-sale page. This file starts it, and
+// reports refused purchases to it.
+
+// sampledNode is an optional part of a Cluster. Without it no event is sampled.
 type sampledNode interface {
 	samples.Node
 	StartSampler(cluster.Sampler)
@@ -27,6 +30,7 @@ func (a *api) startSamples(r prometheus.Registerer) {
 	node, isSampled := a.node.(sampledNode)
 	a.samples = samples.New(node, a.nodeMillis, slices.Collect(maps.Keys(kinds)))
 	a.samples.OnDrop(a.pulses.Forget)
+
 	if isSampled {
 		node.StartSampler(a.samples)
 	}
@@ -42,10 +46,14 @@ func isPurchase(op seatmap.Op) bool {
 
 // countRefusedRequest counts the problem of a hold, sale, confirmation, join or entry. A group's request counts once.
 func (a *api) countRefusedRequest(r *request) {
-	const event, entry = "/v1/events/:event", visitorsPart + "/me/enter"
+	const (
+		event = "/v1/events/:event"
+		entry = visitorsPart + "/me/enter"
+	)
 	if r.Request.Method != http.MethodPost || r.isServedAgain() {
 		return
 	}
+
 	switch r.FullPath() {
 	case event + "/holds", event + "/sales", event + "/orders",
 		generalRoomRoute + visitorsPart, generalRoomRoute + entry, namedRoomRoute + visitorsPart, namedRoomRoute + entry:
@@ -83,6 +91,7 @@ func (r *request) blameEvent(c *command.Command) {
 	if r.problem == nil {
 		return
 	}
+
 	var list, name string
 	if len(r.problem.errors) > 0 {
 		list, name, _ = strings.Cut(r.problem.errors[0].Field, ".") // as in events.zurich.seats
@@ -90,7 +99,9 @@ func (r *request) blameEvent(c *command.Command) {
 	if list == "events" {
 		r.blamed = c.Event + ":" + name // a hold that is named by its id has no parts
 	}
-	for i := range c.Parts { // a name may have dots, and the longer name sorts last
+
+	// A name may have dots, so several parts may match. The longest name sorts last, and wins.
+	for i := range c.Parts {
 		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(name+".", nameInGroup(event)+".") {
 			r.blamed = event
 		}

@@ -18,16 +18,19 @@ func (a *api) traceRequest(c *gin.Context) {
 	if route == "" || route == "/healthz" || route == "/readyz" || isEndless(route) {
 		return
 	}
+
 	parent := tracing.Parent(c.Request.Header)
 	_, span := a.tracer.Start(trace.ContextWithSpanContext(c.Request.Context(), parent), route,
 		trace.WithSpanKind(trace.SpanKindServer))
 	if !span.IsRecording() {
 		return
 	}
+
 	if !parent.IsValid() { // the answer and the logs then name this trace
 		tracing.Inject(c.Request.Header, span)
 	}
 	c.Set(spanKey, span)
+
 	defer func() {
 		tracing.DescribeRequest(span, c.Request, route, c.Writer.Status())
 		span.SetAttributes(attribute.String("parterre.request_id", requestIDOf(c)))
@@ -43,6 +46,7 @@ func (a *api) traceDecision(r *request) (end func()) {
 	if !isTraced {
 		return func() {}
 	}
+
 	_, span := a.tracer.Start(trace.ContextWithSpan(r.Request.Context(), parent.(trace.Span)), "decide")
 	return func() {
 		if event := r.Param("event"); event != "" && a.guide != nil {

@@ -55,12 +55,12 @@ type stream struct {
 	countedAt time.Time
 
 	// Between reader, writer and node.
-	mu       sync.Mutex    // a leaf
+	mu       sync.Mutex    // a leaf; it guards ended
 	ended    []*batch      // ended batches whose answers are not encoded yet
 	spares   chan *batch   // from writer to reader
 	wake     chan struct{} // capacity 1: to the writer
 	resume   chan struct{} // capacity 1: to the reader
-	stop     chan struct{} // closed when the reader must stop; by the writer
+	stop     chan struct{} // the writer closes it when the reader must stop
 	underWay atomic.Int64  // operations that were submitted and whose answers are not written
 	counted  atomic.Int64  // of these, in api.streamed: until their answers are encoded
 	lastRead atomic.Int64  // when something was read, Unix ns
@@ -82,6 +82,7 @@ func (a *api) postStream(r *request) {
 		return
 	}
 	defer a.leave(classStream, 1)
+
 	c := r.Context
 	raw := rawWriter(c)
 	msgpack, p := streamFormat(r.Request)
@@ -89,18 +90,22 @@ func (a *api) postStream(r *request) {
 		p = &problem{code: codeDraining}
 	}
 	if p != nil {
+		// The body of a stream may never end, so the refusal cannot be left to serve.
 		_ = http.NewResponseController(raw).EnableFullDuplex() // see refuseUnread
 		closesAfter(c)
 		refuse(c, p)
 		leaveUnread(r.Request, raw)
 		return
 	}
+
 	s := a.newStream(c, raw, msgpack)
 	if err := s.begin(c); err != nil {
 		a.logger.Debug("a stream did not begin", "error", err)
 		return
 	}
 	defer s.answers.end()
+
+	// This goroutine becomes the reader. The handler must not return while the writer uses the connection.
 	var writing sync.WaitGroup
 	guard.Task(a.logger, "writing a stream").GoIn(&writing, s.write)
 	defer func() {
@@ -136,6 +141,8 @@ func leaveUnread(r *http.Request, raw http.ResponseWriter) {
 	control := http.NewResponseController(raw)
 	_ = control.Flush()
 	_ = control.SetReadDeadline(time.Unix(1, 0)) // if any of this fails, the connection is gone
+
+	// Only a MaxBytesReader that exceeds its limit makes net/http close in that way.
 	_, _ = http.MaxBytesReader(httpserver.Innermost(raw), io.NopCloser(strings.NewReader("more")), 0).Read(make([]byte, 1))
 	_ = r.Body.Close()
 }
@@ -147,10 +154,12 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 			return false, invalid(name, "a stream's operations have keys of their own")
 		}
 	}
+
 	if msgpack, p = bodyIsLines(r); p != nil {
 		return false, p
 	}
-	forLines, forMsgpack := true, true
+
+	forLines, forMsgpack := true, true // without Accept, any format will do
 	if header := strings.Join(r.Header["Accept"], ","); header != "" {
 		forLines = weight(header, mediaLines) > 0 || weight(header, mediaJSON) > 0
 		forMsgpack = weight(header, mediaMsgpack) > 0
@@ -161,11 +170,13 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 	return msgpack, nil
 }
 
+// bodyIsLines works like bodyIsMsgpack for a stream, which also takes mediaLines.
 func bodyIsLines(r *http.Request) (msgpack bool, p *problem) {
 	media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && media == mediaLines && r.Header.Get("Content-Encoding") == "" {
 		return false, nil
 	}
+
 	msgpack, p = bodyIsMsgpack(r)
 	if p != nil {
 		p.detail = "Send application/x-ndjson or application/msgpack, without Content-Encoding."
@@ -176,13 +187,24 @@ func bodyIsLines(r *http.Request) (msgpack bool, p *problem) {
 func (a *api) newStream(c *gin.Context, out http.ResponseWriter, msgpack bool) *stream {
 	limit := int(a.limits.BodyBytes) + maxEnvelopeBytes
 	s := &stream{
-		request: c.Request, out: out, control: http.NewResponseController(out), client: c,
-		frames: body.Framer{Msgpack: msgpack, Limit: limit},
-		wake:   make(chan struct{}, 1), resume: make(chan struct{}, 1), stop: make(chan struct{}),
-		spares: make(chan *batch, maxSpareBatches),
+		request: c.Request,
+		out:     out,
+		control: http.NewResponseController(out),
+		client:  c,
+		frames:  body.Framer{Msgpack: msgpack, Limit: limit},
+		wake:    make(chan struct{}, 1),
+		resume:  make(chan struct{}, 1),
+		stop:    make(chan struct{}),
+		spares:  make(chan *batch, maxSpareBatches),
 	}
-	s.a, s.ids, s.spare, s.route = a, true, s.another, streamRoute
-	s.answers.node, s.answers.limit = &a.answerBytes, a.limits.AnswerBytes
+
+	s.a = a
+	s.ids = true
+	s.spare = s.another
+	s.route = streamRoute
+
+	s.answers.node = &a.answerBytes
+	s.answers.limit = a.limits.AnswerBytes
 	s.identify = func() identity { return a.identify(c) }
 	s.lastRead.Store(a.now().UnixNano())
 	return s
@@ -198,6 +220,7 @@ func (s *stream) begin(c *gin.Context) error {
 			s.out.WriteHeader(http.StatusContinue) // net/http would not send it after the header
 		}
 	}
+
 	closesAfter(c)
 	h := c.Writer.Header()
 	h.Set("Content-Type", mediaLines)
@@ -208,9 +231,15 @@ func (s *stream) begin(c *gin.Context) error {
 	h.Set("X-Accel-Buffering", "no") // proxies must not wait for the end of an answer that has none
 	c.Writer.WriteHeader(http.StatusOK)
 	c.Writer.WriteHeaderNow()
+
+	// A full port may cut the stream, but only while no operation is in flight.
 	httpserver.Streams(s.out, func() bool { return s.underWay.Load() == 0 })
+
 	never := time.Time{}
-	return errors.Join(s.control.SetReadDeadline(never), s.control.SetWriteDeadline(never), s.control.Flush())
+	readErr := s.control.SetReadDeadline(never)
+	writeErr := s.control.SetWriteDeadline(never)
+	flushErr := s.control.Flush()
+	return errors.Join(readErr, writeErr, flushErr)
 }
 
 // done implements every batch's Done: it adds the batch to the ended list.
@@ -221,6 +250,7 @@ func (s *stream) done(b *batch) {
 	poke(s.wake)
 }
 
+// poke wakes the goroutine that waits on c, without blocking. One pending signal stands for any number of them.
 func poke(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -240,6 +270,8 @@ func (s *stream) another() (b *batch) {
 		}
 		b = made
 	}
+
+	// The batch's texts will alias the chunk, which must not be overwritten until giveBack.
 	b.chunk = s.chunk
 	s.chunk.users.Add(1)
 	return b
@@ -247,10 +279,11 @@ func (s *stream) another() (b *batch) {
 
 // giveBack returns a batch whose answers are encoded to the reader.
 func (s *stream) giveBack(b *batch) {
-	c := b.chunk
+	c := b.chunk // reset forgets it
 	s.answers.release(b)
 	b.reset()
 	c.users.Add(-1)
+
 	select {
 	case s.spares <- b:
 	default:

@@ -17,10 +17,13 @@ func (s *stream) read() {
 		s.readDone.Store(true)
 		poke(s.wake)
 	}()
+
 	for {
 		if !s.waitUntil(func() bool { return s.belowLimit() && s.haveChunk() }) {
 			return
 		}
+
+		// Partial result: like any Read, fill may return the last bytes together with the error.
 		n, err := s.fill()
 		if n > 0 {
 			s.lastRead.Store(s.a.now().UnixNano())
@@ -29,6 +32,7 @@ func (s *stream) read() {
 				return
 			}
 		}
+
 		if err != nil {
 			s.whole = errors.Is(err, io.EOF)
 			if !s.stopped() {
@@ -70,23 +74,32 @@ func (s *stream) belowLimit() bool { return s.underWay.Load() < int64(s.a.limits
 // the unread bytes to another chunk. It returns false if all chunks are in use.
 func (s *stream) haveChunk() bool {
 	const goodRead = 16 << 10
+
 	c := s.chunk
 	if c != nil {
+		// A chunk that is read to its end, and that no batch aliases, can be filled from its start again.
 		if c.read == len(c.bytes) && c.users.Load() == 0 {
-			c.bytes, c.read = c.bytes[:0], 0
+			c.bytes = c.bytes[:0]
+			c.read = 0
 			if len(s.chunks) > 1 && s.underWay.Load() == 0 {
 				s.chunks = append(s.chunks[:0:0], c) // release the extra chunks of a rush
 			}
 		}
-		if unread := len(c.bytes) - c.read; cap(c.bytes)-len(c.bytes) >= max(goodRead, s.frames.Limit-unread) {
+
+		unread := len(c.bytes) - c.read
+		room := cap(c.bytes) - len(c.bytes)
+		if room >= max(goodRead, s.frames.Limit-unread) {
 			return true
 		}
 	}
+
 	other := s.freeChunk()
 	if other == nil {
 		return false
 	}
-	other.bytes, other.read = other.bytes[:0], 0
+
+	other.bytes = other.bytes[:0]
+	other.read = 0
 	if c != nil {
 		other.bytes = append(other.bytes, c.bytes[c.read:]...)
 		c.bytes = c.bytes[:c.read]
@@ -95,12 +108,14 @@ func (s *stream) haveChunk() bool {
 	return true
 }
 
+// freeChunk returns a chunk that nothing uses, or nil if the stream has all the chunks that it may have.
 func (s *stream) freeChunk() *chunk {
 	for _, c := range s.chunks {
 		if c != s.chunk && c.users.Load() == 0 {
 			return c
 		}
 	}
+
 	if len(s.chunks) == maxStreamChunks {
 		return nil
 	}
@@ -119,24 +134,31 @@ func (s *stream) fill() (int, error) {
 
 // readOperations reads and submits all complete operations. A problem ends the stream.
 func (s *stream) readOperations() *problem {
+	// All operations that have arrived together share one check of the sender, and one reading of the clocks.
 	now := time.Now()
-	s.nanos, s.deadline, s.who = s.a.nowNanos(), now.Add(s.a.limits.RequestTimeout), s.identify()
+	s.nanos = s.a.nowNanos()
+	s.deadline = now.Add(s.a.limits.RequestTimeout)
+	s.who = s.identify()
 	s.countedAt = s.a.now()
 	for _, number := range batchClasses {
 		s.buckets[number] = s.a.bucketsOf(s.client, &s.who, number)
 	}
+
 	defer s.submit()
 	for c := s.chunk; c.read < len(c.bytes); {
 		length, state := s.frames.Next(c.bytes[c.read:])
 		if state != body.FrameWhole {
 			return s.broken(state)
 		}
+
 		value := c.bytes[c.read : c.read+length]
 		c.read += length
 		if s.blank(value) {
 			continue
 		}
 		s.operation(unsafe.String(unsafe.SliceData(value), len(value)))
+
+		// Operations are collected until they are many, or until the stream is at its limit.
 		room := int64(s.a.limits.StreamOperations) - s.underWay.Load()
 		if int64(s.pending) < min(maxSubmittedTogether, room) {
 			continue
@@ -152,7 +174,7 @@ func (s *stream) readOperations() *problem {
 // blank reports whether a value is only a keep-alive.
 func (s *stream) blank(value []byte) bool {
 	if s.frames.Msgpack {
-		return len(value) == 1 && value[0] == 0xc0
+		return len(value) == 1 && value[0] == 0xc0 // msgpack's nil
 	}
 	return len(bytes.Trim(value, "\n\r \t")) == 0
 }
@@ -172,16 +194,18 @@ func (s *stream) broken(state int) *problem {
 func (s *stream) operation(value string) {
 	s.d.Reset(value, s.frames.Msgpack)
 	p := s.next()
-	if p == nil && !s.d.End() {
+	if p == nil && !s.d.End() { // something follows the operation
 		p = malformed(s.d.Malformed())
 		s.takeBack()
 	} else if p == nil {
 		p = s.admitOperation()
 	}
+
 	s.pending++ // a refusal is answered, too
 	if p == nil {
 		return
 	}
+
 	if s.refused == nil {
 		s.refused = s.another()
 	}
@@ -196,10 +220,12 @@ func (s *stream) takeBack() {
 
 // admitOperation counts the operation that was read last against the limits, or takes it back.
 func (s *stream) admitOperation() *problem {
-	limit, number := int64(s.a.limits.StreamedOperations), ops.Operations[s.now.op].Class
-	if number == classNew {
+	number := ops.Operations[s.now.op].Class
+	limit := int64(s.a.limits.StreamedOperations)
+	if number == classNew { // the last quarter is reserved for existing holds and orders
 		limit -= limit / 4
 	}
+
 	class := &s.a.classes[number]
 	var p *problem
 	if s.a.streamed.Load()+int64(s.pending) >= limit {
@@ -211,6 +237,7 @@ func (s *stream) admitOperation() *problem {
 			class.limited.Inc()
 		}
 	}
+
 	if p != nil {
 		s.takeBack()
 	}
@@ -228,14 +255,18 @@ func (s *stream) submit() {
 	if s.pending == 0 {
 		return
 	}
+
+	// The operations are counted first, since the writer subtracts them as soon as a batch has ended.
 	s.underWay.Add(int64(s.pending))
 	s.count(s.pending)
 	s.a.metrics.chunkOperations.Observe(float64(s.pending))
 	s.pending = 0
+
 	if b := s.refused; b != nil {
 		s.refused = nil
 		s.done(b)
 	}
+
 	for i, b := range s.filling {
 		if b == nil {
 			continue
@@ -245,6 +276,7 @@ func (s *stream) submit() {
 			s.done(b)
 			continue
 		}
+
 		b.many.Deadline = s.deadline
 		s.a.node.SubmitMany(&b.many)
 	}

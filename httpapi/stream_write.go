@@ -14,9 +14,11 @@ func (s *stream) write() {
 	defer w.Free()
 	out := &streamOut{stream: s, w: w}
 	defer out.rescue()
+
 	alive := time.NewTicker(s.a.limits.StreamKeepAlive)
 	defer alive.Stop()
 	draining := s.a.draining
+
 	for {
 		done := s.readDone.Load() // read it before the list, so that no batch is missed
 		out.takeEnded()
@@ -27,7 +29,7 @@ func (s *stream) write() {
 		select {
 		case <-s.wake:
 		case <-draining:
-			draining = nil
+			draining = nil // a closed channel would be ready again in each round
 			out.stopReading(&problem{code: codeDraining})
 		case <-alive.C:
 			out.keepAlive()
@@ -41,6 +43,7 @@ func (o *streamOut) rescue() {
 	if cause == nil {
 		return
 	}
+
 	s := o.stream
 	s.a.logger.Error("the writer of a stream panicked", "panic", cause, "stack", string(debug.Stack()))
 	s.a.streamed.Add(-s.counted.Load()) // no other goroutine will release them
@@ -52,13 +55,13 @@ type streamOut struct {
 	stream   *stream
 	w        *writer
 	tally    tally
-	taken    []*batch // room for those that end next
-	encoded  int      // operations whose answers are in w
-	failed   bool     // writing to the client failed
-	stopping bool
-	wrote    bool // since the last keep-alive check
-	deadline time.Time
-	lastWord *problem
+	taken    []*batch  // reused memory for the stream's next list of ended batches
+	encoded  int       // operations whose answers are in w
+	failed   bool      // writing to the client failed
+	stopping bool      // the reader was told to stop
+	wrote    bool      // since the last keep-alive check
+	deadline time.Time // for writes
+	lastWord *problem  // ends the stream, in place of the reader's problem
 }
 
 // takeEnded writes the answers of all batches that have ended, in the order of their ends.
@@ -68,24 +71,30 @@ func (o *streamOut) takeEnded() {
 	ended := s.ended
 	s.ended = o.taken[:0]
 	s.mu.Unlock()
+
 	for _, b := range ended {
 		o.batch(b)
 	}
 	clear(ended)
 	o.taken = ended
+
 	o.flush()
 }
 
+// batch encodes the answers of a batch, and gives the batch back.
 func (o *streamOut) batch(b *batch) {
 	s := o.stream
 	for i := range b.refusals {
-		o.tally.count(b.refusals[i].op, s.a.refusedOutcome(o.w, &b.refusals[i]))
+		status := s.a.refusedOutcome(o.w, &b.refusals[i])
+		o.tally.count(b.refusals[i].op, status)
 		o.answered()
 	}
 	for i := range b.many.Commands {
-		o.tally.count(b.many.Commands[i].Request.Op, s.a.outcome(o.w, b, i))
+		status := s.a.outcome(o.w, b, i)
+		o.tally.count(b.many.Commands[i].Request.Op, status)
 		o.answered()
 	}
+
 	n := len(b.refusals) + len(b.many.Commands)
 	s.giveBack(b)
 	s.count(-n)
@@ -108,6 +117,7 @@ func (o *streamOut) flush() {
 	if o.encoded == 0 {
 		return
 	}
+
 	s := o.stream
 	s.underWay.Add(int64(-o.encoded))
 	o.encoded = 0
@@ -120,18 +130,21 @@ func (o *streamOut) send() {
 	if len(o.w.Bytes) == 0 {
 		return
 	}
+
 	if !o.failed {
 		if err := o.sendOrFail(); err != nil {
 			o.failed = true
 			o.stopReading(nil)
 		}
 	}
+
 	o.w.Bytes = o.w.Bytes[:0]
 	o.wrote = true
 }
 
 func (o *streamOut) sendOrFail() error {
 	s := o.stream
+
 	// Setting a deadline is costly, so it is moved only after half of it has passed.
 	if now := time.Now(); o.deadline.Sub(now) < s.a.limits.StreamWrite/2 {
 		o.deadline = now.Add(s.a.limits.StreamWrite)
@@ -139,6 +152,7 @@ func (o *streamOut) sendOrFail() error {
 			return err
 		}
 	}
+
 	if _, err := s.out.Write(o.w.Bytes); err != nil {
 		return err
 	}
@@ -150,7 +164,10 @@ func (o *streamOut) stopReading(p *problem) {
 	if o.stopping {
 		return
 	}
-	o.stopping, o.lastWord = true, p
+	o.stopping = true
+	o.lastWord = p
+
+	// A deadline in the past ends a read that is waiting for the client.
 	close(o.stream.stop)
 	_ = o.stream.control.SetReadDeadline(time.Unix(1, 0)) // if this fails, so does reading
 }
@@ -165,19 +182,23 @@ func (o *streamOut) keepAlive() {
 		o.stopReading(nil)
 		return
 	}
+
 	if o.wrote {
+		o.wrote = false
+
 		// The next keep-alive may come after the deadline, at which HTTP/2 resets a stream even between writes.
-		o.wrote, o.deadline = false, time.Time{}
+		o.deadline = time.Time{}
 		_ = s.control.SetWriteDeadline(o.deadline) // if this fails, so does the next write
 		return
 	}
+
 	if o.w.Msgpack {
-		o.w.Bytes = append(o.w.Bytes, 0xc0)
+		o.w.Bytes = append(o.w.Bytes, 0xc0) // nil
 	} else {
 		o.w.Bytes = append(o.w.Bytes, '\n')
 	}
 	o.send()
-	o.wrote = false
+	o.wrote = false // send has set it, which would skip the next keep-alive
 }
 
 // end writes the final problem, if any, as an answer without an id.
@@ -189,6 +210,7 @@ func (o *streamOut) end() {
 	if p == nil {
 		return
 	}
+
 	beginOutcome(o.w, "", kinds[p.code].status, false)
 	o.w.Boolean("last", true)
 	o.w.ObjectValue("body")
