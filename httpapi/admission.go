@@ -141,7 +141,7 @@ func (a *api) countRequest(r *request, number ops.Class) bool {
 		r.refuse(p)
 	}
 
-	b.tell(r.Writer.Header(), now, r.who.buyer != nil)
+	b.setHeaders(r.Writer.Header(), now, r.who.buyer != nil)
 	return p == nil
 }
 

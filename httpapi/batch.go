@@ -17,7 +17,7 @@ import (
 type batchRequest struct {
 	operationReader
 	body    bytes.Buffer
-	places  []place         // of the answers, in the order asked
+	sources []answerSource  // of the answers, in the order asked
 	batches []*batch        // to submit, one for each partition
 	idle    []*batch        // empty, and kept from earlier requests
 	asked   [classCount]int // operations by class
@@ -26,8 +26,8 @@ type batchRequest struct {
 	answers answerShare
 }
 
-// place is the source of an operation's answer: a command in a batch, or a refusal.
-type place struct {
+// answerSource is the source of an operation's answer: a command in a batch, or a refusal.
+type answerSource struct {
 	batch   *batch // nil = it was refused
 	number  int
 	refusal refusal
@@ -35,7 +35,7 @@ type place struct {
 
 var batchRequests = sync.Pool{New: func() any {
 	b := &batchRequest{}
-	b.spare = b.another
+	b.spare = b.emptyBatch
 	return b
 }}
 
@@ -110,7 +110,7 @@ func (b *batchRequest) operations() {
 
 		there = true
 		d.Array(maxBatchOperations, b.operation)
-		if len(b.places) == 0 && !d.Stopped() && len(d.Errors) == 0 {
+		if len(b.sources) == 0 && !d.Stopped() && len(d.Errors) == 0 {
 			d.RejectAt("operations", "must have at least 1 element")
 		}
 		return true
@@ -120,18 +120,19 @@ func (b *batchRequest) operations() {
 
 // operation reads one element of operations.
 func (b *batchRequest) operation() {
-	b.number = len(b.places)
+	b.number = len(b.sources)
 	if p := b.next(); p != nil {
-		b.places = append(b.places, place{refusal: refusal{problem: p, op: b.now.op, event: b.now.event}})
+		refused := refusal{problem: p, op: b.current.op, event: b.current.event}
+		b.sources = append(b.sources, answerSource{refusal: refused})
 		return
 	}
 
-	b.asked[ops.Operations[b.now.op].Class]++
-	b.places = append(b.places, place{batch: b.now.batch, number: b.now.number})
+	b.asked[ops.Operations[b.current.op].Class]++
+	b.sources = append(b.sources, answerSource{batch: b.current.batch, number: b.current.number})
 }
 
-// another returns an empty batch for one partition.
-func (b *batchRequest) another() *batch {
+// emptyBatch returns an empty batch for one partition.
+func (b *batchRequest) emptyBatch() *batch {
 	var part *batch
 	if n := len(b.idle); n > 0 {
 		part = b.idle[n-1]
@@ -169,8 +170,8 @@ func (b *batchRequest) encode(w *writer) {
 
 	w.BeginObject()
 	w.BeginArray("results")
-	for i := range b.places {
-		p := &b.places[i]
+	for i := range b.sources {
+		p := &b.sources[i]
 		if p.batch == nil {
 			status := b.a.refusedOutcome(w, &p.refusal)
 			b.tally.count(p.refusal.op, status)
@@ -198,12 +199,12 @@ func (b *batchRequest) free() {
 		b.idle = append(b.idle, part)
 	}
 	clear(b.filling)
-	clear(b.places)
+	clear(b.sources)
 	b.batches = b.batches[:0]
-	b.places = b.places[:0]
+	b.sources = b.sources[:0]
 	b.asked = [classCount]int{}
 	b.base = ""
-	b.now = operation{}
+	b.current = operation{}
 	b.who = identity{}
 
 	// Only the Reader's memory is kept.

@@ -83,7 +83,7 @@ type operationReader struct {
 	// filling are the batches that are being filled, by partition; nil = none.
 	filling []*batch
 
-	now     operation // the operation that is being read
+	current operation // the operation that is being read
 	missing string    // the problem code of an id that cannot exist, or ""
 	nanos   int64     // the time in the next new hold's id, Unix ns
 	// base is the batch's key, for operations without their own; number is the operation's index.
@@ -100,7 +100,7 @@ func (g *operationReader) next() *problem {
 	outerErrors := d.Errors
 	outerScope := d.Enter()
 	d.Errors = g.errors[:0]
-	g.now = operation{}
+	g.current = operation{}
 	g.missing = ""
 
 	d.Peek() // past white space
@@ -144,18 +144,18 @@ func (g *operationReader) envelope() {
 	}
 
 	if g.ids {
-		d.Required("id", g.now.id != "")
+		d.Required("id", g.current.id != "")
 	}
-	d.Required("op", g.now.op != 0)
-	d.Required("event", g.now.event != "")
-	d.Required("body", g.now.read || g.now.body != 0)
+	d.Required("op", g.current.op != 0)
+	d.Required("event", g.current.event != "")
+	d.Required("body", g.current.read || g.current.body != 0)
 
 	// A body that came before op or event was skipped, and is read now.
-	if g.now.body == 0 || g.now.op == 0 || g.now.event == "" {
+	if g.current.body == 0 || g.current.op == 0 || g.current.event == "" {
 		return
 	}
 	end := d.Mark()
-	d.Rewind(g.now.body)
+	d.Rewind(g.current.body)
 	g.body()
 	if !d.Stopped() {
 		d.Rewind(end)
@@ -178,7 +178,7 @@ func (g *operationReader) refusal() *problem {
 // allowed returns the problem of an operation that the sender of the batch or stream may not send. It also refuses an
 // operation that some member cannot read yet, which would otherwise fail the operations beside it.
 func (g *operationReader) allowed() *problem {
-	o := &g.now
+	o := &g.current
 	c := &o.batch.many.Commands[o.number]
 
 	// A batch or stream is never for buyer tokens, even if the operation's own route is.
@@ -221,28 +221,28 @@ func (g *operationReader) field(name string) bool {
 				d.Reject(reason)
 				return true
 			}
-			g.now.event = text
+			g.current.event = text
 		}
 	case "key":
 		if !d.Null() && d.Want(body.TokenText, "must be a string") {
-			g.now.key = d.Text()
-			if keyReason(g.now.key) != "" && d.Malformed() == "" {
-				d.Reject(keyReason(g.now.key))
+			g.current.key = d.Text()
+			if keyReason(g.current.key) != "" && d.Malformed() == "" {
+				d.Reject(keyReason(g.current.key))
 			}
 		}
 	case "pass":
 		if !d.Null() {
-			g.now.pass = d.Line(maxTokenText, false)
+			g.current.pass = d.Line(maxTokenText, false)
 		}
 	case "body":
-		if g.now.op != 0 && g.now.event != "" {
+		if g.current.op != 0 && g.current.event != "" {
 			g.body()
 			return true
 		}
 
 		// The op says how to read the body, and the event says into which batch. So envelope comes back to it.
 		d.Peek() // past white space
-		g.now.body = d.Mark()
+		g.current.body = d.Mark()
 		d.Skip()
 	default:
 		return d.Unknown("op event key pass body")
@@ -252,7 +252,7 @@ func (g *operationReader) field(name string) bool {
 
 // onlyID reads the id of an operation that is refused, and skips its other fields.
 func (g *operationReader) onlyID(name string) {
-	if name == "id" && g.ids && g.now.id == "" {
+	if name == "id" && g.ids && g.current.id == "" {
 		g.id()
 	} else {
 		g.d.Skip()
@@ -279,7 +279,7 @@ func (g *operationReader) id() {
 	}
 
 	if id := d.Since(from); len(id) <= maxStreamID {
-		g.now.id = id
+		g.current.id = id
 	} else {
 		d.Reject("must have at most 64 bytes")
 	}
@@ -295,7 +295,7 @@ func (g *operationReader) word() {
 	word := d.Text()
 	for o := range manyBodies {
 		if manyBodies[o] != nil && seatmap.Op(o).String() == word {
-			g.now.op = seatmap.Op(o)
+			g.current.op = seatmap.Op(o)
 			return
 		}
 	}
@@ -319,7 +319,7 @@ func manyWords() (words []string) {
 // own route.
 func (g *operationReader) body() {
 	d := &g.d
-	o := &g.now
+	o := &g.current
 	if o.read { // a duplicate field, which is already refused
 		return
 	}
@@ -353,14 +353,14 @@ func (g *operationReader) batch(event string) *batch {
 
 // drop removes a refused operation from its batch.
 func (g *operationReader) drop() {
-	if b := g.now.batch; b != nil {
-		b.many.Commands = b.many.Commands[:g.now.number]
+	if b := g.current.batch; b != nil {
+		b.many.Commands = b.many.Commands[:g.current.number]
 	}
 }
 
 // complete adds the command's key, its fingerprint, and the id of a new hold.
 func (g *operationReader) complete() {
-	o := &g.now
+	o := &g.current
 	c := &o.batch.many.Commands[o.number]
 	r := &c.Request
 	t := tag{id: o.id, badPass: o.badPass}
@@ -376,7 +376,7 @@ func (g *operationReader) complete() {
 			r.Key = g.who.digest(o.key)
 			r.CallerKey = true
 		case g.base != "":
-			r.Key = g.who.digestOfPlace(g.base, g.number)
+			r.Key = g.who.digestOfIndex(g.base, g.number)
 			r.CallerKey = true
 		default:
 			t.seed = keySeed()

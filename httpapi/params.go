@@ -230,9 +230,9 @@ func (who *identity) digestOfSeed(seed seatmap.ID) seatmap.Key {
 	return who.digest(string(seed.AppendText(text[:0])))
 }
 
-// digestOfPlace derives an operation's key from its batch's key and its index. It cannot collide with a caller's key,
+// digestOfIndex derives an operation's key from its batch's key and its index. It cannot collide with a caller's key,
 // which has no zero byte.
-func (who *identity) digestOfPlace(base string, number int) seatmap.Key {
+func (who *identity) digestOfIndex(base string, number int) seatmap.Key {
 	return who.digest(base + "\x00" + strconv.Itoa(number))
 }
 

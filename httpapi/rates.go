@@ -178,9 +178,9 @@ func (b *buckets) take(now time.Time, n int) *problem {
 	return nil
 }
 
-// tell sets the RateLimit headers (draft-ietf-httpapi-ratelimit-headers-10) for the emptiest bucket: always, or once
-// half of it is used, which spares servers the cost while they are far from their limit.
-func (b *buckets) tell(h http.Header, now time.Time, always bool) {
+// setHeaders sets the RateLimit headers (draft-ietf-httpapi-ratelimit-headers-10) for the emptiest bucket: always,
+// or once half of it is used, which spares servers the cost while they are far from their limit.
+func (b *buckets) setHeaders(h http.Header, now time.Time, always bool) {
 	var least *bucket
 	left := 0
 	for _, one := range b {

@@ -75,11 +75,11 @@ func (a *api) countRefusedOperation(op seatmap.Op, event string, p *problem) {
 
 // countRefusedBatch counts each operation of a batch that is refused whole.
 func (a *api) countRefusedBatch(b *batchRequest, p *problem) {
-	for i := range b.places {
-		if place := &b.places[i]; place.batch == nil {
-			a.countRefusedOperation(place.refusal.op, place.refusal.event, p)
+	for i := range b.sources {
+		if source := &b.sources[i]; source.batch == nil {
+			a.countRefusedOperation(source.refusal.op, source.refusal.event, p)
 		} else {
-			c := &place.batch.many.Commands[place.number]
+			c := &source.batch.many.Commands[source.number]
 			a.countRefusedOperation(c.Request.Op, c.Event, p)
 		}
 	}

@@ -200,7 +200,7 @@ func (a *api) newStream(c *gin.Context, out http.ResponseWriter, msgpack bool) *
 
 	s.a = a
 	s.ids = true
-	s.spare = s.another
+	s.spare = s.emptyBatch
 	s.route = streamRoute
 
 	s.answers.node = &a.answerBytes
@@ -258,8 +258,8 @@ func poke(c chan struct{}) {
 	}
 }
 
-// another returns an empty batch.
-func (s *stream) another() (b *batch) {
+// emptyBatch returns an empty batch.
+func (s *stream) emptyBatch() (b *batch) {
 	select {
 	case b = <-s.spares:
 	default:

@@ -207,20 +207,21 @@ func (s *stream) operation(value string) {
 	}
 
 	if s.refused == nil {
-		s.refused = s.another()
+		s.refused = s.emptyBatch()
 	}
-	s.refused.refusals = append(s.refused.refusals, refusal{id: s.now.id, op: s.now.op, event: s.now.event, problem: p})
+	refused := refusal{id: s.current.id, op: s.current.op, event: s.current.event, problem: p}
+	s.refused.refusals = append(s.refused.refusals, refused)
 }
 
 // takeBack takes the operation that was read last out of its batch.
 func (s *stream) takeBack() {
 	s.drop()
-	s.now.batch.tags = s.now.batch.tags[:s.now.number]
+	s.current.batch.tags = s.current.batch.tags[:s.current.number]
 }
 
 // admitOperation counts the operation that was read last against the limits, or takes it back.
 func (s *stream) admitOperation() *problem {
-	number := ops.Operations[s.now.op].Class
+	number := ops.Operations[s.current.op].Class
 	limit := int64(s.a.limits.StreamedOperations)
 	if number == classNew { // the last quarter is reserved for existing holds and orders
 		limit -= limit / 4

@@ -52,16 +52,16 @@ func (o *streamOut) rescue() {
 
 // streamOut is the writer's state.
 type streamOut struct {
-	stream   *stream
-	w        *writer
-	tally    tally
-	taken    []*batch  // reused memory for the stream's next list of ended batches
-	encoded  int       // operations whose answers are in w
-	failed   bool      // writing to the client failed
-	stopping bool      // the reader was told to stop
-	wrote    bool      // since the last keep-alive check
-	deadline time.Time // for writes
-	lastWord *problem  // ends the stream, in place of the reader's problem
+	stream       *stream
+	w            *writer
+	tally        tally
+	taken        []*batch  // reused memory for the stream's next list of ended batches
+	encoded      int       // operations whose answers are in w
+	failed       bool      // writing to the client failed
+	stopping     bool      // the reader was told to stop
+	wrote        bool      // since the last keep-alive check
+	deadline     time.Time // for writes
+	finalProblem *problem  // ends the stream, in place of the reader's problem
 }
 
 // takeEnded writes the answers of all batches that have ended, in the order of their ends.
@@ -165,7 +165,7 @@ func (o *streamOut) stopReading(p *problem) {
 		return
 	}
 	o.stopping = true
-	o.lastWord = p
+	o.finalProblem = p
 
 	// A deadline in the past ends a read that is waiting for the client.
 	close(o.stream.stop)
@@ -203,7 +203,7 @@ func (o *streamOut) keepAlive() {
 
 // end writes the final problem, if any, as an answer without an id.
 func (o *streamOut) end() {
-	p := o.lastWord
+	p := o.finalProblem
 	if p == nil {
 		p = o.stream.last
 	}

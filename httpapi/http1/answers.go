@@ -26,7 +26,7 @@ func (c *conn) serve() {
 
 // begin prepares for the answers to the requests. shared means that other connections are served in the same round.
 func (c *conn) begin(shared bool) {
-	c.tell(http.StateActive)
+	c.report(http.StateActive)
 
 	c.buffer = buffers.Get().(*[]byte)
 	c.out = (*c.buffer)[:0]
@@ -74,7 +74,7 @@ func (c *conn) proceed() (ready bool) {
 	declined := c.answered < len(c.requests) && c.requests[c.answered].declined
 	c.free()
 	switch {
-	case c.over:
+	case c.mustClose:
 		c.finish()
 		return false
 	case declined:
@@ -82,14 +82,14 @@ func (c *conn) proceed() (ready bool) {
 		return false
 	}
 
-	c.tell(http.StateIdle)
-	c.partly = false
-	c.until = time.Now().Add(c.l.server.IdleTimeout)
+	c.report(http.StateIdle)
+	c.hasPartial = false
+	c.deadline = time.Now().Add(c.l.server.IdleTimeout)
 
 	// Without buffered input or a new event, a read would find nothing.
 	if c.end == 0 {
 		c.release()
-		if c.rest() {
+		if c.goIdle() {
 			return false
 		}
 	}
@@ -99,8 +99,8 @@ func (c *conn) proceed() (ready bool) {
 // encode buffers the answers to the first n requests, and stops after an answer that ends the connection.
 func (c *conn) encode(n int) {
 	for _, x := range c.requests[c.answered:n] {
-		c.over = c.over || x.broken
-		if c.over || x.declined {
+		c.mustClose = c.mustClose || x.broken
+		if c.mustClose || x.declined {
 			return
 		}
 
@@ -108,7 +108,7 @@ func (c *conn) encode(n int) {
 			c.append(x)
 		}
 		c.answered++
-		c.over = c.over || x.closes()
+		c.mustClose = c.mustClose || x.closes()
 
 		c.blanks = 0
 		if x.Request.Method == http.MethodPost {
@@ -145,7 +145,7 @@ func (c *conn) send(x *Exchange, answer []byte) bool {
 	}
 
 	c.encode(slices.Index(c.requests, x))
-	if c.over {
+	if c.mustClose {
 		return true // nobody will read it
 	}
 
@@ -194,7 +194,7 @@ func (c *conn) write(body []byte) {
 		c.stall(0)
 	}
 	c.out = c.out[:0]
-	c.over = c.over || c.failed
+	c.mustClose = c.mustClose || c.failed
 }
 
 // free frees all parsed requests, and removes the answered ones from the input. The others will be parsed again.

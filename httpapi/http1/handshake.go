@@ -18,14 +18,14 @@ func ListenTLS(l net.Listener, server *http.Server, together Together, config *t
 
 // startHandshake gives a new connection a goroutine for its handshake, which computes and waits for the client.
 func (l *Listener) startHandshake(c net.Conn) {
-	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.all, func() {
+	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.goroutines, func() {
 		s := newSession(c, l.tls)
 		if l.handshake(s) && l.serve(c, s) {
 			return
 		}
 
 		// net/http gets all other connections. A failed handshake repeats its error there, to be answered and logged.
-		l.leave(accepted{conn: s.tls})
+		l.passToServer(accepted{conn: s.tls})
 	})
 }
 

@@ -61,12 +61,12 @@ type Listener struct {
 	task     guard.Scope     // a panic is written to the server's ErrorLog
 	poller   *poller         // nil = unsupported here, and the server serves all connections
 
-	begin  sync.Once          // starts the loops at the first Accept
-	open   context.Context    // ends when the listener is closed
-	end    context.CancelFunc // ends open
-	left   chan accepted      // connections that are handed to the server
-	all    sync.WaitGroup     // counts the goroutines
-	rounds map[uint32][]*conn // used by watch only: the next round of each group
+	begin      sync.Once          // starts the loops at the first Accept
+	open       context.Context    // ends when the listener is closed
+	end        context.CancelFunc // ends open
+	toServer   chan accepted      // connections that are handed to the server
+	goroutines sync.WaitGroup
+	rounds     map[uint32][]*conn // used by watch only: the next round of each group
 
 	mu    sync.Mutex    // no other lock is taken while it is held
 	conns map[int]*conn // by file descriptor
@@ -81,7 +81,7 @@ type accepted struct {
 // Listen returns a Listener that serves l with the server's settings. The server must then serve the Listener.
 func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 	if together.Serve == nil {
-		together.Serve = one
+		together.Serve = serveInOrder
 	}
 	ctx := context.Background()
 	if server.BaseContext != nil {
@@ -93,7 +93,7 @@ func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 		server:   server,
 		together: together,
 		ctx:      ctx,
-		left:     make(chan accepted),
+		toServer: make(chan accepted),
 		rounds:   map[uint32][]*conn{},
 		conns:    map[int]*conn{},
 		task:     guard.Task(slog.New(slog.NewTextHandler(errorLog{server}, nil)), "serving a connection"),
@@ -120,7 +120,7 @@ func (l *Listener) accept() {
 	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
-			if isOpen := l.leave(accepted{err: err}); !isOpen {
+			if isOpen := l.passToServer(accepted{err: err}); !isOpen {
 				return
 			}
 			continue
@@ -137,7 +137,7 @@ func (l *Listener) accept() {
 			continue
 		}
 		if !taken {
-			l.leave(accepted{conn: c})
+			l.passToServer(accepted{conn: c})
 		}
 	}
 }
@@ -151,18 +151,18 @@ func (l *Listener) serve(c net.Conn, s *session) bool {
 
 	// If ConnState panics, or closes the connection itself, duplicate returns -1 and add fails below.
 	own := newConn(l, c, s)
-	if !own.tellGuarded(http.StateNew) {
+	if !own.reportGuarded(http.StateNew) {
 		_ = c.Close()
 	}
 
 	// The slot is taken over before the original is closed, which would otherwise free it.
 	own.fd = duplicate(file)
-	own.follow()
+	own.takeOverSlot()
 	_ = c.Close()
 
 	if own.slot.IsCut() || !l.add(own) {
 		_ = unix.Close(own.fd)
-		own.tellGuarded(http.StateClosed)
+		own.reportGuarded(http.StateClosed)
 	}
 	return true
 }
@@ -207,10 +207,10 @@ func (l *Listener) forget(c *conn) {
 // sweepNow interrupts watch's wait with a deadline in the past. That fails only when watch has ended.
 func (l *Listener) sweepNow() { _ = l.poller.SetReadDeadline(time.Unix(1, 0)) }
 
-// leave passes a connection or error to the server. It returns false if the listener is closed.
-func (l *Listener) leave(a accepted) bool {
+// passToServer passes a connection or error to the server. It returns false if the listener is closed.
+func (l *Listener) passToServer(a accepted) bool {
 	select {
-	case l.left <- a:
+	case l.toServer <- a:
 		return true
 	case <-l.open.Done():
 		if a.conn != nil {
@@ -224,14 +224,14 @@ func (l *Listener) leave(a accepted) bool {
 func (l *Listener) Accept() (net.Conn, error) {
 	l.begin.Do(func() {
 		loop := guard.Process("no client is served without these loops; each connection has a guard of its own")
-		loop.GoIn(&l.all, l.accept)
+		loop.GoIn(&l.goroutines, l.accept)
 		if l.poller != nil {
-			loop.GoIn(&l.all, l.watch)
+			loop.GoIn(&l.goroutines, l.watch)
 		}
 	})
 
 	select {
-	case a := <-l.left:
+	case a := <-l.toServer:
 		return a.conn, a.err
 	case <-l.open.Done():
 		return nil, net.ErrClosed
@@ -257,7 +257,7 @@ func (l *Listener) Shutdown(ctx context.Context) error {
 	done := make(chan struct{})
 	l.task.Go(func() {
 		defer close(done)
-		l.all.Wait()
+		l.goroutines.Wait()
 	})
 
 	select {

@@ -222,7 +222,7 @@ func gathered(t *testing.T, handler http.HandlerFunc, paths ...string) (s *start
 	s = startTogether(t, Together{
 		Serve: func(handler http.Handler, requests []*Exchange) int {
 			rounds <- len(requests)
-			return one(handler, requests)
+			return serveInOrder(handler, requests)
 		},
 		Group: func(r *http.Request) (uint32, bool) {
 			if r.URL.Path == "/first" {
@@ -299,7 +299,7 @@ func TestUngroupedRequestsAreServedAlone(t *testing.T) {
 			if len(requests) > 1 {
 				requests = requests[:len(requests)/2]
 			}
-			return one(handler, requests)
+			return serveInOrder(handler, requests)
 		},
 		Group: func(*http.Request) (uint32, bool) { return 0, true },
 	}, hello)
@@ -477,7 +477,7 @@ func TestAPanicOutsideOfHandlersEndsItsConnectionsAlone(t *testing.T) {
 			if strings.HasPrefix(requests[0].Request.URL.Path, "/panic") {
 				panic("oh")
 			}
-			return one(handler, requests)
+			return serveInOrder(handler, requests)
 		},
 		Group: func(r *http.Request) (uint32, bool) { return 0, r.URL.Path == "/panic/shared" },
 	}, hello)

@@ -86,7 +86,7 @@ func TestAPanicWhileAnswersAreWrittenEndsItsConnectionAlone(t *testing.T) {
 		if requests[0].Request.URL.Path == "/panic" {
 			return maxTogether + 1
 		}
-		return one(handler, requests)
+		return serveInOrder(handler, requests)
 	}}, hello)
 	for path, want := range map[string]error{"/panic": io.EOF, "/": nil} {
 		c, r := s.dial()

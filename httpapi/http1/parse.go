@@ -11,9 +11,9 @@ import (
 type state uint8
 
 const (
-	part  state = iota // an incomplete request that may be ordinary
-	whole              // an ordinary request
-	odd                // a request that net/http must serve
+	incomplete state = iota // the start of a request that may be ordinary
+	whole                   // an ordinary request
+	unusual                 // a request that net/http must serve
 )
 
 var endOfHead = []byte("\r\n\r\n")
@@ -24,35 +24,35 @@ var endOfHead = []byte("\r\n\r\n")
 func (x *Exchange) parse(b []byte) (int, state) {
 	end := bytes.Index(b, endOfHead)
 	if end < 0 {
-		return 0, begun(b)
+		return 0, classifyHead(b)
 	}
 	if end > maxHeadBytes {
-		return 0, odd
+		return 0, unusual
 	}
 
 	// Copy both separately: names in the path may be kept for long, and must not keep the headers alive.
 	line, headers, _ := bytes.Cut(b[:end], endOfHead[:2])
 	length := 0
 	if !x.requestLine(string(line)) || !x.headers(string(headers), &length) {
-		return 0, odd
+		return 0, unusual
 	}
 
 	from := end + len(endOfHead)
 	if len(b) < from+length {
-		return from + length, part
+		return from + length, incomplete
 	}
 	x.setBody(b[from : from+length])
 	return from + length, whole
 }
 
-// begun classifies an incomplete head. Lines that end in LF alone go to net/http without waiting.
-func begun(b []byte) state {
+// classifyHead classifies an incomplete head. Lines that end in LF alone go to net/http without waiting.
+func classifyHead(b []byte) state {
 	lineEnd := bytes.IndexByte(b, '\n')
 	hasBareLF := lineEnd == 0 || lineEnd > 0 && b[lineEnd-1] != '\r'
 	if len(b) > maxHeadBytes || hasBareLF || b[0] < 'A' || b[0] > 'Z' { // each method begins with a capital
-		return odd
+		return unusual
 	}
-	return part
+	return incomplete
 }
 
 func (x *Exchange) setBody(b []byte) {

@@ -11,8 +11,8 @@ import (
 // A port of package httpserver limits its open connections. Each has a slot there, and a full port cuts connections
 // that only wait for their clients. This file lets it do so with the connections that this package serves.
 
-// follow takes over the connection's slot, so that a full port can cut the connection.
-func (c *conn) follow() { c.slot = httpserver.Detach(c.Conn, c.cut) }
+// takeOverSlot takes over the connection's slot, so that a full port can cut the connection.
+func (c *conn) takeOverSlot() { c.slot = httpserver.Detach(c.Conn, c.cut) }
 
 // stall records that a write waits for the client with so many bytes left, or with 0 that the write has ended. The port
 // measures the wait from the client's last progress.

@@ -39,8 +39,8 @@ func (l *Listener) sweep() (more bool) {
 		if !c.state.CompareAndSwap(idle, busy) {
 			continue
 		}
-		if now.After(c.until) || closed && c.end == 0 {
-			c.start(c.giveUp)
+		if now.After(c.deadline) || closed && c.end == 0 {
+			c.start(c.expire)
 			continue
 		}
 		c.state.Store(idle)
@@ -89,7 +89,7 @@ func (l *Listener) assign(c *conn) {
 func (l *Listener) startRounds() {
 	for group, conns := range l.rounds {
 		for some := range slices.Chunk(conns, maxRound) {
-			l.task.GoIn(&l.all, func() { l.round(some) })
+			l.task.GoIn(&l.goroutines, func() { l.round(some) })
 		}
 		delete(l.rounds, group)
 	}
@@ -146,8 +146,8 @@ func (l *Listener) serveTogether(requests []*Exchange) (served int) {
 	return l.together.Serve(httpserver.Inner(l.server.Handler), requests)
 }
 
-// one serves requests one after another.
-func one(handler http.Handler, requests []*Exchange) int {
+// serveInOrder serves requests one after another.
+func serveInOrder(handler http.Handler, requests []*Exchange) int {
 	for i, x := range requests {
 		x.Serve(handler)
 		if x.Last() {
