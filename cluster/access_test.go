@@ -63,10 +63,13 @@ func TestAKeyIsKnownEverywhereOnceItIsMadeAndNowhereOnceItIsDeleted(t *testing.T
 		k, text := newKey(fmt.Sprint("shop-", i))
 		confirmed(t, c, func() ([]string, error) {
 			put, waits, err := n.PutKey(within(t, long), k)
+			if err != nil {
+				return nil, err
+			}
 			if put.ID != k.ID || put.CreatedAt.IsZero() {
 				t.Errorf("%+v", put)
 			}
-			return waits, err
+			return waits, nil
 		})
 		wantKey(t, c, text, nil)
 		again, lost := newKey(k.Name)

@@ -65,8 +65,12 @@ func TestADirectoryKnowsTheOthersBeforeItsFirstStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	other := new(history).next()
-	if forgotten, err := s.noteStart("n2", &other, false); forgotten != nil || err != nil {
-		t.Fatal(forgotten, err)
+	forgotten, err := s.noteStart("n2", &other, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if forgotten != nil {
+		t.Fatal(forgotten)
 	}
 	if s, err = readStarts(dir); err != nil {
 		t.Fatal(err)
@@ -75,11 +79,19 @@ func TestADirectoryKnowsTheOthersBeforeItsFirstStart(t *testing.T) {
 		t.Errorf("it has started: %+v", own)
 	}
 	another := new(history).next() // as of a directory that was lost
-	if forgotten, err := s.noteStart("n2", &another, false); forgotten == nil || *forgotten != other.last() || err != nil {
-		t.Errorf("an older copy is not noticed: %v, %v", forgotten, err)
+	forgotten, err = s.noteStart("n2", &another, false)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if forgotten, err := s.noteStart("n2", &another, true); forgotten != nil || err != nil {
-		t.Errorf("a learner may have lost its folder: %v, %v", forgotten, err)
+	if forgotten == nil || *forgotten != other.last() {
+		t.Errorf("an older copy is not noticed: %v", forgotten)
+	}
+	forgotten, err = s.noteStart("n2", &another, true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if forgotten != nil {
+		t.Errorf("a learner may have lost its folder: %v", forgotten)
 	}
 }
 
@@ -129,8 +141,11 @@ func TestAGreetingWithStartsIsReadForEver(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := readHello(bytes.NewReader(frame))
-	if diff := cmp.Diff(want, got); diff != "" || err != nil {
-		t.Error(err, diff)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 

@@ -119,9 +119,12 @@ func TestADirectoryIsReadAsItWasWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := memberListOf(raftlog.Register{Version: 5, Value: value})
+	if err != nil {
+		t.Fatal(err)
+	}
 	d.Logged = true
-	if diff := cmp.Diff(d, got); diff != "" || err != nil {
-		t.Error(diff, err)
+	if diff := cmp.Diff(d, got); diff != "" {
+		t.Error(diff)
 	}
 	for _, bad := range []string{``, `{}`, `{"format":2}`, `[]`} {
 		if _, err := memberListOf(raftlog.Register{Version: 5, Value: []byte(bad)}); err == nil {

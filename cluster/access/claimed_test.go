@@ -10,8 +10,11 @@ func TestTheClaimedBuyerIsReadFromTokensOfAnyLength(t *testing.T) {
 	for _, allotments := range []string{"", "press,members"} {
 		token, err := table.SignBuyer(
 			BuyerToken{Event: []byte("e"), Buyer: []byte("b-81"), Allotments: []byte(allotments)}, 0)
-		if got := ClaimedBuyer(token); err != nil || got != "b-81" {
-			t.Fatalf("%q, %v", got, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := ClaimedBuyer(token); got != "b-81" {
+			t.Fatalf("%q", got)
 		}
 		raw := new(Buffer).decode(token)
 		for n := range raw {

@@ -183,11 +183,12 @@ func (g *Grant) checkOrigins() *Error {
 
 func (g *Grant) readAddresses() *Error {
 	return each("addresses", g.Addresses, func(text string) string {
-		one, err := netip.ParseAddr(text)
-		network := netip.PrefixFrom(one, one.BitLen())
-		if err != nil {
-			network, err = netip.ParsePrefix(text)
+		if one, err := netip.ParseAddr(text); err == nil {
+			g.addresses = append(g.addresses, netip.PrefixFrom(one, one.BitLen()))
+			return ""
 		}
+
+		network, err := netip.ParsePrefix(text)
 		if err != nil {
 			return "must be an IP address, or a range such as 203.0.113.0/24"
 		}

@@ -71,12 +71,21 @@ func (c *Cluster) MakeEvent(event string, seats int) {
 	defer cancel()
 	n := c.Nodes()[0]
 	hall := fmt.Sprintf("hall-%d", seats)
-	if r, err := n.PutChart(ctx, c.Hall(hall, seats)); err != nil || r.Answer.Code != seatmap.CodeOK {
-		c.t.Fatalf("clustertest: chart %s: %+v, %v", hall, r, err)
+	r, err := n.PutChart(ctx, c.Hall(hall, seats))
+	if err != nil {
+		c.t.Fatalf("clustertest: chart %s: %v", hall, err)
 	}
+	if r.Answer.Code != seatmap.CodeOK {
+		c.t.Fatalf("clustertest: chart %s: %+v", hall, r)
+	}
+
 	create := command.Create{Chart: hall, Config: EventConfig(), Key: Key()}
-	if r, err := n.CreateEvent(ctx, event, create); err != nil || r.Answer.Code != seatmap.CodeOK {
-		c.t.Fatalf("clustertest: event %s: %+v, %v", event, r, err)
+	r, err = n.CreateEvent(ctx, event, create)
+	if err != nil {
+		c.t.Fatalf("clustertest: event %s: %v", event, err)
+	}
+	if r.Answer.Code != seatmap.CodeOK {
+		c.t.Fatalf("clustertest: event %s: %+v", event, r)
 	}
 }
 

@@ -370,9 +370,16 @@ func (j *checker) refuse(c *command.Command, why string) {
 // end runs the final checks.
 func (j *checker) end() {
 	j.w.note(nobody, "end", uint64(len(j.log)), j.oracle.Hash(), uint64(j.w.counts.Told))
-	if hash, err := j.oracle.Rehash(); err != nil || hash != j.oracle.Hash() {
+
+	wrongHash := func(hash uint64, err error) {
 		j.w.fail(CheckHash, "the state from scratch has hash %016x, not %016x: %v", hash, j.oracle.Hash(), err)
 	}
+	if hash, err := j.oracle.Rehash(); err != nil {
+		wrongHash(0, err)
+	} else if hash != j.oracle.Hash() {
+		wrongHash(hash, nil)
+	}
+
 	for _, n := range j.w.nodes {
 		if n.machine.Hash() != j.oracle.Hash() {
 			j.w.fail(CheckHash, "%s ends with state %016x, the oracle with %016x", nodeName(n.id), n.machine.Hash(), j.oracle.Hash())
