@@ -34,7 +34,7 @@ type attempts struct {
 	unknownTo  int
 	callerKeys []bool // which commands came with the caller's own key; set at the first unknown outcome
 	refusal    error  // the latest reason why nothing was proposed
-	pauses     int
+	pauses     int    // how often run has paused; each pause is twice as long as the last, up to maxPause
 	// unknownLevel is the partition's feature level on this node at the last unknown outcome.
 	unknownLevel uint8
 	waitingBytes int64 // its part of Node.waitingResults
@@ -51,13 +51,18 @@ func (m *Many) run(ctx context.Context, cause error) {
 	if m.wake == nil {
 		m.wake = make(chan struct{}, 1)
 	}
+
 	var changes changes
 	for {
-		pause := cause != nil && m.classify(cause)
-		if cause != nil && m.full() {
-			m.fail(ErrOverloaded)
-			return
+		pause := false
+		if cause != nil {
+			pause = m.classify(cause)
+			if m.full() {
+				m.fail(ErrOverloaded)
+				return
+			}
 		}
+
 		if pause {
 			if m.node.stopped(m.part) { // no leader will come before an operator has acted
 				m.fail(ErrHalted)
@@ -65,13 +70,16 @@ func (m *Many) run(ctx context.Context, cause error) {
 			}
 			m.pause(ctx, changes)
 		}
+
 		if m.first == len(m.Commands) {
 			return
 		}
+		// In the simulator, ctx.Err also waits for the Many's turn (see inTurn).
 		if ctx.Err() != nil || m.left || m.node.closing() || m.node.retired() {
 			m.fail(m.timeoutError())
 			return
 		}
+
 		if m.pauses > 0 { // most first attempts succeed, and need no channels
 			changes = m.node.changes(m.part)
 		}
@@ -96,16 +104,21 @@ func (m *Many) attempt() error {
 	if !local && peer == nil {
 		return raftlog.ErrNotLeader
 	}
+
 	commands := m.Commands[m.first:m.end()]
-	m.batch.Commands, m.batch.Results = commands, m.Results[m.first:]
+	m.batch.Commands = commands
+	m.batch.Results = m.Results[m.first:]
 	if local {
 		return m.part.group.Submit(&m.batch)
 	}
+
+	// A command that the peer cannot read would spoil the frame for all other commands in it.
 	for i := range commands {
 		if err := commands[i].Validate(); err != nil {
-			return err // a command that the peer cannot read would spoil the frame for all others in it
+			return err
 		}
 	}
+
 	deadline := m.deadline
 	if deadline.IsZero() {
 		deadline = time.Now().Add(maxForward)
@@ -140,9 +153,13 @@ func (m *Many) await() error {
 			return raftlog.ErrOutcomeUnknown
 		}
 	}
+
+	// A single write whose large answer was dropped is sent again with its key: other callers have filled the log
+	// entry, and the next entry may have room for the answer.
 	if len(m.Commands) == 1 && m.batch.Decided == 1 && m.Results[0].Dropped {
-		return raftlog.ErrOutcomeUnknown // other callers have filled the entry, and the next entry may have room
+		return raftlog.ErrOutcomeUnknown
 	}
+
 	for range m.batch.Decided {
 		if m.unknown(m.first) {
 			code := m.Results[m.first].Answer.Code
@@ -159,15 +176,19 @@ func (m *Many) await() error {
 // unknown reports whether an earlier attempt at command i may have changed something, or may still do so.
 func (m *Many) unknown(i int) bool { return i < m.unknownTo && !readOnly(&m.Commands[i]) }
 
-// correctResult corrects a decision that follows an unknown outcome.
+// correctResult corrects a decision that follows an unknown outcome. A refusal that the seat map does not remember
+// under the key proves nothing about the earlier attempt, so the outcome stays unknown.
 func (m *Many) correctResult(i int) {
+	answer := &m.Results[i].Answer
+
 	// The deciding entry had at least unknownLevel. No level leaves more keys free than feature.FreeKeys.
-	answer, level := &m.Results[i].Answer, max(m.unknownLevel, feature.FreeKeys)
+	level := max(m.unknownLevel, feature.FreeKeys)
 	if !answer.Replayed && answer.Code.LeavesKeyFree(m.Commands[i].Request.Op, level) {
 		// The earlier attempt may still find room, an event that was created meanwhile, or a sale that has opened.
 		m.Errs[i] = fmt.Errorf("%w: a later attempt was refused with %v", ErrOutcomeUnknown, answer.Code)
 		return
 	}
+
 	// No other caller has a key that the node made, so a replay repeats only this command's own attempt.
 	answer.Replayed = answer.Replayed && m.callerKeys[i]
 }
@@ -186,17 +207,22 @@ func (m *Many) classify(err error) (pause bool) {
 		m.fail(ErrOverloaded)
 		return false
 	case errors.Is(err, raftlog.ErrOverloaded):
-		reason, m.refusal = "overloaded", ErrOverloaded
+		reason = "overloaded"
+		m.refusal = ErrOverloaded
 	case errors.Is(err, raftlog.ErrHalted):
-		reason, m.refusal = "halted", ErrHalted
+		reason = "halted"
+		m.refusal = ErrHalted
 	case errors.Is(err, raftlog.ErrNotLeader), errors.Is(err, raftlog.ErrClosed):
-		reason, m.refusal = "not_leader", ErrNoLeader
+		reason = "not_leader"
+		m.refusal = ErrNoLeader
 	case errors.Is(err, link.ErrUnreachable):
-		reason, m.refusal = "unreachable", ErrNoLeader
+		reason = "unreachable"
+		m.refusal = ErrNoLeader
 	default:
 		m.reject(err)
 		return false
 	}
+
 	m.node.metrics.retried.WithLabelValues(reason).Inc()
 	return true
 }
@@ -220,16 +246,20 @@ func (m *Many) reject(err error) {
 // its writes, as it does for a caller's key. Otherwise that attempt could be decided after a later one was refused, and
 // take places that the caller was told it does not have.
 func (m *Many) markUnknown() {
-	m.unknownTo, m.unknownLevel = max(m.unknownTo, m.end()), m.part.machine.Level()
+	m.unknownTo = max(m.unknownTo, m.end())
+	m.unknownLevel = m.part.machine.Level()
 	if m.left {
 		return // the attempt still reads the commands, and no other attempt follows
 	}
+
+	// The loop below overwrites CallerKey, and correctResult needs the values that the caller gave.
 	if m.callerKeys == nil {
 		m.callerKeys = make([]bool, len(m.Commands))
 		for i := range m.Commands {
 			m.callerKeys[i] = m.Commands[i].Request.CallerKey
 		}
 	}
+
 	for i := m.first; i < m.unknownTo; i++ {
 		if m.unknown(i) {
 			m.Commands[i].Request.CallerKey = true
@@ -273,6 +303,7 @@ func (n *Node) changes(part *partition) changes {
 func (m *Many) pause(ctx context.Context, c changes) {
 	d := min(firstPause<<min(m.pauses, 16), maxPause)
 	m.pauses++
+
 	start := time.Now()
 	timer := time.NewTimer(d/2 + link.Jitter(d/2))
 	defer timer.Stop()
@@ -283,5 +314,6 @@ func (m *Many) pause(ctx context.Context, c changes) {
 	case <-ctx.Done():
 	case <-m.node.ctx.Done():
 	}
+
 	m.node.metrics.waited.Observe(time.Since(start).Seconds())
 }

@@ -20,6 +20,7 @@ type message struct {
 	Samples json.RawMessage `json:"samples,omitempty"`
 }
 
+// reply is the answer to a message.
 type reply struct {
 	Report *report `json:"report,omitempty"`
 	Error  string  `json:"error,omitempty"`
@@ -62,7 +63,7 @@ type report struct {
 	// directory. A node that sends neither knows only the first level.
 	Level       uint8 `json:"level,omitempty"`
 	StoredLevel uint8 `json:"stored_level,omitempty"`
-	// Founded: this node formed the cluster since it was started.
+	// Founded means that this node formed the cluster since it was started.
 	Founded bool `json:"founded,omitempty"`
 	// Access is the version of the access register that this node checks requests by.
 	Access uint64 `json:"access,omitempty"`
@@ -106,12 +107,16 @@ const (
 	maxHaltedBytes  = 256
 )
 
+// encodeMessage returns a message or a reply as JSON. If it is too long, the bytes are returned beside the error.
 func encodeMessage(v any) ([]byte, error) {
 	b, err := json.Marshal(v)
-	if err == nil && len(b) > maxMessageBytes {
-		err = fmt.Errorf("cluster: a message of %d bytes, at most %d are sent", len(b), maxMessageBytes)
+	if err != nil {
+		return nil, err
 	}
-	return b, err
+	if len(b) > maxMessageBytes {
+		return b, fmt.Errorf("cluster: a message of %d bytes, at most %d are sent", len(b), maxMessageBytes)
+	}
+	return b, nil
 }
 
 func decodeMessage(b []byte, v any) error {

@@ -40,6 +40,8 @@ func (n *Node) pass(ctx context.Context, part *partition, c *command.Command) er
 	if err != nil {
 		return err
 	}
+
+	// The leader has applied the entry by now, but this node may be a follower that has not.
 	switch err := part.group.WaitApplied(ctx, r.Index); {
 	case err == nil:
 		return nil
@@ -63,6 +65,8 @@ func (n *Node) Events(after string, limit int) []*actors.Event {
 	for _, part := range n.parts {
 		all = append(all, part.machine.Events(after, limit)...)
 	}
+
+	// Any partition may have all of the first events, so each was asked for the full limit.
 	slices.SortFunc(all, func(a, b *actors.Event) int { return strings.Compare(a.Key(), b.Key()) })
 	return all[:min(max(limit, 0), len(all))]
 }
@@ -78,6 +82,7 @@ func (n *Node) Charts(after string, limit int) []*actors.StoredChart {
 	for _, part := range n.parts {
 		all = append(all, part.machine.Charts(after, limit)...)
 	}
+
 	slices.SortFunc(all, func(a, b *actors.StoredChart) int { return strings.Compare(a.Name, b.Name) })
 	return all[:min(max(limit, 0), len(all))]
 }
