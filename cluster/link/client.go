@@ -21,7 +21,7 @@ import (
 type ClientOptions struct {
 	// Peer is the other node's name, for logs and metrics.
 	Peer string
-	// Dial opens a welcomed connection to the peer.
+	// Dial opens a connection to the peer, which has passed the peer port's handshake.
 	Dial func(ctx context.Context) (net.Conn, error)
 	// ForwardCommands bounds the commands under way; 0 = 16,384.
 	ForwardCommands int
@@ -60,9 +60,11 @@ func NewClient(o ClientOptions) *Client {
 	if o.Metrics == nil {
 		o.Metrics = NewMetrics(nil)
 	}
+
 	c := &Client{options: o, metrics: o.Metrics.peer(o.Peer), base: time.Now()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.ordinary, c.bulk = newConnection(c, "ordinary"), newConnection(c, "bulk")
+	c.ordinary = newConnection(c, "ordinary")
+	c.bulk = newConnection(c, "bulk")
 	return c
 }
 
@@ -88,11 +90,15 @@ func (c *Client) Forward(partition uint32, deadline time.Time, b *raftlog.Batch)
 	case n > MaxFrameCommands:
 		return raftlog.ErrTooLarge
 	}
+
+	// The commands count against the limit until end, or until they are refused here.
 	if c.inFlight.Add(int64(n)) > int64(c.options.ForwardCommands) {
 		c.inFlight.Add(-int64(n))
 		return raftlog.ErrOverloaded
 	}
-	b.Decided, b.Err = 0, nil
+
+	b.Decided = 0
+	b.Err = nil
 	w := waiting{batch: b, commands: n, deadline: int64(deadline.Sub(c.base))}
 	if err := c.connectionOf(b).forward(partition, w); err != nil {
 		c.inFlight.Add(-int64(n))
@@ -117,11 +123,13 @@ func (c *Client) Exchange(ctx context.Context, payload []byte) ([]byte, error) {
 	if len(payload) > MaxExchangeBytes {
 		return nil, ErrExchangeTooLarge
 	}
-	// A copy, since the writer may still read it after ctx has ended.
+
+	// The payload is copied, since the writer may still read it after ctx has ended.
 	a := &ask{payload: append([]byte(nil), payload...), reply: make(chan reply, 1)}
 	if err := c.ordinary.exchange(a); err != nil {
 		return nil, err
 	}
+
 	select {
 	case r := <-a.reply:
 		return r.payload, r.err
@@ -172,34 +180,40 @@ func (c *Client) endAll(all []waiting, err error) {
 // nowNanos returns the time since base.
 func (c *Client) nowNanos() int64 { return int64(time.Since(c.base)) }
 
-// read takes answers until the connection ends.
+// read takes answers until the connection ends, and returns the reason.
 func (l *connection) read(conn net.Conn) error {
+	err := l.readFrames(conn)
+	if errors.Is(err, ErrFrame) {
+		l.client.options.Metrics.malformed.Inc()
+	}
+	return err
+}
+
+// readFrames handles one frame after the other, until the first error.
+func (l *connection) readFrames(conn net.Conn) error {
 	frames := newFrameReader(conn, &l.reads)
 	var decoder command.Decoder
 	for {
 		body, err := frames.next()
-		var h head
-		var rest []byte
-		if err == nil {
-			h, rest, err = parseHead(body)
-		}
-		if err == nil {
-			switch h.kind {
-			case typeAnswer:
-				decoder.Reset(rest)
-				err = l.answered(h, &decoder)
-			case typeExchangeAnswer:
-				l.replied(h)
-			case typePong: // receiving it is enough
-			default:
-				err = fmt.Errorf("%w: type %d is not an answer", ErrFrame, h.kind)
-			}
-		}
 		if err != nil {
-			if errors.Is(err, ErrFrame) {
-				l.client.options.Metrics.malformed.Inc()
-			}
 			return err
+		}
+		h, rest, err := parseHead(body)
+		if err != nil {
+			return err
+		}
+
+		switch h.kind {
+		case typeAnswer:
+			decoder.Reset(rest)
+			if err := l.answered(h, &decoder); err != nil {
+				return err
+			}
+		case typeExchangeAnswer:
+			l.replied(h)
+		case typePong: // receiving it is enough
+		default:
+			return fmt.Errorf("%w: type %d is not an answer", ErrFrame, h.kind)
 		}
 	}
 }
@@ -213,21 +227,27 @@ func (l *connection) answered(h head, d *command.Decoder) error {
 	if f == nil {
 		return nil
 	}
+
+	// An answer has results for the first commands of its frame, and a refusal for the rest.
 	refusal := h.code.err()
-	left, err := h.count, error(nil)
+	left := h.count
+	var err error
 	if h.count > f.commands || h.count < f.commands && refusal == nil {
 		err = fmt.Errorf("%w: %d results for %d commands", ErrFrame, h.count, f.commands)
 		left = 0
 	}
+
+	// The frame is no longer pending, so nothing else would end its batches. The loop goes on even after an error.
 	for _, w := range f.waiting {
 		n := min(left, w.commands)
 		left -= n
 		if err == nil {
-			n, err = take(w, n, d)
+			err = decodeResults(w, n, d)
 		}
-		if w.batch == nil {
+		if w.batch == nil { // it has expired
 			continue
 		}
+
 		w.batch.Decided = n
 		switch {
 		case err != nil: // the results of this batch and of all later batches were not read
@@ -239,6 +259,7 @@ func (l *connection) answered(h head, d *command.Decoder) error {
 			l.client.end(w, refusal)
 		}
 	}
+
 	l.mu.Lock()
 	l.recycle(f)
 	l.mu.Unlock()
@@ -252,25 +273,26 @@ func (l *connection) answered(h head, d *command.Decoder) error {
 	return err
 }
 
-// take decodes the next n results into the batch, or skips them if the batch has ended.
-func take(w waiting, n int, d *command.Decoder) (int, error) {
+// decodeResults decodes the next n results into the batch, or skips them if the batch has ended.
+func decodeResults(w waiting, n int, d *command.Decoder) error {
 	if w.batch == nil {
 		var ended command.Result
 		for range n {
 			if err := d.Result(&ended); err != nil {
-				return 0, fmt.Errorf("%w: %w", ErrFrame, err)
+				return fmt.Errorf("%w: %w", ErrFrame, err)
 			}
 		}
-		return n, nil
+		return nil
 	}
+
 	b := w.batch
 	b.Results = slices.Grow(b.Results[:0], w.commands)[:w.commands]
 	for i := range n {
 		if err := d.Result(&b.Results[i]); err != nil {
-			return 0, fmt.Errorf("%w: %w", ErrFrame, err)
+			return fmt.Errorf("%w: %w", ErrFrame, err)
 		}
 	}
-	return n, nil
+	return nil
 }
 
 // replied hands an exchange's answer to its caller, if that still waits.
@@ -279,6 +301,7 @@ func (l *connection) replied(h head) {
 	a := l.sentAsks[h.id]
 	delete(l.sentAsks, h.id)
 	l.mu.Unlock()
+
 	if a != nil {
 		a.reply <- reply{payload: slices.Clone(h.payload)}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// ask is an exchange under way.
+// ask is one call of Client.Exchange that waits for its reply.
 type ask struct {
 	id      uint64
 	payload []byte
@@ -72,16 +72,19 @@ func (l *connection) forward(partition uint32, w waiting) error {
 		l.mu.Unlock()
 		return err
 	}
+
 	q := l.queues[partition]
 	if q == nil {
 		q = &queue{partition: partition}
 		l.queues[partition] = q
 	}
+	// The first batch of an empty queue replaces the stale value.
 	if q.head == len(q.items) || w.deadline < q.earliest {
 		q.earliest = w.deadline
 	}
 	q.items = append(q.items, w)
 	l.list(q)
+
 	wake := l.mustWake()
 	l.mu.Unlock()
 	if wake {
@@ -100,6 +103,7 @@ func (l *connection) exchange(a *ask) error {
 	if len(l.queuedAsks)+len(l.sentAsks) >= maxExchanges {
 		return raftlog.ErrOverloaded
 	}
+
 	a.id = l.client.lastID.Add(1)
 	l.queuedAsks = append(l.queuedAsks, a)
 	if l.mustWake() {
@@ -121,7 +125,7 @@ func (l *connection) forgetAsk(a *ask) {
 	}
 }
 
-// admit starts the connection if need be; l.mu is held.
+// admit refuses work while the connection is down or closed, and starts its goroutine on first use; l.mu is held.
 func (l *connection) admit() error {
 	switch l.state {
 	case stateClosed:
@@ -190,6 +194,7 @@ func (l *connection) abandon(partition uint32) {
 		}
 	}
 	l.mu.Unlock()
+
 	l.client.endAll(unsent, ErrUnreachable)
 	l.client.endAll(sent, raftlog.ErrOutcomeUnknown)
 }
@@ -198,14 +203,18 @@ func (l *connection) abandon(partition uint32) {
 func (l *connection) run() {
 	c := l.client
 	defer c.wg.Done()
+
 	failures := 0
 	for c.ctx.Err() == nil {
+		// Partial result: connect always ends with an error, and the connection's lifetime decides when to dial again.
 		lived, err := l.connect()
 		if lived >= steadyAfter {
 			failures = 0
 			l.reset(stateDialling, err)
 			continue
 		}
+
+		// A connection that broke soon counts as a failed dial, so that such a peer is not dialled without a pause.
 		l.reset(stateDown, err)
 		if !c.pause(failures) {
 			break
@@ -228,6 +237,7 @@ func (l *connection) connect() (lived time.Duration, err error) {
 		}
 		return 0, err
 	}
+
 	c.metrics.connected.Inc()
 	start := time.Now()
 	err = l.use(conn)
@@ -256,6 +266,7 @@ func (l *connection) use(conn net.Conn) error {
 		readErr = l.read(conn)
 		_ = conn.Close() // ends a Write that is under way
 	})
+
 	writeErr := l.write(conn, lost)
 	_ = conn.Close() // ends the reader
 	<-lost
@@ -272,13 +283,17 @@ func (l *connection) reset(s connectionState, cause error) {
 	if l.state != stateClosed {
 		l.state = s
 	}
-	l.conn, l.asleep, l.ping = nil, false, false
+	l.conn = nil
+	l.asleep = false
+	l.ping = false
+
 	for _, q := range l.ready {
 		unsent = q.takeAll(unsent)
 		q.listed = false
 	}
 	clear(l.ready)
 	l.ready = l.ready[:0]
+
 	for _, f := range l.pending {
 		if f.unsent {
 			unsent = f.takeAll(unsent)
@@ -287,19 +302,21 @@ func (l *connection) reset(s connectionState, cause error) {
 		}
 	}
 	clear(l.pending)
-	queuedAsks := l.queuedAsks
+
+	asks := l.queuedAsks
 	for _, a := range l.sentAsks {
-		queuedAsks = append(queuedAsks, a)
+		asks = append(asks, a)
 	}
 	l.queuedAsks = nil
 	clear(l.sentAsks)
 	l.mu.Unlock()
 
+	// Done may submit a batch again, so the batches end outside the lock.
 	peer := l.client.options.Peer
 	unreachable := fmt.Errorf("%w (peer %s: %w)", ErrUnreachable, peer, cause)
 	l.client.endAll(unsent, unreachable)
 	l.client.endAll(sent, fmt.Errorf("%w: connection to peer %s lost: %w", raftlog.ErrOutcomeUnknown, peer, cause))
-	for _, a := range queuedAsks {
+	for _, a := range asks {
 		a.reply <- reply{err: unreachable}
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/parterre/parterre/actors/command/pack"
 )
 
+// This file writes and parses frames. doc.go describes their layout.
+
 // Version is the version of the frames that this package writes, and the newest that it reads.
 const Version = 1
 
@@ -50,7 +52,8 @@ const (
 	formUint64  = 0xcf
 )
 
-// Offsets from a frame's first byte to the values that are filled in at the end.
+// Offsets from a frame's first byte to the values that are filled in at the end. They follow from beginRequest: 3 bytes
+// of array length, 2 of version and type, 9 of id and 5 of partition. Each number begins with 1 byte for its form.
 const (
 	requestArrayAt     = prefixBytes + 1
 	requestRemainingAt = prefixBytes + 3 + 2 + 9 + 5 + 1
@@ -137,9 +140,11 @@ func parseHead(body []byte) (h head, rest []byte, err error) {
 	if v := r.Uint(math.MaxUint64); r.Err() == nil && v != Version {
 		return head{}, nil, fmt.Errorf("%w: version %d, this node reads %d", ErrFrame, v, Version)
 	}
+
+	// The reader keeps its first error, which is checked once, after the switch.
 	h.kind = frameType(r.Uint(math.MaxUint8))
 	h.id = r.Uint(math.MaxUint64)
-	want := 0
+	want := 0 // the length that the array must have
 	switch h.kind {
 	case typeRequest:
 		h.partition = uint32(r.Uint(math.MaxUint32))
@@ -161,6 +166,8 @@ func parseHead(body []byte) (h head, rest []byte, err error) {
 	if err := r.Err(); err != nil {
 		return head{}, nil, fmt.Errorf("%w: %w", ErrFrame, err)
 	}
+
+	// Each command or result takes at least one byte, and nothing else may follow the head.
 	rest = body[r.Offset():]
 	if length != want || h.count > len(rest) || h.count == 0 && len(rest) != 0 {
 		return head{}, nil, fmt.Errorf("%w: %d values, want %d, before %d bytes", ErrFrame, length, want, len(rest))
@@ -190,6 +197,7 @@ func (f *frameReader) next() ([]byte, error) {
 	if err := f.fill(prefixBytes); err != nil {
 		return nil, err
 	}
+
 	size := binary.BigEndian.Uint32(f.chunk[f.start:])
 	if size == 0 || size > MaxFrameBytes {
 		return nil, fmt.Errorf("%w: %d bytes", ErrFrame, size)
@@ -197,10 +205,12 @@ func (f *frameReader) next() ([]byte, error) {
 	if err := f.fill(prefixBytes + int(size)); err != nil {
 		return nil, err
 	}
+
 	sum := binary.BigEndian.Uint32(f.chunk[f.start+4:])
-	from, to := f.start+prefixBytes, f.start+prefixBytes+int(size)
+	from := f.start + prefixBytes
+	to := from + int(size)
 	f.start = to
-	body := f.chunk[from:to:to]
+	body := f.chunk[from:to:to] // an append to the body must not overwrite the next frame
 	if crc32.Checksum(body, castagnoli) != sum {
 		return nil, fmt.Errorf("%w: wrong checksum over %d bytes", ErrFrame, size)
 	}
@@ -211,12 +221,14 @@ func (f *frameReader) next() ([]byte, error) {
 func (f *frameReader) fill(n int) error {
 	for len(f.chunk)-f.start < n {
 		f.makeRoom(n)
+		// A Read may bring bytes together with an error, and the next Read reports that error again.
 		read, err := f.r.Read(f.chunk[len(f.chunk):cap(f.chunk)])
 		f.chunk = f.chunk[:len(f.chunk)+read]
 		if read > 0 {
 			f.reads.Add(1)
 			continue
 		}
+
 		if err == io.EOF && len(f.chunk) > f.start {
 			return io.ErrUnexpectedEOF
 		}
@@ -234,7 +246,9 @@ func (f *frameReader) makeRoom(n int) {
 	if room := cap(f.chunk) - len(f.chunk); room >= min(minReadBytes, n-have) {
 		return
 	}
+
 	next := make([]byte, have, max(chunkBytes, min(n, 2*have)))
 	copy(next, f.chunk[f.start:])
-	f.chunk, f.start = next, 0
+	f.chunk = next
+	f.start = 0
 }

@@ -104,6 +104,7 @@ func (m *Metrics) Forget(peer string) {
 	if m == nil {
 		return
 	}
+
 	of := prometheus.Labels{"peer": peer}
 	m.ended.DeletePartialMatch(of)
 	m.inFlight.DeletePartialMatch(of)

@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file is the client's writer: it takes batches from the partitions' queues, packs them into frames, and writes
+// several frames at once. One such Write is called a flush.
+
 // maxSpareFrames bounds the frames kept for another use.
 const maxSpareFrames = 64
 
@@ -49,13 +52,15 @@ func (l *connection) pop() (*frame, *queue) {
 	if len(l.ready) == 0 {
 		return nil, nil
 	}
+
 	q := l.ready[0]
 	l.ready = slices.Delete(l.ready, 0, 1)
 	q.listed = false
+
 	f := l.newFrame(q.partition)
 	for q.head < len(q.items) {
 		w := q.items[q.head]
-		if w.batch != nil {
+		if w.batch != nil { // otherwise it has expired in the queue
 			if f.commands+w.commands > MaxFrameCommands {
 				break
 			}
@@ -65,6 +70,8 @@ func (l *connection) pop() (*frame, *queue) {
 		q.items[q.head] = waiting{}
 		q.head++
 	}
+
+	// A queue with more batches goes to the end of the line, so that a busy partition does not starve the others.
 	q.shrink()
 	if q.head < len(q.items) {
 		l.list(q)
@@ -76,11 +83,13 @@ func (l *connection) pop() (*frame, *queue) {
 func (q *queue) shrink() {
 	switch {
 	case q.head == len(q.items):
-		q.items, q.head = q.items[:0], 0
+		q.items = q.items[:0]
+		q.head = 0
 	case q.head > len(q.items)/2:
 		n := copy(q.items, q.items[q.head:])
 		clear(q.items[n:])
-		q.items, q.head = q.items[:n], 0
+		q.items = q.items[:n]
+		q.head = 0
 	}
 }
 
@@ -89,6 +98,7 @@ func (q *queue) shrink() {
 func (l *connection) settle(f *frame, q *queue, back []waiting) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if len(back) > 0 {
 		q.items = slices.Insert(q.items, q.head, back...)
 		for _, w := range q.items[q.head:] {
@@ -96,6 +106,7 @@ func (l *connection) settle(f *frame, q *queue, back []waiting) {
 		}
 		l.list(q)
 	}
+
 	if f.commands > 0 {
 		l.pending[f.id] = f
 		return
@@ -110,7 +121,8 @@ func (l *connection) newFrame(partition uint32) *frame {
 		f = l.spare[n-1]
 		l.spare = l.spare[:n-1]
 	}
-	f.id, f.partition = l.client.lastID.Add(1), partition
+	f.id = l.client.lastID.Add(1)
+	f.partition = partition
 	return f
 }
 
@@ -132,7 +144,8 @@ func (q *queue) takeAll(dst []waiting) []waiting {
 		}
 	}
 	clear(q.items)
-	q.items, q.head = q.items[:0], 0
+	q.items = q.items[:0]
+	q.head = 0
 	return dst
 }
 
@@ -167,19 +180,24 @@ func (p *packer) pack() {
 		p.buf = nil
 	}
 	clear(p.frames)
-	p.buf, p.frames, p.now = p.buf[:0], p.frames[:0], p.connection.client.nowNanos()
+	p.buf = p.buf[:0]
+	p.frames = p.frames[:0]
+	p.now = p.connection.client.nowNanos()
+
 	p.packAsks()
 	for len(p.buf) < flushBytes {
 		f, q := p.connection.pop()
 		if f == nil {
 			return
 		}
+
 		back := p.encode(f)
 		if f.commands > 0 {
 			p.frames = append(p.frames, f)
 			p.connection.client.metrics.perFrame.Observe(float64(f.commands))
 		}
 		p.connection.settle(f, q, back) // from here on the reader may use f, too
+
 		for _, failed := range p.failed {
 			p.connection.client.end(failed.waiting, failed.err)
 		}
@@ -188,15 +206,20 @@ func (p *packer) pack() {
 	}
 }
 
+// packAsks appends the waiting exchanges and the ping. They count as sent from here on, since the answer may come
+// quickly.
 func (p *packer) packAsks() {
 	l := p.connection
 	l.mu.Lock()
-	queuedAsks, ping := l.queuedAsks, l.ping
-	l.queuedAsks, l.ping = nil, false
+	queuedAsks := l.queuedAsks
+	ping := l.ping
+	l.queuedAsks = nil
+	l.ping = false
 	for _, a := range queuedAsks {
 		l.sentAsks[a.id] = a
 	}
 	l.mu.Unlock()
+
 	for _, a := range queuedAsks {
 		p.buf = appendExchange(p.buf, typeExchange, a.id, a.payload)
 	}
@@ -211,20 +234,29 @@ func (p *packer) packAsks() {
 func (p *packer) encode(f *frame) (back []waiting) {
 	start := len(p.buf)
 	p.buf = beginRequest(p.buf, f.id, f.partition)
+
+	// The batches that are sent are filtered in place.
 	all := f.waiting
-	f.waiting, f.commands, f.earliest = all[:0], 0, math.MaxInt64
+	f.waiting = all[:0]
+	f.commands = 0
+	f.earliest = math.MaxInt64
 	latest := int64(0)
 	for i, w := range all {
 		if w.deadline <= p.now {
 			p.failed = append(p.failed, failure{w, ErrUnreachable})
 			continue
 		}
-		mark, limit := len(p.buf), MaxFrameBytes
+
+		// Only the first batch may make a frame longer than MaxPackedBytes. So a later batch that does not fit waits for
+		// the next frame, while a first batch that does not fit can never be sent.
+		mark := len(p.buf)
+		limit := MaxFrameBytes
 		if f.commands > 0 {
 			limit = MaxPackedBytes
 		}
 		var fits bool
-		if p.buf, fits = appendCommands(p.buf, w.batch.Commands, start+prefixBytes+limit); !fits {
+		p.buf, fits = appendCommands(p.buf, w.batch.Commands, start+prefixBytes+limit)
+		if !fits {
 			p.buf = p.buf[:mark]
 			if f.commands > 0 {
 				back = append(back, all[i:]...)
@@ -233,22 +265,26 @@ func (p *packer) encode(f *frame) (back []waiting) {
 			p.failed = append(p.failed, failure{w, raftlog.ErrTooLarge})
 			continue
 		}
+
 		f.waiting = append(f.waiting, w)
 		f.commands += w.commands
-		f.earliest, latest = min(f.earliest, w.deadline), max(latest, w.deadline)
+		f.earliest = min(f.earliest, w.deadline)
+		latest = max(latest, w.deadline)
 	}
 	if f.commands == 0 {
 		p.buf = p.buf[:start]
 		return back
 	}
-	// The frame carries the latest deadline of its batches. The sweep enforces the earlier deadlines.
+
+	// The frame carries the latest deadline of its batches, rounded up, since 0 means expired. The sweep enforces the
+	// earlier deadlines.
 	millis := (latest - p.now + int64(time.Millisecond) - 1) / int64(time.Millisecond)
 	finishRequest(p.buf, start, uint32(min(millis, math.MaxUint32)), f.commands)
 	f.end = len(p.buf)
 	return back
 }
 
-// appendCommands appends commands until b is longer than limit, and reports whether it is not.
+// appendCommands appends the commands, and reports whether b stays within limit bytes. It stops as soon as it does not.
 func appendCommands(b []byte, commands []command.Command, limit int) ([]byte, bool) {
 	for i := range commands {
 		b = command.AppendCommand(b, &commands[i])
@@ -271,6 +307,7 @@ func (l *connection) write(conn net.Conn, lost <-chan struct{}) error {
 			}
 			continue
 		}
+
 		if l.sleep() {
 			select {
 			case <-l.wake:
@@ -303,6 +340,8 @@ func (p *packer) flush(conn net.Conn) error {
 		}
 		return nil
 	}
+
+	// The reader may have answered and recycled a frame meanwhile, so only frames that are still pending are marked.
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, f := range p.frames {

@@ -43,8 +43,11 @@ func Serve(ctx context.Context, conn net.Conn, s Submitter, o ServeOptions) erro
 	if o.Metrics == nil {
 		o.Metrics = NewMetrics(nil)
 	}
+
 	session := &session{conn: conn, submitter: s, options: o, wake: make(chan struct{}, 1)}
 	defer guard.CloseAfter(ctx, conn)()
+
+	// Writer and reader each close the connection when they end, which ends the other.
 	lost := make(chan struct{})
 	written := make(chan struct{})
 	var writeErr error
@@ -57,11 +60,13 @@ func Serve(ctx context.Context, conn net.Conn, s Submitter, o ServeOptions) erro
 	close(lost)
 	_ = conn.Close()
 	<-written
+
 	session.shut()
 	return serveError(ctx, err, writeErr)
 }
 
-// serveError picks the error to report.
+// serveError picks the error to report. The side that fails first closes the connection, so the other side's error is
+// only a consequence.
 func serveError(ctx context.Context, readErr, writeErr error) error {
 	switch {
 	case errors.Is(readErr, ErrFrame), errors.Is(readErr, ErrFlooded):
@@ -94,7 +99,7 @@ type session struct {
 	unread  int // answers made by the reader that no flush has taken
 }
 
-// outgoing is an answer to be written: of a call, or else a refusal, a pong, or an exchange's answer.
+// outgoing is an answer that waits to be written: a call's results, a refusal, a pong, or an exchange's answer.
 type outgoing struct {
 	kind    frameType
 	id      uint64
@@ -103,29 +108,36 @@ type outgoing struct {
 	payload []byte
 }
 
-// read handles frames until the connection ends or must be closed.
+// read handles frames until the connection ends or must be closed, and returns the reason.
 func (s *session) read() error {
+	err := s.readFrames()
+	if errors.Is(err, ErrFrame) {
+		s.options.Metrics.malformed.Inc()
+	}
+	return err
+}
+
+// readFrames handles one frame after the other, until the first error.
+func (s *session) readFrames() error {
 	frames := newFrameReader(s.conn, &s.reads)
 	var decoder command.Decoder
 	for {
 		body, err := frames.next()
-		var h head
-		var rest []byte
-		if err == nil {
-			h, rest, err = parseHead(body)
-		}
-		if err == nil {
-			err = s.take(h, rest, &decoder)
-		}
-		if errors.Is(err, ErrFrame) {
-			s.options.Metrics.malformed.Inc()
-		}
 		if err != nil {
+			return err
+		}
+		h, rest, err := parseHead(body)
+		if err != nil {
+			return err
+		}
+
+		if err := s.take(h, rest, &decoder); err != nil {
 			return err
 		}
 	}
 }
 
+// take handles one frame. An error closes the connection.
 func (s *session) take(h head, rest []byte, d *command.Decoder) error {
 	switch h.kind {
 	case typeRequest:
@@ -157,6 +169,7 @@ func (s *session) request(h head, rest []byte, d *command.Decoder) error {
 	case s.inFlight.Load()+int64(h.count) > int64(s.options.Commands):
 		return s.refuse(h, codeOverloaded)
 	}
+
 	c := newCall(s, h)
 	d.Reset(rest)
 	for i := range c.batch.Commands {
@@ -173,6 +186,8 @@ func (s *session) request(h head, rest []byte, d *command.Decoder) error {
 		c.recycle()
 		return fmt.Errorf("%w: %d bytes after the commands", ErrFrame, d.Remaining())
 	}
+
+	// The commands are counted first, since the writer may release them before SubmitLocal returns.
 	s.inFlight.Add(int64(h.count))
 	if err := s.submitter.SubmitLocal(h.partition, &c.batch); err != nil {
 		s.inFlight.Add(-int64(h.count))
@@ -205,6 +220,7 @@ func (s *session) queue(o outgoing) {
 	wake := s.asleep
 	s.asleep = false
 	s.mu.Unlock()
+
 	if wake {
 		select {
 		case s.wake <- struct{}{}:
@@ -232,13 +248,16 @@ func newCall(s *session, h head) *call {
 		c = &call{}
 		c.batch.Done = c.done
 	}
-	c.session, c.id = s, h.id
+
+	c.session = s
+	c.id = h.id
 	b := &c.batch
 	if cap(b.Commands) < h.count {
 		b.Commands = make([]command.Command, h.count)
 	}
 	b.Commands = b.Commands[:h.count]
-	b.Decided, b.Err = 0, nil
+	b.Decided = 0
+	b.Err = nil
 	return c
 }
 
@@ -254,6 +273,7 @@ func (c *call) recycle() {
 			return
 		}
 	}
+
 	c.session = nil
 	calls.Put(c)
 }
@@ -283,7 +303,7 @@ func (c *call) done(*raftlog.Batch) {
 		c.recycle()
 		return
 	}
-	s.queue(outgoing{kind: typeAnswer, id: c.id, call: c})
+	s.queue(outgoing{kind: typeAnswer, id: c.id, call: c}) // unlocks s.mu
 }
 
 // write writes answers until a Write fails or lost is closed. Answers that arrive during a Write form the next flush.
@@ -296,8 +316,11 @@ func (s *session) write(lost <-chan struct{}) error {
 			if cap(buf) > keepBytes {
 				buf = nil
 			}
-			own, commands := 0, 0
-			for buf = buf[:0]; i < len(taken) && len(buf) < flushBytes; i++ {
+
+			buf = buf[:0]
+			own := 0 // answers that the reader made itself
+			commands := 0
+			for ; i < len(taken) && len(buf) < flushBytes; i++ {
 				if c := taken[i].call; c != nil {
 					commands += len(c.batch.Commands)
 				} else {
@@ -305,6 +328,7 @@ func (s *session) write(lost <-chan struct{}) error {
 				}
 				buf = s.append(buf, &taken[i])
 			}
+
 			// Release before the Write, so that the capacity is free when the peer reads the answer.
 			s.release(own, commands)
 			_ = s.conn.SetWriteDeadline(time.Now().Add(writeTimeout)) // fails only where the Write fails, too
@@ -312,6 +336,8 @@ func (s *session) write(lost <-chan struct{}) error {
 				return err
 			}
 		}
+
+		// The writer may sleep only after takeAnswers has found nothing: only then does the next answer wake it.
 		if len(taken) > 0 {
 			continue
 		}
@@ -323,7 +349,8 @@ func (s *session) write(lost <-chan struct{}) error {
 	}
 }
 
-// takeAnswers swaps the queue for an empty one. Where it is empty, the next answer wakes the writer.
+// takeAnswers returns the queued answers, and reuses the slice used as the new queue. If there are none, the next answer
+// wakes the writer.
 func (s *session) takeAnswers(used []outgoing) []outgoing {
 	clear(used)
 	s.mu.Lock()
@@ -353,12 +380,14 @@ func (s *session) append(buf []byte, o *outgoing) []byte {
 	case typeExchangeAnswer:
 		return appendExchange(buf, typeExchangeAnswer, o.id, o.payload)
 	}
+
 	start := len(buf)
-	if o.call == nil {
+	if o.call == nil { // a refusal
 		buf = appendAnswerHead(buf, o.id, 0, o.code)
 		seal(buf, start)
 		return buf
 	}
+
 	buf = s.appendResults(buf, o.id, &o.call.batch)
 	seal(buf, start)
 	o.call.recycle()
@@ -378,6 +407,7 @@ func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte 
 			c = codeOutcomeUnknown
 		}
 	}
+
 	start := len(buf)
 	buf = appendAnswerHead(buf, id, decided, c)
 	for i := range b.Results[:decided] {
@@ -390,7 +420,9 @@ func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte 
 			}
 			s.options.Logger.Warn("link result does not fit into its frame", "position", i, "bytes", len(buf)-mark)
 		}
-		appendAnswerHead(buf[:start], id, i, codeOutcomeUnknown) // a head has a fixed width
+
+		// Result i is left out. A head has a fixed width, so the shorter count can be written over the first head.
+		appendAnswerHead(buf[:start], id, i, codeOutcomeUnknown)
 		return buf[:mark]
 	}
 	return buf
@@ -403,6 +435,7 @@ func (s *session) shut() {
 	left := s.answers
 	s.answers = nil
 	s.mu.Unlock()
+
 	for i := range left {
 		if c := left[i].call; c != nil {
 			c.recycle()

@@ -13,6 +13,7 @@ func (c *Client) sweep() {
 	defer c.wg.Done()
 	ticker := time.NewTicker(sweepInterval)
 	defer ticker.Stop()
+
 	watches := [...]watch{{connection: c.ordinary}, {connection: c.bulk}}
 	// Silence is measured by counting polls, so that a pause of this node is not mistaken for a silent peer.
 	for awake := time.Now(); ; awake = awake.Add(sweepInterval) {
@@ -21,6 +22,7 @@ func (c *Client) sweep() {
 			return
 		case <-ticker.C:
 		}
+
 		c.metrics.inFlight.Set(float64(c.inFlight.Load()))
 		for i := range watches {
 			watches[i].connection.expire(c.nowNanos())
@@ -42,16 +44,20 @@ func (l *connection) expire(now int64) {
 		if f.earliest > now {
 			continue
 		}
-		if sent, f.earliest = expire(f.waiting, now, sent); f.earliest == math.MaxInt64 {
+		sent, f.earliest = expire(f.waiting, now, sent)
+		if f.earliest == math.MaxInt64 { // all of its batches have ended
 			delete(l.pending, id) // a late answer finds nothing
 		}
 	}
+
 	l.mu.Unlock()
+
 	l.client.endAll(unsent, ErrUnreachable)
 	l.client.endAll(sent, raftlog.ErrOutcomeUnknown)
 }
 
-// expire moves the expired items to dst, and returns the earliest deadline of the rest.
+// expire moves the expired items to dst, and returns the earliest deadline of the rest. An expired item keeps its place
+// without its batch, since the results of an answer are assigned by position.
 func expire(items []waiting, now int64, dst []waiting) ([]waiting, int64) {
 	earliest := int64(math.MaxInt64)
 	for i := range items {
@@ -72,32 +78,38 @@ func expire(items []waiting, now int64, dst []waiting) ([]waiting, int64) {
 // TCP alone would notice after many minutes.
 type watch struct {
 	connection *connection
-	conn       net.Conn
-	reads      uint64
-	since      time.Time
+	conn       net.Conn  // the connection at the last sign of life
+	reads      uint64    // connection.reads at that moment
+	since      time.Time // when the silence began
 	pinged     bool
 	pings      uint64 // pings written before this ping was queued
 }
 
+// look pings a peer that has been silent for pingAfter, and closes the connection at silenceLimit.
 func (w *watch) look(now time.Time) {
 	l := w.connection
 	reads := l.reads.Load()
+
 	l.mu.Lock()
 	conn := l.conn
 	owes := len(l.pending)+len(l.sentAsks) > 0 || w.pinged
 	silent := conn != nil && conn == w.conn && owes && reads == w.reads
 	ping := silent && !w.pinged && now.Sub(w.since) >= pingAfter
 	if ping {
-		l.ping, w.pinged, w.pings = true, true, l.pings.Load()
+		l.ping = true
+		w.pinged = true
+		w.pings = l.pings.Load()
 		if l.mustWake() {
 			l.poke()
 		}
 	}
 	l.mu.Unlock()
+
 	switch {
 	case !silent:
 		*w = watch{connection: l, conn: conn, reads: reads, since: now}
-	case w.pinged && l.pings.Load() == w.pings: // the writer is still busy with data before the ping
+	case w.pinged && l.pings.Load() == w.pings:
+		// The writer is still busy with data before the ping. The peer's time to answer has not begun.
 		w.since = now.Add(-pingAfter)
 	case now.Sub(w.since) >= silenceLimit:
 		l.client.options.Logger.Warn("link is silent, closing it",
