@@ -14,6 +14,7 @@ func (n *Node) shipLogs() {
 	if n.cfg.Archive.Store == nil {
 		return
 	}
+
 	ctx, end := context.WithCancel(n.ctx)
 	n.shipping.end = end
 	for _, part := range n.parts {
@@ -21,12 +22,14 @@ func (n *Node) shipLogs() {
 			Options: n.cfg.Archive, Cluster: n.meta.Cluster, Partition: part.id, Replica: part.group,
 			Ancestors: n.meta.Origin.ancestors(), NowMillis: n.clock.Millis, Logger: n.log, Registerer: n.cfg.Registerer,
 		}
-		if part.id == 0 {
+		if part.id == 0 { // one shipper describes the cluster
 			s.Describe = func() archive.Cluster { return n.meta.archived(n.cfg.Version) }
 		}
 		n.shipping.all = append(n.shipping.all, s)
 		endsProcess.GoIn(&n.shipping.running, func() { s.Run(ctx) })
 	}
+
+	// Close waits only for n.loops.
 	endsProcess.GoIn(&n.loops, n.shipping.running.Wait)
 }
 
@@ -45,8 +48,11 @@ func (n *Node) ShipRest() {
 	if n.shipping.end == nil {
 		return
 	}
+
+	// The running shippers end first, so that nothing else uploads beside Finish.
 	n.shipping.end()
 	n.shipping.running.Wait()
+
 	ctx, cancel := context.WithTimeout(n.ctx, shipRestLimit)
 	defer cancel()
 	var all sync.WaitGroup
@@ -78,7 +84,7 @@ func ArchivedCluster(dir, version string) (archive.Cluster, error) {
 func (m *meta) archived(version string) archive.Cluster {
 	c := archive.Cluster{ID: m.Cluster, Partitions: m.Partitions, Members: m.Members, Version: version}
 	if m.Origin != nil {
-		c.Origin, _ = json.Marshal(m.Origin) // two strings always encode
+		c.Origin, _ = json.Marshal(m.Origin) // strings always encode
 	}
 	return c
 }

@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// Each replica writes its partition's changes into a journal, from which the change feed is served. This file opens the
+// journals, and fills their gaps from the journals of peers.
+
 const (
 	// fillInterval is the pause between checks for gaps in the journals, and between fetching two parts of a gap. A part
 	// is a file of at most 64 MiB. While no peer has it, the pause grows to fillPatience.
@@ -32,6 +35,7 @@ func (n *Node) openJournal(id uint32, dir string) (*journal.Journal, error) {
 	if n.cfg.Limits.ChangesBytes < 0 {
 		return nil, nil
 	}
+
 	j, err := journal.Open(journal.Options{
 		Dir: filepath.Join(dir, "changes"), Keys: n.cfg.Keys, Partition: id, OnFatal: n.failStop,
 		KeepBytes: n.cfg.Limits.ChangesBytes, Keep: n.cfg.Limits.ChangesAge, FileBytes: n.cfg.Limits.changesFileBytes,
@@ -57,6 +61,8 @@ func (n *Node) Reached(ctx context.Context, partition uint32, index uint64) (boo
 	if part.machine.AppliedIndex() >= index {
 		return true, nil
 	}
+
+	// After an error, false does not prove that the log is shorter: this replica may only be behind.
 	err := n.barrier(ctx, part)
 	return part.machine.AppliedIndex() >= index, err
 }
@@ -66,17 +72,22 @@ func (n *Node) Partitions() int { return n.meta.Partitions }
 
 // fillJournals fetches the gaps in this node's journals from peers. A leader's snapshot or lost files cause such gaps.
 func (n *Node) fillJournals() {
-	for pause := fillInterval; sleep(n.ctx, pause); {
-		filled, missing := false, false
+	pause := fillInterval
+	for sleep(n.ctx, pause) {
+		filled := false
+		missing := false
 		for _, part := range n.parts {
 			if part.journal == nil {
 				continue
 			}
 			for _, gap := range part.journal.Missing() {
 				missing = true
-				filled = n.fill(part, gap) || filled
+				if n.fill(part, gap) {
+					filled = true
+				}
 			}
 		}
+
 		pause = min(2*pause, fillPatience)
 		if filled || !missing {
 			pause = fillInterval
@@ -102,18 +113,22 @@ func (n *Node) fill(part *partition, gap journal.Gap) bool {
 	return false
 }
 
+// fillFrom fetches the first part of a gap from one peer, on a connection of its own.
 func (n *Node) fillFrom(peer raftlog.Member, part *partition, gap journal.Gap) error {
 	ctx, cancel := context.WithTimeout(n.ctx, fillTimeout)
 	defer cancel()
+
 	conn, err := n.dial(ctx, peer, peerport.KindFill)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
 	defer guard.CloseAfter(ctx, conn)()
+
 	request := binary.BigEndian.AppendUint32(make([]byte, 0, fillRequestBytes), part.id)
 	request = binary.BigEndian.AppendUint64(request, gap.After)
-	if _, err := conn.Write(binary.BigEndian.AppendUint64(request, gap.To)); err != nil {
+	request = binary.BigEndian.AppendUint64(request, gap.To)
+	if _, err := conn.Write(request); err != nil {
 		return err
 	}
 	return part.journal.Fill(conn, gap)
@@ -122,10 +137,14 @@ func (n *Node) fillFrom(peer raftlog.Member, part *partition, gap journal.Gap) e
 // serveFill sends a peer the entries that its journal lacks.
 func (n *Node) serveFill(_ context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
-	var request [fillRequestBytes]byte
-	if conn.SetDeadline(time.Now().Add(fillTimeout)) != nil || !n.opened.Load() {
+	if err := conn.SetDeadline(time.Now().Add(fillTimeout)); err != nil {
 		return
 	}
+	if !n.opened.Load() {
+		return
+	}
+
+	var request [fillRequestBytes]byte
 	if _, err := io.ReadFull(conn, request[:]); err != nil {
 		return
 	}
@@ -133,6 +152,7 @@ func (n *Node) serveFill(_ context.Context, conn net.Conn) {
 	if j == nil {
 		return
 	}
+
 	gap := journal.Gap{After: binary.BigEndian.Uint64(request[4:]), To: binary.BigEndian.Uint64(request[12:])}
 	if err := j.Send(conn, gap); err != nil && !n.closing() {
 		n.log.Info("missing changes were not sent", "to", conn.RemoteAddr().String(), "error", err)

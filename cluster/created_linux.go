@@ -10,7 +10,10 @@ import (
 // keeps that time, a copy gets a new time, and no tool can set it.
 func creationTime(path string) string {
 	var s unix.Statx_t
-	if err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_BTIME, &s); err != nil || s.Mask&unix.STATX_BTIME == 0 {
+	if err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_BTIME, &s); err != nil {
+		return ""
+	}
+	if s.Mask&unix.STATX_BTIME == 0 {
 		return ""
 	}
 	return fmt.Sprintf("%d.%09d", s.Btime.Sec, s.Btime.Nsec)

@@ -30,15 +30,21 @@ type dataDir struct {
 // HasData reports whether a data directory belongs to a node already, which then knows its cluster.
 func HasData(dir string) bool {
 	m, err := readMeta(dir)
-	return m != nil || err != nil
+	if err != nil {
+		return true // Start reports why the file cannot be read
+	}
+	return m != nil
 }
 
 // CheckData returns the error with which Start would refuse a directory of another node, cluster, number of partitions
 // or log store. It changes nothing, and the node may be running.
 func CheckData(c Config) error {
 	m, err := readMeta(c.Dir)
-	if m == nil {
+	if err != nil {
 		return err
+	}
+	if m == nil {
+		return nil
 	}
 	return m.matches(&c)
 }
@@ -53,34 +59,51 @@ func openDataDir(c *Config) (*dataDir, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	f := &dataDir{dir: c.Dir, keys: c.Keys, unlock: unlock, stage: stageEmpty}
-	if c.JoinKey != "" {
-		err = clearGateway(c.Dir)
-	}
-	if err == nil {
-		f.meta, err = readMeta(c.Dir)
-	}
-	if err == nil {
-		f.starts, err = readStarts(c.Dir)
-	}
-	if err == nil {
-		err = f.readMoves()
-	}
-	if err == nil {
-		if f.meta != nil {
-			f.stage = f.meta.Stage
-			if err = f.meta.matches(c); err == nil {
-				err = f.starts.checkPlace()
-			}
-		} else if err = f.unclaimed(); err == nil && len(c.Join) == 0 {
-			f.meta, err = newMeta(c)
-		}
-	}
-	if err != nil {
+	if err := f.load(c); err != nil {
 		unlock()
 		return nil, err
 	}
 	return f, nil
+}
+
+// load reads the files of the locked directory, and compares them with the settings.
+func (f *dataDir) load(c *Config) error {
+	if c.JoinKey != "" { // a self-joined gateway starts empty each time
+		if err := clearGateway(c.Dir); err != nil {
+			return err
+		}
+	}
+
+	var err error
+	if f.meta, err = readMeta(c.Dir); err != nil {
+		return err
+	}
+	if f.starts, err = readStarts(c.Dir); err != nil {
+		return err
+	}
+	if err := f.readMoves(); err != nil {
+		return err
+	}
+
+	if f.meta != nil {
+		f.stage = f.meta.Stage
+		if err := f.meta.matches(c); err != nil {
+			return err
+		}
+		return f.starts.checkPlace()
+	}
+
+	// The directory is new. A joining node gets its metadata later, from a member.
+	if err := f.unclaimed(); err != nil {
+		return err
+	}
+	if len(c.Join) > 0 {
+		return nil
+	}
+	f.meta, err = newMeta(c)
+	return err
 }
 
 // lockDataDir keeps a second process out of the directory until unlock is called or this process ends.
@@ -101,15 +124,18 @@ func (f *dataDir) advance(s stage) error { return f.change(func(m *meta) { m.Sta
 // keep writes the newest member list.
 func (f *dataDir) keep(d *memberList) error { return f.change(func(m *meta) { m.MemberList = d }) }
 
+// change applies alter to a copy of the metadata, and adopts the copy once it is on disk.
 func (f *dataDir) change(alter func(*meta)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	m := *f.meta
 	alter(&m)
 	if err := m.write(f.dir); err != nil {
 		return err
 	}
-	f.meta, f.stage = &m, m.Stage
+	f.meta = &m
+	f.stage = m.Stage
 	return nil
 }
 
@@ -119,6 +145,7 @@ func (f *dataDir) unclaimed() error {
 	if err != nil {
 		return &StartError{Problem: "the data folder cannot be read", Err: err}
 	}
+
 	for _, e := range entries {
 		if e.Name() == partitionsDir {
 			return &StartError{
@@ -139,6 +166,7 @@ func newMeta(c *Config) (*meta, error) {
 			Remedy:  "Name the founding members with --cluster, a cluster to join with --join, or the node's own folder with --data",
 		}
 	}
+
 	partitions := cmp.Or(c.Partitions, DefaultPartitions)
 	id, _ := clusterID(c.Members, partitions, "")
 	return &meta{
@@ -159,8 +187,9 @@ func (m *meta) matches(c *Config) error {
 		return removedError(c.Node, c.Dir)
 	case c.Partitions != 0 && c.Partitions != m.Partitions:
 		return &StartError{
-			Problem: fmt.Sprintf("the data folder %s has %d partitions, and %d were asked for", c.Dir, m.Partitions, c.Partitions),
-			Remedy:  "The number is fixed when a cluster is formed: leave --partitions out, or start a new cluster",
+			Problem: fmt.Sprintf("the data folder %s has %d partitions, and %d were asked for",
+				c.Dir, m.Partitions, c.Partitions),
+			Remedy: "The number is fixed when a cluster is formed: leave --partitions out, or start a new cluster",
 		}
 	case c.LogStore != "" && c.LogStore != m.LogStore:
 		return &StartError{
@@ -169,6 +198,8 @@ func (m *meta) matches(c *Config) error {
 			Remedy: "Leave --log-store out: with the other store this node would have forgotten its votes",
 		}
 	}
+
+	// Named members must be the founders, even if the members have changed since.
 	if len(c.Members) == 0 {
 		return nil
 	}
@@ -204,6 +235,7 @@ func (f *dataDir) bootstrapGroups() error {
 	if f.stage != stageFounding {
 		return errors.New("cluster: groups are bootstrapped while founding only")
 	}
+
 	for p := range f.meta.Partitions {
 		dir := groupDir(f.dir, p)
 		if err := os.RemoveAll(dir); err != nil {
@@ -216,6 +248,7 @@ func (f *dataDir) bootstrapGroups() error {
 			return &StartError{Problem: fmt.Sprintf("partition %d cannot be written", p), Err: err}
 		}
 	}
+
 	if err := errors.Join(disk.SyncDir(filepath.Join(f.dir, partitionsDir)), disk.SyncDir(f.dir)); err != nil {
 		return &StartError{Problem: "the data folder cannot be synced", Err: err}
 	}

@@ -56,20 +56,27 @@ type diskJudge struct {
 	lapses  int           // times that the node had to step aside
 }
 
-// look assesses the disk, once per healthInterval. peers holds the reports of the other reachable voters, and majority
-// is the number of voters that a decision needs.
+// look assesses the disk, once per healthInterval. write identifies the oldest running write (0 = none), and usual is
+// the usual duration of a write. peers holds the reports of the other reachable voters, and majority is the number of
+// voters that a decision needs.
 func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, majority int) diskVerdict {
 	j.writing += healthInterval
 	if write == 0 || write != j.write {
-		j.write, j.writing = write, 0
+		j.write = write
+		j.writing = 0
 	}
 	v := diskVerdict{hangs: j.writing >= hangsAfter}
-	v.UsualMicros, v.WriteMillis = usual.Microseconds(), j.writing.Milliseconds()
+	v.UsualMicros = usual.Microseconds()
+	v.WriteMillis = j.writing.Milliseconds()
+
+	// A slow disk must fall below half of the limits, so that the verdict does not flap.
 	measure := usual
 	if j.last.slow {
 		measure *= 2
 	}
-	able, faster := 0, 0
+
+	able := 0   // peers whose disks are not delayed
+	faster := 0 // peers whose disks are much faster
 	for _, p := range peers {
 		if p.heldUp() {
 			continue
@@ -82,13 +89,17 @@ func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, 
 			}
 		}
 	}
+
 	j.slowFor += healthInterval
 	if faster == 0 && measure < verySlowWrite {
 		j.slowFor = 0
 	}
 	v.slow = j.slowFor >= slowAfter
+
+	// The node steps aside only if a majority does better without it. A stall lasts until the write ends.
 	v.yields = v.slow && faster >= majority
 	v.stalled = v.hangs && (able >= majority || j.last.stalled)
+
 	j.shunned = max(0, j.shunned-healthInterval)
 	if v.stalled || v.yields {
 		if !j.last.stalled && !j.last.yields {
@@ -99,6 +110,7 @@ func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, 
 			j.shunned = shunAgain
 		}
 	}
+
 	v.Shunned = j.shunned > 0
 	j.last = v
 	return v
@@ -121,9 +133,11 @@ func (v *diskVerdict) check() Check {
 		c.Detail = fmt.Sprintf("slow: a write takes %v, and no other node is much faster. "+
 			"Look at the storage that they share", usual)
 	case usual > 0:
-		c.OK, c.Detail = true, fmt.Sprintf("a write takes %v", usual)
+		c.OK = true
+		c.Detail = fmt.Sprintf("a write takes %v", usual)
 	default:
-		c.OK, c.Detail = true, "too few recent writes to measure"
+		c.OK = true
+		c.Detail = "too few recent writes to measure"
 	}
 	return c
 }
@@ -142,14 +156,18 @@ func (n *Node) judgeDisk(j *diskJudge, now time.Time) {
 			peers = append(peers, s.report.Disk)
 		}
 	}
+
 	was := j.last
 	v := j.look(n.health.meter.Oldest(), n.health.meter.Usual(now), peers, voters/2+1)
 	n.health.disk.Store(&v)
+
+	// The call is repeated while the disk hangs, since a group may be reopened meanwhile.
 	if v.stalled || was.stalled {
 		for _, part := range n.parts {
 			part.group.SetStalled(v.stalled)
 		}
 	}
+
 	if v.hangs == was.hangs && v.stalled == was.stalled && v.slow == was.slow {
 		return
 	}

@@ -13,13 +13,17 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// A new host enrols with a join key: it connects before it has a certificate (Config.Enrol), and is added as a learner.
+
 // PutJoinKey stores a new key of the role join, whose secret comes from k.MakeSecret. The key expires after life. Its
 // bearer may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
 func (n *Node) PutJoinKey(ctx context.Context, k access.Key, life time.Duration) error {
 	if err := n.permitsLevel(feature.JoinKeys); err != nil {
 		return err
 	}
-	k.Roles, k.ExpiresAt = []string{access.RoleJoin}, time.UnixMilli(n.clock.Millis()).Add(life).UTC()
+
+	k.Roles = []string{access.RoleJoin}
+	k.ExpiresAt = time.UnixMilli(n.clock.Millis()).Add(life).UTC()
 	_, err := n.changeAccess(ctx, access.Change{Put: &k})
 	return err
 }
@@ -36,6 +40,8 @@ func (n *Node) CheckJoinKey(ctx context.Context, text string) (*access.Grant, er
 	if err := n.barrier(ctx, n.parts[0]); err != nil {
 		return nil, err
 	}
+
+	// The table is compiled from the register by another goroutine (followAccess), so it may still be older.
 	version := n.parts[0].group.Register(raftlog.AccessRegister).Version
 	for n.Access().Version < version {
 		if !sleep(ctx, orderPoll) {
@@ -60,7 +66,9 @@ func (n *Node) AddLearner(ctx context.Context, peer string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if _, err = n.AddMember(ctx, NewMember{Node: name, Peer: peer}); err == nil {
+
+		_, err = n.AddMember(ctx, NewMember{Node: name, Peer: peer})
+		if err == nil {
 			return name, nil
 		}
 		if !isOvertaken(err) {
@@ -83,7 +91,7 @@ func isOvertaken(err error) bool {
 func (d *memberList) nameOfLearner(peer string) (string, error) {
 	for _, m := range d.Members {
 		switch {
-		case m.Peer != peer, m.State == MemberLeaving:
+		case m.Peer != peer, m.State == MemberLeaving: // no conflict
 		case m.Role == RoleVoter && m.State.mayStartEmpty():
 			return m.Node, nil
 		default:
@@ -91,6 +99,7 @@ func (d *memberList) nameOfLearner(peer string) (string, error) {
 				"`parterre member remove %s` on another member, and try again", m.Role, m.Node, peer, m.Node)
 		}
 	}
+
 	for number := 1; ; number++ { // at most maxNames are used
 		if name := "n" + strconv.Itoa(number); d.member(name) == nil && !d.wasRemoved(name) {
 			return name, nil

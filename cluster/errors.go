@@ -68,6 +68,7 @@ func (n *Node) damageRemedy(err error) string {
 	damages := []error{
 		disk.ErrSnapshotDamaged, disk.ErrLogDamaged, disk.ErrGap, raftlog.ErrLogGap, raftlog.ErrDamagedEntry,
 	}
+
 	if !slices.ContainsFunc(damages, func(damage error) bool { return errors.Is(err, damage) }) {
 		return ""
 	}
@@ -85,13 +86,16 @@ const ownerRemedy = "Run this as the files' owner (sudo -u), or make this user t
 
 // Error returns problem, cause and remedy as one text.
 func (e *StartError) Error() string {
-	text, remedy := e.Problem, e.Remedy
+	text := e.Problem
 	if e.Err != nil {
 		text += ": " + e.Err.Error()
 	}
+
+	remedy := e.Remedy
 	if errors.Is(e.Err, fs.ErrPermission) {
 		remedy = ownerRemedy
 	}
+
 	if remedy != "" {
 		text += ". " + remedy
 	}

@@ -12,9 +12,12 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// A "finding" is a line of `parterre status` that asks for attention: a warning needs action, and a note does not.
+// "Advice" is a finding that is a warning on a strict node, and otherwise a note.
+
 // Facts are what the program around a node knows about its health. Status shows them on all nodes.
 type Facts struct {
-	// Strict makes warnings of this node's advice. Otherwise the advice becomes notes.
+	// Strict turns this node's advice into warnings. Otherwise the advice becomes notes.
 	Strict bool
 	// CertificateRenews means that the node signs certificates for itself.
 	CertificateRenews bool
@@ -22,9 +25,9 @@ type Facts struct {
 	CertificateEnds time.Time
 	// Archive identifies the address of the backups, so that nodes can compare theirs; "" = there is none.
 	Archive string
-	// Warnings and Advice need no Node.
+	// Warnings and Advice may leave their field Node empty: the node fills in its name.
 	Warnings, Advice []Warning
-	// Notes stay notes, also for a strict node. They need no Node either.
+	// Notes stay notes, also for a strict node. They may leave Node empty, too.
 	Notes []Warning
 }
 
@@ -39,8 +42,11 @@ const (
 // addFindings adds this node's facts, warnings and notes to its report.
 func (n *Node) addFindings(r *report, now time.Time) {
 	facts := n.cfg.Facts()
-	r.Strict, r.Archive = facts.Strict, facts.Archive
-	r.CertificateRenews, r.CertificateEnds = facts.CertificateRenews, facts.CertificateEnds
+	r.Strict = facts.Strict
+	r.Archive = facts.Archive
+	r.CertificateRenews = facts.CertificateRenews
+	r.CertificateEnds = facts.CertificateEnds
+
 	r.Warnings = slices.Concat(n.warnings(), facts.Warnings, stored(&n.health.full), stored(&n.health.undialled))
 	advice := slices.Concat(facts.Advice, n.distantVoters(now))
 	if address := n.checkAddress(); !address.OK { // behind NAT, a single node may never find itself
@@ -52,6 +58,7 @@ func (n *Node) addFindings(r *report, now time.Time) {
 		r.Notes = advice
 	}
 	r.Notes = slices.Concat(r.Notes, facts.Notes)
+
 	for _, findings := range [][]Warning{r.Warnings, r.Notes} {
 		for i := range findings {
 			findings[i].Node = r.Node
@@ -94,8 +101,10 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 	if lease >= farLease || n.state() != MemberVoter {
 		return nil
 	}
+
 	for _, voter := range n.members().voters() {
 		s, reachable := n.table.of(voter, now)
+		// Only a full window counts, since the first exchanges also measure new connections.
 		if trip := s.trips.shortest(); reachable && s.trips.count >= keptRoundTrips && trip >= farApart {
 			return []Warning{{Check: "distance", Detail: fmt.Sprintf(
 				"a round trip to %s takes %v, so with a lease of %v one lost packet can cause an election: "+
@@ -108,17 +117,21 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 // addClusterFindings adds the findings about the whole cluster to a status. reports are the members' newest.
 func (n *Node) addClusterFindings(s *Status, reports []*report, now time.Time) {
 	strict := slices.ContainsFunc(reports, func(r *report) bool { return r.Strict })
-	advice, remedy := &s.Notes, "add nodes with `parterre member add` and `parterre member promote`"
+	advice := &s.Notes
+	remedy := "add nodes with `parterre member add` and `parterre member promote`"
 	voters := n.members().voters()
 	switch {
 	case strict:
-		advice, remedy = &s.Warnings, "run `parterre member token`, and its command on further hosts"
+		advice = &s.Warnings
+		remedy = "run `parterre member token`, and its command on further hosts"
 	case len(voters) == 1:
 		remedy = "on a single server with the package, run `sudo parterre setup --address IP`. Otherwise " + remedy
 	}
+
 	add := func(to *[]Warning, check, format string, args ...any) {
 		*to = append(*to, Warning{Node: n.meta.Node, Check: check, Detail: fmt.Sprintf(format, args...)})
 	}
+
 	if len(voters) < safeVoters {
 		add(advice, "voters", "the cluster has fewer than three voters, so sales stop if %s fails: %s",
 			strings.Join(voters, " or "), remedy)

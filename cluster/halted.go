@@ -12,15 +12,19 @@ import (
 
 // mostHalted reports whether a majority of the voters is within reach and has halted the partition. It also returns the
 // newest entry that one of the halted voters has applied.
-func (n *Node) mostHalted(part *partition) (applied uint64, most bool) {
-	voters, halted, now := n.members().voters(), 0, time.Now()
+func (n *Node) mostHalted(part *partition) (applied uint64, majority bool) {
+	voters := n.members().voters()
+	now := time.Now()
+	halted := 0
 	for _, voter := range voters {
 		if voter == n.meta.Node {
 			if part.machine.Halted() != nil {
-				halted, applied = halted+1, max(applied, part.machine.AppliedIndex())
+				halted++
+				applied = max(applied, part.machine.AppliedIndex())
 			}
 		} else if s, reachable := n.table.of(voter, now); reachable && s.report.Partitions[part.id].Halted != "" {
-			halted, applied = halted+1, max(applied, s.report.Partitions[part.id].Applied)
+			halted++
+			applied = max(applied, s.report.Partitions[part.id].Applied)
 		}
 	}
 	return applied, halted > len(voters)/2
@@ -29,7 +33,10 @@ func (n *Node) mostHalted(part *partition) (applied uint64, most bool) {
 // stoppedAt reports whether a partition waits for an operator: most voters have halted it, and no other voter leads it.
 // It also returns the newest entry that was decided, as far as the halted voters know.
 func (n *Node) stoppedAt(part *partition) (applied uint64, stopped bool) {
-	if n.table.reportedLeader(part.id) != nil || leads(part.group.Leadership()) && part.machine.Halted() == nil {
+	if n.table.reportedLeader(part.id) != nil {
+		return 0, false
+	}
+	if leads(part.group.Leadership()) && part.machine.Halted() == nil {
 		return 0, false
 	}
 	return n.mostHalted(part)
@@ -57,6 +64,7 @@ func (n *Node) checkHalted() Check {
 			advisory = advisory && !n.othersServeBetter(part)
 		}
 	}
+
 	if halted != nil {
 		return Check{Name: "partitions", Advisory: advisory, Detail: "halted: " + strings.Join(halted, "; ")}
 	}
@@ -65,9 +73,13 @@ func (n *Node) checkHalted() Check {
 
 // othersServeBetter reports whether a node with a halted replica should leave its traffic to other nodes.
 func (n *Node) othersServeBetter(part *partition) bool {
-	if _, most := n.mostHalted(part); !most || part.id == 0 && n.lacksKeys() {
+	if _, majority := n.mostHalted(part); !majority {
 		return true
 	}
+	if part.id == 0 && n.lacksKeys() { // this node would accept revoked keys
+		return true
+	}
+
 	leader := n.table.reportedLeader(part.id)
 	if leader == nil {
 		return false

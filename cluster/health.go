@@ -29,7 +29,7 @@ type health struct {
 	archive   atomic.Pointer[string]    // why the archive is stuck; nil = it is not
 	full      atomic.Pointer[[]Warning] // the partitions that are near their limit on events
 	undialled atomic.Pointer[[]Warning] // the peers that only old connections reach
-	looks     atomic.Int64
+	looks     atomic.Int64              // the number of checks so far
 	looked    atomic.Pointer[time.Time] // the last check
 	resumed   atomic.Pointer[time.Time] // the first check after the last pause
 }
@@ -39,7 +39,9 @@ type health struct {
 func (n *Node) watchHealth() {
 	var judge diskJudge
 	waits := make([]archiveWait, len(n.parts))
-	for last := time.Now(); sleep(n.ctx, healthInterval); {
+
+	last := time.Now()
+	for sleep(n.ctx, healthInterval) {
 		now := time.Now()
 		if late := now.Sub(last) - healthInterval; late >= pausedAfter {
 			n.health.resumed.Store(&now)
@@ -47,9 +49,11 @@ func (n *Node) watchHealth() {
 			n.log.Warn("this node was paused, or got no processor time; it is running again",
 				"for", late.Round(healthInterval).String())
 		}
+
 		last = now
 		n.health.looked.Store(&now)
 		n.health.looks.Add(1)
+
 		n.judgeDisk(&judge, now)
 		n.judgeArchive(waits)
 		n.judgeLimits()
@@ -80,20 +84,26 @@ func (n *Node) judgeArchive(waits []archiveWait) {
 	if n.cfg.Archive.Store == nil {
 		return
 	}
+
 	patience := max(cmp.Or(n.cfg.Limits.archivePatience, archivePatience),
 		2*cmp.Or(n.cfg.Archive.Interval, archive.DefaultInterval))
+
 	var stuck []string
 	var longest time.Duration
 	for i, part := range n.parts {
-		w, archived := &waits[i], part.group.Archived()
+		w := &waits[i]
 		w.waited += healthInterval
-		if archived != w.archived || archived >= part.machine.AppliedIndex() || !leads(part.group.Leadership()) {
+		archived := part.group.Archived()
+		advanced := archived != w.archived
+		if advanced || archived >= part.machine.AppliedIndex() || !leads(part.group.Leadership()) {
 			*w = archiveWait{archived: archived}
 		}
 		if w.waited >= patience {
-			stuck, longest = append(stuck, fmt.Sprint(part.id)), max(longest, w.waited)
+			stuck = append(stuck, fmt.Sprint(part.id))
+			longest = max(longest, w.waited)
 		}
 	}
+
 	if stuck == nil {
 		n.health.archive.Store(nil)
 		return

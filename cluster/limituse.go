@@ -15,7 +15,7 @@ import (
 const (
 	// nearLimit is the share of a limit at which the alert ParterreLimitNear fires.
 	nearLimit = 0.8
-	// nearLimitPause is how long the log does not name the same event again.
+	// nearLimitPause is the time after which the log may name the same event and limit again.
 	nearLimitPause = time.Hour
 )
 
@@ -23,7 +23,8 @@ var limitUsed = prometheus.NewDesc("parterre_cluster_limit_used_ratio",
 	"The used share of a limit that waiting does not lift. For an event's limit: of the partition's fullest event.",
 	[]string{"limit", "partition"}, nil)
 
-// limitsCollector reports the use of lasting limits. Events are too many for a label, so it logs their keys.
+// limitsCollector reports the use of the limits that waiting does not lift, such as the number of events. Events are
+// too many for a label, so it logs the keys of those near a limit.
 type limitsCollector struct {
 	node *Node
 
@@ -42,6 +43,7 @@ func (c *limitsCollector) Collect(to chan<- prometheus.Metric) {
 	if !c.node.opened.Load() {
 		return
 	}
+
 	for _, part := range c.node.parts {
 		uses := part.machine.Limits()
 		if part.id == 0 {
@@ -53,6 +55,7 @@ func (c *limitsCollector) Collect(to chan<- prometheus.Metric) {
 				c.logNear(fullest)
 			}
 		}
+
 		partition := strconv.FormatUint(uint64(part.id), 10)
 		for _, use := range uses {
 			to <- prometheus.MustNewConstMetric(limitUsed, prometheus.GaugeValue, usedShare(use), use.Name, partition)
@@ -65,9 +68,13 @@ func usedShare(use actors.LimitUse) float64 { return float64(use.Used) / float64
 func (c *limitsCollector) logNear(e actors.FullestEvent) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
+	// Starting again with an empty map also bounds its size.
 	if time.Since(c.resetAt) >= nearLimitPause {
-		c.logged, c.resetAt = map[eventLimit]bool{}, time.Now()
+		c.logged = map[eventLimit]bool{}
+		c.resetAt = time.Now()
 	}
+
 	if about := (eventLimit{e.Event, e.Name}); !c.logged[about] {
 		c.logged[about] = true
 		c.node.log.Warn("an event is near a limit", "event", e.Event, "limit", e.Name, "used", e.Used, "max", e.Max)
@@ -77,12 +84,14 @@ func (c *limitsCollector) logNear(e actors.FullestEvent) {
 // registerLimits returns the use of the limits of members and API keys, which partition 0 stores.
 func (n *Node) registerLimits() []actors.LimitUse {
 	members := n.members()
-	var now time.Time // at earlier levels, no expired key gives way
+	// Expired keys do not count if they give way to new keys. At earlier levels they do not, which the zero time says.
+	var now time.Time
 	if members.inForce() >= feature.LastingLimits {
 		now = time.UnixMilli(n.clock.Millis())
 	}
 	keys, keyBytes := n.Access().State().Needed(now)
 	names, maxNames := members.names()
+
 	return []actors.LimitUse{
 		{Name: "api_keys", Used: int64(keys), Max: access.MaxKeys},
 		{Name: "api_key_bytes", Used: int64(keyBytes), Max: access.MaxKeyBytes},

@@ -59,8 +59,8 @@ type memberList struct {
 	Removed []removedName `json:"removed,omitempty"`
 	// RemovedHashes has the older removed names: see removed.go.
 	RemovedHashes []byte `json:"removed_hashes,omitempty"`
-	// Level is the feature level that the members agreed on, InForce the one that entries are written at; 0 is the
-	// first. See level.go.
+	// Level is the feature level that the members agreed on, and InForce is the level at which entries are written; 0 =
+	// the first level. See level.go.
 	Level   uint8 `json:"level,omitempty"`
 	InForce uint8 `json:"in_force,omitempty"`
 	// Founded is the level that the cluster agreed on right after its formation; 0 in clusters from before
@@ -109,6 +109,7 @@ type registerValue struct {
 	RemovedHashes []byte `json:"removed_hashes,omitempty"`
 }
 
+// value encodes the member list for the register.
 func (d *memberList) value() ([]byte, error) {
 	return json.Marshal(registerValue{
 		Format: memberListFormat, Members: d.Members, Removed: d.Removed, Level: d.Level, InForce: d.InForce,
@@ -116,14 +117,17 @@ func (d *memberList) value() ([]byte, error) {
 	})
 }
 
+// memberListOf decodes the register.
 func memberListOf(r raftlog.Register) (*memberList, error) {
 	var v registerValue
 	if err := json.Unmarshal(r.Value, &v); err != nil {
 		return nil, fmt.Errorf("cluster: the member directory cannot be read: %w", err)
 	}
 	if v.Format != memberListFormat {
-		return nil, fmt.Errorf("cluster: the member directory has format %d, this version reads %d", v.Format, memberListFormat)
+		return nil, fmt.Errorf("cluster: the member directory has format %d, this version reads %d",
+			v.Format, memberListFormat)
 	}
+
 	return &memberList{
 		Version: r.Version, Members: v.Members, Removed: v.Removed, Level: v.Level, InForce: v.InForce,
 		Founded: v.Founded, Held: v.Held, Logged: true, RemovedHashes: v.RemovedHashes, Prefer: v.Prefer,
@@ -172,8 +176,10 @@ func (d *memberList) voters() []string {
 // clone returns a copy from which to build the next version.
 func (d *memberList) clone() *memberList {
 	next := *d
-	next.Members, next.Removed = slices.Clone(d.Members), slices.Clone(d.Removed)
-	next.RemovedHashes, next.Prefer = slices.Clone(d.RemovedHashes), slices.Clone(d.Prefer)
+	next.Members = slices.Clone(d.Members)
+	next.Removed = slices.Clone(d.Removed)
+	next.RemovedHashes = slices.Clone(d.RemovedHashes)
+	next.Prefer = slices.Clone(d.Prefer)
 	return &next
 }
 
@@ -190,10 +196,10 @@ func (d *memberList) completed(now time.Time) *memberList {
 	case MemberPromoting:
 		m.State = MemberVoter
 	case MemberLeaving:
-		node := m.Node
+		node := m.Node // m points into the slice that the next line changes
 		next.Members = slices.DeleteFunc(next.Members, func(m memberEntry) bool { return m.Node == node })
 		next.Prefer = slices.DeleteFunc(next.Prefer, func(preferred string) bool { return preferred == node })
-		if !joinsItself(node) {
+		if !joinsItself(node) { // such a random name is never used again
 			next.noteRemoved(node, now)
 		}
 	}
@@ -209,6 +215,7 @@ func (d *memberList) check() error {
 		return fmt.Errorf("the cluster is at feature level %d, and this version knows %d: run the version of the other members",
 			d.Level, feature.Newest)
 	}
+
 	members := make([]raftlog.Member, len(d.Members))
 	for i, m := range d.Members {
 		members[i] = raftlog.Member{Node: m.Node, Peer: m.Peer}

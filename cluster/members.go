@@ -82,14 +82,19 @@ const (
 // leader. Retrying is safe. A *MemberError means that the order was refused. After ErrNoLeader or ErrOutcomeUnknown it
 // is not known whether the order was accepted.
 func (n *Node) AddMember(ctx context.Context, m NewMember) (MemberStatus, error) {
-	return n.order(ctx, memberOrder{Kind: orderAdd, Node: m.Node, Peer: m.Peer, HTTP: m.HTTP, Role: cmp.Or(m.Role, RoleVoter)})
+	o := memberOrder{Kind: orderAdd, Node: m.Node, Peer: m.Peer, HTTP: m.HTTP, Role: cmp.Or(m.Role, RoleVoter)}
+	return n.order(ctx, o)
 }
 
 // PromoteMember gives a learner that has caught up its vote in every partition. See AddMember.
 func (n *Node) PromoteMember(ctx context.Context, node string) (s MemberStatus, err error) {
-	for tries := 2; ; tries-- { // the leader may learn later than the caller that the learner has caught up
+	// The leader may learn later than the caller that the learner has caught up, so that refusal is tried again.
+	for retries := 2; ; retries-- {
 		s, err = n.order(ctx, memberOrder{Kind: orderPromote, Node: node})
-		if !isNotCaughtUp(err) || tries == 0 || !sleep(ctx, gossipInterval) {
+		if !isNotCaughtUp(err) || retries == 0 {
+			return s, err
+		}
+		if !sleep(ctx, gossipInterval) {
 			return s, err
 		}
 	}
@@ -112,6 +117,8 @@ func (n *Node) MoveMember(ctx context.Context, node, peer string) (MemberStatus,
 	if err := n.permitsLevel(feature.MovingMembers); err != nil {
 		return MemberStatus{}, err
 	}
+
+	// The move would cut off a member that runs at its old address only.
 	if old := n.peerOf(node); old != "" && n.answersAt(ctx, node, old) && !n.answersAt(ctx, node, peer) {
 		return MemberStatus{}, refused(MemberExists, "%s runs at %s, and is not reached at %s: stop it before it is moved",
 			node, old, peer)
@@ -129,30 +136,38 @@ func (n *Node) order(ctx context.Context, o memberOrder) (MemberStatus, error) {
 	return n.orderUntil(ctx, o, (*memberOrder).done)
 }
 
-// orderUntil waits until the member list is far enough.
+// orderUntil sends an order to the leader of partition 0 until enough accepts this node's member list, or ctx ends. The
+// leader only starts the work and may fail meanwhile, so the order is repeated after orderResend.
 func (n *Node) orderUntil(
 	ctx context.Context, o memberOrder, enough func(*memberOrder, *memberList) bool,
 ) (MemberStatus, error) {
 	err := error(ErrNoLeader)
 	for ctx.Err() == nil && !n.retired() && !n.closing() {
-		if err = n.askLeader(ctx, 0, message{Order: &o}); err == nil {
-			resend := time.Now().Add(orderResend)
-			for time.Now().Before(resend) && !enough(&o, n.members().memberList) && sleep(ctx, orderPoll) {
-			}
-		}
-		var refusal *MemberError
-		if errors.As(err, &refusal) {
+		err = n.askLeader(ctx, 0, message{Order: &o})
+		if refusal, ok := errors.AsType[*MemberError](err); ok {
 			return MemberStatus{}, refusal
 		}
+
+		if err == nil {
+			resend := time.Now().Add(orderResend)
+			for time.Now().Before(resend) && !enough(&o, n.members().memberList) {
+				if !sleep(ctx, orderPoll) {
+					break
+				}
+			}
+		}
+
+		// Even after an error, an earlier attempt may have succeeded.
 		if enough(&o, n.members().memberList) {
 			return n.memberStatus(o.Node), nil
 		}
 		sleep(ctx, orderPoll)
 	}
+
 	switch {
 	case n.Removed():
 		return MemberStatus{}, errRemoved
-	case o.begun(n.members().memberList):
+	case o.begun(n.members().memberList): // the leaders finish it without this call
 		return n.memberStatus(o.Node), nil
 	case err == nil:
 		return MemberStatus{}, ErrOutcomeUnknown
@@ -165,28 +180,39 @@ func (n *Node) take(o memberOrder) error {
 	if !leads(n.parts[0].group.Leadership()) {
 		return fmt.Errorf("%w: %s does not lead partition 0", ErrNoLeader, n.meta.Node)
 	}
+
 	d, err := n.latest()
 	if err != nil {
 		return err
 	}
-	if o.begun(d) {
+	if o.begun(d) { // the order is a repetition
 		return nil
 	}
 	next, err := n.checkOrder(d, o)
 	if err != nil {
 		return err
 	}
+
 	return n.spawnOnce(&n.ordering, func() {
 		ctx, cancel := context.WithTimeout(n.ctx, orderTimeout)
 		defer cancel()
+
 		// A voter that has just died still counts as ready. Refresh all reports before an order can cost the majority.
 		n.exchangeAll(ctx)
 		_, err := n.checkOrder(d, o)
-		if err == nil {
-			err = n.write(ctx, next)
+		if err != nil {
+			n.logOrder(o, err)
+			return
 		}
-		n.log.Info("a membership change", "order", o.Kind, "member", o.Node, "error", err)
+
+		err = n.write(ctx, next)
+		n.logOrder(o, err)
 	})
+}
+
+// logOrder logs the outcome of an order. err is nil if the order was written.
+func (n *Node) logOrder(o memberOrder, err error) {
+	n.log.Info("a membership change", "order", o.Kind, "member", o.Node, "error", err)
 }
 
 // Members returns the members as this node knows them.
@@ -209,21 +235,27 @@ func (n *Node) memberStatus(node string) MemberStatus {
 		return MemberStatus{Node: node, State: MemberRemoved}
 	}
 	s := MemberStatus{Node: e.Node, Peer: e.Peer, HTTP: e.HTTP, Role: e.Role, State: e.State}
+
 	var r *report
 	if node == n.meta.Node {
-		r, s.Reachable = n.report(), true
+		r = n.report()
+		s.Reachable = true
 	} else if known, reachable := n.table.of(node, time.Now()); !known.received.IsZero() {
-		r, s.Reachable = &known.report, reachable
+		r = &known.report
+		s.Reachable = reachable
 	}
 	if r != nil {
-		s.HTTP, s.Ready = r.HTTP, s.Reachable && r.Ready
+		s.HTTP = r.HTTP
+		s.Ready = s.Reachable && r.Ready
 	}
+
 	for _, part := range n.parts {
 		s.Partitions = append(s.Partitions, n.memberReplica(part, node, r))
 	}
 	return s
 }
 
+// memberReplica returns a member's place in one partition. r is its newest report, or nil.
 func (n *Node) memberReplica(part *partition, node string, r *report) MemberReplica {
 	m := MemberReplica{Partition: part.id, Suffrage: "none"}
 	servers, _ := part.group.Servers() // a closed group has no servers
@@ -235,6 +267,7 @@ func (n *Node) memberReplica(part *partition, node string, r *report) MemberRepl
 			}
 		}
 	}
+
 	if r == nil || int(part.id) >= len(r.Partitions) {
 		return m
 	}

@@ -32,7 +32,8 @@ type activeMembers struct {
 type authorizer struct {
 	node       string
 	memberList atomic.Pointer[memberList] // nil while it is not known yet
-	// greeted holds the members whose starts this process knows. Once greetingsDemanded, Raft accepts only those members.
+	// greeted holds the members whose starts this process knows (see starts.go). While greetingsDemanded is set, Raft
+	// accepts only those members.
 	greeted           sync.Map
 	greetingsDemanded atomic.Bool
 	reached           atomic.Bool // another member has connected
@@ -52,9 +53,11 @@ func (d *authorizer) Introduce() (node string, version uint64) {
 // always refuses removed nodes. A node without a name runs a version that predates membership changes.
 func (d *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 	known := d.memberList.Load()
+	// A member that connects proves that this node can be reached at its address (see checkOwnAddress).
 	if known != nil && k != peerport.KindJoin && from != d.node && known.member(from) != nil {
 		d.reached.Store(true)
 	}
+
 	switch {
 	case known == nil:
 		return peerport.ErrStranger
@@ -62,8 +65,11 @@ func (d *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 		return peerport.ErrRemoved
 	case k == peerport.KindRaft && d.greetingsDemanded.Load() && !d.hasGreeted(from):
 		return peerport.ErrStranger
-	case k == peerport.KindJoin, known.member(from) != nil,
-		from != "" && version > known.Version, from == "" && known.Version == 0:
+	case k == peerport.KindJoin, known.member(from) != nil:
+		return nil
+	case from != "" && version > known.Version:
+		return nil
+	case from == "" && known.Version == 0: // the members are still the founders, as that version expects
 		return nil
 	}
 	return peerport.ErrStranger
@@ -93,9 +99,11 @@ func (n *Node) setMembers(d *memberList) {
 	if n.closing() { // Close ends the existing links
 		return
 	}
+
+	// A member that stays keeps its peer, and so its link and the commands under way on it.
 	old := n.activeMembers.Load()
 	next := &activeMembers{memberList: d, byName: map[string]*peer{}}
-	var begun, ended []*peer
+	var added, removed []*peer
 	for _, m := range d.Members {
 		if m.Node == n.meta.Node {
 			continue
@@ -107,7 +115,7 @@ func (n *Node) setMembers(d *memberList) {
 		if p == nil {
 			p = &peer{member: raftlog.Member{Node: m.Node, Peer: m.Peer}, poke: make(chan struct{}, 1)}
 			p.ctx, p.cancel = context.WithCancel(n.ctx)
-			begun = append(begun, p)
+			added = append(added, p)
 		}
 		next.peers = append(next.peers, p)
 		next.byName[m.Node] = p
@@ -115,21 +123,24 @@ func (n *Node) setMembers(d *memberList) {
 	if old != nil {
 		for _, p := range old.peers {
 			if next.byName[p.member.Node] == nil {
-				ended = append(ended, p)
+				removed = append(removed, p)
 			}
 		}
 	}
-	for _, p := range begun {
+
+	// Readers take no lock, so the links exist before the list is published.
+	for _, p := range added {
 		p.link = n.linkTo(p)
 	}
 	n.authorizer.memberList.Store(d)
 	n.activeMembers.Store(next)
-	for _, p := range begun {
-		if n.running.Load() {
+
+	for _, p := range added {
+		if n.running.Load() { // otherwise run starts the loop
 			n.spawn(func() { n.gossip(p) })
 		}
 	}
-	for _, p := range ended {
+	for _, p := range removed {
 		n.disconnect(p)
 	}
 }
@@ -139,6 +150,7 @@ func (n *Node) disconnect(p *peer) {
 	p.cancel()
 	n.table.forget(p.member.Node)
 	n.log.Info("a node was removed from the members", "removed", p.member.Node)
+
 	end := func() {
 		sleep(n.ctx, leaveDelay)
 		n.port.SeverFrom(p.member.Node)
@@ -147,14 +159,16 @@ func (n *Node) disconnect(p *peer) {
 				part.group.RenewConnections()
 			}
 		}
+
 		if err := p.close(); err != nil {
 			n.log.Warn("the link to a removed node could not be closed", "removed", p.member.Node, "error", err)
 		}
 		n.linkMetrics.Forget(p.member.Node)
 		n.authorizer.greeted.Delete(p.member.Node)
 	}
-	if !n.spawn(end) {
-		end()
+
+	if started := n.spawn(end); !started {
+		end() // the node is closing, so this does not wait for leaveDelay
 	}
 }
 
@@ -189,8 +203,11 @@ func (p *peer) close() error {
 func (n *Node) dialLink(node string) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
 		conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)}, peerport.KindLink)
-		// A member with an older member list admits this node, so this refusal is reliable.
-		if errors.Is(err, peerport.ErrRemoved) || errors.Is(err, peerport.ErrStranger) && joinsItself(n.meta.Node) {
+
+		// A member with an older member list admits this node, so this refusal is reliable. The name of a self-joined
+		// gateway is not remembered, so after its removal it is refused as a stranger.
+		forgotten := errors.Is(err, peerport.ErrStranger) && joinsItself(n.meta.Node)
+		if errors.Is(err, peerport.ErrRemoved) || forgotten {
 			n.leaveCluster(node)
 		}
 		return conn, err
@@ -203,10 +220,12 @@ func (p *peer) ask(ctx context.Context, m message, answer *reply) error {
 	if err != nil {
 		return err
 	}
+
 	b, err := p.link.Exchange(ctx, payload)
 	if err != nil {
 		return err
 	}
+
 	if err := decodeMessage(b, answer); err != nil {
 		return fmt.Errorf("cluster: a reply that cannot be read: %w", err)
 	}
@@ -219,6 +238,7 @@ func (n *Node) serveLink(ctx context.Context, conn net.Conn) {
 	if !n.opened.Load() {
 		return
 	}
+
 	err := link.Serve(ctx, conn, submitter{n}, link.ServeOptions{
 		Commands: n.cfg.Limits.ForwardCommands, Exchange: n.answer, Logger: n.log, Metrics: n.linkMetrics,
 	})
@@ -270,21 +290,26 @@ func (n *Node) leaveCluster(by string) {
 	if !n.removed.CompareAndSwap(nil, &text) {
 		return
 	}
+
+	// A self-joined gateway exits, since a new start gives it a new name under which it can join again.
 	if joinsItself(n.meta.Node) && !n.draining.Load() {
 		n.failStop(errors.New("this gateway was removed, because it was unreachable or by an operator: start it again"))
 		return
 	}
+
 	n.log.Error("THIS NODE WAS REMOVED FROM THE CLUSTER: it serves no more", "by_the_word_of", by,
 		"remedy", "stop it; its name cannot be used again")
 	n.spawn(func() {
 		if err := n.dataDir.advance(stageRemoved); err != nil {
 			n.log.Error("the removal cannot be saved to disk", "error", err)
 		}
+
 		for _, part := range n.parts {
 			if err := part.group.Close(); err != nil {
 				n.log.Error("a removed replica could not be closed", "partition", part.id, "error", err)
 			}
 		}
+
 		sleep(n.ctx, leaveDelay) // let answers to forwarded commands arrive
 		for _, p := range n.members().peers {
 			if err := p.close(); err != nil {
@@ -313,11 +338,14 @@ func (n *Node) checkMember() Check {
 	c := Check{Name: "member", OK: true, Detail: "a member: " + string(n.state())}
 	switch reason := n.removed.Load(); {
 	case reason != nil:
-		c.OK, c.Detail = false, *reason+"; its name cannot be used again"
+		c.OK = false
+		c.Detail = *reason + "; its name cannot be used again"
 	case n.state() == MemberLeaving:
-		c.OK, c.Detail = false, "is being removed from the cluster"
+		c.OK = false
+		c.Detail = "is being removed from the cluster"
 	case n.state() == MemberRemoved:
-		c.OK, c.Detail = false, "no member of the cluster"
+		c.OK = false
+		c.Detail = "no member of the cluster"
 	}
 	return c
 }

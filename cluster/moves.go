@@ -28,7 +28,7 @@ type move struct {
 	To   string `json:"to"`
 }
 
-// of returns the current address of a member that the member list has at peer.
+// of returns the current address of a member whose address in the member list is peer.
 func (m *moves) of(node, peer string) string {
 	if m == nil {
 		return peer
@@ -49,13 +49,17 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 		return err
 	}
 	defer unlock()
+
 	m, err := readMeta(dir)
 	if err != nil {
 		return err
 	}
 	if m == nil || m.Stage != stageFormed && m.Stage != stageJoining {
-		return &StartError{Problem: "no member of a cluster has its data in " + dir, Remedy: "Name the node's folder with --data"}
+		return &StartError{
+			Problem: "no member of a cluster has its data in " + dir, Remedy: "Name the node's folder with --data",
+		}
 	}
+
 	told := moves{}
 	for _, a := range addresses {
 		from := m.members().peerOf(a.Node)
@@ -66,6 +70,7 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 			told = append(told, move{Node: a.Node, From: from, To: a.Peer})
 		}
 	}
+
 	if missing := m.members().votersBeside(addresses); len(missing) > 0 {
 		return badConfig("%s: the address is missing. Give the address of every voter, even if it has not moved",
 			strings.Join(missing, ", "))
@@ -84,9 +89,13 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 		return nil
 	}
 	m, err := readMeta(dir)
-	if m == nil || err != nil {
+	if err != nil {
 		return nil
 	}
+	if m == nil {
+		return nil
+	}
+
 	for _, e := range m.members().moved(f.moves.Load()).Members {
 		members = append(members, raftlog.Member{Node: e.Node, Peer: e.Peer})
 	}
@@ -110,33 +119,41 @@ func (d *memberList) votersBeside(some []raftlog.Member) (names []string) {
 
 // moved returns the member list with the new addresses, or d itself if no move applies.
 func (d *memberList) moved(m *moves) *memberList {
-	next, changed := d.clone(), false
+	next := d.clone()
+	changed := false
 	for i := range next.Members {
 		e := &next.Members[i]
 		at := m.of(e.Node, e.Peer)
 		changed = changed || at != e.Peer
 		e.Peer = at
 	}
+
 	if !changed {
 		return d
 	}
 	return next
 }
 
+// readMoves loads the directory's movesFile, if there is one.
 func (f *dataDir) readMoves() error {
 	path := filepath.Join(f.dir, movesFile)
+	unreadable := func(err error) error {
+		return &StartError{
+			Problem: path + " cannot be read", Err: err, Remedy: "Give the addresses again: `parterre member addresses`",
+		}
+	}
+
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	told := new(moves)
-	if err == nil {
-		err = json.Unmarshal(b, told)
-	}
 	if err != nil {
-		return &StartError{
-			Problem: path + " cannot be read", Err: err, Remedy: "Give the addresses again: `parterre member addresses`",
-		}
+		return unreadable(err)
+	}
+
+	told := new(moves)
+	if err := json.Unmarshal(b, told); err != nil {
+		return unreadable(err)
 	}
 	f.moves.Store(told)
 	return nil
@@ -149,9 +166,10 @@ func (n *Node) reconcileAddresses() {
 	if told == nil {
 		return
 	}
+
 	d := n.members().memberList
 	next := d.moved(told)
-	if next == d {
+	if next == d { // no move applies any more
 		if err := os.Remove(filepath.Join(n.dataDir.dir, movesFile)); err != nil {
 			n.log.Warn("cannot delete the file of new addresses, which is no longer needed", "error", err)
 			return
@@ -159,6 +177,7 @@ func (n *Node) reconcileAddresses() {
 		n.dataDir.moves.Store(nil)
 		return
 	}
+
 	if !leads(n.parts[0].group.Leadership()) {
 		return
 	}

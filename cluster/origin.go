@@ -70,7 +70,8 @@ func (m *meta) renew() {
 	m.Cluster, _ = m.id()
 }
 
-// historyLetters of a cluster's id name its history. They are the number that peer connections carry.
+// historyLetters is how many letters of a cluster's id name its history. In hexadecimal, they are the number that peer
+// connections carry.
 const historyLetters = 8
 
 // History returns this cluster's name in the positions of its change feed. It is empty while a member runs a version

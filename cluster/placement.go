@@ -34,11 +34,14 @@ func clusterID(members []raftlog.Member, partitions int, nonce string) (text str
 	for i, m := range members {
 		lines[i] = m.Node + "=" + m.Peer
 	}
-	slices.Sort(lines)
+	slices.Sort(lines) // founders may list the members in different orders
+
+	// Every start checks the stored id against this hash, so the text must never change.
 	text = fmt.Sprintf("parterre cluster 1\npartitions %d\n%s\n", partitions, strings.Join(lines, "\n"))
 	if nonce != "" {
 		text += "nonce " + nonce + "\n"
 	}
+
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:16]), binary.BigEndian.Uint32(sum[:4])
 }
@@ -51,14 +54,18 @@ func preferredLeaders(nodes []string, partitions int) []string {
 	if len(nodes) == 0 {
 		return leaders
 	}
-	most := (partitions + len(nodes) - 1) / len(nodes)
+
+	maxLoad := (partitions + len(nodes) - 1) / len(nodes)
 	load := make(map[string]int, len(nodes))
 	for p := range leaders {
-		best, bestScore := "", uint64(0)
+		var best string
+		var bestScore uint64
 		for _, node := range nodes {
 			score := xxhash.Sum64String(fmt.Sprintf("%d/%s", p, node))
-			if load[node] < most && (best == "" || score > bestScore || score == bestScore && node < best) {
-				best, bestScore = node, score
+			better := best == "" || score > bestScore || score == bestScore && node < best
+			if better && load[node] < maxLoad {
+				best = node
+				bestScore = score
 			}
 		}
 		leaders[p] = best

@@ -9,11 +9,14 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// An operator may list the voters that should lead, the best first. The balancer then returns the leaderships to the
+// best of them that is eligible. Each move pauses orders, so a node that keeps losing its leaderships has to wait.
+
 const (
 	// returnAfter is how long a preferred leader must have been eligible before the leaderships move to it.
 	returnAfter = 30 * time.Second
-	// probation is how long a node must keep the leaderships that returned to it. Otherwise it waits as long, since
-	// each move pauses orders.
+	// probation is how long a node must keep the leaderships that returned to it. If it loses them earlier, it waits for
+	// the same time before it gets them again.
 	probation = 10 * time.Minute
 	// maxOffers is how many transfers of a partition in a row a node may fail to take. Then it waits, too.
 	maxOffers = 3
@@ -41,6 +44,7 @@ func (d *memberList) withPreferred(nodes []string) (*memberList, error) {
 			return nil, refused(MemberInvalid, "%s is named twice", node)
 		}
 	}
+
 	next := d.clone()
 	next.Prefer = slices.Clone(nodes)
 	return next, nil
@@ -52,7 +56,7 @@ type standing struct {
 	leads         bool      // it leads a partition
 	ousted        bool      // it has lost its leaderships since it was listed
 	returned      time.Time // when it got them back
-	waitsUntil    time.Time
+	waitsUntil    time.Time // the end of its wait after a failed probation, or after maxOffers
 
 	offers [MaxPartitions]uint8 // by partition: this node's transfers to it since it last led there
 }
@@ -78,9 +82,12 @@ type leaderView struct {
 func (p *preference) observe(list []string, view leaderView, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if !slices.Equal(list, p.list) {
-		p.list, p.standings = list, map[string]standing{}
+		p.list = list
+		p.standings = map[string]standing{}
 	}
+
 	for i, node := range list {
 		s := p.standings[node]
 		eligible := slices.Contains(view.eligible, node)
@@ -89,22 +96,28 @@ func (p *preference) observe(list []string, view leaderView, now time.Time) {
 		} else if s.eligibleSince.IsZero() {
 			s.eligibleSince = now
 		}
+
 		for partition, leader := range view.leaders {
 			if leader == node {
 				s.offers[partition] = 0
 			}
 		}
+
 		betterLeads := slices.ContainsFunc(list[:i], func(better string) bool { return p.standings[better].leads })
+		// While a partition has no known leader, no loss is counted: this node may be the one that is cut off.
+		allLed := !slices.Contains(view.leaders, "")
 		switch leads := slices.Contains(view.leaders, node); {
 		case leads && !s.leads:
 			s.gain(now)
-		case !leads && s.leads && !slices.Contains(view.leaders, ""): // without a leader, this node may be the one cut off
-			s.lose(now, p.probation, eligible && betterLeads || slices.Contains(view.excused, node))
+		case !leads && s.leads && allLed:
+			planned := eligible && betterLeads || slices.Contains(view.excused, node)
+			s.lose(now, p.probation, planned)
 		}
 		p.standings[node] = s
 	}
 }
 
+// gain records that the node has begun to lead. After an unplanned loss, its probation begins.
 func (s *standing) gain(now time.Time) {
 	s.leads = true
 	if s.ousted {
@@ -112,11 +125,14 @@ func (s *standing) gain(now time.Time) {
 	}
 }
 
+// lose records that the node leads no partition any more. A planned loss is not held against it.
 func (s *standing) lose(now time.Time, probation time.Duration, planned bool) {
 	if !planned && now.Sub(s.returned) < probation {
 		s.waitsUntil = now.Add(probation)
 	}
-	s.leads, s.ousted = false, !planned
+
+	s.leads = false
+	s.ousted = !planned
 	s.returned = time.Time{}
 	if !planned {
 		s.eligibleSince = time.Time{}
@@ -127,11 +143,12 @@ func (s *standing) lose(now time.Time, probation time.Duration, planned bool) {
 func (p *preference) due(now time.Time) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	for _, node := range p.list {
 		s := p.standings[node]
 		steady := now.Sub(s.eligibleSince) >= p.returnAfter && !now.Before(s.waitsUntil)
 		switch {
-		case s.eligibleSince.IsZero():
+		case s.eligibleSince.IsZero(): // the next node may be due
 		case steady:
 			return node
 		case s.leads:
@@ -146,6 +163,7 @@ func (p *preference) due(now time.Time) string {
 func (p *preference) offer(node string, partition uint32, now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	s := p.standings[node]
 	may := s.offers[partition] < maxOffers
 	if may {
@@ -183,8 +201,11 @@ func (n *Node) viewLeaders(list []string, now time.Time) leaderView {
 		pinned, _ := n.pins.of(part.id, now)
 		anyPinned = anyPinned || pinned != ""
 	}
+
+	// A node that drains gives its leaderships up on purpose. While a pin lasts, an operator has moved a leadership.
 	for _, node := range list {
-		if s, _ := n.table.of(node, now); s.report.Draining || anyPinned && slices.Contains(view.eligible, node) {
+		s, _ := n.table.of(node, now)
+		if s.report.Draining || anyPinned && slices.Contains(view.eligible, node) {
 			view.excused = append(view.excused, node)
 		}
 	}

@@ -41,27 +41,35 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 		return "", err
 	}
 	defer unlock()
+
 	for p, state := range all {
 		if p == 0 {
-			err = state.replaceRegisters(members)
+			if err := state.replaceRegisters(members); err != nil {
+				return "", fmt.Errorf("partition %d: %w", p, err)
+			}
 		}
-		if err == nil {
-			err = state.found(groupDir(s.Dir, p), uint32(p), s)
-		}
-		if err != nil {
+		if err := state.found(groupDir(s.Dir, p), uint32(p), s); err != nil {
 			return "", fmt.Errorf("partition %d: %w", p, err)
 		}
 	}
 	if err := errors.Join(giveToOwner(s.Dir, s.Dir), disk.SyncDir(filepath.Join(s.Dir, partitionsDir))); err != nil {
 		return "", err
 	}
+
+	// The metadata is written last, since no node starts from a directory without it.
 	m := *r.meta
-	m.Node, m.LogStore, m.Stage, m.MemberList = s.Self.Node, raftlog.DefaultLogStore, stageFormed, members
+	m.Node = s.Self.Node
+	m.LogStore = raftlog.DefaultLogStore
+	m.Stage = stageFormed
+	m.MemberList = members
 	m.renew()
 	if err := errors.Join(m.check(), checkMembers("", []raftlog.Member{s.Self})); err != nil {
 		return "", err
 	}
-	return m.Cluster, errors.Join(m.write(s.Dir), os.Remove(filepath.Join(s.Dir, unfinishedFile)))
+
+	writeErr := m.write(s.Dir)
+	removeErr := os.Remove(filepath.Join(s.Dir, unfinishedFile))
+	return m.Cluster, errors.Join(writeErr, removeErr)
 }
 
 // succeededBy returns the first member list of a new cluster, with one node and a higher version than any directory
@@ -69,7 +77,9 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 func (d *memberList) succeededBy(self raftlog.Member) *memberList {
 	next := d.clone()
 	next.Prefer = nil // it names former members
-	next.Version, next.Removed, next.RemovedHashes = d.Version+1, nil, nil
+	next.Version = d.Version + 1
+	next.Removed = nil
+	next.RemovedHashes = nil
 	next.Members = foundingMembers([]raftlog.Member{self}).Members
 	return next
 }
@@ -95,12 +105,16 @@ func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
 			return err
 		}
 	}
+
+	// No revision may be used twice, not even by an event that existed only after the restore point and is created
+	// again.
 	for _, later := range slices.Backward(r.revisions) {
 		r.Machine.RememberNames(later)
 	}
 	if err := r.Machine.SkipNumbers(skippedNumbers, skippedNumbers); err != nil {
 		return err
 	}
+
 	return r.Bootstrap(raftlog.Config{
 		Partition: partition, Dir: dir, LogStore: raftlog.DefaultLogStore, Keys: s.Keys, Members: []raftlog.Member{s.Self},
 	}, pauses)
@@ -109,11 +123,13 @@ func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
 // pauses returns the entries that take all events off sale.
 func (r *Rebuilt) pauses() ([]raftlog.LogEntry, error) {
 	var commands []command.Command
-	for after := ""; ; {
+	after := ""
+	for {
 		events := r.Machine.Events(after, raftlog.MaxEntryCommands)
 		if len(events) == 0 {
 			break
 		}
+
 		for _, e := range events {
 			after = e.Key()
 			view, err := e.Fresh(context.Background())
@@ -126,6 +142,7 @@ func (r *Rebuilt) pauses() ([]raftlog.LogEntry, error) {
 			}
 		}
 	}
+
 	var entries []raftlog.LogEntry
 	for some := range slices.Chunk(commands, raftlog.MaxEntryCommands) {
 		entries = append(entries, raftlog.LogEntry{
@@ -144,22 +161,31 @@ func pause(e *actors.Event) command.Command {
 
 // beginDir locks the directory of a new cluster. It must be empty or left unfinished by Found.
 func (r *Remains) beginDir(dir string) (unlock func(), err error) {
-	_, missing := os.Stat(dir)
+	_, statErr := os.Stat(dir)
+	isNew := statErr != nil
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, &StartError{Problem: "the new data folder cannot be made", Err: err}
 	}
-	if missing != nil && r.owner != nil {
+	if isNew && r.owner != nil {
 		_ = disk.GiveTo(r.owner, dir) // if this fails, the node reports the problem when it starts
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, &StartError{Problem: "the new data folder cannot be read", Err: err}
 	}
 	unfinished := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == unfinishedFile })
 	used := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return !disk.IsLitter(e.Name()) })
-	if m, err := readMeta(dir); m != nil || err != nil || used && !unfinished {
-		return nil, &StartError{Problem: "the new data folder " + dir + " is not empty", Remedy: "Name another, or empty it"}
+	notEmpty := &StartError{Problem: "the new data folder " + dir + " is not empty", Remedy: "Name another, or empty it"}
+	m, err := readMeta(dir)
+	if err != nil {
+		return nil, notEmpty // even a damaged file may be a node's
 	}
+	if m != nil || used && !unfinished {
+		return nil, notEmpty
+	}
+
+	// The mark comes before all other files, so that a later attempt may delete what a crash has left.
 	if err := writeSynced(filepath.Join(dir, unfinishedFile), nil); err != nil {
 		return nil, &StartError{Problem: "the new data folder cannot be written", Err: err}
 	}

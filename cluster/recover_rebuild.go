@@ -35,7 +35,7 @@ type Rebuilt struct {
 	// Paused are the events that Successor.Pause took off sale.
 	Paused []string
 
-	members, access raftlog.Register // the newest
+	members, access raftlog.Register // the newest values, even from after the restore point
 	// revisions holds the revisions of events after the restore point, since some may be created again.
 	revisions []map[string]uint64
 }
@@ -47,12 +47,14 @@ func (r *Remains) Rebuild(o RebuildOptions) (_ []*Rebuilt, err error) {
 			return nil, fmt.Errorf("there is no partition %d: the cluster's last is %d", p, r.meta.Partitions-1)
 		}
 	}
+
 	var all []*Rebuilt
 	defer func() {
 		if err != nil {
 			CloseRebuilt(all)
 		}
 	}()
+
 	for p := range r.meta.Partitions {
 		one, err := r.rebuild(uint32(p), o)
 		if err != nil {
@@ -60,7 +62,9 @@ func (r *Remains) Rebuild(o RebuildOptions) (_ []*Rebuilt, err error) {
 		}
 		all = append(all, one)
 	}
-	return all, r.takeMembers(all[0].members)
+
+	err = r.takeMembers(all[0].members)
+	return all, err
 }
 
 // takeMembers notes the member list that the log ends with, if it is the newest.
@@ -68,9 +72,13 @@ func (r *Remains) takeMembers(newest raftlog.Register) error {
 	if newest.Version <= r.meta.members().Version {
 		return nil
 	}
+
 	list, err := memberListOf(newest)
+	if err != nil {
+		return err
+	}
 	r.meta.MemberList = list
-	return err
+	return nil
 }
 
 // CloseRebuilt stops the states' actors.
@@ -80,6 +88,7 @@ func CloseRebuilt(all []*Rebuilt) {
 	}
 }
 
+// rebuild replays one partition up to its restore point.
 func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err error) {
 	if len(o.Only) > 0 && !slices.Contains(o.Only, int(partition)) {
 		o.UntilMillis = 0
@@ -89,16 +98,20 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, source.close()) }()
+
 	options := rebuild.Options{Partition: partition, UntilMillis: o.UntilMillis, Logger: r.logger}
 	if o.OnProgress != nil {
 		options.OnProgress = func(bytes, millis int64) { o.OnProgress(int(partition), r.meta.Partitions, bytes, millis) }
 	}
+
+	// With a restore point the log is replayed twice: first to its end, and then only up to that point.
 	one = &Rebuilt{}
 	if o.UntilMillis != 0 {
 		if err := one.lookFurther(source, options, o.OnLater); err != nil {
 			return nil, err
 		}
 	}
+
 	if one.State, err = rebuild.Run(source, options); err != nil {
 		return nil, err
 	}
@@ -106,6 +119,7 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err
 		one.Close()
 		return nil, errors.New("nothing was decided by then")
 	}
+
 	if o.UntilMillis == 0 {
 		one.Proven = one.State.Proven()
 		one.note(one.State)
@@ -116,7 +130,7 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err
 // lookFurther replays the log to its end. That yields the changes after the restore point and verifies the state before
 // it.
 func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLater func(uint64, int64, []byte)) error {
-	later := false
+	later := false // the replay has passed the restore point
 	o.OnChange = func(index uint64, nowMillis int64, changes []byte) {
 		if later && onLater != nil {
 			onLater(index, nowMillis, changes)
@@ -126,19 +140,24 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 	if err != nil {
 		return err
 	}
+
+	// An error after the restore point does not prevent the restore. It is reported in Later.
 	later = true
-	err = s.Advance(math.MaxInt64)
+	laterErr := s.Advance(math.MaxInt64)
 	r.Proven = s.Proven()
 	r.note(s)
 	s.Close() // one state at a time: they may be large
+
 	if source.newest != nil {
-		o.UntilMillis, o.OnChange = 0, nil
-		err = errors.Join(err, r.lookAtEnd(source.newest, o))
+		o.UntilMillis = 0
+		o.OnChange = nil
+		endErr := r.lookAtEnd(source.newest, o)
+		laterErr = errors.Join(laterErr, endErr)
 	}
-	if err != nil && o.Partition == 0 {
-		err = fmt.Errorf("API keys that were revoked later may be valid again, check them: %w", err)
+	if laterErr != nil && o.Partition == 0 { // partition 0 stores the keys
+		laterErr = fmt.Errorf("API keys that were revoked later may be valid again, check them: %w", laterErr)
 	}
-	r.Later = errors.Join(err, source.later)
+	r.Later = errors.Join(laterErr, source.later)
 	return nil
 }
 
@@ -155,7 +174,8 @@ func (r *Rebuilt) lookAtEnd(newest rebuild.Source, o rebuild.Options) error {
 
 // note keeps the registers and revisions of a newer state.
 func (r *Rebuilt) note(s *rebuild.State) {
-	r.members, r.access = s.Register(raftlog.MembersRegister), s.Register(raftlog.AccessRegister)
+	r.members = s.Register(raftlog.MembersRegister)
+	r.access = s.Register(raftlog.AccessRegister)
 	r.revisions = append(r.revisions, s.Machine.Revisions())
 	r.NewestMillis = s.Machine.NowMillis()
 }

@@ -22,6 +22,9 @@ import (
 	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
+// A recovery has three steps. This file opens what is left of a cluster, recover_rebuild.go replays it, and
+// recover_found.go writes the new cluster's directory.
+
 // Remains is the surviving data of a cluster: directories of stopped nodes, or an archive. A new cluster of one node
 // can be made from it, which other nodes then join. The caller must close it.
 type Remains struct {
@@ -50,11 +53,13 @@ func OpenRemains(dirs []string, keys *disk.Keys, logger *slog.Logger) (_ *Remain
 	r.open = func(partition uint32, _ int64) (*partitionRemains, error) {
 		return openDirs(dirs, partition, keys, logger)
 	}
+
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, r.Close())
 		}
 	}()
+
 	for _, dir := range dirs {
 		if err := r.add(dir); err != nil {
 			return nil, err
@@ -63,6 +68,7 @@ func OpenRemains(dirs []string, keys *disk.Keys, logger *slog.Logger) (_ *Remain
 	return r, nil
 }
 
+// add locks one directory, and takes its metadata if it has the newest member list so far.
 func (r *Remains) add(dir string) error {
 	m, err := readMeta(dir)
 	if err != nil {
@@ -74,17 +80,20 @@ func (r *Remains) add(dir string) error {
 			Remedy:  "Name a former member's data folder",
 		}
 	}
+
 	lock, err := disk.LockShared(dir)
 	if err != nil {
 		return &StartError{Problem: "the data folder " + dir + " cannot be read", Err: err, Remedy: "Stop the node first"}
 	}
 	r.closers = append(r.closers, lock)
+
 	r.node = cmp.Or(r.node, m.Node)
 	if r.owner == nil {
 		if r.owner, err = os.Stat(dir); err != nil {
 			return err
 		}
 	}
+
 	if r.meta != nil && r.meta.Cluster != m.Cluster {
 		return &StartError{
 			Problem: fmt.Sprintf("the data folder %s is of cluster %s, and another is of %s", dir, m.Cluster, r.meta.Cluster),
@@ -108,6 +117,7 @@ func openDirs(dirs []string, partition uint32, keys *disk.Keys, logger *slog.Log
 		}
 		return errors.Join(errs...)
 	}
+
 	for _, dir := range dirs {
 		d, err := rebuild.OpenDir(groupDir(dir, int(partition)), keys, logger)
 		if err != nil {
@@ -115,6 +125,7 @@ func openDirs(dirs []string, partition uint32, keys *disk.Keys, logger *slog.Log
 		}
 		all = append(all, d)
 	}
+
 	newest := slices.MaxFunc(all, func(a, b *rebuild.Dir) int {
 		return cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.LastIndex, b.LastIndex))
 	})
@@ -131,6 +142,7 @@ func OpenArchive(ctx context.Context, address string, keys *disk.Keys, logger *s
 	if err != nil {
 		return nil, err
 	}
+
 	store = archive.Encrypted(store, keys)
 	r := &Remains{meta: m, logger: logger}
 	r.open = func(partition uint32, untilMillis int64) (*partitionRemains, error) {
@@ -138,6 +150,8 @@ func OpenArchive(ctx context.Context, address string, keys *disk.Keys, logger *s
 		if err != nil {
 			return nil, err
 		}
+
+		// These findings are only logged: the restore goes on with the files that can be used.
 		for _, name := range p.Foreign() {
 			logger.Warn(archive.PassedOver, "name", name)
 		}
@@ -157,12 +171,13 @@ func CheckArchived(c archive.Cluster) error {
 }
 
 // archivedMeta reads an archive's description of its cluster. No key protects it, but it must give the cluster's id.
-func archivedMeta(c archive.Cluster) (_ *meta, err error) {
+func archivedMeta(c archive.Cluster) (*meta, error) {
 	m := &meta{Format: metaFormat, Cluster: c.ID, Partitions: c.Partitions, Members: c.Members, Stage: stageFormed}
+	var originErr error
 	if len(c.Origin) > 0 {
-		err = json.Unmarshal(c.Origin, &m.Origin)
+		originErr = json.Unmarshal(c.Origin, &m.Origin)
 	}
-	if err := errors.Join(err, m.check()); err != nil {
+	if err := errors.Join(originErr, m.check()); err != nil {
 		return nil, fmt.Errorf("cluster: the archive's description of its cluster is invalid: %w", err)
 	}
 	return m, nil
@@ -176,6 +191,8 @@ func openSpan(p *archive.Partition, untilMillis int64) (*partitionRemains, error
 		return nil, err
 	}
 	r := &partitionRemains{Source: part, close: func() error { return nil }}
+
+	// The newest span is needed even for an earlier restore point: it has the newest keys and revisions.
 	spans := p.Spans()
 	newest := spans[len(spans)-1]
 	if end, _ := p.End(); moment.Before(newest.From) || newest.Last < end {
@@ -219,6 +236,7 @@ const answerTimeout = 2 * time.Second
 func (r *Remains) Answering(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
+
 	members := r.meta.members().Members
 	names := make([]string, len(members))
 	var wg sync.WaitGroup
@@ -228,12 +246,14 @@ func (r *Remains) Answering(ctx context.Context) []string {
 		}
 		endsProcess.GoIn(&wg, func() {
 			conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer)
-			if err == nil {
-				names[i] = m.Node
-				_ = conn.Close()
+			if err != nil {
+				return
 			}
+			names[i] = m.Node
+			_ = conn.Close()
 		})
 	}
 	wg.Wait()
+
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }

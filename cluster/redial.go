@@ -20,13 +20,15 @@ func (n *Node) redial() {
 	var failures map[string]int
 	for sleep(n.ctx, cmp.Or(n.cfg.Limits.redialInterval, redialInterval)) {
 		var warnings []Warning
+		// A new map for each round forgets every peer that does not fail again.
 		before := failures
 		failures = map[string]int{}
 		for _, p := range n.members().peers {
 			node := p.member.Node
-			if _, reachable := n.table.of(node, time.Now()); !reachable {
+			if _, reachable := n.table.of(node, time.Now()); !reachable { // gossip warns of such a peer
 				continue
 			}
+
 			_, err := n.founder.greet(n.ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)})
 			if err != nil {
 				failures[node] = before[node] + 1

@@ -28,15 +28,20 @@ type reminders struct {
 	logged map[string]time.Time
 }
 
+// logDue logs this node's findings that are new, or were last logged a day ago.
 func (r *reminders) logDue(s Status, now time.Time) {
+	// A finding that has ended is forgotten, so that it is logged at once if it returns.
 	all := slices.Concat(s.Warnings, s.Notes)
 	maps.DeleteFunc(r.logged, func(check string, _ time.Time) bool {
 		return !slices.ContainsFunc(all, func(f Warning) bool { return f.Node == r.node && f.Check == check })
 	})
+
 	logAll := func(findings []Warning, level slog.Level, message string) {
 		for _, f := range findings {
+			// One check may have several findings. The first has just set the time, and the others are logged with it.
 			last := r.logged[f.Check]
-			if f.Node == r.node && (last.Equal(now) || now.Sub(last) >= remindAfter) {
+			due := last.Equal(now) || now.Sub(last) >= remindAfter
+			if f.Node == r.node && due {
 				r.logged[f.Check] = now
 				r.log.Log(context.Background(), level, message, "check", f.Check, "detail", f.Detail)
 			}

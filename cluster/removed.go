@@ -32,11 +32,14 @@ func nameHash(node string) []byte {
 	return sum[:nameHashBytes]
 }
 
+// wasRemoved reports whether a name belongs to a removed node.
 func (d *memberList) wasRemoved(node string) bool {
 	if slices.ContainsFunc(d.Removed, func(r removedName) bool { return r.Node == node }) {
 		return true
 	}
-	if len(d.RemovedHashes) == 0 || d.member(node) != nil || joinsItself(node) { // an equal hash must not expel these
+
+	// A hash that is equal by chance must not expel a member or a self-joined gateway.
+	if len(d.RemovedHashes) == 0 || d.member(node) != nil || joinsItself(node) {
 		return false
 	}
 	hash := nameHash(node)
@@ -58,7 +61,7 @@ func (d *memberList) noteRemoved(node string, now time.Time) {
 }
 
 // names returns how many names the cluster has used, and how many it may use.
-func (d *memberList) names() (used, most int) {
+func (d *memberList) names() (used, limit int) {
 	used = len(d.Members) + len(d.Removed) + len(d.RemovedHashes)/nameHashBytes
 	if d.inForce() < feature.LastingLimits {
 		return used, maxRemoved
@@ -68,12 +71,12 @@ func (d *memberList) names() (used, most int) {
 
 // checkNameLeft refuses a new member if all names are used. A gateway that joins by itself uses no name up.
 func (d *memberList) checkNameLeft(node string) *MemberError {
-	switch used, most := d.names(); {
-	case used < most || joinsItself(node):
+	switch used, limit := d.names(); {
+	case used < limit || joinsItself(node):
 		return nil
-	case most < maxNames:
+	case limit < maxNames:
 		return refused(MemberLimit, "all %d member names are used: finish the upgrade to feature level %d, which has more",
-			most, feature.LastingLimits)
+			limit, feature.LastingLimits)
 	}
 	return refused(MemberLimit, "all %d member names are used: let gateways join by themselves, which needs no name. "+
 		"Only `parterre recover` frees the names", maxNames)

@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// MaxSamplesBytes limits a Sampler's answer.
+// MaxSamplesBytes limits a Sampler's answer. It leaves room for the reply around it.
 const MaxSamplesBytes = maxMessageBytes - 1<<10
 
 // Sampler keeps figures that are not replicated, and shares them with the peers' samplers. Its questions and answers are
@@ -25,7 +25,11 @@ type Sampler interface {
 func (n *Node) StartSampler(s Sampler) {
 	n.sampler.Store(&s)
 	n.spawn(guard.Task(n.log, "taking samples").Restarting(n.ctx, func() {
-		for sleep(n.ctx, time.Duration(1000-n.NowMillis()%1000)*time.Millisecond) {
+		for {
+			untilNextSecond := time.Duration(1000-n.NowMillis()%1000) * time.Millisecond
+			if !sleep(n.ctx, untilNextSecond) {
+				return
+			}
 			s.Tick()
 		}
 	}))
@@ -37,20 +41,26 @@ func (n *Node) AskForSamples(ctx context.Context, question []byte) map[string][]
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	answers := map[string][]byte{}
+
 	for _, p := range n.members().peers {
 		if _, reachable := n.table.of(p.member.Node, time.Now()); !reachable {
 			continue
 		}
 		guard.Task(n.log, "fetching samples").GoIn(&asking, func() {
 			var answer reply
-			if p.ask(ctx, message{Samples: question}, &answer) != nil || len(answer.Samples) == 0 {
+			if err := p.ask(ctx, message{Samples: question}, &answer); err != nil {
 				return
 			}
+			if len(answer.Samples) == 0 {
+				return
+			}
+
 			mu.Lock()
 			defer mu.Unlock()
 			answers[p.member.Node] = answer.Samples
 		})
 	}
+
 	asking.Wait()
 	return answers
 }

@@ -14,11 +14,15 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/raftlog"
 )
+
+// A node that starts from an older copy of its directory has forgotten votes and acknowledged entries. To detect that,
+// each node counts its starts, and remembers the newest start of every other member. doc.go has the whole argument.
 
 const (
 	// startsFile is separate from node.json, so that older versions ignore it.
@@ -57,10 +61,13 @@ func (h *history) has(s start) bool {
 	return back >= uint64(len(h.Runs)) || h.Runs[uint64(len(h.Runs))-1-back] == s.Run
 }
 
+// next returns the history with one more start. It does not change h.
 func (h *history) next() history {
 	var run [8]byte
 	_, _ = rand.Read(run[:]) // it never fails
-	runs := append(h.Runs[max(0, len(h.Runs)-maxRuns+1):len(h.Runs):len(h.Runs)], hex.EncodeToString(run[:]))
+
+	kept := h.Runs[max(0, len(h.Runs)-maxRuns+1):]
+	runs := append(slices.Clip(kept), hex.EncodeToString(run[:])) // Clip makes append copy
 	return history{Count: h.Count + 1, Runs: runs}
 }
 
@@ -89,23 +96,29 @@ type startsRecord struct {
 func readStarts(dir string) (*starts, error) {
 	s := &starts{dir: dir, record: startsRecord{Format: startsFormat}}
 	path := filepath.Join(dir, startsFile)
+	damaged := func(err error) error {
+		return &StartError{
+			Problem: path + " is damaged or of a newer version", Err: err,
+			Remedy: "Run the version that wrote it. " + replaceRemedy,
+		}
+	}
+
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
 	}
-	if err == nil {
-		err = json.Unmarshal(b, &s.record)
+	if err != nil {
+		return nil, damaged(err)
 	}
 	r := &s.record
-	// The own history may be empty: a node can record other members' starts before its own first start.
-	if err == nil && (r.Format != startsFormat || !r.Own.valid() && (r.Own.Count > 0 || len(r.Own.Runs) > 0)) {
-		err = fmt.Errorf("format %d with %d starts", r.Format, r.Own.Count)
+	if err := json.Unmarshal(b, r); err != nil {
+		return nil, damaged(err)
 	}
-	if err != nil {
-		return nil, &StartError{
-			Problem: path + " is damaged or of a newer version", Err: err,
-			Remedy: "Run the version that wrote it. " + replaceRemedy,
-		}
+
+	// The own history may be empty: a node can record other members' starts before its own first start.
+	neverStarted := r.Own.Count == 0 && len(r.Own.Runs) == 0
+	if r.Format != startsFormat || !neverStarted && !r.Own.valid() {
+		return nil, damaged(fmt.Errorf("format %d with %d starts", r.Format, r.Own.Count))
 	}
 	if r.Forgot != "" {
 		return nil, olderCopy(dir, r.Forgot)
@@ -115,10 +128,11 @@ func readStarts(dir string) (*starts, error) {
 
 // checkPlace refuses a directory that was copied since its last start.
 func (s *starts) checkPlace() error {
-	born := creationTime(filepath.Join(s.dir, partitionsDir))
-	if was := s.record.Created; was == "" || born == "" || was == born {
+	created := creationTime(filepath.Join(s.dir, partitionsDir))
+	if was := s.record.Created; was == "" || created == "" || was == created {
 		return nil
 	}
+
 	return &StartError{
 		Problem: fmt.Sprintf("the data folder %s is a copy, not the one that this node was last started from", s.dir),
 		Remedy: "An older copy has forgotten votes and orders, and a seat could be sold twice: never start it; " +
@@ -146,6 +160,7 @@ func Moved(dir string) error {
 		return err
 	}
 	defer unlock()
+
 	m, err := readMeta(dir)
 	if err != nil {
 		return err
@@ -153,6 +168,8 @@ func Moved(dir string) error {
 	if m == nil {
 		return &StartError{Problem: "no node has its data in " + dir, Remedy: "Name the node's folder with --data"}
 	}
+
+	// Without a stored time checkPlace passes, and the next start stores the time of the new location.
 	s, err := readStarts(dir)
 	if err != nil {
 		return err
@@ -194,7 +211,10 @@ func (s *starts) count() error {
 	if err := os.MkdirAll(partitions, 0o700); err != nil { // a joining node does not have this directory yet
 		return &StartError{Problem: "the data folder cannot be written", Err: err}
 	}
-	return s.change(func(r *startsRecord) { r.Created, r.Own = creationTime(partitions), r.Own.next() })
+	return s.change(func(r *startsRecord) {
+		r.Created = creationTime(partitions)
+		r.Own = r.Own.next()
+	})
 }
 
 // noteStart records a member's newest start. If the member's history lacks a start that this node knows, and mayForget
@@ -202,6 +222,7 @@ func (s *starts) count() error {
 func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *start, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	known, ok := s.record.Received[node]
 	switch {
 	case ok && !mayForget && !h.has(known):
@@ -209,6 +230,7 @@ func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *
 	case ok && known == h.last():
 		return nil, nil
 	}
+
 	return nil, s.replace(func(r *startsRecord) {
 		received := maps.Clone(r.Received)
 		if received == nil {
@@ -235,6 +257,7 @@ func (n *Node) begin() error {
 	if err := n.dataDir.starts.count(); err != nil {
 		return err
 	}
+
 	peers := n.members().peers
 	errs := make([]error, len(peers))
 	var wg sync.WaitGroup
@@ -243,12 +266,15 @@ func (n *Node) begin() error {
 		endsProcess.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
 	}
 	wg.Wait()
+
+	// Only two kinds of error end the start. All others mean that a member cannot be asked now.
 	all := errors.Join(errs...)
 	if final, ok := errors.AsType[*StartError](all); ok {
 		return final
 	}
 	if errors.Is(all, peerport.ErrRemoved) {
-		return errors.Join(removedError(n.meta.Node, n.dataDir.dir), n.dataDir.advance(stageRemoved))
+		saveErr := n.dataDir.advance(stageRemoved)
+		return errors.Join(removedError(n.meta.Node, n.dataDir.dir), saveErr)
 	}
 	return nil
 }
@@ -260,16 +286,21 @@ func (n *Node) exchangeStarts(ctx context.Context, m raftlog.Member) error {
 	if err != nil {
 		return err
 	}
+
+	// The reason is stored, so that this directory is refused even when that member is unreachable.
 	if h.Forgotten != nil {
 		s := n.dataDir.starts
 		text := fmt.Sprintf("%s remembers start %d of node %s, which this folder does not remember",
 			m.Node, h.Forgotten.Number, n.meta.Node)
-		return errors.Join(olderCopy(s.dir, text), s.change(func(r *startsRecord) { r.Forgot = text }))
+		saveErr := s.change(func(r *startsRecord) { r.Forgot = text })
+		return errors.Join(olderCopy(s.dir, text), saveErr)
 	}
+
 	forgotten, err := n.noteStart(h)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	switch {
 	case forgotten != nil:
 		return fmt.Errorf("cluster: %s runs from an older copy of its folder", m.Node)
 	case h.Starts == nil && n.greetingsDemanded():
@@ -286,13 +317,18 @@ func (n *Node) serveHello(ctx context.Context, conn net.Conn) {
 	}
 }
 
-func (n *Node) answerHello(theirs hello) (own hello, err error) {
-	own = n.founder.hello()
-	own.Forgotten, err = n.noteStart(theirs)
-	return own, err
+func (n *Node) answerHello(theirs hello) (hello, error) {
+	own := n.founder.hello()
+	forgotten, err := n.noteStart(theirs)
+	if err != nil {
+		return hello{}, err
+	}
+	own.Forgotten = forgotten
+	return own, nil
 }
 
-// noteStart durably records the starts in a member's greeting, before the greeting is answered.
+// noteStart durably records the starts in a member's greeting, before the greeting is answered. If the member runs from
+// an older copy of its directory, it returns the start that the member has forgotten, and Raft is not opened to it.
 func (n *Node) noteStart(h hello) (forgotten *start, err error) {
 	if h.Starts == nil || !h.Starts.valid() || h.Node == n.meta.Node {
 		return nil, nil
@@ -301,17 +337,22 @@ func (n *Node) noteStart(h hello) (forgotten *start, err error) {
 		n.authorizer.greeted.Store(h.Node, true)
 		return nil, nil
 	}
+
 	n.dataDir.starts.forgetRemoved(n.members().memberList)
 	m := n.members().member(h.Node)
-	forgotten, err = n.dataDir.starts.noteStart(h.Node, h.Starts, m == nil || m.State.mayStartEmpty())
+	mayForget := m == nil || m.State.mayStartEmpty()
+	forgotten, err = n.dataDir.starts.noteStart(h.Node, h.Starts, mayForget)
+	if err != nil {
+		return nil, err
+	}
 	if forgotten != nil {
 		n.log.Error("a member was started from an older copy of its folder, and is refused", "member", h.Node,
 			"starts", h.Starts.Count, "forgotten", forgotten.Number)
+		return forgotten, nil
 	}
-	if forgotten == nil && err == nil {
-		n.authorizer.greeted.Store(h.Node, true)
-	}
-	return forgotten, err
+
+	n.authorizer.greeted.Store(h.Node, true)
+	return nil, nil
 }
 
 // greetingsDemanded reports whether Raft talks only to members that report their starts. Versions before

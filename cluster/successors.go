@@ -9,8 +9,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// In other systems a backup is restored on every machine. Here each restore creates a separate cluster, and each of
-// them would sell all seats.
+// A successor is a cluster that was restored or recovered from another cluster's data. Operators of other systems are
+// used to restoring a backup on every machine. Here each restore creates a separate cluster, and each of them would
+// sell all seats.
 
 // checkSuccessors refuses to start a restored or recovered node if another successor of the same cluster serves at a
 // founder's address. It asks only once this node can answer the same question, so of two nodes that start together at
@@ -18,9 +19,11 @@ import (
 func (n *Node) checkSuccessors(ctx context.Context) error {
 	own := n.members()
 	self := func(m raftlog.Member) bool { return m.Peer == own.peerOf(n.meta.Node) }
-	if n.meta.Origin == nil || len(own.Members) > 1 || !slices.ContainsFunc(n.meta.Members, self) {
+	loneSuccessor := n.meta.Origin != nil && len(own.Members) <= 1
+	if !loneSuccessor || !slices.ContainsFunc(n.meta.Members, self) {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	found := make([]error, len(n.meta.Members))
@@ -31,6 +34,7 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 		}
 	}
 	all.Wait()
+
 	for _, err := range found {
 		if err != nil {
 			return err
@@ -39,11 +43,16 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	return nil
 }
 
+// checkSuccessor asks one address for its cluster. The answer to a join request names that cluster and its origin.
 func (n *Node) checkSuccessor(ctx context.Context, peer string) error {
 	a, err := askToJoin(ctx, &n.cfg, n.port, peer)
-	if err != nil || a.Cluster == n.meta.Cluster || !n.meta.Origin.rivals(a.Cluster, a.Origin) {
-		return nil // no node answers, or a node of the former cluster, which will stop
+	if err != nil {
+		return nil // no node serves there
 	}
+	if a.Cluster == n.meta.Cluster || !n.meta.Origin.rivals(a.Cluster, a.Origin) {
+		return nil // a node of the former cluster, for example, will stop by itself
+	}
+
 	return &StartError{
 		Problem: fmt.Sprintf("another cluster, recovered from the same former cluster, serves at %s: "+
 			"both would sell the same seats", peer),

@@ -21,15 +21,20 @@ const (
 func (n *Node) Transfer(ctx context.Context, partition uint32, to string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*transferTimeout)
 	defer cancel()
+
 	if int(partition) >= len(n.parts) {
 		return fmt.Errorf("%w: %d of %d", ErrUnknownPartition, partition, len(n.parts))
 	}
 	if n.members().peerOf(to) == "" {
 		return fmt.Errorf("%w: %s", ErrUnknownNode, to)
 	}
-	if err := n.askLeader(ctx, partition, message{Transfer: &transferOrder{Partition: partition, To: to}}); err != nil {
+
+	order := &transferOrder{Partition: partition, To: to}
+	if err := n.askLeader(ctx, partition, message{Transfer: order}); err != nil {
 		return noLeader(err)
 	}
+
+	// The leader has only begun the transfer.
 	for n.LeaderOf(partition) != to {
 		if !sleep(ctx, transferPoll) {
 			return fmt.Errorf("%w: partition %d was not handed over to %s: %w", ErrNoLeader, partition, to, ctx.Err())
@@ -47,7 +52,9 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 	if !part.group.Leadership().Self {
 		return fmt.Errorf("%w: %s no longer leads the partition", ErrNoLeader, n.meta.Node)
 	}
+
 	return n.spawnOnce(&part.transferring, func() {
+		// A transfer to the present leader only pins it.
 		n.pins.set(partition, to, time.Now())
 		if to != n.meta.Node {
 			n.transfer(n.ctx, part, to, "operator")
@@ -60,16 +67,19 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 func (n *Node) transfer(ctx context.Context, part *partition, to, reason string) bool {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
+
 	err := part.group.TransferLeadership(ctx, to)
 	if n.closing() {
 		return false
 	}
+
 	outcome := "done"
 	if err != nil {
 		outcome = "failed"
 	}
 	n.metrics.transfers.WithLabelValues(reason, outcome).Inc()
-	n.log.Info("a leadership is handed over", "partition", part.id, "to", to, "reason", reason, "outcome", outcome, "error", err)
+	n.log.Info("a leadership is handed over", "partition", part.id, "to", to, "reason", reason, "outcome", outcome,
+		"error", err)
 	return err == nil
 }
 
@@ -85,14 +95,17 @@ const (
 func (n *Node) Drain(ctx context.Context) error {
 	n.draining.Store(true)
 	n.log.Info("draining")
+
 	n.exchangeAll(ctx)
 	n.handOver(ctx)
+
 	errs := make([]error, len(n.parts))
 	var wg sync.WaitGroup
 	for i, part := range n.parts {
 		endsProcess.GoIn(&wg, func() { errs[i] = part.group.Drain(ctx) })
 	}
 	wg.Wait()
+
 	n.drained.Store(true)
 	n.log.Info("drained", "error", errors.Join(errs...))
 	return errors.Join(errs...)
@@ -115,24 +128,31 @@ func (n *Node) exchangeAll(ctx context.Context) {
 // handOver transfers leaderships until this node has none, no peer can take them, or ctx ends. It loops, since an
 // election may bring a leadership back.
 func (n *Node) handOver(ctx context.Context) {
-	alone := time.Now().Add(drainAlone)
+	giveUpAt := time.Now().Add(drainAlone)
 	for ctx.Err() == nil && !n.closing() && len(n.members().peers) > 0 {
-		leading, moved := false, false
+		leading := false
+		moved := false
 		for _, part := range n.parts {
 			if !part.group.Leadership().Self {
 				continue
 			}
 			leading = true
-			if to := n.successor(part, time.Now()); to != "" && n.transfer(ctx, part, to, "drain") {
+			to := n.successor(part, time.Now())
+			if to == "" {
+				continue
+			}
+			if n.transfer(ctx, part, to, "drain") {
 				moved = true
 			}
 		}
 		if !leading {
 			return
 		}
+
 		if moved {
-			alone = time.Now().Add(drainAlone)
-		} else if time.Now().After(alone) {
+			giveUpAt = time.Now().Add(drainAlone)
+		} else if time.Now().After(giveUpAt) {
+			// That is normal when the whole cluster stops.
 			level := slog.LevelWarn
 			if n.lastToStop(time.Now()) {
 				level = slog.LevelInfo
