@@ -60,16 +60,16 @@ func openDataDir(c *Config) (*dataDir, error) {
 		return nil, err
 	}
 
-	f := &dataDir{dir: c.Dir, keys: c.Keys, unlock: unlock, stage: stageEmpty}
-	if err := f.load(c); err != nil {
+	data := &dataDir{dir: c.Dir, keys: c.Keys, unlock: unlock, stage: stageEmpty}
+	if err := data.load(c); err != nil {
 		unlock()
 		return nil, err
 	}
-	return f, nil
+	return data, nil
 }
 
 // load reads the files of the locked directory, and compares them with the settings.
-func (f *dataDir) load(c *Config) error {
+func (data *dataDir) load(c *Config) error {
 	if c.JoinKey != "" { // a self-joined gateway starts empty each time
 		if err := clearGateway(c.Dir); err != nil {
 			return err
@@ -77,32 +77,32 @@ func (f *dataDir) load(c *Config) error {
 	}
 
 	var err error
-	if f.meta, err = readMeta(c.Dir); err != nil {
+	if data.meta, err = readMeta(c.Dir); err != nil {
 		return err
 	}
-	if f.starts, err = readStarts(c.Dir); err != nil {
+	if data.starts, err = readStarts(c.Dir); err != nil {
 		return err
 	}
-	if err := f.readMoves(); err != nil {
+	if err := data.readMoves(); err != nil {
 		return err
 	}
 
-	if f.meta != nil {
-		f.stage = f.meta.Stage
-		if err := f.meta.matches(c); err != nil {
+	if data.meta != nil {
+		data.stage = data.meta.Stage
+		if err := data.meta.matches(c); err != nil {
 			return err
 		}
-		return f.starts.checkPlace()
+		return data.starts.checkPlace()
 	}
 
 	// The directory is new. A joining node gets its metadata later, from a member.
-	if err := f.unclaimed(); err != nil {
+	if err := data.unclaimed(); err != nil {
 		return err
 	}
 	if len(c.Join) > 0 {
 		return nil
 	}
-	f.meta, err = newMeta(c)
+	data.meta, err = newMeta(c)
 	return err
 }
 
@@ -119,29 +119,31 @@ func lockDataDir(dir string) (unlock func(), err error) {
 }
 
 // advance durably writes the directory's next stage.
-func (f *dataDir) advance(s stage) error { return f.change(func(m *meta) { m.Stage = s }) }
+func (data *dataDir) advance(s stage) error { return data.change(func(m *meta) { m.Stage = s }) }
 
 // keep writes the newest member list.
-func (f *dataDir) keep(d *memberList) error { return f.change(func(m *meta) { m.MemberList = d }) }
+func (data *dataDir) keep(list *memberList) error {
+	return data.change(func(m *meta) { m.MemberList = list })
+}
 
 // change applies alter to a copy of the metadata, and adopts the copy once it is on disk.
-func (f *dataDir) change(alter func(*meta)) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+func (data *dataDir) change(alter func(*meta)) error {
+	data.mu.Lock()
+	defer data.mu.Unlock()
 
-	m := *f.meta
+	m := *data.meta
 	alter(&m)
-	if err := m.write(f.dir); err != nil {
+	if err := m.write(data.dir); err != nil {
 		return err
 	}
-	f.meta = &m
-	f.stage = m.Stage
+	data.meta = &m
+	data.stage = m.Stage
 	return nil
 }
 
 // unclaimed refuses a directory that has partitions but no metadata, since the data may belong to another node.
-func (f *dataDir) unclaimed() error {
-	entries, err := os.ReadDir(f.dir)
+func (data *dataDir) unclaimed() error {
+	entries, err := os.ReadDir(data.dir)
 	if err != nil {
 		return &StartError{Problem: "the data folder cannot be read", Err: err}
 	}
@@ -150,7 +152,7 @@ func (f *dataDir) unclaimed() error {
 		if e.Name() == partitionsDir {
 			return &StartError{
 				Problem: fmt.Sprintf("the data folder %s holds partitions but no %s, so their node is unknown",
-					f.dir, metaFile),
+					data.dir, metaFile),
 				Remedy: "Name the node's own folder with --data. " + replaceRemedy,
 			}
 		}
@@ -231,25 +233,26 @@ func formatMembers(members []raftlog.Member) string {
 
 // bootstrapGroups writes every group's first configuration. No group was ever opened at this stage, so it can delete
 // the leftovers of an earlier attempt.
-func (f *dataDir) bootstrapGroups() error {
-	if f.stage != stageFounding {
+func (data *dataDir) bootstrapGroups() error {
+	if data.stage != stageFounding {
 		return errors.New("cluster: groups are bootstrapped while founding only")
 	}
 
-	for p := range f.meta.Partitions {
-		dir := groupDir(f.dir, p)
+	for p := range data.meta.Partitions {
+		dir := groupDir(data.dir, p)
 		if err := os.RemoveAll(dir); err != nil {
 			return &StartError{Problem: "the data folder cannot be written", Err: err}
 		}
 		c := raftlog.Config{
-			Partition: uint32(p), Node: f.meta.Node, Dir: dir, LogStore: f.meta.LogStore, Keys: f.keys, Members: f.meta.Members,
+			Partition: uint32(p), Node: data.meta.Node, Dir: dir, LogStore: data.meta.LogStore, Keys: data.keys,
+			Members: data.meta.Members,
 		}
 		if err := raftlog.Bootstrap(c); err != nil {
 			return &StartError{Problem: fmt.Sprintf("partition %d cannot be written", p), Err: err}
 		}
 	}
 
-	if err := errors.Join(disk.SyncDir(filepath.Join(f.dir, partitionsDir)), disk.SyncDir(f.dir)); err != nil {
+	if err := errors.Join(disk.SyncDir(filepath.Join(data.dir, partitionsDir)), disk.SyncDir(data.dir)); err != nil {
 		return &StartError{Problem: "the data folder cannot be synced", Err: err}
 	}
 	return nil

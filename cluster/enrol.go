@@ -58,11 +58,11 @@ func (n *Node) AddLearner(ctx context.Context, peer string) (string, error) {
 		if err := n.barrier(ctx, n.parts[0]); err != nil { // a stale list could show a voter as a learner
 			return "", err
 		}
-		d, err := n.latest()
+		list, err := n.latestMembers()
 		if err != nil {
 			return "", err
 		}
-		name, err := d.nameOfLearner(peer)
+		name, err := list.nameOfLearner(peer)
 		if err != nil {
 			return "", err
 		}
@@ -88,8 +88,8 @@ func isOvertaken(err error) bool {
 }
 
 // nameOfLearner returns the name for an empty node at a peer address.
-func (d *memberList) nameOfLearner(peer string) (string, error) {
-	for _, m := range d.Members {
+func (list *memberList) nameOfLearner(peer string) (string, error) {
+	for _, m := range list.Members {
 		switch {
 		case m.Peer != peer, m.State == MemberLeaving: // no conflict
 		case m.Role == RoleVoter && m.State.mayStartEmpty():
@@ -101,7 +101,7 @@ func (d *memberList) nameOfLearner(peer string) (string, error) {
 	}
 
 	for number := 1; ; number++ { // at most maxNames are used
-		if name := "n" + strconv.Itoa(number); d.member(name) == nil && !d.wasRemoved(name) {
+		if name := "n" + strconv.Itoa(number); list.member(name) == nil && !list.wasRemoved(name) {
 			return name, nil
 		}
 	}

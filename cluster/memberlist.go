@@ -76,7 +76,7 @@ type memberList struct {
 }
 
 // inForce returns the feature level at which entries are written.
-func (d *memberList) inForce() uint8 { return max(feature.First, d.InForce) }
+func (list *memberList) inForce() uint8 { return max(feature.First, list.InForce) }
 
 type memberEntry struct {
 	Node  string      `json:"node"`
@@ -88,11 +88,11 @@ type memberEntry struct {
 
 // foundingMembers returns the member list before the first change.
 func foundingMembers(founders []raftlog.Member) *memberList {
-	d := &memberList{}
+	list := &memberList{}
 	for _, m := range founders {
-		d.Members = append(d.Members, memberEntry{Node: m.Node, Peer: m.Peer, Role: RoleVoter, State: MemberVoter})
+		list.Members = append(list.Members, memberEntry{Node: m.Node, Peer: m.Peer, Role: RoleVoter, State: MemberVoter})
 	}
-	return d
+	return list
 }
 
 // registerValue is the member list as the register has it. Its version is the register's.
@@ -110,10 +110,10 @@ type registerValue struct {
 }
 
 // value encodes the member list for the register.
-func (d *memberList) value() ([]byte, error) {
+func (list *memberList) value() ([]byte, error) {
 	return json.Marshal(registerValue{
-		Format: memberListFormat, Members: d.Members, Removed: d.Removed, Level: d.Level, InForce: d.InForce,
-		Founded: d.Founded, Held: d.Held, RemovedHashes: d.RemovedHashes, Prefer: d.Prefer,
+		Format: memberListFormat, Members: list.Members, Removed: list.Removed, Level: list.Level, InForce: list.InForce,
+		Founded: list.Founded, Held: list.Held, RemovedHashes: list.RemovedHashes, Prefer: list.Prefer,
 	})
 }
 
@@ -135,37 +135,37 @@ func memberListOf(r raftlog.Register) (*memberList, error) {
 }
 
 // member finds a member by name, nil if there is none.
-func (d *memberList) member(node string) *memberEntry {
-	for i := range d.Members {
-		if d.Members[i].Node == node {
-			return &d.Members[i]
+func (list *memberList) member(node string) *memberEntry {
+	for i := range list.Members {
+		if list.Members[i].Node == node {
+			return &list.Members[i]
 		}
 	}
 	return nil
 }
 
 // peerOf returns a member's address, or "" for a non-member.
-func (d *memberList) peerOf(node string) string {
-	if m := d.member(node); m != nil {
+func (list *memberList) peerOf(node string) string {
+	if m := list.member(node); m != nil {
 		return m.Peer
 	}
 	return ""
 }
 
 // underWay returns the one member that is being changed, or nil.
-func (d *memberList) underWay() *memberEntry {
-	for i := range d.Members {
-		if d.Members[i].State.underWay() {
-			return &d.Members[i]
+func (list *memberList) underWay() *memberEntry {
+	for i := range list.Members {
+		if list.Members[i].State.underWay() {
+			return &list.Members[i]
 		}
 	}
 	return nil
 }
 
 // voters returns the names of the members that vote in every partition.
-func (d *memberList) voters() []string {
+func (list *memberList) voters() []string {
 	var names []string
-	for _, m := range d.Members {
+	for _, m := range list.Members {
 		if m.State == MemberVoter {
 			names = append(names, m.Node)
 		}
@@ -174,18 +174,18 @@ func (d *memberList) voters() []string {
 }
 
 // clone returns a copy from which to build the next version.
-func (d *memberList) clone() *memberList {
-	next := *d
-	next.Members = slices.Clone(d.Members)
-	next.Removed = slices.Clone(d.Removed)
-	next.RemovedHashes = slices.Clone(d.RemovedHashes)
-	next.Prefer = slices.Clone(d.Prefer)
+func (list *memberList) clone() *memberList {
+	next := *list
+	next.Members = slices.Clone(list.Members)
+	next.Removed = slices.Clone(list.Removed)
+	next.RemovedHashes = slices.Clone(list.RemovedHashes)
+	next.Prefer = slices.Clone(list.Prefer)
 	return &next
 }
 
 // completed returns the member list after the pending change is done in every partition.
-func (d *memberList) completed(now time.Time) *memberList {
-	next := d.clone()
+func (list *memberList) completed(now time.Time) *memberList {
+	next := list.clone()
 	m := next.underWay()
 	switch m.State {
 	case MemberJoining:
@@ -207,17 +207,17 @@ func (d *memberList) completed(now time.Time) *memberList {
 }
 
 // check refuses a member list that no cluster can have.
-func (d *memberList) check() error {
-	if len(d.Members) == 0 || len(d.Members) > maxMembers || len(d.Removed) > maxRemoved {
-		return fmt.Errorf("%d members, %d removed names", len(d.Members), len(d.Removed))
+func (list *memberList) check() error {
+	if len(list.Members) == 0 || len(list.Members) > maxMembers || len(list.Removed) > maxRemoved {
+		return fmt.Errorf("%d members, %d removed names", len(list.Members), len(list.Removed))
 	}
-	if d.Level > feature.Newest {
+	if list.Level > feature.Newest {
 		return fmt.Errorf("the cluster is at feature level %d, and this version knows %d: run the version of the other members",
-			d.Level, feature.Newest)
+			list.Level, feature.Newest)
 	}
 
-	members := make([]raftlog.Member, len(d.Members))
-	for i, m := range d.Members {
+	members := make([]raftlog.Member, len(list.Members))
+	for i, m := range list.Members {
 		members[i] = raftlog.Member{Node: m.Node, Peer: m.Peer}
 		switch m.State {
 		case MemberJoining, MemberLearner, MemberPromoting, MemberVoter, MemberGateway, MemberLeaving:

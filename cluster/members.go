@@ -175,20 +175,20 @@ func (n *Node) orderUntil(
 	return MemberStatus{}, noLeader(err)
 }
 
-// take validates an order and starts it, if this node leads partition 0. It does not wait.
-func (n *Node) take(o memberOrder) error {
+// takeOrder validates an order and starts it, if this node leads partition 0. It does not wait.
+func (n *Node) takeOrder(o memberOrder) error {
 	if !leads(n.parts[0].group.Leadership()) {
 		return fmt.Errorf("%w: %s does not lead partition 0", ErrNoLeader, n.meta.Node)
 	}
 
-	d, err := n.latest()
+	list, err := n.latestMembers()
 	if err != nil {
 		return err
 	}
-	if o.begun(d) { // the order is a repetition
+	if o.begun(list) { // the order is a repetition
 		return nil
 	}
-	next, err := n.checkOrder(d, o)
+	next, err := n.checkOrder(list, o)
 	if err != nil {
 		return err
 	}
@@ -199,13 +199,13 @@ func (n *Node) take(o memberOrder) error {
 
 		// A voter that has just died still counts as ready. Refresh all reports before an order can cost the majority.
 		n.exchangeAll(ctx)
-		_, err := n.checkOrder(d, o)
+		_, err := n.checkOrder(list, o)
 		if err != nil {
 			n.logOrder(o, err)
 			return
 		}
 
-		err = n.write(ctx, next)
+		err = n.writeMembers(ctx, next)
 		n.logOrder(o, err)
 	})
 }
@@ -217,12 +217,12 @@ func (n *Node) logOrder(o memberOrder, err error) {
 
 // Members returns the members as this node knows them.
 func (n *Node) Members() Membership {
-	d := n.members().memberList
-	m := Membership{Version: d.Version}
-	for i := range d.Members {
-		m.Members = append(m.Members, n.memberStatus(d.Members[i].Node))
+	list := n.members().memberList
+	m := Membership{Version: list.Version}
+	for i := range list.Members {
+		m.Members = append(m.Members, n.memberStatus(list.Members[i].Node))
 	}
-	for _, r := range d.Removed {
+	for _, r := range list.Removed {
 		m.Removed = append(m.Removed, RemovedMember{Node: r.Node, At: time.UnixMilli(r.AtMillis).UTC()})
 	}
 	return m
@@ -272,13 +272,13 @@ func (n *Node) memberReplica(part *partition, node string, r *report) MemberRepl
 		return m
 	}
 	m.Applied = r.Partitions[part.id].Applied
-	newest := n.newest(part)
+	newest := n.newestCommitted(part)
 	m.Lag = newest - min(newest, m.Applied)
 	return m
 }
 
-// newest returns the newest index of a partition that is known to be committed.
-func (n *Node) newest(part *partition) uint64 {
+// newestCommitted returns the newest index of a partition that is known to be committed.
+func (n *Node) newestCommitted(part *partition) uint64 {
 	newest := part.group.Status().Committed
 	if c := n.table.reportedLeader(part.id); c != nil {
 		leader, _ := n.table.of(c.node, time.Now())

@@ -42,20 +42,20 @@ type authorizer struct {
 var _ peerport.Authorizer = (*authorizer)(nil)
 
 // Introduce returns this node's name and the version of its member list.
-func (d *authorizer) Introduce() (node string, version uint64) {
-	if known := d.memberList.Load(); known != nil {
+func (a *authorizer) Introduce() (node string, version uint64) {
+	if known := a.memberList.Load(); known != nil {
 		version = known.Version
 	}
-	return d.node, version
+	return a.node, version
 }
 
 // Admit accepts members, and nodes with a newer member list, which may be members that this node does not know yet. It
 // always refuses removed nodes. A node without a name runs a version that predates membership changes.
-func (d *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
-	known := d.memberList.Load()
+func (a *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
+	known := a.memberList.Load()
 	// A member that connects proves that this node can be reached at its address (see checkOwnAddress).
-	if known != nil && k != peerport.KindJoin && from != d.node && known.member(from) != nil {
-		d.reached.Store(true)
+	if known != nil && k != peerport.KindJoin && from != a.node && known.member(from) != nil {
+		a.reached.Store(true)
 	}
 
 	switch {
@@ -63,7 +63,7 @@ func (d *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 		return peerport.ErrStranger
 	case known.wasRemoved(from) && k != peerport.KindJoin: // the answer to a join explains the removal
 		return peerport.ErrRemoved
-	case k == peerport.KindRaft && d.greetingsDemanded.Load() && !d.hasGreeted(from):
+	case k == peerport.KindRaft && a.greetingsDemanded.Load() && !a.hasGreeted(from):
 		return peerport.ErrStranger
 	case k == peerport.KindJoin, known.member(from) != nil:
 		return nil
@@ -75,8 +75,8 @@ func (d *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 	return peerport.ErrStranger
 }
 
-func (d *authorizer) hasGreeted(node string) bool {
-	_, ok := d.greeted.Load(node)
+func (a *authorizer) hasGreeted(node string) bool {
+	_, ok := a.greeted.Load(node)
 	return ok
 }
 
@@ -93,7 +93,7 @@ func (n *Node) peer(node string) *peer { return n.members().byName[node] }
 
 // setMembers activates a new member list: it opens links to new members and closes links to removed members. Start
 // calls it, and then only the reconcile loop.
-func (n *Node) setMembers(d *memberList) {
+func (n *Node) setMembers(list *memberList) {
 	n.membersMu.Lock()
 	defer n.membersMu.Unlock()
 	if n.closing() { // Close ends the existing links
@@ -102,9 +102,9 @@ func (n *Node) setMembers(d *memberList) {
 
 	// A member that stays keeps its peer, and so its link and the commands under way on it.
 	old := n.activeMembers.Load()
-	next := &activeMembers{memberList: d, byName: map[string]*peer{}}
+	next := &activeMembers{memberList: list, byName: map[string]*peer{}}
 	var added, removed []*peer
-	for _, m := range d.Members {
+	for _, m := range list.Members {
 		if m.Node == n.meta.Node {
 			continue
 		}
@@ -132,7 +132,7 @@ func (n *Node) setMembers(d *memberList) {
 	for _, p := range added {
 		p.link = n.linkTo(p)
 	}
-	n.authorizer.memberList.Store(d)
+	n.authorizer.memberList.Store(list)
 	n.activeMembers.Store(next)
 
 	for _, p := range added {

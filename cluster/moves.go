@@ -60,14 +60,14 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 		}
 	}
 
-	told := moves{}
+	pending := moves{}
 	for _, a := range addresses {
 		from := m.members().peerOf(a.Node)
 		if from == "" {
 			return badConfig("%s is not a member of the cluster", a.Node)
 		}
 		if from != a.Peer {
-			told = append(told, move{Node: a.Node, From: from, To: a.Peer})
+			pending = append(pending, move{Node: a.Node, From: from, To: a.Peer})
 		}
 	}
 
@@ -75,17 +75,17 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 		return badConfig("%s: the address is missing. Give the address of every voter, even if it has not moved",
 			strings.Join(missing, ", "))
 	}
-	if err := m.members().moved(&told).check(); err != nil {
+	if err := m.members().moved(&pending).check(); err != nil {
 		return err
 	}
-	return replaceFile(dir, movesFile, told)
+	return replaceFile(dir, movesFile, pending)
 }
 
 // KnownMembers returns the members that a data directory knows, at their current addresses. It returns nil if the
 // directory has no readable data. The node may be running.
 func KnownMembers(dir string) (members []raftlog.Member) {
-	f := &dataDir{dir: dir}
-	if f.readMoves() != nil { // first, since a running node deletes the moves once its member list has them
+	data := &dataDir{dir: dir}
+	if data.readMoves() != nil { // first, since a running node deletes the moves once its member list has them
 		return nil
 	}
 	m, err := readMeta(dir)
@@ -96,7 +96,7 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 		return nil
 	}
 
-	for _, e := range m.members().moved(f.moves.Load()).Members {
+	for _, e := range m.members().moved(data.moves.Load()).Members {
 		members = append(members, raftlog.Member{Node: e.Node, Peer: e.Peer})
 	}
 	return members
@@ -108,8 +108,8 @@ func KnownAddress(dir, node string) string {
 }
 
 // votersBeside returns the voters that are not in some.
-func (d *memberList) votersBeside(some []raftlog.Member) (names []string) {
-	for _, e := range d.Members {
+func (list *memberList) votersBeside(some []raftlog.Member) (names []string) {
+	for _, e := range list.Members {
 		if e.Role == RoleVoter && !slices.ContainsFunc(some, func(m raftlog.Member) bool { return m.Node == e.Node }) {
 			names = append(names, e.Node)
 		}
@@ -117,9 +117,9 @@ func (d *memberList) votersBeside(some []raftlog.Member) (names []string) {
 	return names
 }
 
-// moved returns the member list with the new addresses, or d itself if no move applies.
-func (d *memberList) moved(m *moves) *memberList {
-	next := d.clone()
+// moved returns the member list with the new addresses, or the same list if no move applies.
+func (list *memberList) moved(m *moves) *memberList {
+	next := list.clone()
 	changed := false
 	for i := range next.Members {
 		e := &next.Members[i]
@@ -129,14 +129,14 @@ func (d *memberList) moved(m *moves) *memberList {
 	}
 
 	if !changed {
-		return d
+		return list
 	}
 	return next
 }
 
 // readMoves loads the directory's movesFile, if there is one.
-func (f *dataDir) readMoves() error {
-	path := filepath.Join(f.dir, movesFile)
+func (data *dataDir) readMoves() error {
+	path := filepath.Join(data.dir, movesFile)
 	unreadable := func(err error) error {
 		return &StartError{
 			Problem: path + " cannot be read", Err: err, Remedy: "Give the addresses again: `parterre member addresses`",
@@ -151,25 +151,25 @@ func (f *dataDir) readMoves() error {
 		return unreadable(err)
 	}
 
-	told := new(moves)
-	if err := json.Unmarshal(b, told); err != nil {
+	pending := new(moves)
+	if err := json.Unmarshal(b, pending); err != nil {
 		return unreadable(err)
 	}
-	f.moves.Store(told)
+	data.moves.Store(pending)
 	return nil
 }
 
 // reconcileAddresses writes the addresses from the directory into the member list, if this node leads partition 0. It
 // deletes the moves once the member list has them.
 func (n *Node) reconcileAddresses() {
-	told := n.dataDir.moves.Load()
-	if told == nil {
+	pending := n.dataDir.moves.Load()
+	if pending == nil {
 		return
 	}
 
-	d := n.members().memberList
-	next := d.moved(told)
-	if next == d { // no move applies any more
+	list := n.members().memberList
+	next := list.moved(pending)
+	if next == list { // no move applies any more
 		if err := os.Remove(filepath.Join(n.dataDir.dir, movesFile)); err != nil {
 			n.log.Warn("cannot delete the file of new addresses, which is no longer needed", "error", err)
 			return
@@ -183,6 +183,6 @@ func (n *Node) reconcileAddresses() {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, reconcileTimeout)
 	defer cancel()
-	err := n.write(ctx, next)
-	n.log.Info("the members get the addresses that an operator gave", "members", fmt.Sprint(*told), "error", err)
+	err := n.writeMembers(ctx, next)
+	n.log.Info("the members get the addresses that an operator gave", "members", fmt.Sprint(*pending), "error", err)
 }

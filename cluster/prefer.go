@@ -32,12 +32,12 @@ func (n *Node) PreferLeaders(ctx context.Context, nodes []string) error {
 	return err
 }
 
-// withPreferred returns d with a new list of preferred leaders, or the reason for refusing the list.
-func (d *memberList) withPreferred(nodes []string) (*memberList, error) {
+// withPreferred returns the member list with new preferred leaders, or the reason for refusing them.
+func (list *memberList) withPreferred(nodes []string) (*memberList, error) {
 	for i, node := range nodes {
-		switch m := d.member(node); {
+		switch m := list.member(node); {
 		case m == nil:
-			return nil, unknownMember(d, node)
+			return nil, unknownMember(list, node)
 		case m.State != MemberVoter:
 			return nil, refused(MemberNotVoter, "%s cannot lead, since its state is %s: name only voters", node, m.State)
 		case slices.Contains(nodes[:i], node):
@@ -45,7 +45,7 @@ func (d *memberList) withPreferred(nodes []string) (*memberList, error) {
 		}
 	}
 
-	next := d.clone()
+	next := list.clone()
 	next.Prefer = slices.Clone(nodes)
 	return next, nil
 }

@@ -19,7 +19,7 @@ import (
 // the event does not exist, and waits for its entry. A local check would not suffice, since a paused former leader
 // would pass it. It returns ErrBehind if ctx ends while the replica is catching up. See Submit for other errors.
 func (n *Node) ReadBarrier(ctx context.Context, event string) error {
-	return n.pass(ctx, n.parts[n.PartitionOf(event)], &command.Command{
+	return n.submitAndAwait(ctx, n.parts[n.PartitionOf(event)], &command.Command{
 		Kind: command.KindEvent, Event: event, Request: seatmap.Request{Op: seatmap.OpExpire, Limit: math.MaxInt32},
 	})
 }
@@ -31,11 +31,11 @@ func (n *Node) ChartBarrier(ctx context.Context, chart string) error {
 
 // barrier returns when this node's replica has applied everything that was decided for the partition before the call.
 func (n *Node) barrier(ctx context.Context, part *partition) error {
-	return n.pass(ctx, part, &command.Command{Kind: command.KindRead})
+	return n.submitAndAwait(ctx, part, &command.Command{Kind: command.KindRead})
 }
 
-// pass submits a harmless command and waits until this node's replica has applied it.
-func (n *Node) pass(ctx context.Context, part *partition, c *command.Command) error {
+// submitAndAwait submits a harmless command and waits until this node's replica has applied it.
+func (n *Node) submitAndAwait(ctx context.Context, part *partition, c *command.Command) error {
 	r, err := n.decide(ctx, part, c)
 	if err != nil {
 		return err

@@ -74,10 +74,10 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 
 // succeededBy returns the first member list of a new cluster, with one node and a higher version than any directory
 // had. All names may be reused, since the former cluster's directories carry the former id.
-func (d *memberList) succeededBy(self raftlog.Member) *memberList {
-	next := d.clone()
+func (list *memberList) succeededBy(self raftlog.Member) *memberList {
+	next := list.clone()
 	next.Prefer = nil // it names former members
-	next.Version = d.Version + 1
+	next.Version = list.Version + 1
 	next.Removed = nil
 	next.RemovedHashes = nil
 	next.Members = foundingMembers([]raftlog.Member{self}).Members

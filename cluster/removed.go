@@ -33,17 +33,17 @@ func nameHash(node string) []byte {
 }
 
 // wasRemoved reports whether a name belongs to a removed node.
-func (d *memberList) wasRemoved(node string) bool {
-	if slices.ContainsFunc(d.Removed, func(r removedName) bool { return r.Node == node }) {
+func (list *memberList) wasRemoved(node string) bool {
+	if slices.ContainsFunc(list.Removed, func(r removedName) bool { return r.Node == node }) {
 		return true
 	}
 
 	// A hash that is equal by chance must not expel a member or a self-joined gateway.
-	if len(d.RemovedHashes) == 0 || d.member(node) != nil || joinsItself(node) {
+	if len(list.RemovedHashes) == 0 || list.member(node) != nil || joinsItself(node) {
 		return false
 	}
 	hash := nameHash(node)
-	for removed := range slices.Chunk(d.RemovedHashes, nameHashBytes) {
+	for removed := range slices.Chunk(list.RemovedHashes, nameHashBytes) {
 		if slices.Equal(removed, hash) {
 			return true
 		}
@@ -52,26 +52,26 @@ func (d *memberList) wasRemoved(node string) bool {
 }
 
 // noteRemoved adds a removed name to a clone.
-func (d *memberList) noteRemoved(node string, now time.Time) {
-	d.Removed = append(d.Removed, removedName{Node: node, AtMillis: now.UnixMilli()})
-	for d.inForce() >= feature.LastingLimits && len(d.Removed) > listedRemoved {
-		d.RemovedHashes = append(d.RemovedHashes, nameHash(d.Removed[0].Node)...)
-		d.Removed = d.Removed[1:]
+func (list *memberList) noteRemoved(node string, now time.Time) {
+	list.Removed = append(list.Removed, removedName{Node: node, AtMillis: now.UnixMilli()})
+	for list.inForce() >= feature.LastingLimits && len(list.Removed) > listedRemoved {
+		list.RemovedHashes = append(list.RemovedHashes, nameHash(list.Removed[0].Node)...)
+		list.Removed = list.Removed[1:]
 	}
 }
 
 // names returns how many names the cluster has used, and how many it may use.
-func (d *memberList) names() (used, limit int) {
-	used = len(d.Members) + len(d.Removed) + len(d.RemovedHashes)/nameHashBytes
-	if d.inForce() < feature.LastingLimits {
+func (list *memberList) names() (used, limit int) {
+	used = len(list.Members) + len(list.Removed) + len(list.RemovedHashes)/nameHashBytes
+	if list.inForce() < feature.LastingLimits {
 		return used, maxRemoved
 	}
 	return used, maxNames
 }
 
 // checkNameLeft refuses a new member if all names are used. A gateway that joins by itself uses no name up.
-func (d *memberList) checkNameLeft(node string) *MemberError {
-	switch used, limit := d.names(); {
+func (list *memberList) checkNameLeft(node string) *MemberError {
+	switch used, limit := list.names(); {
 	case used < limit || joinsItself(node):
 		return nil
 	case limit < maxNames:

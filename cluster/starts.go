@@ -243,17 +243,17 @@ func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *
 
 // forgetRemoved drops the starts of removed nodes, which are refused by their names. The file follows at its next
 // change.
-func (s *starts) forgetRemoved(d *memberList) {
+func (s *starts) forgetRemoved(list *memberList) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	received := maps.Clone(s.record.Received)
-	maps.DeleteFunc(received, func(node string, _ start) bool { return d.wasRemoved(node) })
+	maps.DeleteFunc(received, func(node string, _ start) bool { return list.wasRemoved(node) })
 	s.record.Received = received
 }
 
-// begin counts this start, and announces it to the members before any group is open. An unreachable member learns of
-// the start before the first Raft connection.
-func (n *Node) begin() error {
+// announceStart counts this start, and announces it to the members before any group is open. An unreachable member
+// learns of the start before the first Raft connection.
+func (n *Node) announceStart() error {
 	if err := n.dataDir.starts.count(); err != nil {
 		return err
 	}
