@@ -113,9 +113,9 @@ demo: ## three nodes, an arena sold out by 200 buyers, the leader killed half-wa
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
 	./bin/parterre-bench demo $(DEMOFLAGS)
 
-run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
+run: ## three nodes on loopback with an example event, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)
-	./bin/parterre dev --data $(DATA)
+	./bin/parterre dev --example --data $(DATA)
 
 shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, until Ctrl-C; SHOPFLAGS="--seats 2000"
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)

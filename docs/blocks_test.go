@@ -26,7 +26,6 @@ var independentBlocks = map[string][]string{
 	"docs/how-to/download.md":         {"docker load"},
 	"docs/how-to/shop/rehearse.md":    {"STRIPE_SECRET_KEY="},
 	"docs/how-to/shop/tracing.md":     {"OTEL_"},
-	"docs/tutorials/first-cluster.md": {"bin/parterre chart make"},
 	"examples/load/README.md":         {"make build"},
 }
 

@@ -95,21 +95,3 @@ func pasteGuides(t *testing.T, refused string, names ...string) (dir string) {
 	t.Logf("%s", out)
 	return shell.Dir
 }
-
-func TestTheShellExampleOfTheReadmeSellsASeat(t *testing.T) {
-	p := startNodes(t, 3)
-	readme, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, script, _ := strings.Cut(string(readme), "\n```sh\n")
-	script, _, _ = strings.Cut(script, "\n```\n")
-	script = strings.ReplaceAll(script, "bin/parterre", os.Args[0])
-	for i, node := range p.Endpoints() {
-		script = strings.ReplaceAll(script, fmt.Sprintf("localhost:%d", 8081+i), node)
-	}
-	out, err := exec.CommandContext(t.Context(), "bash", "-c", script).CombinedOutput()
-	if err != nil || strings.Count(string(out), `"ticket":`) != 1 {
-		t.Errorf("want an order with one ticket: %v\n%s", err, out)
-	}
-}

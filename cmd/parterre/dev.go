@@ -25,6 +25,7 @@ type devConfig struct {
 	http, peer, admin     int
 	logStore, logLevel    string
 	drainTimeout, forming time.Duration
+	example               bool
 }
 
 func newDev(std cli.Streams) *cobra.Command {
@@ -45,6 +46,7 @@ func newDev(std cli.Streams) *cobra.Command {
 	f.IntVar(&c.admin, "admin-port", 9081, "admin port of the first node; the others follow")
 	f.StringVar(&c.logStore, "log-store", "", "log store of new data directories: wal or bolt (default wal)")
 	f.StringVar(&c.logLevel, "log-level", "warn", "debug, info, warn or error")
+	f.BoolVar(&c.example, "example", false, "put the event \"example\" on sale, unless it exists")
 	return cmd
 }
 
@@ -53,10 +55,12 @@ func newDev(std cli.Streams) *cobra.Command {
 func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 	ctx, stop := signal.NotifyContext(ctx, hangups()...)
 	defer stop()
+
 	binary, err := os.Executable()
 	if err != nil {
 		return err
 	}
+
 	var line sync.Mutex
 	cluster, err := nodes.Start(nodes.Options{
 		Binary: binary, Dir: c.data, Count: c.nodes,
@@ -72,6 +76,7 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 		return err
 	}
 	defer cluster.Close()
+
 	forming, cancel := context.WithTimeout(ctx, c.forming)
 	defer cancel()
 	forming, giveUp := context.WithCancelCause(forming)
@@ -87,13 +92,22 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 		}
 		return errors.Join(err, context.Cause(forming))
 	}
+
+	// The example comes first, since a user may paste a request as soon as the nodes are called ready.
+	var example string
+	if c.example {
+		example = offerExample(forming, cluster.Endpoints()) + "\n"
+	}
 	fmt.Fprintf(std.Out, "%d nodes are ready: %s (Ctrl-C drains)\n", c.nodes, strings.Join(cluster.Endpoints(), " "))
 	fmt.Fprintln(std.Out, "Only this machine reaches them. All requests are allowed until you make an API key "+
 		"(parterre key make --help).")
+	fmt.Fprint(std.Out, example)
+
 	ended := firstExit(ctx, cluster)
 	if ended != nil {
 		return fmt.Errorf("%s ended: %w", ended.Name, ended.ExitErr())
 	}
+
 	fmt.Fprintln(std.Out, "draining")
 	limited, cancelDrain := context.WithTimeout(context.Background(), c.drainTimeout)
 	defer cancelDrain()
@@ -127,6 +141,7 @@ func firstExit(ctx context.Context, cluster *nodes.Cluster) *nodes.Node {
 			}
 		})
 	}
+
 	select {
 	case n := <-ended:
 		return n

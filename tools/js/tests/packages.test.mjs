@@ -132,7 +132,7 @@ for (const release of releases) test(`the page of ${release} holds a seat, with 
 for (const release of releases) test(`the curl lines in the manual of ${release} sell two seats`, async t => {
   const { cwd, port } = await startNode(t);
   const blocks = await releasedBlocks(release, 'docs/tutorials/first-cluster.md', 'README.md');
-  const first = blocks.findIndex(({ code }) => code.includes('alias ask'));
+  const first = blocks.findIndex(({ code }) => /alias ask|ask\(\)/.test(code));
   const last = blocks.findIndex(({ code }, i) => i >= first && code.includes('<hold>'));
   const lines = blocks.slice(first, last + 1).map(({ code }) => code).join('\n');
   const script = lines.replaceAll('bin/parterre', 'parterre').replace(/808[123]/g, String(port));
