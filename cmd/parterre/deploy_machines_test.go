@@ -37,8 +37,10 @@ type host struct {
 
 func newMachines(t *testing.T) *machines {
 	dir, err := os.MkdirTemp("", "machines") // t.TempDir has the test's name in it: commas, colons and all
+	if err != nil {
+		t.Fatal(err)
+	}
 	s := &machines{t: t, dir: dir, all: map[string]*host{}}
-	s.ok(err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	for _, dir := range []string{"bin", "mnt"} {
 		s.ok(os.Mkdir(filepath.Join(s.dir, dir), 0o755))

@@ -12,8 +12,11 @@ import (
 // Kubernetes waits only a second by default, which a busy pod misses.
 func TestEveryProbeHasItsOwnTimeout(t *testing.T) {
 	manifests, err := filepath.Glob("../../deploy/kubernetes/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
 	if len(manifests) == 0 {
-		t.Fatal("there are no manifests", err)
+		t.Fatal("there are no manifests")
 	}
 	probes := regexp.MustCompile(`\w+Probe:.*\n( {12}.*\n)*`)
 	for _, manifest := range manifests {

@@ -27,6 +27,9 @@ func TestCommandsInTheDocumentsAreThere(t *testing.T) {
 			return nil
 		}
 		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
 		for _, m := range command.FindAllStringSubmatch(string(text), -1) {
 			found++
 			if strings.HasPrefix(m[1], "bench ") {
@@ -36,7 +39,7 @@ func TestCommandsInTheDocumentsAreThere(t *testing.T) {
 				t.Errorf("%s: parterre %s: there is no %s", path, m[1], missing)
 			}
 		}
-		return err
+		return nil
 	})
 	if err != nil || found < 50 {
 		t.Errorf("%d commands: %v", found, err)

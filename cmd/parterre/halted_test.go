@@ -125,8 +125,11 @@ func (h *haltedCluster) restore(blocks []string) {
 		h.must(n, blocks[1])
 	}
 	out, err := h.run(n1, blocks[2])
+	if err == nil {
+		t.Fatalf("the command has not failed: %s", out)
+	}
 	named := regexp.MustCompile(`(?s)entry \d+ of .*panic in decide.*(--partition \d --at \S+Z)`).FindStringSubmatch(out)
-	if err == nil || named == nil || strings.Contains(out, "goroutine ") {
+	if named == nil || strings.Contains(out, "goroutine ") {
 		t.Fatalf("%v: %s", err, out)
 	}
 	out, err = h.run(n1, "parterre restore --from /var/lib/parterre.old")
@@ -245,8 +248,10 @@ func (h *haltedCluster) run(n *nodes.Node, block string) (out string, err error)
 		line = strings.TrimSuffix(line, " &&") // this loop stops at a failure, too
 		switch line {
 		case "apt install ./parterre_*.deb":
-			var mended string
-			mended, err = os.Executable()
+			mended, err := os.Executable()
+			if err != nil {
+				return out, fmt.Errorf("%s: %w", line, err)
+			}
 			n.Use(mended)
 		case "systemctl stop parterre":
 			err = n.Stop(ctx)

@@ -29,7 +29,7 @@ func TestFeesAreWaivedOnlyOnceTheLevelIsRaised(t *testing.T) {
 	must(err)
 	held, err := api.Hold(ctx, "own", client.HoldRequest{Selection: client.Selection{Seats: []string{"A-1-3"}}, Override: true})
 	must(err)
-	if may, err := api.MayWaiveOrderFees(ctx); may || err != nil {
+	if may, err := api.MayWaiveOrderFees(ctx); err != nil || may {
 		t.Errorf("the box office is told %v, %v", may, err)
 	}
 
@@ -50,7 +50,7 @@ func TestFeesAreWaivedOnlyOnceTheLevelIsRaised(t *testing.T) {
 
 	must(api.RaiseLevel(ctx))
 	waitLevel(t, api, int(feature.Newest))
-	if may, err := api.MayWaiveOrderFees(ctx); !may || err != nil {
+	if may, err := api.MayWaiveOrderFees(ctx); err != nil || !may {
 		t.Errorf("at the newest level, the box office is told %v, %v", may, err)
 	}
 	order, err := api.Confirm(ctx, "own", payment, key)

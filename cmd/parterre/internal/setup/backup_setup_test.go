@@ -43,7 +43,7 @@ func TestARecoveryKeyIsReadAsPasted(t *testing.T) {
 
 func TestCopiesAreKeptForTheNodesDays(t *testing.T) {
 	for text, want := range map[string]int{"": 30, "0": 0, "010": 10} {
-		if got, err := archiveDays(server.Settings{"archive-days": text}); got != want || err != nil {
+		if got, err := archiveDays(server.Settings{"archive-days": text}); err != nil || got != want {
 			t.Errorf("%q gives %d, %v", text, got, err)
 		}
 	}
