@@ -49,8 +49,10 @@ func (a *archiveAccess) registerRecoveryKey(f *pflag.FlagSet) {
 func settingsOfNodeAt(address string) server.Settings {
 	settings, _ := server.ReadSettings(server.NodeSettings) // most machines have no such file
 	own := backupAddress(settings["archive"])
-	above, _ := backupAddress(address).split()
-	if !own.isSet() || !own.isSameAs(above) && !own.isSameAs(backupAddress(address)) {
+	above, _ := backupAddress(address).split() // the address may end with a cluster's id
+
+	isOwn := own.isSet() && (own.isSameAs(above) || own.isSameAs(backupAddress(address)))
+	if !isOwn {
 		return nil
 	}
 	return settings
@@ -70,7 +72,8 @@ func (a *archiveAccess) defaultToOwnKeys(f *pflag.FlagSet, address string) {
 		a.encryptionKeys = cmp.Or(a.encryptionKeys, settings[node.EncryptionKeySetting])
 	}
 	if settings.EncryptsArchive() {
-		a.areOwnKeys, a.ownData = true, settings.Data()
+		a.areOwnKeys = true
+		a.ownData = settings.Data()
 	}
 }
 
@@ -111,10 +114,13 @@ func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address
 	}
 
 	keys, err := newest.keysOf(ctx, one.ID)
-	if err == nil && keys == nil {
+	if err != nil {
+		return "", nil, err
+	}
+	if keys == nil {
 		fmt.Fprintln(warnings, unprovenArchive)
 	}
-	return address, keys, err
+	return address, keys, nil
 }
 
 // namesCluster reports whether an address ends with the id of the one cluster that was found there.
@@ -131,6 +137,7 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 	if err != nil {
 		return nil, err
 	}
+
 	isNamed := namesCluster(address, found)
 	wanted, keysOf, err := a.expectations(ctx, warnings, store, found, isNamed)
 	if err != nil {
@@ -155,7 +162,8 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 				continue
 			}
 		}
-		all, hasPlain = append(all, opened), hasPlain || keys == nil
+		all = append(all, opened)
+		hasPlain = hasPlain || keys == nil
 	}
 	if a.recoveryKey != "" && hasPlain {
 		fmt.Fprintln(warnings, unprovenArchive)
@@ -188,6 +196,7 @@ func (a *archiveAccess) expectations(
 			return "", newest.keysOf, nil
 		}
 
+		// A check of the backups should also show whether a restore would accept them.
 		if _, err := newest.namedCluster(ctx, io.Discard, found, inThePath); err != nil {
 			fmt.Fprintf(warnings, "warning: a restore would refuse this address: %v\n", err)
 		}
@@ -195,11 +204,15 @@ func (a *archiveAccess) expectations(
 	}
 
 	keys, err := a.keys()
+	if err != nil {
+		return "", nil, err
+	}
+
 	var own archive.Cluster
 	if a.areOwnKeys {
 		own, _ = cluster.ArchivedCluster(a.ownData, "") // the directory may have been moved away
 	}
-	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, err
+	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, nil
 }
 
 // openNewestCopy opens the newest copy that names a cluster, among the newest copies of each host. If the operator has
@@ -247,7 +260,8 @@ func (a *archiveAccess) openNewestCopy(
 				"`parterre backup list` without keys shows the ids", name, err, inThePath)
 		}
 
-		c.name, c.content = name, content
+		c.name = name
+		c.content = content
 		if content.Cluster != "" {
 			break
 		}

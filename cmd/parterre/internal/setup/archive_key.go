@@ -44,6 +44,7 @@ func (s *settingUp) willEncrypt(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
+	// Without keys, only a plain archive opens.
 	isPlain, err := checkKeysFit(ctx, place.Store, own, nil)
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):
@@ -51,6 +52,8 @@ func (s *settingUp) willEncrypt(ctx context.Context) (bool, error) {
 	case err != nil:
 		return false, s.backup.failure(err)
 	}
+
+	// An address that the node uses already counts as plain, even if it has no objects yet.
 	return !isPlain && !s.backup.isSameAs(backupAddress(s.node["archive"])), nil
 }
 
@@ -63,6 +66,7 @@ func (s *settingUp) checkEncryption(ctx context.Context) error {
 	if !encrypts {
 		return nil
 	}
+
 	if err := s.checkCanContinueArchive(ctx); err != nil {
 		return err
 	}
@@ -70,8 +74,12 @@ func (s *settingUp) checkEncryption(ctx context.Context) error {
 		return nil
 	}
 
+	// This node would be the first to encrypt. Any node may lead later, and must then continue that archive.
 	seen, err := s.api.Cluster(ctx)
-	if err != nil || seen.FeatureLevel >= int(feature.ArchiveKeys) { // a node that does not answer knows no versions
+	if err != nil { // a node that does not answer knows no versions
+		return nil
+	}
+	if seen.FeatureLevel >= int(feature.ArchiveKeys) {
 		return nil
 	}
 	for _, n := range seen.Nodes {
@@ -145,8 +153,12 @@ func (s *settingUp) plannedKeys() (*disk.Keys, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ofData, err := node.LoadEncryptionKeys(s.node[node.EncryptionKeySetting])
-	return disk.JoinKeys([]*disk.Keys{derived, ofData}), err
+	if err != nil {
+		return nil, err
+	}
+	return disk.JoinKeys([]*disk.Keys{derived, ofData}), nil
 }
 
 // useArchiveKey gives the node the installation's key for its archive, unless the operator has chosen keys. It makes
@@ -211,7 +223,8 @@ func (s *settingUp) checkKeyIsCopied(ctx context.Context, sent *serverCopy) (str
 		return "", err
 	}
 
-	stored, checked := *sent, "was read back unchanged. It was not opened: this host has no recovery key"
+	stored := *sent
+	checked := "was read back unchanged. It was not opened: this host has no recovery key"
 	if key != nil {
 		stored.content, err = sent.place.Read(ctx, sent.name, key, nil)
 		if err != nil {

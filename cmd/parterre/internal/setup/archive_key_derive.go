@@ -35,18 +35,24 @@ func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
 
 // formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
 func formatIdentity(secret []byte) string {
-	const prefix, letters, checkLetters = "age-secret-key-", "qpzry9x8gf2tvdw0s3jn54khce6mua7l", 6
+	const (
+		prefix       = "age-secret-key-"
+		letters      = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
+		checkLetters = 6
+	)
 
 	values := make([]byte, (8*len(secret)+4)/5) // five bits each
 	for bit := range 8 * len(secret) {
 		values[bit/5] |= (secret[bit/8] >> (7 - bit%8) & 1) << (4 - bit%5)
 	}
 
+	// The checksum also covers the prefix: first the high bits of all its letters, and then the low bits.
 	var high, low []byte
 	for _, letter := range []byte(prefix) {
 		high, low = append(high, letter>>5), append(low, letter&31)
 	}
 
+	// This is the function bech32_polymod of BIP 173, with its constants.
 	sum := uint32(1)
 	for _, value := range slices.Concat(high, []byte{0}, low, values, make([]byte, checkLetters)) {
 		top := sum >> 25

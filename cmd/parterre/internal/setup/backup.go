@@ -42,30 +42,38 @@ func newBackup(std cli.Streams) *cobra.Command {
 			"'parterre restore' creates a new cluster from them.",
 	}
 	cli.Group(root)
+
 	c := &backupConfig{warnings: std.Err}
 	root.PersistentFlags().StringVar(&c.archive, "archive", os.Getenv(node.EnvName("archive")),
 		"location of the backups: file:///directory or s3://bucket/prefix?endpoint=host:port&region=name; "+
 			"without TLS, add &insecure=true")
 	node.RegisterEncryptionKeys(root.PersistentFlags(), &c.encryptionKeys)
 	node.RegisterArchiveKeys(root.PersistentFlags(), &c.archiveKeys)
+
 	create := c.subcommand(std, "create", "Back up the current state", c.create)
 	create.Long = "Back up the current state. Run it on a node's machine, as the owner of its data directory.\n" +
 		"Any location works, even one that the nodes do not use."
 	c.Register(create.Flags(), 10*time.Minute, "give up after this long")
+
 	list := c.subcommand(std, "list", "Show which moments can be restored", c.list)
 	c.RegisterOutput(list.Flags())
+
 	verify := c.subcommand(std, "verify",
 		"Rebuild the state from the backups, and compare it with the hashes that leaders logged", c.verify)
 	verify.Flags().StringVar(&c.at, "at", "",
 		"verify the state at this time, as 20:04 or 2027-03-01T20:04:00Z (default: the newest)")
 	verify.Flags().BoolVar(&c.all, "all", false, "read everything, from the oldest backup on; this may take long")
+
 	c.registerRecoveryKey(list.Flags())
 	c.registerRecoveryKey(verify.Flags())
-	list.PreRunE, verify.PreRunE = c.defaultToOwnArchive, c.defaultToOwnArchive
+	list.PreRunE = c.defaultToOwnArchive
+	verify.PreRunE = c.defaultToOwnArchive
+
 	root.AddCommand(create, list, verify, newSend(std), newFence())
 	return root
 }
 
+// subcommand creates a command that needs an archive, and may use the keys of this host's node.
 func (c *backupConfig) subcommand(
 	std cli.Streams, use, short string, do func(context.Context, io.Writer) error,
 ) *cobra.Command {
@@ -73,8 +81,10 @@ func (c *backupConfig) subcommand(
 		if c.archive == "" {
 			return errors.New("--archive: missing: name the location of the backups")
 		}
+
 		c.defaultToOwnKeys(cmd.Flags(), c.archive)
-		return cli.Fail(cli.ExitFailure, withKeyAdvice(do(cmd.Context(), std.Out)))
+		err := do(cmd.Context(), std.Out)
+		return cli.Fail(cli.ExitFailure, withKeyAdvice(err))
 	}}
 }
 
@@ -84,6 +94,7 @@ func (c *backupConfig) defaultToOwnArchive(cmd *cobra.Command, _ []string) error
 	if c.archive != "" || cmd.Flags().Changed("archive") || !backupAddress(settings["archive"]).isSet() {
 		return nil
 	}
+
 	c.archive = settings["archive"]
 	if err := server.LoadCredentials(); err != nil {
 		return fmt.Errorf("%w: run this with sudo, or name the backups with --archive", err)
@@ -105,6 +116,7 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	about, err := cluster.ArchivedCluster(c.Data, cli.Version())
 	if err != nil {
 		return err
@@ -114,21 +126,25 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	}
 
 	to = archive.Encrypted(to, archiveKeys)
+
 	snapshots := func(ctx context.Context, api *client.Client) error { return c.snapshots(ctx, api, keys) }
 	if err := c.Run(ctx, snapshots); err != nil {
 		return err
 	}
+
 	for n := range about.Partitions {
 		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.Data, uint32(n)), keys)
 		if err != nil {
 			return err
 		}
 		at, err := archive.PutSnapshot(ctx, to, about.ID, uint32(n), meta, content)
-		if err := errors.Join(err, content.Close()); err != nil {
+		closeErr := content.Close()
+		if err := errors.Join(err, closeErr); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "partition %d: up to entry %d, written at %s\n", n, meta.Index, at.Format(time.RFC3339Nano))
 	}
+
 	if err := archive.PutCluster(ctx, to, about); err != nil {
 		return err
 	}
@@ -142,9 +158,11 @@ func (c *backupConfig) checkMayAdd(
 	ctx context.Context, to archive.Store, about archive.Cluster, keys *disk.Keys,
 ) error {
 	hasBegun, err := checkKeysFit(ctx, to, about, keys)
-	for _, id := range about.Ancestors() {
-		if err == nil && !hasBegun && keys == nil {
-			_, err = archive.CheckKeys(ctx, to, id, 0)
+	if err == nil && !hasBegun && keys == nil {
+		for _, id := range about.Ancestors() {
+			if _, err = archive.CheckKeys(ctx, to, id, 0); err != nil {
+				break
+			}
 		}
 	}
 
@@ -166,10 +184,16 @@ func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *
 	if err != nil {
 		return err
 	}
+
 	for {
-		if done, err := c.reached(before, keys); done || err != nil {
+		done, err := c.reached(before, keys)
+		if err != nil {
 			return err
 		}
+		if done {
+			return nil
+		}
+
 		// Up to 0.4.0, a node with a large state answers 503, but still writes the snapshot.
 		if err := api.Snapshot(ctx); err != nil && (ctx.Err() != nil || refused(err)) {
 			return err
@@ -200,6 +224,7 @@ func (c *backupConfig) reached(before *client.ClusterStatus, keys *disk.Keys) (b
 			return false, nil
 		}
 		_ = content.Close() // it was only read
+
 		for _, r := range p.Replicas {
 			if meta.Index < r.Applied {
 				return false, nil
@@ -237,21 +262,28 @@ func (c *backupConfig) find(ctx context.Context) ([]openedArchive, error) {
 	return []openedArchive{{one, archive.Encrypted(store, keys)}}, nil
 }
 
+// list prints the spans of time that can be restored. It prints all that it can read before it reports errors.
 func (c *backupConfig) list(ctx context.Context, out io.Writer) error {
+	// Partial result: if this installation's cluster is missing or unknown, find returns the others beside its error.
 	found, err := c.find(ctx)
 	if errors.Is(err, fs.ErrPermission) && c.areOwnKeys { // the names of the objects need no key
 		c.archiveAccess = archiveAccess{}
+		// Partial result: as in the first attempt.
 		found, err = c.find(ctx)
 	}
 	if len(found) == 0 {
 		return err
 	}
+
 	var all []archivedSpan
 	damages := []error{err}
 	for _, one := range found {
+		// Partial result: the spans beside a damaged part can still be restored.
 		spans, err := c.archivedSpans(ctx, one.store, one.Cluster)
-		all, damages = append(all, spans...), append(damages, err)
+		all = append(all, spans...)
+		damages = append(damages, err)
 	}
+
 	err = c.Print(out, all, func(out io.Writer) error { return printSpans(out, all) })
 	return errors.Join(append(damages, err)...)
 }
@@ -265,6 +297,7 @@ func (c *backupConfig) archivedSpans(
 		if failed != nil {
 			return spans, errors.Join(err, failed)
 		}
+
 		for _, s := range p.Spans() {
 			spans = append(spans, archivedSpan{about.ID, uint32(n), s.From, s.To, s.First, s.Last})
 		}
@@ -291,10 +324,12 @@ func (c *backupConfig) readPartition(
 
 func printSpans(out io.Writer, spans []archivedSpan) error {
 	fmt.Fprint(out, "Any moment from FROM to TO can be restored. The newest cluster comes first.\n\n")
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "CLUSTER\tPARTITION\tFROM\tTO\tENTRIES")
 	for i, s := range spans {
-		if i > 0 && spans[i-1].Cluster == s.Cluster && spans[i-1].Partition == s.Partition {
+		followsGap := i > 0 && spans[i-1].Cluster == s.Cluster && spans[i-1].Partition == s.Partition
+		if followsGap {
 			fmt.Fprintf(table, "%s\t%d\t(gap)\t\t%d to %d\n", s.Cluster, s.Partition, spans[i-1].LastEntry+1, s.FirstEntry)
 		}
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\t%d to %d\n",
@@ -310,16 +345,20 @@ func spanTime(at time.Time) string {
 	return at.Format(time.RFC3339Nano)
 }
 
+// verify rebuilds each cluster's state from its archive. It goes on after a cluster has failed.
 func (c *backupConfig) verify(ctx context.Context, out io.Writer) error {
 	at, err := ctl.ParseMoment(c.at, time.Now())
 	if err != nil {
 		return err
 	}
+
+	// Partial result: if this installation's cluster is missing or unknown, find returns the others beside its error.
 	found, err := c.find(ctx)
 	errs := []error{err}
 	for _, one := range found {
-		err := errors.Join(cluster.CheckArchived(one.Cluster), c.verifyCluster(ctx, out, one.store, one.Cluster, at))
-		if err != nil {
+		descriptionErr := cluster.CheckArchived(one.Cluster)
+		stateErr := c.verifyCluster(ctx, out, one.store, one.Cluster, at)
+		if err := errors.Join(descriptionErr, stateErr); err != nil {
 			errs = append(errs, fmt.Errorf("cluster %s: %w", one.ID, err))
 		}
 	}
@@ -329,25 +368,36 @@ func (c *backupConfig) verify(ctx context.Context, out io.Writer) error {
 // maxAhead is how far a log time may be ahead of this machine's clock before that is an error.
 const maxAhead = 5 * time.Second
 
+// verifyCluster verifies the partitions up to the first failure, and says how old the newest entry is.
 func (c *backupConfig) verifyCluster(
 	ctx context.Context, out io.Writer, from archive.Store, about archive.Cluster, at time.Time,
 ) error {
 	fmt.Fprintf(out, "cluster %s\n\n", about.ID)
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "PARTITION\tUP TO ENTRY\tLOG TIME\tSTATE HASH\tFROM SNAPSHOT\tHASHES COMPARED")
+	fail := func(partition int, err error) error {
+		flushErr := table.Flush() // shows the rows so far
+		return errors.Join(flushErr, fmt.Errorf("partition %d: %w", partition, err))
+	}
+
 	var newest time.Time
 	for n := range about.Partitions {
 		p, err := c.readPartition(ctx, from, about.ID, n)
-		if err == nil {
-			err = errors.Join(p.CheckNames(), p.Check(), c.verifyPartition(table, p, uint32(n), at))
-		}
 		if err != nil {
-			return errors.Join(table.Flush(), fmt.Errorf("partition %d: %w", n, err))
+			return fail(n, err)
 		}
+
+		damage := errors.Join(p.CheckNames(), p.Check())
+		stateErr := c.verifyPartition(table, p, uint32(n), at)
+		if err := errors.Join(damage, stateErr); err != nil {
+			return fail(n, err)
+		}
+
 		if _, end := p.End(); end.After(newest) {
 			newest = end
 		}
 	}
+
 	err := table.Flush()
 	if ahead := time.Until(newest); ahead > maxAhead {
 		return errors.Join(err, fmt.Errorf("the newest entry is dated %s ahead of this machine's clock, so --at cannot name "+
@@ -360,6 +410,7 @@ func (c *backupConfig) verifyCluster(
 	return err
 }
 
+// verifyPartition verifies a partition's state at one time or, with --all, all its spans.
 func (c *backupConfig) verifyPartition(out io.Writer, p *archive.Partition, number uint32, at time.Time) error {
 	if !c.all {
 		part, err := p.At(at)
@@ -368,6 +419,7 @@ func (c *backupConfig) verifyPartition(out io.Writer, p *archive.Partition, numb
 		}
 		return c.verifyState(out, part, rebuild.Options{Partition: number, UntilMillis: at.UnixMilli()})
 	}
+
 	for _, span := range p.Spans() {
 		part := p.Part(span)
 		for _, until := range part.Moments() {
@@ -386,9 +438,11 @@ func (c *backupConfig) verifyState(out io.Writer, p *archive.Partition, o rebuil
 		return err
 	}
 	defer state.Close()
+
 	if c.at != "" && state.Machine.NowMillis() == 0 {
 		return fmt.Errorf("nothing was decided by %s", time.UnixMilli(o.UntilMillis).UTC().Format(time.RFC3339))
 	}
+
 	index, _ := state.Position()
 	at := time.UnixMilli(state.Machine.NowMillis()).UTC().Format(time.RFC3339Nano)
 	_, err = fmt.Fprintf(out, "%d\t%d\t%s\t%016x\t%d\t%d\n",

@@ -34,10 +34,13 @@ func parseBackupAddress(text string) (backupAddress, error) {
 	if text == lastcopy.Declined {
 		return lastcopy.Declined, nil
 	}
+
+	// The error does not repeat the text, which may have a secret.
 	u, err := url.Parse(text)
 	if err != nil || u.User != nil || strings.Contains(text, "#") {
 		return "", errors.New("write s3://bucket/path without credentials, or a directory as /mnt/backup")
 	}
+
 	_, err = archive.Open(text)
 	return backupAddress(text), err
 }
@@ -61,6 +64,7 @@ func (a backupAddress) canonical() string {
 		target, _ := filepath.EvalSymlinks(dir) // a missing directory keeps its name
 		return cmp.Or(target, dir)
 	}
+
 	u, err := url.Parse(string(a))
 	if err != nil {
 		return string(a)
@@ -88,6 +92,7 @@ func (a backupAddress) split() (above backupAddress, id string) {
 	if !clusterIDText.MatchString(id) {
 		return a, ""
 	}
+
 	if hasQuery {
 		base += "?" + query
 	}
@@ -123,15 +128,19 @@ func (a backupAddress) checkElsewhere(node server.Settings) error {
 	if dir == "" {
 		return nil
 	}
+
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return fmt.Errorf("%s is no directory: mount a share of another machine, and create the directory there", dir)
 	}
+
 	for _, data := range []string{node.Data(), server.ShopData} {
 		if isOnSameDevice(dir, data) {
 			return fmt.Errorf("%s is on the file system of %s, and would be lost with it: mount a share of another "+
 				"machine there, or name a bucket", dir, data)
 		}
 	}
+
+	// The units' sandbox hides these directories, or makes them read-only.
 	for _, hidden := range []string{"/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/", "/usr/", "/etc/"} {
 		if strings.HasPrefix(dir+"/", hidden) {
 			return fmt.Errorf("the services cannot write below %s: mount the share below /mnt", hidden)
@@ -153,7 +162,9 @@ func isOnSameDevice(dir, other string) bool {
 func (a backupAddress) try(ctx context.Context, place offsite.Place) error {
 	ctx, cancel := context.WithTimeout(ctx, storeLimit)
 	defer cancel()
+
 	if a.directory() != "" {
+		// The node writes the archive as its own user, and a share may give that user other rights than root.
 		owner, err := osuser.Find(server.NodeUser)
 		if err != nil {
 			return err
@@ -170,10 +181,15 @@ func (a backupAddress) check(ctx context.Context, node server.Settings) error {
 	if !a.isSet() {
 		return nil
 	}
+
 	key, err := readRecipient()
-	if err := cmp.Or(err, a.checkElsewhere(node)); err != nil {
+	if err != nil {
 		return err
 	}
+	if err := a.checkElsewhere(node); err != nil {
+		return err
+	}
+
 	place, err := a.open()
 	if err != nil {
 		return err
@@ -191,6 +207,7 @@ func (a backupAddress) checkOwner(
 ) (offsite.Owner, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeLimit)
 	defer cancel()
+
 	owner, err := place.Owner(ctx, key)
 	if err != nil {
 		return owner, a.failure(err)
@@ -199,22 +216,32 @@ func (a backupAddress) checkOwner(
 	if err != nil {
 		return owner, a.failure(err)
 	}
-	_, noData := cluster.ArchivedCluster(node.Data(), "")
-	mayHaveArchived := noData == nil && (owner == offsite.ThisInstallation || a.isSameAs(backupAddress(node["archive"])))
-	if owner == offsite.AnotherInstallation || hasArchive && !mayHaveArchived {
+
+	// An archive can be this server's only if its node has a cluster. Then the address must have this installation's
+	// mark, or be the one to which the node writes already.
+	_, err = cluster.ArchivedCluster(node.Data(), "")
+	hasCluster := err == nil
+	mayHaveArchived := hasCluster && (owner == offsite.ThisInstallation || a.isSameAs(backupAddress(node["archive"])))
+	hasForeignArchive := hasArchive && !mayHaveArchived
+	if owner == offsite.AnotherInstallation || hasForeignArchive {
 		return owner, fmt.Errorf("%s has the backups of another installation: name another path.\n"+
 			"To bring that installation back on an empty server, run: sudo parterre setup --restore '%[1]s'\n"+
 			"If another host of this cluster sends its copies there, first copy %s from that host", a, server.RecoveryRecipient)
 	}
+
 	return owner, a.checkNotReplaced(ctx, node)
 }
 
 // claim opens the address, and marks it as this installation's if it is nobody's.
 func (a backupAddress) claim(ctx context.Context, node server.Settings, key *age.X25519Recipient) (offsite.Place, error) {
 	place, err := a.open()
-	if err := cmp.Or(err, a.checkElsewhere(node)); err != nil { // a share may no longer be mounted
+	if err != nil {
 		return place, err
 	}
+	if err := a.checkElsewhere(node); err != nil { // a share may no longer be mounted
+		return place, err
+	}
+
 	owner, err := a.checkOwner(ctx, place, node, key)
 	if err != nil {
 		return place, err
@@ -222,5 +249,7 @@ func (a backupAddress) claim(ctx context.Context, node server.Settings, key *age
 	if owner == offsite.ThisInstallation {
 		return place, nil
 	}
-	return place, a.failure(place.Claim(ctx, key))
+
+	err = place.Claim(ctx, key)
+	return place, a.failure(err)
 }

@@ -29,6 +29,7 @@ func newFence() *cobra.Command {
 			// A hung share ignores the context. If systemd had to end this unit, it would run it again before each start.
 			done := make(chan error, 1)
 			guard.Process("the command has no other work").Go(func() { done <- fence(cmd.Context()) })
+
 			select {
 			case err := <-done:
 				return cli.Fail(cli.ExitFailure, err)
@@ -46,11 +47,13 @@ func fence(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, fenceLimit)
 	defer cancel()
 	err = backupAddress(node["archive"]).checkNotReplaced(ctx, node)
 	if errors.Is(err, server.ErrReplaced) {
-		return errors.Join(err, server.Write(server.Replaced, err.Error()+"\n", osuser.User{}, 0o644))
+		writeErr := server.Write(server.Replaced, err.Error()+"\n", osuser.User{}, 0o644)
+		return errors.Join(err, writeErr)
 	}
 	return err
 }
@@ -58,9 +61,14 @@ func fence(ctx context.Context) error {
 // checkNotReplaced returns server.ErrReplaced if the address says that a restore has replaced this server.
 func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Settings) error {
 	key, err := readRecipient()
-	if key == nil || !a.isSet() || !cluster.HasData(node.Data()) {
+	if err != nil {
 		return err
 	}
+	// A restore leaves a mark at the address. The mark names the cluster, and is made with the key.
+	if key == nil || !a.isSet() || !cluster.HasData(node.Data()) {
+		return nil
+	}
+
 	own, err := cluster.ArchivedCluster(node.Data(), "")
 	if err != nil {
 		return err
@@ -69,6 +77,8 @@ func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Setting
 	if err != nil {
 		return err
 	}
+
+	// Partial result: a mark that has arrived whole stops this server, even if the read fails afterwards.
 	isReplaced, err := place.IsReplaced(ctx, key, own.ID, cmp.Or(node["node"], "n1"))
 	if isReplaced {
 		return server.ErrReplaced

@@ -52,6 +52,8 @@ func newSend(std cli.Streams) *cobra.Command {
 			if os.Geteuid() != 0 {
 				return cli.Fail(cli.ExitFailure, errors.New("only root can read all files of a copy: run this with sudo"))
 			}
+
+			// A replaced server that is never booted again learns of the restore here, within an hour.
 			if err := fence(cmd.Context()); errors.Is(err, server.ErrReplaced) { // sending reports all other errors
 				stopping := server.Systemctl(cmd.Context(), "stop", server.ShopUnit, server.NodeUnit)
 				return cli.Fail(cli.ExitFailure, errors.Join(err, stopping))
@@ -59,6 +61,7 @@ func newSend(std cli.Streams) *cobra.Command {
 			if err := server.CheckNoRestore(); err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
+
 			_, err := sendCopy(cmd.Context(), std.Out, std.Err)
 			return cli.Fail(cli.ExitFailure, err)
 		},
@@ -79,11 +82,13 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	if !address.isSet() || key == nil {
 		return nil, errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
 	}
+
 	lock, err := lockSending(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer lock.Close()
+
 	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() { // this copy would get the name of that one
 		time.Sleep(time.Second)
 	}
@@ -93,6 +98,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 		return nil, err
 	}
 	warnOfLinks(warnings, content)
+
 	place, err := address.claim(ctx, settings, key)
 	if err != nil {
 		return nil, err
@@ -101,8 +107,10 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 		return nil, address.failure(err)
 	}
 	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
-	err = errors.Join(recordCopy(ctx, settings, name.At), pruneCopies(ctx, place, name, content))
-	return &serverCopy{place, name, content}, err
+
+	recordErr := recordCopy(ctx, settings, name.At)
+	pruneErr := pruneCopies(ctx, place, name, content)
+	return &serverCopy{place, name, content}, errors.Join(recordErr, pruneErr)
 }
 
 // warnOfLinks names the directories whose files a copy lacks.
@@ -119,6 +127,7 @@ func recordCopy(ctx context.Context, settings server.Settings, at time.Time) err
 		return err
 	}
 	defer api.Close()
+
 	ctx, cancel := context.WithTimeout(ctx, storeLimit)
 	defer cancel()
 	if readiness, err := api.Ready(ctx); err == nil { // a stopped node sells nothing
@@ -128,15 +137,17 @@ func recordCopy(ctx context.Context, settings server.Settings, at time.Time) err
 			}
 		}
 	}
+
 	return server.Write(lastcopy.File, at.UTC().Format(time.RFC3339)+"\n", osuser.User{}, 0o644)
 }
 
+// pruneCopies deletes old copies, which are kept for as many days as the node keeps its archive.
 func pruneCopies(ctx context.Context, place offsite.Place, name offsite.Name, content *offsite.Copy) error {
 	days, err := archiveDays(content.Settings)
-	if err == nil {
-		err = place.Prune(ctx, name, days, content.HasShop)
-	}
 	if err != nil {
+		return fmt.Errorf("old copies were not deleted: %w", err)
+	}
+	if err := place.Prune(ctx, name, days, content.HasShop); err != nil {
 		return fmt.Errorf("old copies were not deleted: %w", err)
 	}
 	return nil
@@ -148,6 +159,7 @@ func readSetting(settings server.Settings, name string) (string, error) {
 	node.ServeFlags(serve)
 	flags := serve.Flags()
 	cli.ReadAsTyped(flags)
+
 	if settings[name] != "" {
 		if err := flags.Set(name, settings[name]); err != nil {
 			return "", err
@@ -156,13 +168,17 @@ func readSetting(settings server.Settings, name string) (string, error) {
 	return flags.Lookup(name).Value.String(), nil
 }
 
+// archiveDays returns for how many days a node keeps its archive; 0 = without end.
 func archiveDays(settings server.Settings) (int, error) {
 	text, err := readSetting(settings, "archive-days")
 	if err != nil {
 		return 0, err
 	}
 	days, err := strconv.Atoi(text)
-	return max(0, days), err
+	if err != nil {
+		return 0, err
+	}
+	return max(0, days), nil
 }
 
 // lockSending waits until no other copy is being sent.
@@ -171,6 +187,7 @@ func lockSending(ctx context.Context) (io.Closer, error) {
 	if err := errors.Join(os.MkdirAll(dir, 0o755), os.Chmod(dir, 0o755)); err != nil {
 		return nil, err
 	}
+
 	for {
 		lock, err := disk.Lock(dir)
 		if !errors.Is(err, disk.ErrLocked) || !ctl.Sleep(ctx, sendPoll) {
@@ -185,15 +202,18 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 	if c.Addresses, err = interfaceAddresses(); err != nil {
 		return nil, err
 	}
+
 	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil { // the shop needs its copy in any case
 		c.Cluster = own.ID
 	}
+
 	var shop server.ShopFiles
 	if server.Exists(server.ShopSettings) {
 		if shop, err = gatherShop(ctx, c); err != nil {
 			return nil, err
 		}
 	}
+
 	for setting, name := range copiedKeyFiles {
 		if settings[setting] == "" {
 			continue
@@ -202,10 +222,13 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 			return nil, err
 		}
 	}
-	return c, c.AddSettings(filepath.Dir(server.NodeSettings), func(file string) bool {
+
+	// The live database may lie among the settings. The copy gets its backup instead.
+	err = c.AddSettings(filepath.Dir(server.NodeSettings), func(file string) bool {
 		isOfDatabase := shop.Database != "" && (file == shop.Database || strings.HasPrefix(file, shop.Database+"-"))
 		return isOfDatabase || isWorkFile(file)
 	})
+	return c, err
 }
 
 // isWorkFile reports whether a file belongs to a command that is under way, and so into no copy.
@@ -213,6 +236,7 @@ func isWorkFile(file string) bool {
 	return strings.HasSuffix(file, "-unfinished") || strings.HasSuffix(file, ".partial")
 }
 
+// gatherShop renews the hourly backup of the database, and adds the shop's URL and key file to a copy.
 func gatherShop(ctx context.Context, c *offsite.Copy) (server.ShopFiles, error) {
 	shop, err := server.FindShopFiles()
 	if err != nil {
@@ -222,26 +246,41 @@ func gatherShop(ctx context.Context, c *offsite.Copy) (server.ShopFiles, error) 
 	if err != nil {
 		return shop, err
 	}
-	c.HasShop, c.ShopURL = true, settings["url"]
+
+	c.HasShop = true
+	c.ShopURL = settings["url"]
+
 	if err := backUpShop(ctx, shop); err != nil {
 		return shop, err
 	}
+
 	// After the database, so that the file has all keys of that backup.
-	return shop, c.AddAs(server.ShopUser, offsite.ShopKeys, shop.Keys)
+	err = c.AddAs(server.ShopUser, offsite.ShopKeys, shop.Keys)
+	return shop, err
 }
 
 // backUpShop replaces the hourly backup of the shop's database by a checked new backup.
 func backUpShop(ctx context.Context, shop server.ShopFiles) error {
-	dir, work := filepath.Dir(server.HourlyDatabase), server.HourlyDatabase+".partial"
+	dir := filepath.Dir(server.HourlyDatabase)
+	work := server.HourlyDatabase + ".partial"
 	defer func() { _ = os.RemoveAll(work) }()
+
 	owner, err := osuser.Find(server.ShopUser)
-	if err := cmp.Or(err, server.MakeDirectory(dir, server.ShopUser), os.RemoveAll(work)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := server.MakeDirectory(dir, server.ShopUser); err != nil {
+		return err
+	}
+	if err := os.RemoveAll(work); err != nil { // a killed run may have left it
 		return err
 	}
 	// The shop's user can replace this directory with a link, which root must not follow.
 	if err := owner.Do(func() error { return os.Mkdir(work, 0o700) }); err != nil {
 		return err
 	}
+
+	// PostgreSQL has no file to measure, so the previous backup gives its size.
 	needed := int64(spareBytes)
 	if info, err := os.Stat(cmp.Or(shop.Database, server.HourlyDatabase)); err == nil {
 		needed += info.Size()
@@ -249,6 +288,7 @@ func backUpShop(ctx context.Context, shop server.ShopFiles) error {
 	if diskfree.Bytes(dir) < float64(needed) {
 		return fmt.Errorf("%s needs %d MiB free: enlarge the disk, or delete old backups there", dir, needed>>20)
 	}
+
 	fresh := filepath.Join(work, "copy")
 	err = server.RunShop(ctx, io.Discard, "backup", fresh,
 		"--previous", server.HourlyDatabase, "--previous", server.NightlyDatabase)
@@ -261,10 +301,14 @@ func backUpShop(ctx context.Context, shop server.ShopFiles) error {
 // interfaceAddresses returns the addresses at which other machines may reach this server.
 func interfaceAddresses() (all []netip.Addr, _ error) {
 	networks, err := net.InterfaceAddrs()
+	if err != nil {
+		return nil, err
+	}
+
 	for _, network := range networks {
 		if prefix, err := netip.ParsePrefix(network.String()); err == nil && prefix.Addr().IsGlobalUnicast() {
 			all = append(all, prefix.Addr())
 		}
 	}
-	return all, err
+	return all, nil
 }

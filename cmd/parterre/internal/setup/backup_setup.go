@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -57,6 +56,7 @@ func (b *backupFlags) define(f *pflag.FlagSet) {
 		"with --restore: the `id` of the cluster whose sales are restored (default: the cluster that the copy names)")
 	b.recovery.Define(f, "with --restore: ")
 	f.BoolVar(&b.hasNoBackup, "without-backup", false, "with --restore: go on although the shop's database is empty")
+
 	f.StringVar(&b.step, "backup-step", "", "check, prepare or finish")
 	_ = f.MarkHidden("backup-step") // the flag exists
 }
@@ -71,6 +71,7 @@ func (b *backupFlags) read(f *pflag.FlagSet, hasToken bool) (err error) {
 			return node.FlagError(name, "%w", err)
 		}
 	}
+
 	switch {
 	case b.restore == lastcopy.Declined:
 		return node.FlagError("restore", "name the address that --backup had")
@@ -97,6 +98,7 @@ func (s *settingUp) runBackupStep(ctx context.Context) error {
 		return err
 	}
 	defer s.api.Close()
+
 	switch s.step {
 	case "check":
 		return s.checkBackup(ctx)
@@ -119,6 +121,8 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 	if s.backup == "" {
 		return nil
 	}
+
+	// A variable wins over the file of settings, which is all that the setup and the hourly copy read.
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
 		return err
@@ -131,17 +135,21 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 				server.Environment, node.EnvName(name), server.NodeSettings, name)
 		}
 	}
+
+	// The node restarts with its new address, and the other voters must keep a majority meanwhile.
 	members, _ := s.roster(ctx) // a node that does not answer loses nothing by a restart
 	for _, m := range members.voters {
 		if !m.Reachable {
 			return fmt.Errorf("%s does not answer, so restarting this node could stop sales: start or replace %[1]s first", m.Node)
 		}
 	}
+
 	if s.step == "" {
 		if err := s.prompt().FindCredentials(ctx, string(s.backup)); err != nil {
 			return err
 		}
 	}
+
 	if err := s.backup.check(ctx, s.node); err != nil {
 		return err
 	}
@@ -157,17 +165,21 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 			return err
 		}
 	}
+
 	// With the key in place, a new cluster also encrypts an archive that is set by hand.
 	if isNewCluster && !backupAddress(s.node["archive"]).isSet() && !s.backup.isSet() {
 		if err := s.useArchiveKey(server.Settings{}); err != nil {
 			return err
 		}
 	}
+
+	// A joining host has got its address with the cluster's settings, and not from --backup.
 	if s.pending == taskJoin {
 		if err := allowWriting(ctx, backupAddress(s.node["archive"])); err != nil {
 			return err
 		}
 	}
+
 	if s.backup == "" {
 		return nil
 	}
@@ -187,16 +199,20 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 func (s *settingUp) applyBackup(ctx context.Context) error {
 	former := backupAddress(s.node["archive"])
 	isSame := former == s.backup
+
 	encrypts, err := s.willEncrypt(ctx)
 	if err != nil {
 		return err
 	}
-	if encrypts && former.isSet() && !former.isSameAs(s.backup) && !s.node.EncryptsArchive() {
+	leavesAddress := former.isSet() && !former.isSameAs(s.backup)
+	if encrypts && leavesAddress && !s.node.EncryptsArchive() {
 		s.leftPlainArchive = former
 	}
+
 	if err := s.useArchive(ctx, s.backup, encrypts); err != nil {
 		return err
 	}
+
 	key, _ := os.ReadFile(s.node[node.ArchiveKeySetting]) // the archive may have no such key
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
@@ -208,7 +224,11 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	if s.isBackupRepeated {
 		return nil
 	}
-	if err := errors.Join(os.RemoveAll(appliedBackup), server.Systemctl(ctx, "try-restart", server.NodeUnit)); err != nil {
+
+	// The hash is written only after the restart, so the next run repeats a restart that was interrupted.
+	removeErr := os.RemoveAll(appliedBackup)
+	restartErr := server.Systemctl(ctx, "try-restart", server.NodeUnit)
+	if err := errors.Join(removeErr, restartErr); err != nil {
 		return err
 	}
 	return server.Write(appliedBackup, wanted, osuser.User{}, 0o600)
@@ -220,6 +240,7 @@ func (s *settingUp) isArchiveWell(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
+
 	for _, check := range readiness.Checks {
 		if check.Check == "archive" && !check.OK {
 			return false
@@ -238,6 +259,7 @@ func (s *settingUp) useArchive(ctx context.Context, address backupAddress, encry
 	if err := allowWriting(ctx, address); err != nil {
 		return err
 	}
+
 	if encrypts {
 		return s.useArchiveKey(archiveSettings(s.node, address))
 	}
@@ -258,15 +280,20 @@ func allowWriting(ctx context.Context, address backupAddress) error {
 	if address.directory() == "" {
 		return nil
 	}
+
 	const awaitShares = "[Unit]\nAfter=remote-fs.target\n"
 	// With the dash, a node whose share is missing still sells.
 	mayWrite := fmt.Sprintf("\n[Service]\nReadWritePaths=%q\n", "-"+strings.ReplaceAll(address.directory(), "%", "%%"))
+
 	for file, text := range map[string]string{backupDropIn: awaitShares + mayWrite, fenceDropIn: awaitShares} {
-		err := cmp.Or(os.MkdirAll(filepath.Dir(file), 0o755), server.Write(file, text, osuser.User{}, 0o644))
-		if err != nil {
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		if err := server.Write(file, text, osuser.User{}, 0o644); err != nil {
 			return err
 		}
 	}
+
 	return server.Systemctl(ctx, "daemon-reload")
 }
 
@@ -280,6 +307,7 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 			return err
 		}
 	}
+
 	address := backupAddress(s.node["archive"])
 	if address.isSet() && !s.node.EncryptsArchive() {
 		fmt.Fprintf(s.out, "Warning: %s.\n", server.PlainArchiveWarning)
@@ -287,12 +315,15 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 	if err := printRecoveryKey(s.out); err != nil {
 		return err
 	}
+
 	if !address.isSet() || !server.Exists(server.RecoveryRecipient) {
 		return nil
 	}
 	if err := s.beginSending(ctx, address); err != nil {
 		return err
 	}
+
+	// The rest is advice for an operator who has given --backup.
 	if s.backup == "" {
 		return nil
 	}
@@ -304,12 +335,16 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 		fmt.Fprintf(s.out, "The former archive at %s is not encrypted. Once all hosts use the new address: %s.\n",
 			s.leftPlainArchive, retirePlainArchive)
 	}
+
 	members, err := s.roster(ctx)
+	if err != nil {
+		return err
+	}
 	if len(members.voters) > 1 && !s.isBackupRepeated {
 		fmt.Fprintf(s.out, "On each host that lacks this change, one after the other, run: sudo parterre setup --backup '%s'\n",
 			address)
 	}
-	return err
+	return nil
 }
 
 // beginSending sends a copy now and every hour.
@@ -317,6 +352,7 @@ func (s *settingUp) beginSending(ctx context.Context, address backupAddress) err
 	if err := server.Start(ctx, server.SendUnit); err != nil {
 		return err
 	}
+
 	members, err := s.roster(ctx)
 	if err != nil {
 		return err
@@ -326,6 +362,7 @@ func (s *settingUp) beginSending(ctx context.Context, address backupAddress) err
 			return err
 		}
 	}
+
 	sent, err := sendCopy(ctx, io.Discard, s.out)
 	if err != nil {
 		return fmt.Errorf("no copy was sent: %w", err)
@@ -334,6 +371,7 @@ func (s *settingUp) beginSending(ctx context.Context, address backupAddress) err
 	if err != nil {
 		return fmt.Errorf("the copy %s would not open the archive: %w", sent.name, err)
 	}
+
 	fmt.Fprintf(s.out, "Backups go to %s. A copy of this server is there, and is renewed every hour.\n", address)
 	fmt.Fprint(s.out, checked)
 	return nil
@@ -349,6 +387,7 @@ func (s *settingUp) awaitArchive(ctx context.Context, address backupAddress) err
 	if err != nil {
 		return err
 	}
+
 	err = server.Await(ctx, func(ctx context.Context) error {
 		if _, _, err := archive.Find(ctx, address.below(own.ID)); err != nil {
 			return err

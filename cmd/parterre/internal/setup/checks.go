@@ -27,20 +27,24 @@ const setUpByHand = `follow "Found a cluster by hand" on the manual's page "Inst
 
 // readHost reads the node's settings and user, and the task that an earlier run has left.
 func (s *settingUp) readHost() (err error) {
+	// The node's own parser comes first: it refuses a file with which the node could not start.
 	if _, err := readServiceSettings(); err != nil {
 		return err
 	}
+
 	if s.node, err = server.ReadSettings(server.NodeSettings); err != nil {
 		return err
 	}
 	if s.user, err = osuser.Find(server.NodeUser); err != nil {
 		return err
 	}
+
 	task, err := os.ReadFile(pendingSetup)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	s.pending = setupTask(strings.TrimSpace(string(task)))
+
 	s.api, err = s.node.Connect()
 	return err
 }
@@ -53,6 +57,7 @@ func readServiceSettings() (*node.Config, error) {
 	return settings, wrongInFile(node.ReadSettings(serve.Flags(), server.NodeSettings))
 }
 
+// wrongInFile adds the name of the node's file to an error in its settings. It returns nil for nil.
 func wrongInFile(err error) error {
 	if err == nil {
 		return nil
@@ -66,14 +71,20 @@ func checkOtherSettings() error {
 	if err != nil {
 		return err
 	}
+
+	// The setup writes these settings itself, so their present values must not fail the check.
 	usual := node.DefaultConfig()
-	c.Node, c.Authority, c.Join, c.HTTPPlain = cmp.Or(c.Node, firstNode), "", "", false
+	c.Node = cmp.Or(c.Node, firstNode)
+	c.Authority = ""
+	c.Join = ""
+	c.HTTPPlain = false
 	if c.ArchiveKeyFile == server.ArchiveKey && !server.Exists(server.ArchiveKey) { // the setup writes it again
 		c.ArchiveKeyFile = ""
 	}
 	if c.Data == usual.Data {
 		c.Data = server.NodeData
 	}
+
 	return wrongInFile(c.AsService(server.NodeSettings, c.Validate))
 }
 
@@ -101,13 +112,16 @@ func (s *settingUp) checkEmpty() error {
 	if s.hasData() {
 		return fmt.Errorf("%s has the data of another cluster. %s", s.node.Data(), s.startOver())
 	}
+
 	if name := s.node["node"]; name != "" && name != firstNode && !s.isFromSetup() {
 		return errors.Join(handMade("node"), s.checkNotHandMade())
 	}
+
 	data := s.node.Data()
 	return errors.Join(cmp.Or(checkServiceSees(data), checkServiceMayWrite(data)), s.checkNotHandMade())
 }
 
+// These patterns find the paths to which a drop-in lets the service write.
 var (
 	writablePathsLine = regexp.MustCompile(`(?m)^\s*ReadWritePaths *=(.*)`)
 	unitWord          = regexp.MustCompile(`"[^"]*"|\S+`)
@@ -133,16 +147,19 @@ func checkServiceMayWrite(data string) error {
 	if isWithin(data, server.NodeData) {
 		return nil
 	}
+
 	for _, file := range dropInsOf(server.NodeUnit) {
 		text, _ := os.ReadFile(file) // an unreadable file allows nothing
 		for _, line := range writablePathsLine.FindAllStringSubmatch(string(text), -1) {
 			for _, word := range unitWord.FindAllString(line[1], -1) {
-				if dir := strings.TrimLeft(strings.Trim(word, `"`), "-+"); isWithin(data, dir) && server.Exists(dir) {
+				dir := strings.TrimLeft(strings.Trim(word, `"`), "-+") // systemd allows these prefixes
+				if isWithin(data, dir) && server.Exists(dir) {
 					return nil
 				}
 			}
 		}
 	}
+
 	return fmt.Errorf("the service may not write to its data directory %s: create that directory for the user %s, and add "+
 		"`ReadWritePaths=%[1]s` below [Service] with `systemctl edit parterre`", data, server.NodeUser)
 }
@@ -153,6 +170,7 @@ func dropInsOf(unit string) []string {
 	return files
 }
 
+// handMade returns the error for a setting that the operator has set, and that a setup cannot keep.
 func handMade(name string) error {
 	return fmt.Errorf("%s has its own value for %s: remove that line, or %s", server.NodeSettings, name, setUpByHand)
 }
@@ -163,11 +181,13 @@ func (s *settingUp) checkNotHandMade() error {
 		server.CheckUnits("/", setUpByHand, server.NodeUnit),
 		checkNoOverrides(overridingLine, server.NodeUnit, server.Environment),
 	}
+
+	// These settings must be absent.
 	names := []string{"cluster", "advertise", "peer-cert", "peer-key", "peer-ca"}
 	if !s.isFromSetup() {
 		names = append(names, "join", "authority")
 		for _, name := range []string{"http", "peer"} {
-			if !strings.HasPrefix(s.node[name], "127.0.0.1:") {
+			if !strings.HasPrefix(s.node[name], "127.0.0.1:") { // a setup moves a port on loopback to the host's address
 				names = append(names, name)
 			}
 		}
@@ -181,11 +201,13 @@ func (s *settingUp) checkNotHandMade() error {
 	if s.httpPlain {
 		names = append(names, "http-cert")
 	}
+
 	for _, name := range names {
 		if s.node[name] != "" {
 			errs = append(errs, handMade(name))
 		}
 	}
+
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
@@ -223,6 +245,7 @@ func (s *settingUp) checkKeeps(wanted server.Settings) (err error) {
 func (s *settingUp) checkPorts(ctx context.Context) error {
 	wanted := s.ownSettings(firstNode)
 	wanted["admin"] = s.node["admin"]
+
 	if server.Systemctl(ctx, "is-active", server.NodeUnit) == nil {
 		for name, value := range s.node {
 			if wanted[name] == value { // the node has that port itself
@@ -245,6 +268,7 @@ func (s *settingUp) chooseAddress() error {
 			own = append(own, network.Addr())
 		}
 	}
+
 	switch {
 	case len(own) == 0:
 		return errors.New("this host has no address that other hosts can reach: connect it to the nodes' network")
@@ -255,6 +279,7 @@ func (s *settingUp) chooseAddress() error {
 	case len(own) > 1:
 		return fmt.Errorf("this host has the addresses %v: give --address the one at which the other nodes reach it", own)
 	}
+
 	s.address = own[0]
 	return nil
 }
@@ -267,6 +292,7 @@ func (s *settingUp) checkSameFlags(ctx context.Context) error {
 		errs = append(errs, node.FlagError("address",
 			`this node is at %s. To change that, follow the manual's page "Move a node"`, host))
 	}
+
 	for name, value := range s.flagSettings() {
 		if s.node[name] != value {
 			errs = append(errs, fmt.Errorf("this node is set up without `%s: %s`: write that into %s on each host, and "+
@@ -276,10 +302,12 @@ func (s *settingUp) checkSameFlags(ctx context.Context) error {
 	return errors.Join(append(errs, s.checkSamePartitions(ctx))...)
 }
 
+// checkSamePartitions returns an error if --partitions differs from the cluster's number.
 func (s *settingUp) checkSamePartitions(ctx context.Context) error {
 	if s.partitions == 0 || s.node["partitions"] == fmt.Sprint(s.partitions) {
 		return nil
 	}
+	// A node that has joined has no such setting, so its cluster must say the number.
 	if seen, err := s.api.Cluster(ctx); err == nil && len(seen.Partitions) == s.partitions {
 		return nil
 	}

@@ -19,10 +19,13 @@ const (
 // checkFounding returns all that keeps a host without data from founding a cluster.
 func (s *settingUp) checkFounding(ctx context.Context) error {
 	hasAuthority := server.Exists(server.Authority)
+	wasMember := hasAuthority && s.isFromSetup() && (s.pending != taskFound || s.node["join"] != "")
+
+	// A host without data is not always new. These cases show that it belongs, or has belonged, to another cluster.
 	switch {
 	case hasAuthority && s.pending == taskJoin:
 		return errors.New("this host has begun to join a cluster: run this with its token. " + s.startOver())
-	case hasAuthority && s.isFromSetup() && (s.pending != taskFound || s.node["join"] != ""):
+	case wasMember:
 		return fmt.Errorf("this host was %s of a cluster, but %s is empty. If its disk is not mounted, mount it. If the disk "+
 			"is lost, run `parterre member remove %[1]s` and `parterre member token` on another node, and then this with the "+
 			"token. %[3]s", s.node["node"], s.node.Data(), s.startOver())
@@ -36,6 +39,7 @@ func (s *settingUp) checkFounding(ctx context.Context) error {
 		return fmt.Errorf("%s names an archive, which may be another cluster's. To join that cluster, run this with a token. "+
 			"To found a new one, add --backup with its address, which checks it", server.NodeSettings)
 	}
+
 	wanted := s.flagSettings()
 	if s.partitions != 0 {
 		wanted["partitions"] = strconv.Itoa(s.partitions)
@@ -43,6 +47,7 @@ func (s *settingUp) checkFounding(ctx context.Context) error {
 	if err := errors.Join(s.checkEmpty(), s.checkNoAuthority(), s.checkKeeps(wanted), s.chooseAddress()); err != nil {
 		return err
 	}
+
 	if s.pending == taskFound && s.isFromSetup() && hasAuthority { // the node may be founding at this moment
 		return s.checkSameFlags(ctx)
 	}
@@ -54,6 +59,7 @@ func (s *settingUp) found(ctx context.Context) error {
 	if err := s.beginTask(taskFound); err != nil {
 		return err
 	}
+
 	own := s.ownSettings(firstNode)
 	own["join"] = "" // until the cluster exists
 	if s.partitions != 0 {
@@ -62,6 +68,7 @@ func (s *settingUp) found(ctx context.Context) error {
 	if err := s.set(own); err != nil {
 		return err
 	}
+
 	if err := s.createAuthority(); err != nil {
 		return err
 	}
@@ -74,12 +81,15 @@ func (s *settingUp) finishFounding(ctx context.Context) error {
 	if err := s.startNode(ctx); err != nil {
 		return err
 	}
+
+	// The cluster exists now. With `join`, the node founds no second cluster if its disk is ever emptied.
 	if err := s.set(server.Settings{"join": s.node["peer"]}); err != nil {
 		return err
 	}
 	if err := server.Await(ctx, s.demandKeys); err != nil {
 		return err
 	}
+
 	key, err := s.node.NewKey(ctx, firstKey, client.KeySettings{Roles: []string{"seller", "planner"}})
 	if err != nil {
 		return err
@@ -88,6 +98,7 @@ func (s *settingUp) finishFounding(ctx context.Context) error {
 	if _, err := fmt.Fprintf(s.out, "The first key (seller, planner), shown once: %s\n", key); err != nil {
 		return err
 	}
+
 	if err := s.endTask(); err != nil {
 		return err
 	}

@@ -47,12 +47,16 @@ func (s *settingUp) checkSingleNode(ctx context.Context) error {
 		return fmt.Errorf("the node is still at feature level %d. Finish its upgrade: run `systemctl restart parterre`, and "+
 			"then `parterre member raise-level`", seen.FeatureLevel)
 	}
+
 	access, err := s.api.Access(ctx)
-	if err == nil && access.Mode != "on" {
+	if err != nil {
+		return err
+	}
+	if access.Mode != "on" {
 		return errors.New("the node allows requests without a key, and other hosts will reach it: give each of its clients " +
 			"a key, and run `parterre access on`")
 	}
-	return err
+	return nil
 }
 
 // overridingShopLine matches the lines of the shop's unit and environment that would keep it at the node's old address.
@@ -63,17 +67,20 @@ func (s *settingUp) checkShopUsesNode() error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
 	}
+
 	shop, err := server.ReadSettings(server.ShopSettings)
 	if want := "http://" + s.node["http"]; err == nil && shop["endpoints"] != want {
 		return fmt.Errorf("%s has its own value for endpoints: if the shop uses this server's node, write `endpoints: %s`",
 			server.ShopSettings, want)
 	}
+
 	const ownUnit = "/etc/systemd/system/" + server.ShopUnit
 	return errors.Join(err, checkNoOverrides(overridingShopLine, server.ShopUnit, server.ShopEnvironment, ownUnit))
 }
 
 // grow backs a single server up, and moves its node from loopback to the host's address.
 func (s *settingUp) grow(ctx context.Context) error {
+	// A repeated run makes no second backup: the node may be stopped, or half moved.
 	if s.pending != taskGrow {
 		if err := server.Systemctl(ctx, "start", "parterre-shop-backup.service", "parterre-backup.service"); err != nil {
 			return fmt.Errorf("the backup has failed, and the server runs as before: %w", err)
@@ -83,12 +90,14 @@ func (s *settingUp) grow(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if err := s.createAuthority(); err != nil {
 		return err
 	}
 	if err := s.moveNode(ctx); err != nil {
 		return err
 	}
+
 	if err := s.startNode(ctx); err != nil {
 		return err
 	}
@@ -98,6 +107,7 @@ func (s *settingUp) grow(ctx context.Context) error {
 	if err := s.settle(ctx); err != nil {
 		return err
 	}
+
 	if server.Exists(server.ShopSettings) {
 		fmt.Fprintln(s.out, "Then run `sudo parterre setup` here again: it gives the shop all three addresses.")
 	}
@@ -110,10 +120,13 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 	if s.isFromSetup() {
 		return nil
 	}
+
 	own := s.ownSettings(s.node["node"])
 	if server.Exists(server.ShopSettings) { // it passes on its customers' addresses
 		own["trusted-proxies"] = strings.TrimPrefix(s.node["trusted-proxies"]+","+s.address.String(), ",")
 	}
+
+	// The node's data has its peer address, too. The node's own user rewrites it, so that the files keep their owner.
 	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil {
 		return err
 	}
@@ -127,10 +140,13 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 // checkMoved returns an error until the list of members has the node's new address, which tokens name.
 func (s *settingUp) checkMoved(ctx context.Context) error {
 	members, err := s.roster(ctx)
-	if err == nil && !slices.ContainsFunc(members.voters, func(m client.Member) bool { return m.Peer == s.node["peer"] }) {
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(members.voters, func(m client.Member) bool { return m.Peer == s.node["peer"] }) {
 		return errors.New("the node has not stored its new address: `journalctl -u parterre` says more")
 	}
-	return err
+	return nil
 }
 
 // updateShop gives this host's shop the addresses of all voters, and restarts it. It leaves a shop alone that reaches
@@ -143,17 +159,21 @@ func (s *settingUp) updateShop(ctx context.Context, members roster) error {
 	if err != nil {
 		return err
 	}
+
 	endpoints := s.endpointsOf(members)
 	changes := server.Settings{"endpoints": strings.Join(endpoints, ",")}
 	isVoter := func(endpoint string) bool { return slices.Contains(endpoints, endpoint) }
+
 	switch {
-	case s.pending == taskGrow:
+	case s.pending == taskGrow: // so far, the shop has reached its node on loopback, without TLS
 		changes["ca"] = server.TrustedAuthority
 	case !slices.ContainsFunc(cli.List(shop["endpoints"]), isVoter):
 		return nil
 	case s.pending == "" && shop["endpoints"] == changes["endpoints"]:
 		return nil
 	}
+
+	// The task comes first. Without it, a run after a crash would find the settings right, and skip the restart.
 	if err := s.beginTask(cmp.Or(s.pending, taskRestartShop)); err != nil {
 		return err
 	}
@@ -163,6 +183,7 @@ func (s *settingUp) updateShop(ctx context.Context, members roster) error {
 	if err := server.Systemctl(ctx, "try-restart", server.ShopUnit); err != nil {
 		return err
 	}
+
 	fmt.Fprintf(s.out, "The shop uses %s.\n", strings.Join(endpoints, ", "))
 	return nil
 }

@@ -21,17 +21,20 @@ import (
 
 // planJoining checks host and token. Its last step asks the cluster for a name, which a repeated run gets again.
 func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
+	// A missing or unreadable authority is not the cluster's.
 	own, err := authority.Load(server.Authority)
 	isOfCluster := err == nil && own.Fingerprint() == s.token.Fingerprint
 	if isOfCluster && s.isFromSetup() && s.hasData() {
 		return s.resumeWithToken, errors.Join(s.checkStillMember(ctx), s.checkSameFlags(ctx))
 	}
+
 	if err := s.checkEmpty(); err != nil {
 		return nil, err
 	}
 	if !isOfCluster && server.Exists(server.Authority) {
 		return nil, fmt.Errorf("%s is the authority of another cluster. %s", server.Authority, s.startOver())
 	}
+
 	answer, err := enrol.Ask(ctx, *s.token)
 	if err != nil {
 		return nil, err
@@ -42,11 +45,17 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 	if err := errors.Join(s.checkNoAuthority(), s.checkShared(answer.Shared), s.chooseAddress()); err != nil {
 		return nil, err
 	}
+
 	if err := s.checkPorts(ctx); err != nil {
 		return nil, err
 	}
+
+	// This step comes last, since it changes the cluster: the host becomes a learner.
 	answer, err = enrol.Join(ctx, *s.token, s.ownSettings("")["peer"])
-	return func(ctx context.Context) error { return s.join(ctx, answer) }, err
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context) error { return s.join(ctx, answer) }, nil
 }
 
 // resumeWithToken finishes a member's joining, or says that it needs no token.
@@ -64,6 +73,7 @@ func (s *settingUp) checkStillMember(ctx context.Context) error {
 	if s.pending == taskFound || s.pending == taskGrow {
 		return errors.New("this is the cluster's first host, and its setup is unfinished: run this without the token")
 	}
+
 	isOwn := func(m enrol.Member) bool {
 		return m.Node == s.node["node"] && m.Peer == cmp.Or(s.node["advertise"], s.node["peer"])
 	}
@@ -82,6 +92,7 @@ func (s *settingUp) encryptionKeyFile() string {
 // sharedFiles returns the contents of the files that all hosts have, by path.
 func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
 	files := map[string]string{}
+	// The names come over the network, so only their last part counts.
 	for name, text := range shared.Files {
 		files[filepath.Join(filepath.Dir(server.Authority), filepath.Base(name))] = text
 	}
@@ -107,6 +118,7 @@ func (s *settingUp) checkShared(shared enrol.Shared) error {
 		errs = append(errs, fmt.Errorf("%s sets encryption-key-file, but the cluster is not encrypted: remove that line, "+
 			`join, and then follow the manual's page "Encrypt the data"`, server.NodeSettings))
 	}
+
 	for path, text := range s.sharedFiles(shared) {
 		if own, err := os.ReadFile(path); !errors.Is(err, fs.ErrNotExist) && string(own) != text {
 			errs = append(errs, fmt.Errorf("%s differs from the cluster's file: move it away", path))
@@ -121,15 +133,20 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	if err != nil {
 		return err
 	}
+
 	if err := s.beginTask(taskJoin); err != nil {
 		return err
 	}
 	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil { // it may be waiting under a former name
 		return err
 	}
-	if err := errors.Join(s.writeAuthority(signer), addEnvironment(answer.Environment)); err != nil {
+
+	authorityErr := s.writeAuthority(signer)
+	environmentErr := addEnvironment(answer.Environment)
+	if err := errors.Join(authorityErr, environmentErr); err != nil {
 		return err
 	}
+
 	for path, text := range s.sharedFiles(answer.Shared) {
 		if path == s.node["encryption-key-file"] && server.Exists(path) { // it is equal, and may be kept off this disk
 			continue
@@ -138,9 +155,12 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 			return err
 		}
 	}
+
 	own := s.ownSettings(answer.Node)
 	maps.Copy(own, answer.Settings)
-	own["join"], own["partitions"] = strings.Join(answer.Peers(), ","), ""
+	own["join"] = strings.Join(answer.Peers(), ",")
+	// An empty value removes the setting. The cluster has fixed its number of partitions already.
+	own["partitions"] = ""
 	own[node.ArchiveKeySetting] = answer.Settings[node.ArchiveKeySetting] // the host may have had a former cluster's key
 	if answer.EncryptionKeys != "" {
 		own["encryption-key-file"] = s.encryptionKeyFile()
@@ -148,17 +168,19 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	if err := s.set(own); err != nil {
 		return err
 	}
+
 	return s.resume(ctx)
 }
 
 // addEnvironment gives the node's service the cluster's variables. The host's own values stay.
 func addEnvironment(variables map[string]string) error {
 	own, err := server.ReadVariables(server.Environment)
-	added := maps.Clone(variables)
-	maps.DeleteFunc(added, func(name, _ string) bool { return own[name] != "" })
 	if err != nil {
 		return err
 	}
+
+	added := maps.Clone(variables)
+	maps.DeleteFunc(added, func(name, _ string) bool { return own[name] != "" })
 	if len(added) == 0 {
 		return nil
 	}

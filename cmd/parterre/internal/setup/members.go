@@ -20,7 +20,7 @@ import (
 // readiness a moment late: without this wait, each could leave the promotion to the other.
 const learnerPatience = 10 * time.Second
 
-// roster has the members that vote, and those that may. It has no gateways.
+// roster has the members that vote, and the learners, which get the log but do not vote yet. It has no gateways.
 type roster struct {
 	voters, caughtUp, behind []client.Member
 	isChanging               bool // a member is being promoted
@@ -29,7 +29,7 @@ type roster struct {
 func rosterOf(members []client.Member) (r roster) {
 	for _, m := range members {
 		switch state := cluster.MemberState(m.State); {
-		case m.Role != string(cluster.RoleVoter), state == cluster.MemberLeaving:
+		case m.Role != string(cluster.RoleVoter), state == cluster.MemberLeaving: // it will never vote
 		case state == cluster.MemberVoter, state == cluster.MemberPromoting:
 			r.voters = append(r.voters, m)
 			r.isChanging = r.isChanging || m.UnderWay()
@@ -46,7 +46,9 @@ func rosterOf(members []client.Member) (r roster) {
 // loss, and two voters stop if either fails.
 func (r roster) growsWith(learners int) bool {
 	voters := len(r.voters)
-	return voters < 3 && voters+learners >= 3 || voters < 5 && voters+learners >= 5
+	reachesThree := voters < 3 && voters+learners >= 3
+	reachesFive := voters < 5 && voters+learners >= 5
+	return reachesThree || reachesFive
 }
 
 func (r roster) votes(node string) bool {
@@ -75,6 +77,8 @@ func (s *settingUp) settle(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the new nodes do not vote yet (%w): `parterre member list` shows their state", err)
 	}
+
+	// A token lets any host join, so it ends once the cluster is complete. Another host may have promoted this node.
 	hasJoined := s.pending == taskJoin && members.votes(s.node["node"])
 	endsTokens := (hasPromoted || hasJoined) && len(members.voters) >= 3
 	if endsTokens {
@@ -82,13 +86,17 @@ func (s *settingUp) settle(ctx context.Context) error {
 			return fmt.Errorf("the token was not revoked: %w", err)
 		}
 	}
+
 	s.printAddress()
-	if err := errors.Join(s.updateJoin(members), s.updateShop(ctx, members)); err != nil {
+	joinErr := s.updateJoin(members)
+	shopErr := s.updateShop(ctx, members)
+	if err := errors.Join(joinErr, shopErr); err != nil {
 		return err
 	}
 	if err := s.endTask(); err != nil {
 		return err
 	}
+
 	fmt.Fprint(s.out, members.describe(s.node["node"]))
 	if endsTokens {
 		fmt.Fprintln(s.out, "The token has ended.")
@@ -105,18 +113,21 @@ func (s *settingUp) promote(ctx context.Context) (members roster, hasPromoted bo
 	began := time.Now()
 	err = server.Await(ctx, func(ctx context.Context) (err error) {
 		members, err = s.roster(ctx)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case members.isChanging:
+		}
+
+		// Await repeats this function for as long as it returns an error.
+		switch {
+		case members.isChanging: // one change at a time
 		case members.growsWith(len(members.caughtUp)):
 			hasPromoted = true
 			if _, err := s.api.PromoteMember(ctx, members.caughtUp[0].Node); err != nil {
 				return err
 			}
-		case !members.growsWith(len(members.caughtUp) + len(members.behind)):
+		case !members.growsWith(len(members.caughtUp) + len(members.behind)): // no learner is worth waiting for
 			return nil
-		case !hasPromoted && time.Since(began) > learnerPatience:
+		case !hasPromoted && time.Since(began) > learnerPatience: // after a promotion, the number of voters may be even
 			return nil
 		}
 		return errors.New("a change of members is under way")
@@ -127,22 +138,27 @@ func (s *settingUp) promote(ctx context.Context) (members roster, hasPromoted bo
 // revokeTokens ends all tokens, also those that an interrupted or repeated setup has made.
 func (s *settingUp) revokeTokens(ctx context.Context) error {
 	keys, err := s.api.Keys(ctx)
+	if err != nil {
+		return err
+	}
+
 	for _, key := range keys {
 		if !slices.Contains(key.Roles, "join") {
 			continue
 		}
+		// Another host may revoke the same token at this moment.
 		if _, err := s.api.DeleteKey(ctx, key.Key); err != nil && client.CodeOf(err) != "unknown_key" {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // updateJoin names the other voters in the node's `join`, if there are any.
 func (s *settingUp) updateJoin(members roster) error {
 	var peers []string
 	for _, m := range members.voters {
-		if m.Node != s.node["node"] || len(members.voters) == 1 {
+		if m.Node != s.node["node"] || len(members.voters) == 1 { // an empty `join` would let the node found a cluster
 			peers = append(peers, m.Peer)
 		}
 	}
@@ -152,10 +168,11 @@ func (s *settingUp) updateJoin(members roster) error {
 // describe tells a node's operator which nodes vote, and which need care.
 func (r roster) describe(own string) string {
 	var names []string
-	trouble := ""
 	for _, m := range r.voters {
 		names = append(names, m.Node)
 	}
+
+	trouble := ""
 	for _, m := range slices.Concat(r.voters, r.behind) {
 		if !m.Reachable {
 			trouble += fmt.Sprintf("%s does not answer at %s. If it is lost, run `parterre member remove %[1]s`, and then "+
@@ -167,6 +184,7 @@ func (r roster) describe(own string) string {
 			trouble += m.Node + " is still catching up. If its setup has stopped, repeat it there.\n"
 		}
 	}
+
 	switch {
 	case !r.votes(own) && len(names) < 3:
 		return own + " has caught up. It votes once a third node has joined.\n" + trouble
@@ -179,6 +197,7 @@ func (r roster) describe(own string) string {
 	case len(names) < 2:
 		return trouble
 	}
+
 	voters := strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
 	switch {
 	case trouble != "":
@@ -192,13 +211,14 @@ func (r roster) describe(own string) string {
 // invite prints a new token, if the cluster needs more nodes to have three.
 func (s *settingUp) invite(ctx context.Context) error {
 	members, err := s.roster(ctx)
-	nodes := len(members.voters) + len(members.caughtUp)
 	if err != nil {
 		return err
 	}
+	nodes := len(members.voters) + len(members.caughtUp)
 	if nodes >= 3 {
 		return nil
 	}
+
 	var token enrol.Token
 	err = server.Await(ctx, func(ctx context.Context) (err error) {
 		token, err = enrol.RequestToken(ctx, filepath.Join(s.node.Data(), node.OwnerSocket), enrol.DefaultLife)
@@ -207,6 +227,7 @@ func (s *settingUp) invite(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	hosts := "two more hosts"
 	if nodes == 2 {
 		hosts = "one more host"

@@ -45,6 +45,7 @@ func newRecover(std cli.Streams) *cobra.Command {
 			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), cmd.InOrStdin(), std))
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringArrayVar(&c.dirs, "data", nil,
 		"data directory of a stopped node; repeat for each survivor: each partition uses the newest data")
@@ -54,6 +55,7 @@ func newRecover(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
+// registerNode defines the flags of the first node. otherwise describes the default of --node.
 func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
 	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+otherwise+")")
 	node.RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
@@ -61,35 +63,41 @@ func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
 		"host:port of the first node's peer port (default: that node's former address)")
 }
 
+// run rebuilds the state in memory, and shows it. It writes only with --to, and after the operator has agreed.
 func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) error {
 	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}
+
 	remains, err := cluster.OpenRemains(c.dirs, keys, newWarningLog(std))
 	if err != nil {
 		return err
 	}
 	defer remains.Close()
+
 	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(std.Err)})
 	if err != nil {
 		return withWayOut(err, c.dirs[0])
 	}
 	defer cluster.CloseRebuilt(all)
+
 	newest := moment(newestOf(all))
 	if err := printRebuilt(std.Out, all); err != nil {
 		return err
 	}
 	fmt.Fprintf(std.Out, "\nThe newest surviving data is from %s.\n", newest)
+
 	if c.dir == "" {
 		fmt.Fprintln(std.Out, "Nothing was changed. To make a new cluster from it, add --to NEWDIR.")
 		return nil
 	}
+
 	self, err := c.self(ctx, remains)
-	if err == nil {
-		err = consent(in, std.Out, newest, remains, self)
-	}
 	if err != nil {
+		return err
+	}
+	if err := consent(in, std.Out, newest, remains, self); err != nil {
 		return err
 	}
 	return c.found(std.Out, remains, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys})
@@ -125,7 +133,9 @@ func consent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, sel
 		fmt.Fprintf(out, "Orders that only the lost nodes had are lost. Never start the former nodes again\n"+
 			"(%s): they could sell seats a second time. Keep their data directories.\n", strings.Join(others, ", "))
 	}
+
 	fmt.Fprint(out, "To continue, type the time of the newest data: ")
+	// The right text counts even without a line break, as from a script.
 	line, err := bufio.NewReader(in).ReadString('\n')
 	if strings.TrimSpace(line) == newest {
 		return nil
@@ -140,6 +150,7 @@ func consent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, sel
 // they would find it there, and stop.
 func (c *successorConfig) self(ctx context.Context, r *cluster.Remains) (raftlog.Member, error) {
 	self := raftlog.Member{Node: cmp.Or(c.node, r.Node()), Peer: c.peer}
+
 	members := r.Members()
 	named := slices.IndexFunc(members, func(m raftlog.Member) bool { return m.Node == self.Node })
 	if self.Peer == "" && named >= 0 {
@@ -148,6 +159,7 @@ func (c *successorConfig) self(ctx context.Context, r *cluster.Remains) (raftlog
 	if self.Peer == "" {
 		return self, fmt.Errorf("%s was not a member: name the address of its peer port with --peer", self.Node)
 	}
+
 	if !slices.ContainsFunc(members, func(m raftlog.Member) bool { return m.Peer == self.Peer }) {
 		return self, nil
 	}
@@ -159,6 +171,7 @@ func (c *successorConfig) self(ctx context.Context, r *cluster.Remains) (raftlog
 	return self, nil
 }
 
+// found writes the new cluster's data directory, and tells the operator how to start its nodes.
 func (c *successorConfig) found(
 	out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, s cluster.Successor,
 ) error {
@@ -166,6 +179,7 @@ func (c *successorConfig) found(
 	if err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintf(out, `
 %s holds the new cluster %s, made from %s. Start its first node:
   parterre serve --node %s --peer %s --data %s …
@@ -179,6 +193,7 @@ On a host from 'parterre setup', do this instead: make that directory the servic
 	return err
 }
 
+// newestOf returns the latest log time of the rebuilt partitions.
 func newestOf(all []*cluster.Rebuilt) (millis int64) {
 	for _, r := range all {
 		millis = max(millis, r.Machine.NowMillis())
@@ -211,6 +226,7 @@ func progress(out io.Writer) func(partition, partitions int, snapshotBytes, nowM
 		if time.Since(last) < progressPause {
 			return
 		}
+
 		last = time.Now()
 		fmt.Fprintf(out, "partition %d of %d: read %d MiB of the snapshot", partition+1, partitions, snapshotBytes>>20)
 		if nowMillis > 0 {

@@ -36,13 +36,18 @@ func ensureRecoveryKey() error {
 	if err != nil {
 		return err
 	}
+
 	if key == nil && server.Exists(server.RecoveryRecipient) {
 		copied, err := readRecipient()
-		if copied == nil {
+		if err != nil {
 			return err
+		}
+		if copied == nil {
+			return nil
 		}
 		return writeRecipient(copied) // the node cannot read a file that root has copied here
 	}
+
 	if key == nil {
 		if key, err = age.GenerateX25519Identity(); err != nil {
 			return err
@@ -51,6 +56,7 @@ func ensureRecoveryKey() error {
 	return writeRecoveryKey(key)
 }
 
+// writeRecoveryKey stores the recovery key for root alone, and its public half for the node.
 func writeRecoveryKey(key *age.X25519Identity) error {
 	if err := server.Write(server.RecoveryKey, key.String()+"\n", osuser.User{}, 0o600); err != nil {
 		return err
@@ -69,10 +75,13 @@ func writeRecipient(key *age.X25519Recipient) error {
 // printRecoveryKey prints the recovery key, if this server has it.
 func printRecoveryKey(out io.Writer) error {
 	key, err := readRecoveryKey()
+	if err != nil {
+		return err
+	}
 	if key != nil {
 		fmt.Fprintf(out, "Keep this recovery key elsewhere: %s\n", key)
 	}
-	return err
+	return nil
 }
 
 // parseRecoveryKey reads a key as people paste it: also in small letters, with spaces, or with the words before it.
@@ -82,6 +91,7 @@ func parseRecoveryKey(pasted string) (*age.X25519Identity, error) {
 	if !hasPrefix {
 		return nil, errors.New("that is no recovery key: give the line that setup has printed, which begins with " + prefix)
 	}
+
 	key, err := age.ParseX25519Identity(prefix + rest)
 	if err != nil {
 		return nil, errors.New("the recovery key is incomplete or mistyped: give all its 74 characters, on one line")

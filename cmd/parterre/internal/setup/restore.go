@@ -53,6 +53,7 @@ func newRestore(std cli.Streams) *cobra.Command {
 			if c.format != "table" && c.format != "csv" && c.format != "json" {
 				return fmt.Errorf("--output: %q is neither table, csv nor json", c.format)
 			}
+
 			until := int64(0)
 			if c.at != "" {
 				at, err := ctl.ParseMoment(c.at, time.Now())
@@ -63,12 +64,14 @@ func newRestore(std cli.Streams) *cobra.Command {
 			} else if len(c.partitions) > 0 {
 				return errors.New("--partition needs --at: name the time to which it goes back")
 			}
+
 			if err := c.readKeyFlags(cmd.Flags()); err != nil {
 				return err
 			}
 			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, until))
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&c.from, "from", "", "archive, as 'serve --archive' names it, or data directory of a stopped node")
 	f.StringVar(&c.dir, "data", "", "new data directory, empty or not yet created (default: only list later orders)")
@@ -102,19 +105,24 @@ func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 	return nil
 }
 
+// run restores the state at untilMillis; 0 = at the end of the log. Standard output gets only the list of later orders,
+// so that it can go into a file.
 func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis int64) error {
 	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
 	if err != nil {
 		return err
 	}
+
 	remains, err := c.open(ctx, std, keys)
 	if err != nil {
 		return err
 	}
 	defer remains.Close()
+	// An archive belongs to no node, so it gives no default for --node.
 	if c.dir != "" && c.node == "" && remains.Node() == "" {
 		return fmt.Errorf("name this machine's node with --node, as %s", remains.Members()[0].Node)
 	}
+
 	var later laterOrders
 	all, err := remains.Rebuild(cluster.RebuildOptions{
 		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progress(std.Err),
@@ -126,11 +134,13 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {
 		return err
 	}
+
 	if c.dir != "" {
 		if err := c.foundPaused(ctx, std.Err, remains, all, keys); err != nil {
 			return err
 		}
 	}
+
 	for p, r := range all {
 		if r.Later != nil {
 			fmt.Fprintf(std.Err, "LATER ORDERS OF PARTITION %d ARE NOT ALL LISTED: %v\n", p, r.Later)
@@ -138,29 +148,37 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	}
 	fmt.Fprintf(std.Err, "\nChanges of orders that came later: %d\n", len(later.changes))
 	c.printEnd(std.Err, all, untilMillis)
+
 	if c.format == "csv" {
 		return c.sheet.Write(std.Out, func(out io.Writer) error { return later.print(out, c.format) })
 	}
 	return later.print(std.Out, c.format)
 }
 
+// foundPaused writes the new cluster with its events paused, so that nothing is sold before later orders are settled.
 func (c *restoreConfig) foundPaused(
 	ctx context.Context, out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, keys *disk.Keys,
 ) error {
 	self, err := c.self(ctx, r)
-	if err == nil {
-		err = c.found(out, r, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys, Pause: true})
+	if err != nil {
+		return err
 	}
+	if err := c.found(out, r, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys, Pause: true}); err != nil {
+		return err
+	}
+
 	var paused []string
 	for _, one := range all {
 		paused = append(paused, one.Paused...)
 	}
-	if err == nil && len(paused) > 0 {
-		_, err = fmt.Fprintf(out,
-			"\nEvents that were on sale are paused. With a shop, run parterre-shop recover first.\n"+
-				"On a node's machine, this puts them on sale again:\n"+
-				"  parterre event state on_sale %s\n", strings.Join(paused, " "))
+	if len(paused) == 0 {
+		return nil
 	}
+
+	_, err = fmt.Fprintf(out,
+		"\nEvents that were on sale are paused. With a shop, run parterre-shop recover first.\n"+
+			"On a node's machine, this puts them on sale again:\n"+
+			"  parterre event state on_sale %s\n", strings.Join(paused, " "))
 	return err
 }
 
@@ -186,21 +204,24 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 	for _, r := range all {
 		newest = max(newest, r.NewestMillis)
 	}
+
 	unread := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
 	if untilMillis >= newest && !unread {
 		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", moment(newest))
 	}
+
 	if ahead := time.Until(time.UnixMilli(newest)); ahead > maxAhead {
 		fmt.Fprintf(out, "THE LOG TIME IS %s AHEAD of this machine's clock. --at leaves out every order since it went ahead.\n"+
 			"To keep them, restore without --at, start the nodes, and run: parterre member set-time-back\n",
 			ahead.Round(time.Second))
 	}
+
 	if c.fromArchive() {
 		at := c.at
 		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
 			at = moment(newest)
 		}
-		if strings.ContainsFunc(at, unicode.IsSpace) {
+		if strings.ContainsFunc(at, unicode.IsSpace) { // the operator pastes it into a shell
 			at = "'" + at + "'"
 		}
 		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Later orders are not listed. They may be in the data directories of\n"+
@@ -219,11 +240,15 @@ type laterOrders struct {
 func (l *laterOrders) note(index uint64, nowMillis int64, changes []byte) {
 	entry := &journal.Entry{Index: index, NowMillis: nowMillis, Changes: changes}
 	err := actors.EachChange(changes, "", func(event string, record *seatmap.Change) {
+		// The way through JSON gives the change the form that it has in the API.
 		var change client.Change
 		if err := json.Unmarshal(httpapi.EncodeChange(event, entry, record), &change); err != nil {
 			l.err = errors.Join(l.err, err)
-		} else if strings.HasPrefix(change.Type, "order.") && change.Type != client.ChangeOrderMoved &&
-			change.Type != client.ChangeOrderMetadata {
+			return
+		}
+
+		needsNoSettling := change.Type == client.ChangeOrderMoved || change.Type == client.ChangeOrderMetadata
+		if strings.HasPrefix(change.Type, "order.") && !needsNoSettling {
 			l.changes = append(l.changes, change)
 		}
 	})
@@ -234,6 +259,7 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 	slices.SortStableFunc(l.changes, func(a, b client.Change) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Event, b.Event), cmp.Compare(a.Revision, b.Revision))
 	})
+
 	switch format {
 	case "json":
 		return ctl.PrintJSON(out, slices.Concat([]client.Change{}, l.changes))
@@ -243,12 +269,14 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 		_ = w.Write([]string{"at", "type", "event", "order", "buyer", "reference", "price", "fees", "places"})
 		for i := range l.changes {
 			c := l.changes[i]
-			c.Buyer, c.Reference = ctl.NoFormula(c.Buyer), ctl.NoFormula(c.Reference)
+			c.Buyer = ctl.NoFormula(c.Buyer)
+			c.Reference = ctl.NoFormula(c.Reference)
 			_ = w.Write(laterOrder(&c))
 		}
 		w.Flush()
 		return w.Error()
 	}
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "TIME\tWHAT\tEVENT\tORDER\tBUYER\tREFERENCE\tPRICE\tFEES\tPLACES")
 	for i := range l.changes {
@@ -265,17 +293,20 @@ func laterOrder(c *client.Change) []string {
 	for i := range c.Places {
 		p := &c.Places[i]
 		amount := p.Price * int64(max(1, p.Quantity))
-		if sold := p.Is == "sold"; sold != (p.Was == "sold") {
-			if !sold {
-				amount = -amount
-			}
+		isSold, wasSold := p.Is == "sold", p.Was == "sold"
+		switch {
+		case isSold && !wasSold:
 			price += amount
+		case wasSold && !isSold:
+			price -= amount
 		}
 		places = append(places, p.Seat+p.Table+p.Area+":"+p.Is)
 	}
+
 	for _, fee := range c.Fees {
 		fees += fee.Amount
 	}
+
 	return []string{
 		c.At.UTC().Format(time.RFC3339Nano), c.Type, c.Event, c.Order, c.Buyer, c.Reference,
 		strconv.FormatInt(price, 10), strconv.FormatInt(fees, 10), strings.Join(places, " "),

@@ -22,7 +22,8 @@ var copiedKeyFiles = map[string]string{
 	node.ArchiveKeySetting: offsite.ArchiveKeys, node.EncryptionKeySetting: offsite.EncryptionKeys,
 }
 
-// unprovenArchive warns before a plain archive is taken. An attacker can delete newer copies, and leave an old one.
+// unprovenArchive warns before a plain archive is taken. An attacker can delete newer copies, and leave an old copy
+// from before the encryption.
 const unprovenArchive = "THIS ARCHIVE IS NOT ENCRYPTED, so anybody who could write to the address may have " +
 	"changed it.\nIf you have encrypted the archive since this copy was sent, do not use the result."
 
@@ -49,8 +50,8 @@ func (c *serverCopy) copiedKeys() (all []*disk.Keys, _ error) {
 	return all, nil
 }
 
-// openedCopy is a copy that the recovery key has opened. The credentials of its address cannot make one, so a restore
-// believes the copy, and not the archive beside it. The content is nil if no copy could be read.
+// openedCopy is a copy that the recovery key has opened. The credentials of its address are not enough to forge a copy,
+// so a restore believes the copy, and not the archive beside it. The content is nil if no copy could be read.
 type openedCopy struct {
 	serverCopy
 	key       *age.X25519Identity
@@ -79,8 +80,9 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 		return keys, nil
 	}
 
+	// The copy says that the archive is plain.
 	_, err = archive.CheckKeys(ctx, c.place.Store, id, 0)
-	if errors.Is(err, archive.ErrEncrypted) { // a later cluster than the copy's
+	if errors.Is(err, archive.ErrEncrypted) { // the cluster is later than the copy's
 		return keys, nil
 	}
 	return nil, err

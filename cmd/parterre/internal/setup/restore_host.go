@@ -47,18 +47,21 @@ type restoreProgress struct {
 	FormerEnds []uint64 `json:"former_ends"`
 }
 
+// runRestore does `setup --restore`, or continues it where an earlier run has stopped.
 func (s *settingUp) runRestore(ctx context.Context) error {
 	r := &restoring{settingUp: s}
 	if err := r.readProgress(); err != nil {
 		return server.Unchanged(err)
 	}
+
 	if !r.progress.IsUnpacked {
 		if err := r.checkAndUnpack(ctx); err != nil {
 			return err
 		}
 	}
+
 	err := r.start(ctx)
-	if err == nil || errors.Is(err, errOvertaken) || errors.Is(err, server.ErrReplaced) {
+	if err == nil || errors.Is(err, errOvertaken) || errors.Is(err, server.ErrReplaced) { // a repeat would not help
 		return err
 	}
 	return server.Unfinished(err)
@@ -71,16 +74,24 @@ func (r *restoring) readProgress() error {
 		r.progress.Joins = r.token != nil
 		return nil
 	}
-	if err := cmp.Or(err, json.Unmarshal(text, &r.progress)); err != nil {
+	if err != nil {
 		return fmt.Errorf("%s: %w", server.UnfinishedRestore, err)
 	}
+	if err := json.Unmarshal(text, &r.progress); err != nil {
+		return fmt.Errorf("%s: %w", server.UnfinishedRestore, err)
+	}
+
 	r.hasBegun = true
 	if !r.progress.Joins && cluster.HasData(r.node.Data()) { // the node's data is unpacked last
 		r.progress.IsUnpacked = true
 	}
-	differs := r.copyName != "" && r.copyName != r.progress.Copy || !r.progress.Joins && r.node["archive"] != string(r.restore)
-	differs = differs || r.clusterID != "" && r.clusterID != r.progress.FormerCluster
-	if r.progress.Joins != (r.token != nil) || r.progress.IsUnpacked && differs {
+
+	// Until all is unpacked, a run begins anew, and so may choose another copy, address or cluster.
+	otherCopy := r.copyName != "" && r.copyName != r.progress.Copy
+	otherAddress := !r.progress.Joins && r.node["archive"] != string(r.restore)
+	otherCluster := r.clusterID != "" && r.clusterID != r.progress.FormerCluster
+	differs := otherCopy || otherAddress || otherCluster
+	if r.progress.Joins != (r.token != nil) || (r.progress.IsUnpacked && differs) {
 		return errors.New("a restore with other arguments is unfinished on this host: repeat that command, or take " +
 			"a fresh host")
 	}
@@ -95,22 +106,27 @@ func (r *restoring) saveProgress() error {
 	return server.Write(server.UnfinishedRestore, string(text)+"\n", osuser.User{}, 0o644)
 }
 
+// checkAndUnpack makes all checks, and then writes the files of node and shop.
 func (r *restoring) checkAndUnpack(ctx context.Context) error {
 	defer func() {
 		cluster.CloseRebuilt(r.states)
 		r.states = nil
 		debug.FreeOSMemory() // the node needs as much again
 	}()
+
 	unpack, err := r.planRestore(ctx)
 	if err != nil {
 		return server.Unchanged(err)
 	}
+
+	// The progress is stored before the first change, so that the next run knows the files on this host as its own.
 	if err := r.saveProgress(); err != nil {
 		return err
 	}
 	if err := unpack(ctx); err != nil {
 		return server.Unfinished(err)
 	}
+
 	r.progress.IsUnpacked = true
 	return r.saveProgress()
 }
@@ -127,31 +143,46 @@ func inTurn(ctx context.Context, all ...setupWork) error {
 
 // unpackServer writes the settings, the shop and, last of all, the node's data.
 func (r *restoring) unpackServer(ctx context.Context) error {
+	// No service may start with half of its files, not even after a boot.
 	if err := server.Systemctl(ctx, "disable", "--now", server.NodeUnit, server.ShopUnit); err != nil {
 		return err
 	}
+
 	if err := inTurn(ctx, r.unpackSettings, r.unpackShop); err != nil {
 		return err
 	}
+
 	keys, err := node.LoadEncryptionKeys(r.node["encryption-key-file"])
-	if err := cmp.Or(err, r.checkDataDirectory(r.node), server.MakeDirectory(server.NodeData, server.NodeUser)); err != nil {
+	if err != nil {
 		return err
 	}
+	if err := r.checkDataDirectory(r.node); err != nil {
+		return err
+	}
+	if err := server.MakeDirectory(server.NodeData, server.NodeUser); err != nil {
+		return err
+	}
+
+	// A node that no setup has made cannot move, and so keeps its address from the list of members.
 	self := raftlog.Member{Node: r.name.Node, Peer: cmp.Or(r.node["advertise"], r.node["peer"])}
 	for _, m := range r.remains.Members() {
 		if m.Node == self.Node && !r.isFromSetup() {
 			self = m
 		}
 	}
+
 	_, err = r.remains.Found(cluster.Successor{Dir: r.node.Data(), Self: self, Keys: keys, Pause: true}, r.states)
 	return err
 }
 
+// unpackSettings writes the copy's settings and keys, and adapts them to this host and to the address of --restore.
 func (r *restoring) unpackSettings(ctx context.Context) error {
 	dir := filepath.Dir(server.NodeSettings)
 	if err := r.content.WriteSettings(dir, isWorkFile); err != nil {
 		return err
 	}
+
+	// A key file below dir has come with the settings. A file from elsewhere moves into dir.
 	changes := r.movedSettings()
 	for setting, name := range copiedKeyFiles {
 		if file := r.former().node[setting]; file == "" || strings.HasPrefix(file, dir+"/") {
@@ -162,7 +193,10 @@ func (r *restoring) unpackSettings(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := cmp.Or(r.set(changes), writeRecoveryKey(r.key)); err != nil {
+
+	setErr := r.set(changes)
+	keyErr := writeRecoveryKey(r.key)
+	if err := cmp.Or(setErr, keyErr); err != nil {
 		return err
 	}
 	return r.useArchive(ctx, r.restore, true) // the new cluster has a folder of its own
@@ -180,6 +214,7 @@ func (r *restoring) movedSettings() server.Settings {
 	if !former.isFromSetup() {
 		return server.Settings{}
 	}
+
 	changes := former.ownSettings(r.name.Node)
 	changes["trusted-proxies"] = r.movedProxies(former.node)
 	if host, port, _ := net.SplitHostPort(former.node["admin"]); host == peerHost(former.node) {
@@ -208,6 +243,8 @@ func (r *restoring) start(ctx context.Context) (err error) {
 		return err
 	}
 	defer r.api.Close()
+
+	// succeedFormer may still give the restore up, so the shop starts only after it.
 	if err := inTurn(ctx, r.beginSuccession, r.startNode, r.succeedFormer, r.startShop); err != nil {
 		return err
 	}
@@ -216,6 +253,7 @@ func (r *restoring) start(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	if err := r.report(ctx); err != nil {
 		return err
 	}
@@ -230,6 +268,7 @@ func (r *restoring) report(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if r.progress.Joins {
 		return nil
 	}
@@ -238,11 +277,13 @@ func (r *restoring) report(ctx context.Context) error {
 			"Settle the payments that came after the last sale above.\n"+
 			"Then run this for each of those events: parterre event state on_sale EVENT")
 	}
+
 	if r.progress.WasPlain {
 		fmt.Fprintf(r.out, "The former archive in the folder %s is not encrypted: %s.\n", r.progress.FormerCluster,
 			retirePlainArchive)
 	}
 	fmt.Fprintln(r.out, "If you have a relay, run `parterre-relay rejoin` before you start it.")
+
 	if !r.isFromSetup() {
 		if r.node["cluster"] != "" || r.node["join"] != "" {
 			fmt.Fprintln(r.out, `This node is alone. Add the others as on the manual's page "Add, remove and replace nodes".`)
@@ -252,6 +293,7 @@ func (r *restoring) report(ctx context.Context) error {
 		}
 		return nil
 	}
+
 	r.printAddress()
 	if err := r.invite(ctx); err != nil {
 		return err

@@ -48,9 +48,15 @@ func (r *restoring) planRestore(ctx context.Context) (setupWork, error) {
 	if err := inTurn(ctx, r.checkHostIsEmpty, r.openPlace, r.chooseCopy, r.checkShopIsOff); err != nil {
 		return nil, err
 	}
+
 	if r.token == nil {
-		return r.unpackServer, inTurn(ctx, r.checkNodeFits, r.readArchive)
+		if err := inTurn(ctx, r.checkNodeFits, r.readArchive); err != nil {
+			return nil, err
+		}
+		return r.unpackServer, nil
 	}
+
+	// With a token, the cluster has survived. This host joins it, and takes only the shop from the copy.
 	if !r.content.HasShop {
 		return nil, errors.New("a node without a shop needs only the token: leave --restore out, or add --copy")
 	}
@@ -59,20 +65,28 @@ func (r *restoring) planRestore(ctx context.Context) (setupWork, error) {
 		return nil, errors.New("the token is of another cluster than the copy: check the address, or run " +
 			"`parterre member token` on a node of the shop's cluster")
 	}
+
 	if err := r.confirm(ctx, "The cluster has all sales"); err != nil {
 		return nil, err
 	}
+
 	if server.Exists(server.ShopSettings) { // an earlier run has joined
 		return r.unpackBesideNode, nil
 	}
 	join, err := r.planJoining(ctx)
-	return func(ctx context.Context) error { return inTurn(ctx, join, r.unpackBesideNode) }, err
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context) error { return inTurn(ctx, join, r.unpackBesideNode) }, nil
 }
 
+// checkHostIsEmpty returns an error if a restore would overwrite data that it has not written itself.
 func (r *restoring) checkHostIsEmpty(context.Context) error {
 	if r.hasBegun {
 		return nil
 	}
+
+	// Partial result: the refusals below name a remedy, so they come before a failure to read the whole directory.
 	hasShop, err := server.HasFiles(server.ShopData)
 	switch {
 	case server.Exists(server.Replaced):
@@ -97,21 +111,29 @@ func (r *restoring) openPlace(ctx context.Context) (err error) {
 	if err := r.prompt().FindCredentials(ctx, string(r.restore)); err != nil {
 		return err
 	}
-	r.place, err = r.restore.open()
-	if err := cmp.Or(err, r.restore.checkElsewhere(r.node)); err != nil {
+
+	if r.place, err = r.restore.open(); err != nil {
 		return err
 	}
+	if err := r.restore.checkElsewhere(r.node); err != nil {
+		return err
+	}
+
 	if err := r.restore.try(ctx, r.place); err != nil { // the restored server goes on writing there
 		return err
 	}
+
 	if r.key, err = parseRecoveryKey(r.prompt().AskSecret(ctx, "Recovery key: ")); err != nil {
 		return err
 	}
 	owner, err := r.place.Owner(ctx, r.key.Recipient())
+	if err != nil {
+		return r.restore.failure(err)
+	}
 	if owner == offsite.AnotherInstallation {
 		return fmt.Errorf("this recovery key is not that of the backups at %s: check the key and the address's path", r.restore)
 	}
-	return r.restore.failure(err)
+	return nil
 }
 
 // chooseCopy reads the copy of --copy. Without that flag it takes the newest copy of the shop's server, or else of any.
@@ -120,10 +142,12 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 	if err != nil {
 		return r.restore.failure(err)
 	}
+
 	if len(names) == 0 {
 		return fmt.Errorf("%s has no copy of a server: check its path. If it has only a cluster's archive, use "+
 			"`parterre restore`", r.restore)
 	}
+
 	candidates := newestOfEach(names, 1)
 	if r.copyName != "" {
 		i := slices.IndexFunc(names, func(n offsite.Name) bool { return n.String() == r.copyName })
@@ -132,19 +156,26 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 		}
 		candidates = names[i : i+1]
 	}
+
 	for _, name := range candidates {
 		content, err := r.place.Read(ctx, name, r.key, nil)
 		if err != nil {
 			return fmt.Errorf("%s cannot be read: %w\nTry again, or name another copy with --copy. The newest are %v",
 				name, err, newestOfEach(names, 3))
 		}
-		if r.content == nil || content.HasShop || r.content.Cluster == "" && content.Cluster != "" {
-			r.name, r.content = name, content
+
+		// The candidates come newest first. An older copy wins only with a shop, or as the first to name a cluster.
+		isFirst := r.content == nil
+		addsCluster := !isFirst && r.content.Cluster == "" && content.Cluster != ""
+		if isFirst || content.HasShop || addsCluster {
+			r.name = name
+			r.content = content
 		}
 		if content.HasShop {
 			break
 		}
 	}
+
 	r.progress.Copy = r.name.String()
 	r.progress.FormerCluster = r.content.Cluster
 	if !r.content.HasShop {
@@ -176,10 +207,12 @@ func (r *restoring) checkShopIsOff(ctx context.Context) error {
 	if shop.Scheme != "https" {
 		return nil
 	}
+
 	hosts := []string{shop.Hostname()}
 	for _, address := range r.content.Addresses {
 		hosts = append(hosts, address.String())
 	}
+
 	for _, host := range hosts {
 		if shopAnswers(ctx, shop, host) {
 			return fmt.Errorf("the shop still answers at %s. %s", host, switchOff)
@@ -192,12 +225,14 @@ func (r *restoring) checkShopIsOff(ctx context.Context) error {
 func shopAnswers(ctx context.Context, shop *url.URL, host string) bool {
 	ctx, cancel := context.WithTimeout(ctx, formerShopLimit)
 	defer cancel()
+
 	probe := "https://" + net.JoinHostPort(host, cmp.Or(shop.Port(), "443")) + "/healthz"
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, probe, nil)
 	if err != nil {
 		return false
 	}
 	request.Host = shop.Host
+
 	// No secret is sent, and this host need not trust a private authority.
 	config := &tls.Config{ServerName: shop.Hostname(), InsecureSkipVerify: true}
 	answer, err := (&http.Transport{TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(request)
@@ -205,6 +240,7 @@ func shopAnswers(ctx context.Context, shop *url.URL, host string) bool {
 		return false
 	}
 	defer answer.Body.Close()
+
 	const alive = "ok\n"
 	text, _ := io.ReadAll(io.LimitReader(answer.Body, int64(len(alive))))
 	return string(text) == alive && answer.TLS.PeerCertificates[0].VerifyHostname(shop.Hostname()) == nil
@@ -220,23 +256,28 @@ func (r *restoring) checkNodeFits(context.Context) error {
 	} else if r.address.IsValid() {
 		return node.FlagError("address", "this server keeps the addresses of its settings: leave the flag out")
 	}
+
 	if former.hasData() && !r.hasBegun {
 		return fmt.Errorf("%s has a node's data: move it away", former.node.Data())
 	}
+
 	wanted := maps.Clone(former.node)
 	maps.Copy(wanted, r.movedSettings())
 	if wanted.CheckPorts() != nil {
 		return fmt.Errorf("the node must listen at %s, %s and %s: give this host those addresses, and stop the programs "+
 			"that `ss -ltnp` shows there", wanted["http"], wanted["peer"], cmp.Or(wanted["admin"], "its admin port"))
 	}
+
 	return cmp.Or(r.checkDataDirectory(former.node), checkServiceMayWrite(former.node.Data()))
 }
 
 // checkDataDirectory returns an error if a copy names a directory that the operator has not given to the node. A forged
 // copy could name one such as /etc.
 func (r *restoring) checkDataDirectory(settings server.Settings) error {
-	info, err := os.Stat(settings.Data())
-	if settings.Data() == server.NodeData || err == nil && info.IsDir() && osuser.Of(info).ID == r.user.ID {
+	if settings.Data() == server.NodeData {
+		return nil
+	}
+	if info, err := os.Stat(settings.Data()); err == nil && info.IsDir() && osuser.Of(info).ID == r.user.ID {
 		return nil
 	}
 	return fmt.Errorf("the copy keeps the node's data in %q. If the former server did so, create that directory for the "+
@@ -249,6 +290,8 @@ func (r *restoring) readArchive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// The watch begins before the rebuild, whose time counts towards it.
 	began := time.Now()
 	quietTime := quietTimeOf(r.content.Settings)
 	fmt.Fprintf(r.out, "Reading the archive, and watching it for %s.\n", quietTime)
@@ -261,16 +304,23 @@ func (r *restoring) readArchive(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the archive cannot be read: %w\n`parterre backup verify` says more", err)
 	}
+
 	if there := r.remains.Answering(ctx); len(there) > 0 {
 		return fmt.Errorf("the former cluster still answers: %s. %s", strings.Join(there, ", "), joinOrStop)
 	}
+
+	// A former server that cannot be reached from here may still run. Its archive then grows.
 	checkQuiet := func() error {
 		now, err := r.place.Ends(ctx, former)
-		if err == nil && !slices.Equal(now, ends) {
+		if err != nil {
+			return r.restore.failure(err)
+		}
+		if !slices.Equal(now, ends) {
 			return errors.New("the archive still grows, so a former server runs. " + joinOrStop)
 		}
-		return r.restore.failure(err)
+		return nil
 	}
+
 	for time.Since(began) < quietTime {
 		if !ctl.Sleep(ctx, quietPoll) {
 			return ctx.Err()
@@ -279,6 +329,7 @@ func (r *restoring) readArchive(ctx context.Context) error {
 			return err
 		}
 	}
+
 	fmt.Fprintf(r.out, "The cluster is %s.\n", former.Summary())
 	if r.progress.WasPlain {
 		fmt.Fprintln(r.out, unprovenArchive)
@@ -332,37 +383,50 @@ func (r *restoring) chooseCluster(ctx context.Context) (archive.Cluster, []uint6
 	if errors.Is(err, offsite.ErrIncomplete) {
 		return c, nil, fmt.Errorf("%s: %w: `parterre backup list` shows what it has", id, err)
 	}
-	r.progress.FormerCluster, r.progress.FormerEnds = id, ends
-	return c, ends, r.restore.failure(err)
+	if err != nil {
+		return c, nil, r.restore.failure(err)
+	}
+
+	r.progress.FormerCluster = id
+	r.progress.FormerEnds = ends
+	return c, ends, nil
 }
 
+// rebuild reads a cluster's archive, and keeps the state at its end in memory.
 func (r *restoring) rebuild(ctx context.Context, id string) error {
 	keys, err := r.keysOf(ctx, id)
 	if err != nil {
 		return err
 	}
 	r.progress.WasPlain = keys == nil
-	if r.remains, err = cluster.OpenArchive(ctx, r.restore.below(id), keys, newWarningLog(cli.Streams{Err: r.out})); err != nil {
+
+	r.remains, err = cluster.OpenArchive(ctx, r.restore.below(id), keys, newWarningLog(cli.Streams{Err: r.out}))
+	if err != nil {
 		return err
 	}
+
 	states, err := r.remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(r.out)})
-	if err == nil {
-		r.states = states
+	if err != nil {
+		return withWayOut(err, r.restore.below(id))
 	}
-	return withWayOut(err, r.restore.below(id))
+	r.states = states
+	return nil
 }
 
 // confirm says how recent the data is, and asks what no check can prove.
 func (r *restoring) confirm(ctx context.Context, sales string) error {
 	fmt.Fprintln(r.out, "This is no rehearsal: a former server stops for good once it reads the address, at a boot or\n"+
 		"with its hourly copy. Until then it would sell the same seats.")
+
 	copied := "settings"
 	if r.content.HasShop {
-		copied = "names"
+		copied = "names" // of the customers, which only the shop's database has
 	}
 	fmt.Fprintf(r.out, "%s, %s up to %s.\n", sales, copied, withAge(r.name.At, time.Now()))
 	fmt.Fprintln(r.out, "If that is older than you expect, answer no: a later backup address may have newer data.")
-	if isOff, _ := typed.YesOrNo(r.prompt().Ask(ctx, "Is the former server switched off for good? (yes/no) ")); !isOff {
+
+	answer := r.prompt().Ask(ctx, "Is the former server switched off for good? (yes/no) ")
+	if isOff, _ := typed.YesOrNo(answer); !isOff {
 		return errors.New("the answer was not yes. " + switchOff)
 	}
 	return nil

@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +19,9 @@ import (
 var errOvertaken = errors.New("a former server or another restore has run since this restore began, and this host lacks " +
 	"its later sales: erase this host. If you still need a restore, begin it on a fresh host")
 
-// succession has what a restore needs to read and write the marks at its address.
+// succession has what a restore needs to read and write the marks at its address. The marks keep the former cluster and
+// its successor from selling the same seats. A restore first marks its own cluster as unfinished. Once that cluster has
+// an archive, the restore takes that mark away, and marks the former cluster as replaced.
 type succession struct {
 	offsite.Place
 	key *age.X25519Recipient
@@ -29,9 +30,13 @@ type succession struct {
 
 func (r *restoring) openSuccession() (s succession, err error) {
 	s.key, err = readRecipient()
-	if s.key == nil {
-		return s, cmp.Or(err, errors.New("put the recovery key back into "+server.RecoveryKey))
+	if err != nil {
+		return s, err
 	}
+	if s.key == nil {
+		return s, errors.New("put the recovery key back into " + server.RecoveryKey)
+	}
+
 	if s.own, err = cluster.ArchivedCluster(r.node.Data(), ""); err != nil {
 		return s, err
 	}
@@ -44,42 +49,69 @@ func (r *restoring) beginSuccession(ctx context.Context) error {
 	if r.progress.Joins {
 		return nil
 	}
+
 	s, err := r.openSuccession()
 	if err != nil {
 		return err
 	}
+
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
 		return err
 	}
 	if err := r.restore.checkNotReplaced(ctx, r.node); err != nil {
 		return err
 	}
+
+	// An earlier run may have taken the mark away already, and replaced the former cluster. The mark must not come
+	// back.
 	if r.progress.IsReplacing {
 		return nil
 	}
-	return r.restore.failure(s.MarkUnfinished(ctx, s.key, s.own.ID))
+	err = s.MarkUnfinished(ctx, s.key, s.own.ID)
+	return r.restore.failure(err)
 }
 
 // checkFormerStayedOff gives this restore up if it is overtaken. Going on would lose the other servers' later sales.
 func (r *restoring) checkFormerStayedOff(ctx context.Context, s succession) error {
-	if is, err := s.isOvertaken(ctx, r.progress); err != nil || !is {
+	isOvertaken, err := s.isOvertaken(ctx, r.progress)
+	if err != nil {
 		return r.restore.failure(err)
 	}
-	return errors.Join(errOvertaken, server.Systemctl(ctx, "disable", "--now", server.NodeUnit),
-		r.restore.failure(s.MarkReplaced(ctx, s.key, s.own.ID, "")))
+	if !isOvertaken {
+		return nil
+	}
+
+	// The new cluster is marked as replaced, so that no later restore takes its archive.
+	stopErr := server.Systemctl(ctx, "disable", "--now", server.NodeUnit)
+	markErr := s.MarkReplaced(ctx, s.key, s.own.ID, "")
+	return errors.Join(errOvertaken, stopErr, r.restore.failure(markErr))
 }
 
 // isOvertaken reports whether the former cluster has run since its archive was read, or another restore has replaced it.
 func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, error) {
-	if len(p.FormerEnds) == 0 {
+	if len(p.FormerEnds) == 0 { // this restore has replaced the former cluster already
 		return false, nil
 	}
-	if isReplaced, err := s.IsReplaced(ctx, s.key, p.FormerCluster, ""); isReplaced || err != nil {
-		isUnfinished, failure := s.IsUnfinished(ctx, s.key, s.own.ID)
-		return isUnfinished || !p.IsReplacing, cmp.Or(err, failure)
+
+	isReplaced, err := s.IsReplaced(ctx, s.key, p.FormerCluster, "")
+	if err != nil {
+		return false, err
 	}
+	if isReplaced {
+		// The mark may be from an interrupted run of this restore. That run has set IsReplacing before, and has taken
+		// its own cluster's mark away.
+		isUnfinished, err := s.IsUnfinished(ctx, s.key, s.own.ID)
+		if err != nil {
+			return false, err
+		}
+		return isUnfinished || !p.IsReplacing, nil
+	}
+
 	ends, err := s.Ends(ctx, archive.Cluster{ID: p.FormerCluster, Partitions: len(p.FormerEnds)})
-	return !slices.Equal(ends, p.FormerEnds), err
+	if err != nil {
+		return false, err
+	}
+	return !slices.Equal(ends, p.FormerEnds), nil
 }
 
 // succeedFormer records at the address that the former cluster is replaced, once the new cluster has an archive. Its
@@ -92,12 +124,15 @@ func (r *restoring) succeedFormer(ctx context.Context) error {
 	if r.progress.Joins {
 		return r.succeedShopsHost(ctx, s)
 	}
+
 	if err := r.awaitArchive(ctx, r.restore); err != nil {
 		return err
 	}
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
 		return err
 	}
+
+	// The intention is stored first, so that a run after a crash does not take these marks for another restore's.
 	r.progress.IsReplacing = true
 	if err := r.saveProgress(); err != nil {
 		return err
@@ -105,6 +140,7 @@ func (r *restoring) succeedFormer(ctx context.Context) error {
 	if err := s.MarkSuccessor(ctx, s.key, s.own); err != nil {
 		return r.restore.failure(err)
 	}
+
 	r.progress.FormerEnds = nil
 	return r.saveProgress()
 }
@@ -116,7 +152,8 @@ func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
 		fmt.Fprintln(r.out, "The copy is of an earlier cluster, so the shop's former host will not stop itself: erase it.")
 		return nil
 	}
-	former := path.Base(path.Dir(r.progress.Copy))
+
+	former := path.Base(path.Dir(r.progress.Copy)) // a copy is named server/<node>/<time>.age
 	members, err := r.roster(ctx)
 	if err != nil {
 		return err
@@ -124,10 +161,13 @@ func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
 	if former == r.node["node"] {
 		return nil
 	}
+
 	for _, m := range members.voters {
 		if m.Node == former && m.Reachable {
 			return nil
 		}
 	}
-	return r.restore.failure(s.MarkReplaced(ctx, s.key, s.own.ID, former))
+
+	err = s.MarkReplaced(ctx, s.key, s.own.ID, former)
+	return r.restore.failure(err)
 }

@@ -28,13 +28,18 @@ func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
 	if r.address, err = netip.ParseAddr(peerHost(r.node)); err != nil {
 		return err
 	}
-	err = cmp.Or(r.content.WriteSettings(filepath.Dir(server.NodeSettings), server.Exists), writeRecoveryKey(r.key))
-	if err != nil {
+
+	// Files that exist are skipped: joining has written them for this node.
+	settingsErr := r.content.WriteSettings(filepath.Dir(server.NodeSettings), server.Exists)
+	keyErr := writeRecoveryKey(r.key)
+	if err := cmp.Or(settingsErr, keyErr); err != nil {
 		return err
 	}
 	if err := r.unpackShop(ctx); err != nil {
 		return err
 	}
+
+	// The shop passes on its customers' addresses, so the node must trust the shop's new host.
 	if peerHost(r.former().node) == peerHost(r.node) {
 		return nil
 	}
@@ -49,21 +54,29 @@ func (r *restoring) unpackShop(ctx context.Context) error {
 	if !r.content.HasShop {
 		return nil
 	}
+
 	shop, err := server.FindShopFiles()
-	if err := cmp.Or(err, server.MakeDirectory(server.ShopData, server.ShopUser)); err != nil {
+	if err != nil {
 		return err
 	}
+	if err := server.MakeDirectory(server.ShopData, server.ShopUser); err != nil {
+		return err
+	}
+
 	if !server.Exists(shop.Keys) || filepath.Dir(shop.Keys) == server.ShopData { // else it came with the settings
 		if err := writeForShop(shop.Keys, bytes.NewReader(r.content.Content(offsite.ShopKeys))); err != nil {
 			return err
 		}
 	}
+
 	file := cmp.Or(shop.Database, postgresDump)
 	// A disk that has outlived the server may have a newer database.
 	if filepath.Dir(file) != server.ShopData && server.Exists(file) {
 		fmt.Fprintf(r.out, "%s exists, and is kept.\n", file)
 		return r.pointShopAtNode()
 	}
+
+	// The database is not kept in memory, so the copy is read a second time.
 	_, err = r.place.Read(ctx, r.name, r.key, func(database io.Reader) error { return writeForShop(file, database) })
 	if err != nil {
 		return err
@@ -101,6 +114,8 @@ func (r *restoring) startShop(ctx context.Context) error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
 	}
+
+	// The recovery runs only once, since the shop may be selling after it.
 	if !r.progress.IsRecovered {
 		if err := r.recoverShop(ctx); err != nil {
 			return err
@@ -110,15 +125,18 @@ func (r *restoring) startShop(ctx context.Context) error {
 			return err
 		}
 	}
+
 	fmt.Fprintln(r.out, "Starting the shop, and backing it up.")
 	return server.Start(ctx, server.ShopUnit)
 }
 
+// recoverShop runs `parterre-shop recover`, which brings the database up to the cluster's sales.
 func (r *restoring) recoverShop(ctx context.Context) error {
 	shop, err := server.FindShopFiles()
 	if err != nil {
 		return err
 	}
+
 	var flags []string
 	if len(r.recovery.NextInvoices) == 0 && !r.progress.Joins { // survivors know the last invoice
 		flags = []string{"--skip-invoices=" + skippedInvoices}
@@ -128,6 +146,7 @@ func (r *restoring) recoverShop(ctx context.Context) error {
 	if r.hasNoBackup || filepath.Dir(shop.Database) == server.ShopData {
 		flags = append(flags, "--without-backup")
 	}
+
 	if err := server.Systemctl(ctx, "stop", server.ShopUnit); err != nil {
 		return err
 	}
@@ -138,6 +157,7 @@ func (r *restoring) recoverShop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	return os.RemoveAll(postgresDump)
 }
 
@@ -146,6 +166,7 @@ func (r *restoring) reportShop() error {
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(r.out, "Restored %s. Its name must point to this server.\n", shop["url"])
 	fmt.Fprintln(r.out, server.SignInAdvice())
 	if r.progress.Joins {

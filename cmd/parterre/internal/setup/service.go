@@ -39,9 +39,13 @@ func (s *settingUp) ownSettings(name string) server.Settings {
 		return net.JoinHostPort(s.address.String(), port)
 	}
 	usual := node.DefaultConfig()
+
 	own := s.flagSettings()
-	own["node"], own["data"], own["authority"] = name, s.node.Data(), server.Authority
-	own["http"], own["peer"] = at("http", usual.HTTP), at("peer", usual.Peer)
+	own["node"] = name
+	own["data"] = s.node.Data()
+	own["authority"] = server.Authority
+	own["http"] = at("http", usual.HTTP)
+	own["peer"] = at("peer", usual.Peer)
 	own["join"] = own["peer"]
 	return own
 }
@@ -74,11 +78,13 @@ func (s *settingUp) writeForNode(path, text string) error {
 	return server.Write(path, text, osuser.User{Group: s.user.Group}, 0o640)
 }
 
-// createAuthority writes a new authority, or completes the files of an interrupted run.
-func (s *settingUp) createAuthority() error {
-	signer, err := authority.New()
+// createAuthority writes a new certificate authority for the cluster, or completes the files of an interrupted run.
+func (s *settingUp) createAuthority() (err error) {
+	var signer *authority.Authority
 	if server.Exists(server.Authority) {
 		signer, err = authority.Load(server.Authority)
+	} else {
+		signer, err = authority.New()
 	}
 	if err != nil {
 		return err
@@ -86,6 +92,7 @@ func (s *settingUp) createAuthority() error {
 	return s.writeAuthority(signer)
 }
 
+// writeAuthority writes the authority with its private key for the node, and its certificates for clients.
 func (s *settingUp) writeAuthority(signer *authority.Authority) error {
 	if err := s.writeForNode(server.Authority, string(signer.PEM())); err != nil {
 		return err
@@ -120,17 +127,21 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 	const log = "`journalctl -u parterre` says more"
 	var unready, unusable error
 	hasFailed := false
+
 	err := server.Await(ctx, func(ctx context.Context) error {
-		if err := s.checkReady(ctx); ctx.Err() == nil || unready == nil { // the end of the wait is no reason
+		// If the deadline cuts an attempt short, the reason from the attempt before says more.
+		if err := s.checkReady(ctx); ctx.Err() == nil || unready == nil {
 			unready = err
 		}
+
 		hasFailed = unready != nil && server.Systemctl(ctx, "is-failed", server.NodeUnit) == nil
 		unusable = s.checkDataUsable()
 		if hasFailed || unusable != nil {
-			return nil
+			return nil // ends the wait, since these failures are permanent
 		}
 		return unready
 	})
+
 	switch {
 	case unusable != nil:
 		return unusable
@@ -163,6 +174,7 @@ func (s *settingUp) checkReady(ctx context.Context) error {
 	if readiness.Status == "ready" {
 		return nil
 	}
+
 	for _, check := range readiness.Checks {
 		if !check.OK {
 			return errors.New(check.Detail)

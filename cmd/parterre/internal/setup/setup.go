@@ -58,7 +58,8 @@ const (
 )
 
 func newSetup(std cli.Streams) *cobra.Command {
-	s, address := &settingUp{out: std.Out}, ""
+	s := &settingUp{out: std.Out}
+	address := ""
 	cmd := &cobra.Command{
 		Use:   "setup [TOKEN]",
 		Short: "Found a cluster on this host, or join one with a token",
@@ -76,15 +77,18 @@ func newSetup(std cli.Streams) *cobra.Command {
 			if err := s.backupFlags.read(cmd.Flags(), len(args) > 0); err != nil {
 				return err
 			}
+
 			if s.step != "" {
 				return cli.Fail(cli.ExitFailure, s.runBackupStep(cmd.Context()))
 			}
+
 			if err := s.readToken(cmd.Context(), args); err != nil {
 				return err
 			}
 			return cli.Fail(cli.ExitFailure, s.run(cmd.Context()))
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&address, "address", "",
 		"this host's IP address, for nodes and clients (default: its only one, or the one that leads to the token's cluster)")
@@ -95,6 +99,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
+// readAddress reads the value of --address.
 func (s *settingUp) readAddress(text string) error {
 	if text == "" {
 		return nil
@@ -125,28 +130,36 @@ func (s *settingUp) readToken(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
+
 	text := strings.Join(args, " ")
 	if text == "-" {
 		text = s.prompt().ReadLine(ctx)
 	}
 	token, err := enrol.ParseToken(text)
+	if err != nil {
+		return err
+	}
 	s.token = &token
-	return err
+	return nil
 }
 
+// run checks the host, and then does the work. Its errors tell the operator whether the host was changed.
 func (s *settingUp) run(ctx context.Context) error {
 	end, err := server.Begin(setUpByHand)
 	if err != nil {
 		return server.Unchanged(err)
 	}
 	defer end()
+
 	if err := s.readHost(); err != nil {
 		return server.Unchanged(err)
 	}
 	defer s.api.Close()
+
 	if s.restore != "" {
 		return s.runRestore(ctx)
 	}
+
 	if err := s.checkBackup(ctx); err != nil {
 		return server.Unchanged(err)
 	}
@@ -154,6 +167,7 @@ func (s *settingUp) run(ctx context.Context) error {
 	if err != nil {
 		return server.Unchanged(err)
 	}
+
 	if err := inTurn(ctx, work, s.finishBackup); err != nil {
 		return server.Unfinished(err)
 	}
@@ -167,15 +181,15 @@ func (s *settingUp) plan(ctx context.Context) (setupWork, error) {
 		return s.planJoining(ctx)
 	case !s.hasData():
 		return s.found, s.checkFounding(ctx)
-	case s.pending == taskFound:
+	case s.pending == taskFound: // an earlier run was interrupted
 		return s.finishFounding, s.checkSameFlags(ctx)
 	case s.pending == taskGrow:
 		return s.grow, s.checkGrowingAgain(ctx)
-	case s.isFromSetup():
+	case s.isFromSetup(): // the host is a member already
 		return s.resume, errors.Join(s.checkDataUsable(), s.checkSameFlags(ctx))
-	case s.address.IsValid():
+	case s.address.IsValid(): // a single server becomes a cluster
 		return s.grow, s.checkGrowing(ctx)
-	case s.backup != "":
+	case s.backup != "": // only the backup address changes
 		return s.startNode, s.checkSameFlags(ctx)
 	}
 	return nil, fmt.Errorf("%s has a node's data already. To make a single server the first node of a cluster, add "+
