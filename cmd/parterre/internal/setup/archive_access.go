@@ -139,7 +139,7 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 	}
 
 	isNamed := namesCluster(address, found)
-	wanted, keysOf, err := a.expectations(ctx, warnings, store, found, isNamed)
+	wanted, keysOf, err := a.expectedCluster(ctx, warnings, store, found, isNamed)
 	if err != nil {
 		return nil, err
 	}
@@ -183,8 +183,8 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 // keysByCluster returns the keys of a cluster's archive, or nil for a plain archive.
 type keysByCluster func(ctx context.Context, id string) (*disk.Keys, error)
 
-// expectations returns the id of the cluster that a store must have, or "" if that is unknown, and the keys.
-func (a *archiveAccess) expectations(
+// expectedCluster returns the id of the cluster that a store must have, or "" if that is unknown, and the keys.
+func (a *archiveAccess) expectedCluster(
 	ctx context.Context, warnings io.Writer, store archive.Store, found []archive.Cluster, isNamed bool,
 ) (string, keysByCluster, error) {
 	if a.recoveryKey != "" {

@@ -127,7 +127,7 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 
 	to = archive.Encrypted(to, archiveKeys)
 
-	snapshots := func(ctx context.Context, api *client.Client) error { return c.snapshots(ctx, api, keys) }
+	snapshots := func(ctx context.Context, api *client.Client) error { return c.awaitSnapshots(ctx, api, keys) }
 	if err := c.Run(ctx, snapshots); err != nil {
 		return err
 	}
@@ -178,15 +178,15 @@ func (c *backupConfig) checkMayAdd(
 	return err
 }
 
-// snapshots waits until the node's snapshots cover everything that was decided before the call.
-func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *disk.Keys) error {
+// awaitSnapshots waits until the node's snapshots cover everything that was decided before the call.
+func (c *backupConfig) awaitSnapshots(ctx context.Context, api *client.Client, keys *disk.Keys) error {
 	before, err := api.Cluster(ctx)
 	if err != nil {
 		return err
 	}
 
 	for {
-		done, err := c.reached(before, keys)
+		done, err := c.snapshotsCover(before, keys)
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *
 		}
 
 		// Up to 0.4.0, a node with a large state answers 503, but still writes the snapshot.
-		if err := api.Snapshot(ctx); err != nil && (ctx.Err() != nil || refused(err)) {
+		if err := api.Snapshot(ctx); err != nil && (ctx.Err() != nil || isRefusal(err)) {
 			return err
 		}
 		if !ctl.Sleep(ctx, snapshotPoll) {
@@ -204,8 +204,8 @@ func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *
 	}
 }
 
-// refused reports whether err is a permanent refusal.
-func refused(err error) bool {
+// isRefusal reports whether err is a permanent refusal.
+func isRefusal(err error) bool {
 	problem, ok := errors.AsType[*client.Problem](err)
 	return ok && problem.Status < http.StatusInternalServerError
 }
@@ -213,8 +213,8 @@ func refused(err error) bool {
 // snapshotPoll is the interval between checks for a new snapshot.
 const snapshotPoll = 100 * time.Millisecond
 
-// reached reports whether the newest snapshots on disk cover all entries that any node had applied in before.
-func (c *backupConfig) reached(before *client.ClusterStatus, keys *disk.Keys) (bool, error) {
+// snapshotsCover reports whether the newest snapshots on disk cover all entries that any node had applied in before.
+func (c *backupConfig) snapshotsCover(before *client.ClusterStatus, keys *disk.Keys) (bool, error) {
 	for _, p := range before.Partitions {
 		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.Data, p.Partition), keys)
 		if err != nil {

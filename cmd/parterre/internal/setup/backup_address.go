@@ -160,7 +160,7 @@ func isOnSameDevice(dir, other string) bool {
 
 // try returns an error unless root and the node can use the address.
 func (a backupAddress) try(ctx context.Context, place offsite.Place) error {
-	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 
 	if a.directory() != "" {
@@ -205,7 +205,7 @@ func (a backupAddress) check(ctx context.Context, node server.Settings) error {
 func (a backupAddress) checkOwner(
 	ctx context.Context, place offsite.Place, node server.Settings, key *age.X25519Recipient,
 ) (offsite.Owner, error) {
-	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 
 	owner, err := place.Owner(ctx, key)

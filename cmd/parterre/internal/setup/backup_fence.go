@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
-// fenceLimit is how long a failing backup address may delay node and shop at a boot.
-const fenceLimit = 10 * time.Second
+// fenceTimeout is how long a failing backup address may delay node and shop at a boot.
+const fenceTimeout = 10 * time.Second
 
 // newFence returns the command of parterre-fence.service.
 func newFence() *cobra.Command {
@@ -33,7 +33,7 @@ func newFence() *cobra.Command {
 			select {
 			case err := <-done:
 				return cli.Fail(cli.ExitFailure, err)
-			case <-time.After(fenceLimit + time.Second):
+			case <-time.After(fenceTimeout + time.Second):
 				return cli.Fail(cli.ExitFailure, errors.New("the backup address hangs: check its mount"))
 			}
 		},
@@ -48,7 +48,7 @@ func fence(ctx context.Context) error {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, fenceLimit)
+	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
 	err = backupAddress(node["archive"]).checkNotReplaced(ctx, node)
 	if errors.Is(err, server.ErrReplaced) {

@@ -30,8 +30,8 @@ import (
 )
 
 const (
-	// storeLimit bounds the small accesses to a backup address, for which an operator waits.
-	storeLimit = 30 * time.Second
+	// storeTimeout bounds the small accesses to a backup address, for which an operator waits.
+	storeTimeout = 30 * time.Second
 	// spareBytes must stay free beside a backup of the database, since a full disk stops sales.
 	spareBytes = 256 << 20
 	// sendPoll is the time between two checks whether another copy is still being sent.
@@ -128,7 +128,7 @@ func recordCopy(ctx context.Context, settings server.Settings, at time.Time) err
 	}
 	defer api.Close()
 
-	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if readiness, err := api.Ready(ctx); err == nil { // a stopped node sells nothing
 		for _, check := range readiness.Checks {

@@ -220,7 +220,7 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	}
 	wanted := fmt.Sprintf("%x\n", sha256.Sum256(fmt.Append(nil, s.backup, s.node["archive-interval"], variables, key)))
 	applied, _ := os.ReadFile(appliedBackup) // a missing file differs
-	s.isBackupRepeated = isSame && string(applied) == wanted && s.isArchiveWell(ctx)
+	s.isBackupRepeated = isSame && string(applied) == wanted && s.isArchiveHealthy(ctx)
 	if s.isBackupRepeated {
 		return nil
 	}
@@ -234,8 +234,8 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	return server.Write(appliedBackup, wanted, osuser.User{}, 0o600)
 }
 
-// isArchiveWell reports whether the node runs, and has no trouble with its archive.
-func (s *settingUp) isArchiveWell(ctx context.Context) bool {
+// isArchiveHealthy reports whether the node runs, and has no trouble with its archive.
+func (s *settingUp) isArchiveHealthy(ctx context.Context) bool {
 	readiness, err := s.api.Ready(ctx)
 	if err != nil {
 		return false

@@ -114,7 +114,7 @@ func (s *settingUp) checkEmpty() error {
 	}
 
 	if name := s.node["node"]; name != "" && name != firstNode && !s.isFromSetup() {
-		return errors.Join(handMade("node"), s.checkNotHandMade())
+		return errors.Join(handMadeError("node"), s.checkNotHandMade())
 	}
 
 	data := s.node.Data()
@@ -170,8 +170,8 @@ func dropInsOf(unit string) []string {
 	return files
 }
 
-// handMade returns the error for a setting that the operator has set, and that a setup cannot keep.
-func handMade(name string) error {
+// handMadeError returns the error for a setting that the operator has set, and that a setup cannot keep.
+func handMadeError(name string) error {
 	return fmt.Errorf("%s has its own value for %s: remove that line, or %s", server.NodeSettings, name, setUpByHand)
 }
 
@@ -204,7 +204,7 @@ func (s *settingUp) checkNotHandMade() error {
 
 	for _, name := range names {
 		if s.node[name] != "" {
-			errs = append(errs, handMade(name))
+			errs = append(errs, handMadeError(name))
 		}
 	}
 

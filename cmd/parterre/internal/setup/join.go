@@ -106,13 +106,13 @@ func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
 func (s *settingUp) checkShared(shared enrol.Shared) error {
 	errs := []error{s.checkKeeps(shared.Settings)}
 	if isPlain(s.node) && !isPlain(shared.Settings) {
-		errs = append(errs, handMade("http-plain"))
+		errs = append(errs, handMadeError("http-plain"))
 	}
 	if backupAddress(s.node["archive"]).isSet() && shared.Settings["archive"] == "" { // it may be a former cluster's
-		errs = append(errs, handMade("archive"))
+		errs = append(errs, handMadeError("archive"))
 	}
 	if s.node["http-cert"] != "" && isPlain(shared.Settings) {
-		errs = append(errs, handMade("http-cert"))
+		errs = append(errs, handMadeError("http-cert"))
 	}
 	if s.node["encryption-key-file"] != "" && shared.EncryptionKeys == "" { // the others could not read its backups
 		errs = append(errs, fmt.Errorf("%s sets encryption-key-file, but the cluster is not encrypted: remove that line, "+

@@ -16,9 +16,9 @@ import (
 	"github.com/parterre/parterre/internal/enrol"
 )
 
-// learnerPatience is how long a setup waits for other learners. Two hosts that join at once hear of each other's
+// maxLearnerWait is how long a setup waits for other learners. Two hosts that join at once hear of each other's
 // readiness a moment late: without this wait, each could leave the promotion to the other.
-const learnerPatience = 10 * time.Second
+const maxLearnerWait = 10 * time.Second
 
 // roster has the members that vote, and the learners, which get the log but do not vote yet. It has no gateways.
 type roster struct {
@@ -127,7 +127,7 @@ func (s *settingUp) promote(ctx context.Context) (members roster, hasPromoted bo
 			}
 		case !members.growsWith(len(members.caughtUp) + len(members.behind)): // no learner is worth waiting for
 			return nil
-		case !hasPromoted && time.Since(began) > learnerPatience: // after a promotion, the number of voters may be even
+		case !hasPromoted && time.Since(began) > maxLearnerWait: // after a promotion, the number of voters may be even
 			return nil
 		}
 		return errors.New("a change of members is under way")

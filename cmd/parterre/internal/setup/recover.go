@@ -76,13 +76,13 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 	}
 	defer remains.Close()
 
-	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(std.Err)})
+	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progressPrinter(std.Err)})
 	if err != nil {
-		return withWayOut(err, c.dirs[0])
+		return withRestoreAdvice(err, c.dirs[0])
 	}
 	defer cluster.CloseRebuilt(all)
 
-	newest := moment(newestOf(all))
+	newest := formatMoment(newestOf(all))
 	if err := printRebuilt(std.Out, all); err != nil {
 		return err
 	}
@@ -93,18 +93,18 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 		return nil
 	}
 
-	self, err := c.self(ctx, remains)
+	self, err := c.firstMember(ctx, remains)
 	if err != nil {
 		return err
 	}
-	if err := consent(in, std.Out, newest, remains, self); err != nil {
+	if err := askConsent(in, std.Out, newest, remains, self); err != nil {
 		return err
 	}
 	return c.found(std.Out, remains, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys})
 }
 
-// withWayOut adds the moment to restore to an error, if a rebuild met an entry that panics.
-func withWayOut(err error, from string) error {
+// withRestoreAdvice adds the moment to restore to an error, if a rebuild met an entry that panics.
+func withRestoreAdvice(err error, from string) error {
 	fatal, ok := errors.AsType[*rebuild.PanicError](err)
 	if !ok {
 		return err
@@ -113,7 +113,7 @@ func withWayOut(err error, from string) error {
 		"This version cannot apply that entry. Use a mended version, or restore the moment before it:\n"+
 		"  parterre restore --from %s --partition %d --at %s\n"+
 		"First read \"All nodes halt at one index\" in the runbook",
-		err, from, fatal.Partition, moment(fatal.Millis-1))
+		err, from, fatal.Partition, formatMoment(fatal.Millis-1))
 }
 
 // newWarningLog returns a logger that shows the operator the warnings of a rebuild.
@@ -121,8 +121,8 @@ func newWarningLog(std cli.Streams) *slog.Logger {
 	return slog.New(slog.NewTextHandler(std.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
 
-// consent asks the operator to type the newest time, as proof of having read how much data survives.
-func consent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, self raftlog.Member) error {
+// askConsent asks the operator to type the newest time, as proof of having read how much data survives.
+func askConsent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, self raftlog.Member) error {
 	var others []string
 	for _, m := range r.Members() {
 		if m.Node != self.Node {
@@ -146,9 +146,9 @@ func consent(in io.Reader, out io.Writer, newest string, r *cluster.Remains, sel
 	return errors.New("that is not the time of the newest data: nothing was changed")
 }
 
-// self returns the new cluster's first node. While former members still answer, it must not reuse a member's address:
-// they would find it there, and stop.
-func (c *successorConfig) self(ctx context.Context, r *cluster.Remains) (raftlog.Member, error) {
+// firstMember returns the new cluster's first node. While former members still answer, it must not reuse a member's
+// address: they would find it there, and stop.
+func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (raftlog.Member, error) {
 	self := raftlog.Member{Node: cmp.Or(c.node, r.Node()), Peer: c.peer}
 
 	members := r.Members()
@@ -201,7 +201,7 @@ func newestOf(all []*cluster.Rebuilt) (millis int64) {
 	return millis
 }
 
-func moment(millis int64) string {
+func formatMoment(millis int64) string {
 	return time.UnixMilli(millis).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
@@ -211,7 +211,8 @@ func printRebuilt(out io.Writer, all []*cluster.Rebuilt) error {
 	for p, r := range all {
 		index, term := r.Position()
 		fmt.Fprintf(table, "%d\t%s\t%d\t%d\t%016x\t%d\t%d\n",
-			p, moment(r.Machine.NowMillis()), index, term, r.Machine.Hash(), min(index, r.Proven), r.Machine.Stats().Events)
+			p, formatMoment(r.Machine.NowMillis()), index, term, r.Machine.Hash(),
+			min(index, r.Proven), r.Machine.Stats().Events)
 	}
 	return table.Flush()
 }
@@ -219,8 +220,8 @@ func printRebuilt(out io.Writer, all []*cluster.Rebuilt) error {
 // progressPause is the time between two lines about a rebuild that takes long.
 const progressPause = 5 * time.Second
 
-// progress returns a function that prints a rebuild's progress at intervals.
-func progress(out io.Writer) func(partition, partitions int, snapshotBytes, nowMillis int64) {
+// progressPrinter returns a function that prints a rebuild's progress at intervals.
+func progressPrinter(out io.Writer) func(partition, partitions int, snapshotBytes, nowMillis int64) {
 	last := time.Now()
 	return func(partition, partitions int, snapshotBytes, nowMillis int64) {
 		if time.Since(last) < progressPause {
@@ -230,7 +231,7 @@ func progress(out io.Writer) func(partition, partitions int, snapshotBytes, nowM
 		last = time.Now()
 		fmt.Fprintf(out, "partition %d of %d: read %d MiB of the snapshot", partition+1, partitions, snapshotBytes>>20)
 		if nowMillis > 0 {
-			fmt.Fprintf(out, ", and the log up to %s", moment(nowMillis))
+			fmt.Fprintf(out, ", and the log up to %s", formatMoment(nowMillis))
 		}
 		fmt.Fprintln(out)
 	}

@@ -125,10 +125,10 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 
 	var later laterOrders
 	all, err := remains.Rebuild(cluster.RebuildOptions{
-		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progress(std.Err),
+		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progressPrinter(std.Err),
 	})
 	if err != nil {
-		return withKeyAdvice(withWayOut(err, c.from))
+		return withKeyAdvice(withRestoreAdvice(err, c.from))
 	}
 	defer cluster.CloseRebuilt(all)
 	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {
@@ -159,7 +159,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 func (c *restoreConfig) foundPaused(
 	ctx context.Context, out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, keys *disk.Keys,
 ) error {
-	self, err := c.self(ctx, r)
+	self, err := c.firstMember(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 
 	unread := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
 	if untilMillis >= newest && !unread {
-		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", moment(newest))
+		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", formatMoment(newest))
 	}
 
 	if ahead := time.Until(time.UnixMilli(newest)); ahead > maxAhead {
@@ -219,14 +219,15 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 	if c.fromArchive() {
 		at := c.at
 		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
-			at = moment(newest)
+			at = formatMoment(newest)
 		}
 		if strings.ContainsFunc(at, unicode.IsSpace) { // the operator pastes it into a shell
 			at = "'" + at + "'"
 		}
 		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Later orders are not listed. They may be in the data directories of\n"+
 			"the former nodes, or in a cluster that was made from this one: 'parterre backup list' shows all clusters.\n"+
-			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n", moment(newest), at)
+			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n",
+			formatMoment(newest), at)
 	}
 }
 
@@ -271,7 +272,7 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 			c := l.changes[i]
 			c.Buyer = ctl.NoFormula(c.Buyer)
 			c.Reference = ctl.NoFormula(c.Reference)
-			_ = w.Write(laterOrder(&c))
+			_ = w.Write(laterOrderRow(&c))
 		}
 		w.Flush()
 		return w.Error()
@@ -280,14 +281,14 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "TIME\tWHAT\tEVENT\tORDER\tBUYER\tREFERENCE\tPRICE\tFEES\tPLACES")
 	for i := range l.changes {
-		fmt.Fprintln(table, strings.Join(laterOrder(&l.changes[i]), "\t"))
+		fmt.Fprintln(table, strings.Join(laterOrderRow(&l.changes[i]), "\t"))
 	}
 	return table.Flush()
 }
 
-// laterOrder returns the row for a change. The price is the cost of its places minus the cost of returned places. The
-// fees are the order's total fees after the change.
-func laterOrder(c *client.Change) []string {
+// laterOrderRow returns the row for a change. The price is the cost of its places minus the cost of returned places.
+// The fees are the order's total fees after the change.
+func laterOrderRow(c *client.Change) []string {
 	var price, fees int64
 	var places []string
 	for i := range c.Places {

@@ -32,8 +32,8 @@ import (
 const (
 	// quietPoll is the time between two checks whether the archive grows.
 	quietPoll = 5 * time.Second
-	// formerShopLimit is how long the former server may take to answer.
-	formerShopLimit = 3 * time.Second
+	// formerShopTimeout is how long the former server may take to answer.
+	formerShopTimeout = 3 * time.Second
 
 	shownTime = "2006-01-02 15:04:05 MST"
 	// switchOff is the remedy for a former server that still runs.
@@ -223,7 +223,7 @@ func (r *restoring) checkShopIsOff(ctx context.Context) error {
 
 // shopAnswers reports whether a host has a certificate for a shop's name, and answers the shop's probe.
 func shopAnswers(ctx context.Context, shop *url.URL, host string) bool {
-	ctx, cancel := context.WithTimeout(ctx, formerShopLimit)
+	ctx, cancel := context.WithTimeout(ctx, formerShopTimeout)
 	defer cancel()
 
 	probe := "https://" + net.JoinHostPort(host, cmp.Or(shop.Port(), "443")) + "/healthz"
@@ -405,9 +405,9 @@ func (r *restoring) rebuild(ctx context.Context, id string) error {
 		return err
 	}
 
-	states, err := r.remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(r.out)})
+	states, err := r.remains.Rebuild(cluster.RebuildOptions{OnProgress: progressPrinter(r.out)})
 	if err != nil {
-		return withWayOut(err, r.restore.below(id))
+		return withRestoreAdvice(err, r.restore.below(id))
 	}
 	r.states = states
 	return nil
