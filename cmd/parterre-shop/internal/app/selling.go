@@ -37,7 +37,7 @@ func (c *Config) newSelling(events *catalog.Catalog, ch *Choices, audience sale.
 	sales := &sale.Sale{
 		Store: events.Store, Core: c.Core, Log: c.Log, Zone: ch.zone,
 		Pay: ch.Provider, Former: ch.former, IsOffline: ch.IsOffline, Grace: grace, Look: look,
-		Rules: sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.PerAddress},
+		Rules: sale.FraudRules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.PerAddress},
 
 		Catalog: events, Ticketing: tickets, Audience: audience, Copier: copier,
 	}

@@ -84,7 +84,7 @@ func (s *Ballots) Enter(ctx context.Context, b *Ballot, r *Request) error {
 		return faults
 	}
 	return s.Post.Store.Tx(func(tx *sql.Tx) error {
-		if may, err := s.Post.Tickets.Sale.Admits(tx, "ballot", r.Origin, "", s.now()); !may {
+		if may, err := s.Post.Tickets.Sale.AdmitsForm(tx, "ballot", r.Origin, "", s.now()); !may {
 			return cmp.Or[error](err, ErrTooMany)
 		}
 		return s.insert(tx, b, &own, dates)

@@ -100,7 +100,7 @@ func TestBadFormsAndLimits(t *testing.T) {
 	}
 	w.is("entries", w.count("entries"), 0)
 
-	w.Post.Tickets.Sale.Rules = sale.Rules{Window: time.Minute, RefuseAddress: 1}
+	w.Post.Tickets.Sale.Rules = sale.FraudRules{Window: time.Minute, RefuseAddress: 1}
 	a, b := w.request("a@buyer.example"), w.request("b@buyer.example")
 	a.Origin, b.Origin, a.Name = "home", "home", strings.Repeat("ü", 200)
 	last := w.ask(a)

@@ -28,7 +28,7 @@ func (p *Post) writeAboutMoney(_ context.Context, q *queued) (*Mail, error) {
 // event either.
 func (p *Post) writeAboutDebt(ctx context.Context, q *queued) (*Mail, error) {
 	bought := q.bought
-	isFirst, err := sale.Claim(p.Store, debtOf(bought), q.id, q.purchase, 0)
+	isFirst, err := sale.ClaimFact(p.Store, debtOf(bought), q.id, q.purchase, 0)
 	if err != nil || !isFirst || bought.Owed == 0 {
 		return nil, cmp.Or(err, errOutdated)
 	}

@@ -32,7 +32,7 @@ func (p *Post) claimDebt(ctx context.Context, q *queued, r *report) error {
 	if r.isDebtTold {
 		return nil
 	}
-	isFirst, err := sale.Claim(p.Store, debtOf(r.paid), q.id, r.paid.ID, 0)
+	isFirst, err := sale.ClaimFact(p.Store, debtOf(r.paid), q.id, r.paid.ID, 0)
 	r.isDebtTold = !isFirst
 	return err
 }
@@ -48,7 +48,7 @@ func hallOf(e *catalog.Event) string { return cmp.Or(e.Hall, e.Event.Chart) }
 // claimMove lets a report about changed seats tell of the event's new hall, if the buyer does not know of it yet.
 func (p *Post) claimMove(ctx context.Context, q *queued, r *report) error {
 	ended := r.news.Ended
-	isOther := func(e sale.Ended) bool { return e.Why != sale.WhyChanged || e.Event != ended[0].Event }
+	isOther := func(e sale.EndedTicket) bool { return e.Why != sale.WhyChanged || e.Event != ended[0].Event }
 	if r.template != sale.MailChanged || len(ended) == 0 || slices.ContainsFunc(ended, isOther) {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (p *Post) claimMove(ctx context.Context, q *queued, r *report) error {
 	if e.Layout != r.events[e.Key()].Layout {
 		return errors.New("post: the event's new hall is not in the cache yet") // the mail is tried again
 	}
-	r.isMove, err = sale.Claim(p.Store, moveOf(q.purchase, e.Key()), hallOf(e), q.purchase, math.MaxInt64)
+	r.isMove, err = sale.ClaimFact(p.Store, moveOf(q.purchase, e.Key()), hallOf(e), q.purchase, math.MaxInt64)
 	return err
 }
 

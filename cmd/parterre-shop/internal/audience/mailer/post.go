@@ -77,7 +77,7 @@ const ordersPause = 5 * time.Minute
 
 // SendOrders queues a mail with a link to all orders of an address, if it has any.
 func (p *Post) SendOrders(ctx context.Context, address string) error {
-	purchases, err := p.Tickets.Sale.OfMail(ctx, p.Store.HashMail(address))
+	purchases, err := p.Tickets.Sale.PurchasesOfMail(ctx, p.Store.HashMail(address))
 	if err != nil {
 		return err
 	}

@@ -183,7 +183,7 @@ func (r *report) title() string {
 func (r *report) event() *catalog.Event {
 	switch {
 	case r.template == sale.MailCalledOff || r.template == sale.MailRefund || r.isMove:
-		isCalledOff := func(t sale.Ended) bool { return r.events[t.Event].IsCancelled() } // add-ons end with it
+		isCalledOff := func(t sale.EndedTicket) bool { return r.events[t.Event].IsCancelled() } // add-ons end with it
 		return r.events[r.news.Ended[max(0, slices.IndexFunc(r.news.Ended, isCalledOff))].Event]
 	case r.HasDates(), len(r.events) > 0 && r.events[r.Event.Key()] == nil: // or only add-ons are left
 		return nil
@@ -296,7 +296,7 @@ func (r *report) ended(why string, wasGiven bool) string {
 // money returns the text that says how much goes back because of this change, and to whom.
 func (r *report) money() string {
 	paid, refunded := r.paid, r.news.Refunded
-	isReturn := slices.ContainsFunc(r.news.Ended, func(e sale.Ended) bool { return e.Why == sale.WhyCancelled })
+	isReturn := slices.ContainsFunc(r.news.Ended, func(e sale.EndedTicket) bool { return e.Why == sale.WhyCancelled })
 	switch {
 	case refunded+r.news.ToGiftCard+r.news.ToGiveBack == 0 && !isReturn:
 	case paid.Payer != "":

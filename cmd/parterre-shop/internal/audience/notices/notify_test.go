@@ -718,7 +718,7 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 		x := &notice{event: "show", created: jobs.Now(), words: shop.Post.Tickets.Words("en")}
 		x.purchase = w.list(`select purchase from purchases`)[0]
 		x.order = &ticket.Order{Purchase: &sale.Purchase{Currency: "CHF"}}
-		got, err := shop.aboutMoney(t.Context(), x, sale.Ways{ByProvider: 100})
+		got, err := shop.aboutMoney(t.Context(), x, sale.RefundSplit{ByProvider: 100})
 		if err != nil || !slices.Equal(got, []string{x.words.T(want), "The amount is CHF\u00a01.00."}) {
 			t.Errorf("of the money it says %q, %v", got, err)
 		}

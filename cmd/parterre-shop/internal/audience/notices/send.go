@@ -313,7 +313,7 @@ func (n *Notify) mail(ctx context.Context, x *notice) (*mail.Msg, error) {
 
 // aboutMoney returns the paragraphs about the money of a cancelled event. Where its orders are being cancelled already,
 // the buyer gets one mail: this one, or that about the order if it was first.
-func (n *Notify) aboutMoney(ctx context.Context, x *notice, back sale.Ways) (text []string, err error) {
+func (n *Notify) aboutMoney(ctx context.Context, x *notice, back sale.RefundSplit) (text []string, err error) {
 	var isUnderWay bool
 	lately := x.created - time.Hour.Milliseconds() // it may have been cancelled before, and then taken place after all
 	err = n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from cancelled_events
@@ -330,8 +330,8 @@ func (n *Notify) aboutMoney(ctx context.Context, x *notice, back sale.Ways) (tex
 		err = errNeedless
 	case x.order.Payer != "":
 		text = []string{x.words.T("refunded_payer")}
-	case back == sale.Ways{}:
-	case back != sale.Ways{ByProvider: back.ByProvider}:
+	case back == sale.RefundSplit{}:
+	case back != sale.RefundSplit{ByProvider: back.ByProvider}:
 		text = []string{x.order.TellWays(back)}
 	case isUnderWay:
 		text = []string{x.words.T("news_refund"), x.words.T("news_amount", x.words.Money(back.Total(), x.order.Currency))}

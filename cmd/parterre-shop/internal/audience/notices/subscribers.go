@@ -98,7 +98,7 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, at turn) error {
 	if s.Mail == "" { // its pages repeat the subscription
 		device = id
 	}
-	if may, err := n.Post.Tickets.Sale.Admits(tx, "subscribe", s.Origin, device, time.Now()); !may {
+	if may, err := n.Post.Tickets.Sale.AdmitsForm(tx, "subscribe", s.Origin, device, time.Now()); !may {
 		return cmp.Or(err, ErrTooMany)
 	}
 	_, err = tx.Exec(`delete from subscribers as s

@@ -49,7 +49,7 @@ func paper(change func(*ticket.Invoice), lines ...sale.InvoiceLine) *ticket.Invo
 	i := &ticket.Invoice{Words: i18n.In("en", berlin), Invoice: &sale.Invoice{
 		Number: 7, Printed: "R2027-0007", Purchase: "order", At: newYear, Currency: "EUR", Lines: lines,
 		PayUntil: newYear + (14 * 24 * time.Hour).Milliseconds(), Account: house, To: firm,
-		Reference: "RF097", Facts: &sale.Facts{Sold: "2027-01-01"},
+		Reference: "RF097", Facts: &sale.InvoiceFacts{Sold: "2027-01-01"},
 	}}
 	i.Payable, i.ToPay = i.Invoice, max(0, i.Total())
 	if change != nil {
@@ -61,11 +61,11 @@ func paper(change func(*ticket.Invoice), lines ...sale.InvoiceLine) *ticket.Invo
 // examples returns the papers that tests name.
 func examples() map[string]*ticket.Invoice {
 	corrected := []*sale.Invoice{{Printed: "R2027-0005"}, {Printed: "R2027-0006"}}
-	paid := []sale.Share{{Means: sale.Online, Amount: 10500}}
+	paid := []sale.PaymentShare{{Means: sale.Online, Amount: 10500}}
 	return map[string]*ticket.Invoice{
 		"sale": paper(nil, seats(3, 3500, 700), seats(1, 350, 1900)),
 		"gift card pays": paper(func(i *ticket.Invoice) {
-			i.ToPay, i.Facts.Paid = 5500, []sale.Share{{Means: sale.Gift, Amount: 5000}}
+			i.ToPay, i.Facts.Paid = 5500, []sale.PaymentShare{{Means: sale.Gift, Amount: 5000}}
 		}, seats(3, 3500, 700)),
 		"gift card sold":  paper(nil, seats(1, 3500, 700), giftCard(5000)),
 		"gift card alone": paper(nil, giftCard(5000)),
@@ -74,22 +74,22 @@ func examples() map[string]*ticket.Invoice {
 			i.ToPay, i.Facts.Earlier, i.Corrected = 7000, 10500, corrected
 		}, seats(-1, 3500, 700)),
 		"refund": paper(func(i *ticket.Invoice) {
-			i.Facts = &sale.Facts{Earlier: 10500, Paid: paid, Refunded: 3500}
+			i.Facts = &sale.InvoiceFacts{Earlier: 10500, Paid: paid, Refunded: 3500}
 		}, seats(-1, 3500, 700)),
 		"refund by staff": paper(func(i *ticket.Invoice) {
-			i.ToPay, i.Facts = -3500, &sale.Facts{Earlier: 10500, Paid: paid}
+			i.ToPay, i.Facts = -3500, &sale.InvoiceFacts{Earlier: 10500, Paid: paid}
 		}, seats(-1, 3500, 700)),
 		"to a gift card while staff owe": paper(func(i *ticket.Invoice) {
-			shares := []sale.Share{{Means: sale.Gift, Amount: 7000}, {Means: sale.Cash, Amount: 3500}}
-			i.ToPay, i.Facts = -3500, &sale.Facts{Earlier: 7000, Paid: shares, ToGiftCard: 3500}
+			shares := []sale.PaymentShare{{Means: sale.Gift, Amount: 7000}, {Means: sale.Cash, Amount: 3500}}
+			i.ToPay, i.Facts = -3500, &sale.InvoiceFacts{Earlier: 7000, Paid: shares, ToGiftCard: 3500}
 		}, seats(-1, 3500, 700)),
 		"failed refund": paper(func(i *ticket.Invoice) {
-			i.Facts = &sale.Facts{Earlier: 10500, Paid: paid, Owed: 3500}
+			i.Facts = &sale.InvoiceFacts{Earlier: 10500, Paid: paid, Owed: 3500}
 		}, seats(-1, 3500, 700)),
 		"old refund":          paper(func(i *ticket.Invoice) { i.Facts = nil }, seats(-1, 3500, 700)),
 		"old refund by staff": paper(func(i *ticket.Invoice) { i.Facts, i.ToPay = nil, -3500 }, seats(-1, 3500, 700)),
 		"paid and readdressed": paper(func(i *ticket.Invoice) {
-			i.Facts = &sale.Facts{Earlier: 10500, Paid: paid}
+			i.Facts = &sale.InvoiceFacts{Earlier: 10500, Paid: paid}
 		}, seats(-3, 3500, 700)),
 		"exempt": paper(func(i *ticket.Invoice) {
 			i.Account.VATNumber, i.Account.TaxNumber, i.Account.Exemption = "", "27/123/45678", exemption
@@ -148,7 +148,7 @@ func withRandomPapers(orders int) map[string]*ticket.Invoice {
 			}
 			i := paper(nil, lines...)
 			i.Words, i.Account, i.To, i.Currency = i18n.In(lang, berlin), account, to, currency
-			i.Facts.Earlier, i.Facts.Paid = total, []sale.Share{{Means: sale.Bank, Amount: paid}}
+			i.Facts.Earlier, i.Facts.Paid = total, []sale.PaymentShare{{Means: sale.Bank, Amount: paid}}
 			total += i.Total()
 			i.ToPay, i.VAT = total-paid, taxesLeft(goods, earlier)
 			if step < old {

@@ -25,7 +25,7 @@ func TestAHistoryKeepsKeysAndValuesApart(t *testing.T) {
 		}
 	}
 	a := &orderhistory.Action{What: "%s, %s: %s", Values: []any{i18n.Label("Floor"), "Floor", "%s"}, Why: "Total"}
-	if err := shop.Change(t.Context(), w.Purchase(t, "P1"), a, func() error { return nil }); err != nil {
+	if err := shop.ChangeOrder(t.Context(), w.Purchase(t, "P1"), a, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
 	history, err := shop.History().Of(t.Context(), "P1")

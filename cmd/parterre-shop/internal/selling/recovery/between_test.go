@@ -16,9 +16,9 @@ func TestTheDatabaseIsLostBetweenTwoOrdersOfAChange(t *testing.T) {
 	buys := func(id string) *saletest.Counter {
 		return d.buys(id, saletest.LineAt("a", "adult"), saletest.LineAt("b", "adult", "adult"))
 	}
-	stops := func(c *saletest.Counter, w sale.Wish) {
+	stops := func(c *saletest.Counter, request sale.ChangeRequest) {
 		d.Interrupt(t, saletest.Kill, func(s *sale.Sale) error {
-			_, err := s.Accept(t.Context(), c.Now(), w, sale.Consent{})
+			_, err := s.Accept(t.Context(), c.Now(), request, sale.Consent{})
 			return err
 		})
 	}
@@ -26,10 +26,10 @@ func TestTheDatabaseIsLostBetweenTwoOrdersOfAChange(t *testing.T) {
 	d.backUpDatabase()
 	refunded := []*saletest.Counter{known, buys("later")}
 	for _, c := range refunded {
-		stops(c, sale.Wish{Kind: sale.ToRefund, Tickets: c.NamesAt("a", "b")[:2]})
+		stops(c, sale.ChangeRequest{Kind: sale.ToRefund, Tickets: c.NamesAt("a", "b")[:2]})
 	}
 	names := moved.NamesAt("a", "b")
-	stops(moved, sale.Wish{Kind: sale.ToOtherSeats, ByStaff: true, To: map[string]string{names[0]: "A-40-1", names[1]: "A-40-1"}})
+	stops(moved, sale.ChangeRequest{Kind: sale.ToOtherSeats, ByStaff: true, To: map[string]string{names[0]: "A-40-1", names[1]: "A-40-1"}})
 	d.restoreDatabase()
 	d.recover(sale.ErrOlderDatabase)
 	for _, c := range refunded {
@@ -53,7 +53,7 @@ func TestASharedFeeStaysIfTheDatabaseIsLostAsItsLineEnds(t *testing.T) {
 	d.backUpDatabase()
 	returned := d.buys("returned", saletest.LineAt("a", "adult"), saletest.LineAt("b", "adult"))
 	exchanged := d.buys("exchanged", saletest.LineAt("a", "adult"), saletest.LineAt("b", "adult"))
-	next := exchanged.Exchanges(sale.Wish{Event: "a"}, saletest.LineAt("a", "adult"))
+	next := exchanged.Exchanges(sale.ChangeRequest{Event: "a"}, saletest.LineAt("a", "adult"))
 	shop := d.NewShop(t, afterCancel{})
 	shop.Catalog = salestub.FixedWaiver{Catalog: shop.Catalog, IsAllowed: true}
 	var running sync.WaitGroup

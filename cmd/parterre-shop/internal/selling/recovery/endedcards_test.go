@@ -108,9 +108,9 @@ func TestARefundBeforeABlockHasStillReachedTheCardAfterARestore(t *testing.T) {
 func TestAFullRecordRevivesNoCodeAndLosesNoRegularSeat(t *testing.T) {
 	d := newDisaster(t)
 	c := d.buysManyCardsAndASeason()
-	wish := c.WishTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-1>A-2-1")
-	wish.AreRegular = true
-	c.Grants(wish)
+	request := c.RequestTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-1>A-2-1")
+	request.AreRegular = true
+	c.Grants(request)
 	bought := func() []*codes.Code {
 		cards, err := codes.BoughtBy(t.Context(), d.DB, c.ID)
 		must(t, err)

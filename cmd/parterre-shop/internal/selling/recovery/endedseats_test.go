@@ -10,7 +10,7 @@ import (
 )
 
 func returns(c *saletest.Counter, t sale.Ticket) {
-	c.Grants(sale.Wish{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{t.Name}})
+	c.Grants(sale.ChangeRequest{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{t.Name}})
 }
 
 func wantRefusedAtTheGate(d *disaster, t sale.Ticket) {
@@ -35,7 +35,7 @@ func TestASeatStaysEndedAlthoughTheClusterHasLostIt(t *testing.T) {
 
 		for _, old := range []sale.Ticket{between, last} {
 			from := c.TicketsOf(d.T, c.ID)[0].Place
-			_, err := c.Accept(d.T.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "a", from+">"+old.Place), sale.Consent{})
+			_, err := c.Accept(d.T.Context(), c.Now(), c.RequestTo(sale.ToOtherSeats, "a", from+">"+old.Place), sale.Consent{})
 			if keepsSale && !errors.Is(err, sale.ErrEndedSeat) || !keepsSale && err != nil { // else the order is a new one
 				d.T.Errorf("the move to %s gets %v", old.Place, err)
 			}

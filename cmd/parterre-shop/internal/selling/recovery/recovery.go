@@ -106,7 +106,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 		}
 	}
 	if r.IsDatabaseOlder() || !r.IsClusterOlder && len(r.Losses) > 0 { // a backup may lack no sale
-		if err := inTurn(ctx, r.repair.TellOfReservations, r.repair.TellOfImports); err != nil {
+		if err := inTurn(ctx, r.repair.ReportLostReservations, r.repair.ReportLostImports); err != nil {
 			return err
 		}
 	}
@@ -122,7 +122,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 // ended, or its bank accounts removed, and it may lack reservations.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
 	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
-		r.repair.CheckReservations, r.repair.TellOfReservations, r.repair.TellOfImports)
+		r.repair.CheckReservations, r.repair.ReportLostReservations, r.repair.ReportLostImports)
 }
 
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {

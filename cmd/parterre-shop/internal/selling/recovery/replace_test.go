@@ -50,7 +50,7 @@ func TestOtherSeatsAndTypesSurviveARestore(t *testing.T) {
 		afterSale()
 		c.Reseats("a", "A-1-1>A-2-1")
 		for _, ticketType := range []string{"student", "adult", "student"} {
-			c.Grants(c.WishTo(sale.ToTicketType, "a", "A-1-2>"+ticketType, "A-2-1>"+ticketType))
+			c.Grants(c.RequestTo(sale.ToTicketType, "a", "A-1-2>"+ticketType, "A-2-1>"+ticketType))
 		}
 		lose()
 		wantMoney(d, c, 2*2400)
@@ -61,7 +61,7 @@ func TestOtherSeatsAndTypesSurviveARestore(t *testing.T) {
 		const sums = `select concat_ws(' ', sum(tickets_sold - tickets_returned), sum(prices - prices_returned))
 			from sales_totals where event = 'a'`
 		d.reads("2 7200", sums)
-		c.Grants(c.WishTo(sale.ToTicketType, "a", "A-1-2>adult", "A-2-1>adult"))
+		c.Grants(c.RequestTo(sale.ToTicketType, "a", "A-1-2>adult", "A-2-1>adult"))
 		d.storm().Copy()
 		d.reads("2 12000", sums)
 		d.reads("6000, 6000", `select price from tickets where event = 'a' and cancelled_at is null`)
@@ -82,10 +82,10 @@ func TestRegularSeatsSurviveARestore(t *testing.T) {
 		for _, event := range shoptest.Season {
 			c.Reseats(event, "A-1-1>A-2-1")
 		}
-		wish := c.WishTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-2>A-3-2")
-		wish.AreRegular = true
-		c.Grants(wish)
-		c.Grants(sale.Wish{Kind: sale.ToRefund, ByStaff: true, Event: shoptest.Season[0]})
+		request := c.RequestTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-2>A-3-2")
+		request.AreRegular = true
+		c.Grants(request)
+		c.Grants(sale.ChangeRequest{Kind: sale.ToRefund, ByStaff: true, Event: shoptest.Season[0]})
 		lose()
 		wantMoney(d, c, 5000)
 		c.Renews("A-1-1", "A-3-2")
@@ -98,7 +98,7 @@ func TestACheckInStaysWithAGuestWhoseSeatAnotherHasTaken(t *testing.T) {
 			d, l := newDisaster(t), seatsIn(1, 3)
 			l.Event = "a"
 			c := d.buys("p", l)
-			c.Grants(c.WishTo(sale.ToTicketType, "a", "A-1-3>student"))
+			c.Grants(c.RequestTo(sale.ToTicketType, "a", "A-1-3>student"))
 			c.Scans(c.TicketFor("a", inside), "")
 			d.storm().Copy()
 			d.backUpCluster()

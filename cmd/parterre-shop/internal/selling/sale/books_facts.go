@@ -9,14 +9,14 @@ import (
 // Online is the means of the money that went through the provider.
 const Online = "online"
 
-// Share is the money of one means.
-type Share struct {
+// PaymentShare is the money of one means.
+type PaymentShare struct {
 	Means  string `json:"means"`
 	Amount int64  `json:"amount"`
 }
 
 // PaidBy returns what was paid by each means, if the provider has captured a sum. What went back is not taken off.
-func (all Payments) PaidBy(captured int64) (shares []Share) {
+func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 	isIncoming, sums := map[string]bool{}, map[string]int64{Online: captured}
 	for i := range all {
 		m := &all[i]
@@ -27,14 +27,14 @@ func (all Payments) PaidBy(captured int64) (shares []Share) {
 	}
 	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit, Opening} {
 		if sums[means] > 0 {
-			shares = append(shares, Share{means, sums[means]})
+			shares = append(shares, PaymentShare{means, sums[means]})
 		}
 	}
 	return shares
 }
 
-// Facts are what was true of a purchase when one of its invoices was written.
-type Facts struct {
+// InvoiceFacts are what was true of a purchase when one of its invoices was written.
+type InvoiceFacts struct {
 	Zone string `json:"zone"` // of the invoice's days
 	Sold string `json:"sold"` // the day of the sale, as 2027-03-26
 	// HasLocalAddresses is false for the invoices of earlier versions, which put every postcode before its town.
@@ -42,24 +42,24 @@ type Facts struct {
 	// Corrects has the Number of each invoice of which a credit note takes something back, the oldest first.
 	Corrects []int64 `json:"corrects,omitempty"`
 
-	Earlier   int64   `json:"earlier,omitempty"` // the sum of the earlier invoices and credit notes
-	Paid      []Share `json:"paid,omitempty"`
-	GivenBack int64   `json:"given_back,omitempty"` // of that, before this invoice
+	Earlier   int64          `json:"earlier,omitempty"` // the sum of the earlier invoices and credit notes
+	Paid      []PaymentShare `json:"paid,omitempty"`
+	GivenBack int64          `json:"given_back,omitempty"` // of that, before this invoice
 
 	// With this invoice, money goes back through the provider, goes to gift cards, or is owed since a refund failed.
 	// What staff give back is in the invoice's ToPay.
 	Refunded   int64 `json:"refunded,omitempty"`
 	ToGiftCard int64 `json:"to_gift_card,omitempty"`
 	Owed       int64 `json:"owed,omitempty"`
-	// Blocked is a part of ToGiftCard, and Undecided a part of what staff give back: see [Ways].
+	// Blocked is a part of ToGiftCard, and Undecided a part of what staff give back: see [RefundSplit].
 	Blocked   int64 `json:"blocked,omitempty"`
 	Undecided int64 `json:"undecided,omitempty"`
 }
 
 // factsOf returns the facts of an invoice that follows some others, if the provider has captured a sum.
-func (s *Sale) factsOf(i *Invoice, earlier Invoices, p *Purchase, captured int64) *Facts {
+func (s *Sale) factsOf(i *Invoice, earlier Invoices, p *Purchase, captured int64) *InvoiceFacts {
 	sold := s.local(cmp.Or(p.SoldAt, time.Now().UnixMilli()))
-	f := &Facts{
+	f := &InvoiceFacts{
 		Zone: sold.Location().String(), Sold: sold.Format(time.DateOnly), HasLocalAddresses: true,
 		Paid: p.Payments.PaidBy(captured), GivenBack: p.GivenBack(),
 	}

@@ -67,7 +67,7 @@ func (a *accountant) cart(p *sale.Purchase) *saletest.Counter {
 	return c
 }
 
-// seats returns a wish for the best seats of an event of its own.
+// seats returns a request for the best seats of an event of its own.
 func (a *accountant) seats(id string, quantity int, price int64, settings ...client.Settings) *sale.Purchase {
 	a.t.Helper()
 	p := saletest.NewPurchase(id)
@@ -84,9 +84,9 @@ func (a *accountant) seats(id string, quantity int, price int64, settings ...cli
 func (a *accountant) givesCard(amount int64) *codes.Code {
 	a.t.Helper()
 	list := codes.List{Store: a.DB}
-	wish := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: amount, Currency: "CHF"}
-	must(a.t, list.MakeMany(a.t.Context(), wish, 1), list.MakeMany(a.t.Context(), wish, 1))
-	card, err := list.FirstOf(a.t.Context(), wish.Batch)
+	wanted := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: amount, Currency: "CHF"}
+	must(a.t, list.MakeMany(a.t.Context(), wanted, 1), list.MakeMany(a.t.Context(), wanted, 1))
+	card, err := list.FirstOf(a.t.Context(), wanted.Batch)
 	must(a.t, err)
 	a.sees(fmt.Sprint("given gifts_given/gift_cards ", amount))
 	return card

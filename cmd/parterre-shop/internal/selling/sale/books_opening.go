@@ -34,7 +34,7 @@ func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
 			return err
 		})
 		if err == nil && !isOpen && time.Since(told) > tellOpeningEvery {
-			err, told = tellOpening(ctx, db, log), time.Now()
+			err, told = logOpening(ctx, db, log), time.Now()
 		}
 		if err != nil {
 			return err
@@ -45,8 +45,8 @@ func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
 	}
 }
 
-// tellOpening logs how much is left to open.
-func tellOpening(ctx context.Context, db *store.Store, log *slog.Logger) error {
+// logOpening logs how much is left to open.
+func logOpening(ctx context.Context, db *store.Store, log *slog.Logger) error {
 	var position string
 	if err := db.QueryRowContext(ctx, `select opening from shop where books_opened = 0`).Scan(&position); err != nil {
 		return store.Optional(err)
@@ -77,24 +77,24 @@ func openPortion(ctx context.Context, tx *sql.Tx) (isOpen bool, err error) {
 }
 
 func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
-	k, err := readKinds(ctx, tx)
+	k, err := readEventKinds(ctx, tx)
 	if err != nil {
 		return err
 	}
-	some, err := readStandings(tx, `purchase > $1 order by purchase limit $2`, after, openedAtOnce)
+	some, err := readPurchaseTotals(tx, `purchase > $1 order by purchase limit $2`, after, openedAtOnce)
 	if err != nil {
 		return err
 	}
 	var lines []journal.Line
 	position := journal.OfCard
 	for i := range some {
-		s := &some[i]
-		for _, row := range s.rows(k) {
-			lines = append(lines, journal.Line{Subject: s.purchase, At: s.at, Row: row})
+		t := &some[i]
+		for _, row := range t.rows(k) {
+			lines = append(lines, journal.Line{Subject: t.purchase, At: t.at, Row: row})
 		}
-		position = s.purchase
-		if s.outstanding == 0 && s.due() > s.waived { // 0.2.0 has only logged a missing sum
-			if err := settleAgain(ctx, tx, s.purchase, s.purchase); err != nil {
+		position = t.purchase
+		if t.outstanding == 0 && t.due() > t.waived { // 0.2.0 has only logged a missing sum
+			if err := settleAgain(ctx, tx, t.purchase, t.purchase); err != nil {
 				return err
 			}
 		}

@@ -92,7 +92,7 @@ func (k *killedAfterOne) Err() error {
 func fillAsEarlier(t *testing.T, db *store.Store, purchases, cards int) {
 	t.Helper()
 	const bill = `[{"event":"e","category":"1","quantity":2,"price":5000,"vat":260}]`
-	wish := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: 5000, Currency: "CHF"}
+	wanted := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: 5000, Currency: "CHF"}
 	err := db.Tx(func(tx *sql.Tx) (err error) {
 		for i := 1; i <= purchases && err == nil; i++ {
 			_, err = tx.Exec(`insert into purchases (purchase, step, created, event, request, currency, bill, captured,
@@ -100,7 +100,7 @@ func fillAsEarlier(t *testing.T, db *store.Store, purchases, cards int) {
 		}
 		return err
 	})
-	err = errors.Join(err, codes.List{Store: db}.MakeMany(t.Context(), wish, cards),
+	err = errors.Join(err, codes.List{Store: db}.MakeMany(t.Context(), wanted, cards),
 		db.ExecTx(`update codes set created = 1, until = 2`), db.ExecTx(`delete from postings`),
 		db.ExecTx(`update shop set books_opened = 0`))
 	if err != nil {

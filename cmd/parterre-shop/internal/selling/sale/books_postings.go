@@ -13,11 +13,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// kinds has the events that sell gift cards or take donations, by their keys.
-type kinds map[string]shows.Kind
+// eventKinds has the events that sell gift cards or take donations, by their keys.
+type eventKinds map[string]shows.Kind
 
-func readKinds(ctx context.Context, db store.Querier) (kinds, error) {
-	all := kinds{}
+func readEventKinds(ctx context.Context, db store.Querier) (eventKinds, error) {
+	all := eventKinds{}
 	for scan := range store.RowsIn(ctx, db, `select scope, kind from shows where kind in ($1, $2)`,
 		string(shows.GiftCard), string(shows.Donation)) {
 		var event, kind string
@@ -29,10 +29,10 @@ func readKinds(ctx context.Context, db store.Querier) (kinds, error) {
 	return all, nil
 }
 
-func (k kinds) isGiftCard(event string) bool { return k[event] == shows.GiftCard }
+func (k eventKinds) isGiftCard(event string) bool { return k[event] == shows.GiftCard }
 
 // account returns the account that a line of a bill is credited to.
-func (k kinds) account(l *BillLine) string {
+func (k eventKinds) account(l *BillLine) string {
 	switch {
 	case k.isGiftCard(l.Event) && (l.Category != "" || l.Kept && !l.IsFee):
 		return journal.GiftCards
@@ -44,8 +44,8 @@ func (k kinds) account(l *BillLine) string {
 	return journal.Tickets
 }
 
-// standing is all that the books need to know of a purchase. Its payments are in the journal by themselves.
-type standing struct {
+// purchaseTotals is all that the books need to know of a purchase. Its payments are in the journal by themselves.
+type purchaseTotals struct {
 	purchase, currency                        string
 	at                                        int64 // when a change counts
 	bill                                      Bill  // empty = nothing is sold
@@ -56,10 +56,10 @@ type standing struct {
 }
 
 // due returns what the buyer has yet to pay, with what was waived; below 0 = to get back.
-func (s *standing) due() int64 {
-	due := s.refunded - s.captured - s.outside
-	for i := range s.bill {
-		due += s.bill[i].Quantity * s.bill[i].Price
+func (t *purchaseTotals) due() int64 {
+	due := t.refunded - t.captured - t.outside
+	for i := range t.bill {
+		due += t.bill[i].Quantity * t.bill[i].Price
 	}
 	return due
 }
@@ -68,26 +68,26 @@ func (s *standing) due() int64 {
 // written with it, the entry gets that paper's time, by which [journal.Lines] finds the paper.
 func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
 	sold := l.p.settling
-	now := standing{
+	now := purchaseTotals{
 		purchase: l.p.ID, currency: l.p.Currency, at: jobs.Now(), bill: sold.bill,
 		outside: l.p.Payments.Sum() - l.toGiftCard - l.blocked - l.toCredit,
 		waived:  l.waived(CaseMissing), unclaimed: l.waived(CaseGiveBack),
 	}
-	now.see(l.money)
+	now.takeProviderSums(l.money)
 	if paper != nil {
 		now.at = paper.At
 	}
 	return journal.Post(tx, now.purchase, now.at, now.rows(sold.kinds)...)
 }
 
-// see takes the provider's sums from a payment.
-func (s *standing) see(money *pay.Payment) {
-	s.captured, s.refunded, s.unfunded, s.chargedBack = money.Captured, money.Refunded, unfunded(money), money.ChargedBack
+// takeProviderSums takes the provider's sums from a payment.
+func (t *purchaseTotals) takeProviderSums(money *pay.Payment) {
+	t.captured, t.refunded, t.unfunded, t.chargedBack = money.Captured, money.Refunded, unfunded(money), money.ChargedBack
 }
 
-// readStandings returns purchases as they were last settled, with the time of their sale. Tickets that were passed on
+// readPurchaseTotals returns purchases as they were last settled, with the time of their sale. Tickets that were passed on
 // are on the payer's bill only.
-func readStandings(tx *sql.Tx, which string, args ...any) ([]standing, error) {
+func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals, error) {
 	const (
 		sum     = `(select cast(coalesce(sum(amount), 0) as bigint) from `
 		settled = sum + `money_cases c where c.purchase = p.purchase and settled_at > 0 and kind = `
@@ -96,44 +96,44 @@ func readStandings(tx *sql.Tx, which string, args ...any) ([]standing, error) {
 			` + sum + `payments m where m.purchase = p.purchase), ` + settled + `'` + CaseMissing + `'),
 			` + settled + `'` + CaseGiveBack + `'), outstanding from purchases p where `
 	)
-	return store.All(store.RowsIn(context.Background(), tx, columns+which, args...), func(s *standing) []any {
+	return store.All(store.RowsIn(context.Background(), tx, columns+which, args...), func(t *purchaseTotals) []any {
 		return []any{
-			&s.purchase, &s.currency, &s.at,
-			asJSON{&s.bill},
-			&s.captured, &s.refunded, &s.unfunded, &s.chargedBack,
-			&s.outside, &s.waived, &s.unclaimed, &s.outstanding,
+			&t.purchase, &t.currency, &t.at,
+			asJSON{&t.bill},
+			&t.captured, &t.refunded, &t.unfunded, &t.chargedBack,
+			&t.outside, &t.waived, &t.unclaimed, &t.outstanding,
 		}
 	})
 }
 
 // rows returns what the purchase's postings must add up to.
-func (s *standing) rows(k kinds) []journal.Row {
-	rows, due := s.sales(k), s.due()
+func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
+	rows, due := t.sales(k), t.due()
 	move := func(kind, debit, credit string, amount int64) {
 		if amount > 0 {
-			rows = append(rows, journal.Row{Kind: kind, Debit: debit, Credit: credit, Currency: s.currency, Amount: amount})
+			rows = append(rows, journal.Row{Kind: kind, Debit: debit, Credit: credit, Currency: t.currency, Amount: amount})
 		}
 	}
-	move(journal.KindPayment, journal.Provider, journal.Buyers, s.captured)
-	move(journal.KindRefund, journal.Buyers, journal.Provider, s.refunded-s.unfunded)
-	move(journal.KindChargeBack, journal.Buyers, journal.Provider, s.chargedBack)
-	move(journal.KindLoss, journal.ChargeBacks, journal.Buyers, min(s.chargedBack, due+s.chargedBack))
-	move(journal.KindWaiver, journal.WrittenOff, journal.Buyers, min(s.waived, due))
-	move(journal.KindWaiver, journal.Buyers, journal.Unclaimed, min(s.unclaimed, -due-s.chargedBack))
+	move(journal.KindPayment, journal.Provider, journal.Buyers, t.captured)
+	move(journal.KindRefund, journal.Buyers, journal.Provider, t.refunded-t.unfunded)
+	move(journal.KindChargeBack, journal.Buyers, journal.Provider, t.chargedBack)
+	move(journal.KindLoss, journal.ChargeBacks, journal.Buyers, min(t.chargedBack, due+t.chargedBack))
+	move(journal.KindWaiver, journal.WrittenOff, journal.Buyers, min(t.waived, due))
+	move(journal.KindWaiver, journal.Buyers, journal.Unclaimed, min(t.unclaimed, -due-t.chargedBack))
 	return rows
 }
 
 // sales returns a row for each account, event and rate. The VAT of a rate is rounded once, as on the receipt, and is
 // spread over the rows by running totals.
-func (s *standing) sales(k kinds) (rows []journal.Row) {
+func (t *purchaseTotals) sales(k eventKinds) (rows []journal.Row) {
 	order := func(a, b journal.Row) int {
 		return cmp.Or(cmp.Compare(a.Credit, b.Credit), cmp.Compare(a.Event, b.Event), a.Rate-b.Rate)
 	}
-	for i := range s.bill {
-		l := &s.bill[i]
+	for i := range t.bill {
+		l := &t.bill[i]
 		row := journal.Row{
 			Kind: journal.KindSale, Debit: journal.Buyers, Credit: k.account(l), Event: l.Event, Rate: l.VAT,
-			Currency: s.currency,
+			Currency: t.currency,
 		}
 		at, found := slices.BinarySearchFunc(rows, row, order)
 		if !found {

@@ -97,7 +97,7 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			}
 		}
 	}
-	if about := p.about(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxAboutBytes {
+	if about := p.paymentMetadata(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxMetadataBytes {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
 	return nil, "", nil

@@ -54,7 +54,7 @@ func (l *Line) fits(bill Bill, event string, places, cart []client.Place) bool {
 
 // asSold returns the places that each part had when it was sold. It leaves out an order to which the box office has
 // given other places or fares since: buyers cannot do that.
-func (s *sold) asSold(p *Purchase) map[Part][]client.Place {
+func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 	got := map[Part][]client.Place{}
 	for _, o := range s.orders {
 		isChanged := len(o.Repriced) > 0 ||

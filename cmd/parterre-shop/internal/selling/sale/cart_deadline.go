@@ -122,7 +122,7 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) err
 // one of the extensions that the event allows. keys begins the idempotency keys; "" = the call needs none.
 func (l *Line) extend(ctx context.Context, core *client.Client, seconds int, isOverriding bool, keys string) error {
 	until := int64(math.MaxInt64)
-	for _, r := range l.reservations() {
+	for _, r := range l.holdUnits() {
 		options := l.showPass()
 		if keys != "" { // the key names the hold, since a line that is chosen again has its old ID
 			options = append(options, client.WithKey(keys+r.parts[0].Hold))

@@ -65,14 +65,14 @@ func (p *Purchase) QuantityOf(event, area string) (quantity int) {
 // SetExtra sets how many places of an extra are in a cart; 0 removes it. If too few places are free, the cart gets no
 // place of it. A form that is sent twice changes nothing, and neither does a form for a purchase that is no cart now.
 func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
-	return s.changeLines(ctx, id, func(p *Purchase) (c Change) {
+	return s.changeLines(ctx, id, func(p *Purchase) (c CartChange) {
 		for _, l := range p.Lines {
 			old := l.extra()
 			if !l.IsExtra || old.Event != e.Event || old.Area != e.Area {
 				continue
 			}
 			if old.Quantity == e.Quantity && old.Price == e.Price {
-				return Change{}
+				return CartChange{}
 			}
 			c.Remove = append(c.Remove, l.ID)
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// Rules say when a purchase looks like fraud. A rule without a bound is off.
-type Rules struct {
+// FraudRules say when a purchase looks like fraud. A rule without a bound is off.
+type FraudRules struct {
 	// Window is how far back purchases count.
 	Window time.Duration
 	// AskBank and Refuse are how many purchases of the same buyer, or with the same card, are too many.
@@ -25,9 +25,9 @@ type Rules struct {
 	RefuseAddress int
 }
 
-// Admits reports whether RefuseAddress lets a client send a form, and counts it. A form with a known mail address
+// AdmitsForm reports whether RefuseAddress lets a client send a form, and counts it. A form with a known mail address
 // counts, too: otherwise the first refusal would tell who has signed up. Forms with the same device count once.
-func (s *Sale) Admits(tx *sql.Tx, form, origin, device string, now time.Time) (bool, error) {
+func (s *Sale) AdmitsForm(tx *sql.Tx, form, origin, device string, now time.Time) (bool, error) {
 	if origin == "" || s.Rules.RefuseAddress == 0 {
 		return true, nil
 	}
@@ -151,7 +151,7 @@ func (p *Purchase) refuse(r *risk) jobs.Next {
 }
 
 // apply makes the decision stricter if a rule's count of purchases calls for that.
-func (r *risk) apply(rules *Rules, rule string, purchases, refuse int) {
+func (r *risk) apply(rules *FraudRules, rule string, purchases, refuse int) {
 	facts := fmt.Sprintf("%d purchases in %s", purchases, rules.Window)
 	switch {
 	case refuse > 0 && purchases > refuse:

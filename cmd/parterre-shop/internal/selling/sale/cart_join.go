@@ -23,8 +23,8 @@ var (
 	ErrNameTaken = errors.New("sale: the name of the choice belongs to another purchase")
 )
 
-// Change adds lines to a cart, and removes others.
-type Change struct {
+// CartChange adds lines to a cart, and removes others.
+type CartChange struct {
 	// Remove has IDs. These lines are released first.
 	Remove []string
 	// Add takes the place of the first line that is removed. A line whose ID or hold the cart has is left out, since a
@@ -39,7 +39,7 @@ type Change struct {
 
 // ChangeCart changes the lines of a cart, and closes its payment page first. A line that cannot be had is in Refused
 // afterwards, and the other lines stay. A cart ends with its last chosen line.
-func (s *Sale) ChangeCart(ctx context.Context, id string, c Change) error {
+func (s *Sale) ChangeCart(ctx context.Context, id string, c CartChange) error {
 	return whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
 		if err != nil {
@@ -52,12 +52,12 @@ func (s *Sale) ChangeCart(ctx context.Context, id string, c Change) error {
 		} else if p.Step == Pay {
 			return nil
 		}
-		return s.changeLines(ctx, id, func(*Purchase) Change { return c }, ErrNoCart)
+		return s.changeLines(ctx, id, func(*Purchase) CartChange { return c }, ErrNoCart)
 	})
 }
 
 // isDoneBy reports whether a change would leave the cart as it is.
-func (p *Purchase) isDoneBy(c *Change) bool {
+func (p *Purchase) isDoneBy(c *CartChange) bool {
 	return !slices.ContainsFunc(c.Add, func(l *Line) bool { return !p.Has(l) }) &&
 		!slices.ContainsFunc(c.Remove, func(id string) bool { return p.Line(id) != nil })
 }
@@ -74,7 +74,7 @@ func (p *Purchase) IsCart() bool {
 
 // changeLines makes the change that plan returns for a cart. If the purchase does not wait in the step Cart, it returns
 // notNow, or ErrBusy in its place if the purchase may soon do so.
-func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) Change, notNow error) error {
+func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) CartChange, notNow error) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		if err := lockRow(tx, id); err != nil {
 			return err
@@ -102,7 +102,7 @@ func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) 
 }
 
 // apply writes a change into a cart, and returns the step that carries it out.
-func (p *Purchase) apply(tx *sql.Tx, c *Change) (next string, err error) {
+func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 	at, staying := len(p.Lines), 0
 	for i, l := range p.Lines {
 		l.IsLeaving = slices.Contains(c.Remove, l.ID)

@@ -57,7 +57,7 @@ func TestAGiftCardJoinsNoCartOfAnotherCurrency(t *testing.T) {
 		card, err := list.FirstOf(ctx, currency)
 		c.Must(err)
 		l := &sale.Line{ID: currency, Event: shoptest.Event, Choice: c.Now().Request.Choice}
-		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Add: []*sale.Line{l}, GiftCard: card.ID}))
+		c.Must(c.ChangeCart(ctx, c.ID, sale.CartChange{Add: []*sale.Line{l}, GiftCard: card.ID}))
 		if p := c.Now(); (p.GiftCard == card.ID) != (currency == p.Currency) {
 			t.Errorf("a cart in %s and a card in %s: the cart has the card %q", p.Currency, currency, p.GiftCard)
 		}

@@ -20,8 +20,8 @@ import (
 // ErrOverLimit says that a person would have more places than an event allows.
 var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each person")
 
-// limit is how many places of an event a person may have.
-type limit struct {
+// personLimit is how many places of an event a person may have.
+type personLimit struct {
 	line       *Line // the first that has the event
 	event      string
 	most, back int64 // back are the places that an exchange gives back
@@ -43,10 +43,10 @@ func (i identity) lockName() string { return fmt.Sprintf("person %x%s", i.wide, 
 
 // limitsOf returns the limits that hold for a purchase. Places that staff have chosen have none. Without a limit it
 // does not use the database.
-func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ error) {
+func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit, _ error) {
 	for _, l := range p.Lines {
 		for _, event := range l.Events() {
-			isKnown := slices.ContainsFunc(limits, func(known limit) bool { return known.event == event })
+			isKnown := slices.ContainsFunc(limits, func(known personLimit) bool { return known.event == event })
 			if isKnown || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
 				continue
 			}
@@ -55,7 +55,7 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ err
 				return nil, err
 			}
 			if most > 0 {
-				limits = append(limits, limit{line: l, event: event, most: int64(most)})
+				limits = append(limits, personLimit{line: l, event: event, most: int64(most)})
 			}
 		}
 	}
@@ -64,7 +64,7 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ err
 	}
 	x, err := s.ExchangeOf(ctx, p)
 	for i := 0; x != nil && i < len(x.Tickets); i++ {
-		if at := slices.IndexFunc(limits, func(l limit) bool { return l.event == x.Tickets[i].Event }); at >= 0 {
+		if at := slices.IndexFunc(limits, func(l personLimit) bool { return l.event == x.Tickets[i].Event }); at >= 0 {
 			limits[at].back++
 		}
 	}
@@ -147,7 +147,7 @@ func (e *excess) Unwrap() error { return ErrOverLimit }
 
 // checkLimits returns an excess if a purchase would take an identity beyond a limit. An order that is larger than the
 // limit, as from before it was set, can still be exchanged place for place.
-func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []limit, all []identity) error {
+func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []personLimit, all []identity) error {
 	// mail_hash finds the plain addresses among the rows that have no mailbox yet.
 	query := `select purchase, bill from purchases where purchase in (
 			select purchase from people where mailbox in ($2, $5) union select purchase from people where mail_hash = $2

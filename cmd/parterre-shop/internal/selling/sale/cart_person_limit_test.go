@@ -48,7 +48,7 @@ func (g *gig) cart(quantity int, changes ...func(*sale.Purchase)) *saletest.Coun
 func (g *gig) exchange(old *saletest.Counter, tickets, quantity int) *saletest.Counter {
 	x, err := saletest.PlanExchange(g.T.Context(), g.Sale, old.Now(), namesOf(g.TicketsOf(g.T, old.ID)[:tickets]))
 	must(g.T, err)
-	return g.cart(quantity, func(p *sale.Purchase) { p.Replace(old.Now(), x) })
+	return g.cart(quantity, func(p *sale.Purchase) { p.MakeExchange(old.Now(), x) })
 }
 
 const (
@@ -196,7 +196,7 @@ func TestOneCardPaysOnlySoOften(t *testing.T) {
 	g := newGig(saletest.NewWorld(t), t, 0, 5000)
 	for i, card := range []string{"4242", "4242", "5555", "4242"} {
 		c := g.cart(1)
-		c.Rules = sale.Rules{Window: time.Hour, Refuse: 2}
+		c.Rules = sale.FraudRules{Window: time.Hour, Refuse: 2}
 		c.As(fmt.Sprint(i, one)).With(card).Ends(map[int]string{3: "same_card"}[i])
 	}
 }

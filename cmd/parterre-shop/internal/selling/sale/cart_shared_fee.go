@@ -12,7 +12,7 @@ import (
 // but it stays due until the last ticket of those other lines ends. A subscription's evening has a fee of its own.
 
 // sharesFee reports whether a bill has tickets of a line whose fee another line bears.
-func (p *Purchase) sharesFee(k kinds, hasTickets func(*Line) bool) bool {
+func (p *Purchase) sharesFee(k eventKinds, hasTickets func(*Line) bool) bool {
 	return slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.NoFee && k.isPerformance(l) && hasTickets(l) })
 }
 
@@ -21,7 +21,7 @@ func (l *Line) mayBearFee() bool { return !l.NoFee && !l.IsSeason() }
 
 // sharedFee returns the fee that stays due although its own line has no tickets left. A fee that the stored bill has
 // lost is never charged again.
-func (s *sold) sharedFee(p *Purchase) Bill {
+func (s *soldOrders) sharedFee(p *Purchase) Bill {
 	hasTickets := func(l *Line) bool {
 		return slices.ContainsFunc(s.of[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
 			slices.Contains(s.over, l.Event) && p.Bill.hasPlacesOf(l.Event)
@@ -41,7 +41,7 @@ func (s *sold) sharedFee(p *Purchase) Bill {
 }
 
 // keep adds a fee that stays due.
-func (s *sold) keep(fee Bill) {
+func (s *soldOrders) keep(fee Bill) {
 	for i := range fee {
 		s.bill.add(&fee[i])
 		s.keptFeeOf = fee[i].Event
@@ -116,7 +116,7 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 }
 
 // addSharedFee adds the fee that stays due to what is sold.
-func (s *Sale) addSharedFee(ctx context.Context, p *Purchase, all *sold) error {
+func (s *Sale) addSharedFee(ctx context.Context, p *Purchase, all *soldOrders) error {
 	fee := all.sharedFee(p)
 	isCredited, err := s.wasFeeCredited(ctx, p, fee)
 	if !isCredited {

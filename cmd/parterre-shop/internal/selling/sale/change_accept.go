@@ -15,36 +15,36 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Accept plans a wish again, and carries the plan out. It waits while the purchase is busy. With ErrPlanChanged or the
+// Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With ErrPlanChanged or the
 // error of an obstacle nothing has changed, and the result has the plan to show. An exchange is accepted by its cart.
-func (s *Sale) Accept(ctx context.Context, p *Purchase, w Wish, c Consent) (r *Result, err error) {
-	w.OnlyTicked = w.OnlyTicked || c.Digest == ""
+func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c Consent) (r *Result, err error) {
+	request.OnlyTicked = request.OnlyTicked || c.Digest == ""
 	err = whenFree(ctx, func() error {
-		r, err = s.accept(ctx, p.ID, w, c)
+		r, err = s.accept(ctx, p.ID, request, c)
 		return err
 	})
 	return r, err
 }
 
 // accept returns ErrBusy if the purchase has changed between the plan and its first write.
-func (s *Sale) accept(ctx context.Context, id string, w Wish, c Consent) (*Result, error) {
+func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c Consent) (*Result, error) {
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	if Returning.Has(seen.step) || w.Kind == ToRefund && !seen.isFree {
+	if Returning.Has(seen.step) || request.Kind == ToRefund && !seen.isFree {
 		return nil, ErrBusy
 	}
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	pl, err := s.Plan(ctx, p, w)
+	pl, err := s.Plan(ctx, p, request)
 	if err != nil {
 		return nil, err
 	}
 	r := &Result{Plan: pl, Payer: pl.payer}
-	if w.Kind == ToTransfer {
+	if request.Kind == ToTransfer {
 		if isRepeated, err := s.hasGiven(ctx, id, c.NewID); err != nil {
 			return nil, err
 		} else if isRepeated {
@@ -56,14 +56,14 @@ func (s *Sale) accept(ctx context.Context, id string, w Wish, c Consent) (*Resul
 		return r, pl.Err()
 	case c.Digest != "" && c.Digest != pl.Digest():
 		return r, ErrPlanChanged
-	case w.Kind == ToRefund:
+	case request.Kind == ToRefund:
 		err = s.refund(ctx, pl, seen, c.Action)
-	case w.Kind == ToTransfer:
+	case request.Kind == ToTransfer:
 		id, err = c.NewID, s.give(ctx, pl, c)
-	case w.Kind == ToOtherSeats || w.Kind == ToTicketType:
+	case request.Kind == ToOtherSeats || request.Kind == ToTicketType:
 		id, err = pl.Payer, s.replace(ctx, pl, c)
 	default:
-		err = fmt.Errorf("sale: a wish of the kind %q cannot be accepted", w.Kind)
+		err = fmt.Errorf("sale: a wish of the kind %q cannot be accepted", request.Kind)
 	}
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func (r rowState) seize(tx *sql.Tx, step string, wait time.Duration) error {
 // refund writes the step Cancel, and works on it.
 func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhistory.Action) error {
 	first := pl.endings[0]
-	terms := accepted{First: first.Part, Version: first.version, AllTheSame: pl.Wish.AllTheSame && pl.Wish.ByStaff}
+	terms := acceptedPlan{First: first.Part, Version: first.version, AllTheSame: pl.Request.AllTheSame && pl.Request.ByStaff}
 	return s.change(ctx, seen.id, func(tx *sql.Tx) error {
 		if err := seen.seize(tx, Cancel, 0); err != nil {
 			return err
@@ -137,7 +137,7 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 		}
 		return r, nil
 	}
-	if pl, err = s.Plan(ctx, pl.old, pl.Wish); err != nil {
+	if pl, err = s.Plan(ctx, pl.old, pl.Request); err != nil {
 		return nil, err
 	}
 	if pl.Err() == nil && p.Reason == client.CodeAlreadyInside { // the copy is behind, or the key cannot override
@@ -173,7 +173,7 @@ func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
 		})
 	}
 	why := WhyCancelled
-	if pl.Wish.Kind == ToTransfer {
+	if pl.Request.Kind == ToTransfer {
 		why = WhyPassedOn
 	}
 	return lastEnd(o, t.Name).Why == why
@@ -182,7 +182,7 @@ func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
 // readMoved settles the purchases whose money the plan moves, and notes how much of that money has moved.
 func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 	pl := r.Plan
-	if pl.Wish.Kind == ToTransfer {
+	if pl.Request.Kind == ToTransfer {
 		return nil
 	}
 	if pl.payer != pl.old { // the copier would do it a moment later
@@ -191,19 +191,19 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 		}
 	}
 	var refunded, toCards, byHand int64
-	for i, k := range pl.purse {
-		s.Queue().Run(ctx, k.of.ID)
-		now, err := s.Await(ctx, k.of.ID, resultPatience)
+	for i, source := range pl.funding {
+		s.Queue().Run(ctx, source.of.ID)
+		now, err := s.Await(ctx, source.of.ID, resultPatience)
 		if err != nil {
 			return err
 		}
 		if i == 0 {
 			r.Payer = now
 		}
-		refunded += now.Refunded - now.Unfunded - (k.of.Refunded - k.of.Unfunded)
-		toCards += now.ToGiftCard() - k.of.ToGiftCard()
-		byHand += now.ToGiveBack() - k.of.ToGiveBack()
-		r.Waiting += max(0, now.Owed+now.Unfunded-k.of.Owed-k.of.Unfunded)
+		refunded += now.Refunded - now.Unfunded - (source.of.Refunded - source.of.Unfunded)
+		toCards += now.ToGiftCard() - source.of.ToGiftCard()
+		byHand += now.ToGiveBack() - source.of.ToGiveBack()
+		r.Waiting += max(0, now.Owed+now.Unfunded-source.of.Owed-source.of.Unfunded)
 		r.IsUnderWay = r.IsUnderWay || !Resting.Has(now.Step)
 	}
 	r.Back = pl.Back // an earlier change may have been settled at the same time

@@ -184,7 +184,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if p.Lines[0].Intent.orders() > 0 { // it names the orders that are about to be emptied
 		return s.completeIntent(ctx, p, Reissue)
 	}
-	k, err := readKinds(ctx, s.Store) // a gift card's ticket has no code of its own
+	k, err := readEventKinds(ctx, s.Store) // a gift card's ticket has no code of its own
 	events, cancelled := strings.Fields(p.oldCodes), ""
 	for _, part := range p.Parts() {
 		if err == nil && slices.Contains(events, part.Event) && !k.isGiftCard(part.Event) {

@@ -54,7 +54,7 @@ func TestACorrectionIsKilledAtEveryCall(t *testing.T) {
 			id, c := fmt.Sprint("car-", answered, n), &saletest.Crash{Call: n, Answered: answered, Long: true}
 			live(w, t, "comes-by-car", id)
 			before, old := w.Purchase(t, id), w.TicketsOf(t, id)
-			name := sale.About{Purchase: id, Event: old[1].Event, Ticket: old[1].Name}
+			name := sale.AnswerSubject{Purchase: id, Event: old[1].Event, Ticket: old[1].Name}
 			isComplete := func(sale.Answered) bool { return true }
 			must(t, shop.Answer(ctx, before, sale.Answered{name: {question.Name: "Ben"}}, isComplete, nil))
 			l := &life{World: w, t: t, id: id, crash: c}
@@ -94,9 +94,9 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 	})
 	must(t, err)
 	atGala := func(t *testing.T, id string) []sale.Ticket {
-		wish := saletest.NewPurchase(id)
-		wish.Event = "gala"
-		return w.TicketsOf(t, buyIn(w, t, wish).ID)
+		wanted := saletest.NewPurchase(id)
+		wanted.Event = "gala"
+		return w.TicketsOf(t, buyIn(w, t, wanted).ID)
 	}
 	returns := func(t *testing.T, id string, worth int64, tickets ...string) {
 		t.Helper()

@@ -32,7 +32,7 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 
 // addLaterTickets adds to an outing the valid tickets for which those of a purchase were exchanged, in any number of
 // steps.
-func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *outing, p *Purchase) error {
+func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
 	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
 		later, err := s.Find(ctx, id)
@@ -53,7 +53,7 @@ func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *outing, p *Purc
 
 // planEarlier lists the add-ons of earlier purchases in a finished plan, and adds those that follow its refund.
 func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
-	if pl.Wish.Kind != ToRefund && pl.Wish.Kind != ToExchange {
+	if pl.Request.Kind != ToRefund && pl.Request.Kind != ToExchange {
 		return nil
 	}
 	all, err := s.earlierPurchases(ctx, pl.old)
@@ -70,7 +70,7 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 
 // planAddOnsOf plans the refund of an earlier purchase's add-ons, and joins it to a plan.
 func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
-	earlier, err := s.beginPlan(ctx, p, Wish{Kind: ToRefund, Keep: pl.Wish.Keep, OnlyTicked: pl.Wish.OnlyTicked})
+	earlier, err := s.beginPlan(ctx, p, ChangeRequest{Kind: ToRefund, Keep: pl.Request.Keep, OnlyTicked: pl.Request.OnlyTicked})
 	if err != nil {
 		return err
 	}
@@ -102,11 +102,11 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 // mayRefundEarlier reports whether a plan may end add-ons of an earlier purchase. Staff must be allowed to see it. For a
 // buyer both purchases need the same address, since the new tickets may have gone to another person.
 func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may bool, _ error) {
-	switch w := pl.Wish; {
-	case w.Kind != ToRefund || p.Currency != pl.Currency:
+	switch request := pl.Request; {
+	case request.Kind != ToRefund || p.Currency != pl.Currency:
 		return false, nil
-	case w.ByStaff:
-		return w.Covers == nil || w.Covers(p.Events()), nil
+	case request.ByStaff:
+		return request.Covers == nil || request.Covers(p.Events()), nil
 	}
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from people where purchase = $1
 		and mail_hash = (select mail_hash from people where purchase = $2))`, p.ID, pl.old.ID).Scan(&may)
@@ -115,13 +115,13 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 
 // joinPlan adds the tickets and the money of an earlier purchase's plan to another. Both may draw on the same payments.
 func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
-	isPayers := func(k pocket) bool { return k.of.ID == earlier.Payer }
-	for !slices.ContainsFunc(pl.purse, isPayers) { // an exchange on the way has no credit
-		p, err := s.Find(ctx, cmp.Or(pl.purse[len(pl.purse)-1].of.CreditFrom(), earlier.Payer))
+	isPayers := func(source fundingSource) bool { return source.of.ID == earlier.Payer }
+	for !slices.ContainsFunc(pl.funding, isPayers) { // an exchange on the way has no credit
+		p, err := s.Find(ctx, cmp.Or(pl.funding[len(pl.funding)-1].of.CreditFrom(), earlier.Payer))
 		if err != nil {
 			return err
 		}
-		more, err := s.purseOf(ctx, p, p.Bill.total())
+		more, err := s.fundingOf(ctx, p, p.Bill.total())
 		if err != nil {
 			return err
 		}
@@ -129,10 +129,10 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 		if err := s.refreshCosts(ctx, more); err != nil {
 			return err
 		}
-		pl.purse = append(pl.purse, more...)
+		pl.funding = append(pl.funding, more...)
 	}
-	pl.purse[slices.IndexFunc(pl.purse, isPayers)].addOns += earlier.Worth + earlier.OwesLess
-	pl.Back = pl.WaysOf(pl.Worth)
+	pl.funding[slices.IndexFunc(pl.funding, isPayers)].addOns += earlier.Worth + earlier.OwesLess
+	pl.Back = pl.RefundSplitOf(pl.Worth)
 	pl.Tickets = append(pl.Tickets, earlier.Tickets...)
 	pl.endings = append(pl.endings, earlier.endings...)
 	pl.lacksScans = pl.lacksScans || earlier.lacksScans

@@ -15,7 +15,7 @@ import (
 // movesOn exchanges a purchase's tickets for one event, and leaves its add-ons.
 func (h playhouse) movesOn(c *saletest.Counter, from, to string) *saletest.Counter {
 	h.T.Helper()
-	return h.pays(c.Exchanges(sale.Wish{Event: from, OnlyTicked: true, ByStaff: c.Now().Payer != ""}, oneSeat(to)))
+	return h.pays(c.Exchanges(sale.ChangeRequest{Event: from, OnlyTicked: true, ByStaff: c.Now().Payer != ""}, oneSeat(to)))
 }
 
 func TestEarlierAddOnsFollowTheLastNewTicket(t *testing.T) {
@@ -29,7 +29,7 @@ func TestEarlierAddOnsFollowTheLastNewTicket(t *testing.T) {
 	one, other := h.movesOn(first, "cheap", "dear"), h.movesOn(first, "equal", "dear")
 	h.refunds(first, staffsRefund(first.NamesAt(show)...), 5000)
 	h.refunds(one, staffsRefund(one.NamesAt("dear")...), 7000)
-	h.refunds(other, sale.Wish{Kind: sale.ToRefund, Event: "dear"}, 8200)
+	h.refunds(other, sale.ChangeRequest{Kind: sale.ToRefund, Event: "dear"}, 8200)
 
 	h.PutEvent(t, "free", 0)
 	last = h.movesOn(h.buys(oneSeat(show), oneAddOn("drink")), show, "free") // it has no credit
@@ -44,18 +44,18 @@ func TestEarlierAddOnsFollowTheLastNewTicket(t *testing.T) {
 
 func TestEarlierAddOnsThatDoNotFollow(t *testing.T) {
 	h := newPlayhouse(t)
-	for _, keep := range []func(first *saletest.Counter, w *sale.Wish){
-		func(first *saletest.Counter, w *sale.Wish) { w.Keep = first.NamesAt("drink") },
-		func(first *saletest.Counter, _ *sale.Wish) { h.scans(first, "drink", true) },
-		func(first *saletest.Counter, _ *sale.Wish) { h.Corrects(t, first.ID, "other@buyer.test") },
-		func(_ *saletest.Counter, w *sale.Wish) {
-			w.ByStaff, w.Covers = true, func([]string) bool { return false }
+	for _, keep := range []func(first *saletest.Counter, request *sale.ChangeRequest){
+		func(first *saletest.Counter, request *sale.ChangeRequest) { request.Keep = first.NamesAt("drink") },
+		func(first *saletest.Counter, _ *sale.ChangeRequest) { h.scans(first, "drink", true) },
+		func(first *saletest.Counter, _ *sale.ChangeRequest) { h.Corrects(t, first.ID, "other@buyer.test") },
+		func(_ *saletest.Counter, request *sale.ChangeRequest) {
+			request.ByStaff, request.Covers = true, func([]string) bool { return false }
 		},
 	} {
 		first := h.buys(oneSeat("equal"), oneAddOn("drink"))
-		last, w := h.movesOn(first, "equal", "dear"), sale.Wish{Kind: sale.ToRefund, Event: "dear"}
-		keep(first, &w)
-		h.refunds(last, w, 7000)
+		last, request := h.movesOn(first, "equal", "dear"), sale.ChangeRequest{Kind: sale.ToRefund, Event: "dear"}
+		keep(first, &request)
+		h.refunds(last, request, 7000)
 	}
 }
 
@@ -78,15 +78,15 @@ func TestEarlierAddOnsFollowAtEveryCall(t *testing.T) {
 	h.atEveryCall(func(killed func(func(*sale.Sale) error)) {
 		first := h.buys(oneSeat("equal"), oneAddOn("drink"))
 		last := h.movesOn(first, "equal", "cheap")
-		w := staffsRefund(last.NamesAt("cheap")...)
-		consent := sale.Consent{Digest: last.Plans(w).Digest()}
+		request := staffsRefund(last.NamesAt("cheap")...)
+		consent := sale.Consent{Digest: last.Plans(request).Digest()}
 		killed(func(s *sale.Sale) error {
-			_, err := s.Accept(t.Context(), last.Now(), w, consent)
+			_, err := s.Accept(t.Context(), last.Now(), request, consent)
 			return err
 		})
 		h.Rest()
 		if len(last.NamesAt("cheap")) > 0 { // the shop died while it planned
-			h.refunds(last, w, 4200)
+			h.refunds(last, request, 4200)
 		}
 		h.Has(first, 0, 6200, 6200, "")
 	})
@@ -107,8 +107,8 @@ func TestAnEarlierAddOnThatStaysIsAnOpenItemOfItsOwnOrder(t *testing.T) {
 	first := h.buys(oneSeat("equal"), oneAddOn("drink"))
 	last := h.movesOn(first, "equal", "dear")
 	h.scans(first, "drink", false)
-	w := staffsRefund(last.NamesAt("dear")...)
-	_, err := h.NewShop(t, sellersKey{}).Accept(t.Context(), last.Now(), w, sale.Consent{Digest: last.Plans(w).Digest()})
+	request := staffsRefund(last.NamesAt("dear")...)
+	_, err := h.NewShop(t, sellersKey{}).Accept(t.Context(), last.Now(), request, sale.Consent{Digest: last.Plans(request).Digest()})
 	must(t, err)
 	h.Has(first, 1, 6200, 5000, "unfinished 0")
 	wantUnfinished(last)

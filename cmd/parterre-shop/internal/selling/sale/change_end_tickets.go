@@ -17,8 +17,8 @@ import (
 // and its refusal stops everything. After that there is no way back, since a cancelled seat may be sold at once. The
 // other orders follow even if a ticket is scanned meanwhile, and also after a crash.
 
-// accepted says how the step Cancel carries out a plan.
-type accepted struct {
+// acceptedPlan says how the step Cancel carries out a plan.
+type acceptedPlan struct {
 	First      Part   `json:"first"`
 	Version    uint32 `json:"version"`
 	AllTheSame bool   `json:"all_the_same,omitempty"`
@@ -109,7 +109,7 @@ func (p *Purchase) afterCancel(refusal error) jobs.Next {
 
 // releasedReturn returns the tickets that an exchange of release 0.3.0 gives back, which named none.
 func (s *Sale) releasedReturn(ctx context.Context, p *Purchase) ([]string, error) {
-	pl, err := s.Plan(ctx, p, Wish{Kind: ToExchange, BeganMillis: p.Created})
+	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToExchange, BeganMillis: p.Created})
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +121,7 @@ func (s *Sale) releasedReturn(ctx context.Context, p *Purchase) ([]string, error
 
 // cancelFirst cancels the tickets of the order that decides, and returns when they were cancelled. They may be
 // cancelled already, as by a call before a crash.
-func (s *Sale) cancelFirst(ctx context.Context, terms *accepted, tickets []string) (at int64, _ error) {
+func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []string) (at int64, _ error) {
 	if len(tickets) == 0 { // a recovery has sold them again, in another order
 		return 0, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 	}

@@ -48,7 +48,7 @@ func isDenied(err error) bool { return IsRefusal(err) || client.CodeOf(err) == c
 func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it halfway
 	in := intent{Regular: pl.regular, Owner: pl.old.ID, Action: rand.Text()}
-	if pl.Wish.Kind == ToOtherSeats {
+	if pl.Request.Kind == ToOtherSeats {
 		in.Seats = pl.seatMoves()
 	} else {
 		in.Types = pl.typeChanges()
@@ -93,7 +93,7 @@ func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim in
 	if err != nil || p.Lines[0].Intent.orders() > 0 {
 		return 0, cmp.Or(err, ErrBusy)
 	}
-	p.adoptRegular(pl.books.orders())
+	p.adoptRegular(pl.families.orders())
 	p.Lines[0].Intent = in
 	for _, t := range pl.Tickets {
 		if l := p.Line(pl.soldIn(t).ID); l.IsCoded {
@@ -119,7 +119,7 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 			return err
 		}
 	}
-	if pl.Wish.Kind == ToOtherSeats {
+	if pl.Request.Kind == ToOtherSeats {
 		return pl.moveSeats(ctx, core, in.Seats)
 	}
 	return changeTypes(ctx, core, in.Types)
@@ -174,7 +174,7 @@ type orderChange interface {
 	describe(o *client.Order) []string
 }
 
-func (in *intent) changes() (kind WishKind, all []orderChange) {
+func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 	for _, m := range in.Seats {
 		kind, all = ToOtherSeats, append(all, m)
 	}

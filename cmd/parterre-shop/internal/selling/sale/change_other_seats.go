@@ -32,7 +32,7 @@ var ErrPartlyMoved = i18n.NewText("Only some of the seats were changed. Open the
 func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	for i, t := range pl.Tickets {
 		next := t
-		next.Place = pl.Wish.To[t.Name]
+		next.Place = pl.Request.To[t.Name]
 		var err error
 		switch {
 		case t.Kind != "seat":
@@ -56,7 +56,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 		}
 		pl.refuseIf(ErrGuestIn, among(inside))
 	}
-	if pl.Wish.AreRegular {
+	if pl.Request.AreRegular {
 		return s.planRegular(ctx, pl)
 	}
 	if len(moving) == 0 {
@@ -169,7 +169,7 @@ func (pl *Plan) seatMoves() (all []seatMove) {
 			all = append(all, seatMove{
 				Part: part, Version: o.Version, Removed: len(o.Removed),
 				Seats: map[string]string{}, First: map[string]string{},
-				Allotments: pl.Wish.Allotments, CanReplace: pl.canReplace,
+				Allotments: pl.Request.Allotments, CanReplace: pl.canReplace,
 			})
 		}
 		m, seat, first := all[len(all)-1], pl.Becomes[t.Name].Place, pl.firstNameOf(t)
@@ -188,7 +188,7 @@ func (pl *Plan) trySeats(ctx context.Context, core *client.Client) error {
 		}
 	}
 	for event, seats := range byEvent {
-		trial := client.HoldRequest{Buyer: rand.Text(), Override: true, Allotments: pl.Wish.Allotments}
+		trial := client.HoldRequest{Buyer: rand.Text(), Override: true, Allotments: pl.Request.Allotments}
 		trial.Seats = seats
 		h, err := core.Hold(ctx, event, trial)
 		if err == nil {

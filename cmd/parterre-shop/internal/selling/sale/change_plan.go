@@ -17,28 +17,28 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// planning is what a plan has read, and what the steps need to carry it out.
-type planning struct {
+// planState is what a plan has read, and what the steps need to carry it out.
+type planState struct {
 	old, payer *Purchase
 	events     *eventCache
-	books      books    // the payer's orders as they are now
-	valid      []Ticket // from which the wish chooses
-	endings    []ending // the order that decides comes first
-	purse      purse
+	families   orderFamilies // the payer's orders as they are now
+	valid      []Ticket      // from which the request chooses
+	endings    []ending      // the order that decides comes first
+	funding    fundingChain
 	replacements
 	key        string
 	isReleased bool // it is the exchange of a cart that release 0.4.0 or an earlier one began, and keeps their rules
 	lacksScans bool // the copy has not caught up in time
 }
 
-// Plan returns what a wish would do with the tickets of a purchase and with its money. It changes nothing. A wish that
+// Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A request that
 // is refused gives a plan with obstacles. But a copy that is behind can give ErrBusy or ErrScansMissing as the error.
-func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
-	pl, err := s.beginPlan(ctx, p, w)
+func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*Plan, error) {
+	pl, err := s.beginPlan(ctx, p, request)
 	if err != nil {
 		return nil, err
 	}
-	switch w.Kind {
+	switch request.Kind {
 	case ToRefund:
 		err = s.planRefund(ctx, pl)
 	case ToExchange:
@@ -50,7 +50,7 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
 	case ToCancelDate:
 		err = s.planCancellation(ctx, pl)
 	default:
-		err = fmt.Errorf("sale: no wish has the kind %q", w.Kind)
+		err = fmt.Errorf("sale: no wish has the kind %q", request.Kind)
 	}
 	if err != nil {
 		return nil, err
@@ -69,10 +69,10 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
 }
 
 // beginPlan reads the orders, and returns a plan with the ticked tickets.
-func (s *Sale) beginPlan(ctx context.Context, p *Purchase, w Wish) (pl *Plan, err error) {
-	pl = &Plan{Wish: w, Currency: p.Currency, Becomes: map[string]Ticket{}}
+func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest) (pl *Plan, err error) {
+	pl = &Plan{Request: request, Currency: p.Currency, Becomes: map[string]Ticket{}}
 	pl.old, pl.payer = p, p
-	pl.isReleased = w.BeganMillis > 0 && isReleasedKey(w.Key)
+	pl.isReleased = request.BeganMillis > 0 && isReleasedKey(request.Key)
 	for pl.payer.Payer != "" && !pl.isReleased { // the tickets may have been passed on several times
 		if pl.payer, err = s.Find(ctx, pl.payer.Payer); err != nil {
 			return nil, err
@@ -82,7 +82,7 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, w Wish) (pl *Plan, er
 	if pl.events, err = s.newEventCache(ctx); err != nil {
 		return nil, err
 	}
-	if pl.books, err = s.readBooks(ctx, pl.payer); err != nil {
+	if pl.families, err = s.readFamilies(ctx, pl.payer); err != nil {
 		return nil, err
 	}
 	if err := s.readValid(ctx, pl); err != nil {
@@ -96,8 +96,8 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, w Wish) (pl *Plan, er
 // were passed on.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	copied, err := s.Tickets(ctx, pl.old)
-	for _, o := range pl.books.orders() {
-		if !pl.old.Owns(o) && pl.Wish.Kind != ToCancelDate {
+	for _, o := range pl.families.orders() {
+		if !pl.old.Owns(o) && pl.Request.Kind != ToCancelDate {
 			continue
 		}
 		first := len(pl.valid)
@@ -126,22 +126,22 @@ func kindOf(place *client.Place) string {
 	return "seat"
 }
 
-// tick gives the plan the tickets that its wish names.
+// tick gives the plan the tickets that its request names.
 func (pl *Plan) tick() {
-	w := &pl.Wish
-	names := slices.AppendSeq(slices.Clone(w.Tickets), maps.Keys(w.To))
+	request := &pl.Request
+	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
 	switch {
 	case len(names) > 0:
 		pl.include(names)
 		if slices.ContainsFunc(names, func(name string) bool { return !pl.Has(name) }) {
 			pl.refuse(ErrTicketsChanged)
 		}
-	case w.Event != "":
-		pl.Tickets = where(pl.valid, func(t Ticket) bool { return t.Event == w.Event })
-		if len(pl.Tickets) == 0 && w.Kind != ToCancelDate && !pl.sellsAgain() {
+	case request.Event != "":
+		pl.Tickets = where(pl.valid, func(t Ticket) bool { return t.Event == request.Event })
+		if len(pl.Tickets) == 0 && request.Kind != ToCancelDate && !pl.sellsAgain() {
 			pl.refuse(ErrTicketsChanged)
 		}
-	case w.Kind == ToExchange:
+	case request.Kind == ToExchange:
 		pl.tickKey()
 	default:
 		pl.refuse(ErrNoneTicked)
@@ -190,18 +190,18 @@ func namesOf(tickets []Ticket) (names []string) {
 
 // orderOf returns the order that has a valid ticket.
 func (pl *Plan) orderOf(ticket string) *client.Order {
-	_, o := pl.books.find(ticket)
+	_, o := pl.families.find(ticket)
 	return o
 }
 
 // soldIn returns the payer's line in which a valid ticket was sold.
 func (pl *Plan) soldIn(t Ticket) *Line {
-	l, _ := pl.books.find(t.Name)
+	l, _ := pl.families.find(t.Name)
 	return l
 }
 
 func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
-	if !pl.Wish.ByStaff {
+	if !pl.Request.ByStaff {
 		if err := s.keepPlacesWhole(ctx, pl); err != nil {
 			return err
 		}
@@ -209,7 +209,7 @@ func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
 	if err := s.addFollowers(ctx, pl); err != nil {
 		return err
 	}
-	if !pl.Wish.ByStaff {
+	if !pl.Request.ByStaff {
 		follows := among(pl.Followers)
 		pl.refuseIf(ErrTooLate, func(t Ticket) bool { return pl.rightTo(t) == NoReturn && !follows(t) })
 	}
@@ -219,8 +219,8 @@ func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
 // rightTo returns how the buyer may return a ticket.
 func (pl *Plan) rightTo(t Ticket) Right {
 	switch {
-	case pl.Wish.Rights != nil:
-		return pl.Wish.Rights[t.Name]
+	case pl.Request.Rights != nil:
+		return pl.Request.Rights[t.Name]
 	case pl.soldIn(t).IsFromSeason():
 		return NoReturn
 	}
@@ -231,7 +231,7 @@ func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
 	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
 		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
 	}
-	if !pl.Wish.ByStaff {
+	if !pl.Request.ByStaff {
 		if err := s.checkUnbound(ctx, pl.old, pl.Names()); errors.Is(err, ErrBound) {
 			pl.refuse(ErrBound)
 		} else if err != nil {
@@ -258,11 +258,11 @@ func (pl *Plan) refuseCalledOff(ctx context.Context) error {
 // refuseScanned refuses a buyer the tickets that were ever scanned, and staff those whose holders are inside.
 func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 	switch {
-	case !pl.Wish.ByStaff:
+	case !pl.Request.ByStaff:
 		used, err := s.usedTickets(ctx, pl.old)
 		pl.refuseIf(ErrTicketUsed, among(used))
 		return err
-	case pl.Wish.AllTheSame:
+	case pl.Request.AllTheSame:
 		return nil
 	}
 	return s.refuseInside(ctx, pl)
@@ -277,7 +277,7 @@ func (s *Sale) refuseInside(ctx context.Context, pl *Plan) error {
 
 // errScanned returns the obstacle for a ticket that is checked in.
 func (pl *Plan) errScanned() error {
-	if pl.Wish.ByStaff {
+	if pl.Request.ByStaff {
 		return ErrInside
 	}
 	return ErrTicketUsed
@@ -301,7 +301,7 @@ func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which 
 	var scanned []Ticket
 	waiting, stop := context.WithTimeout(ctx, copyPatience)
 	defer stop()
-	for _, o := range pl.books.orders() {
+	for _, o := range pl.families.orders() {
 		own := where(tickets, isIn(o))
 		if len(own) == 0 {
 			continue
@@ -327,11 +327,11 @@ func (pl *Plan) refuseUnchecked() error {
 		return nil
 	}
 	switch {
-	case pl.Wish.Kind == ToCancelDate:
+	case pl.Request.Kind == ToCancelDate:
 		return ErrScansMissing
-	case !pl.Wish.ByStaff:
+	case !pl.Request.ByStaff:
 		return ErrBusy
-	case !pl.Wish.AllTheSame:
+	case !pl.Request.AllTheSame:
 		pl.refuse(ErrScansMissing)
 	}
 	return nil
@@ -340,8 +340,8 @@ func (pl *Plan) refuseUnchecked() error {
 // reliesOnCopy reports whether a missing scan could make a plan give money back wrongly. The core checks only the first
 // order of a refund, and forgets an add-on that was scanned out again.
 func (pl *Plan) reliesOnCopy() bool {
-	refundsSeveralOrders := pl.Wish.Kind == ToRefund && len(pl.endings) > 1
-	takesAddOnsAlong := !pl.Wish.OnlyTicked && slices.ContainsFunc(pl.Followers, among(pl.Tickets))
+	refundsSeveralOrders := pl.Request.Kind == ToRefund && len(pl.endings) > 1
+	takesAddOnsAlong := !pl.Request.OnlyTicked && slices.ContainsFunc(pl.Followers, among(pl.Tickets))
 	return refundsSeveralOrders || takesAddOnsAlong
 }
 
@@ -354,8 +354,8 @@ func isIn(o *client.Order) func(Ticket) bool {
 func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 	cards, err := codes.BoughtBy(ctx, s.Store, pl.old.ID)
 	for _, card := range cards {
-		why := whyCardStays(card, pl.Wish.ByStaff)
-		if pl.Wish.Kind == ToTransfer {
+		why := whyCardStays(card, pl.Request.ByStaff)
+		if pl.Request.Kind == ToTransfer {
 			why = ErrCardKept
 		}
 		if why != nil {
@@ -388,7 +388,7 @@ func (pl *Plan) sortEndings(ctx context.Context) error {
 
 // Digest returns a text that changes with the tickets and the sums of a plan.
 func (pl *Plan) Digest() string {
-	seen := []any{pl.Wish.Kind, pl.Wish.AreRegular, pl.Payer, pl.Fees, pl.Worth, pl.Back, pl.ToPay, pl.OwesLess}
+	seen := []any{pl.Request.Kind, pl.Request.AreRegular, pl.Payer, pl.Fees, pl.Worth, pl.Back, pl.ToPay, pl.OwesLess}
 	for _, t := range pl.Tickets {
 		next := pl.Becomes[t.Name]
 		seen = append(seen, t.Name, t.Type, t.Price, next.Place, next.Type, next.Price)

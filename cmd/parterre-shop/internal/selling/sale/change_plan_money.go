@@ -12,8 +12,8 @@ import (
 
 // A plan changes copies of the payer's orders, and asks the arithmetic of settle what they cost then.
 
-// books has the orders that a purchase pays for.
-type books []orderFamily
+// orderFamilies has the orders that a purchase pays for.
+type orderFamilies []orderFamily
 
 // orderFamily is an order of a line, and the orders that were split off from it.
 type orderFamily struct {
@@ -23,8 +23,8 @@ type orderFamily struct {
 	isDeleted bool // with its event
 }
 
-// readBooks reads the orders of a purchase from the core. It returns none unless the purchase is sold.
-func (s *Sale) readBooks(ctx context.Context, p *Purchase) (all books, _ error) {
+// readFamilies reads the orders of a purchase from the core. It returns none unless the purchase is sold.
+func (s *Sale) readFamilies(ctx context.Context, p *Purchase) (all orderFamilies, _ error) {
 	if p.SoldAt == 0 {
 		return nil, nil
 	}
@@ -44,21 +44,21 @@ func (s *Sale) readBooks(ctx context.Context, p *Purchase) (all books, _ error) 
 	return all, nil
 }
 
-func (b books) orders() (all []*client.Order) {
-	for _, f := range b {
+func (families orderFamilies) orders() (all []*client.Order) {
+	for _, f := range families {
 		all = append(all, f.orders...)
 	}
 	return all
 }
 
 // of returns the orders of a line.
-func (b books) of(l *Line) []*client.Order {
-	return slices.DeleteFunc(slices.Clone(b), func(f orderFamily) bool { return f.line != l }).orders()
+func (families orderFamilies) of(l *Line) []*client.Order {
+	return slices.DeleteFunc(slices.Clone(families), func(f orderFamily) bool { return f.line != l }).orders()
 }
 
 // find returns the line and the order of a ticket, or nil.
-func (b books) find(ticket string) (*Line, *client.Order) {
-	for _, f := range b {
+func (families orderFamilies) find(ticket string) (*Line, *client.Order) {
+	for _, f := range families {
 		for _, o := range f.orders {
 			if strings.HasPrefix(ticket, o.Order+"-") {
 				return f.line, o
@@ -70,9 +70,9 @@ func (b books) find(ticket string) (*Line, *client.Order) {
 
 // addUp returns what the orders cost, without a shared fee that the core has given back. The stored bill has what no
 // order tells: deleted events, and the spent parts of cancelled gift cards.
-func (b books) addUp(bill Bill, k kinds) *sold {
-	all := &sold{kinds: k, of: map[*Line][]*client.Order{}}
-	for _, f := range b {
+func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
+	all := &soldOrders{kinds: k, of: map[*Line][]*client.Order{}}
+	for _, f := range families {
 		if f.isDeleted {
 			all.remember(bill, f.event)
 		}
@@ -99,10 +99,10 @@ type ending struct {
 
 // changeOrders notes what each order loses, and returns what all orders cost before and afterwards. keepsFee says that
 // a shared fee stays for other lines.
-func (pl *Plan) changeOrders(keepsFee bool) (before, after *sold) {
-	copies := slices.Clone(pl.books)
-	cost := func() *sold {
-		all := copies.addUp(pl.payer.Bill, pl.events.kinds)
+func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
+	copies := slices.Clone(pl.families)
+	cost := func() *soldOrders {
+		all := copies.addUp(pl.payer.Bill, pl.events.eventKinds)
 		if keepsFee {
 			all.keep(all.sharedFee(pl.payer))
 		}
@@ -110,7 +110,7 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *sold) {
 	}
 	before = cost()
 	after = before
-	for i, f := range pl.books {
+	for i, f := range pl.families {
 		copies[i].orders = slices.Clone(f.orders)
 		for k, o := range f.orders {
 			e := ending{Part: Part{o.Event, o.Order}, line: f.line, version: o.Version}
@@ -138,13 +138,13 @@ func (pl *Plan) changed(o *client.Order) *client.Order {
 			next.Places[i].Price = t.Price
 		}
 	}
-	ends := slices.Contains([]WishKind{ToRefund, ToExchange, ToCancelDate}, pl.Wish.Kind)
+	ends := slices.Contains([]ChangeKind{ToRefund, ToExchange, ToCancelDate}, pl.Request.Kind)
 	return without(&next, func(place client.Place) bool { return ends && pl.Has(place.Ticket) })
 }
 
 // costs works like changeOrders, and finds out whether a shared fee stays.
-func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *sold, _ error) {
-	fee := pl.books.addUp(pl.payer.Bill, pl.events.kinds).sharedFee(pl.payer)
+func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, _ error) {
+	fee := pl.families.addUp(pl.payer.Bill, pl.events.eventKinds).sharedFee(pl.payer)
 	isCredited, err := s.wasFeeCredited(ctx, pl.payer, fee)
 	before, after = pl.changeOrders(!isCredited && (!pl.isReleased || fee != nil))
 	return before, after, err
@@ -152,12 +152,12 @@ func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *sold, _ erro
 
 // refreshCosts asks the core what those earlier purchases cost that have yet to be settled. Right after an exchange
 // their bills still have the old tickets.
-func (s *Sale) refreshCosts(ctx context.Context, earlier purse) error {
-	for i, k := range earlier {
-		if Resting.Has(k.of.Step) {
+func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
+	for i, source := range earlier {
+		if Resting.Has(source.of.Step) {
 			continue
 		}
-		unchanged, err := s.beginPlan(ctx, k.of, Wish{Kind: ToRefund})
+		unchanged, err := s.beginPlan(ctx, source.of, ChangeRequest{Kind: ToRefund})
 		if err != nil {
 			return err
 		}
@@ -165,7 +165,7 @@ func (s *Sale) refreshCosts(ctx context.Context, earlier purse) error {
 		if err != nil {
 			return err
 		}
-		earlier[i].cost = min(k.cost, now.total)
+		earlier[i].cost = min(source.cost, now.total)
 	}
 	return nil
 }
@@ -178,40 +178,40 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 		return err
 	}
 	cost := before.total
-	if pl.Wish.Kind == ToCancelDate { // the core may have cancelled the tickets already
+	if pl.Request.Kind == ToCancelDate { // the core may have cancelled the tickets already
 		cost = max(cost, p.Bill.total())
 	}
-	if pl.purse, err = s.purseOf(ctx, p, cost); err != nil {
+	if pl.funding, err = s.fundingOf(ctx, p, cost); err != nil {
 		return err
 	}
-	if pl.Wish.Kind != ToCancelDate { // which counts from the bills
-		if err := s.refreshCosts(ctx, pl.purse[1:]); err != nil {
+	if pl.Request.Kind != ToCancelDate { // which counts from the bills
+		if err := s.refreshCosts(ctx, pl.funding[1:]); err != nil {
 			return err
 		}
 	}
-	own := pl.purse[0]
+	own := pl.funding[0]
 	pl.Worth = max(0, own.cost-after.total)
-	pl.Back = pl.WaysOf(pl.Worth)
+	pl.Back = pl.RefundSplitOf(pl.Worth)
 	pl.OwesLess = max(0, cost-after.total-pl.Worth)
 	pl.ToPay = max(0, after.total-max(cost, own.covered))
 	pl.ToGiveBack = own.beyond(after.total).giveBack
 	pl.IsHeld = pl.Worth > 0 && (p.isSettledByHand || p.IsDoubted())
-	if pl.Wish.Kind == ToExchange && before.fees == after.fees && len(pl.Tickets) > 0 {
+	if pl.Request.Kind == ToExchange && before.fees == after.fees && len(pl.Tickets) > 0 {
 		pl.WaivesFee, err = s.Catalog.MayWaiveFees(ctx)
 	}
 	return err
 }
 
-// WaysOf returns where a part of the plan's worth would go.
-func (pl *Plan) WaysOf(amount int64) (w Ways) {
-	pl.purse.addWays(&w, amount)
-	return w
+// RefundSplitOf returns where a part of the plan's worth would go.
+func (pl *Plan) RefundSplitOf(amount int64) (split RefundSplit) {
+	pl.funding.addToSplit(&split, amount)
+	return split
 }
 
 // Payee is a person who gets a part of a plan's worth back.
 type Payee struct {
 	Purchase string
-	Ways
+	RefundSplit
 }
 
 // Payees splits what goes back by person. The plan's payer comes first. Others have paid for tickets that were passed on
@@ -221,20 +221,20 @@ func (pl *Plan) Payees() []Payee { return pl.PayeesOf(pl.Worth) }
 // PayeesOf works like Payees for a part of the plan's worth.
 func (pl *Plan) PayeesOf(amount int64) []Payee {
 	all := []Payee{{Purchase: pl.Payer}}
-	for _, k := range pl.purse {
-		amount = k.addWays(&all[len(all)-1].Ways, amount)
-		if from := k.of.CreditFrom(); from != k.of.Request.Instead {
+	for _, source := range pl.funding {
+		amount = source.addToSplit(&all[len(all)-1].RefundSplit, amount)
+		if from := source.of.CreditFrom(); from != source.of.Request.Instead {
 			all = append(all, Payee{Purchase: from})
 		}
 	}
 	return all
 }
 
-// purse has the money of a purchase, and then that of the earlier purchases whose credit has paid for it.
-type purse []pocket
+// fundingChain has the money of a purchase, and then that of the earlier purchases whose credit has paid for it.
+type fundingChain []fundingSource
 
-// pocket is the money of one purchase, and the cost that it has to cover.
-type pocket struct {
+// fundingSource is the money of one purchase, and the cost that it has to cover.
+type fundingSource struct {
 	funds
 	of      *Purchase
 	cost    int64
@@ -242,8 +242,8 @@ type pocket struct {
 	addOns  int64 // the part of an earlier purchase's cost that ends with the plan's tickets
 }
 
-// purseOf reads the money of a purchase that costs a sum. The first pocket's cost leaves out what is not paid.
-func (s *Sale) purseOf(ctx context.Context, p *Purchase, cost int64) (all purse, err error) {
+// fundingOf reads the money of a purchase that costs a sum. The first source's cost leaves out what is not paid.
+func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fundingChain, err error) {
 	for {
 		l := &ledger{p: p, money: &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}}
 		if p.hasCases {
@@ -255,7 +255,7 @@ func (s *Sale) purseOf(ctx context.Context, p *Purchase, cost int64) (all purse,
 		if all == nil {
 			cost = min(cost, f.provider+f.outside)
 		}
-		all = append(all, pocket{funds: f, of: p, cost: cost, covered: l.covered()})
+		all = append(all, fundingSource{funds: f, of: p, cost: cost, covered: l.covered()})
 		if f.borrowed <= 0 {
 			return all, nil
 		}
@@ -266,17 +266,17 @@ func (s *Sale) purseOf(ctx context.Context, p *Purchase, cost int64) (all purse,
 	}
 }
 
-// addWays adds where an amount would go. It follows the credit of exchanges to the payments from which it came. A bank
+// addToSplit adds where an amount would go. It follows the credit of exchanges to the payments from which it came. A bank
 // may have taken those back since, and then less arrives.
-func (all purse) addWays(w *Ways, amount int64) {
-	for _, k := range all {
-		amount = k.addWays(w, amount)
+func (all fundingChain) addToSplit(split *RefundSplit, amount int64) {
+	for _, source := range all {
+		amount = source.addToSplit(split, amount)
 	}
 }
 
-// addWays adds where an amount would go from one pocket, and returns the part that goes back to an earlier purchase.
-func (k pocket) addWays(w *Ways, amount int64) (toCredit int64) {
-	before, after := k.beyond(k.cost), k.beyond(k.cost-amount-k.addOns)
-	w.add(before, after, k.of)
+// addToSplit adds where an amount would go from one source, and returns the part that goes back to an earlier purchase.
+func (source fundingSource) addToSplit(split *RefundSplit, amount int64) (toCredit int64) {
+	before, after := source.beyond(source.cost), source.beyond(source.cost-amount-source.addOns)
+	split.add(before, after, source.of)
 	return after.toCredit - before.toCredit
 }

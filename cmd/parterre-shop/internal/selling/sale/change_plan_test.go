@@ -87,15 +87,15 @@ func (h playhouse) scans(c *saletest.Counter, event string, isCopied bool) {
 	}
 }
 
-func staffsRefund(tickets ...string) sale.Wish {
-	return sale.Wish{Kind: sale.ToRefund, Tickets: tickets, ByStaff: true}
+func staffsRefund(tickets ...string) sale.ChangeRequest {
+	return sale.ChangeRequest{Kind: sale.ToRefund, Tickets: tickets, ByStaff: true}
 }
 
 // refunds accepts a plan, and checks that plan, result and bank name the same sum.
-func (h playhouse) refunds(c *saletest.Counter, w sale.Wish, want int64) {
+func (h playhouse) refunds(c *saletest.Counter, request sale.ChangeRequest, want int64) {
 	h.T.Helper()
-	pl, before := c.Plans(w), h.refunded()
-	r, err := c.Accept(h.T.Context(), c.Now(), w, sale.Consent{Digest: pl.Digest()})
+	pl, before := c.Plans(request), h.refunded()
+	r, err := c.Accept(h.T.Context(), c.Now(), request, sale.Consent{Digest: pl.Digest()})
 	must(h.T, err)
 	h.Rest()
 	back := h.refunded() - before
@@ -139,10 +139,10 @@ func TestAHolderInsideStopsTheWholeRefund(t *testing.T) {
 		isCopied bool
 	}{{shoptest.Event, true}, {"equal", true}, {shoptest.Event, false}} {
 		c := h.buys(saletest.BestOf("equal", 2), oneSeat(shoptest.Event))
-		w := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
-		shown := c.Plans(w)
+		request := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
+		shown := c.Plans(request)
 		h.scans(c, scan.event, scan.isCopied)
-		r, err := c.Accept(t.Context(), c.Now(), w, sale.Consent{Digest: shown.Digest(), Action: saletest.ByOlga})
+		r, err := c.Accept(t.Context(), c.Now(), request, sale.Consent{Digest: shown.Digest(), Action: saletest.ByOlga})
 		if shown.Err() != nil || !errors.Is(err, sale.ErrInside) || !errors.Is(r.Plan.Err(), sale.ErrInside) {
 			t.Fatalf("%+v: %v", scan, err)
 		}
@@ -151,8 +151,8 @@ func TestAHolderInsideStopsTheWholeRefund(t *testing.T) {
 		if len(told) > 0 || err != nil {
 			t.Errorf("the history says %q: %v", told, err)
 		}
-		w.AllTheSame = true
-		h.refunds(c, w, 15000)
+		request.AllTheSame = true
+		h.refunds(c, request, 15000)
 	}
 }
 
@@ -161,8 +161,8 @@ func TestAStuckCopyStopsOnlyARefundThatTheCoreCannotCheck(t *testing.T) {
 	c := h.buys(saletest.BestOf("equal", 2), oneSeat(shoptest.Event))
 	h.scans(c, "equal", false) // not in the order that decides
 	c.Copier = salestub.CopierFunc(stuckCopy)
-	w := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
-	if _, err := c.Accept(t.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, sale.ErrScansMissing) {
+	request := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
+	if _, err := c.Accept(t.Context(), c.Now(), request, sale.Consent{}); !errors.Is(err, sale.ErrScansMissing) {
 		t.Fatalf("the refund of two orders gives %v", err)
 	}
 	h.Has(c, 3, 15000, 0, "")
@@ -231,7 +231,7 @@ func TestAPlanThatHasChangedIsNotCarriedOut(t *testing.T) {
 	names := c.NamesAt("gala")
 	shown := c.Plans(staffsRefund(names[0]))
 	h.refunds(c, staffsRefund(names[1]), 5000)
-	r, err := c.Accept(t.Context(), c.Now(), shown.Wish, sale.Consent{Digest: shown.Digest()})
+	r, err := c.Accept(t.Context(), c.Now(), shown.Request, sale.Consent{Digest: shown.Digest()})
 	if !errors.Is(err, sale.ErrPlanChanged) || r.Plan.Fees != 350 {
 		t.Errorf("%+v, %v", r, err)
 	}
@@ -253,7 +253,7 @@ func TestASeatThatCameBackIsRefunded(t *testing.T) {
 		})
 		must(t, err)
 	}
-	h.refunds(c, sale.Wish{Kind: sale.ToRefund, Event: "equal"}, 5000)
+	h.refunds(c, sale.ChangeRequest{Kind: sale.ToRefund, Event: "equal"}, 5000)
 }
 
 func TestTheFeeStaysUntilThePurchasesLastTicketEnds(t *testing.T) {
@@ -299,7 +299,7 @@ func TestThePayersMoneyFollowsATransferredTicket(t *testing.T) {
 	for event, want := range map[string]struct{ toPay, back int64 }{"equal": {}, "cheap": {0, 2000}, "dear": {2000, 0}} {
 		payer := h.buys(saletest.BestOf(shoptest.Event, 2))
 		owner := h.passesOn(h.passesOn(payer))
-		next := owner.Exchanges(sale.Wish{Event: shoptest.Event, ByStaff: true}, oneSeat(event))
+		next := owner.Exchanges(sale.ChangeRequest{Event: shoptest.Event, ByStaff: true}, oneSeat(event))
 		h.Asks(next, want.toPay, want.back)
 		h.Has(h.pays(next), 1, want.toPay, 0, "")
 		h.Has(owner, 0, 0, 0, "")
@@ -315,7 +315,7 @@ func TestATransferredTicketIsExchangedAtEveryCall(t *testing.T) {
 	h.atEveryCall(func(killed func(func(*sale.Sale) error)) {
 		payer := h.buys(oneSeat(shoptest.Event))
 		owner := h.passesOn(payer)
-		next := owner.Exchanges(sale.Wish{Event: shoptest.Event, ByStaff: true}, oneSeat("cheap"))
+		next := owner.Exchanges(sale.ChangeRequest{Event: shoptest.Event, ByStaff: true}, oneSeat("cheap"))
 		killed(func(s *sale.Sale) error { return s.Checkout(t.Context(), next.ID, saletest.Ann) })
 		must(t, saletest.Follow(t.Context(), h.Sale, payer.ID))
 		h.Sale.Queue().Run(t.Context(), payer.ID) // it must not take the ticket for returned
@@ -329,14 +329,14 @@ func TestOnlyItsSignatureLetsAKeyExchangeAScannedTicket(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(oneSeat(shoptest.Event))
 	h.scans(c, shoptest.Event, true)
-	key := c.Plans(sale.Wish{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true, AllTheSame: true}).Key()
-	for _, w := range []sale.Wish{{Key: key}, {Key: key[:len(key)-1], ByStaff: true}} {
-		w.Kind = sale.ToExchange
-		if c.Plans(w).Err() == nil {
-			t.Errorf("%+v is not refused", w)
+	key := c.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true, AllTheSame: true}).Key()
+	for _, request := range []sale.ChangeRequest{{Key: key}, {Key: key[:len(key)-1], ByStaff: true}} {
+		request.Kind = sale.ToExchange
+		if c.Plans(request).Err() == nil {
+			t.Errorf("%+v is not refused", request)
 		}
 	}
-	h.pays(c.Exchanges(sale.Wish{Key: key, ByStaff: true}, oneSeat("equal")))
+	h.pays(c.Exchanges(sale.ChangeRequest{Key: key, ByStaff: true}, oneSeat("equal")))
 	h.Has(c, 0, 5000, 0, "")
 }
 
@@ -373,7 +373,7 @@ func TestOpenExchangesOfTheLastReleaseKeepTheirSums(t *testing.T) {
 
 // worthOf returns what the refund of exactly some tickets would bring.
 func worthOf(ctx context.Context, s *sale.Sale, p *sale.Purchase, tickets []string) (int64, error) {
-	pl, err := s.Plan(ctx, p, sale.Wish{Kind: sale.ToRefund, Tickets: tickets, ByStaff: true, OnlyTicked: true})
+	pl, err := s.Plan(ctx, p, sale.ChangeRequest{Kind: sale.ToRefund, Tickets: tickets, ByStaff: true, OnlyTicked: true})
 	if err != nil {
 		return 0, err
 	}

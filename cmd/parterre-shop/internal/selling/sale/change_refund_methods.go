@@ -1,7 +1,7 @@
 package sale
 
-// Ways says where money goes back to.
-type Ways struct {
+// RefundSplit says where money goes back to.
+type RefundSplit struct {
 	ByProvider, ToGiftCards int64
 	AtTill, ByBank          int64 // by the hands of staff
 	// TooOld was paid by a method that takes no refunds any more. Staff transfer it to an account that the buyer names.
@@ -11,20 +11,22 @@ type Ways struct {
 	Blocked, Undecided int64
 }
 
-// Total returns the sum of all ways.
-func (w Ways) Total() int64 { return w.ByProvider + w.ToGiftCards + w.AtTill + w.ByBank + w.TooOld }
+// Total returns all that goes back.
+func (split RefundSplit) Total() int64 {
+	return split.ByProvider + split.ToGiftCards + split.AtTill + split.ByBank + split.TooOld
+}
 
 // add adds what goes back for a purchase beyond an earlier surplus.
-func (w *Ways) add(before, after surplus, p *Purchase) {
+func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	if p.IsTooOldToRefund() {
-		w.TooOld += after.refund - before.refund
+		split.TooOld += after.refund - before.refund
 	} else {
-		w.ByProvider += after.refund - before.refund
+		split.ByProvider += after.refund - before.refund
 	}
-	w.ToGiftCards += after.toGiftCard - before.toGiftCard
+	split.ToGiftCards += after.toGiftCard - before.toGiftCard
 	undecided := after.undecided - before.undecided
-	w.Blocked, w.Undecided = w.Blocked+after.blocked-before.blocked, w.Undecided+undecided
+	split.Blocked, split.Undecided = split.Blocked+after.blocked-before.blocked, split.Undecided+undecided
 	byHand := after.giveBack - before.giveBack - undecided
 	byBank := min(byHand, max(0, p.Payments.By(Bank)))
-	w.ByBank, w.AtTill = w.ByBank+byBank, w.AtTill+byHand-byBank
+	split.ByBank, split.AtTill = split.ByBank+byBank, split.AtTill+byHand-byBank
 }

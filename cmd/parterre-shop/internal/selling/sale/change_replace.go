@@ -34,9 +34,9 @@ type replacements struct {
 	newFees    map[string][]client.Charge // by order: the fees that it gets with its first price
 }
 
-// planReplacing plans other seats or other ticket types. A ticked ticket for which the wish names nothing stays.
+// planReplacing plans other seats or other ticket types. A ticked ticket for which the request names nothing stays.
 func (s *Sale) planReplacing(ctx context.Context, pl *Plan) (err error) {
-	pl.Tickets = where(pl.Tickets, func(t Ticket) bool { return pl.Wish.To[t.Name] != "" })
+	pl.Tickets = where(pl.Tickets, func(t Ticket) bool { return pl.Request.To[t.Name] != "" })
 	if len(pl.Tickets) == 0 && pl.Err() == nil {
 		pl.refuse(ErrNoneTicked)
 	}
@@ -48,7 +48,7 @@ func (s *Sale) planReplacing(ctx context.Context, pl *Plan) (err error) {
 	if err := pl.refuseCalledOff(ctx); err != nil {
 		return err
 	}
-	if pl.Wish.Kind == ToOtherSeats {
+	if pl.Request.Kind == ToOtherSeats {
 		return s.planSeats(ctx, pl)
 	}
 	return s.planTypes(ctx, pl)
@@ -56,6 +56,6 @@ func (s *Sale) planReplacing(ctx context.Context, pl *Plan) (err error) {
 
 // firstNameOf returns the first name of a valid ticket.
 func (pl *Plan) firstNameOf(t Ticket) string {
-	l, o := pl.books.find(t.Name)
-	return lineage{pl.payer, pl.books.of(l)}.firstName(o, t.Name, len(o.Removed))
+	l, o := pl.families.find(t.Name)
+	return lineage{pl.payer, pl.families.of(l)}.firstName(o, t.Name, len(o.Removed))
 }

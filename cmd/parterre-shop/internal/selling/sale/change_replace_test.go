@@ -43,7 +43,7 @@ func partyAt(f *saletest.Fair, event, code string, lines ...string) *saletest.Co
 func nameHolders(c *saletest.Counter) {
 	names := sale.Answered{}
 	for _, t := range c.TicketsOf(c.T, c.ID) {
-		names[sale.About{Purchase: c.ID, Event: t.Event, Ticket: t.Name}] = question.Answers{question.Name: t.Place}
+		names[sale.AnswerSubject{Purchase: c.ID, Event: t.Event, Ticket: t.Name}] = question.Answers{question.Name: t.Place}
 	}
 	c.Must(c.Answer(c.T.Context(), c.Now(), names, func(sale.Answered) bool { return false }, nil))
 }
@@ -54,7 +54,7 @@ func wantHolders(c *saletest.Counter, want ...string) {
 	answers, err := c.Answers(c.T.Context(), c.ID)
 	var got []string
 	for _, t := range c.TicketsOf(c.T, c.ID) {
-		got = append(got, answers[sale.About{Purchase: c.ID, Event: t.Event, Ticket: t.Name}][question.Name]+">"+t.Place)
+		got = append(got, answers[sale.AnswerSubject{Purchase: c.ID, Event: t.Event, Ticket: t.Name}][question.Name]+">"+t.Place)
 	}
 	if err != nil || fmt.Sprint(got) != fmt.Sprint(want) || len(answers) != len(want) {
 		c.T.Errorf("%s has %d names, and seats %v, want %v: %v", c.ID, len(answers), got, want, err)
@@ -75,26 +75,26 @@ func copyChanges(f *saletest.Fair, c *saletest.Counter) {
 	f.Rest()
 }
 
-// withEachKill runs a story again and again. Its wish is granted by a shop that is killed at one more call each time,
-// before or after the answer. Staff repeat the wish unless the core has changed a ticket.
-func withEachKill(f *saletest.Fair, story func(n int, grant func(*saletest.Counter, sale.Wish))) {
+// withEachKill runs a story again and again. Its request is granted by a shop that is killed at one more call each time,
+// before or after the answer. Staff repeat the request unless the core has changed a ticket.
+func withEachKill(f *saletest.Fair, story func(n int, grant func(*saletest.Counter, sale.ChangeRequest))) {
 	for n, wasKilled := 1, true; wasKilled && !f.T.Failed(); n++ {
-		story(n, func(c *saletest.Counter, w sale.Wish) {
+		story(n, func(c *saletest.Counter, request sale.ChangeRequest) {
 			crash := &saletest.Crash{Call: (n + 1) / 2, Answered: n%2 == 0}
 			shop, p := f.NewShop(f.T, crash), c.Now()
 			var running sync.WaitGroup
 			running.Go(func() {
-				if _, err := shop.Accept(f.T.Context(), p, w, sale.Consent{}); err != nil {
+				if _, err := shop.Accept(f.T.Context(), p, request, sale.Consent{}); err != nil {
 					f.T.Error(err)
 				}
 			})
 			running.Wait()
 			wasKilled = crash.At != ""
 			copyChanges(f, c)
-			pl, err := c.Plan(f.T.Context(), c.Now(), w)
+			pl, err := c.Plan(f.T.Context(), c.Now(), request)
 			c.Must(err)
-			if len(pl.Tickets) == len(w.To) {
-				c.Grants(w)
+			if len(pl.Tickets) == len(request.To) {
+				c.Grants(request)
 			}
 		})
 	}
@@ -102,11 +102,11 @@ func withEachKill(f *saletest.Fair, story func(n int, grant func(*saletest.Count
 
 func TestAGuestInsideIsMovedAndTheAddressCorrected(t *testing.T) {
 	f := saletest.NewFair(t)
-	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.Wish)) {
+	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.ChangeRequest)) {
 		c := partyAt(f, fmt.Sprint("play", n), "", "A-1-1 A-1-2")
 		old := c.TicketFor(c.ID, "A-1-1")
 		c.Scans(old, "")
-		grant(c, c.WishTo(sale.ToOtherSeats, c.ID, "A-1-1>A-2-9", "A-1-2>A-2-3"))
+		grant(c, c.RequestTo(sale.ToOtherSeats, c.ID, "A-1-1>A-2-9", "A-1-2>A-2-3"))
 		f.Corrects(t, c.ID, "right@buyer.test")
 		wantHolders(c, "A-1-1>A-2-9", "A-1-2>A-2-3")
 		now := c.TicketFor(c.ID, "A-2-9")
@@ -149,16 +149,16 @@ func TestNameAndScanFollowATicketWhateverSeatsItHad(t *testing.T) {
 
 func TestAnAdultBecomesAChildAndBack(t *testing.T) {
 	f := saletest.NewFair(t)
-	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.Wish)) {
+	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.ChangeRequest)) {
 		c := partyAt(f, fmt.Sprint("play", n), "", "A-1-1", "A-1-2")
 		old := c.TicketFor(c.ID, "A-1-1")
-		grant(c, c.WishTo(sale.ToTicketType, c.ID, "A-1-1>child", "A-1-2>child"))
+		grant(c, c.RequestTo(sale.ToTicketType, c.ID, "A-1-1>child", "A-1-2>child"))
 		f.Has(c, 2, 10000, 2*3500, "")
 		wantHolders(c, "A-1-1>A-1-1", "A-1-2>A-1-2")
 		if now := c.TicketFor(c.ID, "A-1-1"); now.Name != old.Name || now.Type != "child" || now.Price != 1500 {
 			t.Errorf("%+v has become %+v", old, now)
 		}
-		if r := c.Grants(c.WishTo(sale.ToTicketType, c.ID, "A-1-1>adult")); r.Plan.ToPay != 3500 || r.Payer.Outstanding != 3500 {
+		if r := c.Grants(c.RequestTo(sale.ToTicketType, c.ID, "A-1-1>adult")); r.Plan.ToPay != 3500 || r.Payer.Outstanding != 3500 {
 			t.Errorf("%d were to be taken, and %d are", r.Plan.ToPay, r.Payer.Outstanding)
 		}
 	})
@@ -181,8 +181,8 @@ func TestAFreeStandingTicketGetsAPriceAndItsFees(t *testing.T) {
 		for _, address := range addresses {
 			f.Corrects(t, c.ID, address)
 		}
-		wantObstacle(c, c.WishTo(sale.ToOtherSeats, shoptest.Parking, "Parking>A-1-1"), sale.ErrNoSeat)
-		r := c.Grants(c.WishTo(sale.ToTicketType, shoptest.Parking, "Parking>car"))
+		wantObstacle(c, c.RequestTo(sale.ToOtherSeats, shoptest.Parking, "Parking>A-1-1"), sale.ErrNoSeat)
+		r := c.Grants(c.RequestTo(sale.ToTicketType, shoptest.Parking, "Parking>car"))
 		if r.Plan.ToPay != 1870 || r.Payer.Outstanding != 1870 || c.TicketAt(1500).Name != r.Done[0].Name {
 			t.Errorf("%s: %d were to be taken, and %d are", id, r.Plan.ToPay, r.Payer.Outstanding)
 		}
@@ -195,7 +195,7 @@ func TestAPromoCodeStaysWithItsTicket(t *testing.T) {
 	coded, plain := c.TicketAt(4000).Place, c.TicketAt(5000).Place
 	c.Reseats("play", coded+">A-3-1")
 	c.ReseatsUnchecked("play", plain+">"+coded)
-	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-3-1>child", coded+">child"))
+	c.Grants(c.RequestTo(sale.ToTicketType, "play", "A-3-1>child", coded+">child"))
 	f.Has(c, 2, 9000, 9000-1200-1500, "")
 	c.ReturnsAt(1500)
 	if p := f.Finish(t, c.ID); p.CodeUses != 1 || p.Discount != 300 || c.TicketAt(1200).Place != "A-3-1" {
@@ -207,7 +207,7 @@ func TestTicketsThatWerePassedOnKeepTheirNamesAndTheirPayer(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := partyAt(f, "play", "", "A-1-1 A-1-2")
 	c.Reseats("play", "A-1-1>A-1-3")
-	_, err := c.Accept(t.Context(), c.Now(), sale.Wish{Kind: sale.ToTransfer, Event: "play", ByStaff: true},
+	_, err := c.Accept(t.Context(), c.Now(), sale.ChangeRequest{Kind: sale.ToTransfer, Event: "play", ByStaff: true},
 		sale.Consent{NewID: "ben", NewOwner: sale.Person{Name: "Ben", Mail: "ben@buyer.test"}})
 	c.Must(err)
 	f.Rest()
@@ -215,17 +215,17 @@ func TestTicketsThatWerePassedOnKeepTheirNamesAndTheirPayer(t *testing.T) {
 	nameHolders(ben)
 	ben.Reseats("play", "A-1-2>A-1-9", "A-1-3>A-1-8")
 	wantHolders(ben, "A-1-3>A-1-8", "A-1-2>A-1-9")
-	if r := ben.Grants(ben.WishTo(sale.ToTicketType, "play", "A-1-8>child")); r.Back.ByProvider != 3500 {
+	if r := ben.Grants(ben.RequestTo(sale.ToTicketType, "play", "A-1-8>child")); r.Back.ByProvider != 3500 {
 		t.Errorf("%+v has gone back", r.Back)
 	}
-	wantObstacle(ben, ben.WishTo(sale.ToTicketType, "play", "A-1-8>adult"), sale.ErrDearerType)
+	wantObstacle(ben, ben.RequestTo(sale.ToTicketType, "play", "A-1-8>adult"), sale.ErrDearerType)
 	f.Has(c, 0, 10000, 3500, "")
 }
 
-func wantObstacle(c *saletest.Counter, w sale.Wish, want error) {
+func wantObstacle(c *saletest.Counter, request sale.ChangeRequest, want error) {
 	c.T.Helper()
-	if _, err := c.Accept(c.T.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, want) {
-		c.T.Errorf("%v gets %v, want %v", w.To, err, want)
+	if _, err := c.Accept(c.T.Context(), c.Now(), request, sale.Consent{}); !errors.Is(err, want) {
+		c.T.Errorf("%v gets %v, want %v", request.To, err, want)
 	}
 }
 
@@ -234,7 +234,7 @@ func TestATicketThatKeepsItsSeatIsNotReportedAsChanged(t *testing.T) {
 	c := partyAt(f, "play", "", "A-1-2", "A-1-1")
 	keeping := c.TicketFor("play", "A-1-1")
 	moving := c.TicketFor("play", "A-1-2")
-	r := c.Grants(c.WishTo(sale.ToOtherSeats, "play", "A-1-1>A-1-1", "A-1-2>A-1-5"))
+	r := c.Grants(c.RequestTo(sale.ToOtherSeats, "play", "A-1-1>A-1-1", "A-1-2>A-1-5"))
 	if !slices.Equal(r.Done, []sale.Ticket{moving}) || !slices.Equal(r.Plan.Stays, []sale.Ticket{keeping}) {
 		t.Errorf("%v have changed and %v stay, want %v and %v", r.Done, r.Plan.Stays, moving, keeping)
 	}
@@ -254,10 +254,10 @@ func (m meddler) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestSeveralOrdersMoveAllOrNone(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := partyAt(f, "play", "", "A-1-2", "A-1-1")
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1", "A-1-1>A-1-2"), sale.ErrOwnSeat)
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-5", "A-1-1>A-1-5"), sale.ErrOwnSeat)
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-2"), sale.ErrNothingNew)
-	wantObstacle(c, c.WishTo(sale.ToTicketType, "play", "A-1-2>child", "A-1-1>dog"), sale.ErrNoSuchType)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1", "A-1-1>A-1-2"), sale.ErrOwnSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-5", "A-1-1>A-1-5"), sale.ErrOwnSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-2"), sale.ErrNothingNew)
+	wantObstacle(c, c.RequestTo(sale.ToTicketType, "play", "A-1-2>child", "A-1-1>dog"), sale.ErrNoSuchType)
 	c.Reseats("play", "A-1-2>A-1-3", "A-1-1>A-1-2")
 
 	// Another buyer gets seats just before the second order is changed.
@@ -273,8 +273,8 @@ func TestSeveralOrdersMoveAllOrNone(t *testing.T) {
 			}
 			return nil
 		}))
-		wish := c.WishTo(sale.ToOtherSeats, "play", "A-1-3>A-5-1", "A-1-2>"+seats[0])
-		_, err := shop.Accept(t.Context(), c.Now(), wish, sale.Consent{})
+		request := c.RequestTo(sale.ToOtherSeats, "play", "A-1-3>A-5-1", "A-1-2>"+seats[0])
+		_, err := shop.Accept(t.Context(), c.Now(), request, sale.Consent{})
 		copyChanges(f, c)
 		return err
 	}
@@ -292,7 +292,7 @@ func TestSeveralOrdersMoveAllOrNone(t *testing.T) {
 func TestAPartyMovesUpIntoItsOwnSeats(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := partyAt(f, "play", "", "A-1-4", "A-1-3", "A-1-2")
-	moves := func(seats ...string) sale.Wish { return c.WishTo(sale.ToOtherSeats, "play", seats...) }
+	moves := func(seats ...string) sale.ChangeRequest { return c.RequestTo(sale.ToOtherSeats, "play", seats...) }
 	wantObstacle(c, moves("A-1-4>A-1-3", "A-1-3>A-1-2", "A-1-2>A-1-1"), sale.ErrOwnSeat) // the orders change in turn
 	wantObstacle(c, moves("A-1-4>A-1-5", "A-1-3>A-1-4", "A-1-2>A-1-4"), sale.ErrOwnSeat)
 
@@ -330,8 +330,8 @@ func TestAnOlderClusterMovesOnlyGuestsWhoAreOutside(t *testing.T) {
 	}))
 	c.Scans(c.TicketFor("play", "A-1-3"), "")
 	copyChanges(f, c)
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-3>A-2-1"), sale.ErrGuestIn)
-	wantObstacle(c, c.WishTo(sale.ToTicketType, "play", "A-1-1>child"), sale.ErrNoTypesYet)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-3>A-2-1"), sale.ErrGuestIn)
+	wantObstacle(c, c.RequestTo(sale.ToTicketType, "play", "A-1-1>child"), sale.ErrNoTypesYet)
 	c.Reseats("play", "A-1-1>A-2-9", "A-1-2>A-2-3")
 	wantHolders(c, "A-1-3>A-1-3", "A-1-2>A-2-3", "A-1-1>A-2-9")
 	types, err := c.TypesFor(t.Context(), c.Now(), f.TicketsOf(t, c.ID))
@@ -371,7 +371,7 @@ func TestATicketThatHasComeBackToItsSeatCanBeExchanged(t *testing.T) {
 	if told, err := f.DB.Texts(t.Context(), `select news from mails where news like '%A-1-1%'`); len(told) != 1 {
 		t.Errorf("these mails end the first seat: %v, %v", told, err)
 	}
-	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-1-1>child"))
+	c.Grants(c.RequestTo(sale.ToTicketType, "play", "A-1-1>child"))
 	next := exchangeFor(f, c, saletest.WithLines("next", saletest.BestOf(shoptest.Event, 1)), c.TicketAt(1500))
 	f.Has(c, 0, 5000, 3500, "")
 	f.Has(next, 1, 3500, 0, "")

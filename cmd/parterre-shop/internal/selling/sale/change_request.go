@@ -9,22 +9,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// WishKind names a way to change sold tickets.
-type WishKind string
+// ChangeKind names a way to change sold tickets.
+type ChangeKind string
 
-// The kinds of wishes.
+// The kinds of changes.
 const (
-	ToRefund     WishKind = "refund"
-	ToExchange   WishKind = "exchange"
-	ToOtherSeats WishKind = "seats"
-	ToTicketType WishKind = "type"
-	ToTransfer   WishKind = "transfer"
-	ToCancelDate WishKind = "cancel" // the performance is cancelled
+	ToRefund     ChangeKind = "refund"
+	ToExchange   ChangeKind = "exchange"
+	ToOtherSeats ChangeKind = "seats"
+	ToTicketType ChangeKind = "type"
+	ToTransfer   ChangeKind = "transfer"
+	ToCancelDate ChangeKind = "cancel" // the performance is cancelled
 )
 
-// Wish asks for a change of the tickets of a purchase.
-type Wish struct {
-	Kind    WishKind
+// ChangeRequest asks for a change of the tickets of a purchase.
+type ChangeRequest struct {
+	Kind    ChangeKind
 	Tickets []string // the ticked tickets and add-ons
 	// Event stands for all tickets of that performance, if none are ticked.
 	Event string
@@ -63,12 +63,12 @@ const (
 	ReturnAlone
 )
 
-// Plan says what a wish would do. With obstacles it does nothing.
+// Plan says what a change request would do. With obstacles it does nothing.
 type Plan struct {
-	Wish    Wish
+	Request ChangeRequest
 	Tickets []Ticket // that end, change or pass to another person, with their add-ons
 	Stays   []Ticket // the purchase's other valid tickets
-	// Followers are the add-ons that go with the tickets. They are among Tickets, unless the wish keeps them.
+	// Followers are the add-ons that go with the tickets. They are among Tickets, unless the request keeps them.
 	Followers []Ticket
 	Earlier   []EarlierAddOns
 	Becomes   map[string]Ticket // the tickets with their other seats or types, by their present names
@@ -80,7 +80,7 @@ type Plan struct {
 	// Worth is the money that the change sets free. It pays for the new tickets of an exchange, and else goes Back.
 	// Back is less if a bank has taken back what paid for an earlier exchange.
 	Worth    int64
-	Back     Ways
+	Back     RefundSplit
 	ToPay    int64 // by the customer, for a dearer ticket type
 	OwesLess int64 // the part of the tickets' cost that is not paid
 	// EarlierWorth is the money that add-ons of earlier purchases set free. It is in Back, and not in Worth.
@@ -97,13 +97,13 @@ type Plan struct {
 	// AllowsSeason says that the exchange may be for a subscription.
 	AllowsSeason bool
 
-	planning
+	planState
 }
 
-// Obstacle is a reason why a wish is refused.
+// Obstacle is a reason why a request is refused.
 type Obstacle struct {
 	Why     error
-	Tickets []Ticket // that it is about; nil = the whole wish
+	Tickets []Ticket // that it is about; nil = the whole request
 }
 
 // The obstacles of a plan, besides ErrTicketUsed, ErrBound, ErrUnpaid and the errors about gift cards.
@@ -160,7 +160,7 @@ type Result struct {
 	Done   []Ticket // have ended, changed or passed on; as they were before
 	Stayed []Ticket // against the plan; an open item names them
 	// Back is the money that has gone back, or that staff now have to hand out or transfer.
-	Back Ways
+	Back RefundSplit
 	// Waiting is the money of the plan that could not go back. The page Open items says what to do.
 	Waiting int64
 	// IsUnderWay says that the shop is still working on the change, and will finish it by itself.

@@ -39,7 +39,7 @@ func (s *Sale) TypesFor(ctx context.Context, p *Purchase, tickets []Ticket) (map
 	if !can {
 		return nil, nil
 	}
-	pl, err := s.beginPlan(ctx, p, Wish{Kind: ToTicketType, Tickets: namesOf(tickets)})
+	pl, err := s.beginPlan(ctx, p, ChangeRequest{Kind: ToTicketType, Tickets: namesOf(tickets)})
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 		for _, other := range event.TicketTypes {
 			isOfItsKind := catalog.IsSeason(other.Key) == catalog.IsSeason(t.Type) &&
 				stored.Owner(other.Key) == stored.Owner(t.Type)
-			if other.Key == t.Type || !isOfItsKind || pl.events.kinds[t.Event] != "" {
+			if other.Key == t.Type || !isOfItsKind || pl.events.eventKinds[t.Event] != "" {
 				continue
 			}
 			listed := event.Price(other.Key, category)
@@ -90,7 +90,7 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 // hasUse reports whether a ticket has a use of its payer's code.
 func (pl *Plan) hasUse(t Ticket) bool {
 	l := pl.soldIn(t)
-	return l.IsCoded && pl.payer.CodeUses > 0 && slices.Contains(pl.payer.codedTickets(l, pl.books.of(l)), l.useOf(t.Name))
+	return l.IsCoded && pl.payer.CodeUses > 0 && slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
 }
 
 // categoryNow returns the category that a ticket's place has today.
@@ -107,7 +107,7 @@ func (s *Sale) categoryNow(ctx context.Context, event *catalog.Event, t Ticket) 
 
 // planTypes gives the plan's tickets their new types and prices. A ticket that has its type already stays.
 func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
-	changing := where(pl.Tickets, func(t Ticket) bool { return pl.Wish.To[t.Name] != t.Type })
+	changing := where(pl.Tickets, func(t Ticket) bool { return pl.Request.To[t.Name] != t.Type })
 	if !pl.canReplace {
 		pl.refuse(ErrNoTypesYet)
 	} else if len(changing) == 0 {
@@ -119,7 +119,7 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 		return err
 	}
 	for _, t := range pl.Tickets {
-		at := slices.IndexFunc(offers[t.Name], func(o TypeOffer) bool { return o.Type == pl.Wish.To[t.Name] })
+		at := slices.IndexFunc(offers[t.Name], func(o TypeOffer) bool { return o.Type == pl.Request.To[t.Name] })
 		if at < 0 {
 			pl.refuse(ErrNoSuchType, t)
 			continue
@@ -140,10 +140,10 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 
 // noteNewFees notes the fees per order that the core charges when an order of free tickets gets its first price.
 func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
-	l, o := pl.books.find(next.Name)
+	l, o := pl.families.find(next.Name)
 	hadPrice := worth(EverSold(o)) > 0 ||
 		slices.ContainsFunc(o.Repriced, func(former client.RepricedPlace) bool { return former.Price > 0 })
-	if next.Price == 0 || hadPrice || l.NoFee || !pl.books.paysOrderFees(l, o) {
+	if next.Price == 0 || hadPrice || l.NoFee || !pl.families.paysOrderFees(l, o) {
 		return nil
 	}
 	event, err := pl.events.read(ctx, o.Event)
@@ -163,14 +163,14 @@ func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
 
 // paysOrderFees reports whether the core charges a line's fees per order to an order. They go along with a split that
 // leaves no ticket behind, as when all tickets get new codes.
-func (b books) paysOrderFees(l *Line, o *client.Order) bool {
-	for _, from := range b.of(l) {
+func (families orderFamilies) paysOrderFees(l *Line, o *client.Order) bool {
+	for _, from := range families.of(l) {
 		split := slices.IndexFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
 		if split < 0 {
 			continue
 		}
 		wentLater := func(gone client.RemovedPlace) bool { return gone.At.After(from.Removed[split].At) }
-		return len(from.Places) == 0 && !slices.ContainsFunc(from.Removed, wentLater) && b.paysOrderFees(l, from)
+		return len(from.Places) == 0 && !slices.ContainsFunc(from.Removed, wentLater) && families.paysOrderFees(l, from)
 	}
 	return slices.Contains(l.Parts(), Part{o.Event, o.Order})
 }

@@ -35,8 +35,8 @@ func TestAStandingTicketThatKeptItsTypeIsNotReportedAsChanged(t *testing.T) {
 			}
 		}
 	}})
-	wish := sale.Wish{Kind: sale.ToTicketType, ByStaff: true, To: map[string]string{names[0]: "bike", names[2]: "bike"}}
-	r, err := shop.Accept(ctx, c.Now(), wish, sale.Consent{})
+	request := sale.ChangeRequest{Kind: sale.ToTicketType, ByStaff: true, To: map[string]string{names[0]: "bike", names[2]: "bike"}}
+	r, err := shop.Accept(ctx, c.Now(), request, sale.Consent{})
 	must(t, err)
 	if len(r.Done) != 1 || len(r.Stayed) != 1 {
 		t.Errorf("%v were changed, and %v have stayed", r.Done, r.Stayed)
@@ -47,21 +47,21 @@ func TestAStandingTicketThatKeptItsTypeIsNotReportedAsChanged(t *testing.T) {
 func TestWithLivePricesAnotherTypeCostsTodaysPriceAndAnotherSeatTheOldOne(t *testing.T) {
 	f, ctx := saletest.NewFair(t), t.Context()
 	c := partyAt(f, "play", "", "A-1-1 A-1-2")
-	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-1-1>child"))
+	c.Grants(c.RequestTo(sale.ToTicketType, "play", "A-1-1>child"))
 	setPrice := func(price int64) {
 		err := saletest.PatchEvent(ctx, c.Core, "play",
 			client.Settings{LivePrices: new(true), Prices: map[string]int64{"1": price}})
 		must(t, err)
 	}
 	setPrice(6000)
-	wish := c.WishTo(sale.ToTicketType, "play", "A-1-1>adult")
-	shown := c.Plans(wish)
+	request := c.RequestTo(sale.ToTicketType, "play", "A-1-1>adult")
+	shown := c.Plans(request)
 	setPrice(7000)
-	if _, err := c.Accept(ctx, c.Now(), wish, sale.Consent{Digest: shown.Digest()}); !errors.Is(err, sale.ErrPlanChanged) {
+	if _, err := c.Accept(ctx, c.Now(), request, sale.Consent{Digest: shown.Digest()}); !errors.Is(err, sale.ErrPlanChanged) {
 		t.Fatalf("the plan at an old price gets %v", err)
 	}
 	c.Reseats("play", "A-1-2>A-1-3")
-	if r := c.Grants(wish); shown.ToPay != 4500 || r.Plan.ToPay != 5500 || r.Payer.Outstanding != 5500 {
+	if r := c.Grants(request); shown.ToPay != 4500 || r.Plan.ToPay != 5500 || r.Payer.Outstanding != 5500 {
 		t.Errorf("first %d and then %d were to be taken, and %d are", shown.ToPay, r.Plan.ToPay, r.Payer.Outstanding)
 	}
 }

@@ -43,7 +43,7 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 		if !isNew {
 			return checkSameGiver(tx, p)
 		}
-		if !pl.Wish.ByStaff {
+		if !pl.Request.ByStaff {
 			if err := checkOwners(tx, p.ID); err != nil {
 				return err
 			}

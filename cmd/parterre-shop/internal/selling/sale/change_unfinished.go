@@ -13,7 +13,7 @@ import (
 // customer can do nothing about it. So an open item names the places that have stayed.
 
 // unfinished returns the function that opens the item for places of an event, or nil if there are none.
-func unfinished(purchase string, kind WishKind, event string, places []string) func(*sql.Tx) error {
+func unfinished(purchase string, kind ChangeKind, event string, places []string) func(*sql.Tx) error {
 	if len(places) == 0 {
 		return nil
 	}
@@ -22,9 +22,9 @@ func unfinished(purchase string, kind WishKind, event string, places []string) f
 }
 
 // Unfinished returns the change that a case of the kind CaseUnfinished is about, and the places that have stayed.
-func (c *Case) Unfinished() (_ WishKind, places string) {
+func (c *Case) Unfinished() (_ ChangeKind, places string) {
 	kind, places, _ := strings.Cut(c.Detail, ": ")
-	return WishKind(kind), places
+	return ChangeKind(kind), places
 }
 
 // placeOf returns the label of a ticket's place, or the ticket's name if the order does not have it.

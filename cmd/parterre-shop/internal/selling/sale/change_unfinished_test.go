@@ -22,10 +22,10 @@ func wantUnfinished(c *saletest.Counter, want ...string) {
 	}
 }
 
-// granting returns a function by which a shop carries a wish out.
-func granting(c *saletest.Counter, w sale.Wish) func(*sale.Sale) error {
+// granting returns a function by which a shop carries a request out.
+func granting(c *saletest.Counter, request sale.ChangeRequest) func(*sale.Sale) error {
 	return func(s *sale.Sale) error {
-		_, err := s.Accept(saletest.AfterThePlan(c.T.Context()), c.Now(), w, sale.Consent{Action: saletest.ByOlga})
+		_, err := s.Accept(saletest.AfterThePlan(c.T.Context()), c.Now(), request, sale.Consent{Action: saletest.ByOlga})
 		return err
 	}
 }
@@ -35,7 +35,7 @@ func TestSeveralOrdersMoveAllOrNoneAtEveryCall(t *testing.T) {
 	h.atEveryCall(func(killed func(func(*sale.Sale) error)) {
 		n++
 		c := partyAt(h.Fair, fmt.Sprint("play", n), "", "A-1-2", "A-1-1")
-		killed(granting(c, c.WishTo(sale.ToOtherSeats, c.ID, "A-1-2>A-1-3", "A-1-1>A-1-2")))
+		killed(granting(c, c.RequestTo(sale.ToOtherSeats, c.ID, "A-1-2>A-1-3", "A-1-1>A-1-2")))
 		h.Has(c, 2, 10000, 0, "")
 		history, err := h.DB.Texts(t.Context(), `select what from staff_actions where purchase = $1`, c.ID)
 		must(t, err)
@@ -53,7 +53,7 @@ func TestSettlingLeavesAMoveToItsRequest(t *testing.T) {
 	isInterrupted := f.Interrupt(t, func(_, _ string) {
 		c.Must(saletest.Follow(t.Context(), f.Sale, c.ID))
 		f.Sale.Queue().Run(t.Context(), c.ID)
-	}, granting(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2")))
+	}, granting(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2")))
 	if !isInterrupted {
 		t.Fatal("the change was not interrupted")
 	}
@@ -65,7 +65,7 @@ func TestAnOpenItemNamesASeatThatCannotFollowAfterACrash(t *testing.T) {
 	f := saletest.NewFair(t)
 	for event, network := range map[string]http.RoundTripper{"sold": http.DefaultTransport, "seller": sellersKey{}} {
 		c := partyAt(f, event, "", "A-1-1", "A-1-2")
-		f.Interrupt(t, saletest.Kill, granting(c, c.WishTo(sale.ToOtherSeats, event, "A-1-1>A-2-1", "A-1-2>A-2-2")))
+		f.Interrupt(t, saletest.Kill, granting(c, c.RequestTo(sale.ToOtherSeats, event, "A-1-1>A-2-1", "A-1-2>A-2-2")))
 		if event == "sold" {
 			_, err := c.Core.Sell(t.Context(), event, client.SaleRequest{Selection: client.Selection{Seats: []string{"A-2-2"}}})
 			must(t, err)
@@ -96,9 +96,9 @@ func TestOnlyATicketScannedDuringItsTransferStaysAtEveryCall(t *testing.T) {
 
 func TestAChangeEndsWholeIfTheDatabaseFailsBetweenItsOrders(t *testing.T) {
 	f := saletest.NewFair(t)
-	fails := func(c *saletest.Counter, w sale.Wish) {
+	fails := func(c *saletest.Counter, request sale.ChangeRequest) {
 		f.WithOutage(t, func(s *sale.Sale) error {
-			r, err := s.Accept(t.Context(), c.Now(), w, sale.Consent{NewID: "ben", NewOwner: saletest.Ann})
+			r, err := s.Accept(t.Context(), c.Now(), request, sale.Consent{NewID: "ben", NewOwner: saletest.Ann})
 			if err == nil && !r.IsUnderWay {
 				t.Errorf("the result is %+v", r)
 			}
@@ -106,13 +106,13 @@ func TestAChangeEndsWholeIfTheDatabaseFailsBetweenItsOrders(t *testing.T) {
 		})
 	}
 	c := partyAt(f, "play", "", "A-1-1", "A-1-2")
-	fails(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2"))
+	fails(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2"))
 	f.Has(c, 2, 10000, 0, "")
-	fails(c, c.WishTo(sale.ToTicketType, "play", "A-2-1>child", "A-2-2>child"))
+	fails(c, c.RequestTo(sale.ToTicketType, "play", "A-2-1>child", "A-2-2>child"))
 	f.Has(c, 2, 10000, 7000, "")
 	fails(c, staffsRefund(c.NamesAt("play")...))
 	f.Has(c, 0, 10000, 10000, "")
 	c = partyAt(f, "talk", "", "A-1-1", "A-1-2")
-	fails(c, sale.Wish{Kind: sale.ToTransfer, Event: "talk"})
+	fails(c, sale.ChangeRequest{Kind: sale.ToTransfer, Event: "talk"})
 	f.Has(c, 0, 10000, 0, "")
 }

@@ -13,29 +13,29 @@ import (
 )
 
 // cancels cancels a performance, and checks what its page promises and what the bank refunds.
-func (h playhouse) cancels(event string, want sale.Ways) {
+func (h playhouse) cancels(event string, want sale.RefundSplit) {
 	h.T.Helper()
-	page, err := h.Sale.Affected(h.T.Context(), event)
+	page, err := h.Sale.ImpactOfCancelling(h.T.Context(), event)
 	before := h.refunded()
 	must(h.T, err, h.Sale.CancelEvent(h.T.Context(), h.Sale.Core, event, 0))
 	h.finishesCancelling(event)
-	if back := h.refunded() - before; page.Ways != want || back != want.ByProvider {
-		h.T.Errorf("%s: the page says %+v, and the bank has refunded %d; want %+v", event, page.Ways, back, want)
+	if back := h.refunded() - before; page.RefundSplit != want || back != want.ByProvider {
+		h.T.Errorf("%s: the page says %+v, and the bank has refunded %d; want %+v", event, page.RefundSplit, back, want)
 	}
 }
 
 // staffExchange exchanges a purchase's tickets for one event, and leaves its add-ons.
 func (h playhouse) staffExchange(c *saletest.Counter, from, to string) *saletest.Counter {
 	h.T.Helper()
-	return h.pays(c.Exchanges(sale.Wish{Event: from, ByStaff: true, OnlyTicked: true}, oneSeat(to)))
+	return h.pays(c.Exchanges(sale.ChangeRequest{Event: from, ByStaff: true, OnlyTicked: true}, oneSeat(to)))
 }
 
 func TestAddOnsFollowATicketThatWasTransferredAndExchanged(t *testing.T) {
 	h := newPlayhouse(t)
 	payer := h.buys(nightOut(oneSeat(shoptest.Event))...)
 	h.staffExchange(h.passesOn(h.passesOn(payer)), shoptest.Event, "equal")
-	h.cancels(shoptest.Event, sale.Ways{ByProvider: 1500})
-	h.cancels("equal", sale.Ways{ByProvider: 6200})
+	h.cancels(shoptest.Event, sale.RefundSplit{ByProvider: 1500})
+	h.cancels("equal", sale.RefundSplit{ByProvider: 6200})
 	h.Has(payer, 1, 8900, 7700, "")
 }
 
@@ -50,7 +50,7 @@ func TestAnOwnerIsNotPromisedThePayersMoney(t *testing.T) {
 	if back, err := h.Sale.CancellationOf(t.Context(), second.Now(), "dear"); back.Total() != 2000 || err != nil {
 		t.Errorf("the owner is promised %+v: %v", back, err)
 	}
-	h.cancels("dear", sale.Ways{ByProvider: 7000})
+	h.cancels("dear", sale.RefundSplit{ByProvider: 7000})
 	h.Has(first, 0, 2000, 2000, "")
 	h.Has(payer, 0, 5000, 5000, "")
 }
@@ -61,13 +61,13 @@ func TestAnUnpaidSubscriptionGivesNoTicketItsPriceOnline(t *testing.T) {
 	c := h.Start(saletest.NewSeason(rand.Text()))
 	c.Must(c.CheckoutByInvoice(t.Context(), c.Now(), saletest.Ann, saletest.School, sale.Invoiced, saletest.ByOlga))
 	c.End(t, c.Sale, c.ID, sale.Owed)
-	evening := sale.Wish{Kind: sale.ToExchange, Event: shoptest.Season[1]}
+	evening := sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Season[1]}
 	if err := c.Plans(evening).Err(); !errors.Is(err, sale.ErrNoExchange) {
 		t.Errorf("the plan gives %v", err)
 	}
 	evening.ByStaff = true
 	h.Asks(c.Exchanges(evening, saletest.BestOf("equal", 2)), 8000, 0)
-	whole := sale.Wish{Tickets: c.NamesAt(shoptest.Season...)}
+	whole := sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season...)}
 	h.Asks(c.Exchanges(whole, anotherSeason()), 24000, 0)
 	c.Exchanges(whole, saletest.BestOf("equal", 6)).IsUndone(sale.ReasonNotExchanged)
 }
@@ -82,7 +82,7 @@ func TestAnUnpaidEveningKeepsItsCurrency(t *testing.T) {
 	c.End(t, c.Sale, c.ID, sale.Owed)
 	standing := oneAddOn("abroad")
 	standing.IsExtra = false
-	c.Exchanges(sale.Wish{Event: shoptest.Season[1], ByStaff: true}, standing).IsUndone(sale.ReasonExchangeCurrency)
+	c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[1], ByStaff: true}, standing).IsUndone(sale.ReasonExchangeCurrency)
 }
 
 func TestAnExchangedEveningTurnsNoBlockedCardIntoMoney(t *testing.T) {
@@ -91,8 +91,8 @@ func TestAnExchangedEveningTurnsNoBlockedCardIntoMoney(t *testing.T) {
 	c := h.pays(h.Start(p))
 	card, err := codes.Find(t.Context(), h.DB, p.GiftCard)
 	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))
-	next := h.pays(c.Exchanges(sale.Wish{Event: shoptest.Season[1]}, saletest.BestOf("dear", 2)))
-	h.cancels("dear", sale.Ways{ByProvider: 4000, Blocked: 8000})
+	next := h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[1]}, saletest.BestOf("dear", 2)))
+	h.cancels("dear", sale.RefundSplit{ByProvider: 4000, Blocked: 8000})
 	h.Has(next, 0, 4000, 4000, "")
 	h.Has(c, 4, 0, 0, "")
 }
@@ -115,7 +115,7 @@ func TestTheRefundOfABlockedCardIsNoCreditAtTheTill(t *testing.T) {
 	c := h.pays(h.Start(p))
 	must(t, h.EndCode(p.GiftCard))
 	c.Returns()
-	next := c.Exchanges(sale.Wish{ByStaff: true}, oneSeat("equal"))
+	next := c.Exchanges(sale.ChangeRequest{ByStaff: true}, oneSeat("equal"))
 	err := next.CheckoutWithCredit(t.Context(), next.Now(), saletest.Ann, c.FirstCase(), saletest.ByOlga)
 	if !errors.Is(err, sale.ErrSumChanged) {
 		t.Errorf("the checkout gives %v", err)
@@ -129,11 +129,11 @@ func TestAnOrderAndItsExchangesArePromisedTheirMoneyOnce(t *testing.T) {
 	first := h.pays(h.Start(p))
 	all := []*saletest.Counter{first}
 	for _, name := range first.NamesAt(shoptest.Event) {
-		all = append(all, h.pays(first.Exchanges(sale.Wish{Tickets: []string{name}, ByStaff: true}, oneSeat("equal"))))
+		all = append(all, h.pays(first.Exchanges(sale.ChangeRequest{Tickets: []string{name}, ByStaff: true}, oneSeat("equal"))))
 	}
 	card, err := codes.Find(t.Context(), h.DB, p.GiftCard)
 	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))
-	var promised sale.Ways
+	var promised sale.RefundSplit
 	for _, c := range all {
 		back, err := h.Sale.CancellationOf(t.Context(), c.Now(), "equal")
 		must(t, err)

@@ -10,12 +10,12 @@ import (
 // The page that cancels a performance adds up the plans of all its purchases. It takes them from the stored bills and
 // the shop's copy, and reads no order from the core.
 
-// Affected has the valid orders and tickets of an event, and the money that goes back if it is cancelled. Nothing goes
+// CancellationImpact has the valid orders and tickets of an event, and the money that goes back if it is cancelled. Nothing goes
 // back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
-type Affected struct {
+type CancellationImpact struct {
 	Orders, Tickets int64
 	AddOns          int64 // that end with the tickets
-	Ways
+	RefundSplit
 	TooOldOrders int64 // that have a share in TooOld
 	Elsewhere    int64 // the prices of what other sellers have sold
 }
@@ -27,22 +27,22 @@ type holding struct {
 	orderFees                           int64
 }
 
-// tally adds up the plans of a cancelled performance.
-type tally struct {
-	Affected
+// cancellationTally adds up the plans of a cancelled performance.
+type cancellationTally struct {
+	CancellationImpact
 	*eventCache
 	event    string
 	holdings map[string]map[string]holding // by event and purchase
 	freed    map[string]int64              // by purchase: the part of its cost that the plans so far have ended or covered
 }
 
-// Affected returns what follows for buyers if an event is cancelled.
-func (s *Sale) Affected(ctx context.Context, event string) (*Affected, error) {
+// ImpactOfCancelling returns what follows for buyers if an event is cancelled.
+func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*CancellationImpact, error) {
 	events, err := s.newEventCache(ctx)
 	if err != nil {
 		return nil, err
 	}
-	t := &tally{eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{}}
+	t := &cancellationTally{eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{}}
 	held, err := t.holdingsAt(ctx, event)
 	if err != nil {
 		return nil, err
@@ -69,11 +69,11 @@ func (s *Sale) Affected(ctx context.Context, event string) (*Affected, error) {
 			}
 		}
 	}
-	return &t.Affected, nil
+	return &t.CancellationImpact, nil
 }
 
 // holdingsAt returns the holdings of an event by their purchases.
-func (t *tally) holdingsAt(ctx context.Context, event string) (map[string]holding, error) {
+func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[string]holding, error) {
 	if all := t.holdings[event]; all != nil {
 		return all, nil
 	}
@@ -146,7 +146,7 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 }
 
 // addPurchase adds the plan of one purchase.
-func (t *tally) addPurchase(ctx context.Context, p billedPurchase) error {
+func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) error {
 	following, err := t.following(ctx, p)
 	if err != nil {
 		return err
@@ -164,13 +164,13 @@ func (t *tally) addPurchase(ctx context.Context, p billedPurchase) error {
 			handedOut += h.prices + h.ticketFees - h.unusedCost
 		}
 	}
-	money, err := t.sale.purseOf(ctx, p.Purchase, p.Bill.total())
+	money, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
 	if err != nil {
 		return err
 	}
 	amount := max(0, p.Bill.total()-handedOut-t.costWithout(p.Purchase, ended))
 	tooOld := t.TooOld
-	money.free(amount, t.freed, &t.Ways)
+	money.free(amount, t.freed, &t.RefundSplit)
 	if t.TooOld > tooOld {
 		t.TooOldOrders++
 	}
@@ -179,21 +179,21 @@ func (t *tally) addPurchase(ctx context.Context, p billedPurchase) error {
 
 // free adds where an amount would go after the sums that are freed already, and adds it to those. A purchase and its
 // exchanges draw on the same payments.
-func (all purse) free(amount int64, freed map[string]int64, w *Ways) {
-	for _, k := range all {
-		k.cost = k.of.Bill.total() - freed[k.of.ID]
-		freed[k.of.ID] += amount
-		amount = k.addWays(w, amount)
+func (all fundingChain) free(amount int64, freed map[string]int64, split *RefundSplit) {
+	for _, source := range all {
+		source.cost = source.of.Bill.total() - freed[source.of.ID]
+		freed[source.of.ID] += amount
+		amount = source.addToSplit(split, amount)
 	}
 }
 
 // following returns the events of a purchase's add-ons that follow the performance.
-func (t *tally) following(ctx context.Context, p billedPurchase) (events []string, _ error) {
+func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (events []string, _ error) {
 	if !slices.ContainsFunc(p.Lines, t.isAddOn) {
 		return nil, nil
 	}
-	var o outing
-	if err := t.addOuting(ctx, &o, p.Purchase, t.event, p.mayHaveExchanges); err != nil {
+	var o orderPerformances
+	if err := t.addPerformancesOf(ctx, &o, p.Purchase, t.event, p.mayHaveExchanges); err != nil {
 		return nil, err
 	}
 	for _, l := range p.Lines {
@@ -212,9 +212,9 @@ func (t *tally) following(ctx context.Context, p billedPurchase) (events []strin
 }
 
 // costWithout returns what a purchase costs without the tickets of some events, with the fees per order that stay.
-func (t *tally) costWithout(p *Purchase, ended []string) (cost int64) {
+func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64) {
 	stays := func(event string) bool { return !slices.Contains(ended, event) && p.Bill.hasPlacesOf(event) }
-	isShared := p.sharesFee(t.kinds, func(l *Line) bool { return stays(l.Event) })
+	isShared := p.sharesFee(t.eventKinds, func(l *Line) bool { return stays(l.Event) })
 	keepsFee := func(event string) bool {
 		return isShared && slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.Event == event && l.mayBearFee() })
 	}

@@ -21,7 +21,7 @@ func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
 }
 
 // noteCancellations notes the ended tickets whose events are cancelled.
-func (p *Purchase) noteCancellations(tx *sql.Tx, ended []Ended) error {
+func (p *Purchase) noteCancellations(tx *sql.Tx, ended []EndedTicket) error {
 	for _, e := range ended {
 		is, err := isCalledOff(tx, e.Event)
 		if is {

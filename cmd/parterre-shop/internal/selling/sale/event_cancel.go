@@ -39,8 +39,8 @@ func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
 	}
-	var o outing
-	if err := pl.events.addOuting(ctx, &o, pl.payer, pl.Wish.Event, true); err != nil {
+	var o orderPerformances
+	if err := pl.events.addPerformancesOf(ctx, &o, pl.payer, pl.Request.Event, true); err != nil {
 		return err
 	}
 	return s.follow(ctx, pl, o)
@@ -51,9 +51,9 @@ const ownersSQL = `with recursive owners (purchase) as (
 	select purchase from purchases where purchase = $1
 	union select p.purchase from owners cross join purchases p where p.payer = owners.purchase and p.payer != '')`
 
-// addOuting adds the performances on a purchase's bill to the outing of a cancelled event, and then those for which
+// addPerformancesOf adds the performances on a purchase's bill to those of a cancelled event, and then those for which
 // its tickets were exchanged, by whoever had them.
-func (c *eventCache) addOuting(ctx context.Context, o *outing, p *Purchase, cancelled string, mayHaveExchanges bool) error {
+func (c *eventCache) addPerformancesOf(ctx context.Context, o *orderPerformances, p *Purchase, cancelled string, mayHaveExchanges bool) error {
 	for _, l := range p.Lines {
 		for _, key := range l.Events() {
 			if !c.isPerformance(l) || !p.Bill.hasPlacesOf(key) {
@@ -85,7 +85,7 @@ func (c *eventCache) addOuting(ctx context.Context, o *outing, p *Purchase, canc
 		}
 		next, err := c.sale.Find(ctx, x.purchase)
 		if err == nil {
-			err = c.addOuting(ctx, o, next, cancelled, true)
+			err = c.addPerformancesOf(ctx, o, next, cancelled, true)
 		}
 		if err != nil {
 			return err
@@ -96,22 +96,22 @@ func (c *eventCache) addOuting(ctx context.Context, o *outing, p *Purchase, canc
 
 // CancellationOf returns the money that goes back for a purchase if an event is cancelled, until it is settled. It
 // leaves out the credit of tickets that were passed on and then exchanged, which goes to their payer.
-func (s *Sale) CancellationOf(ctx context.Context, p *Purchase, event string) (Ways, error) {
-	pl, err := s.Plan(ctx, p, Wish{Kind: ToCancelDate, Event: event})
+func (s *Sale) CancellationOf(ctx context.Context, p *Purchase, event string) (RefundSplit, error) {
+	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToCancelDate, Event: event})
 	if err != nil {
-		return Ways{}, err
+		return RefundSplit{}, err
 	}
 	if err := s.deductOthers(ctx, pl); err != nil {
-		return Ways{}, err
+		return RefundSplit{}, err
 	}
-	return pl.Payees()[0].Ways, nil
+	return pl.Payees()[0].RefundSplit, nil
 }
 
-// deductOthers takes out of an exchange's purse what the same cancellation gives back for the purchases before it. A
+// deductOthers takes out of an exchange's funding what the same cancellation gives back for the purchases before it. A
 // purchase and its exchanges draw on the same payments, so they count in a fixed order, from the first purchase on.
 func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 	freed := map[string]int64{}
-	ids := []string{pl.purse[len(pl.purse)-1].of.ID}
+	ids := []string{pl.funding[len(pl.funding)-1].of.ID}
 	for i := 0; i < len(ids) && ids[i] != pl.Payer; i++ {
 		p, err := s.Find(ctx, ids[i])
 		if errors.Is(err, ErrNotFound) { // a recovery has found nothing of it
@@ -120,19 +120,19 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 		if err != nil {
 			return err
 		}
-		other, err := s.Plan(ctx, p, pl.Wish)
+		other, err := s.Plan(ctx, p, pl.Request)
 		if err != nil {
 			return err
 		}
-		other.purse.free(other.Worth+other.OwesLess, freed, &Ways{})
+		other.funding.free(other.Worth+other.OwesLess, freed, &RefundSplit{})
 		later, err := s.laterExchanges(ctx, p)
 		if err != nil {
 			return err
 		}
 		ids = append(ids, later...)
 	}
-	for i := range pl.purse {
-		pl.purse[i].cost -= freed[pl.purse[i].of.ID]
+	for i := range pl.funding {
+		pl.funding[i].cost -= freed[pl.funding[i].of.ID]
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 	if p.SoldAt == 0 && Selling.Has(p.Step) { // it has its orders, and is about to pay for them
 		p.SoldAt, seen.isFree = jobs.Now(), false
 	}
-	pl, err := s.Plan(ctx, p, Wish{Kind: ToCancelDate, Event: event})
+	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToCancelDate, Event: event})
 	if IsRefusal(err) { // one purchase must not keep all others waiting
 		s.Log.Warn("the add-ons of a cancelled event could not be read", "event", event, "purchase", id, "error", err)
 		return nil

@@ -34,27 +34,27 @@ func settleAsFollowed(w *saletest.World, t *testing.T, id string) {
 func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	w := saletest.NewWorld(t)
 	shop := w.NewShop(t, http.DefaultTransport)
-	var want sale.Affected
-	adds := func(what string, more sale.Affected) {
+	var want sale.CancellationImpact
+	adds := func(what string, more sale.CancellationImpact) {
 		t.Helper()
-		want = sale.Affected{
+		want = sale.CancellationImpact{
 			Orders: want.Orders + more.Orders, Tickets: want.Tickets + more.Tickets, AddOns: want.AddOns + more.AddOns,
-			Ways: sale.Ways{
+			RefundSplit: sale.RefundSplit{
 				ByProvider: want.ByProvider + more.ByProvider, ToGiftCards: want.ToGiftCards + more.ToGiftCards,
 				AtTill: want.AtTill + more.AtTill, ByBank: want.ByBank + more.ByBank,
 			},
 		}
-		if got, err := shop.Affected(t.Context(), shoptest.Event); err != nil || *got != want {
+		if got, err := shop.ImpactOfCancelling(t.Context(), shoptest.Event); err != nil || *got != want {
 			t.Fatalf("with %s: %+v, want %+v: %v", what, got, want, err)
 		}
 	}
-	for story, more := range map[string]sale.Affected{
-		"comes-by-car":             {Orders: 1, Tickets: 2, AddOns: 1, Ways: sale.Ways{ByProvider: 11_500}},
-		"pays-a-part-by-gift-card": {Orders: 1, Tickets: 1, Ways: sale.Ways{ToGiftCards: 5000}},
-		"pays-at-the-till":         {Orders: 1, Tickets: 1, Ways: sale.Ways{AtTill: 5000}}, // as much waits for its buyer already
-		"pays-an-invoice":          {Orders: 1, Tickets: 2, Ways: sale.Ways{ByBank: 10_000}},
-		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, Ways: sale.Ways{ByBank: 5000}},
-		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, Ways: sale.Ways{ByProvider: 10_000}},
+	for story, more := range map[string]sale.CancellationImpact{
+		"comes-by-car":             {Orders: 1, Tickets: 2, AddOns: 1, RefundSplit: sale.RefundSplit{ByProvider: 11_500}},
+		"pays-a-part-by-gift-card": {Orders: 1, Tickets: 1, RefundSplit: sale.RefundSplit{ToGiftCards: 5000}},
+		"pays-at-the-till":         {Orders: 1, Tickets: 1, RefundSplit: sale.RefundSplit{AtTill: 5000}}, // as much waits for its buyer already
+		"pays-an-invoice":          {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 10_000}},
+		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 5000}},
+		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, RefundSplit: sale.RefundSplit{ByProvider: 10_000}},
 	} {
 		live(w, t, story, story)
 		adds(story, more)
@@ -67,10 +67,10 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	adds("an open invoice", sale.Affected{Orders: 1, Tickets: 2})
+	adds("an open invoice", sale.CancellationImpact{Orders: 1, Tickets: 2})
 	part := sale.Payment{Purchase: "open", Means: sale.Bank, Amount: 3000, Currency: "CHF"}
 	must(t, shop.PayInvoice(t.Context(), part, 10_000, saletest.ByOlga))
-	adds("a part of it", sale.Affected{Ways: sale.Ways{ByBank: 3000}})
+	adds("a part of it", sale.CancellationImpact{RefundSplit: sale.RefundSplit{ByBank: 3000}})
 
 	ids, err := w.DB.Texts(t.Context(), `select purchase from purchases`)
 	if err != nil {

@@ -31,16 +31,16 @@ func (p *Purchase) FirstLineFor(event string) *Line {
 }
 
 func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
-	w := &pl.Wish
-	w.AllTheSame = w.ByStaff && (w.AllTheSame || s.isForced(pl.old.ID, w.Key))
+	request := &pl.Request
+	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.isForced(pl.old.ID, request.Key))
 	if err := s.addFollowers(ctx, pl); err != nil {
 		return err
 	}
 	pl.key, pl.Evenings = s.keyOf(pl), len(where(pl.Tickets, pl.isEvening))
 	if pl.isReleased {
-		pl.key = w.Key
+		pl.key = request.Key
 	}
-	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.books)
+	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	if err := cmp.Or(s.refuseDoubtful(ctx, pl), s.refuseOver(ctx, pl)); err != nil {
 		return err
 	}
-	if w.BeganMillis > 0 { // judgeExchange gives the cart a reason for the rest
+	if request.BeganMillis > 0 { // judgeExchange gives the cart a reason for the rest
 		return nil
 	}
 	isInTime, err := s.isInTime(ctx, pl)
@@ -82,7 +82,7 @@ func (pl *Plan) performances() []Ticket {
 func (pl *Plan) refuseMixture() {
 	shown := pl.performances()
 	pl.refuseIf(ErrNoExchange, func(t Ticket) bool {
-		return pl.events.kinds[t.Event] != "" || len(shown) == 0 && pl.soldIn(t).IsExtra
+		return pl.events.eventKinds[t.Event] != "" || len(shown) == 0 && pl.soldIn(t).IsExtra
 	})
 	hasSeveral := slices.ContainsFunc(shown, func(t Ticket) bool { return t.Event != shown[0].Event })
 	if hasSeveral && slices.ContainsFunc(shown, func(t Ticket) bool { return !pl.soldIn(t).IsEvening(t) }) {
@@ -101,10 +101,10 @@ func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
 
 // refuseOver refuses tickets that nobody has ticked, if their performance was over when the exchange began.
 func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
-	if len(pl.Wish.Tickets) > 0 || readKey(pl.old, pl.Wish.Key).isTicked {
+	if len(pl.Request.Tickets) > 0 || readKey(pl.old, pl.Request.Key).isTicked {
 		return nil
 	}
-	isOver, err := s.isAnyOver(ctx, pl.performances(), cmp.Or(pl.Wish.BeganMillis, jobs.Now()))
+	isOver, err := s.isAnyOver(ctx, pl.performances(), cmp.Or(pl.Request.BeganMillis, jobs.Now()))
 	if isOver {
 		pl.refuse(ErrOverNotTicked)
 	}
@@ -113,7 +113,7 @@ func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
 
 // isInTime reports whether the deadlines allow an exchange. Staff have none, and neither has an add-on that follows.
 func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
-	if pl.Wish.ByStaff {
+	if pl.Request.ByStaff {
 		return true, nil
 	}
 	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
@@ -138,8 +138,8 @@ func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []
 	return isInTime(ctx, p, tickets)
 }
 
-// Replace makes a purchase that has not begun yet an exchange.
-func (p *Purchase) Replace(old *Purchase, x *Plan) {
+// MakeExchange makes a purchase that has not begun yet an exchange.
+func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
 	p.Request.Instead, p.Request.InsteadEdition, p.Request.Exchanged = old.ID, old.Edition, x.Key()
 	p.Request.HasEvenings = x.Evenings > 0
 	if x.Payer != old.ID || old.Request.PaidBy != "" {
@@ -159,8 +159,8 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	w := Wish{Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff}
-	x, err = s.Plan(ctx, old, w)
+	request := ChangeRequest{Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff}
+	x, err = s.Plan(ctx, old, request)
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	if p.Worth == 0 {
 		return nil
 	}
-	k, err := readKinds(ctx, s.Store)
+	k, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return err
 	}
@@ -255,7 +255,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 // exchangesUsed reports whether an exchange would give back a ticket that was scanned. Staff may exchange such a ticket
 // if its holder had left before they began.
 func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Plan) (isUsed bool, _ error) {
-	if x.Wish.AllTheSame {
+	if x.Request.AllTheSame {
 		return false, nil
 	}
 	used, err := s.usedTickets(ctx, x.old)

@@ -14,7 +14,7 @@ import (
 //	~,3fa9c1.17.18,77b0e2-2,_.signature
 //
 // Each group has a hash of a line and an event. Then come the tickets' numbers, or the count of all its tickets. The
-// signature stands for [Wish.AllTheSame]. Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing.
+// signature stands for [ChangeRequest.AllTheSame]. Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing.
 const (
 	keyPrefix = "~"
 	forceMark = "_"
@@ -25,7 +25,7 @@ const (
 // isReleasedKey reports whether a key has the form of release 0.4.0 or an earlier one.
 func isReleasedKey(key string) bool { return !strings.HasPrefix(key, keyPrefix) }
 
-// Key returns the text by which a wish finds the tickets of an exchange again.
+// Key returns the text by which a request finds the tickets of an exchange again.
 func (pl *Plan) Key() string { return pl.key }
 
 func groupOf(l *Line, event string) string {
@@ -55,7 +55,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 			}
 		}
 	}
-	if pl.Wish.AllTheSame && pl.Wish.ByStaff {
+	if pl.Request.AllTheSame && pl.Request.ByStaff {
 		return s.forced(pl.old.ID, key)
 	}
 	return key
@@ -72,17 +72,17 @@ func (s *Sale) isForced(purchase, key string) bool {
 	return isSigned && key == s.forced(purchase, plain)
 }
 
-// keyed is what a key says.
-type keyed struct {
+// exchangeKey is what a key says.
+type exchangeKey struct {
 	numbers  map[string][]string // by group; a group without numbers has all its tickets
 	count    int                 // of the tickets; 0 = the key does not say
 	isTicked bool                // a person has chosen each ticket
 }
 
 // readKey parses a key of a purchase's tickets. A wrong key has no groups, or groups without tickets.
-func readKey(old *Purchase, key string) keyed {
+func readKey(old *Purchase, key string) exchangeKey {
 	words := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
-	k := keyed{numbers: map[string][]string{}, isTicked: len(words) > 1}
+	k := exchangeKey{numbers: map[string][]string{}, isTicked: len(words) > 1}
 	if isReleasedKey(key) {
 		k.readReleased(old, old.Line(words[0]), words[1:])
 		return k
@@ -100,7 +100,7 @@ func readKey(old *Purchase, key string) keyed {
 	return k
 }
 
-func (k *keyed) readReleased(old *Purchase, line *Line, numbers []string) {
+func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) {
 	if slices.Equal(numbers, []string{"all"}) {
 		numbers = nil
 	}
@@ -118,15 +118,15 @@ func (k *keyed) readReleased(old *Purchase, line *Line, numbers []string) {
 }
 
 // names reports whether the key names a ticket of a line.
-func (k *keyed) names(l *Line, event, ticket string) bool {
+func (k *exchangeKey) names(l *Line, event, ticket string) bool {
 	numbers, has := k.numbers[groupOf(l, event)]
 	return has && (len(numbers) == 0 || slices.Contains(numbers, TicketNumber(ticket)))
 }
 
-// tickKey gives the plan the tickets that the key of its wish names.
+// tickKey gives the plan the tickets that the key of its request names.
 func (pl *Plan) tickKey() {
-	k := readKey(pl.old, pl.Wish.Key)
-	pl.Wish.OnlyTicked = true
+	k := readKey(pl.old, pl.Request.Key)
+	pl.Request.OnlyTicked = true
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.old.LineOf(t.Name), t.Event, t.Name) })
 	switch {
 	case len(k.numbers) == 0:
@@ -139,7 +139,7 @@ func (pl *Plan) tickKey() {
 // sellsAgain reports whether staff exchange an order that has no tickets left. Money that it has yet to give back can
 // then pay for the new ones.
 func (pl *Plan) sellsAgain() bool {
-	return pl.Wish.Kind == ToExchange && pl.Wish.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
+	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
 }
 
 // goesWith reports whether the released key of one line names another, too, as after seats were added to a cart's date.

@@ -78,7 +78,7 @@ func (s *Sale) oldTickets(ctx context.Context, p *Purchase) ([]pairedTicket, err
 
 // ticketsToPair returns the tickets for performances that a purchase was sold, in the order of pairing.
 func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTicket, _ error) {
-	k, err := readKinds(ctx, s.Store)
+	k, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return nil, err
 	}

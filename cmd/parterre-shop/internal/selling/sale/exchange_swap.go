@@ -103,7 +103,7 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if p.doubted > 0 && sold.places == 0 { // a recovery could not sell the new tickets again
 		return p.undoSwap(ReasonNotExchanged), nil
 	}
-	terms := &accepted{First: orders[0].Part, Version: orders[0].version}
+	terms := &acceptedPlan{First: orders[0].Part, Version: orders[0].version}
 	terms.AllTheSame = p.Request.ByStaff && s.isForced(p.Request.Instead, p.Request.Exchanged)
 	at, err := s.cancelFirst(ctx, terms, orders[0].own(p.Cancelling))
 	switch {

@@ -59,9 +59,9 @@ func (w swapWatch) RoundTrip(r *http.Request) (*http.Response, error) {
 // A guest goes in with an old ticket after the exchange was judged.
 func TestASeasonIsExchangedWholeOrNotAtAll(t *testing.T) {
 	f := saletest.NewFair(t)
-	for name, wish := range map[string]func(string) *sale.Purchase{"group": saletest.NewSeason, "shows": newSubscription} {
+	for name, wanted := range map[string]func(string) *sale.Purchase{"group": saletest.NewSeason, "shows": newSubscription} {
 		for date, isExchanged := range []bool{false, true, true} {
-			old := f.Start(wish(name + shoptest.Season[date][len("league:"):]))
+			old := f.Start(wanted(name + shoptest.Season[date][len("league:"):]))
 			old.Buys()
 			used := f.TicketsOf(t, old.ID)[2*date]
 			must(t, swaps(1, 3)(t.Context(), f.Sale, old.Now(), old.ID+"-next"))
@@ -172,7 +172,7 @@ func TestStaffExchangeAfterTheDeadlineForReturns(t *testing.T) {
 	must(t, err)
 	p := newSubscription("next")
 	p.Request.ByStaff, p.Request.BestAvailable.Types["season"] = true, 3
-	p.Replace(old.Now(), x)
+	p.MakeExchange(old.Now(), x)
 	next := f.Start(p)
 	f.Asks(next, 7500, 0)
 	must(t, f.Sale.CheckoutFor(ctx, next.Now(), saletest.Ann, saletest.Cash(next.Now()), saletest.ByOlga))
@@ -191,7 +191,7 @@ func TestSeatsThatJoinedADateAreExchangedWithTheOthers(t *testing.T) {
 	later.ID = "later"
 	old := f.Start(&sale.Purchase{ID: "old", Lines: []*sale.Line{first, later}, Code: code})
 	old.Buys()
-	if x, err := f.Sale.Plan(t.Context(), old.Now(), sale.Wish{Kind: sale.ToExchange, Key: later.ID}); err != nil || len(x.Tickets) != 3 {
+	if x, err := f.Sale.Plan(t.Context(), old.Now(), sale.ChangeRequest{Kind: sale.ToExchange, Key: later.ID}); err != nil || len(x.Tickets) != 3 {
 		t.Errorf("the exchange of the whole date is %+v: %v", x, err)
 	}
 	next := f.Swap("next", old, saletest.LineAt("b", "adult", "student"), 0, 3600)

@@ -46,7 +46,7 @@ func swaps(tickets, seats int) func(context.Context, *sale.Sale, *sale.Purchase,
 			}
 			p.Request.BestAvailable.Types["season"] = seats
 		}
-		p.Replace(had, x)
+		p.MakeExchange(had, x)
 		return s.Start(ctx, p)
 	}
 }
@@ -99,7 +99,7 @@ func TestAnExchangeCostsTheDifference(t *testing.T) {
 	next.Buys()
 	f.Has(old, 3, 24950, 0, "")
 	f.Has(next, 1, 1500, 0, "")
-	if affected, err := f.Sale.Affected(t.Context(), "b"); err != nil || affected.ByProvider != 22500 ||
+	if affected, err := f.Sale.ImpactOfCancelling(t.Context(), "b"); err != nil || affected.ByProvider != 22500 ||
 		affected.AtTill != 0 {
 		t.Errorf("cancelling b would refund %+v: %v", affected, err)
 	}
@@ -108,7 +108,7 @@ func TestAnExchangeCostsTheDifference(t *testing.T) {
 		worth != 7500 {
 		t.Errorf("the new ticket is worth %d: %v", worth, err)
 	}
-	f.Promises(next, 7500, sale.Ways{ByProvider: 7500})
+	f.Promises(next, 7500, sale.RefundSplit{ByProvider: 7500})
 	next.ReturnsAt(7500)
 	f.Has(next, 0, 1500, 1500, "")
 	f.Has(old, 3, 24950, 6000, "")
@@ -168,7 +168,7 @@ func TestAChainOfExchangesGivesEachPaymentItsMoneyBack(t *testing.T) {
 	third.Buys()
 	f.Has(second, 0, 3900, 1500, "")
 
-	f.Promises(third, 6350, sale.Ways{ByProvider: 4350, ToGiftCards: 2000})
+	f.Promises(third, 6350, sale.RefundSplit{ByProvider: 4350, ToGiftCards: 2000})
 	third.ReturnsAt(6000)
 	f.Has(third, 0, 0, 0, "")
 	f.Has(second, 0, 3900, 3900, "")
@@ -219,7 +219,7 @@ func TestOnlyMoneyThatTheShopHasIsCredited(t *testing.T) {
 	next.Buys()
 	f.Rest()
 	dispute(after)
-	f.Promises(next, 7850, sale.Ways{ByProvider: 1500})
+	f.Promises(next, 7850, sale.RefundSplit{ByProvider: 1500})
 	next.ReturnsAt(7500)
 	f.Has(next, 0, 1500, 1500, "")
 	f.Has(after, 0, 6350, 0, "dispute 6350")
@@ -243,7 +243,7 @@ func TestCreditBuysNoGiftCardAndNoneIsExchanged(t *testing.T) {
 		t.Errorf("an exchange of two dates gives %v", err)
 	}
 	for _, key := range []string{"c", "a,9", "a,1,1", "a,", ",", "~", "~,", "~,abcdef-1", "~,_.x"} {
-		if old.Plans(sale.Wish{Kind: sale.ToExchange, Key: key}).Err() == nil {
+		if old.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Key: key}).Err() == nil {
 			t.Errorf("the key %q is not refused", key)
 		}
 	}
@@ -261,7 +261,7 @@ func TestAReturnTurnsNoCreditIntoAGiftCard(t *testing.T) {
 	gift := &sale.Line{ID: "card", Event: saletest.GiftEvent}
 	gift.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 1}}
 	p := &sale.Purchase{ID: "next", Language: "en", Lines: []*sale.Line{saletest.LineAt("a", "adult"), gift}}
-	p.Replace(old.Now(), x)
+	p.MakeExchange(old.Now(), x)
 	next := f.Start(p)
 	total := next.Now().Amount
 	next.Buys()

@@ -111,7 +111,7 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 func (s *Sale) BuysGiftCard(p *Purchase) (bool, error) { return p.Bill.hasGiftCard(s.Store) }
 
 func (b Bill) hasGiftCard(db store.Querier) (has bool, err error) {
-	k, err := readKinds(context.Background(), db)
+	k, err := readEventKinds(context.Background(), db)
 	return slices.ContainsFunc(b, func(l BillLine) bool { return k.isGiftCard(l.Event) }), err
 }
 
@@ -137,7 +137,7 @@ func (s *Sale) PaidByCard(ctx context.Context, card string) (Payments, error) {
 
 // noteGiftCards adds an order's gift cards to what is sold, and ends the cards of cancelled tickets. The buyer still
 // pays for the part of such a card that was spent. The family's first order names all cards, whoever has their tickets.
-func (s *Sale) noteGiftCards(p *Purchase, all *sold, family []*client.Order) error {
+func (s *Sale) noteGiftCards(p *Purchase, all *soldOrders, family []*client.Order) error {
 	name := func(o *client.Order, ticket string) string {
 		return family[0].Order + strings.TrimPrefix(ticket, o.Order)
 	}
@@ -156,7 +156,7 @@ func (s *Sale) noteGiftCards(p *Purchase, all *sold, family []*client.Order) err
 }
 
 // endCards ends the gift cards of cancelled tickets, and adds what was spent of them to what is sold.
-func (s *Sale) endCards(p *Purchase, all *sold, event string, tickets []string) error {
+func (s *Sale) endCards(p *Purchase, all *soldOrders, event string, tickets []string) error {
 	spent, err := s.voidCards(p, event, tickets)
 	for i := range spent {
 		all.bill.add(&spent[i])
@@ -208,7 +208,7 @@ func (s *Sale) cancellationTimes(p *Purchase, event string) (map[string]int64, e
 }
 
 // issueGiftCards stores the gift cards that a purchase has bought.
-func (s *Sale) issueGiftCards(tx *sql.Tx, p *Purchase, all *sold) error {
+func (s *Sale) issueGiftCards(tx *sql.Tx, p *Purchase, all *soldOrders) error {
 	for i := range all.cards {
 		c := &all.cards[i]
 		if err := codes.Issue(tx, s.Store.Keys, p.ID, c.Ticket, c.Amount, c.Currency); err != nil {

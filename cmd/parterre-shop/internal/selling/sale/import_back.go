@@ -73,7 +73,7 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	if err != nil {
 		return err
 	}
-	pl, err := s.Plan(ctx, p, Wish{Kind: ToRefund, Tickets: namesOf(tickets), ByStaff: true, OnlyTicked: true})
+	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToRefund, Tickets: namesOf(tickets), ByStaff: true, OnlyTicked: true})
 	if err != nil {
 		return err
 	}
@@ -86,10 +86,10 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	}
 	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
 	if pl.Err() != nil || len(used)+len(pl.Stays) > 0 || len(pl.endings) != len(p.Parts()) ||
-		slices.ContainsFunc(pl.books.orders(), isChanged) {
+		slices.ContainsFunc(pl.families.orders(), isChanged) {
 		return ErrTouched
 	}
-	terms := accepted{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
+	terms := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
 	return s.change(ctx, p.ID, store.InOrder(
 		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) },
 		func(tx *sql.Tx) error { return s.History().AddAs(tx, terms.Action, p.ID, a) },
@@ -117,7 +117,7 @@ func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, 
 
 // endImport returns the function that must be written before an imported order is settled, or nil. An order that has
 // ended without a refund loses its payment. An order whose tickets the core has kept is not taken back after all.
-func (s *Sale) endImport(p *Purchase, sold *sold) func(*sql.Tx) error {
+func (s *Sale) endImport(p *Purchase, sold *soldOrders) func(*sql.Tx) error {
 	switch {
 	case !p.IsPaidBefore() || p.Import == "":
 	case sold.places == 0 && (p.SoldAt == 0 || p.IsTakenBack()):

@@ -14,7 +14,7 @@ import (
 
 // reverseOldIncome returns the function that posts that entry, or nil if the purchase has it or needs none. It works
 // from the orders as they were sold, since a recovery may come after a refund. Taking the import back undoes it.
-func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *sold) (func(*sql.Tx) error, error) {
+func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrders) (func(*sql.Tx) error, error) {
 	paid, subject := p.Payments.By(Opening), journal.OfImport+p.ID
 	if p.IsTakenBack() {
 		return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now()) }, nil
@@ -30,7 +30,7 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *sold) (f
 	if isPosted {
 		return nil, nil
 	}
-	first := standing{currency: p.Currency}
+	first := purchaseTotals{currency: p.Currency}
 	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1} // orders may be lost, or have other prices by now
 	for _, o := range sold.orders {
 		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })

@@ -140,7 +140,7 @@ func TestAnImportedSubscriberExchangesHerLastEveningAndKeepsHerSeat(t *testing.T
 	h := openNewHouse(t)
 	place := h.OldSubscriber(t, 1, "A-1-1", 2100)
 	c := h.Imports(t, saletest.OldOrder("1", place))
-	other := c.Exchanges(sale.Wish{Tickets: c.NamesAt(place.Events...)}, saletest.BestOf(shoptest.Season[0], 1))
+	other := c.Exchanges(sale.ChangeRequest{Tickets: c.NamesAt(place.Events...)}, saletest.BestOf(shoptest.Season[0], 1))
 	h.Asks(other, 0, 0)
 	other.Buys()
 	h.Has(other, 1, 0, 0, "")

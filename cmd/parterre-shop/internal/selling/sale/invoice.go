@@ -41,7 +41,7 @@ type Invoice struct {
 	PayUntil  int64
 	Account   remittance.Account
 	To        remittance.Address
-	Facts     *Facts // nil = an earlier version wrote it
+	Facts     *InvoiceFacts // nil = an earlier version wrote it
 	// IsRestored says that a recovery has written it. Its number and sums are those that were sent, but nothing else.
 	IsRestored   bool
 	isUnrecorded bool

@@ -14,8 +14,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// billing is what settle changes for a purchase that gets invoices.
-type billing struct {
+// billingUpdate is what settle changes for a purchase that gets invoices.
+type billingUpdate struct {
 	invoice  *Invoice // nil = nothing differs
 	payUntil int64    // 0 = no transfer is awaited
 	dueFor   int64    // the beginning of the event, for which payUntil holds
@@ -25,7 +25,7 @@ type billing struct {
 
 // planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger then has no case for
 // the sum that is awaited.
-func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledger) (b billing, err error) {
+func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) (b billingUpdate, err error) {
 	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
 	}
@@ -60,7 +60,7 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledg
 }
 
 // bill adds invoices and the wait for a transfer to the end of settling.
-func (s *Sale) bill(p *Purchase, b billing, next jobs.Next) jobs.Next {
+func (s *Sale) bill(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
 	if b.payUntil > 0 && next.Step == jobs.Done {
 		next.Step, next.Wait = Owed, s.untilNextLook(b.payUntil)
 	}

@@ -251,7 +251,7 @@ func TestTicketsAboveARoomsLimitCanStillBeChanged(t *testing.T) {
 	c.Finish(t, "friend")
 
 	c.Reseats("tour", "A-1-4>A-2-1")
-	c.Grants(c.WishTo(sale.ToTicketType, "tour", "A-1-5>child"))
+	c.Grants(c.RequestTo(sale.ToTicketType, "tour", "A-1-5>child"))
 	f.Corrects(t, c.ID, "right@buyer.test")
 	f.Has(c, 2, 25000, 3500, "")
 	if got := f.TicketsOf(t, "friend"); len(got) != 3 {
@@ -317,7 +317,7 @@ func TestAnOrderWithAFullHistoryCanBePassedOnAndRefunded(t *testing.T) {
 	}
 
 	move := all[0].Place + ">A-40-1"
-	_, err := c.Accept(ctx, c.Now(), c.WishTo(sale.ToOtherSeats, "tour", move), sale.Consent{})
+	_, err := c.Accept(ctx, c.Now(), c.RequestTo(sale.ToOtherSeats, "tour", move), sale.Consent{})
 	if err == nil || !strings.Contains(err.Error(), "use Exchange or Transfer") {
 		t.Fatalf("another seat gets %v", err)
 	}

@@ -50,12 +50,12 @@ const (
 
 // News is what has happened to a purchase since its buyer was last told. It is kept with the mail.
 type News struct {
-	Ended    []Ended `json:"ended,omitempty"`
-	Refunded int64   `json:"refunded,omitempty"`
+	Ended    []EndedTicket `json:"ended,omitempty"`
+	Refunded int64         `json:"refunded,omitempty"`
 	// ToGiftCard has gone back to a gift card, and ToGiveBack waits for staff to hand it out or transfer it.
 	ToGiftCard int64 `json:"gift,omitempty"`
 	ToGiveBack int64 `json:"give_back,omitempty"`
-	// Blocked and Undecided are as in [Ways].
+	// Blocked and Undecided are as in [RefundSplit].
 	Blocked   int64 `json:"blocked,omitempty"`
 	Undecided int64 `json:"undecided,omitempty"`
 	// ToEarlier has gone back to the purchase whose tickets were exchanged for these, which refunds it.
@@ -68,8 +68,8 @@ type News struct {
 	Invoice  int64  `json:"invoice,omitempty"` // its number
 }
 
-// Ended is a ticket that is not valid any more.
-type Ended struct {
+// EndedTicket is a ticket that is not valid any more.
+type EndedTicket struct {
 	Event    string `json:"event"`
 	Place    string `json:"place"`
 	IsArea   bool   `json:"area,omitempty"`
@@ -86,8 +86,8 @@ func ReadNews(column string) (*News, error) {
 	return n, asJSON{n}.Scan(column)
 }
 
-// told is what a buyer knows of a purchase.
-type told struct {
+// notifiedState is what a buyer knows of a purchase.
+type notifiedState struct {
 	Changes uint32   `json:"changes"`         // of the buyer's own orders
 	Ended   []string `json:"ended,omitempty"` // names of tickets
 	IsAll   bool     `json:"all,omitempty"`   // a recovery has only repeated changes, which are no news
@@ -102,7 +102,7 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 	if p.Outstanding <= 0 || p.Payment == ByInvoice || p.ChargedBack > 0 {
 		return 0, nil
 	}
-	var known told
+	var known notifiedState
 	err := s.Store.QueryRowContext(ctx, `select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
 	if err != nil {
 		return 0, err
@@ -130,8 +130,8 @@ func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 		h.AddRefund(tx, p.ID, orderhistory.ToEarlier, l.toCredit))
 }
 
-// tell queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
-func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
+// notifyBuyer queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
+func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	money := l.money
 	if len(sold.orders) == 0 && len(sold.over) > 0 { // the events are long over, and only the bank had news
 		return nil
@@ -142,7 +142,7 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 		}
 		return AddMail(tx, p.ID+".refunded", p.ID, MailRefunded)
 	}
-	before, err := p.readTold(tx, sold)
+	before, err := p.readNotified(tx, sold)
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 		return nil
 	}
 	if p.SoldAt == 0 {
-		return p.tellOfTickets(tx, p.mailName(sold))
+		return p.notifyOfTickets(tx, p.mailName(sold))
 	}
 	news.Refunded, news.ToEarlier = max(0, money.Refunded-p.Refunded), l.toCredit
 	news.Blocked, news.Undecided = l.newlyBlocked, max(0, l.undecided-p.Undecided())
@@ -186,7 +186,7 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 	if err := news.markExchanged(tx); err != nil {
 		return err
 	}
-	return p.tellOfChange(tx, name, news)
+	return p.notifyOfChange(tx, name, news)
 }
 
 // markExchanged marks the tickets that exchanges have ended. The core calls them cancelled.
@@ -204,7 +204,7 @@ func (n *News) markExchanged(tx *sql.Tx) error {
 }
 
 // mailName returns the name of the mail about a state of the orders. Orders count their changes, so each is told once.
-func (p *Purchase) mailName(sold *sold) string {
+func (p *Purchase) mailName(sold *soldOrders) string {
 	changes := uint32(0)
 	for _, o := range sold.orders {
 		changes += o.Version
@@ -219,11 +219,11 @@ func (p *Purchase) mailName(sold *sold) string {
 	return name
 }
 
-// readTold reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that happened
+// readNotified reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that happened
 // before their last mail.
-func (p *Purchase) readTold(tx *sql.Tx, sold *sold) (known *told, err error) {
+func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedState, err error) {
 	if p.SoldAt == 0 {
-		return &told{}, nil
+		return &notifiedState{}, nil
 	}
 	err = tx.QueryRow(`select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
 	if err != nil {
@@ -235,7 +235,7 @@ func (p *Purchase) readTold(tx *sql.Tx, sold *sold) (known *told, err error) {
 	var last int64
 	err = tx.QueryRow(`select coalesce(max(created), 0) from mails where purchase = $1 and template in ($2, $3)`,
 		p.ID, MailTickets, MailChanged).Scan(&last)
-	known = &told{}
+	known = &notifiedState{}
 	for _, o := range sold.orders {
 		for i := range o.Removed {
 			if r := &o.Removed[i]; r.At.UnixMilli() <= last {
@@ -248,8 +248,8 @@ func (p *Purchase) readTold(tx *sql.Tx, sold *sold) (known *told, err error) {
 
 // newsSince returns what the buyer does not know yet, and all that the buyer knows afterwards. Tickets that were passed on
 // concern the buyer only when they are cancelled, since their money goes back then.
-func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
-	news, now := &News{Purchase: p.ID}, &told{Repriced: map[string]int{}}
+func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *notifiedState) {
+	news, now := &News{Purchase: p.ID}, &notifiedState{Repriced: map[string]int{}}
 	now.CreditBack = p.Payments.sum(func(m *Payment) bool { return m.isLent() && m.Amount > 0 })
 	news.IsCreditBack = now.CreditBack > before.CreditBack
 	parts := p.Parts()
@@ -285,8 +285,8 @@ func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
 	return news, now
 }
 
-func endedOf(event string, r *client.RemovedPlace, wasGiven bool) Ended {
-	return Ended{
+func endedOf(event string, r *client.RemovedPlace, wasGiven bool) EndedTicket {
+	return EndedTicket{
 		Event: event, Place: r.Seat + r.Table + r.Area, IsArea: r.Area != "", Why: r.Why, WasGiven: wasGiven,
 		ticket: r.Ticket,
 	}
@@ -295,8 +295,8 @@ func endedOf(event string, r *client.RemovedPlace, wasGiven bool) Ended {
 // exchangePatience is how long new tickets wait for the old ones to be given back, so that one mail can tell of both.
 const exchangePatience = 30 * time.Second
 
-// tellOfTickets queues the first mail of a purchase.
-func (p *Purchase) tellOfTickets(tx *sql.Tx, name string) error {
+// notifyOfTickets queues the first mail of a purchase.
+func (p *Purchase) notifyOfTickets(tx *sql.Tx, name string) error {
 	if p.Payer != "" {
 		return AddMail(tx, name, p.ID, MailReceived)
 	}
@@ -321,9 +321,9 @@ func (p *Purchase) joinExchange(tx *sql.Tx, news *News) (joined bool, err error)
 		p.ID, MailExchanged, asJSON{news}, jobs.Now()))
 }
 
-// tellOfChange queues a mail about a change. If the change is an event's cancellation, the buyer may know of it
+// notifyOfChange queues a mail about a change. If the change is an event's cancellation, the buyer may know of it
 // already.
-func (p *Purchase) tellOfChange(tx *sql.Tx, name string, news *News) error {
+func (p *Purchase) notifyOfChange(tx *sql.Tx, name string, news *News) error {
 	event, err := news.cancelledEvent(tx, p)
 	if err != nil {
 		return err
@@ -347,14 +347,14 @@ func (p *Purchase) tellOfChange(tx *sql.Tx, name string, news *News) error {
 // cancelledEvent returns the cancelled event with which all these tickets have ended; "" = they had another reason.
 // Add-ons that have followed them do not count.
 func (n *News) cancelledEvent(tx *sql.Tx, p *Purchase) (event string, err error) {
-	ended := slices.DeleteFunc(slices.Clone(n.Ended), func(e Ended) bool {
+	ended := slices.DeleteFunc(slices.Clone(n.Ended), func(e EndedTicket) bool {
 		l := p.FirstLineFor(e.Event)
 		return l != nil && (l.IsExtra || l.IsBeside)
 	})
 	if len(ended) == 0 {
 		ended = n.Ended
 	}
-	isOther := func(e Ended) bool { return e.Why != WhyCancelled || e.Event != ended[0].Event }
+	isOther := func(e EndedTicket) bool { return e.Why != WhyCancelled || e.Event != ended[0].Event }
 	if len(ended) == 0 || slices.ContainsFunc(ended, isOther) {
 		return "", nil
 	}
@@ -400,9 +400,9 @@ func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table:
 // Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
 const Claimed = "claimed"
 
-// Claim stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
+// ClaimFact stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
 // since a time.
-func Claim(s *store.Store, fact, value, purchase string, since int64) (isFirst bool, err error) {
+func ClaimFact(s *store.Store, fact, value, purchase string, since int64) (isFirst bool, err error) {
 	return s.ChangeTx(`insert into mails (mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
 		on conflict (mail) do update set news = excluded.news, created = excluded.created
 		where mails.news = excluded.news or mails.created < $7`,

@@ -59,7 +59,7 @@ func (s *Sale) BookTransfer(
 			if share.Amount == 0 {
 				continue
 			}
-			share.about = s.Store.Seal(payer, "payment", share.ID)
+			share.sealedNote = s.Store.Seal(payer, "payment", share.ID)
 			if err := bookForInvoice(tx, &share); err != nil {
 				return err
 			}

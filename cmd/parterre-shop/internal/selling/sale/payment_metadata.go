@@ -11,11 +11,11 @@ import (
 
 // The provider keeps a purchase's holds with its payment, so that a row that a backup lacks can be written again.
 
-// maxAboutBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
-const maxAboutBytes = 15_000
+// maxMetadataBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
+const maxMetadataBytes = 15_000
 
-// aboutLine is what the provider keeps of a line besides its parts.
-type aboutLine struct {
+// lineMetadata is what the provider keeps of a line besides its parts.
+type lineMetadata struct {
 	Others  int    `json:"n,omitempty"` // parts after the first
 	Group   string `json:"g,omitempty"` // the hold of a group
 	IsExtra bool   `json:"x,omitempty"`
@@ -24,15 +24,15 @@ type aboutLine struct {
 	Evenings []int64 `json:"e,omitempty"` // the prices that its tickets have from a subscription
 }
 
-// about returns what the provider keeps with the payment. Parts are written as "event hold", one after the other.
-func (p *Purchase) about(shop string) pay.About {
+// paymentMetadata returns what the provider keeps with the payment. Parts are written as "event hold", one after the other.
+func (p *Purchase) paymentMetadata(shop string) pay.About {
 	var parts, lines []string
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
 			parts = append(parts, part.Event, part.Hold)
 		}
-		about := aboutLine{len(l.Season.Others), l.Season.Hold, l.IsExtra, l.NoFee, l.eveningPrices()}
-		word, _ := json.Marshal(about) // it has no spaces
+		metadata := lineMetadata{len(l.Season.Others), l.Season.Hold, l.IsExtra, l.NoFee, l.eveningPrices()}
+		word, _ := json.Marshal(metadata) // it has no spaces
 		lines = append(lines, string(word))
 	}
 	return pay.About{
@@ -48,22 +48,22 @@ func readParts(text string) (parts []Part) {
 	return parts
 }
 
-// linesOf returns the lines that about wrote. Release 0.3.0 described one line, and all further parts were extras.
+// linesOf returns the lines that paymentMetadata wrote. Release 0.3.0 described one line, and all further parts were extras.
 func linesOf(a *pay.About) (lines []*Line) {
 	group, others, _ := strings.Cut(a.Season, " ")
 	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
 	for words := strings.Fields(a.Lines); len(parts) > 0; {
-		about := aboutLine{IsExtra: true}
+		metadata := lineMetadata{IsExtra: true}
 		if i := len(lines); i < len(words) {
-			about = aboutLine{}
-			_ = json.Unmarshal([]byte(words[i]), &about) // a word that staff have spoilt leaves a line of one part
+			metadata = lineMetadata{}
+			_ = json.Unmarshal([]byte(words[i]), &metadata) // a word that staff have spoilt leaves a line of one part
 		} else if i == 0 {
-			about = aboutLine{Others: len(readParts(others)), Group: group}
+			metadata = lineMetadata{Others: len(readParts(others)), Group: group}
 		}
-		end := min(1+max(about.Others, 0), len(parts))
+		end := min(1+max(metadata.Others, 0), len(parts))
 		lines = append(lines, &Line{
-			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: about.IsExtra,
-			NoFee: about.NoFee, Season: Season{Hold: about.Group, Others: parts[1:end]}, Evenings: eveningsAt(about.Evenings),
+			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: metadata.IsExtra,
+			NoFee: metadata.NoFee, Season: Season{Hold: metadata.Group, Others: parts[1:end]}, Evenings: eveningsAt(metadata.Evenings),
 		})
 		parts = parts[end:]
 	}

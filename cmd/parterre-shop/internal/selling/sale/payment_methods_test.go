@@ -37,8 +37,8 @@ func TestARefundThatItsMethodNoLongerTakesIsTransferred(t *testing.T) {
 	w := saletest.NewWorld(t)
 	w.Counter(t).Pays(fakestripe.PayPal)
 	c := w.Counter(t).Pays(fakestripe.OldPayPal)
-	page, err := c.Affected(t.Context(), shoptest.Event)
-	if err != nil || page.Ways != (sale.Ways{ByProvider: 10000, TooOld: 10000}) || page.TooOldOrders != 1 {
+	page, err := c.ImpactOfCancelling(t.Context(), shoptest.Event)
+	if err != nil || page.RefundSplit != (sale.RefundSplit{ByProvider: 10000, TooOld: 10000}) || page.TooOldOrders != 1 {
 		t.Fatalf("%+v, %v", page, err)
 	}
 	c.Returns().Has("refund_too_old 5000", 0).Settles().Has("", 0)

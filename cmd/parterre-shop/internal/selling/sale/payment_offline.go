@@ -40,7 +40,7 @@ type Payment struct {
 	Corrects     string // the payment that was booked with the wrong means
 	Source       string // of an exchange's credit: the purchase whose money it is
 	Closing      string // that has counted it; "" = none yet
-	about        []byte // sealed
+	sealedNote   []byte // sealed
 	isBlocked    bool   // it went back to a gift card that was blocked for fraud by then
 	cardState    string // of its gift card, as it was when the row was read
 	cardFirstID  string // "" = that card was never replaced
@@ -103,7 +103,7 @@ func readPayments(ctx context.Context, db store.Querier, which string, args ...a
 		rounding, source, blocked = 1, ` + cardColumns + ` from payments where `
 	return store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
 		return []any{
-			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.about,
+			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.sealedNote,
 			&m.Rounding, &m.Source, &m.isBlocked, &m.cardState, &m.cardFirstID,
 		}
 	})
@@ -138,7 +138,7 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, blocked, booked)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14,
 			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
-		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.about, m.Rounding,
+		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.sealedNote, m.Rounding,
 		m.Source, store.Bit(m.isBlocked))
 	if !isNew || m.Means != Gift {
 		return isNew, err

@@ -81,7 +81,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 // While webhooks come, the first look is later: in a rush the provider's reads are needed for those who have paid.
 func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 	least := s.Look
-	if time.Since(time.UnixMilli(s.hinted.Load())) < hintedLook {
+	if time.Since(time.UnixMilli(s.lastWebhook.Load())) < hintedLook {
 		least = max(least, hintedLook)
 	}
 	wait, left := min(max(least, age), maxLook), time.Until(time.UnixMilli(holdEnds))
@@ -154,7 +154,7 @@ func hurry(id string) func(*sql.Tx) error {
 // TakeHint writes down that a payment is to be looked at, and leaves the work to the sweep: the provider's page keeps
 // the buyer waiting until its webhook is answered.
 func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
-	s.hinted.Store(jobs.Now())
+	s.lastWebhook.Store(jobs.Now())
 	if from := s.Providers().Named(h.Provider); from != nil && h.Purchase == "" && h.Reference != "" {
 		if h.Purchase, err = from.PurchaseOf(ctx, h.Reference); errors.Is(err, pay.ErrUnknown) {
 			return nil

@@ -20,9 +20,9 @@ const (
 	keptForRead = time.Minute
 )
 
-// turns gives purchases their turns for a payment page while the provider refuses calls as too many. A turn is stored as
+// paymentThrottle gives purchases their turns for a payment page while the provider refuses calls as too many. A turn is stored as
 // the time at which the row is due, so nobody loses it in a crash.
-type turns struct {
+type paymentThrottle struct {
 	mu   sync.Mutex
 	last time.Time // the last turn; in the past = there is no line
 	rate pay.Rate
@@ -30,37 +30,37 @@ type turns struct {
 
 // Replace makes a new Sale go on with the line of a former one, and with its knowledge that webhooks come.
 func (s *Sale) Replace(former *Sale) {
-	s.hinted.Store(former.hinted.Load())
-	former.turns.mu.Lock()
-	defer former.turns.mu.Unlock()
-	s.turns.last, s.turns.rate = former.turns.last, former.turns.rate
+	s.lastWebhook.Store(former.lastWebhook.Load())
+	former.throttle.mu.Lock()
+	defer former.throttle.mu.Unlock()
+	s.throttle.last, s.throttle.rate = former.throttle.last, former.throttle.rate
 }
 
 // count notes that the provider has opened a page.
-func (l *turns) count(now time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.rate.Count(now)
+func (t *paymentThrottle) count(now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.rate.Count(now)
 }
 
 // join returns the time until the next free turn. If there is no line, it begins one for a purchase that the provider
 // has refused, and returns 0 for any other purchase.
-func (l *turns) join(now time.Time, wasRefused bool) time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	if wasRefused {
-		l.rate.Refused(now)
+		t.rate.Refused(now)
 	}
-	wait := l.last.Sub(now)
+	wait := t.last.Sub(now)
 	switch {
 	case wait > 0:
-		wait = min(wait+l.rate.Gap(), maxLine)
+		wait = min(wait+t.rate.Gap(), maxLine)
 	case wasRefused:
 		wait = crowdedPause
 	default:
 		return 0
 	}
-	l.last = now.Add(wait)
+	t.last = now.Add(wait)
 	return wait
 }
 

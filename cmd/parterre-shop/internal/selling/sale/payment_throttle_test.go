@@ -6,11 +6,11 @@ import (
 )
 
 func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
-	var l turns
+	var throttle paymentThrottle
 	now := time.Unix(1000, 0)
 	joins := func(wasRefused bool, want time.Duration) {
 		t.Helper()
-		if wait := l.join(now, wasRefused); wait != want {
+		if wait := throttle.join(now, wasRefused); wait != want {
 			t.Errorf("the wait is %s, want %s", wait, want)
 		}
 	}
@@ -19,14 +19,14 @@ func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
 	joins(false, 1040400*time.Microsecond)
 	joins(true, 1080800*time.Microsecond)
 	for i := range 200 { // an account with a higher limit
-		l.count(now.Add(time.Duration(i) * 10 * time.Millisecond))
+		throttle.count(now.Add(time.Duration(i) * 10 * time.Millisecond))
 	}
 	joins(false, 1090900*time.Microsecond)
 	now = now.Add(2 * time.Second)
 	joins(false, 0)
 	now = now.Add(time.Minute)
 	for range 50 { // the limit has fallen, or was a burst
-		l.count(now)
+		throttle.count(now)
 	}
 	joins(true, time.Second)
 	joins(false, 1020200*time.Microsecond)
@@ -35,9 +35,9 @@ func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
 func TestNobodyJumpsTheLineWhenSettingsAreSaved(t *testing.T) {
 	var former, s Sale
 	now := time.Unix(1000, 0)
-	first := former.turns.join(now, true)
+	first := former.throttle.join(now, true)
 	s.Replace(&former)
-	if wait := s.turns.join(now, false); wait <= first {
+	if wait := s.throttle.join(now, false); wait <= first {
 		t.Errorf("the first buyer waits %s, and the second %s", first, wait)
 	}
 }

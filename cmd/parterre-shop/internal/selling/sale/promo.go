@@ -33,7 +33,7 @@ var ErrCodeNeeded = errors.New("sale: the cart needs its code")
 
 // UseCode gives a cart another code, and prices the cart anew. "" removes the code.
 func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
-	return s.changeRequest(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error { // a line may have joined since p was read
+	return s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error { // a line may have joined since p was read
 		if code != now.Code && slices.ContainsFunc(now.Lines, now.needsCode) {
 			return ErrCodeNeeded
 		}
@@ -71,18 +71,18 @@ func (c *Choice) mayTake(ticketType string) bool {
 	return !catalog.IsHidden(ticketType) && (c.IsMember || !catalog.IsForMembers(ticketType))
 }
 
-// claim is what a cart wants of its code.
-type claim struct {
+// promoClaim is what a cart wants of its code.
+type promoClaim struct {
 	code *codes.Code // nil = it has none
 	// places has an entry for each single place at its list price. The first places get the uses.
-	places         []claimed
+	places         []claimedPlace
 	needed, wanted int64
 	barred         *Line  // the code does not open all its places; nil = there is no such line
 	why            string // it is barred
 }
 
-// claimed is a place of a line.
-type claimed struct {
+// claimedPlace is a place of a line.
+type claimedPlace struct {
 	client.Place
 	line *Line
 	rank int // 2 = it needs a use, 1 = it wants a use
@@ -91,7 +91,7 @@ type claimed struct {
 }
 
 // claimOf returns what the places of a cart want of its code.
-func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*claim, error) {
+func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*promoClaim, error) {
 	code, err := codes.Find(ctx, s.Store, p.Code)
 	if err != nil {
 		return nil, err
@@ -100,8 +100,8 @@ func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*claim, error) {
 }
 
 // claim returns what the places of a cart want of a code. The dearest places of all lines get its uses.
-func (p *Purchase) claim(code *codes.Code) *claim {
-	c := &claim{code: code}
+func (p *Purchase) claim(code *codes.Code) *promoClaim {
+	c := &promoClaim{code: code}
 	for _, l := range p.Lines {
 		counts := code != nil && l.IsCoded
 		for _, place := range l.carried() {
@@ -127,13 +127,13 @@ func (p *Purchase) claim(code *codes.Code) *claim {
 	return c
 }
 
-func (c *claim) sort() {
-	slices.SortStableFunc(c.places, func(a, b claimed) int { return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price)) })
+func (c *promoClaim) sort() {
+	slices.SortStableFunc(c.places, func(a, b claimedPlace) int { return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price)) })
 }
 
 // keepToLimit takes the code away from the places of a date beyond its limit, which were chosen without that limit. If
 // such a place needs the code, the newest line of the date that needs it is barred.
-func (c *claim) keepToLimit(p *Purchase) {
+func (c *promoClaim) keepToLimit(p *Purchase) {
 	counts := map[string]int64{}
 	for i := range c.places {
 		place := &c.places[i]
@@ -263,7 +263,7 @@ func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 
 // lack returns a line that the buyer may not have for want of the code or its uses, and why; nil = there is none. Of
 // several lines, the newest goes.
-func (c *claim) lack(p *Purchase) (lacking *Line, why string) {
+func (c *promoClaim) lack(p *Purchase) (lacking *Line, why string) {
 	if c.barred != nil || c.needed <= p.CodeUses {
 		return c.barred, c.why
 	}
@@ -279,7 +279,7 @@ func (c *claim) lack(p *Purchase) (lacking *Line, why string) {
 
 // priced returns the places of a line with their prices for the uses of the cart, how many uses go to the line, and
 // its Reductions.
-func (c *claim) priced(p *Purchase, l *Line) (places []client.Place, uses int64, reductions []reduction) {
+func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses int64, reductions []reduction) {
 	for i, place := range c.places {
 		if place.line != l {
 			continue

@@ -80,7 +80,7 @@ func (p *Purchase) assignUses(l *Line, tickets []client.Place) (numbers []string
 }
 
 // settleCode gives back the uses of cancelled tickets, and writes the discount of the remaining tickets.
-func (p *Purchase) settleCode(tx *sql.Tx, sold *sold) error {
+func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	if p.CodeUses == 0 && p.Request.HasEvenings { // a subscription's price is no discount on a receipt
 		return p.set(`discount = 0`)(tx)
 	}
@@ -143,7 +143,7 @@ func (x *Plan) lendable(p *Purchase) (numbers []string) {
 		return nil
 	}
 	for _, name := range x.Names() {
-		if l := x.old.LineOf(name); l.IsCoded && slices.Contains(x.old.codedTickets(l, x.books.of(l)), l.useOf(name)) {
+		if l := x.old.LineOf(name); l.IsCoded && slices.Contains(x.old.codedTickets(l, x.families.of(l)), l.useOf(name)) {
 			numbers = append(numbers, l.useOf(name))
 		}
 	}

@@ -46,7 +46,7 @@ func TestAUseBelongsToItsTicket(t *testing.T) {
 
 		asStored()
 		swap := client.OrderChangeRequest{Swap: map[string]string{c.TicketAt(0).Place: "A-40-1"}}
-		c.Must(c.Change(t.Context(), c.Now(), saletest.ByOlga, func() error {
+		c.Must(c.ChangeOrder(t.Context(), c.Now(), saletest.ByOlga, func() error {
 			_, err := c.Core.ChangeOrder(t.Context(), shoptest.Event, c.Now().Hold, swap)
 			return err
 		}))

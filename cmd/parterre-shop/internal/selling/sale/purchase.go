@@ -41,7 +41,7 @@ type Request struct {
 	Entry string `json:"entry,omitempty"`
 	// Take are tickets of another order, which passes them on.
 	Take []string `json:"take,omitempty"`
-	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.Replace].
+	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.MakeExchange].
 	Instead string `json:"instead,omitempty"`
 	// Exchanged is the [Plan.Key] of those tickets. Release 0.3.0 had none: it took all, and credited nothing.
 	Exchanged string `json:"exchanged,omitempty"`
@@ -120,11 +120,11 @@ type Purchase struct {
 	askedAt int64 // when the payment page was opened
 	round   int   // is part of the core's keys: it rises when the buyer chooses again
 
-	isSettledByHand bool  // staff have settled it while it was stuck
-	hasOtherNames   bool  // the core knows its buyer by another name in some of its orders
-	settling        *sold // its orders, once the step Settle has read them
+	isSettledByHand bool        // staff have settled it while it was stuck
+	hasOtherNames   bool        // the core knows its buyer by another name in some of its orders
+	settling        *soldOrders // its orders, once the step Settle has read them
 
-	accepted *accepted // the terms of its refund, once the step Cancel has read them
+	accepted *acceptedPlan // the terms of its refund, once the step Cancel has read them
 
 	recorded int64  // how often its record was rewritten
 	doubted  int64  // when a recovery found that staff must decide before money goes back; 0 = they need not

@@ -32,9 +32,9 @@ func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx
 	return whenFree(ctx, func() error { return s.change(ctx, id, write) })
 }
 
-// Change runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
+// ChangeOrder runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
 // crashes in between, Follow schedules the settling.
-func (s *Sale) Change(ctx context.Context, p *Purchase, a *orderhistory.Action, call func() error) error {
+func (s *Sale) ChangeOrder(ctx context.Context, p *Purchase, a *orderhistory.Action, call func() error) error {
 	action := rand.Text()
 	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.History().AddAs(tx, action, p.ID, a) }); err != nil {
 		return err

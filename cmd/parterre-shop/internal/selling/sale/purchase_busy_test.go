@@ -31,7 +31,7 @@ func cheaperSeat(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 		Override: true, Remove: &client.Selection{Seats: []string{tickets[0].Place}},
 		Add: &client.Selection{Tickets: []client.SeatTicket{{Seat: seat, Price: &price}}},
 	}
-	return s.Change(ctx, p, &orderhistory.Action{Who: "olga", What: "Other seats", Why: "A pillar"}, func() error {
+	return s.ChangeOrder(ctx, p, &orderhistory.Action{Who: "olga", What: "Other seats", Why: "A pillar"}, func() error {
 		_, err := s.Core.ChangeOrder(ctx, p.Event, p.Hold, change)
 		return err
 	})

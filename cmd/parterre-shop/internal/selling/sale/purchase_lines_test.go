@@ -52,7 +52,7 @@ func beginsWith(lines ...*sale.Line) func(context.Context, *sale.Sale, *sale.Pur
 	}
 }
 
-func addsTempest(l *life, p *sale.Purchase) *sale.Change {
+func addsTempest(l *life, p *sale.Purchase) *sale.CartChange {
 	if len(p.Lines) > 1 {
 		return nil
 	}
@@ -68,17 +68,17 @@ func init() {
 		"returns-the-date-with-the-fee": {
 			card: fakestripe.Good, begin: both, after: saletest.ReturnFirst, keeps: 15350, keptFee: 350,
 		},
-		"removes-a-date": {card: fakestripe.Good, begin: both, keeps: 15350, edits: func(_ *life, p *sale.Purchase) *sale.Change {
+		"removes-a-date": {card: fakestripe.Good, begin: both, keeps: 15350, edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
 			if len(p.Lines) == 1 {
 				return nil
 			}
-			return &sale.Change{Remove: []string{p.Lines[0].ID}}
+			return &sale.CartChange{Remove: []string{p.Lines[0].ID}}
 		}},
-		"adds-too-many": {card: fakestripe.Good, begin: one, keeps: 6350, edits: func(_ *life, p *sale.Purchase) *sale.Change {
+		"adds-too-many": {card: fakestripe.Good, begin: one, keeps: 6350, edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
 			if len(p.Refused) > 0 {
 				return nil
 			}
-			return &sale.Change{Add: []*sale.Line{saletest.BestOf(tempest, 900)}}
+			return &sale.CartChange{Add: []*sale.Line{saletest.BestOf(tempest, 900)}}
 		}},
 		"loses-the-second-date": {card: fakestripe.Good, begin: both, fails: true, meanwhile: releaseLast},
 		"loses-it-and-has-paid": {card: fakestripe.AtOnce, begin: both, fails: true, days: 2, meanwhile: releaseLast},
@@ -169,7 +169,7 @@ func TestALineThatIsChosenAgainGetsItsTimeForPaying(t *testing.T) {
 		if after.ExtensionsLeft == before.ExtensionsLeft {
 			t.Errorf("checkout %d has not extended the hold", round+1)
 		}
-		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Remove: []string{line.ID}}))
+		c.Must(c.ChangeCart(ctx, c.ID, sale.CartChange{Remove: []string{line.ID}}))
 	}
 }
 
@@ -238,7 +238,7 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 	}
 
 	c = w.CartOf(t, "other", withCode("TENTH", codes.Code{Percent: 10_00}), saletest.BestOf(seagull, 1))
-	guest := sale.Change{Add: []*sale.Line{invited(tempest)}, Code: w.Code(t, "GUEST", codes.Code{Uses: 1})}
+	guest := sale.CartChange{Add: []*sale.Line{invited(tempest)}, Code: w.Code(t, "GUEST", codes.Code{Uses: 1})}
 	if err := c.ChangeCart(ctx, c.ID, guest); !errors.Is(err, sale.ErrOtherCode) || len(c.Now().Lines) != 1 {
 		t.Errorf("the uses of one code pay for the allotment of another: %v", err)
 	}
@@ -257,7 +257,7 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 		why string
 	}{"elsewhere": {codes.Code{Scope: seagull}, sale.ReasonCodeNeeded}, "once": {codes.Code{Uses: 1}, sale.ReasonCodeUsedUp}} {
 		c = w.CartOf(t, id, withCode(strings.ToUpper(id), code.Code), invited(seagull))
-		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Add: []*sale.Line{invited(tempest)}, Code: c.Now().Code}))
+		c.Must(c.ChangeCart(ctx, c.ID, sale.CartChange{Add: []*sale.Line{invited(tempest)}, Code: c.Now().Code}))
 		c.HasRefused(tempest, code.why, 6350)
 		if c.Now().CodeUses != 1 {
 			t.Errorf("%s: %d uses", id, c.Now().CodeUses)
@@ -313,7 +313,7 @@ func TestEachLineCountsAgainstItsAddress(t *testing.T) {
 	w := saletest.NewWorld(t)
 	putDates(w, t)
 	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "first"}
-	c.Rules = sale.Rules{Window: time.Hour, RefuseAddress: 3}
+	c.Rules = sale.FraudRules{Window: time.Hour, RefuseAddress: 3}
 	start := func(id string, lines ...*sale.Line) *sale.Purchase {
 		p := saletest.WithLines(id, lines...)
 		p.Origin = "home"
@@ -339,12 +339,12 @@ func TestAnExtraLeavesWithItsDate(t *testing.T) {
 	c := w.CartOf(t, "p1", nil, saletest.BestOf(seagull, 1), saletest.BestOf(tempest, 1))
 	c.Must(c.SetExtra(t.Context(), c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1, With: seagull}))
 	parking := c.Now().Lines[2]
-	c.Must(c.ChangeCart(t.Context(), c.ID, sale.Change{Remove: []string{c.Now().Lines[0].ID}}))
+	c.Must(c.ChangeCart(t.Context(), c.ID, sale.CartChange{Remove: []string{c.Now().Lines[0].ID}}))
 	_, err := c.Core.GetHold(t.Context(), parking.Event, parking.Hold)
 	if p := c.Now(); p.Amount != 7850 || p.Event != tempest || client.CodeOf(err) != client.CodeHoldReleased {
 		t.Errorf("%s for %d, and the car park: %v", p.Event, p.Amount, err)
 	}
-	c.Must(c.ChangeCart(t.Context(), c.ID, sale.Change{Remove: []string{c.Now().Lines[0].ID}}))
+	c.Must(c.ChangeCart(t.Context(), c.ID, sale.CartChange{Remove: []string{c.Now().Lines[0].ID}}))
 	c.IsUndone("")
 }
 

@@ -92,24 +92,24 @@ func (p *Purchase) Events() (keys []string) {
 	return slices.Compact(keys)
 }
 
-// reservation is what is extended, paid and given back in one call: a hold, or the holds of a group.
-type reservation struct {
+// holdUnit is what is extended, paid and given back in one call: a hold, or the holds of a group.
+type holdUnit struct {
 	name        string // in idempotency keys
 	group, hold string // "" = it is a hold of its own
 	parts       []Part
 }
 
-// reservations returns the calls that a line needs. A line whose hold the shop has not seen needs none.
-func (l *Line) reservations() (all []reservation) {
+// holdUnits returns the calls that a line needs. A line whose hold the shop has not seen needs none.
+func (l *Line) holdUnits() (all []holdUnit) {
 	if l.IsNew {
 		return nil
 	}
 	if l.Season.Hold != "" {
 		group, _, _ := strings.Cut(l.Event, ":")
-		return []reservation{{l.ID, group, l.Season.Hold, l.Parts()}}
+		return []holdUnit{{l.ID, group, l.Season.Hold, l.Parts()}}
 	}
 	for i, part := range l.Parts() {
-		all = append(all, reservation{name: l.ID, parts: []Part{part}})
+		all = append(all, holdUnit{name: l.ID, parts: []Part{part}})
 		if i > 0 {
 			all[i].name += "/" + part.Hold
 		}
@@ -119,7 +119,7 @@ func (l *Line) reservations() (all []reservation) {
 
 // extend keeps the places for a time from now, and returns its end. Unless it is overriding, it uses up one of the
 // extensions that the event allows.
-func (r *reservation) extend(
+func (r *holdUnit) extend(
 	ctx context.Context, core *client.Client, seconds int, isOverriding bool, options ...client.Option,
 ) (*time.Time, error) {
 	extendGroup, extendOne := core.ExtendGroup, core.Extend
@@ -143,7 +143,7 @@ func (r *reservation) extend(
 // confirm sells the places of a line of a purchase, with its record unless that is nil.
 func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, kept client.Metadata) (err error) {
 	var refusal error
-	for _, r := range l.reservations() {
+	for _, r := range l.holdUnits() {
 		name := fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name)
 		request := client.ConfirmRequest{Hold: r.hold, Reference: p.ID, IfExpired: "retake"}
 		if kept != nil { // a key belongs to one body
@@ -203,7 +203,7 @@ func (p *Purchase) confirmPart(
 
 // giveBack gives the places of a line back for good, and reports whether some had been sold.
 func (l *Line) giveBack(ctx context.Context, core *client.Client) (wasSold bool, _ error) {
-	for _, r := range l.reservations() {
+	for _, r := range l.holdUnits() {
 		was, err := r.giveBack(ctx, core)
 		wasSold = wasSold || was
 		if err != nil {
@@ -214,7 +214,7 @@ func (l *Line) giveBack(ctx context.Context, core *client.Client) (wasSold bool,
 }
 
 // giveBack gives the places back for good, and reports whether they had been sold.
-func (r *reservation) giveBack(ctx context.Context, core *client.Client) (wasSold bool, err error) {
+func (r *holdUnit) giveBack(ctx context.Context, core *client.Client) (wasSold bool, err error) {
 	if r.group != "" {
 		err = core.ReleaseGroup(ctx, r.group, r.hold)
 	} else {

@@ -60,7 +60,7 @@ func (p *Purchase) postStuck(tx *sql.Tx) error {
 	if sold == nil || p.SoldAt == 0 && sold.money == nil {
 		return nil
 	}
-	stored, err := readStandings(tx, `purchase = $1`, p.ID)
+	stored, err := readPurchaseTotals(tx, `purchase = $1`, p.ID)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (p *Purchase) postStuck(tx *sql.Tx) error {
 	if p.SoldAt > 0 {
 		now.bill = sold.bill
 	} else {
-		now.see(sold.money)
+		now.takeProviderSums(sold.money)
 	}
 	return journal.Post(tx, p.ID, jobs.Now(), now.rows(sold.kinds)...)
 }

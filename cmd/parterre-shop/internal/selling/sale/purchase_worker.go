@@ -165,7 +165,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	}
 	toPay := time.Duration(event.HoldTTLSeconds) * time.Second
 	if t.Tries == 0 { // else its turn has come
-		if wait := s.turns.join(time.Now(), false); wait > 0 {
+		if wait := s.throttle.join(time.Now(), false); wait > 0 {
 			return s.putOff(ctx, p, t, wait, toPay)
 		}
 	}
@@ -178,12 +178,12 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return jobs.Next{}, err
 	}
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
-		About: p.about(s.Store.Shop()), Title: title,
+		About: p.paymentMetadata(s.Store.Shop()), Title: title,
 		Currency: p.Currency, Amount: p.ToPay(), Return: s.Ticketing.URLAfterPayment(p), Language: p.Language,
 		SecondFactor: risk.Decision == AskBank, Payers: payers,
 	})
 	if errors.Is(err, pay.ErrBusy) {
-		wait := s.turns.join(time.Now(), true)
+		wait := s.throttle.join(time.Now(), true)
 		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
 			wait = crowdedPause
 		}
@@ -197,7 +197,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	s.turns.count(time.Now())
+	s.throttle.count(time.Now())
 	return jobs.Next{
 		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
 		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11, provider = $12`,

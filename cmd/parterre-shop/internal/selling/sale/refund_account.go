@@ -68,8 +68,8 @@ func (s *Sale) MailAccountKey(ctx context.Context, p *Purchase) error {
 	return s.Store.Tx(func(tx *sql.Tx) error { return AddMail(tx, name, p.ID, MailAccount) })
 }
 
-// tellOfAccount queues a mail that confirms a purchase's account, or asks for an account if it has none.
-func tellOfAccount(tx *sql.Tx, id string) error {
+// notifyOfAccount queues a mail that confirms a purchase's account, or asks for an account if it has none.
+func notifyOfAccount(tx *sql.Tx, id string) error {
 	return AddMail(tx, id+".account."+rand.Text(), id, MailAccount)
 }
 
@@ -103,7 +103,7 @@ func (s *Sale) NameRefundAccount(ctx context.Context, p *Purchase, account Refun
 		if err != nil || !isNew {
 			return cmp.Or(err, ErrNoAccountWanted)
 		}
-		return tellOfAccount(tx, p.ID)
+		return notifyOfAccount(tx, p.ID)
 	})
 }
 
@@ -114,6 +114,6 @@ func (s *Sale) RemoveRefundAccount(id string, a *orderhistory.Action) error {
 		if err != nil || !isRemoved {
 			return cmp.Or(err, ErrCaseChanged)
 		}
-		return errors.Join(s.History().Add(tx, id, a), tellOfAccount(tx, id))
+		return errors.Join(s.History().Add(tx, id, a), notifyOfAccount(tx, id))
 	})
 }

@@ -78,7 +78,7 @@ func (r *Repair) ForgetRefundAccounts(ctx context.Context) error {
 			where captured > 0 and (method = '' or refund_until between 1 and $1)`, jobs.Now()),
 	}
 	for _, id := range purchases {
-		writes = append(writes, func(tx *sql.Tx) error { return tellOfAccount(tx, id) })
+		writes = append(writes, func(tx *sql.Tx) error { return notifyOfAccount(tx, id) })
 	}
 	return r.sale.Store.Tx(store.InOrder(writes...))
 }

@@ -20,7 +20,7 @@ type Repair struct {
 
 	sale  *Sale
 	since int64 // the provider's payments are read from then on
-	kinds kinds
+	kinds eventKinds
 }
 
 // paymentPageTime is how long a payment page is open at most.
@@ -41,7 +41,7 @@ func (s *Sale) NewRepair(ctx context.Context) (*Repair, error) {
 	if !r.IsUnfinished {
 		r.since = max(sinceEver, r.LastPurchase-paymentPageTime.Milliseconds())
 	}
-	r.kinds, err = readKinds(ctx, s.Store)
+	r.kinds, err = readEventKinds(ctx, s.Store)
 	return r, err
 }
 
@@ -81,15 +81,15 @@ func (r *Repair) HoldReserved(ctx context.Context, id string) error {
 	return err
 }
 
-// TellOfReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
-func (r *Repair) TellOfReservations(context.Context) error {
+// ReportLostReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
+func (r *Repair) ReportLostReservations(context.Context) error {
 	c := &Case{ID: "restored/reservations", Kind: CaseRestored, Detail: whyReservations}
 	return r.sale.Store.Tx(c.reopen)
 }
 
-// TellOfImports asks staff to import their files again if the backup has an import from its last day. That import may
+// ReportLostImports asks staff to import their files again if the backup has an import from its last day. That import may
 // have been under way, and an order gets its old barcodes only after it is sold.
-func (r *Repair) TellOfImports(ctx context.Context) error {
+func (r *Repair) ReportLostImports(ctx context.Context) error {
 	var hasImports bool
 	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
 		where created >= $1 and imported != '')`, r.since).Scan(&hasImports)

@@ -75,8 +75,8 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 	return are, err
 }
 
-// tell opens a case about a purchase. An earlier recovery has used the same ID if nobody has bought since.
-func (r *Repair) tell(p *Purchase, name, why string) func(*sql.Tx) error {
+// openCase opens a case about a purchase. An earlier recovery has used the same ID if nobody has bought since.
+func (r *Repair) openCase(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).reopen
 }
 
@@ -88,7 +88,7 @@ func askToImportAgain(tx *sql.Tx) error {
 
 // ReportLostOwner opens a case about a purchase whose tickets were passed on to somebody whose address is lost.
 func (r *Repair) ReportLostOwner(payer *Purchase) error {
-	return r.sale.Store.Tx(r.tell(payer, "owner", whyOwner))
+	return r.sale.Store.Tx(r.openCase(payer, "owner", whyOwner))
 }
 
 // ReportLostCheckIn opens a case about a ticket whose check-in has not followed it from one seat to another.
@@ -98,6 +98,6 @@ func (r *Repair) ReportLostCheckIn(payer *Purchase, ticket, from, to string) err
 		return err
 	}
 	a := &orderhistory.Action{What: "A check-in has not followed its guest from %s to %s", Values: []any{from, to}}
-	return r.sale.Store.Tx(store.InOrder(r.tell(payer, "check-in", whyCheckIn),
+	return r.sale.Store.Tx(store.InOrder(r.openCase(payer, "check-in", whyCheckIn),
 		func(tx *sql.Tx) error { return history.AddAs(tx, id, payer.ID, a) }))
 }

@@ -34,7 +34,7 @@ func (p *Purchase) hasLineWithoutFee() bool {
 
 // chargesFee reports whether an order and those that were split off from it cost a fee per order.
 func chargesFee(family []*client.Order) bool {
-	var all sold
+	var all soldOrders
 	all.add(family)
 	return all.fees > 0
 }
@@ -68,8 +68,8 @@ func (r *Repair) restoreChange(p *Purchase, c *record.Change) func(*sql.Tx) erro
 	case c == nil:
 		return nil
 	case c.Refunds == nil:
-		return r.tell(p, "change", whyChange)
+		return r.openCase(p, "change", whyChange)
 	}
-	terms := accepted{First: Part{c.Event, c.Order}, Version: c.Version, AllTheSame: c.AllTheSame}
+	terms := acceptedPlan{First: Part{c.Event, c.Order}, Version: c.Version, AllTheSame: c.AllTheSame}
 	return store.InOrder(p.restart(Cancel), p.set(`cancelling = $2, accepted = $3`, asJSON{c.Refunds}, asJSON{terms}))
 }

@@ -27,16 +27,16 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 }
 
 // sellWhatIsLeft returns the step that marks such a purchase as sold, and leaves the rest of its money to staff.
-func (p *Purchase) sellWhatIsLeft(sold *sold) jobs.Next {
+func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	p.leaveOut(sold.never)
 	p.Refused = nil
 	return jobs.Next{Step: Settle, Write: store.InOrder(
 		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.never...)}),
-		p.writeLines, p.doubt(0, whyPartly), p.tellOfLoss,
+		p.writeLines, p.doubt(0, whyPartly), p.notifyOfLoss,
 	)}
 }
 
-func (p *Purchase) tellOfLoss(tx *sql.Tx) error {
+func (p *Purchase) notifyOfLoss(tx *sql.Tx) error {
 	return AddMail(tx, p.ID+"."+MailLost, p.ID, MailLost)
 }
 
@@ -63,7 +63,7 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 
 // addLost adds what is still charged for orders that the cluster lacks since a recovery: the sum of deleted events, and
 // what was spent of gift cards, which it ends.
-func (s *Sale) addLost(ctx context.Context, p *Purchase, all *sold) error {
+func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error {
 	for _, l := range p.Bill {
 		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(all.over, l.Event) {
 			all.bill.add(&l)

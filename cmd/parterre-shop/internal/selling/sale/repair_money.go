@@ -38,12 +38,12 @@ func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Recor
 	if err != nil {
 		return err
 	}
-	var all sold
+	var all soldOrders
 	var tell func(*sql.Tx) error
 	for _, family := range r.cardOrders(p, orders) {
 		isResold := family[0].Metadata[record.ResoldFor] != ""
 		if len(cards) == 0 && kept != nil && isResold { // its code was made of a lost ticket
-			tell = r.tell(p, "card", whyCard)
+			tell = r.openCase(p, "card", whyCard)
 		}
 		for _, place := range EverSold(family[0]) {
 			all.cards = append(all.cards, codes.Code{Ticket: place.Ticket, Amount: place.Price, Currency: p.Currency})
@@ -68,7 +68,7 @@ func (r *Repair) restoreCards(ctx context.Context, p *Purchase, kept *record.Rec
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
 	areUnknown := leftOut != nil && !leftOut.Matches(changedCards(cards))
 	if err == nil && areUnknown {
-		err = s.Store.Tx(r.tell(p, "cards", whyCardsBlocked))
+		err = s.Store.Tx(r.openCase(p, "cards", whyCardsBlocked))
 	}
 	for i := 0; i < len(cards) && err == nil; i++ {
 		card, wanted := cards[i], record.Card{}
@@ -102,7 +102,7 @@ func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kep
 // EndCancelledCards ends the gift cards of a purchase whose tickets are cancelled.
 func (r *Repair) EndCancelledCards(p *Purchase, orders OrderSet) (err error) {
 	for _, family := range r.cardOrders(p, orders) {
-		err = errors.Join(err, r.sale.noteGiftCards(p, &sold{}, family))
+		err = errors.Join(err, r.sale.noteGiftCards(p, &soldOrders{}, family))
 	}
 	return err
 }
@@ -197,8 +197,8 @@ func (r *Repair) restoreExchange(
 	if err != nil {
 		return nil, store.Optional(err)
 	}
-	v := &Plan{Wish: Wish{Kind: ToExchange, Key: x.Key, BeganMillis: p.Created}}
-	v.old, v.payer, v.events, v.isReleased = old, payer, &eventCache{kinds: r.kinds}, isReleasedKey(x.Key)
+	v := &Plan{Request: ChangeRequest{Kind: ToExchange, Key: x.Key, BeganMillis: p.Created}}
+	v.old, v.payer, v.events, v.isReleased = old, payer, &eventCache{eventKinds: r.kinds}, isReleasedKey(x.Key)
 	at := v.replay(ordersOf[payer.ID])
 	isSwapping := at > 0 && x.IsSwapping && p.Step == Settle
 	return func(tx *sql.Tx) error {
@@ -224,7 +224,7 @@ func (r *Repair) restoreExchange(
 func (pl *Plan) replay(orders OrderSet) (at int64) {
 	for _, l := range pl.payer.Lines {
 		for _, part := range l.Parts() {
-			pl.books = append(pl.books, orderFamily{line: l, event: part.Event, orders: orders.Family(part)})
+			pl.families = append(pl.families, orderFamily{line: l, event: part.Event, orders: orders.Family(part)})
 		}
 	}
 	owned := map[*client.Order]*Line{}
@@ -237,12 +237,12 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 			}
 		}
 	}
-	key, ended := readKey(pl.old, pl.Wish.Key), map[string]int{}
-	for _, f := range pl.books {
+	key, ended := readKey(pl.old, pl.Request.Key), map[string]int{}
+	for _, f := range pl.families {
 		for i, o := range f.orders {
 			isClaimed := func(ticket string) bool { return owned[o] != nil && key.names(owned[o], o.Event, ticket) }
 			f.orders[i] = withBack(o, func(gone client.RemovedPlace) bool {
-				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= pl.Wish.BeganMillis && isClaimed(gone.Ticket)
+				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= pl.Request.BeganMillis && isClaimed(gone.Ticket)
 				if isExchanged {
 					at, ended[o.Order] = max(at, gone.At.UnixMilli()), 1
 				}

@@ -66,7 +66,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) &&
 		(p.Payment != kept.Payment && p.Step != Open || p.recorded < kept.Serial)
 	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" { // a stranger may have that address
-		writes = append(writes, r.tell(p, "address", whyAddress),
+		writes = append(writes, r.openCase(p, "address", whyAddress),
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
 	}
 	p.Language, p.Payer, p.Payment, p.Amount = kept.Language, kept.Payer, kept.Payment, kept.Amount
@@ -92,7 +92,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		writes = append(writes, s.forgetImport(p))
 	}
 	if kept.LacksRegular {
-		writes = append(writes, r.tell(p, "regular", whyRegular))
+		writes = append(writes, r.openCase(p, "regular", whyRegular))
 	}
 	if kept.Doubted > 0 {
 		writes = append(writes, p.doubt(kept.Doubted, whySeats))
@@ -107,7 +107,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		})
 	}
 	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" { // settling writes it without an address
-		writes = append(writes, r.tell(p, "invoice", whyInvoice))
+		writes = append(writes, r.openCase(p, "invoice", whyInvoice))
 	}
 	return s.Store.Tx(store.InOrder(append(writes, p.set(`recorded = -1, round = $2, language = $3, payment = $4,
 		provider = $5, amount = $6, request = $7, billing = $8, edition = $9, old_codes = $10, worth = $11, credit = $12,
@@ -126,7 +126,7 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	if kept.KeptFeeOf != "" { // settling finds its amount in the order
 		p.Bill = append(p.Bill, BillLine{Event: kept.KeptFeeOf, Kept: true, IsFee: true})
 	}
-	var found sold
+	var found soldOrders
 	for _, part := range p.Parts() {
 		found.add(left.Orders.Family(part))
 		if left.Events[part.Event] != nil {
@@ -162,10 +162,10 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 		tell = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)
 		if hasDeleted {
 			p.Bill = append(p.Bill, left.billOfDeleted(p, deleted.Event, found.total)...)
-			tell = r.tell(p, "deleted", whyDeleted)
+			tell = r.openCase(p, "deleted", whyDeleted)
 		}
 	} else if p.SoldAt > 0 && p.IsPaidBefore() { // an import sends no mail
-		tell = p.set(`told = $2`, asJSON{told{IsAll: true}})
+		tell = p.set(`told = $2`, asJSON{notifiedState{IsAll: true}})
 	} else if p.SoldAt > 0 && p.sealed.mail != nil && !p.HidesCodes() { // its mail may never have left
 		tell = func(tx *sql.Tx) error { return AddMail(tx, p.mailName(&found), p.ID, MailTickets) }
 	}

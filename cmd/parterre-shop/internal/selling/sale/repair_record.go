@@ -185,7 +185,7 @@ func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (i
 }
 
 // keepRecord brings a purchase's record up to date, and then lets its new invoices out.
-func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *sold) (err error) {
+func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (err error) {
 	var invoices Invoices
 	if p.Billing != "" {
 		if invoices, err = s.readInvoices(ctx, `purchase = $1 order by number`, p.ID); err != nil {
@@ -211,7 +211,7 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *sold) (err err
 }
 
 // rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
-func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *record.Record) error {
+func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders, r *record.Record) error {
 	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 })
 	if r.Own < 0 {
 		return nil

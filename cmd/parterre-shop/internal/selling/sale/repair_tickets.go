@@ -37,8 +37,8 @@ type FormerTicket struct {
 	IsLost             bool // it is valid, and the cluster did not know that
 }
 
-// replacing is a repair at work on a replacement.
-type replacing struct {
+// ticketRepair is a repair at work on a replacement.
+type ticketRepair struct {
 	*Repair
 	*Replacement
 }
@@ -46,7 +46,7 @@ type replacing struct {
 // ReplaceTickets gives the copy and the owners' purchases their new orders and tickets, and tells the owners. endInCopy
 // runs first in the same transaction.
 func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCopy func(*sql.Tx) error) error {
-	f := &replacing{r, with}
+	f := &ticketRepair{r, with}
 	writes := []func(*sql.Tx) error{
 		endInCopy,
 		func(tx *sql.Tx) error { return f.Payer.writeOrders(ctx, tx, f.Orders) },
@@ -65,7 +65,7 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 		if err := errors.Join(err, unsealed); err != nil {
 			return err
 		}
-		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.tellOwner(p, who),
+		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.notifyOwner(p, who),
 			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) })
 		switch {
 		case id != f.Payer.ID || p.SoldAt == 0:
@@ -81,14 +81,14 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 }
 
 // hasOtherFees reports whether the order was sold again with other fees than it had. Its buyer keeps the seats even so.
-func (f *replacing) hasOtherFees() bool {
-	var now sold
+func (f *ticketRepair) hasOtherFees() bool {
+	var now soldOrders
 	now.add(f.Orders)
 	return f.Resold != "" && now.total != f.FormerTotal
 }
 
 // moveOwner puts the family's orders in the place of the lost ones, and returns the function that writes that.
-func (f *replacing) moveOwner(p *Purchase) func(*sql.Tx) error {
+func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 	for _, t := range f.Tickets {
 		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
 		if part := (Part{f.Event, t.Order}); !isKept && !p.HasLost(part) {
@@ -113,11 +113,11 @@ func (f *replacing) moveOwner(p *Purchase) func(*sql.Tx) error {
 	}
 	settle := func(tx *sql.Tx) error { return SettleAgain(tx, p.ID) }
 	return store.InOrder(p.writeLines, settle, p.set(`lost = $2, reissued = $3, told = $4`,
-		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{told{IsAll: true}}))
+		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{notifiedState{IsAll: true}}))
 }
 
 // lineFor returns the line of a purchase that has an order. A new order takes the place of another of the family.
-func (f *replacing) lineFor(p *Purchase, order Part) *Line {
+func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 	if l := p.LineOf(order.Hold + "-"); l != nil {
 		return l
 	}
@@ -142,7 +142,7 @@ func (f *replacing) lineFor(p *Purchase, order Part) *Line {
 }
 
 // renameTickets returns the function that moves to the new tickets what a purchase has noted about the lost ones.
-func (f *replacing) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
+func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
 	renames := maps.Clone(f.NewNames)
 	for old, name := range f.NewNames {
 		renames[f.Line.useOf(old)] = f.Line.useOf(name)
@@ -158,7 +158,7 @@ func (f *replacing) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx
 		answers, err := f.sale.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 		for about, given := range answers {
 			if name := f.NewNames[about.Ticket]; name != "" && err == nil {
-				err = errors.Join(deleteAnswers(tx, about), f.sale.writeAnswers(tx, About{p.ID, f.Event, name}, given))
+				err = errors.Join(deleteAnswers(tx, about), f.sale.writeAnswers(tx, AnswerSubject{p.ID, f.Event, name}, given))
 			}
 		}
 		return errors.Join(err, p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.codeTickets})(tx))
@@ -194,7 +194,7 @@ func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[
 
 // renameCards moves gift cards to the tickets of an order that was sold again. Their codes stay. The purchases that
 // they have paid for are settled again, since their records name those tickets.
-func (f *replacing) renameCards(ctx context.Context, tx *sql.Tx) error {
+func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 	if !f.kinds.isGiftCard(f.Event) || f.Resold == "" {
 		return nil
 	}
@@ -225,8 +225,8 @@ func (f *replacing) renameCards(ctx context.Context, tx *sql.Tx) error {
 	return nil
 }
 
-// tellOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
-func (f *replacing) tellOwner(p *Purchase, who Person) func(*sql.Tx) error {
+// notifyOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
+func (f *ticketRepair) notifyOwner(p *Purchase, who Person) func(*sql.Tx) error {
 	var writes []func(*sql.Tx) error
 	mail := func(template string) func(*sql.Tx) error {
 		return func(tx *sql.Tx) error {
@@ -240,7 +240,7 @@ func (f *replacing) tellOwner(p *Purchase, who Person) func(*sql.Tx) error {
 			writes = append(writes, mail(MailLost))
 		case p.HidesCodes() || f.kinds[f.Event] != "": // nobody has a code that has ended
 		case who.Mail == "":
-			writes = append(writes, f.tell(p, "tickets", whyNoAddress))
+			writes = append(writes, f.openCase(p, "tickets", whyNoAddress))
 		default:
 			writes = append(writes, mail(MailReplaced))
 		}

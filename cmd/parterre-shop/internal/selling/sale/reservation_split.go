@@ -20,8 +20,8 @@ import (
 // places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer, and
 // so does a subscription, whose dates cannot be split in one step.
 
-// Tick names one place of a cart: a line, and an index into its Places. An area has a tick for each of its places.
-type Tick struct {
+// CartPlace names one place of a cart: a line, and an index into its Places. An area has a tick for each of its places.
+type CartPlace struct {
 	Line  string
 	Index int
 }
@@ -34,20 +34,20 @@ var (
 	ErrNotSplit     = errors.New("sale: not all ticked places were split off")
 )
 
-// splitting is what the step Split is to do.
-type splitting struct {
-	Key   string `json:"key"`            // for the core
-	Into  string `json:"into,omitempty"` // the new reservation; "" = the places are released
-	Who   string `json:"who,omitempty"`
-	Ticks []Tick `json:"ticks"`
+// splitRequest is what the step Split is to do.
+type splitRequest struct {
+	Key   string      `json:"key"`            // for the core
+	Into  string      `json:"into,omitempty"` // the new reservation; "" = the places are released
+	Who   string      `json:"who,omitempty"`
+	Ticks []CartPlace `json:"ticks"`
 }
 
 // SplitOff moves places of a reservation into a new one with the same person and deadline, and returns its ID. form
 // names the request, so that sending it again gives the same ID. seen is the [Purchase.Version] that the ticks are for.
-func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []Tick, form, who string) (string, error) {
+func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace, form, who string) (string, error) {
 	const idLength = 26
 	into := base32.StdEncoding.EncodeToString(s.Store.HashCode("split " + id + " " + seen + " " + form))[:idLength]
-	refusal := s.beginSplit(ctx, id, seen, &splitting{Into: into, Who: who, Ticks: ticks})
+	refusal := s.beginSplit(ctx, id, seen, &splitRequest{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
 	p, err := s.Await(ctx, into, tillPatience)
 	if errors.Is(err, ErrNotFound) {
@@ -84,11 +84,11 @@ func (s *Sale) ReservedFee(ctx context.Context, id string) (fee int64, _ error) 
 }
 
 // ReleaseSome gives places of a reservation back. The others keep their seats and prices. seen is as for SplitOff.
-func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []Tick) error {
-	return s.beginSplit(ctx, id, seen, &splitting{Ticks: ticks})
+func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []CartPlace) error {
+	return s.beginSplit(ctx, id, seen, &splitRequest{Ticks: ticks})
 }
 
-func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitting) error {
+func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitRequest) error {
 	work.Key = rand.Text()
 	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
 		p, err := seizeCart(tx, id, Split)
@@ -106,7 +106,7 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitting)
 }
 
 // checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than extras.
-func (p *Purchase) checkTicks(work *splitting) error {
+func (p *Purchase) checkTicks(work *splitRequest) error {
 	var found, going, staying int
 	var inseparable error
 	for _, l := range p.Lines {
@@ -136,14 +136,14 @@ func (p *Purchase) checkTicks(work *splitting) error {
 }
 
 // sortOut returns the ticked places of a line, and its other places.
-func (l *Line) sortOut(ticks []Tick) (ticked, others []client.Place) {
-	counts := map[Tick]int{}
+func (l *Line) sortOut(ticks []CartPlace) (ticked, others []client.Place) {
+	counts := map[CartPlace]int{}
 	for _, tick := range ticks {
 		counts[tick]++
 	}
 	for i := range l.Places {
 		for n, place := range singles(l.Places[i : i+1]) {
-			if n < counts[Tick{l.ID, i}] {
+			if n < counts[CartPlace{l.ID, i}] {
 				ticked = AddPlace(ticked, place)
 			} else {
 				others = AddPlace(others, place)
@@ -155,7 +155,7 @@ func (l *Line) sortOut(ticks []Tick) (ticked, others []client.Place) {
 
 // split takes the ticked places out of a reservation. The step Hold then reads what its holds have become.
 func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	var work splitting
+	var work splitRequest
 	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&work})
 	// The core leaves the fee per order with the hold that is split.
 	into := &Purchase{ID: work.Into, Bill: p.Bill, Request: Request{ByStaff: true, WaivesFee: true}}

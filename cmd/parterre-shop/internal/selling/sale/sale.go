@@ -33,7 +33,7 @@ type Sale struct {
 	Grace time.Duration
 	// Look is after how long a payment is first looked at if no webhook tells of it. The pauses double from there.
 	Look  time.Duration
-	Rules Rules
+	Rules FraudRules
 	// Zone is where the days of invoices end; nil = UTC.
 	Zone *time.Location
 
@@ -43,9 +43,9 @@ type Sale struct {
 	Audience  Audience
 	Copier    Copier
 
-	halls  season.Halls
-	turns  turns
-	hinted atomic.Int64 // when the last webhook came
+	halls       season.Halls
+	throttle    paymentThrottle
+	lastWebhook atomic.Int64 // when the last webhook came
 
 	noRecordsUntil  atomic.Int64
 	hasReplaceLevel atomic.Bool

@@ -44,7 +44,7 @@ type Audience interface {
 	// again, and only for a purchase with a [Request.Entry].
 	ClaimEntry(entry, purchase string) (bool, error)
 	EndEntry(tx *sql.Tx, entry, purchase string) error
-	// AddressRefused is called with the origin of each refusal by [Rules.RefuseAddress].
+	// AddressRefused is called with the origin of each refusal by [FraudRules.RefuseAddress].
 	AddressRefused(origin string)
 }
 

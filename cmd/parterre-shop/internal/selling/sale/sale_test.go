@@ -45,7 +45,7 @@ type story struct {
 	after                  func(context.Context, *sale.Sale, *sale.Purchase) error // once there are tickets
 	parks                  bool                                                    // takes a place in the car park, too
 	season                 bool                                                    // buys the same seats at several events
-	wish                   *sale.Purchase                                          // buys something else
+	wanted                 *sale.Purchase                                          // buys something else
 	elsewhere              bool                                                    // after is done by others
 	followed               bool                                                    // the copier tells the shop of after, too
 	changes                bool                                                    // goes back from the payment page, and removes a seat
@@ -62,7 +62,7 @@ type story struct {
 	// taps fill its cart at the till.
 	taps []func(context.Context, *sale.Sale, string) error
 	// edits returns the next change of the cart, or nil. keeps is what the seller has at the end; 0 = it is not checked.
-	edits func(*life, *sale.Purchase) *sale.Change
+	edits func(*life, *sale.Purchase) *sale.CartChange
 	keeps int64
 	// trouble happens at the bank just before after. Then days pass, and cases are what is left for staff.
 	trouble func(*fakestripe.Provider)
@@ -368,8 +368,8 @@ func (l *life) goOn(p *sale.Purchase) {
 
 func (l *life) start(s *sale.Sale) error {
 	switch {
-	case l.story.wish != nil:
-		return s.Start(l.t.Context(), l.story.wish)
+	case l.story.wanted != nil:
+		return s.Start(l.t.Context(), l.story.wanted)
 	case l.story.season:
 		return s.Start(l.t.Context(), saletest.NewSeason(l.id))
 	case l.story.begin == nil:
@@ -641,7 +641,7 @@ func TestPaymentsThatNobodyCanExplainAreLeftAlone(t *testing.T) {
 func TestFraudRulesLimitPurchases(t *testing.T) {
 	w := saletest.NewWorld(t)
 	shop := w.NewShop(t, http.DefaultTransport)
-	shop.Rules = sale.Rules{Window: time.Hour, Refuse: 1, RefuseAddress: 2}
+	shop.Rules = sale.FraudRules{Window: time.Hour, Refuse: 1, RefuseAddress: 2}
 	for i, c := range []struct{ origin, want string }{
 		{"a", sale.Pay}, {"a", sale.Pay}, {"a", jobs.Failed}, {"b", sale.Pay}, // they are asked to pay, and nobody does
 	} {
@@ -689,9 +689,9 @@ func TestAnExchangeOfUnpaidPlacesDoesNotWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, cart := range []string{"left", "open"} {
-		wish := saletest.NewPurchase("instead-of-" + cart)
-		wish.Request.Instead = cart
-		if p := buyIn(w, t, wish); p.SoldAt == 0 {
+		wanted := saletest.NewPurchase("instead-of-" + cart)
+		wanted.Request.Instead = cart
+		if p := buyIn(w, t, wanted); p.SoldAt == 0 {
 			t.Errorf("%s: %s %s", p.ID, p.Step, p.Reason)
 		}
 	}

@@ -70,7 +70,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
 		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case p.doubted > 0 && p.SoldAt == 0 && (sold.places == 0 || len(sold.never) > 0) && (money.Kept() > 0 || p.isSwapped):
-		return jobs.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.tellOfLoss)}, nil
+		return jobs.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.notifyOfLoss)}, nil
 	case sold.hasCardInDoubt && !p.isSettledByHand:
 		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case reason != "" && p.Reason != "":
@@ -92,8 +92,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	return s.settleMoney(ctx, p, t, sold, money)
 }
 
-// sold is what the buyer has paid for, or is to pay.
-type sold struct {
+// soldOrders is what the buyer has paid for, or is to pay.
+type soldOrders struct {
 	orders []*client.Order
 	of     map[*Line][]*client.Order // the same by their lines
 	places int
@@ -104,7 +104,7 @@ type sold struct {
 	isGone bool         // some of those parts were deleted with their event, so it is unknown whether they were sold
 	cards  []codes.Code // the valid gift cards among the places
 	over   []string     // events that the core has forgotten, since they are long over
-	kinds  kinds
+	kinds  eventKinds
 	money  *pay.Payment // as it was read before anything was captured or refunded; nil = it was not
 
 	keptFeeOf      string // the event whose fee stays due for the other lines; "" = there is none
@@ -113,12 +113,12 @@ type sold struct {
 
 // sold reads the purchase's orders, and the orders that were split off from them. This buyer pays for those too,
 // whoever owns them.
-func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
-	k, err := readKinds(ctx, s.Store)
+func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
+	k, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return nil, err
 	}
-	all := &sold{kinds: k, of: map[*Line][]*client.Order{}}
+	all := &soldOrders{kinds: k, of: map[*Line][]*client.Order{}}
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
 			if err := s.addPart(ctx, p, l, part, all); err != nil {
@@ -133,7 +133,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
 }
 
 // addPart adds a part of a line to what is sold.
-func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *sold) error {
+func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *soldOrders) error {
 	family, err := s.family(ctx, p, l, part)
 	paysForCards := p.Payer == "" && all.kinds.isGiftCard(part.Event)
 	switch {
@@ -164,7 +164,7 @@ func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all
 
 // remember keeps the last known cost of an event that the core has deleted: 0 if all tickets were returned. The other
 // events of a season are not affected.
-func (s *sold) remember(bill Bill, event string) {
+func (s *soldOrders) remember(bill Bill, event string) {
 	if s.bill.hasEvent(event) { // several parts are of one event
 		return
 	}
@@ -223,7 +223,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 
 // add adds an order and those that were split off from it. They have paid fees per order once, which stay due for as
 // long as any ticket is valid. The core gives them back with the last ticket of the order that has them.
-func (s *sold) add(family []*client.Order) {
+func (s *soldOrders) add(family []*client.Order) {
 	places, charged, givenBack := 0, false, Bill(nil)
 	for _, o := range family {
 		places += len(o.Places)
@@ -254,7 +254,7 @@ func wasPassedOn(o *client.Order) bool {
 }
 
 // unpaid returns why an order that was never settled cannot be paid; "" = it can.
-func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
+func unpaid(p *Purchase, sold *soldOrders, money *pay.Payment) string {
 	left := p.leftOf(sold.total)
 	switch {
 	case !p.mayBeUndone() || p.IsPaidToStaff() || left <= 0 || money.State == pay.Paid:
@@ -283,7 +283,7 @@ func (s *Sale) capture(
 }
 
 // finish writes the tickets and the sums, and queues a mail if they have changed.
-func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) jobs.Next {
+func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) jobs.Next {
 	next, money := jobs.Next{Step: jobs.Done}, l.money
 	soldAt := p.SoldAt
 	switch {
@@ -326,7 +326,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) j
 			s.endEntry(tx, p, soldAt),
 			s.issueGiftCards(tx, p, sold),
 			s.noteRefunds(tx, p, l),
-			tell(tx, p, sold, l),
+			notifyBuyer(tx, p, sold, l),
 			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),
 		)
 		if err != nil {

@@ -14,13 +14,13 @@ import (
 
 // eventCache reads each event once.
 type eventCache struct {
-	kinds
+	eventKinds
 	sale  *Sale
 	known map[string]*catalog.Event
 }
 
 func (s *Sale) newEventCache(ctx context.Context) (*eventCache, error) {
-	k, err := readKinds(ctx, s.Store)
+	k, err := readEventKinds(ctx, s.Store)
 	return &eventCache{k, s, map[string]*catalog.Event{}}, err
 }
 
@@ -40,16 +40,16 @@ func (c *eventCache) read(ctx context.Context, key string, options ...client.Opt
 }
 
 // isAddOn reports whether a line accompanies tickets, and is neither a gift card nor a donation.
-func (k kinds) isAddOn(l *Line) bool { return (l.IsExtra || l.IsBeside) && k[l.Event] == "" }
+func (k eventKinds) isAddOn(l *Line) bool { return (l.IsExtra || l.IsBeside) && k[l.Event] == "" }
 
 // isPerformance reports whether a line has tickets for performances.
-func (k kinds) isPerformance(l *Line) bool { return !l.IsExtra && !l.IsBeside && k[l.Event] == "" }
+func (k eventKinds) isPerformance(l *Line) bool { return !l.IsExtra && !l.IsBeside && k[l.Event] == "" }
 
-// outing has the performances of an order: those whose tickets end, are exchanged, or stay.
-type outing struct{ ending, exchanged, staying []string }
+// orderPerformances has the performances of an order: those whose tickets end, are exchanged, or stay.
+type orderPerformances struct{ ending, exchanged, staying []string }
 
 // follows reports whether an add-on ends with the tickets.
-func (c *eventCache) follows(ctx context.Context, addOn *Line, o outing) (bool, error) {
+func (c *eventCache) follows(ctx context.Context, addOn *Line, o orderPerformances) (bool, error) {
 	own, err := c.read(ctx, addOn.Event)
 	if err != nil {
 		return false, err
@@ -74,12 +74,12 @@ func (c *eventCache) follows(ctx context.Context, addOn *Line, o outing) (bool, 
 }
 
 // add adds valid tickets for performances, as a plan would leave them.
-func (o *outing) add(pl *Plan, tickets []Ticket) {
+func (o *orderPerformances) add(pl *Plan, tickets []Ticket) {
 	for _, t := range tickets {
 		switch {
 		case !pl.Has(t.Name):
 			o.staying = append(o.staying, t.Event)
-		case pl.Wish.Kind == ToExchange:
+		case pl.Request.Kind == ToExchange:
 			o.exchanged = append(o.exchanged, t.Event)
 		default:
 			o.ending = append(o.ending, t.Event)
@@ -97,7 +97,7 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
 	}
-	var o outing
+	var o orderPerformances
 	o.add(leading, where(pl.valid, func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }))
 	if err := s.addLaterTickets(ctx, leading, &o, pl.old); err != nil {
 		return err
@@ -105,8 +105,8 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	return s.follow(ctx, pl, o)
 }
 
-// follow notes the add-ons that end with an outing's tickets, and adds those that the wish does not keep.
-func (s *Sale) follow(ctx context.Context, pl *Plan, o outing) error {
+// follow notes the add-ons that end with the tickets for some performances, and adds those that the request does not keep.
+func (s *Sale) follow(ctx context.Context, pl *Plan, o orderPerformances) error {
 	for _, t := range pl.valid {
 		l := pl.soldIn(t)
 		if !pl.events.isAddOn(l) || t.IsUsed {
@@ -122,8 +122,8 @@ func (s *Sale) follow(ctx context.Context, pl *Plan, o outing) error {
 	}
 	handedOut, err := s.scannedOf(ctx, pl, pl.Followers, everScanned)
 	pl.Followers = slices.DeleteFunc(pl.Followers, among(handedOut))
-	if !pl.Wish.OnlyTicked {
-		pl.include(namesOf(where(pl.Followers, func(t Ticket) bool { return !slices.Contains(pl.Wish.Keep, t.Name) })))
+	if !pl.Request.OnlyTicked {
+		pl.include(namesOf(where(pl.Followers, func(t Ticket) bool { return !slices.Contains(pl.Request.Keep, t.Name) })))
 	}
 	return err
 }

@@ -32,14 +32,14 @@ func TestAddOnsFollowTheirLastTicket(t *testing.T) {
 	h.refunds(c, staffsRefund(c.NamesAt("equal")...), 6200)
 
 	c = h.buys(nightOut(oneSeat(shoptest.Event))...)
-	h.refunds(c, sale.Wish{Kind: sale.ToRefund, Event: shoptest.Event, Keep: c.NamesAt(shoptest.Parking)}, 6200)
+	h.refunds(c, sale.ChangeRequest{Kind: sale.ToRefund, Event: shoptest.Event, Keep: c.NamesAt(shoptest.Parking)}, 6200)
 
 	c = h.buys(nightOut(oneSeat(shoptest.Event))...)
 	must(t, saletest.Refund(t.Context(), h.Sale, c.ID, c.NamesAt(shoptest.Event))) // a form without a digest
 	h.Has(c, 3, 8900, 5000, "")
 
 	c = h.buys(nightOut(oneSeat(shoptest.Event))...)
-	h.pays(c.Exchanges(sale.Wish{Event: shoptest.Event}, oneSeat("equal")))
+	h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Event}, oneSeat("equal")))
 	h.Has(c, 2, 8900, 1500, "")
 }
 
@@ -87,17 +87,17 @@ func TestACancellationWaitsForTheScansOfAddOns(t *testing.T) {
 func TestThePlanOfAnExchangeNeedsTheCopyOnlyToChooseItsAddOns(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
-	w := sale.Wish{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
-	cart := c.Exchanges(w, oneSeat("equal"))
+	request := sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
+	cart := c.Exchanges(request, oneSeat("equal"))
 	c.Copier = salestub.CopierFunc(stuckCopy)
 	if pl, err := c.ExchangeOf(t.Context(), cart.Now()); pl == nil || pl.Worth != 6500 {
 		t.Errorf("the exchange that has begun has the plan %+v: %v", pl, err)
 	}
-	if err := c.Plans(w).Err(); !errors.Is(err, sale.ErrScansMissing) {
+	if err := c.Plans(request).Err(); !errors.Is(err, sale.ErrScansMissing) {
 		t.Errorf("the plan with the car park gives %v", err)
 	}
-	w.Keep = c.NamesAt(shoptest.Parking)
-	must(t, c.Plans(w).Err())
+	request.Keep = c.NamesAt(shoptest.Parking)
+	must(t, c.Plans(request).Err())
 }
 
 func TestABuyerCanRepeatAReturnWhoseAddOnsWereNotCopiedInTime(t *testing.T) {
@@ -107,11 +107,11 @@ func TestABuyerCanRepeatAReturnWhoseAddOnsWereNotCopiedInTime(t *testing.T) {
 		c.Copier = salestub.NoCopy{}
 		return context.DeadlineExceeded
 	})
-	w := sale.Wish{Kind: sale.ToRefund, Event: shoptest.Event}
-	if _, err := c.Plan(t.Context(), c.Now(), w); !errors.Is(err, sale.ErrBusy) {
+	request := sale.ChangeRequest{Kind: sale.ToRefund, Event: shoptest.Event}
+	if _, err := c.Plan(t.Context(), c.Now(), request); !errors.Is(err, sale.ErrBusy) {
 		t.Fatalf("the first plan gives %v", err)
 	}
-	h.refunds(c, w, 7700)
+	h.refunds(c, request, 7700)
 }
 
 // finishesCancelling does what is left of the cancellation of an event.
@@ -129,9 +129,9 @@ func TestACancellationRefundsWhatItsPageAndItsMailsSay(t *testing.T) {
 	served := h.buys(nightOut(oneSeat(show))...)
 	h.scans(served, "drink", true)
 	away := h.buys(nightOut(oneSeat(show))...)
-	h.pays(away.Exchanges(sale.Wish{Event: show, OnlyTicked: true}, oneSeat("equal")))
+	h.pays(away.Exchanges(sale.ChangeRequest{Event: show, OnlyTicked: true}, oneSeat("equal")))
 	hither := h.buys(oneSeat("equal"), oneAddOn("drink"))
-	successor := h.pays(hither.Exchanges(sale.Wish{Event: "equal"}, oneSeat(show)))
+	successor := h.pays(hither.Exchanges(sale.ChangeRequest{Event: "equal"}, oneSeat(show)))
 	giver := h.buys(nightOut(oneSeat(show))...)
 	must(t, saletest.Transfer(ctx, h.Sale, giver.Now(), giver.NamesAt(show, "drink"), "ben", saletest.Ann))
 	atTill := oneAddOn(shoptest.Parking)
@@ -150,7 +150,7 @@ func TestACancellationRefundsWhatItsPageAndItsMailsSay(t *testing.T) {
 			t.Errorf("purchase %d is promised %+v, want %d: %v", i, back, want, err)
 		}
 	}
-	page, err := h.Sale.Affected(ctx, show)
+	page, err := h.Sale.ImpactOfCancelling(ctx, show)
 	before := h.refunded()
 	must(t, err, h.Sale.CancelEvent(ctx, h.Sale.Core, show, 0))
 	h.finishesCancelling(show)
@@ -218,7 +218,7 @@ func BenchmarkPlanOfACancellation(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		if page, err := s.Affected(b.Context(), "show"); err != nil || page.ByProvider != orders*11200 {
+		if page, err := s.ImpactOfCancelling(b.Context(), "show"); err != nil || page.ByProvider != orders*11200 {
 			b.Fatalf("%+v, %v", page, err)
 		}
 	}

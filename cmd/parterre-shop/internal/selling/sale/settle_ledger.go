@@ -254,7 +254,7 @@ func (l *ledger) write(tx *sql.Tx) (err error) {
 		}
 	}
 	for i := range l.found {
-		err = errors.Join(err, l.found[i].open(tx), l.found[i].tell(tx))
+		err = errors.Join(err, l.found[i].open(tx), l.found[i].notifyBuyer(tx))
 	}
 	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard),
 		returnToCardsIn(tx, l.p.ID, l.blocked, codes.Fraud), l.p.returnCredit(tx, l.toCredit))
@@ -290,10 +290,10 @@ func unfunded(money *pay.Payment) (sum int64) {
 	return sum
 }
 
-// tell queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the news
+// notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the news
 // of a cancelled event announced it. Other refusals stand in the mail about the returned tickets.
 // A refund that is too old always gets the mail, which asks for a bank account.
-func (c *Case) tell(tx *sql.Tx) (err error) {
+func (c *Case) notifyBuyer(tx *sql.Tx) (err error) {
 	needsMail := c.Kind == CaseFailed || c.Kind == CaseTooOld
 	if c.Kind == CaseRefused {
 		err = tx.QueryRow(`select exists (select 1 from mails where purchase = $1 and template = $2)`,
@@ -326,7 +326,7 @@ func (s *Sale) logCase(c *Case) {
 // what is to be done, since keys are forgotten after a day. A refund's key says how many there were before it: no
 // second refund is made until the first is seen.
 func (s *Sale) settleMoney(
-	ctx context.Context, p *Purchase, t *jobs.Task, sold *sold, money *pay.Payment,
+	ctx context.Context, p *Purchase, t *jobs.Task, sold *soldOrders, money *pay.Payment,
 ) (jobs.Next, error) {
 	var known []Case
 	var err error
@@ -343,7 +343,7 @@ func (s *Sale) settleMoney(
 		}
 		l = newLedger(p, money, known, sold.total)
 	}
-	var b billing
+	var b billingUpdate
 	if p.Billing != "" {
 		if b, err = s.planBilling(ctx, p, sold, l); err != nil {
 			return jobs.Next{}, err

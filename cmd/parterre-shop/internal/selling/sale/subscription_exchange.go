@@ -54,7 +54,7 @@ func (pl *Plan) isEvening(t Ticket) bool { return !pl.isReleased && pl.soldIn(t)
 
 // mayCarryPrices reports whether new tickets may get a subscription's price. A buyer must have paid the subscription.
 func (pl *Plan) mayCarryPrices() bool {
-	return pl.Wish.ByStaff || pl.payer.Outstanding <= 0 && pl.payer.ChargedBack == 0
+	return pl.Request.ByStaff || pl.payer.Outstanding <= 0 && pl.payer.ChargedBack == 0
 }
 
 // Surcharge returns what dearer seats add to the subscription's prices in a cart, or would add if it were not waived.
@@ -73,7 +73,7 @@ func (s *Sale) WaiveSurcharge(ctx context.Context, id string, waives bool, who s
 	if !waives {
 		a.What = "Surcharge charged"
 	}
-	return s.changeRequest(ctx, id, func(tx *sql.Tx, p *Purchase) error {
+	return s.changeAndRefill(ctx, id, func(tx *sql.Tx, p *Purchase) error {
 		if p.Request.WaivesSurcharge == waives {
 			return nil
 		}
@@ -144,10 +144,10 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 }
 
 // carried returns an entry for each single place of a line: at a subscription's price, or else at its list price.
-func (l *Line) carried() (places []claimed) {
+func (l *Line) carried() (places []claimedPlace) {
 	left := slices.Clone(l.Evenings)
 	for _, single := range singles(l.Places) {
-		place := claimed{Place: single, line: l}
+		place := claimedPlace{Place: single, line: l}
 		if at := slices.IndexFunc(left, func(e Evening) bool { return e.Place == single }); at >= 0 {
 			place.Price, place.isEvening = left[at].Price, true
 			left = slices.Delete(left, at, at+1)
@@ -192,7 +192,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		if len(left) == len(place.Tickets) {
 			continue
 		}
-		if !pl.Wish.ByStaff && (place.IsBroken || len(left) > 0) {
+		if !pl.Request.ByStaff && (place.IsBroken || len(left) > 0) {
 			return false, nil
 		}
 		for _, t := range left {
@@ -206,7 +206,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		}
 	}
 	switch {
-	case pl.Wish.ByStaff || pl.Evenings == 0:
+	case pl.Request.ByStaff || pl.Evenings == 0:
 		return true, nil
 	case slices.ContainsFunc(pl.Tickets, func(t Ticket) bool { return pl.soldIn(t).IsFromSeason() }):
 		return false, nil

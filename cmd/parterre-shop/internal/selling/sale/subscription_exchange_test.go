@@ -31,7 +31,7 @@ func TestStaffExchangeOneEveningAtEveryCall(t *testing.T) {
 		h.scans(c, shoptest.Season[0], true)
 		p := saletest.WithLines(rand.Text(), saletest.BestOf("equal", 2))
 		p.Request.ByStaff = true
-		p.Replace(c.Now(), c.Plans(sale.Wish{Kind: sale.ToExchange, Event: shoptest.Season[1], ByStaff: true}))
+		p.MakeExchange(c.Now(), c.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Season[1], ByStaff: true}))
 		next := &saletest.Counter{World: h.World, Sale: h.Sale, T: t, ID: p.ID}
 		killed(func(s *sale.Sale) error { return s.Start(t.Context(), p) })
 		h.Rest()
@@ -50,11 +50,11 @@ func TestASubscriberExchangesAnEveningOnline(t *testing.T) {
 	h := newPlayhouse(t)
 	for event, toPay := range map[string]int64{"dear": 2000, "cheap": 0} {
 		c := h.subscribes()
-		next := c.Exchanges(sale.Wish{Tickets: c.NamesAt(shoptest.Season[1])[:1]}, oneSeat(event))
+		next := c.Exchanges(sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season[1])[:1]}, oneSeat(event))
 		h.Asks(next, toPay, 0)
 		h.Has(h.pays(next), 1, toPay, 0, "")
 		h.Has(c, 5, 24000, 0, "")
-		again := next.Exchanges(sale.Wish{Event: event}, oneSeat("cheap"))
+		again := next.Exchanges(sale.ChangeRequest{Event: event}, oneSeat("cheap"))
 		h.Asks(again, 0, 0)
 		h.pays(again)
 
@@ -65,20 +65,20 @@ func TestASubscriberExchangesAnEveningOnline(t *testing.T) {
 		if err := saletest.Return(t.Context(), h.Sale, c.Now(), first[:1]); !errors.Is(err, sale.ErrSeasonBroken) {
 			t.Errorf("the return of the rest gives %v", err)
 		}
-		c.Exchanges(sale.Wish{Tickets: c.NamesAt(shoptest.Season...)}, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
-		h.refunds(c, sale.Wish{Kind: sale.ToRefund, Tickets: first[1:]}, 12000) // the other seat is still whole
+		c.Exchanges(sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season...)}, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
+		h.refunds(c, sale.ChangeRequest{Kind: sale.ToRefund, Tickets: first[1:]}, 12000) // the other seat is still whole
 	}
 }
 
 func TestOnlyStaffExchangeAnEveningForMoreOrFewerTickets(t *testing.T) {
 	h := newPlayhouse(t)
-	c, w := h.subscribes(), sale.Wish{Event: shoptest.Season[1]}
+	c, request := h.subscribes(), sale.ChangeRequest{Event: shoptest.Season[1]}
 	for _, count := range []int{1, 3} {
-		c.Exchanges(w, saletest.BestOf("equal", count)).IsUndone(sale.ReasonOneForOne)
+		c.Exchanges(request, saletest.BestOf("equal", count)).IsUndone(sale.ReasonOneForOne)
 	}
-	w.ByStaff = true
-	h.Asks(c.Exchanges(w, oneSeat("equal")), 0, 4000)
-	next := c.Exchanges(w, saletest.BestOf("dear", 3), oneAddOn("drink"))
+	request.ByStaff = true
+	h.Asks(c.Exchanges(request, oneSeat("equal")), 0, 4000)
+	next := c.Exchanges(request, saletest.BestOf("dear", 3), oneAddOn("drink"))
 	h.Asks(next, 2*2000+7000+1200, 0)
 	next.Must(next.UseCode(t.Context(), next.Now(), h.Code(t, "TEN", codes.Code{Amount: 1000, Currency: "CHF"})))
 	h.Asks(next, 2*2000+6000+1200, 0)
@@ -89,12 +89,12 @@ func TestOnlyStaffExchangeAnEveningForMoreOrFewerTickets(t *testing.T) {
 func TestAnotherSubscriptionNeedsAllComingEvenings(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.subscribes()
-	w := sale.Wish{Tickets: c.NamesAt(shoptest.Season[1:]...), ByStaff: true}
-	c.Exchanges(w, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
+	request := sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season[1:]...), ByStaff: true}
+	c.Exchanges(request, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
 	err := saletest.PatchEvent(t.Context(), h.Sale.Core, shoptest.Season[0],
 		client.Settings{StartsAt: new(time.Now().Add(-time.Minute))})
 	must(t, err)
-	h.Has(h.pays(c.Exchanges(w, anotherSeason())), 6, 8000, 0, "")
+	h.Has(h.pays(c.Exchanges(request, anotherSeason())), 6, 8000, 0, "")
 	h.Has(c, 2, 24000, 0, "")
 }
 
@@ -104,7 +104,7 @@ func TestAnEveningOnAnotherSeatIsNotReturnedAlone(t *testing.T) {
 	moveTicket(h.World, t, h.TicketsOf(t, c.ID)[2])
 	settleAsFollowed(h.World, t, c.ID)
 	for _, name := range c.NamesAt(shoptest.Season...) {
-		if pl := c.Plans(sale.Wish{Kind: sale.ToRefund, Tickets: []string{name}}); len(pl.Tickets)%3 != 0 {
+		if pl := c.Plans(sale.ChangeRequest{Kind: sale.ToRefund, Tickets: []string{name}}); len(pl.Tickets)%3 != 0 {
 			t.Errorf("%s goes back with %+v", name, pl.Tickets)
 		}
 	}

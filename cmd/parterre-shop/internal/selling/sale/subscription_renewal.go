@@ -65,7 +65,7 @@ func (s *subscribedSeat) ticketType() (most string) {
 
 // RegularSeats returns the seats that a line of a purchase can renew.
 func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client.SeatTicket, error) {
-	return s.RegularSeatsAfter(ctx, &Plan{planning: planning{old: p}}, l)
+	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
 }
 
 // RegularSeatsAfter works like [Sale.RegularSeats], without the tickets that a plan refunds.
@@ -73,7 +73,7 @@ func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regula
 	seats, err := s.subscribedSeats(ctx, pl.old, l)
 	for _, seat := range seats {
 		for i := range seat.tickets {
-			if t := &seat.tickets[i]; pl.Wish.Kind == ToRefund && pl.Has(t.name) {
+			if t := &seat.tickets[i]; pl.Request.Kind == ToRefund && pl.Has(t.name) {
 				t.isValid = false
 			}
 		}

@@ -12,24 +12,24 @@ import (
 
 func refundSeat(c *saletest.Counter, seat string, events ...string) {
 	for _, event := range events {
-		c.Grants(sale.Wish{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{c.TicketFor(event, seat).Name}})
+		c.Grants(sale.ChangeRequest{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{c.TicketFor(event, seat).Name}})
 	}
 }
 
-func forGood(c *saletest.Counter, event, change string) sale.Wish {
-	w := c.WishTo(sale.ToOtherSeats, event, change)
-	w.AreRegular = true
-	return w
+func forGood(c *saletest.Counter, event, change string) sale.ChangeRequest {
+	request := c.RequestTo(sale.ToOtherSeats, event, change)
+	request.AreRegular = true
+	return request
 }
 
 func exchangeFor(f *saletest.Fair, c *saletest.Counter, next *sale.Purchase, tickets ...sale.Ticket) *saletest.Counter {
-	w := sale.Wish{Kind: sale.ToExchange}
+	request := sale.ChangeRequest{Kind: sale.ToExchange}
 	for _, t := range tickets {
-		w.Tickets = append(w.Tickets, t.Name)
+		request.Tickets = append(request.Tickets, t.Name)
 	}
-	pl, err := c.Plan(f.T.Context(), c.Now(), w)
+	pl, err := c.Plan(f.T.Context(), c.Now(), request)
 	must(f.T, err, pl.Err())
-	next.Replace(c.Now(), pl)
+	next.MakeExchange(c.Now(), pl)
 	cart := f.Start(next)
 	cart.Buys()
 	f.Rest()
@@ -62,7 +62,7 @@ func TestASeatRenewsAfterAllItsEveningsWereExchanged(t *testing.T) {
 	ben.Renews()
 	for _, single := range singles {
 		c.Renews("A-9-1")
-		single.Grants(sale.Wish{Kind: sale.ToRefund, ByStaff: true, Event: "a"})
+		single.Grants(sale.ChangeRequest{Kind: sale.ToRefund, ByStaff: true, Event: "a"})
 	}
 	c.Renews()
 }
@@ -90,14 +90,14 @@ func TestTheRightEndsWithTheTicketsOfItsOwnSeat(t *testing.T) {
 	}
 	f.Corrects(t, c.ID, "right@buyer.test")
 	c.Renews("A-1-1", "A-1-2")
-	c.Grants(sale.Wish{Kind: sale.ToRefund, Tickets: []string{c.TicketFor(shoptest.Season[0], "A-2-9").Name}})
+	c.Grants(sale.ChangeRequest{Kind: sale.ToRefund, Tickets: []string{c.TicketFor(shoptest.Season[0], "A-2-9").Name}})
 	f.Has(c, 3, 15000, 7500, "") // a buyer returns that place whole, and no other
 	c.Renews("A-1-2")
 }
 
 func TestARegularSeatChangesWithItsMoveOrNotAtAll(t *testing.T) {
 	f := saletest.NewFair(t)
-	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.Wish)) {
+	withEachKill(f, func(n int, grant func(*saletest.Counter, sale.ChangeRequest)) {
 		sold, next := fmt.Sprint("A-1-", n), fmt.Sprint("A-2-", n)
 		c := f.Subscribes(fmt.Sprint("p", n), sold)
 		grant(c, forGood(c, shoptest.Season[1], sold+">"+next))
@@ -134,7 +134,7 @@ func TestSubscribersWhomAnEarlierReleaseMovedRenewOneSeat(t *testing.T) {
 func (h playhouse) subscriberWithOneTicket(lines ...*sale.Line) (subscription, single *saletest.Counter) {
 	c := h.Subscribes("ann", "A-9-1")
 	refundSeat(c, "A-9-1", shoptest.Season[1:]...)
-	return c, h.pays(c.Exchanges(sale.Wish{Event: shoptest.Season[0], ByStaff: true}, lines...))
+	return c, h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[0], ByStaff: true}, lines...))
 }
 
 func TestADonationKeepsNoRightToRenew(t *testing.T) {
@@ -147,12 +147,12 @@ func TestADonationKeepsNoRightToRenew(t *testing.T) {
 func TestASeatRenewsAfterAFriendHasExchangedItsLastTicket(t *testing.T) {
 	h := newPlayhouse(t)
 	c, single := h.subscriberWithOneTicket(oneSeat("equal"))
-	_, err := single.Accept(t.Context(), single.Now(), sale.Wish{Kind: sale.ToTransfer, Event: "equal", ByStaff: true},
+	_, err := single.Accept(t.Context(), single.Now(), sale.ChangeRequest{Kind: sale.ToTransfer, Event: "equal", ByStaff: true},
 		sale.Consent{NewID: "ben", NewOwner: sale.Person{Name: "Ben", Mail: "ben@buyer.test"}})
 	must(t, err)
 	h.Rest()
 	ben := &saletest.Counter{World: h.World, Sale: h.Sale, T: t, ID: "ben"}
-	last := h.pays(ben.Exchanges(sale.Wish{Event: "equal", ByStaff: true}, oneSeat("cheap")))
+	last := h.pays(ben.Exchanges(sale.ChangeRequest{Event: "equal", ByStaff: true}, oneSeat("cheap")))
 	c.Renews("A-9-1")
 	last.Grants(staffsRefund(last.NamesAt("cheap")...))
 	c.Renews()
@@ -165,14 +165,14 @@ func TestSeatsThatWereExchangedTogetherRenewEachByItself(t *testing.T) {
 	for _, seat := range seats {
 		refundSeat(c, seat, shoptest.Season[1:]...)
 	}
-	singles := h.pays(c.Exchanges(sale.Wish{Event: shoptest.Season[0], ByStaff: true}, saletest.BestOf("equal", 3)))
+	singles := h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[0], ByStaff: true}, saletest.BestOf("equal", 3)))
 	c.Renews(seats[:3]...)
 
 	singles.Reseats("equal", h.TicketsOf(t, singles.ID)[0].Place+">A-9-9")
 	refundSeat(singles, "A-9-9", "equal")
 	c.Renews(seats[1:3]...)
 
-	last := h.pays(singles.Exchanges(sale.Wish{Event: "equal", ByStaff: true}, saletest.BestOf("cheap", 2)))
+	last := h.pays(singles.Exchanges(sale.ChangeRequest{Event: "equal", ByStaff: true}, saletest.BestOf("cheap", 2)))
 	c.Renews(seats[1:3]...)
 	last.Grants(staffsRefund(last.NamesAt("cheap")[0]))
 	c.Renews(seats[2])

@@ -18,13 +18,13 @@ import (
 )
 
 // buyIn completes a purchase, however slow the machine is.
-func buyIn(w *saletest.World, t *testing.T, wish *sale.Purchase) *sale.Purchase {
+func buyIn(w *saletest.World, t *testing.T, wanted *sale.Purchase) *sale.Purchase {
 	t.Helper()
 	l := &life{
-		World: w, t: t, story: story{card: fakestripe.Good, wish: wish}, id: wish.ID, crash: &saletest.Crash{At: "never"},
+		World: w, t: t, story: story{card: fakestripe.Good, wanted: wanted}, id: wanted.ID, crash: &saletest.Crash{At: "never"},
 	}
 	l.live()
-	return w.Purchase(t, wish.ID)
+	return w.Purchase(t, wanted.ID)
 }
 
 // Buyers who let the shop choose get the same seats at all events, even if the best seats are taken at one event and
@@ -138,9 +138,9 @@ func TestTheFeeStaysWithATicketThatWasPassedOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wish := saletest.NewPurchase("anna")
-	wish.Event = "gala"
-	anna := buyIn(w, t, wish)
+	wanted := saletest.NewPurchase("anna")
+	wanted.Event = "gala"
+	anna := buyIn(w, t, wanted)
 	tickets, err := shop.Tickets(ctx, anna)
 	if err != nil || len(tickets) != 2 {
 		t.Fatal(tickets, err)

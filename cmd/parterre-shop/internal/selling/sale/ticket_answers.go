@@ -17,14 +17,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// About names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
-type About struct{ Purchase, Event, Ticket string }
+// AnswerSubject names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
+type AnswerSubject struct{ Purchase, Event, Ticket string }
 
 // row returns the name for which the answers are sealed.
-func (a About) row() string { return a.Purchase + " " + a.Event + " " + a.Ticket }
+func (a AnswerSubject) row() string { return a.Purchase + " " + a.Event + " " + a.Ticket }
 
 // Answered are rows of the table answers.
-type Answered map[About]question.Answers
+type Answered map[AnswerSubject]question.Answers
 
 // Answers returns the answers of a purchase.
 func (s *Sale) Answers(ctx context.Context, purchase string) (Answered, error) {
@@ -50,7 +50,7 @@ func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, 
 	const columns = `select purchase, event, ticket, answers from answers where `
 	all := Answered{}
 	for scan := range store.RowsIn(ctx, db, columns+which, values...) {
-		var about About
+		var about AnswerSubject
 		var sealed []byte
 		if err := scan(&about.Purchase, &about.Event, &about.Ticket, &sealed); err != nil {
 			return nil, err
@@ -64,13 +64,13 @@ func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, 
 	return all, nil
 }
 
-func deleteAnswers(tx *sql.Tx, a About) error {
+func deleteAnswers(tx *sql.Tx, a AnswerSubject) error {
 	_, err := tx.Exec(`delete from answers where purchase = $1 and event = $2 and ticket = $3`,
 		a.Purchase, a.Event, a.Ticket)
 	return err
 }
 
-func (s *Sale) writeAnswers(tx *sql.Tx, a About, answers question.Answers) error {
+func (s *Sale) writeAnswers(tx *sql.Tx, a AnswerSubject, answers question.Answers) error {
 	err := deleteAnswers(tx, a)
 	if err == nil {
 		_, err = tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
@@ -143,46 +143,46 @@ func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
 	return AddMail(tx, fmt.Sprintf("%s.answered.%d", p.ID, jobs.Now()), p.ID, MailTickets)
 }
 
-// seat is a ticket that has answers, or could take some over.
-type seat struct {
-	About
+// answeredTicket is a ticket that has answers, or could take some over.
+type answeredTicket struct {
+	AnswerSubject
 	place, ticketType string
 	void              string // why it has ended; "" = it is valid
 }
 
 // seatsOf returns all tickets that some orders of a purchase ever had, in the order of their places.
-func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (seats []seat, err error) {
+func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (seats []answeredTicket, err error) {
 	const query = `select ticket, place, ticket_type, case when cancelled_at is null then '' when cancelled_why = ''
 		then 'cancelled' else cancelled_why end from tickets where event = $1 and order_id = $2 order by ticket`
 	for _, order := range orders {
 		for scan := range store.RowsIn(ctx, tx, query, order.Event, order.Hold) {
-			one := seat{About: About{Purchase: purchase, Event: order.Event}}
+			one := answeredTicket{AnswerSubject: AnswerSubject{Purchase: purchase, Event: order.Event}}
 			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.void); err != nil {
 				return nil, err
 			}
 			seats = append(seats, one)
 		}
 	}
-	slices.SortStableFunc(seats, func(a, b seat) int { return CompareLabels(a.place, b.place) })
+	slices.SortStableFunc(seats, func(a, b answeredTicket) int { return CompareLabels(a.place, b.place) })
 	return seats, nil
 }
 
 // handDown gives the answers of old tickets to new tickets of the same event: first to those of the same type, and in
 // the order of their places.
-func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []seat) error {
-	done := map[About]bool{}
+func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []answeredTicket) error {
+	done := map[AnswerSubject]bool{}
 	for _, anyType := range []bool{false, true} {
 		for _, from := range old {
-			i := slices.IndexFunc(heirs, func(to seat) bool {
+			i := slices.IndexFunc(heirs, func(to answeredTicket) bool {
 				return to.Event == from.Event && (anyType || to.ticketType == from.ticketType)
 			})
-			if i < 0 || done[from.About] {
+			if i < 0 || done[from.AnswerSubject] {
 				continue
 			}
-			if err := s.writeAnswers(tx, heirs[i].About, answers[from.About]); err != nil {
+			if err := s.writeAnswers(tx, heirs[i].AnswerSubject, answers[from.AnswerSubject]); err != nil {
 				return err
 			}
-			done[from.About], heirs = true, slices.Delete(heirs, i, i+1)
+			done[from.AnswerSubject], heirs = true, slices.Delete(heirs, i, i+1)
 		}
 	}
 	return nil
@@ -202,24 +202,24 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	if err != nil {
 		return err
 	}
-	var old, heirs []seat
-	stays, moved := map[About]bool{}, map[[2]string]question.Answers{}
+	var old, heirs []answeredTicket
+	stays, moved := map[AnswerSubject]bool{}, map[[2]string]question.Answers{}
 	for _, one := range seats {
-		if given, has := answers[one.About]; has && one.void == WhyPassedOn {
+		if given, has := answers[one.AnswerSubject]; has && one.void == WhyPassedOn {
 			moved[[2]string{one.Event, TicketNumber(one.Ticket)}] = given
 		}
 	}
 	for _, one := range seats {
-		_, has := answers[one.About]
+		_, has := answers[one.AnswerSubject]
 		if given, is := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; is && !has && one.void == "" {
-			has, err = true, s.writeAnswers(tx, one.About, given)
+			has, err = true, s.writeAnswers(tx, one.AnswerSubject, given)
 			if err != nil {
 				return err
 			}
 		}
 		switch {
 		case one.void == "":
-			stays[one.About], stays[About{p.ID, one.Event, ""}] = true, true
+			stays[one.AnswerSubject], stays[AnswerSubject{p.ID, one.Event, ""}] = true, true
 			if !has {
 				heirs = append(heirs, one)
 			}
@@ -257,7 +257,7 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	for about := range answers {
 		order, _, _ := strings.Cut(about.Ticket, "-")
 		if order == "" {
-			err = errors.Join(err, s.writeAnswers(tx, About{p.ID, about.Event, ""}, answers[about]))
+			err = errors.Join(err, s.writeAnswers(tx, AnswerSubject{p.ID, about.Event, ""}, answers[about]))
 		} else if !slices.Contains(orders, Part{about.Event, order}) {
 			orders = append(orders, Part{about.Event, order})
 		}
@@ -267,8 +267,8 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	if err := errors.Join(err, oldErr, heirsErr); err != nil {
 		return err
 	}
-	hasEnded := func(one seat) bool { return one.void != "" }
-	stays := func(one seat) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
+	hasEnded := func(one answeredTicket) bool { return one.void != "" }
+	stays := func(one answeredTicket) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
 	if err := s.handDown(tx, answers, slices.DeleteFunc(old, stays), slices.DeleteFunc(heirs, hasEnded)); err != nil {
 		return err
 	}

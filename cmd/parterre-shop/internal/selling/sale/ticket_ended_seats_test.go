@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-func refundOf(t sale.Ticket) sale.Wish {
-	return sale.Wish{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{t.Name}}
+func refundOf(t sale.Ticket) sale.ChangeRequest {
+	return sale.ChangeRequest{Kind: sale.ToRefund, ByStaff: true, Tickets: []string{t.Name}}
 }
 
 func TestAnOrderNeverGetsASeatOfItsEndedTicketAgain(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAnOrderNeverGetsASeatOfItsEndedTicketAgain(t *testing.T) {
 			f.Rest()
 
 			for _, old := range []sale.Ticket{first, last} {
-				wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>"+old.Place), sale.ErrEndedSeat)
+				wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>"+old.Place), sale.ErrEndedSeat)
 				c.Scans(old, client.CodeTicketVoid)
 			}
 
@@ -63,10 +63,10 @@ func TestATicketGoesBackOnlyToItsOwnSeats(t *testing.T) {
 	c := partyAt(f, "play", "", "A-1-1 A-1-2")
 	first := c.TicketFor("play", "A-1-1")
 	c.Reseats("play", "A-1-1>A-2-1")
-	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-2-1>child"))
+	c.Grants(c.RequestTo(sale.ToTicketType, "play", "A-2-1>child"))
 	c.Reseats("play", "A-2-1>A-2-2")
 	for _, seat := range []string{"A-1-1", "A-2-1"} {
-		wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>"+seat), sale.ErrEndedSeat)
+		wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>"+seat), sale.ErrEndedSeat)
 	}
 
 	for _, move := range []string{"A-2-2>A-1-1", "A-1-1>A-2-1", "A-2-1>A-1-1", "A-1-1>A-2-2"} {
@@ -85,8 +85,8 @@ func TestNoTicketGoesBackToASeatThatTwoHaveHad(t *testing.T) {
 	c.ReseatsUnchecked("play", "A-1-2>A-1-1")
 	c.Reseats("play", "A-1-1>A-3-1")
 
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-2-1>A-1-1"), sale.ErrEndedSeat)
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-3-1>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-2-1>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-3-1>A-1-1"), sale.ErrEndedSeat)
 }
 
 func TestAnOlderClusterLetsATicketComeBackButNoEndedSeat(t *testing.T) {
@@ -107,11 +107,11 @@ func TestAnOlderClusterLetsATicketComeBackButNoEndedSeat(t *testing.T) {
 		c.Reseats("play", move)
 	}
 
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
 
 	c.Grants(refundOf(c.TicketFor("play", "A-2-1")))
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
-	wantObstacle(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.ErrEndedSeat)
+	wantObstacle(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"), sale.ErrEndedSeat)
 }
 
 func TestASubscriberGetsNoSeatOfAReturnedEvening(t *testing.T) {
@@ -119,10 +119,10 @@ func TestASubscriberGetsNoSeatOfAReturnedEvening(t *testing.T) {
 	c := f.Subscribes("p", "A-1-1", "A-1-2")
 	c.Grants(refundOf(c.TicketFor(shoptest.Season[1], "A-1-1")))
 
-	wish := c.WishTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-2>A-1-1")
-	wantObstacle(c, wish, sale.ErrEndedSeat)
-	wish.AreRegular = true
-	wantObstacle(c, wish, sale.ErrEndedSeat)
+	request := c.RequestTo(sale.ToOtherSeats, shoptest.Season[1], "A-1-2>A-1-1")
+	wantObstacle(c, request, sale.ErrEndedSeat)
+	request.AreRegular = true
+	wantObstacle(c, request, sale.ErrEndedSeat)
 }
 
 func TestASeatThatEndsAfterThePlanIsRefused(t *testing.T) {
@@ -142,7 +142,7 @@ func TestASeatThatEndsAfterThePlanIsRefused(t *testing.T) {
 		return nil
 	}))
 
-	_, err := shop.Accept(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.Consent{})
+	_, err := shop.Accept(t.Context(), c.Now(), c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-1-1"), sale.Consent{})
 	if !errors.Is(err, sale.ErrEndedSeat) {
 		t.Errorf("the move gets %v", err)
 	}
@@ -166,7 +166,7 @@ func TestTheShopDecidesNothingByATruncatedHistory(t *testing.T) {
 		return answer
 	}))
 
-	_, move := shop.Plan(t.Context(), c.Now(), c.WishTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"))
+	_, move := shop.Plan(t.Context(), c.Now(), c.RequestTo(sale.ToOtherSeats, "play", "A-1-2>A-2-1"))
 	_, refund := shop.Plan(t.Context(), c.Now(), refundOf(c.TicketFor("play", "A-1-1")))
 	truncated := &client.Order{Event: "play", Order: c.Now().Hold, Truncated: true}
 	_, seats := shop.MayTakeSeat(t.Context(), truncated, c.TicketFor("play", "A-1-2").Name, "A-2-1")

@@ -142,7 +142,7 @@ type renaming struct {
 
 // followMoves lists the moved tickets in their lines, and gives the uses of the code their new numbers. The caller
 // writes both, and passes the result to renameAnswers.
-func (p *Purchase) followMoves(sold *sold) (all []renaming) {
+func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 	for _, l := range p.Lines {
 		g, known := lineage{p, sold.of[l]}, l.Moved
 		if len(known) == 0 && !slices.ContainsFunc(g.orders, mayHaveMoved) {
@@ -196,7 +196,7 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 		if at < 0 {
 			continue
 		}
-		renamed[About{p.ID, about.Event, moves[at].to}] = given
+		renamed[AnswerSubject{p.ID, about.Event, moves[at].to}] = given
 		if err := deleteAnswers(tx, about); err != nil {
 			return err
 		}

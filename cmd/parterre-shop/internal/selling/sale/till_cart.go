@@ -54,7 +54,7 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 	}
 	err := s.holdAtTill(ctx, staff, p, gone, old[0].Naming(l.ID+"B", had))
 	if isHopeless(err) { // another buyer was faster
-		return cmp.Or(s.ChangeCart(ctx, p.ID, Change{Remove: gone}), err)
+		return cmp.Or(s.ChangeCart(ctx, p.ID, CartChange{Remove: gone}), err)
 	}
 	return cmp.Or(err, refusal)
 }
@@ -100,7 +100,7 @@ func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase
 		l.Hold = h.Hold
 	}
 	if p.Step == Cart {
-		err = s.ChangeCart(ctx, p.ID, Change{Remove: gone, Add: []*Line{l}})
+		err = s.ChangeCart(ctx, p.ID, CartChange{Remove: gone, Add: []*Line{l}})
 	} else {
 		p.Event, p.Lines, p.Request.ByStaff = l.Event, []*Line{l}, true
 		err = s.Start(ctx, p)
@@ -137,8 +137,8 @@ func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
 	return nil
 }
 
-// changeRequest lets change work on a cart as it is stored, and then fills the cart anew.
-func (s *Sale) changeRequest(ctx context.Context, id string, change func(*sql.Tx, *Purchase) error) error {
+// changeAndRefill lets change work on a cart as it is stored, and then fills the cart anew.
+func (s *Sale) changeAndRefill(ctx context.Context, id string, change func(*sql.Tx, *Purchase) error) error {
 	return s.advance(ctx, id, Cart, Hold, func(tx *sql.Tx) error {
 		p, _, err := readRow(context.Background(), tx, id)
 		if err != nil {
@@ -150,14 +150,14 @@ func (s *Sale) changeRequest(ctx context.Context, id string, change func(*sql.Tx
 
 // ExchangeInCart makes a cart that has begun an exchange, and reads it into p. A cart that is one already stays as it is.
 func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) error {
-	err := s.changeRequest(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
+	err := s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
 		if now.Request.Instead != "" {
 			return nil
 		}
 		if now.IsReserved() {
 			return ErrReservedExchange
 		}
-		now.Replace(old, x)
+		now.MakeExchange(old, x)
 		return now.inheritCode(tx)
 	})
 	return cmp.Or(err, s.awaitCart(ctx, p))
@@ -252,7 +252,7 @@ func (s *Sale) WaiveFee(ctx context.Context, id string, waives bool, who string)
 	if !waives {
 		a.What = "Booking fee charged"
 	}
-	return s.changeRequest(ctx, id, func(tx *sql.Tx, p *Purchase) error {
+	return s.changeAndRefill(ctx, id, func(tx *sql.Tx, p *Purchase) error {
 		if p.Request.WaivesFee == waives {
 			return nil
 		}

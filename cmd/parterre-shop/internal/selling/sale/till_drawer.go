@@ -95,12 +95,12 @@ func (s *Sale) Closings(ctx context.Context, most int) (Payments, error) {
 	return readPayments(ctx, s.Store, `means = 'closing' order by at desc, payment limit $1`, most)
 }
 
-// Note returns what staff or a bank have written about a payment.
-func (s *Sale) Note(m *Payment) (string, error) {
-	if len(m.about) == 0 {
+// PaymentNote returns what staff or a bank have written about a payment.
+func (s *Sale) PaymentNote(m *Payment) (string, error) {
+	if len(m.sealedNote) == 0 {
 		return "", nil
 	}
-	return s.Store.Unseal(m.about, "payment", m.ID)
+	return s.Store.Unseal(m.sealedNote, "payment", m.ID)
 }
 
 // ErrNotInDrawer says that more cash is to be taken out than a drawer has.
@@ -108,7 +108,7 @@ var ErrNotInDrawer = errors.New("sale: the drawer has less cash")
 
 // MoveCash books change that is put into a drawer, or cash that is taken out. Its ID comes with the form.
 func (s *Sale) MoveCash(m Payment, note string) error {
-	m.Means, m.Purchase, m.about = Cash, "", s.Store.Seal(note, "payment", m.ID)
+	m.Means, m.Purchase, m.sealedNote = Cash, "", s.Store.Seal(note, "payment", m.ID)
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		if err := takeTurn(tx); err != nil {
 			return err
@@ -186,7 +186,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 			return err
 		}
 		wrong := found[0]
-		wrong.At, wrong.Who, wrong.Corrects, wrong.about = 0, who, id, nil
+		wrong.At, wrong.Who, wrong.Corrects, wrong.sealedNote = 0, who, id, nil
 		right := wrong
 		wrong.ID, wrong.Amount, wrong.Rounding, right.Rounding = id+undoing, -wrong.Amount, -wrong.Rounding, 0
 		right.ID, right.Means = id+redoing, map[string]string{Cash: Terminal, Terminal: Cash}[wrong.Means]

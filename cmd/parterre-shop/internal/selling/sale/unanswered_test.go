@@ -44,7 +44,7 @@ func TestALaterOrderWithoutAnAnswerMovesNoEarlierOneBack(t *testing.T) {
 	f := saletest.NewFair(t)
 	for event, arrivesAt := range map[string]int{"lost": 0, "arrived": 2, "late": 3} {
 		c := partyAt(f, event, "", "A-1-1", "A-1-2")
-		move := granting(c, c.WishTo(sale.ToOtherSeats, event, "A-1-1>A-2-1", "A-1-2>A-2-2"))
+		move := granting(c, c.RequestTo(sale.ToOtherSeats, event, "A-1-1>A-2-1", "A-1-2>A-2-2"))
 		must(t, move(f.NewShop(t, &unanswered{arrivesAt: arrivesAt})))
 		f.Has(c, 2, 10000, 0, "")
 		wantHolders(c, "A-1-1>A-2-1", "A-1-2>A-2-2")
@@ -54,11 +54,11 @@ func TestALaterOrderWithoutAnAnswerMovesNoEarlierOneBack(t *testing.T) {
 func TestAMoveIsFinishedBeforeACorrectedAddressGetsNewCodes(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := f.Subscribes("p", "A-1-1")
-	w := sale.Wish{Kind: sale.ToOtherSeats, ByStaff: true, AreRegular: true, To: map[string]string{}}
+	request := sale.ChangeRequest{Kind: sale.ToOtherSeats, ByStaff: true, AreRegular: true, To: map[string]string{}}
 	for _, name := range c.NamesAt(shoptest.Season...) {
-		w.To[name] = "A-2-1"
+		request.To[name] = "A-2-1"
 	}
-	if !f.Interrupt(t, saletest.Kill, granting(c, w)) {
+	if !f.Interrupt(t, saletest.Kill, granting(c, request)) {
 		t.Fatal("the move was not interrupted")
 	}
 	c.Exec(`busy = 0`) // as between two tries of settling
@@ -76,7 +76,7 @@ func TestAMoveIsFinishedBeforeACorrectedAddressGetsNewCodes(t *testing.T) {
 func TestAMoveIsFinishedAlthoughItsFirstTicketWasPassedOn(t *testing.T) {
 	f := saletest.NewFair(t)
 	c := partyAt(f, "play", "", "A-1-1", "A-1-2")
-	if !f.Interrupt(t, saletest.Kill, granting(c, c.WishTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2"))) {
+	if !f.Interrupt(t, saletest.Kill, granting(c, c.RequestTo(sale.ToOtherSeats, "play", "A-1-1>A-2-1", "A-1-2>A-2-2"))) {
 		t.Fatal("the move was not interrupted")
 	}
 	moved, err := c.Core.Order(t.Context(), "play", c.Now().Lines[0].Hold)

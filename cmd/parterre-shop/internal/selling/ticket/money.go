@@ -56,15 +56,15 @@ func (o *Order) goneSince() string {
 }
 
 // TellWays returns a text that says where money would go back to, or "" if there is none.
-func (o *Order) TellWays(w sale.Ways) string {
+func (o *Order) TellWays(split sale.RefundSplit) string {
 	return o.tell([]sum{
-		{"ways_provider", w.ByProvider},
-		{"ways_gift_card", w.ToGiftCards},
-		{"ways_till", w.AtTill},
-		{"ways_bank", w.ByBank},
-		{"ways_too_old", w.TooOld},
-		{"money_card_undecided", w.Undecided},
-		{"money_card_blocked", w.Blocked},
+		{"ways_provider", split.ByProvider},
+		{"ways_gift_card", split.ToGiftCards},
+		{"ways_till", split.AtTill},
+		{"ways_bank", split.ByBank},
+		{"ways_too_old", split.TooOld},
+		{"money_card_undecided", split.Undecided},
+		{"money_card_blocked", split.Blocked},
 	})
 }
 

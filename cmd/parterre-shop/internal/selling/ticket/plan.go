@@ -59,7 +59,7 @@ func (v *PlanView) AddSum(name, remark string, amount int64, currency string) {
 	}
 }
 
-var planHeadings = map[sale.WishKind]string{
+var planHeadings = map[sale.ChangeKind]string{
 	sale.ToRefund: "plan_ends", sale.ToExchange: "plan_ends_later", sale.ToTransfer: "plan_passes",
 	sale.ToOtherSeats: "plan_changes", sale.ToTicketType: "plan_changes",
 }
@@ -85,7 +85,7 @@ func (m *Maker) ReadEarlier(ctx context.Context, o *Order, pl *sale.Plan) error 
 
 // Describe returns what a plan ends or changes of the order, and what stays.
 func (o *Order) Describe(pl *sale.Plan) *PlanView {
-	v := &PlanView{Words: o.Words, Heading: o.T(planHeadings[pl.Wish.Kind])}
+	v := &PlanView{Words: o.Words, Heading: o.T(planHeadings[pl.Request.Kind])}
 	for _, d := range o.ByDates(o.Planned(pl.Tickets)) {
 		date := PlanDate{Title: o.TitleAndDay(d.Of)}
 		for i := range d.Tickets {
@@ -123,12 +123,12 @@ func (o *Order) planRow(pl *sale.Plan, t *Ticket, under *catalog.Event) PlanRow 
 		row.Remark = o.T("plan_follows")
 	}
 	switch next, changes := pl.Becomes[t.Name]; {
-	case changes && pl.Wish.Kind == sale.ToOtherSeats:
+	case changes && pl.Request.Kind == sale.ToOtherSeats:
 		row.Name += " → " + o.PlaceName(t.Of, next.Place, false)
 	case changes:
 		row.Remark = o.Type(next.Type)
 		row.Amount = o.Words.Amount(t.Price, pl.Currency) + " → " + o.Words.Amount(next.Price, pl.Currency)
-	case pl.Wish.Kind == sale.ToRefund, pl.Wish.Kind == sale.ToExchange:
+	case pl.Request.Kind == sale.ToRefund, pl.Request.Kind == sale.ToExchange:
 		row.Amount = o.Words.Amount(t.Price, pl.Currency)
 	}
 	return row

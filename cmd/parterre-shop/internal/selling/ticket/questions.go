@@ -16,7 +16,7 @@ import (
 
 // Form has the questions for a ticket, or for all of an order's tickets at an event.
 type Form struct {
-	sale.About
+	sale.AnswerSubject
 	Title  string
 	Fields []*Field
 	IsOpen bool // it lacks an answer, or was never sent
@@ -75,7 +75,7 @@ func (m *Maker) ask(ctx context.Context, o *Order) error {
 		}
 		own := o.addForm(t, question.ForTicket, list, answered)
 		if list.Index(question.Name) >= 0 {
-			t.Holder = answered[own.About][question.Name]
+			t.Holder = answered[own.AnswerSubject][question.Name]
 		}
 		if o.IsAsked && !t.IsUsed && !t.Of.IsPast() && !(own.isMet(answered) && whole[t.Event].isMet(answered)) {
 			t.IsUnanswered, t.keptCode, t.Code = true, t.Code, ""
@@ -87,7 +87,7 @@ func (m *Maker) ask(ctx context.Context, o *Order) error {
 
 // addForm adds the form for a ticket, or for its order, if there are such questions.
 func (o *Order) addForm(t *Ticket, forWhat string, list question.List, answered sale.Answered) *Form {
-	f := &Form{About: sale.About{Purchase: o.ID, Event: t.Event, Ticket: t.Name}, Title: t.Title}
+	f := &Form{AnswerSubject: sale.AnswerSubject{Purchase: o.ID, Event: t.Event, Ticket: t.Name}, Title: t.Title}
 	if t.Type != "" {
 		f.Title += " · " + o.Type(t.Type)
 	}
@@ -95,7 +95,7 @@ func (o *Order) addForm(t *Ticket, forWhat string, list question.List, answered 
 	if forWhat == question.ForOrder {
 		f.Ticket, f.Title = "", o.T("answers_order", t.Of.TitleIn(o.Lang))
 	}
-	answers, wasSent := answered[f.About]
+	answers, wasSent := answered[f.AnswerSubject]
 	for i := range list {
 		if q := &list[i]; q.For == forWhat {
 			answer := answers[q.ID]
@@ -113,7 +113,7 @@ func (o *Order) addForm(t *Ticket, forWhat string, list question.List, answered 
 }
 
 func (f *Form) isMet(answered sale.Answered) bool {
-	return !slices.ContainsFunc(f.Fields, func(field *Field) bool { return !field.IsMet(answered[f.About][field.ID]) })
+	return !slices.ContainsFunc(f.Fields, func(field *Field) bool { return !field.IsMet(answered[f.AnswerSubject][field.ID]) })
 }
 
 func (o *Order) offerPastes() {
@@ -194,7 +194,7 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *ord
 	}
 	changes := sale.Answered{}
 	for _, f := range o.Forms {
-		changes[f.About] = question.Answers{}
+		changes[f.AnswerSubject] = question.Answers{}
 		for _, field := range f.Fields {
 			answer, isPasted := listed[field]
 			if !isPasted && field.Typed != field.Answer {
@@ -202,7 +202,7 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *ord
 				refuse(field.Name, field.Problem)
 			}
 			if isPasted || field.Typed != field.Answer {
-				changes[f.About][field.ID] = answer
+				changes[f.AnswerSubject][field.ID] = answer
 			}
 		}
 	}

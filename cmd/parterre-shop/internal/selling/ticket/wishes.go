@@ -7,40 +7,40 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// Wish returns a buyer's wish for some tickets, with the rights that their deadlines give.
-func (o *Order) Wish(kind sale.WishKind, tickets []string) sale.Wish {
-	w := sale.Wish{Kind: kind, Tickets: tickets, Rights: map[string]sale.Right{}}
+// ChangeRequest returns a buyer's request for some tickets, with the rights that their deadlines give.
+func (o *Order) ChangeRequest(kind sale.ChangeKind, tickets []string) sale.ChangeRequest {
+	request := sale.ChangeRequest{Kind: kind, Tickets: tickets, Rights: map[string]sale.Right{}}
 	for i := range o.Tickets {
 		switch t := &o.Tickets[i]; {
 		case !t.CanReturn():
 		case t.IsOpened():
-			w.Rights[t.Name] = sale.ReturnAlone
+			request.Rights[t.Name] = sale.ReturnAlone
 		default:
-			w.Rights[t.Name] = sale.ReturnWithPlace
+			request.Rights[t.Name] = sale.ReturnWithPlace
 		}
 	}
-	return w
+	return request
 }
 
 // Accept works like [sale.Sale.Accept] for a buyer's return, and checks the line. Returns to a line take turns, so that
 // each finds the places that the last has freed.
-func (m *Maker) Accept(ctx context.Context, o *Order, w sale.Wish, digest string) (*sale.Result, error) {
-	if slices.ContainsFunc(Only(o.Tickets, w.Tickets), func(t Ticket) bool { return t.isForLine }) {
+func (m *Maker) Accept(ctx context.Context, o *Order, request sale.ChangeRequest, digest string) (*sale.Result, error) {
+	if slices.ContainsFunc(Only(o.Tickets, request.Tickets), func(t Ticket) bool { return t.isForLine }) {
 		unlock, err := m.Sale.Store.Lock(ctx, "returns to a line")
 		if err != nil {
 			return nil, err
 		}
 		defer unlock()
 		valid, err := m.Sale.Tickets(ctx, o.Purchase)
-		isFirstTime := slices.ContainsFunc(valid, func(t sale.Ticket) bool { return slices.Contains(w.Tickets, t.Name) })
+		isFirstTime := slices.ContainsFunc(valid, func(t sale.Ticket) bool { return slices.Contains(request.Tickets, t.Name) })
 		if isFirstTime {
-			err = m.CheckLine(ctx, o, w.Tickets)
+			err = m.CheckLine(ctx, o, request.Tickets)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	return m.Sale.Accept(ctx, o.Purchase, w, sale.Consent{Digest: digest})
+	return m.Sale.Accept(ctx, o.Purchase, request, sale.Consent{Digest: digest})
 }
 
 // Choices has the tickets that a buyer's page offers to tick.
@@ -60,7 +60,7 @@ func (m *Maker) Choices(ctx context.Context, o *Order) (c Choices, _ error) {
 		valid = append(valid, o.Tickets[i].Ticket)
 	}
 	places, err := m.Sale.SeasonPlaces(ctx, o.Purchase, valid)
-	rights := o.Wish(sale.ToRefund, nil).Rights
+	rights := o.ChangeRequest(sale.ToRefund, nil).Rights
 	isBroken := map[string]bool{}
 	for _, place := range places {
 		c.HasBrokenSeason = c.HasBrokenSeason || place.IsBroken

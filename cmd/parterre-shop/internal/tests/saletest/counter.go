@@ -275,7 +275,7 @@ func (c *Counter) Ends(rule string) *Counter {
 
 func (c *Counter) Adds(lines ...*sale.Line) *sale.Purchase {
 	c.T.Helper()
-	c.Must(c.ChangeCart(c.T.Context(), c.ID, sale.Change{Add: lines}))
+	c.Must(c.ChangeCart(c.T.Context(), c.ID, sale.CartChange{Add: lines}))
 	return c.Now()
 }
 

@@ -73,7 +73,7 @@ func (f *Fair) Swap(id string, old *Counter, l *sale.Line, prices ...int64) *Cou
 	x, err := PlanExchange(f.T.Context(), f.Sale, old.Now(), names)
 	must(f.T, err)
 	p := &sale.Purchase{ID: id, Language: "en", Lines: []*sale.Line{l}}
-	p.Replace(old.Now(), x)
+	p.MakeExchange(old.Now(), x)
 	return f.Start(p)
 }
 
@@ -122,9 +122,9 @@ func (f *Fair) Asks(c *Counter, toPay, surplus int64) {
 	}
 }
 
-func (f *Fair) Promises(c *Counter, amount int64, want sale.Ways) {
+func (f *Fair) Promises(c *Counter, amount int64, want sale.RefundSplit) {
 	f.T.Helper()
-	if got := c.Plans(sale.Wish{Kind: sale.ToRefund, Event: c.Now().Event}).WaysOf(amount); got != want {
+	if got := c.Plans(sale.ChangeRequest{Kind: sale.ToRefund, Event: c.Now().Event}).RefundSplitOf(amount); got != want {
 		f.T.Errorf("%d of %s go back as %+v, want %+v", amount, c.ID, got, want)
 	}
 }

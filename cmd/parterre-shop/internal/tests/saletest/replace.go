@@ -33,21 +33,21 @@ func (c *Counter) TicketFor(event, place string) sale.Ticket {
 	return all[at]
 }
 
-// WishTo returns the staff's wish for other seats or types at an event. Each change is written as "A-1-1>A-1-5".
-func (c *Counter) WishTo(kind sale.WishKind, event string, changes ...string) sale.Wish {
+// RequestTo returns the staff's request for other seats or types at an event. Each change is written as "A-1-1>A-1-5".
+func (c *Counter) RequestTo(kind sale.ChangeKind, event string, changes ...string) sale.ChangeRequest {
 	c.T.Helper()
-	w := sale.Wish{Kind: kind, ByStaff: true, To: map[string]string{}}
+	request := sale.ChangeRequest{Kind: kind, ByStaff: true, To: map[string]string{}}
 	for _, change := range changes {
 		place, to, _ := strings.Cut(change, ">")
-		w.To[c.TicketFor(event, place).Name] = to
+		request.To[c.TicketFor(event, place).Name] = to
 	}
-	return w
+	return request
 }
 
-// Grants carries a wish out.
-func (c *Counter) Grants(w sale.Wish) *sale.Result {
+// Grants carries a request out.
+func (c *Counter) Grants(request sale.ChangeRequest) *sale.Result {
 	c.T.Helper()
-	r, err := c.Accept(c.T.Context(), c.Now(), w, sale.Consent{Action: ByOlga})
+	r, err := c.Accept(c.T.Context(), c.Now(), request, sale.Consent{Action: ByOlga})
 	c.Must(err)
 	return r
 }
@@ -55,7 +55,7 @@ func (c *Counter) Grants(w sale.Wish) *sale.Result {
 // Reseats gives tickets other seats.
 func (c *Counter) Reseats(event string, changes ...string) {
 	c.T.Helper()
-	c.Grants(c.WishTo(sale.ToOtherSeats, event, changes...))
+	c.Grants(c.RequestTo(sale.ToOtherSeats, event, changes...))
 }
 
 // ReseatsUnchecked moves a ticket as release 1.0.0 did, which allowed a seat that another ticket of the order once had.

@@ -25,10 +25,10 @@ func (w *World) Reserved(t *testing.T, id string, lines ...*sale.Line) *Counter 
 }
 
 // FirstTicks ticks the first places of a cart.
-func FirstTicks(p *sale.Purchase, count int) (ticks []sale.Tick) {
+func FirstTicks(p *sale.Purchase, count int) (ticks []sale.CartPlace) {
 	for _, l := range p.Lines {
 		for i, place := range l.Places {
-			ticks = append(ticks, slices.Repeat([]sale.Tick{{Line: l.ID, Index: i}}, max(1, place.Quantity))...)
+			ticks = append(ticks, slices.Repeat([]sale.CartPlace{{Line: l.ID, Index: i}}, max(1, place.Quantity))...)
 		}
 	}
 	return ticks[:count]

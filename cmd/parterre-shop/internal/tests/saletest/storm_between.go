@@ -8,22 +8,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// mishap runs a wish on a shop to which something happens between two orders. It reports whether that has happened.
-type mishap func(w *witness, wish func(*sale.Sale) error) bool
+// mishap runs a request on a shop to which something happens between two orders. It reports whether that has happened.
+type mishap func(w *witness, carryOut func(*sale.Sale) error) bool
 
 // interrupted returns a deed in which staff change all seats of a purchase, and meet a mishap.
-func interrupted(kind sale.WishKind, meet mishap) func(*Storm, *sale.Purchase) bool {
+func interrupted(kind sale.ChangeKind, meet mishap) func(*Storm, *sale.Purchase) bool {
 	return func(m *Storm, p *sale.Purchase) (hasHappened bool) {
 		m.Copy()
-		w, wish := m.watch(p.ID, ""), sale.Wish{Kind: kind, ByStaff: true, To: map[string]string{}}
+		w, request := m.watch(p.ID, ""), sale.ChangeRequest{Kind: kind, ByStaff: true, To: map[string]string{}}
 		for _, t := range m.TicketsOf(m.T, p.ID) {
 			if t.Kind == "seat" && kind == sale.ToOtherSeats {
-				wish.To[t.Name] = m.otherFor(t, kind)
+				request.To[t.Name] = m.otherFor(t, kind)
 			} else if t.Kind == "seat" {
-				wish.Tickets = append(wish.Tickets, t.Name)
+				request.Tickets = append(request.Tickets, t.Name)
 			}
 		}
-		pl, err := m.Sale.Plan(m.Ctx, m.Purchase(m.T, p.ID), wish)
+		pl, err := m.Sale.Plan(m.Ctx, m.Purchase(m.T, p.ID), request)
 		must(m.T, err)
 		w.run = func(do func(*sale.Sale) error) { hasHappened = meet(w, do) }
 		isDone := w.accept(pl)
@@ -31,19 +31,23 @@ func interrupted(kind sale.WishKind, meet mishap) func(*Storm, *sale.Purchase) b
 	}
 }
 
-func (w *witness) withKill(wish func(*sale.Sale) error) bool { return w.Interrupt(w.T, Kill, wish) }
+func (w *witness) withKill(carryOut func(*sale.Sale) error) bool {
+	return w.Interrupt(w.T, Kill, carryOut)
+}
 
-func (w *witness) withOutage(wish func(*sale.Sale) error) bool { return w.WithOutage(w.T, wish) }
+func (w *witness) withOutage(carryOut func(*sale.Sale) error) bool {
+	return w.WithOutage(w.T, carryOut)
+}
 
-// withScan lets a guest of the second order in for as long as the wish takes.
-func (w *witness) withScan(wish func(*sale.Sale) error) bool {
+// withScan lets a guest of the second order in for as long as the request takes.
+func (w *witness) withScan(carryOut func(*sale.Sale) error) bool {
 	isScanned := w.Interrupt(w.T, func(event, order string) {
 		o, err := w.Sale.Core.Order(w.Ctx, event, order)
 		must(w.T, err)
 		w.scanned = pick(w.Storm, o.Places...).Ticket
 		_, err = w.Sale.Core.CheckIn(w.Ctx, event, w.scanned, client.Scan{})
 		must(w.T, err)
-	}, wish)
+	}, carryOut)
 	if isScanned {
 		_, err := w.Sale.Core.CheckOut(w.Ctx, w.before.tickets[w.scanned].event, w.scanned, client.Scan{})
 		must(w.T, err)

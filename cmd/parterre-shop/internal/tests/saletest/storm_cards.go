@@ -33,7 +33,7 @@ func endCard(which string, reasons ...string) func(*Storm) bool {
 		})
 		m.work()
 		if paid != "" {
-			wishes(sale.ToRefund)(m, m.Purchase(m.T, paid))
+			requests(sale.ToRefund)(m, m.Purchase(m.T, paid))
 		}
 		return true
 	}

@@ -21,8 +21,8 @@ func (m *Storm) cart(instead *sale.Purchase) (id string) {
 		if pl.Err() != nil {
 			return ""
 		}
-		p.Replace(instead, pl)
-		p.Request.ByStaff = pl.Wish.ByStaff
+		p.MakeExchange(instead, pl)
+		p.Request.ByStaff = pl.Request.ByStaff
 		if pl.Evenings > 0 && m.oneIn(2) {
 			p.Request.BestAvailable.Quantity = pl.Evenings
 		}
@@ -69,7 +69,7 @@ func (m *Storm) changeCart(p *sale.Purchase) {
 		return
 	}
 	event, quantity := pick(m, "opera", "play", "talk"), 1+m.IntN(2)
-	c := &sale.Change{Add: []*sale.Line{BestOf(pick(m, event, "gala"), quantity)}} // the gala may be cancelled
+	c := &sale.CartChange{Add: []*sale.Line{BestOf(pick(m, event, "gala"), quantity)}} // the gala may be cancelled
 	switch m.IntN(5) {
 	case 0:
 		c.Add[0] = &sale.Line{ID: m.newID(), Event: shoptest.Season[0], Choice: NewSeason("").Request.Choice}

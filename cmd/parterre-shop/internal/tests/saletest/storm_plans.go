@@ -13,45 +13,45 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// wishes returns a deed that plans a change of some tickets, and accepts the plan.
-func wishes(kind sale.WishKind) func(*Storm, *sale.Purchase) bool {
+// requests returns a deed that plans a change of some tickets, and accepts the plan.
+func requests(kind sale.ChangeKind) func(*Storm, *sale.Purchase) bool {
 	return func(m *Storm, p *sale.Purchase) bool {
 		return m.watch(p.ID, "").accept(m.plan(p.ID, kind))
 	}
 }
 
 // plan returns the plan for some tickets of a purchase: one, those of a date, or all but the add-ons.
-func (m *Storm) plan(id string, kind sale.WishKind) *sale.Plan {
+func (m *Storm) plan(id string, kind sale.ChangeKind) *sale.Plan {
 	p, tickets := m.Purchase(m.T, id), m.TicketsOf(m.T, id)
 	isReplacing := kind == sale.ToOtherSeats || kind == sale.ToTicketType
-	wish := sale.Wish{Kind: kind, ByStaff: !m.oneIn(3) || isReplacing, AllTheSame: m.oneIn(3), To: map[string]string{}}
+	request := sale.ChangeRequest{Kind: kind, ByStaff: !m.oneIn(3) || isReplacing, AllTheSame: m.oneIn(3), To: map[string]string{}}
 	one, dice := pick(m, tickets...), m.IntN(4)
 	for _, t := range tickets {
 		if t.Name == one.Name || dice == 0 && t.Event == one.Event || dice == 1 && t.Kind == "seat" {
-			wish.Tickets = append(wish.Tickets, t.Name)
+			request.Tickets = append(request.Tickets, t.Name)
 			if isReplacing {
-				wish.To[t.Name] = m.otherFor(t, kind)
+				request.To[t.Name] = m.otherFor(t, kind)
 			}
 		} else if t.Event == shoptest.Parking && m.oneIn(4) {
-			wish.Keep = append(wish.Keep, t.Name)
+			request.Keep = append(request.Keep, t.Name)
 		}
 	}
-	pl, err := m.Sale.Plan(m.Ctx, p, wish)
+	pl, err := m.Sale.Plan(m.Ctx, p, request)
 	must(m.T, err)
 	for _, t := range tickets {
-		keepsItsSeat := kind == sale.ToOtherSeats && wish.To[t.Name] == t.Place
-		mustChange := slices.Contains(wish.Tickets, t.Name) && !keepsItsSeat
-		mayFollow := t.Event == shoptest.Parking && !slices.Contains(wish.Keep, t.Name) ||
-			kind == sale.ToRefund && !wish.ByStaff && p.LineOf(t.Name).IsSeason()
+		keepsItsSeat := kind == sale.ToOtherSeats && request.To[t.Name] == t.Place
+		mustChange := slices.Contains(request.Tickets, t.Name) && !keepsItsSeat
+		mayFollow := t.Event == shoptest.Parking && !slices.Contains(request.Keep, t.Name) ||
+			kind == sale.ToRefund && !request.ByStaff && p.LineOf(t.Name).IsSeason()
 		if pl.Err() == nil && pl.Has(t.Name) != mustChange && (mustChange || !mayFollow) {
-			m.T.Fatalf("%s: the plan for %+v has %v", id, wish, pl.Names())
+			m.T.Fatalf("%s: the plan for %+v has %v", id, request, pl.Names())
 		}
 	}
 	return pl
 }
 
 // otherFor returns another ticket type, or a seat that may be taken.
-func (m *Storm) otherFor(t sale.Ticket, kind sale.WishKind) string {
+func (m *Storm) otherFor(t sale.Ticket, kind sale.ChangeKind) string {
 	switch {
 	case kind == sale.ToOtherSeats:
 		return fmt.Sprintf("A-%d-%d", pick(m, 1, 37, 38, 39, 40), 1+m.IntN(RowSeats))
@@ -64,9 +64,9 @@ func (m *Storm) otherFor(t sale.Ticket, kind sale.WishKind) string {
 // accept sends a fresh plan. If that has shown no refusal, only a seat that is taken may stop it.
 func (w *witness) accept(pl *sale.Plan) bool {
 	isDone, refusal := w.send(pl)
-	isTaken := pl.Wish.Kind == sale.ToOtherSeats && client.CodeOf(refusal) == client.CodeSeatUnavailable
+	isTaken := pl.Request.Kind == sale.ToOtherSeats && client.CodeOf(refusal) == client.CodeSeatUnavailable
 	if pl.Err() == nil && refusal != nil && !isTaken {
-		w.T.Fatalf("%s: the good plan for %+v is refused: %v", w.involved[0], pl.Wish, refusal)
+		w.T.Fatalf("%s: the good plan for %+v is refused: %v", w.involved[0], pl.Request, refusal)
 	}
 	return isDone
 }
@@ -83,7 +83,7 @@ func (w *witness) send(pl *sale.Plan) (isDone bool, refusal error) {
 	consent := sale.Consent{Digest: pl.Digest(), Action: ByOlga, NewID: w.newID(), NewOwner: Ann}
 	var result *sale.Result
 	w.run(func(s *sale.Sale) error {
-		result, refusal = s.Accept(AfterThePlan(w.Ctx), p, pl.Wish, consent)
+		result, refusal = s.Accept(AfterThePlan(w.Ctx), p, pl.Request, consent)
 		if result == nil && !sale.IsRefusal(refusal) {
 			return refusal
 		}
@@ -105,7 +105,7 @@ func (w *witness) send(pl *sale.Plan) (isDone bool, refusal error) {
 	if want.back.byHand < 0 { // the open item may be a refund that has failed
 		got.back.byHand, got.back.online = got.back.byHand+got.back.online, 0
 	}
-	w.confirm("plan for "+string(pl.Wish.Kind), got, want)
+	w.confirm("plan for "+string(pl.Request.Kind), got, want)
 	w.confirmDebt(pl)
 	if !wasKilled && !result.IsUnderWay &&
 		(len(result.Done) != len(got.ended) || result.Back.Total()+result.Waiting != pl.Back.Total()) {
@@ -140,7 +140,7 @@ func (m *Storm) growUp(p *sale.Purchase) bool {
 
 func (m *Storm) changeType(id string, t sale.Ticket) bool {
 	w, to := m.watch(id, ""), map[string]string{t.Name: m.otherFor(t, sale.ToTicketType)}
-	pl, err := m.Sale.Plan(m.Ctx, m.Purchase(m.T, id), sale.Wish{Kind: sale.ToTicketType, ByStaff: true, To: to})
+	pl, err := m.Sale.Plan(m.Ctx, m.Purchase(m.T, id), sale.ChangeRequest{Kind: sale.ToTicketType, ByStaff: true, To: to})
 	must(m.T, err)
 	return w.accept(pl)
 }
@@ -158,14 +158,14 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 	if client.CodeOf(err) != client.CodeAlreadyInside { // a guest who got another seat has stayed inside
 		must(m.T, err)
 	}
-	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
+	if pl.Request.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
 		m.Copy()
 		m.work()
 	} else {
 		w.run = m.actWithStuckCopy
 	}
 	isDone := w.acceptOutdated(pl)
-	if mayEnd := pl.Wish.ByStaff && pl.Wish.AllTheSame; isDone && pl.Wish.Kind == sale.ToRefund && !mayEnd {
+	if mayEnd := pl.Request.ByStaff && pl.Request.AllTheSame; isDone && pl.Request.Kind == sale.ToRefund && !mayEnd {
 		m.T.Fatalf("%s: %s is refunded, though its guest is inside; the plan had %v", p.ID, t.Name, pl.Names())
 	}
 	if !isDone {
@@ -204,7 +204,7 @@ func (m *Storm) checkOut(id string) (isSold bool) {
 		m.T.Fatalf("%s is sold, though its exchange was refused", id)
 	}
 	want := w.promiseOf(pl, "")
-	want.back = flowOf(pl.WaysOf(pl.Worth - cart.Credit))
+	want.back = flowOf(pl.RefundSplitOf(pl.Worth - cart.Credit))
 	w.confirm("plan for exchange", w.outcome(), want)
 	w.confirmDebt(pl)
 	sold := m.Purchase(m.T, id)
@@ -226,7 +226,7 @@ func (m *Storm) CancelEvent(event string) {
 	w := &witness{Storm: m, involved: m.Purchases(`sold_at > 0`)}
 	w.carts = m.Purchases(`sold_at = 0 and step in ('pay', 'arriving')`)
 	w.before = w.look()
-	shown, err := m.Sale.Affected(m.Ctx, event)
+	shown, err := m.Sale.ImpactOfCancelling(m.Ctx, event)
 	must(m.T, err)
 	began := time.Now()
 	must(m.T, m.DB.ExecTx(`update purchases set pay_until = 1 where purchase = $1`, unpaid))
@@ -244,7 +244,7 @@ func (m *Storm) CancelEvent(event string) {
 		m.T.Fatalf("the page of %s shows %+v, and these have ended: %v", event, shown, ended)
 	}
 	got.ended, got.missing = nil, max(0, got.missing)
-	w.confirm("plan for a cancellation", got, outcome{back: flowOf(shown.Ways)})
+	w.confirm("plan for a cancellation", got, outcome{back: flowOf(shown.RefundSplit)})
 }
 
 // logGiftPaymentsSince logs which purchases have moved the money of gift cards, to explain a sum that differs.

@@ -18,7 +18,7 @@ type witness struct {
 	involved []string // the purchases whose money may move
 	carts    []string // not yet sold, so that their own payments do not count
 	before   sight
-	run      func(func(*sale.Sale) error) // gives a wish its shop
+	run      func(func(*sale.Sale) error) // gives a request its shop
 	scanned  string                       // the ticket that was scanned in the middle of its transfer
 }
 
@@ -43,8 +43,8 @@ type seenTicket struct {
 // flow is money that goes back. A refund that the provider has refused is online, since an open item owes it.
 type flow struct{ online, byHand, toCards, blocked int64 }
 
-func flowOf(w sale.Ways) flow {
-	return flow{w.ByProvider + w.TooOld, w.AtTill + w.ByBank + w.Undecided, w.ToGiftCards, w.Blocked}
+func flowOf(split sale.RefundSplit) flow {
+	return flow{split.ByProvider + split.TooOld, split.AtTill + split.ByBank + split.Undecided, split.ToGiftCards, split.Blocked}
 }
 
 // watch returns a witness for a change of a purchase. What has happened behind the shop's back is settled first, since
@@ -203,7 +203,7 @@ func (w *witness) promiseOf(pl *sale.Plan, newOwner string) outcome {
 			dearer += next.Price - t.price
 			t.place, t.kind, t.price = next.Place, next.Type, next.Price
 			o.begun = append(o.begun, fmt.Sprint(t))
-		} else if pl.Wish.Kind == sale.ToTransfer {
+		} else if pl.Request.Kind == sale.ToTransfer {
 			t.owner = newOwner
 			o.begun = append(o.begun, fmt.Sprint(t))
 		}

@@ -179,12 +179,12 @@ func (w *World) Code(t *testing.T, name string, c codes.Code) string {
 }
 
 // FromMap returns the change for seats that a seat map holds under a name of its own.
-func (w *World) FromMap(t *testing.T, name, event string, quantity int) *sale.Change {
+func (w *World) FromMap(t *testing.T, name, event string, quantity int) *sale.CartChange {
 	t.Helper()
 	request := client.HoldRequest{Buyer: name, BestAvailable: &client.BestAvailable{Quantity: quantity}}
 	h, err := w.NewShop(t, http.DefaultTransport).Core.Hold(t.Context(), event, request)
 	must(t, err)
-	return &sale.Change{Name: name, Add: []*sale.Line{{ID: h.Hold, Event: event, Hold: h.Hold}}}
+	return &sale.CartChange{Name: name, Add: []*sale.Line{{ID: h.Hold, Event: event, Hold: h.Hold}}}
 }
 
 // CartOf begins a purchase with some lines.

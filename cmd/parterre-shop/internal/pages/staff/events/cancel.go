@@ -14,7 +14,7 @@ import (
 // cancelPage says what follows for buyers before an event is cancelled, and how far it is afterwards.
 type cancelPage struct {
 	*catalog.Event
-	Buyers *sale.Affected
+	Buyers *sale.CancellationImpact
 	Plan   *ticket.PlanView
 	Digest string           // of the plan
 	Extras []*catalog.Event // that are for the same evening, and go on
@@ -23,7 +23,7 @@ type cancelPage struct {
 
 func showCancel(v *frame.Visit, e *catalog.Event) (err error) {
 	p := &cancelPage{Event: e}
-	if p.Buyers, err = v.Sale.Affected(v.R.Context(), e.Key()); err != nil {
+	if p.Buyers, err = v.Sale.ImpactOfCancelling(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
 	if p.Extras, err = v.Catalog.Extras(v.R.Context(), e); err != nil {
@@ -67,7 +67,7 @@ func readCalls(v *frame.Visit, e *catalog.Event) (_ []*customers.Call, err error
 }
 
 // describeCancellation puts the plans of all orders of an event into words.
-func describeCancellation(v *frame.Visit, e *catalog.Event, a *sale.Affected) *ticket.PlanView {
+func describeCancellation(v *frame.Visit, e *catalog.Event, a *sale.CancellationImpact) *ticket.PlanView {
 	rows := []ticket.PlanRow{{Name: v.T("%s with %s", v.Count(a.Orders, "order"), v.Count(a.Tickets, "ticket"))}}
 	if a.AddOns > 0 {
 		rows = append(rows, ticket.PlanRow{Name: v.Count(a.AddOns, "add-on")})
@@ -86,7 +86,7 @@ func describeCancellation(v *frame.Visit, e *catalog.Event, a *sale.Affected) *t
 			"bank account, and you have to transfer the money.", v.Money(a.TooOld, e.Currency), v.Count(a.TooOldOrders, "order")))
 	}
 	say("%s were not paid in this shop. You have to refund them yourself.", a.Elsewhere)
-	view.Say(frame.TellBlocked(v, a.Ways, e.Currency))
+	view.Say(frame.TellBlocked(v, a.RefundSplit, e.Currency))
 	return view
 }
 
@@ -95,7 +95,7 @@ func checkCancellation(v *frame.Visit, e *catalog.Event) error {
 	if v.Field("digest") == "" {
 		return nil
 	}
-	now, err := v.Sale.Affected(v.R.Context(), e.Key())
+	now, err := v.Sale.ImpactOfCancelling(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ type postponedPage struct {
 	To            client.Settings
 	Ends, NewZone string // as the form had them
 	Deadline      string // for returns, as the form had it
-	Buyers        *sale.Affected
+	Buyers        *sale.CancellationImpact
 	IsForLater    bool // dates, too
 }
 
@@ -192,7 +192,7 @@ func askAboutBuyers(v *frame.Visit, page *postponedPage) (isAsked bool, err erro
 	if places.Total.Sold == 0 {
 		return false, nil
 	}
-	if page.Buyers, err = v.Sale.Affected(v.R.Context(), page.Key()); err != nil {
+	if page.Buyers, err = v.Sale.ImpactOfCancelling(v.R.Context(), page.Key()); err != nil {
 		return false, err
 	}
 	return true, v.Show("postpone", "Another date", page)

@@ -101,8 +101,8 @@ func NamePayer(v *Visit, o *ticket.Order, payer string) (string, error) {
 
 // NamePayees names the payees who get a share, each with the sum if they are several. It returns "" if nobody but the
 // order's own buyer gets one.
-func NamePayees(v *Visit, o *ticket.Order, payees []sale.Payee, share func(sale.Ways) int64) (string, error) {
-	payees = slices.DeleteFunc(slices.Clone(payees), func(p sale.Payee) bool { return share(p.Ways) == 0 })
+func NamePayees(v *Visit, o *ticket.Order, payees []sale.Payee, share func(sale.RefundSplit) int64) (string, error) {
+	payees = slices.DeleteFunc(slices.Clone(payees), func(p sale.Payee) bool { return share(p.RefundSplit) == 0 })
 	if len(payees) == 1 && payees[0].Purchase == o.ID {
 		return "", nil
 	}
@@ -113,7 +113,7 @@ func NamePayees(v *Visit, o *ticket.Order, payees []sale.Payee, share func(sale.
 			return "", err
 		}
 		if len(payees) > 1 {
-			name = cmp.Or(name, o.Number()) + " (" + v.Money(share(payee.Ways), o.Currency) + ")"
+			name = cmp.Or(name, o.Number()) + " (" + v.Money(share(payee.RefundSplit), o.Currency) + ")"
 		}
 		names = append(names, name)
 	}
@@ -129,14 +129,14 @@ func TellSum(v *Visit, text string, amount int64, currency string) string {
 }
 
 // TellBlocked returns what becomes of the money that blocked gift cards have paid, or "".
-func TellBlocked(v *Visit, w sale.Ways, currency string) string {
+func TellBlocked(v *Visit, split sale.RefundSplit, currency string) string {
 	return ticket.Join(" ",
-		TellSum(v, "%s stay on a blocked gift card.", w.Blocked, currency),
-		TellSum(v, "%s were paid with a blocked gift card, and wait on the page Open items.", w.Undecided, currency))
+		TellSum(v, "%s stay on a blocked gift card.", split.Blocked, currency),
+		TellSum(v, "%s were paid with a blocked gift card, and wait on the page Open items.", split.Undecided, currency))
 }
 
 // TellTooOld returns what becomes of the money whose payment method takes no refunds any more, or "".
-func TellTooOld(v *Visit, w sale.Ways, currency string) string {
+func TellTooOld(v *Visit, split sale.RefundSplit, currency string) string {
 	return TellSum(v, "%s were paid too long ago to go back to the payment method. The customer is asked for a bank "+
-		"account, and the page Open items lists the transfer.", w.TooOld, currency)
+		"account, and the page Open items lists the transfer.", split.TooOld, currency)
 }

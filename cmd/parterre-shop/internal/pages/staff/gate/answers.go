@@ -73,7 +73,7 @@ func (b *answerBook) answer(q *asked.Question, purchase, name string) string {
 	if q.For == asked.ForOrder {
 		name = ""
 	}
-	return b.answered[sale.About{Purchase: purchase, Event: b.event, Ticket: name}][q.ID]
+	return b.answered[sale.AnswerSubject{Purchase: purchase, Event: b.event, Ticket: name}][q.ID]
 }
 
 // of returns all such answers, in words and in the order of the questions.

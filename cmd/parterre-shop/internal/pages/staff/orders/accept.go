@@ -17,24 +17,24 @@ func accept(v *frame.Visit, o *ticket.Order, chosen *way) error {
 	if err := checkTicks(o, ticked); err != nil {
 		return err
 	}
-	wish, err := readWish(v, o, chosen.Kind, ticked)
+	request, err := readChangeRequest(v, o, chosen.Kind, ticked)
 	if err != nil {
 		return err
 	}
-	if wish.Kind == sale.ToOtherSeats {
-		return moveSeats(v, o, wish)
+	if request.Kind == sale.ToOtherSeats {
+		return moveSeats(v, o, request)
 	}
-	wish.AllTheSame = v.Field("force") != ""
-	if err := v.NeedRole(frame.Gate); err != nil && wish.AllTheSame {
+	request.AllTheSame = v.Field("force") != ""
+	if err := v.NeedRole(frame.Gate); err != nil && request.AllTheSame {
 		return err
 	}
 	// The forms of releases have no digest. They change the ticked tickets alone, after a question.
 	digest := v.Field("digest")
-	wish.OnlyTicked = digest == ""
-	if digest == "" && !v.IsSure() && wish.Kind != sale.ToExchange {
+	request.OnlyTicked = digest == ""
+	if digest == "" && !v.IsSure() && request.Kind != sale.ToExchange {
 		return showOrder(v, o)
 	}
-	pl, err := v.Sale.Plan(v.R.Context(), o.Purchase, wish)
+	pl, err := v.Sale.Plan(v.R.Context(), o.Purchase, request)
 	switch {
 	case err != nil:
 		return err
@@ -44,19 +44,19 @@ func accept(v *frame.Visit, o *ticket.Order, chosen *way) error {
 		return frame.RefusePlan(v, o, pl)
 	case digest != "" && digest != pl.Digest():
 		return frame.ErrPlanChanged
-	case wish.Kind == sale.ToExchange:
+	case request.Kind == sale.ToExchange:
 		query := url.Values{"date": {pl.Tickets[0].Event}, "instead": {o.ID}, "exchanged": {pl.Key()}}
 		return v.GoTo("/staff/sell?" + query.Encode())
-	case wish.Kind == sale.ToTransfer:
+	case request.Kind == sale.ToTransfer:
 		return passOn(v, o, pl)
 	}
 	return changeWithMoney(v, o, pl)
 }
 
-// carryOut accepts a wish in the user's name, and explains a refusal.
-func carryOut(v *frame.Visit, o *ticket.Order, w sale.Wish, c sale.Consent) (*sale.Result, error) {
+// carryOut accepts a change request in the user's name, and explains a refusal.
+func carryOut(v *frame.Visit, o *ticket.Order, request sale.ChangeRequest, c sale.Consent) (*sale.Result, error) {
 	c.Core = v.Core
-	r, err := v.Sale.Accept(v.R.Context(), o.Purchase, w, c)
+	r, err := v.Sale.Accept(v.R.Context(), o.Purchase, request, c)
 	switch {
 	case errors.Is(err, sale.ErrPlanChanged):
 		return nil, frame.ErrPlanChanged
@@ -74,7 +74,7 @@ func actionFor(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*orderhistory.Ac
 	if back := pl.Back.Total(); back > 0 {
 		sum = " (" + v.Money(back, pl.Currency) + ")"
 	}
-	if pl.Wish.Kind == sale.ToRefund {
+	if pl.Request.Kind == sale.ToRefund {
 		return frame.ReadAction(v, "Refund: %s", frame.NameTickets(o, tickets)+sum)
 	}
 	priced := func(t sale.Ticket) string { return ticket.Join(" ", v.Type(t.Type), v.Amount(t.Price, pl.Currency)) }
@@ -95,7 +95,7 @@ func changeWithMoney(v *frame.Visit, o *ticket.Order, pl *sale.Plan) error {
 	if err != nil {
 		return err
 	}
-	r, err := carryOut(v, o, pl.Wish, sale.Consent{Digest: pl.Digest(), Action: action})
+	r, err := carryOut(v, o, pl.Request, sale.Consent{Digest: pl.Digest(), Action: action})
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func passOn(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (err error) {
 	if c.NewID == "" {
 		return frame.ErrIncomplete
 	}
-	r, err := carryOut(v, o, pl.Wish, c)
+	r, err := carryOut(v, o, pl.Request, c)
 	if err != nil {
 		return err
 	}

@@ -117,7 +117,7 @@ var advices = map[string]advice{
 }
 
 // notDone has the words for the tickets that a change has left out.
-var notDone = map[sale.WishKind]i18n.Label{
+var notDone = map[sale.ChangeKind]i18n.Label{
 	sale.ToRefund:     i18n.Label("Not taken back: %s."),
 	sale.ToTransfer:   i18n.Label("Not transferred: %s."),
 	sale.ToOtherSeats: i18n.Label("Not changed: %s."),

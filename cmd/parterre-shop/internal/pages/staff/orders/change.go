@@ -18,7 +18,7 @@ import (
 type way struct {
 	Value string // in forms
 	Label i18n.Label
-	Kind  sale.WishKind
+	Kind  sale.ChangeKind
 	// fits reports whether the button is worth showing for a ticket. Only the plan decides what is allowed.
 	fits func(*ticket.Order, *ticket.Ticket) bool
 }
@@ -165,40 +165,40 @@ func (c *change) addFields(o *ticket.Order, tickets []ticket.Ticket) {
 	}
 }
 
-// readWish returns what the form asks for the ticked tickets, without "all the same".
-func readWish(v *frame.Visit, o *ticket.Order, kind sale.WishKind, ticked []string) (w sale.Wish, err error) {
-	w = sale.Wish{Kind: kind, ByStaff: true}
-	w.Covers = func(events []string) bool { return v.Catalog.Events.Covers(events) }
+// readChangeRequest returns what the form asks for the ticked tickets, without "all the same".
+func readChangeRequest(v *frame.Visit, o *ticket.Order, kind sale.ChangeKind, ticked []string) (request sale.ChangeRequest, err error) {
+	request = sale.ChangeRequest{Kind: kind, ByStaff: true}
+	request.Covers = func(events []string) bool { return v.Catalog.Events.Covers(events) }
 	switch kind {
 	case sale.ToOtherSeats:
-		w.AreRegular = v.Field("regular") != ""
-		w.Allotments = frame.ShownAllotments(v)
-		w.To, err = readNewSeats(v, ticket.Only(o.Tickets, ticked))
+		request.AreRegular = v.Field("regular") != ""
+		request.Allotments = frame.ShownAllotments(v)
+		request.To, err = readNewSeats(v, ticket.Only(o.Tickets, ticked))
 	case sale.ToTicketType:
-		w.To = map[string]string{}
+		request.To = map[string]string{}
 		for _, name := range ticked {
 			if to := v.R.PostForm.Get("type:" + name); to != "" {
-				w.To[name] = to
+				request.To[name] = to
 			}
 		}
 	default:
-		w.Tickets = ticked
-		w.Keep = ticket.Unticked(v.R.PostForm["offered"], slices.Concat(ticked, v.R.PostForm["with"]))
+		request.Tickets = ticked
+		request.Keep = ticket.Unticked(v.R.PostForm["offered"], slices.Concat(ticked, v.R.PostForm["with"]))
 	}
-	return w, err
+	return request, err
 }
 
 // plan works the plan out, and puts it into words.
-func (c *change) plan(v *frame.Visit, o *ticket.Order, kind sale.WishKind) error {
+func (c *change) plan(v *frame.Visit, o *ticket.Order, kind sale.ChangeKind) error {
 	if kind == sale.ToOtherSeats { // no money moves, and the fields themselves say what changes
 		c.View, c.Button = describeOtherSeats(v), v.T("Change the seats")
 		return nil
 	}
-	wish, err := readWish(v, o, kind, c.ticked)
+	request, err := readChangeRequest(v, o, kind, c.ticked)
 	if err != nil {
 		return err
 	}
-	if c.Plan, err = v.Sale.Plan(v.R.Context(), o.Purchase, wish); err != nil {
+	if c.Plan, err = v.Sale.Plan(v.R.Context(), o.Purchase, request); err != nil {
 		return err
 	}
 	if err := v.Tickets.ReadEarlier(v.R.Context(), o, c.Plan); err != nil {

@@ -147,7 +147,7 @@ func checkOut(v *frame.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	err = v.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
+	err = v.Sale.ChangeOrder(v.R.Context(), o.Purchase, action, func() error {
 		for _, t := range ticket.Only(o.Tickets, tickets) {
 			if _, err := v.Core.CheckOut(v.R.Context(), t.Event, t.Name, client.Scan{}); err != nil {
 				return err

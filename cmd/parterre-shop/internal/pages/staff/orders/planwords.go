@@ -21,11 +21,11 @@ func describePlan(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanV
 	if err != nil {
 		return nil, err
 	}
-	switch pl.Wish.Kind {
+	switch pl.Request.Kind {
 	case sale.ToExchange:
 		view.AddSum(v.T("Pays for the new ones"), "", pl.Worth, pl.Currency)
 		var payees string
-		payees, err = frame.NamePayees(v, o, pl.Payees(), sale.Ways.Total)
+		payees, err = frame.NamePayees(v, o, pl.Payees(), sale.RefundSplit.Total)
 		if payees != "" {
 			view.Say(v.T("A surplus goes back to the person who paid: %s.", payees))
 		}
@@ -108,7 +108,7 @@ func describeOtherSeats(v *frame.Visit) *ticket.PlanView {
 
 // buttonFor returns the text of the button that accepts a plan.
 func buttonFor(v *frame.Visit, pl *sale.Plan) string {
-	switch kind, back := pl.Wish.Kind, pl.Back.Total(); {
+	switch kind, back := pl.Request.Kind, pl.Back.Total(); {
 	case kind == sale.ToExchange:
 		return v.T("Choose the new tickets at the till")
 	case kind == sale.ToTransfer:
@@ -133,7 +133,7 @@ func tellResult(v *frame.Visit, o *ticket.Order, r *sale.Result) (string, error)
 			said = append(said, v.T(text, countTickets(v, o, o.Planned(tickets))))
 		}
 	}
-	if r.Plan.Wish.Kind == sale.ToRefund {
+	if r.Plan.Request.Kind == sale.ToRefund {
 		tell("Taken back: %s.", r.Done)
 	} else {
 		tell("Changed: %s.", r.Done)
@@ -164,7 +164,7 @@ func tellResult(v *frame.Visit, o *ticket.Order, r *sale.Result) (string, error)
 func tellUnfinished(v *frame.Visit, o *ticket.Order, r *sale.Result) string {
 	var said []string
 	if len(r.Stayed) > 0 {
-		stayed := i18n.NewText(notDone[r.Plan.Wish.Kind], countTickets(v, o, o.Planned(r.Stayed)))
+		stayed := i18n.NewText(notDone[r.Plan.Request.Kind], countTickets(v, o, o.Planned(r.Stayed)))
 		said = append(said, v.Translate(stayed), v.T("The page Open items says what to do."))
 	}
 	if r.IsUnderWay {

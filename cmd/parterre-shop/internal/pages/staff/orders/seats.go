@@ -68,19 +68,19 @@ func changeSeats(v *frame.Visit, o *ticket.Order) error {
 			return errTicketsGone
 		}
 	}
-	wish, err := readWish(v, o, sale.ToOtherSeats, ticket.Names(seatsAt(v, o)))
+	request, err := readChangeRequest(v, o, sale.ToOtherSeats, ticket.Names(seatsAt(v, o)))
 	if err != nil {
 		return err
 	}
-	return moveSeats(v, o, wish)
+	return moveSeats(v, o, request)
 }
 
 // moveSeats changes seats in the user's name, so the rules for the shop's key do not apply.
-func moveSeats(v *frame.Visit, o *ticket.Order, wish sale.Wish) error {
+func moveSeats(v *frame.Visit, o *ticket.Order, request sale.ChangeRequest) error {
 	var moves []string
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
-		if seat := wish.To[t.Name]; seat != "" && (seat != t.Place || wish.AreRegular) {
+		if seat := request.To[t.Name]; seat != "" && (seat != t.Place || request.AreRegular) {
 			moves = append(moves, frame.NameTicket(o, t)+" → "+o.PlaceName(t.Of, seat, false))
 		}
 	}
@@ -88,11 +88,11 @@ func moveSeats(v *frame.Visit, o *ticket.Order, wish sale.Wish) error {
 	if err != nil {
 		return err
 	}
-	if wish.AreRegular {
+	if request.AreRegular {
 		action.Values = []any{action.Text()}
 		action.What = "%s (regular seats from now on)"
 	}
-	r, err := carryOut(v, o, wish, sale.Consent{Action: action})
+	r, err := carryOut(v, o, request, sale.Consent{Action: action})
 	if err != nil {
 		return err
 	}

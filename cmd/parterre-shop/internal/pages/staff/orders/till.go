@@ -57,7 +57,7 @@ func paymentRows(v *frame.Visit, all sale.Payments) (rows []paymentRow, err erro
 	}
 	for i := len(all) - 1; i >= 0; i-- {
 		m := &all[i]
-		note, err := v.Sale.Note(m)
+		note, err := v.Sale.PaymentNote(m)
 		if err != nil {
 			return nil, err
 		}

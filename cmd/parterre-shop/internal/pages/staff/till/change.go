@@ -244,7 +244,7 @@ func (v *visit) rechoose(old []*sale.Line, l *sale.Line) error {
 			return err
 		}
 		v.cart.Language = x.Old.Language
-		v.cart.Replace(x.Old.Purchase, x.Plan)
+		v.cart.MakeExchange(x.Old.Purchase, x.Plan)
 	}
 	err := v.Sale.Rechoose(v.R.Context(), v.Core, v.cart, old, l)
 	if err == nil && isNew && frame.TillWaives(v.Visit) {
@@ -289,7 +289,7 @@ func (v *visit) drop() error {
 		left = slices.Delete(left, i, i+1)
 	}
 	if len(left) == 0 {
-		return v.Sale.ChangeCart(v.R.Context(), v.cart.ID, sale.Change{Remove: []string{l.ID}})
+		return v.Sale.ChangeCart(v.R.Context(), v.cart.ID, sale.CartChange{Remove: []string{l.ID}})
 	}
 	return v.rechoose([]*sale.Line{l}, l.Naming("", left))
 }

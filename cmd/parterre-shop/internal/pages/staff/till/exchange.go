@@ -16,13 +16,13 @@ type exchange struct {
 }
 
 // planExchange plans the exchange of tickets of an order. It returns a refused plan together with its refusal.
-func planExchange(v *frame.Visit, order string, w sale.Wish) (*exchange, error) {
+func planExchange(v *frame.Visit, order string, request sale.ChangeRequest) (*exchange, error) {
 	old, err := frame.ReadOrder(v, order)
 	if err != nil {
 		return nil, err
 	}
-	w.Kind, w.ByStaff = sale.ToExchange, true
-	pl, err := v.Sale.Plan(v.R.Context(), old.Purchase, w)
+	request.Kind, request.ByStaff = sale.ToExchange, true
+	pl, err := v.Sale.Plan(v.R.Context(), old.Purchase, request)
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +31,7 @@ func planExchange(v *frame.Visit, order string, w sale.Wish) (*exchange, error) 
 
 // namedExchange plans the exchange that the form names.
 func (v *visit) namedExchange() (*exchange, error) {
-	return planExchange(v.Visit, v.Field("instead"), sale.Wish{Key: v.Field("exchanged")})
+	return planExchange(v.Visit, v.Field("instead"), sale.ChangeRequest{Key: v.Field("exchanged")})
 }
 
 // joinExchange brings the exchange that the form names into a cart that has begun without it.
@@ -56,7 +56,7 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 		return nil
 	}
 	b.IsJoining = b.Step != "" && b.Request.Instead == ""
-	x, err := planExchange(v, s.State.Get("instead"), sale.Wish{Key: s.State.Get("exchanged"), BeganMillis: beganMillis})
+	x, err := planExchange(v, s.State.Get("instead"), sale.ChangeRequest{Key: s.State.Get("exchanged"), BeganMillis: beganMillis})
 	if x == nil {
 		return err
 	}
@@ -65,12 +65,12 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 		b.Trouble = v.Describe(err).Text
 		return nil
 	}
-	ways := x.WaysOf(b.Surplus())
-	b.ByShop, b.ByHand = backByShop(ways), backByHand(ways)
+	split := x.RefundSplitOf(b.Surplus())
+	b.ByShop, b.ByHand = backByShop(split), backByHand(split)
 	x.View = x.Old.Describe(x.Plan)
 	x.View.Stays = nil // the order's page has said so, and the cart needs the room
-	x.View.Say(frame.TellTooOld(v, ways, x.Currency))
-	x.View.Say(frame.TellBlocked(v, ways, x.Currency))
+	x.View.Say(frame.TellTooOld(v, split, x.Currency))
+	x.View.Say(frame.TellBlocked(v, split, x.Currency))
 	payees := x.PayeesOf(b.Surplus())
 	if x.PayeesByShop, err = frame.NamePayees(v, x.Old, payees, backByShop); err != nil {
 		return err
@@ -79,6 +79,6 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 	return err
 }
 
-func backByShop(w sale.Ways) int64 { return w.ByProvider + w.ToGiftCards }
+func backByShop(split sale.RefundSplit) int64 { return split.ByProvider + split.ToGiftCards }
 
-func backByHand(w sale.Ways) int64 { return w.AtTill + w.ByBank }
+func backByHand(split sale.RefundSplit) int64 { return split.AtTill + split.ByBank }

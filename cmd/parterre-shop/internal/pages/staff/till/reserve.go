@@ -161,13 +161,13 @@ func releaseOrder(v *frame.Visit) error {
 }
 
 // readTick reads the value of a row of the cart. A broken value names no place.
-func readTick(value string) sale.Tick {
+func readTick(value string) sale.CartPlace {
 	number, line, _ := strings.Cut(value, " ")
 	index, err := strconv.Atoi(number)
 	if err != nil {
-		return sale.Tick{}
+		return sale.CartPlace{}
 	}
-	return sale.Tick{Line: line, Index: index}
+	return sale.CartPlace{Line: line, Index: index}
 }
 
 // hasSomeTicked reports whether seats of a reservation are ticked, but not all of them.
@@ -181,7 +181,7 @@ func (v *visit) splitOff() error {
 	if v.cart.Step == "" {
 		return errEnded
 	}
-	var ticks []sale.Tick
+	var ticks []sale.CartPlace
 	for _, value := range v.R.PostForm["tick"] {
 		ticks = append(ticks, readTick(value))
 	}
@@ -224,8 +224,8 @@ func (v *visit) openSplit(id string) error {
 }
 
 // dropReserved gives one place of a reservation back.
-func (v *visit) dropReserved(tick sale.Tick) error {
-	err := v.Sale.ReleaseSome(v.R.Context(), v.cart.ID, v.cart.Version(), []sale.Tick{tick})
+func (v *visit) dropReserved(tick sale.CartPlace) error {
+	err := v.Sale.ReleaseSome(v.R.Context(), v.cart.ID, v.cart.Version(), []sale.CartPlace{tick})
 	if errors.Is(err, sale.ErrAllTicked) {
 		return frame.Invalid("This is the last seat of the reservation. Press Release to end it.")
 	}

@@ -47,7 +47,7 @@ func listOrders(v *site.Visit) error {
 	if !valid {
 		return site.ErrNotFound
 	}
-	purchases, err := v.Sale.OfMail(v.R.Context(), hash)
+	purchases, err := v.Sale.PurchasesOfMail(v.R.Context(), hash)
 	if err != nil {
 		return err
 	}

@@ -149,7 +149,7 @@ func leave(v *site.Visit, p *sale.Purchase) error {
 
 // removeLines removes lines from a cart, and leads back to it.
 func removeLines(v *site.Visit, p *sale.Purchase, lines ...string) error {
-	err := v.Sale.ChangeCart(v.R.Context(), p.ID, sale.Change{Remove: lines})
+	err := v.Sale.ChangeCart(v.R.Context(), p.ID, sale.CartChange{Remove: lines})
 	if errors.Is(err, sale.ErrNoCart) { // another tab has paid it
 		err = nil
 	}

@@ -28,7 +28,7 @@ func exchangeIn(v *site.Visit, p *sale.Purchase) (*site.Exchange, error) {
 	if x == nil {
 		return nil, err
 	}
-	x.Surplus = x.WaysOf(p.Surplus())
+	x.Surplus = x.RefundSplitOf(p.Surplus())
 	return x, nil
 }
 
@@ -58,7 +58,7 @@ func replace(v *site.Visit, p *sale.Purchase) (x *site.Exchange, note string, er
 	case x.Err() != nil:
 		return nil, site.RefusalOf(old.Order, x.Plan), nil
 	}
-	p.Replace(x.Old.Purchase, x.Plan)
+	p.MakeExchange(x.Old.Purchase, x.Plan)
 	site.KeepExchanged(v, x.Old.Path)
 	return x, "", nil
 }

@@ -27,13 +27,13 @@ func linesOf(p *sale.Purchase) []*sale.Line {
 	}
 	l := &sale.Line{ID: p.Hold, Event: p.Event, Hold: p.Hold, Choice: p.Request.Choice}
 	if l.ID == "" {
-		l.ID = fmt.Sprintf("%.8x", sha256.Sum256([]byte(p.ID+wishOf(l))))
+		l.ID = fmt.Sprintf("%.8x", sha256.Sum256([]byte(p.ID+choiceKey(l))))
 	}
 	return []*sale.Line{l}
 }
 
-// wishOf returns a text that is the same for lines which ask for the same.
-func wishOf(l *sale.Line) string {
+// choiceKey returns a text that is the same for lines which ask for the same.
+func choiceKey(l *sale.Line) string {
 	text, _ := json.Marshal([]any{l.Event, &l.Choice}) // of texts and numbers only
 	return string(text)
 }
@@ -41,7 +41,7 @@ func wishOf(l *sale.Line) string {
 // hasChoice reports whether a purchase has a line that was chosen under a name.
 func hasChoice(had *sale.Purchase, name string, l *sale.Line) bool {
 	first := had.Line(sale.FirstLine)
-	return had.Has(l) || had.ID == name && first != nil && l.Hold == "" && wishOf(first) == wishOf(l)
+	return had.Has(l) || had.ID == name && first != nil && l.Hold == "" && choiceKey(first) == choiceKey(l)
 }
 
 // join adds the lines that were chosen for a purchase to a cart, and leads to that cart. It returns sale.ErrNoCart or
@@ -60,7 +60,7 @@ func join(v *site.Visit, cart, p *sale.Purchase, lines []*sale.Line) error {
 	lines = slices.DeleteFunc(slices.Clone(lines), func(l *sale.Line) bool {
 		return l.IsExtra && cart.QuantityOf(l.Event, l.Areas[0].Area) > 0 // the buyer has chosen that quantity since
 	})
-	err := v.Sale.ChangeCart(ctx, cart.ID, sale.Change{Add: lines, Name: p.ID, Code: p.Code, GiftCard: p.GiftCard})
+	err := v.Sale.ChangeCart(ctx, cart.ID, sale.CartChange{Add: lines, Name: p.ID, Code: p.Code, GiftCard: p.GiftCard})
 	switch {
 	case errors.Is(err, sale.ErrCartFull):
 		note = "cart_full"

@@ -23,18 +23,18 @@ func hasSeasonPrice(l *sale.Line) bool { return l.IsSeason() || l.IsFromSeason()
 
 // chooseInstead leads from the ticked tickets to where new ones are chosen. It asks first if add-ons would end, too.
 func chooseInstead(v *site.Visit, page *orderPage) error {
-	wish, wanted := readWish(v, page, sale.ToExchange), v.R.FormValue("for")
-	if len(wish.Tickets) == 0 { // such a wish would take the first date
+	request, wanted := readChangeRequest(v, page, sale.ToExchange), v.R.FormValue("for")
+	if len(request.Tickets) == 0 { // such a request would take the first date
 		return v.GoTo(page.Path + noneTicked)
 	}
-	wish.OnlyTicked = wanted == "" // other seats at the same date need the same add-ons
-	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, wish)
+	request.OnlyTicked = wanted == "" // other seats at the same date need the same add-ons
+	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, request)
 	switch {
 	case err != nil:
 		return err
 	case pl.Err() != nil:
 		return v.GoTo(site.RefusalOf(page.Order, pl))
-	case !wish.OnlyTicked && len(pl.Followers) > 0 && !v.R.Form.Has("offered"):
+	case !request.OnlyTicked && len(pl.Followers) > 0 && !v.R.Form.Has("offered"):
 		asked := newPlanPage(page, pl)
 		asked.For = wanted
 		return pages.Show(v, "exchange", v.T("exchange_title"), asked)

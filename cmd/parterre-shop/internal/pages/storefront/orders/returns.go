@@ -25,16 +25,16 @@ func newPlanPage(page *orderPage, pl *sale.Plan) *planPage {
 	return &planPage{orderPage: page, Plan: pl, View: page.Describe(pl), Followers: page.Planned(pl.Followers)}
 }
 
-// readWish returns the wish for the tickets and add-ons that a form has ticked. A form that only asks for the plan
+// readChangeRequest returns the request for the tickets and add-ons that a form has ticked. A form that only asks for the plan
 // may be stale, and goes on with the tickets that are still valid.
-func readWish(v *site.Visit, page *orderPage, kind sale.WishKind) sale.Wish {
-	w := page.Wish(kind, v.R.Form["ticket"])
-	if valid := ticket.Only(page.Tickets, w.Tickets); len(valid) > 0 && v.R.Method == http.MethodGet {
-		w.Tickets = ticket.Names(valid)
+func readChangeRequest(v *site.Visit, page *orderPage, kind sale.ChangeKind) sale.ChangeRequest {
+	request := page.ChangeRequest(kind, v.R.Form["ticket"])
+	if valid := ticket.Only(page.Tickets, request.Tickets); len(valid) > 0 && v.R.Method == http.MethodGet {
+		request.Tickets = ticket.Names(valid)
 	}
-	w.Keep = ticket.Unticked(v.R.Form["offered"], v.R.Form["with"])
-	w.Tickets = slices.DeleteFunc(slices.Clone(w.Tickets), func(name string) bool { return slices.Contains(w.Keep, name) })
-	return w
+	request.Keep = ticket.Unticked(v.R.Form["offered"], v.R.Form["with"])
+	request.Tickets = slices.DeleteFunc(slices.Clone(request.Tickets), func(name string) bool { return slices.Contains(request.Keep, name) })
+	return request
 }
 
 // askAboutReturn shows what returning the ticked tickets would do.
@@ -42,7 +42,7 @@ func askAboutReturn(v *site.Visit, page *orderPage) error {
 	if err := v.Tickets.CheckLine(v.R.Context(), page.Order, v.R.Form["ticket"]); err != nil {
 		return site.BackTo(v, page.Purchase, err)
 	}
-	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, readWish(v, page, sale.ToRefund))
+	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, readChangeRequest(v, page, sale.ToRefund))
 	if err != nil {
 		return err
 	}
@@ -63,30 +63,30 @@ func askAboutReturn(v *site.Visit, page *orderPage) error {
 }
 
 // tellBack returns a text that says in which way the money of a return goes back.
-func (p *orderPage) tellBack(w sale.Ways) string {
-	switch w {
-	case sale.Ways{}:
+func (p *orderPage) tellBack(split sale.RefundSplit) string {
+	switch split {
+	case sale.RefundSplit{}:
 		return p.T("return_no_money")
-	case sale.Ways{ByProvider: w.ByProvider}:
-		return p.T("return_money", p.Money(w.Total(), p.Currency))
-	case sale.Ways{ByProvider: w.ByProvider, ToGiftCards: w.ToGiftCards}:
+	case sale.RefundSplit{ByProvider: split.ByProvider}:
+		return p.T("return_money", p.Money(split.Total(), p.Currency))
+	case sale.RefundSplit{ByProvider: split.ByProvider, ToGiftCards: split.ToGiftCards}:
 		if p.Request.Instead == "" {
-			return p.T("return_money_gift", p.Money(w.Total(), p.Currency))
+			return p.T("return_money_gift", p.Money(split.Total(), p.Currency))
 		}
 	}
-	return p.TellWays(w)
+	return p.TellWays(split)
 }
 
 // giveBack returns the tickets that the buyer has ticked, if the plan is still the one that was shown.
 func giveBack(v *site.Visit, page *orderPage) error {
-	ctx, wish, digest := v.R.Context(), readWish(v, page, sale.ToRefund), v.R.FormValue("digest")
+	ctx, request, digest := v.R.Context(), readChangeRequest(v, page, sale.ToRefund), v.R.FormValue("digest")
 	if digest == "" && v.R.FormValue("asked") != "" { // the question of a release has named all that was to end
-		wish.OnlyTicked = true
-		if pl, err := v.Sale.Plan(ctx, page.Purchase, wish); err != nil || len(pl.Tickets) > len(wish.Tickets) {
+		request.OnlyTicked = true
+		if pl, err := v.Sale.Plan(ctx, page.Purchase, request); err != nil || len(pl.Tickets) > len(request.Tickets) {
 			return askAboutReturn(v, page)
 		}
 	}
-	r, err := v.Tickets.Accept(ctx, page.Order, wish, digest)
+	r, err := v.Tickets.Accept(ctx, page.Order, request, digest)
 	switch {
 	case errors.Is(err, sale.ErrTicketsChanged) && r != nil && len(r.Plan.Tickets) == 0: // the form has come twice
 		return v.GoTo(page.Path)

@@ -29,7 +29,7 @@ func (p *orderPage) Passable() []ticket.Ticket {
 
 // passOn shows a link for the tickets that were chosen. Nothing changes until somebody accepts them.
 func passOn(v *site.Visit, page *orderPage) error {
-	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, readWish(v, page, sale.ToTransfer))
+	pl, err := v.Sale.Plan(v.R.Context(), page.Purchase, readChangeRequest(v, page, sale.ToTransfer))
 	if err != nil {
 		return err
 	}
@@ -139,13 +139,13 @@ func takeOver(v *site.Visit, from *sale.Purchase, names []string, to sale.Consen
 	if err != nil {
 		return err
 	}
-	wish := sale.Wish{Kind: sale.ToTransfer}
+	request := sale.ChangeRequest{Kind: sale.ToTransfer}
 	for _, t := range valid {
 		if slices.Contains(names, t.Name) && !t.IsUsed {
-			wish.Tickets = append(wish.Tickets, t.Name)
+			request.Tickets = append(request.Tickets, t.Name)
 		}
 	}
-	_, err = v.Sale.Accept(v.R.Context(), from, wish, to)
+	_, err = v.Sale.Accept(v.R.Context(), from, request, to)
 	if slices.Contains([]error{sale.ErrNoneTicked, sale.ErrTicketsChanged, sale.ErrTicketUsed, sale.ErrPlanChanged}, err) {
 		return errNotToBeHad
 	}

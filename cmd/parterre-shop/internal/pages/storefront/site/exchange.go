@@ -16,8 +16,8 @@ const NotExchanged = "?note=not_exchanged"
 type Exchange struct {
 	*sale.Plan
 	Old     *OrderPage
-	Shown   []ticket.Ticket // without their add-ons
-	Surplus sale.Ways       // of a cart
+	Shown   []ticket.Ticket  // without their add-ons
+	Surplus sale.RefundSplit // of a cart
 }
 
 // ReadExchange reads the exchange that a value of the field instead names; nil = nothing goes back. old is nil if there
@@ -28,8 +28,8 @@ func ReadExchange(v *Visit, instead string, beganMillis int64) (x *Exchange, old
 		return nil, nil, err
 	}
 	_, key, _ := strings.Cut(instead, ",")
-	wish := sale.Wish{Kind: sale.ToExchange, Key: key, BeganMillis: beganMillis}
-	plan, err := v.Sale.Plan(v.R.Context(), old.Purchase, wish)
+	request := sale.ChangeRequest{Kind: sale.ToExchange, Key: key, BeganMillis: beganMillis}
+	plan, err := v.Sale.Plan(v.R.Context(), old.Purchase, request)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -119,8 +119,8 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	e2e.Succeeds(t, err)
 	byOlga, cleo := &orderhistory.Action{Who: "olga", What: "Passed on"},
 		sale.Person{Name: "Cleo", Mail: "cleo@buyer.test"}
-	wish := sale.Wish{Kind: sale.ToTransfer, Tickets: ben.Tickets()[:1], ByStaff: true}
-	_, err = office.Accept(t.Context(), bens, wish, sale.Consent{NewID: rand.Text(), NewOwner: cleo, Action: byOlga})
+	request := sale.ChangeRequest{Kind: sale.ToTransfer, Tickets: ben.Tickets()[:1], ByStaff: true}
+	_, err = office.Accept(t.Context(), bens, request, sale.Consent{NewID: rand.Text(), NewOwner: cleo, Action: byOlga})
 	e2e.Succeeds(t, err)
 	e2e.NewBuyer(t).Get(e2e.LinkIn(h.Mail(t, cleo.Mail, "Your tickets"), "o")).Sees("<strong>Cleo</strong>").Shows(0, 0)
 
