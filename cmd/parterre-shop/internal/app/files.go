@@ -44,12 +44,12 @@ func DivideFiles(shops, moreMail int, log *slog.Logger) (OpenFiles, error) {
 
 // shareFiles divides a budget. It warns if the budget is too small for all shops to be busy at once.
 func shareFiles(b *httpserver.Budget, shops, moreMail int, log *slog.Logger) OpenFiles {
-	least, own := b.Left()/clientParts, processFiles+shops*filesPerShop+moreMail
+	minClients, own := b.Left()/clientParts, processFiles+shops*filesPerShop+moreMail
 	f := OpenFiles{Metrics: b.MetricsShare(), shops: shops}
 	b.Take(own)
 	f.Clients = b.Left() / filesPerClient
-	if f.Clients < least {
-		f.Clients = least
+	if f.Clients < minClients {
+		f.Clients = minClients
 		log.Warn("the shops may run out of files in a rush",
 			"error", b.Require(2*own, fmt.Sprintf("a process with %d shops", shops)))
 	}
@@ -59,9 +59,9 @@ func shareFiles(b *httpserver.Budget, shops, moreMail int, log *slog.Logger) Ope
 // pool returns how many connections a shop may keep to each of its nodes, for one purpose: usual, or fewer if files are
 // scarce.
 func (f OpenFiles) pool(nodes, usual int) int {
-	const least = 8
+	const minConnections = 8
 	if f.shops == 0 || nodes == 0 {
 		return usual
 	}
-	return min(max(f.Clients/f.shops/nodes, least), usual)
+	return min(max(f.Clients/f.shops/nodes, minConnections), usual)
 }

@@ -104,7 +104,7 @@ func (*tab) Balance(context.Context) (map[string]int64, error) { return nil, nil
 
 func (*tab) IsTest() bool { return false }
 
-func (*tab) Least(string) int64 { return 1 }
+func (*tab) MinPayment(string) int64 { return 1 }
 
 func (*tab) Name() string { return "Tab" }
 

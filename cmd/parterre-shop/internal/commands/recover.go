@@ -210,9 +210,9 @@ const (
 
 func (c *recovering) printPlan(r *recovery.Recovery) {
 	list := func(what string, names []string) {
-		const most = 20
-		if more := len(names) - most; more > 0 {
-			names = append(names[:most:most], fmt.Sprintf("and %d more", more))
+		const maxNames = 20
+		if more := len(names) - maxNames; more > 0 {
+			names = append(names[:maxNames:maxNames], fmt.Sprintf("and %d more", more))
 		}
 		if len(names) > 0 {
 			fmt.Fprintf(c.out, "  %s: %s\n", what, strings.Join(names, ", "))

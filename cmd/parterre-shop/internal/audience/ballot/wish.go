@@ -34,7 +34,7 @@ func (f Faults) Error() string { return fmt.Sprint("ballot: wrong fields: ", map
 type Choices struct {
 	Dates      []*catalog.Event // the announced ones, the earliest first
 	Categories []string
-	MostPlaces int
+	MaxPlaces  int
 }
 
 // Choices returns what a ballot's form offers.
@@ -48,8 +48,8 @@ func (s *Ballots) Choices(ctx context.Context, b *Ballot) (*Choices, error) {
 		if err != nil || !e.IsAnnounced() || e.IsCancelled() {
 			continue
 		}
-		most := min(e.MaxPlacesPerHold, cmp.Or(e.MaxPlacesPerBuyer, e.MaxPlacesPerHold))
-		c.Dates, c.MostPlaces = append(c.Dates, e), min(most, cmp.Or(c.MostPlaces, most))
+		limit := min(e.MaxPlacesPerHold, cmp.Or(e.MaxPlacesPerBuyer, e.MaxPlacesPerHold))
+		c.Dates, c.MaxPlaces = append(c.Dates, e), min(limit, cmp.Or(c.MaxPlaces, limit))
 		for _, category := range e.Categories {
 			if sells(e, category.Key) && !slices.Contains(c.Categories, category.Key) {
 				c.Categories = append(c.Categories, category.Key)
@@ -79,7 +79,7 @@ func (c *Choices) check(w *Wish) (faults Faults, dates string) {
 	if !hasCategory {
 		faults["category"] = "entry_bad_category"
 	}
-	if w.Quantity < 1 || w.Quantity > c.MostPlaces {
+	if w.Quantity < 1 || w.Quantity > c.MaxPlaces {
 		faults["places"] = "entry_bad_places"
 	}
 	w.Name = strings.Join(strings.Fields(w.Name), " ")

@@ -30,11 +30,11 @@ type Details struct {
 
 // field is one of the details.
 type field struct {
-	name  string
-	label i18n.Label
-	value *string
-	most  int
-	plain func(string) string // returns the form in which two values are compared
+	name      string
+	label     i18n.Label
+	value     *string
+	maxLength int
+	plain     func(string) string // returns the form in which two values are compared
 }
 
 func (d *Details) fields() []field {
@@ -53,8 +53,8 @@ func (d *Details) Check() error {
 	d.Address = strings.Join(strings.FieldsFunc(d.Address, func(r rune) bool { return r == '\n' || r == '\r' }), ", ")
 	for _, f := range d.fields() {
 		*f.value = strings.Join(strings.Fields(*f.value), " ")
-		if utf8.RuneCountInString(*f.value) > f.most {
-			return i18n.NewText("“%s” takes at most %s characters.", f.label, f.most).At(f.name)
+		if utf8.RuneCountInString(*f.value) > f.maxLength {
+			return i18n.NewText("“%s” takes at most %s characters.", f.label, f.maxLength).At(f.name)
 		}
 	}
 	if d.Name == "" && d.Mail == "" {

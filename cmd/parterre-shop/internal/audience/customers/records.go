@@ -261,8 +261,8 @@ func (r *Records) Delete(c *Record) error {
 }
 
 // Purchases returns the newest purchases that name a record or have its email.
-func (r *Records) Purchases(ctx context.Context, c *Record, most int) ([]string, error) {
+func (r *Records) Purchases(ctx context.Context, c *Record, limit int) ([]string, error) {
 	return r.Store.Texts(ctx, `select purchase from purchases where purchase in (
 			select purchase from people where customer = $1 union select purchase from people where mail_hash = $2)
-		order by created desc limit $3`, c.ID, r.Store.HashMail(c.Mail), most)
+		order by created desc limit $3`, c.ID, r.Store.HashMail(c.Mail), limit)
 }

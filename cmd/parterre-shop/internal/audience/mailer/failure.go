@@ -139,11 +139,11 @@ func (p *pause) note(began time.Time, err error) time.Duration {
 	case !is || f.Kind == Refused || f.Kind == Deferred && f.code() != 0:
 		p.why, p.length = nil, 0
 	case p.why == nil || !began.Before(p.since): // mails that fail together count once
-		longest := maxWhenAway
+		maxPause := maxWhenAway
 		if f.code() >= permanent {
-			longest = maxWhenRefused
+			maxPause = maxWhenRefused
 		}
-		p.why, p.length, p.since = f, min(max(2*p.length, firstPause), longest), time.Now()
+		p.why, p.length, p.since = f, min(max(2*p.length, firstPause), maxPause), time.Now()
 		p.until = p.since.Add(p.length)
 	}
 	return p.length

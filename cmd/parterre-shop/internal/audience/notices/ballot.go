@@ -119,7 +119,7 @@ func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 			and exists (select 1 from watched_events where event = $1 and ballot = $2)
 			or exists (select 1`+withOffer+` and p.step = 'cart' and not `+isMailed+`)`, b.Dates[i], ballotKeeps).Scan(&isEarly)
 		if err != nil || isEarly {
-			return n.shortestPause(), err
+			return n.minPause(), err
 		}
 	}
 	return time.Millisecond, n.Ballots.TellRanks(ctx, b)

@@ -58,7 +58,7 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 	err = l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+withOffer+` and s.entry != ''
 		and p.step in `+sale.StepsWith(sale.Releasing)+` and `+staysFirst+`)`, l.event.Key()).Scan(&isComingBack)
 	if err != nil || isComingBack {
-		l.next = l.shortestPause()
+		l.next = l.minPause()
 		return false, err
 	}
 	progress, err := l.Ballots.ProgressAt(ctx, l.event.Key())

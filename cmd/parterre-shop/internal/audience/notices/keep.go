@@ -75,7 +75,7 @@ func (l *look) runList(ctx context.Context) error {
 	case err != nil:
 	case l.stage != noBallot && !l.event.HasBallot: // it was removed
 		l.setStage(noBallot)
-		l.list, l.next, err = list{}, l.shortestPause(), l.openAllotment(ctx, l.event, catalog.Waiting)
+		l.list, l.next, err = list{}, l.minPause(), l.openAllotment(ctx, l.event, catalog.Waiting)
 	case l.stage == ballotKeeps && mayReopen(l.event):
 		if kept := keptFor(l.event); l.list.kept != kept { // once, so that staff can open the places
 			var isKept bool

@@ -23,8 +23,8 @@ const (
 	maxPause = 6 * time.Hour
 )
 
-// shortestPause returns how soon an event may be looked at again.
-func (n *Notify) shortestPause() time.Duration { return n.Post.Store.Pauses.Notices }
+// minPause returns how soon an event may be looked at again.
+func (n *Notify) minPause() time.Duration { return n.Post.Store.Pauses.Notices }
 
 // known is what buyers know of their event.
 type known struct {
@@ -91,7 +91,7 @@ func (n *Notify) look(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	if err := errors.Join(l.runList(ctx), l.offerSeats(ctx), l.announceTurns(ctx)); err != nil {
 		return jobs.Next{}, err
 	}
-	next := jobs.Next{Step: stepWatch, Wait: max(l.next, l.shortestPause()), Write: l.write}
+	next := jobs.Next{Step: stepWatch, Wait: max(l.next, l.minPause()), Write: l.write}
 	if l.isResold {
 		next.Step = stepResold
 	}

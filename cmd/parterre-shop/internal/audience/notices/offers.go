@@ -122,7 +122,7 @@ func (l *look) serveLine(ctx context.Context) error {
 		exists (select 1`+withOffer+` and p.step in `+sale.StepsWith(sale.Decided)+`)`,
 		l.event.Key(), jobs.Now(), sale.OutageAfter.Milliseconds()).Scan(&waits, &isUnderWay, &isEnding)
 	if isUnderWay || isEnding {
-		l.next = l.shortestPause()
+		l.next = l.minPause()
 	}
 	if err != nil {
 		return err
@@ -136,7 +136,7 @@ func (l *look) serveLine(ctx context.Context) error {
 	}
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(offeredFrom...))
 	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
-		l.list, l.next = list{keeps: true}, l.shortestPause()
+		l.list, l.next = list{keeps: true}, l.minPause()
 		return nil
 	}
 	if err == nil { // an offer may have ended since, and its places are among the free ones
@@ -144,7 +144,7 @@ func (l *look) serveLine(ctx context.Context) error {
 			sale.OutageAfter.Milliseconds()).Scan(&isUnderWay)
 	}
 	if err != nil || isUnderWay {
-		l.next = l.shortestPause()
+		l.next = l.minPause()
 		return err
 	}
 	r := &round{free, map[Wish]int{}, time.Now()}
@@ -214,7 +214,7 @@ func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ 
 			break
 		}
 		if err != nil || p.Step != jobs.Failed && p.Hold == "" || time.Since(r.began) > offerTime {
-			l.next = l.shortestPause() // if the core has not answered, the places may be anybody's
+			l.next = l.minPause() // if the core has not answered, the places may be anybody's
 			return false, err
 		}
 		take(r.free, places)
@@ -253,7 +253,7 @@ func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (
 // offerEnds returns the end of an offer that begins now, in the event's zone. An offer that would end at night lasts
 // until the morning. No offer lasts longer than half of the time until the event, or longer than a hold can.
 func offerEnds(now time.Time, e *catalog.Event) time.Time {
-	const nightBegins, nightEnds, longest = 22, 9, 24 * time.Hour
+	const nightBegins, nightEnds, maxDuration = 22, 9, 24 * time.Hour
 	end := now.Add(e.Keep)
 	year, month, day := end.Date()
 	if end.Hour() >= nightBegins {
@@ -262,7 +262,7 @@ func offerEnds(now time.Time, e *catalog.Event) time.Time {
 	if end.Hour() >= nightBegins || end.Hour() < nightEnds {
 		end = time.Date(year, month, day, nightEnds, 0, 0, 0, now.Location())
 	}
-	lasts := min(end.Sub(now), longest)
+	lasts := min(end.Sub(now), maxDuration)
 	if e.StartsAt != nil {
 		lasts = min(lasts, e.StartsAt.Sub(now)/2)
 	}

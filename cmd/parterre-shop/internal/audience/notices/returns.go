@@ -16,7 +16,7 @@ const entriesWant = `select s.quantity` + entered + ` and s.category = $2 and ` 
 
 // LineTakes returns how many returned places of a category an event's line takes now, up to a number. It is a hook for
 // ticket.Maker.
-func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category string, most int) (int, error) {
+func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category string, limit int) (int, error) {
 	if !HasList(e) || !e.OnSale() {
 		return 0, nil
 	}
@@ -35,6 +35,6 @@ func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category strin
 	err = n.Post.Store.QueryRowContext(ctx, `select cast(coalesce(sum(quantity), 0) as bigint) from (
 		select s.quantity`+inLine+` and s.category in ('', $2)
 		union all select quantity from (`+entriesWant+`) ranked
-		limit $3) waiting`, e.Key(), category, wantedForEach*(free+most)).Scan(&wanted)
-	return max(0, min(most, wanted/wantedForEach-free)), err
+		limit $3) waiting`, e.Key(), category, wantedForEach*(free+limit)).Scan(&wanted)
+	return max(0, min(limit, wanted/wantedForEach-free)), err
 }

@@ -80,7 +80,7 @@ func (n *Notify) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	}
 	switch {
 	case errors.Is(err, errStale), errors.Is(err, mailer.ErrTooEarly):
-		return jobs.Next{Wait: n.shortestPause()}, nil
+		return jobs.Next{Wait: n.minPause()}, nil
 	case errors.Is(err, errNeedless) && isUnseenOffer: // its person stays in line
 		var putOffMillis int64
 		if t.Tries > 0 {

@@ -44,7 +44,7 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	if _, err := l.Post.Tickets.Sale.Core.PutAllotment(ctx, l.event.Key(), catalog.Waiting, request); err != nil {
 		return err
 	}
-	l.next = l.shortestPause()
+	l.next = l.minPause()
 	if l.list.soldOutAt == allKept {
 		l.list.soldOutAt = maxKept
 	}

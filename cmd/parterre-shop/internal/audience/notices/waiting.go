@@ -150,7 +150,7 @@ func (l *look) findPlaces(ctx context.Context) error {
 		return err
 	}
 	if len(ids) == maxPlaces {
-		l.next = l.shortestPause()
+		l.next = l.minPause()
 	}
 	for _, id := range ids {
 		s, err := l.subscriber(ctx, id)

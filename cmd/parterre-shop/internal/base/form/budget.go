@@ -22,9 +22,9 @@ type Budget struct {
 }
 
 // NewBudget returns the budget of so many shops.
-func NewBudget(largestBytes int64, shops int) *Budget {
-	own := 2 * largestBytes / int64(shops)
-	return &Budget{ownBytes: own, maxBytes: max(own, largestBytes), reserveBytes: 2 * largestBytes}
+func NewBudget(maxBytes int64, shops int) *Budget {
+	own := 2 * maxBytes / int64(shops)
+	return &Budget{ownBytes: own, maxBytes: max(own, maxBytes), reserveBytes: 2 * maxBytes}
 }
 
 // Share is one shop's part of a Budget.

@@ -9,7 +9,7 @@ import (
 
 const (
 	mib     = 1 << 20
-	largest = 8 * mib
+	maxBody = 8 * mib
 )
 
 // upload is a file of unknown length that is on its way to a shop.
@@ -26,7 +26,7 @@ func beginUpload(t *testing.T, s *Share) *upload {
 	r := httptest.NewRequest("POST", "/", from)
 	r.Header.Set("Content-Type", inParts)
 	go func() {
-		release, refused := s.Read(httptest.NewRecorder(), r, Upload(largest))
+		release, refused := s.Read(httptest.NewRecorder(), r, Upload(maxBody))
 		u.release = release
 		_ = from.Close()
 		if refused != nil {
@@ -57,7 +57,7 @@ func (u *upload) endsWith(t *testing.T, want int) *upload {
 }
 
 func TestABodyCountsUntilItIsReleased(t *testing.T) {
-	shop := NewBudget(largest, 2).NewShare()
+	shop := NewBudget(maxBody, 2).NewShare()
 	first := beginUpload(t, shop).send(7*mib).endsWith(t, http.StatusOK)
 	beginUpload(t, shop).send(7*mib).endsWith(t, http.StatusServiceUnavailable).release()
 	first.release()
@@ -65,7 +65,7 @@ func TestABodyCountsUntilItIsReleased(t *testing.T) {
 }
 
 func TestOfTwoHalfReadBodiesOneArrives(t *testing.T) {
-	shop := NewBudget(largest, 2).NewShare()
+	shop := NewBudget(maxBody, 2).NewShare()
 	first, second := beginUpload(t, shop).send(4*mib), beginUpload(t, shop).send(4*mib)
 	first.send(3*mib).endsWith(t, http.StatusServiceUnavailable)
 	second.send(3*mib).endsWith(t, http.StatusOK)
@@ -80,15 +80,15 @@ func fill(t *testing.T, shop *Share) {
 
 func TestOneShopNeverStopsAnother(t *testing.T) {
 	for _, shops := range []int{2, 3, 1000} {
-		budget := NewBudget(largest, shops)
+		budget := NewBudget(maxBody, shops)
 		fill(t, budget.NewShare())
-		beginUpload(t, budget.NewShare()).send(largest-100).endsWith(t, http.StatusOK)
+		beginUpload(t, budget.NewShare()).send(maxBody-100).endsWith(t, http.StatusOK)
 	}
 }
 
 func TestAllOtherShopsLeaveAShopItsOwnPart(t *testing.T) {
-	const shops, own = 8, 2 * largest / 8
-	budget := NewBudget(largest, shops)
+	const shops, own = 8, 2 * maxBody / 8
+	budget := NewBudget(maxBody, shops)
 	for range shops - 1 {
 		fill(t, budget.NewShare())
 	}

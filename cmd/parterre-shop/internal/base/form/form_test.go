@@ -66,12 +66,12 @@ func TestAHandlerGetsAWholeBodyOrDoesNotRun(t *testing.T) {
 
 // An empty field has two bytes, and takes far more memory.
 func TestALargeFormHasABoundOnItsFields(t *testing.T) {
-	const most = 4 << 20 / bytesPerField
-	for _, count := range []int{most, most + 1} {
+	const maxCount = 4 << 20 / bytesPerField
+	for _, count := range []int{maxCount, maxCount + 1} {
 		r := httptest.NewRequest("POST", "/", strings.NewReader("a"+strings.Repeat("&a", count-1)))
 		r.Header.Set("Content-Type", encoded)
 		refused := Read(httptest.NewRecorder(), r, Fields(4<<20))
-		if count == most && len(r.Form["a"]) != most || count > most && (refused == nil || !refused.IsTooLarge()) {
+		if count == maxCount && len(r.Form["a"]) != maxCount || count > maxCount && (refused == nil || !refused.IsTooLarge()) {
 			t.Errorf("%d of %d fields: %v", len(r.Form["a"]), count, refused)
 		}
 	}

@@ -42,14 +42,14 @@ func (m *Mux) HandleUnread(pattern string, handler http.HandlerFunc) {
 
 func (m *Mux) handle(pattern string, hasLongURL bool, handler http.HandlerFunc) {
 	m.patterns = append(m.patterns, pattern)
-	most := URLBytes
+	limit := URLBytes
 	if hasLongURL {
-		most = LongURLBytes
+		limit = LongURLBytes
 	}
 	m.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		telemetry.Route(r.Context(), pattern)
-		if len(r.RequestURI) > most {
-			http.Error(w, fmt.Sprintf("The address is too long, and nothing was done. It may have at most %d bytes.", most),
+		if len(r.RequestURI) > limit {
+			http.Error(w, fmt.Sprintf("The address is too long, and nothing was done. It may have at most %d bytes.", limit),
 				http.StatusRequestURITooLong)
 			return
 		}

@@ -167,20 +167,20 @@ type listable interface {
 
 // listOf returns a page of objects, the newest first: 10 of them, or up to 100 (limit in Stripe's OpenAPI file).
 func listOf[T listable](r *http.Request, all []T) fields {
-	most := 10
+	maximum := 10
 	if limit, err := strconv.Atoi(r.Form.Get("limit")); err == nil {
-		most = min(limit, 100)
+		maximum = min(limit, 100)
 	}
 	since, _ := strconv.ParseInt(r.Form.Get("created[gte]"), 10, 64) // none = all
 	after, page := r.Form.Get("starting_after"), []fields{}
 	within, _ := expansion(r.Form["expand[]"]).of("data")
 	for _, o := range slices.Backward(all) {
-		if after == "" && o.base().created >= since && len(page) <= most {
+		if after == "" && o.base().created >= since && len(page) <= maximum {
 			page = append(page, o.show(within))
 		}
 		if o.base().id == after {
 			after = ""
 		}
 	}
-	return fields{"object": "list", "data": page[:min(len(page), most)], "has_more": len(page) > most}
+	return fields{"object": "list", "data": page[:min(len(page), maximum)], "has_more": len(page) > maximum}
 }

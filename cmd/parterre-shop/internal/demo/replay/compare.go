@@ -41,8 +41,8 @@ func Compare(
 ) (*Totals, error) {
 	t, orders := &Totals{}, map[string]int64{}
 	for _, event := range events {
-		const most = 1000
-		for o, err := range core.AllOrders(ctx, event, client.ListQuery{Limit: most}) {
+		const maxPerPage = 1000
+		for o, err := range core.AllOrders(ctx, event, client.ListQuery{Limit: maxPerPage}) {
 			if err != nil {
 				return nil, err
 			}

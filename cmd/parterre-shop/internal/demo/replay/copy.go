@@ -68,8 +68,8 @@ func (c *Copy) Trace(ctx context.Context, out io.Writer, crowd Crowd) error {
 
 // Block takes off sale what the public cannot buy at the event itself: places that are sold, blocked, or kept for some.
 func (c *Copy) Block(ctx context.Context, core *client.Client, e *Event) error {
-	const most = 1000 // at once
-	for all := range slices.Chunk(c.takenSeats(e), most) {
+	const maxPerCall = 1000 // at once
+	for all := range slices.Chunk(c.takenSeats(e), maxPerCall) {
 		if _, err := core.Block(ctx, e.Name, client.Selection{Seats: all}); err != nil {
 			return err
 		}
@@ -83,8 +83,8 @@ func (c *Copy) Block(ctx context.Context, core *client.Client, e *Event) error {
 		}
 	}
 	for _, a := range c.seats.Areas {
-		for left := int(a.Capacity - a.Free); left > 0; left -= most {
-			part := client.AreaQuantity{Area: a.Area, Quantity: min(left, most)}
+		for left := int(a.Capacity - a.Free); left > 0; left -= maxPerCall {
+			part := client.AreaQuantity{Area: a.Area, Quantity: min(left, maxPerCall)}
 			if _, err := core.Block(ctx, e.Name, client.Selection{Areas: []client.AreaQuantity{part}}); err != nil {
 				return err
 			}

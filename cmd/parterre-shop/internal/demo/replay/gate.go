@@ -74,8 +74,8 @@ func (g *Gates) LetIn(ctx context.Context, core *client.Client, event string, r 
 
 // ticketsOf returns all valid tickets of an event.
 func ticketsOf(ctx context.Context, core *client.Client, event string) (names []string, err error) {
-	const most = 1000
-	for o, err := range core.AllOrders(ctx, event, client.ListQuery{Limit: most}) {
+	const maxPerPage = 1000
+	for o, err := range core.AllOrders(ctx, event, client.ListQuery{Limit: maxPerPage}) {
 		if err != nil {
 			return nil, err
 		}

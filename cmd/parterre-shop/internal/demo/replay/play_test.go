@@ -132,15 +132,15 @@ func TestAWaitingRoomThatFailsIsAnError(t *testing.T) {
 
 func TestNobodyWaitsForAnActionThatCannotHappen(t *testing.T) {
 	for name, c := range map[string]struct {
-		last trace.Record
-		most time.Duration
+		last  trace.Record
+		limit time.Duration
 	}{
 		"a payment without a cart":   {record(time.Hour, trace.Confirm, trace.IfHeld), 10 * time.Minute},
 		"a page after the room ends": {record(time.Hour, trace.Look, trace.Always), time.Hour + lastWait},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r, _, took := playBehind(t, 10*time.Minute, record(0, trace.Look, trace.Always), c.last)
-			if took > c.most || r.steps[eventPage].TotalCount() != 1 {
+			if took > c.limit || r.steps[eventPage].TotalCount() != 1 {
 				t.Errorf("%s: the replay went on until %s; %s", name, took, r.People())
 			}
 		})

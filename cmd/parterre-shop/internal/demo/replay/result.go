@@ -67,8 +67,8 @@ func newResult() *Result {
 		bought: map[string]time.Time{},
 	}
 	for _, step := range measured {
-		const longest, digits = int64(time.Hour / time.Microsecond), 3
-		r.steps[step] = hdrhistogram.New(1, longest, digits)
+		const maxMicros, digits = int64(time.Hour / time.Microsecond), 3
+		r.steps[step] = hdrhistogram.New(1, maxMicros, digits)
 	}
 	return r
 }

@@ -16,8 +16,8 @@ func (c *Copy) OpenRoom(ctx context.Context, core *client.Client, e *Event, spee
 	if c.room == nil || c.room.Mode == "open" || c.room.Mode == "closed" {
 		return nil
 	}
-	const least = 10 // browsers do not ask any faster
-	seconds := func(n int) int { return max(least, int(float64(n)/speed)) }
+	const minSeconds = 10 // browsers do not ask any faster
+	seconds := func(n int) int { return max(minSeconds, int(float64(n)/speed)) }
 	s := client.RoomSettings{
 		Mode: c.room.Mode, MaxInside: c.room.MaxInside, AdmitPerMinute: int(math.Ceil(float64(c.room.AdmitPerMinute) * speed)),
 		EnterWithinSeconds: seconds(c.room.EnterWithinSeconds), IdleSeconds: seconds(c.room.IdleSeconds),

@@ -41,13 +41,13 @@ func (r *rushed) checkRoom() error {
 	if err != nil {
 		return err
 	}
-	most := max(0, files.Left()-spareFiles)
+	limit := max(0, files.Left()-spareFiles)
 	if r.streams == toShop {
-		most = min(most/filesPerClient, localPorts()-spareFiles)
+		limit = min(limit/filesPerClient, localPorts()-spareFiles)
 	}
-	if min(r.waiting, maxStreams) > max(0, most) {
+	if min(r.waiting, maxStreams) > max(0, limit) {
 		return fmt.Errorf("--waiting: this machine allows %d visitors with --streams %s: give fewer, or raise "+
-			"ulimit -Hn and net.ipv4.ip_local_port_range", max(0, most), r.streams)
+			"ulimit -Hn and net.ipv4.ip_local_port_range", max(0, limit), r.streams)
 	}
 	return nil
 }

@@ -28,8 +28,8 @@ type Entry struct {
 }
 
 // Listed returns a page of the transfers that nobody has booked, the newest first.
-func (im Import) Listed(ctx context.Context, skip, most int) (list []Entry, err error) {
-	all, err := im.openTransfers(ctx, `order by at desc, transfer limit $1 offset $2`, most, skip)
+func (im Import) Listed(ctx context.Context, skip, limit int) (list []Entry, err error) {
+	all, err := im.openTransfers(ctx, `order by at desc, transfer limit $1 offset $2`, limit, skip)
 	if len(all) == 0 {
 		return nil, err
 	}

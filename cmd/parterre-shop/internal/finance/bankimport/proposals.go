@@ -216,6 +216,6 @@ func bestFit(t *transfer, unpaid []candidate) (likely []sale.Unpaid) {
 
 // nameWords returns both spellings of the words of a text that are long enough to tell names apart.
 func nameWords(text string) [][2]string {
-	const shortest = 4
-	return slices.DeleteFunc(nameindex.Spellings(text), func(w [2]string) bool { return len(w[1]) < shortest })
+	const minWordBytes = 4
+	return slices.DeleteFunc(nameindex.Spellings(text), func(w [2]string) bool { return len(w[1]) < minWordBytes })
 }

@@ -95,10 +95,10 @@ var banksWords = strings.Fields(`gutschrift uberweisung zahlung zahlungseingang 
 
 // addWords adds the words of a text to a set. Müller, Mueller and Muller are one word.
 func (im Import) addWords(set []uint16, text string) []uint16 {
-	const shortest, most = 3, 64
+	const minWordBytes, maxWords = 3, 64
 	for _, spellings := range nameindex.Spellings(fmt.Sprintf("%.2000s", text)) {
 		word := withoutUmlauts.Replace(spellings[0])
-		if len(word) < shortest || len(set) == most || slices.Contains(banksWords, word) {
+		if len(word) < minWordBytes || len(set) == maxWords || slices.Contains(banksWords, word) {
 			continue
 		}
 		if hash := binary.BigEndian.Uint16(im.Sale.Store.HashName("payer " + word)); !slices.Contains(set, hash) {

@@ -30,13 +30,13 @@ func (q *Query) dayOf(at int64) Day { return Day(q.days.Day(at)) }
 func (q *Query) period() []any { return []any{q.From.UnixMilli(), q.Until.UnixMilli()} }
 
 // checkRows returns an [ErrTooMuch] if the journal has too many rows that meet a condition. It reads no further.
-func (b *Books) checkRows(ctx context.Context, most int, which string, args []any) error {
+func (b *Books) checkRows(ctx context.Context, limit int, which string, args []any) error {
 	var rows int
 	err := b.Store.QueryRowContext(ctx, `select count(*) from (select 1 from journal where `+which+`
-		limit `+strconv.Itoa(most+1)+`) as first_rows`, args...).Scan(&rows)
-	if err == nil && rows > most {
+		limit `+strconv.Itoa(limit+1)+`) as first_rows`, args...).Scan(&rows)
+	if err == nil && rows > limit {
 		err = errors.Join(ErrTooMuch, i18n.NewText("The journal has more than %s rows in this period. Choose fewer "+
-			"days, or download the journal as CSV or as a ledger file, which have no limit.", most))
+			"days, or download the journal as CSV or as a ledger file, which have no limit.", limit))
 	}
 	return err
 }
@@ -78,13 +78,13 @@ func journalRows(ctx context.Context, db store.Querier, q *Query, n journal.Numb
 const MaxJournalPage = 10_000
 
 // Journal returns the rows of the journal in the period, or an [ErrTooMuch] if it has more than most.
-func (b *Books) Journal(ctx context.Context, q *Query, most int) (*Table, error) {
+func (b *Books) Journal(ctx context.Context, q *Query, limit int) (*Table, error) {
 	q, err := b.inBooks(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 	numbers, _, err := journal.ReadNumbers(ctx, b.Store)
-	if err := cmp.Or(err, b.checkRows(ctx, most, journal.InPeriod, q.period())); err != nil {
+	if err := cmp.Or(err, b.checkRows(ctx, limit, journal.InPeriod, q.period())); err != nil {
 		return nil, err
 	}
 	t := journalTable()

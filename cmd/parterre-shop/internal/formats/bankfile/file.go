@@ -90,17 +90,17 @@ func Read(file []byte, named ...Columns) (*File, error) {
 // otherFiles are the kinds of files in a ZIP file that are not even unpacked.
 var otherFiles = []string{".pdf", ".png", ".jpg", ".tif", ".tiff", ".xls", ".xlsx"}
 
-func unpack(part *zip.File, most int64) ([]byte, error) {
+func unpack(part *zip.File, maxBytes int64) ([]byte, error) {
 	r, err := part.Open()
 	if err != nil {
 		return nil, errDamaged
 	}
 	defer func() { _ = r.Close() }()
-	content, err := io.ReadAll(io.LimitReader(r, most+1))
+	content, err := io.ReadAll(io.LimitReader(r, maxBytes+1))
 	switch {
 	case err != nil:
 		return nil, errDamaged
-	case int64(len(content)) > most:
+	case int64(len(content)) > maxBytes:
 		return nil, errTooLarge
 	}
 	return content, nil

@@ -59,10 +59,10 @@ func (f *File) readTable(text string) (*table, error) {
 
 // isHeading reports whether a line names a column of days and one of amounts.
 func (r *Record) isHeading() bool {
-	const longest = 60
+	const maxBytes = 60
 	var hasDay, hasMoney bool
 	for column := range min(len(r.Cells), maxColumns) {
-		if name := r.cell(column); name != "" && len(name) <= longest && (name[0] < '0' || name[0] > '9') {
+		if name := r.cell(column); name != "" && len(name) <= maxBytes && (name[0] < '0' || name[0] > '9') {
 			if rank, _ := terms.ReadHeading(name); rank >= 0 {
 				m := meaningOf(rank)
 				hasDay, hasMoney = hasDay || m == OfDay || m == OfValueDay, hasMoney || m == OfAmount || m == OfCredit

@@ -29,8 +29,8 @@ var (
 
 // readFigure reads an amount with its sign and currency: -1'200.50, 1.200,50-, (5.00), 5,00 S, CHF 80.- or 5,00 €.
 func readFigure(text string) (f figure, ok bool) {
-	const longest = 40
-	if text == "" || len(text) > longest {
+	const maxBytes = 40
+	if text == "" || len(text) > maxBytes {
 		return f, false
 	}
 	m := figureParts.FindStringSubmatch(plainSigns.Replace(typed.PlainSpaces(strings.TrimPrefix(text, "'"))))

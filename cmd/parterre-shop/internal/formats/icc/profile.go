@@ -195,8 +195,8 @@ func (r *reader) lookUp(channels int, isLab bool) (steps []func(vector) vector) 
 	if isLab {
 		return append(steps, fromLab(full))
 	}
-	const most = float64(0xffff) / 0x8000
-	return append(steps, (&matrix{{0: most}, {1: most}, {2: most}}).apply)
+	const maxValue = float64(0xffff) / 0x8000
+	return append(steps, (&matrix{{0: maxValue}, {1: maxValue}, {2: maxValue}}).apply)
 }
 
 // stages reads the optional stages of a lutAToBType, which lists their offsets from the last to the first.

@@ -49,13 +49,13 @@ func Encode(text string) (*Code, error) {
 
 // EncodeForBanks returns a code of bytes, of at least a version. It has the error correction M, which banks prescribe
 // even where a higher level would fit.
-func EncodeForBanks(text string, smallest int) (*Code, error) {
-	const largest = 25
+func EncodeForBanks(text string, minVersion int) (*Code, error) {
+	const maxVersion = 25
 	content, err := qr.MakeBytes([]byte(text))
 	if err != nil {
 		return nil, err
 	}
-	return codeOf(qr.EncodeSegments([]*qr.QrSegment{content}, qr.Medium, smallest, largest, anyMask, false))
+	return codeOf(qr.EncodeSegments([]*qr.QrSegment{content}, qr.Medium, minVersion, maxVersion, anyMask, false))
 }
 
 // codeOf converts a result of go-qr.

@@ -28,7 +28,7 @@ type Address struct {
 type addressPart struct {
 	field    string
 	text     *string
-	most     int // characters
+	maxChars int // characters
 	isNeeded bool
 }
 
@@ -74,8 +74,8 @@ func countryOf(letters string) string {
 
 // FieldError says which part of an address is wrong.
 type FieldError struct {
-	Field string // the name of its field, without "to_"
-	Most  int    // above 0 = it has more characters than this
+	Field    string // the name of its field, without "to_"
+	MaxChars int    // above 0 = it has more characters than this
 }
 
 func (e *FieldError) Error() string { return "bank: the " + e.Field + " is missing or wrong" }
@@ -86,8 +86,8 @@ func (a *Address) Check() error {
 		switch text := *part.text; {
 		case text == "" && part.isNeeded, part.field == "country" && countryOf(text) != text:
 			return &FieldError{Field: part.field}
-		case utf8.RuneCountInString(text) > part.most:
-			return &FieldError{part.field, part.most}
+		case utf8.RuneCountInString(text) > part.maxChars:
+			return &FieldError{part.field, part.maxChars}
 		}
 	}
 	return nil

@@ -30,7 +30,7 @@ func TestAFormChangesOnlyThePartsThatItHas(t *testing.T) {
 	for _, field := range []string{"extra", "vat_number", "order_number"} {
 		err := firm.With(url.Values{"to_" + field: {strings.Repeat("é", 71)}}).Check()
 		wrong, _ := errors.AsType[*remittance.FieldError](err)
-		if wrong == nil || *wrong != (remittance.FieldError{Field: field, Most: 70}) {
+		if wrong == nil || *wrong != (remittance.FieldError{Field: field, MaxChars: 70}) {
 			t.Errorf("%s: %v", field, err)
 		}
 	}

@@ -67,11 +67,11 @@ func References(text string) (found []string) {
 
 // validBeginnings returns the beginnings of some groups of digits whose first two digits check the others.
 func validBeginnings(groups string) (valid []string) {
-	const longest = 23 // digits of a reference
+	const maxDigits = 23 // digits of a reference
 	digits := ""
 	for group := range strings.FieldsSeq(groups) {
 		digits += group
-		if len(digits) > longest {
+		if len(digits) > maxDigits {
 			break
 		}
 		if len(digits) > 2 && remainder(digits[2:]+"RF"+digits[:2]) == 1 {

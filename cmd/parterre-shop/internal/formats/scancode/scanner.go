@@ -46,8 +46,8 @@ type Reading struct {
 var shape = regexp.MustCompile(`^(?:.Q\d)?(([0-9A-Z]{26}-\d{1,9})/([A-Z2-7]{6})/.*)$`)
 
 const (
-	shortest, longest = 36, 200 // characters of what can be a code
-	unknown           = '?'     // stands for a character that a keyboard does not explain
+	minChars, maxChars = 36, 200 // characters of what can be a code
+	unknown            = '?'     // stands for a character that a keyboard does not explain
 )
 
 // Meanings returns what a scanner may have meant by a text of any shape, for each of Keyboards.
@@ -61,7 +61,7 @@ func Meanings(arrived string) (all []string) {
 // Readings returns the codes that a scanner may have meant, the plain one first. Only the signature tells which is right.
 func Readings(arrived string) (all []Reading) {
 	letters := []rune(small(strings.TrimSpace(arrived)))
-	if len(letters) < shortest || len(letters) > longest {
+	if len(letters) < minChars || len(letters) > maxChars {
 		return nil
 	}
 	for i, keyboard := range Keyboards() {

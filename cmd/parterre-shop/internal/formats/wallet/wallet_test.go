@@ -199,13 +199,13 @@ func TestGooglesLink(t *testing.T) {
 		t.Fatal(err)
 	}
 	link, err := google.Link(newPass(), begins)
-	const longest = 1800 // for links, as Google says
-	if err != nil || len(link) > longest {
+	const maxLength = 1800 // for links, as Google says
+	if err != nil || len(link) > maxLength {
 		t.Fatal(len(link), err)
 	}
 	far := newPass()
 	far.Address = strings.Repeat("far, ", 60)
-	if link, err := google.Link(far, begins); err != nil || len(link) > longest {
+	if link, err := google.Link(far, begins); err != nil || len(link) > maxLength {
 		t.Error(len(link), err)
 	}
 	parts := strings.Split(strings.TrimPrefix(link, saveURL), ".")

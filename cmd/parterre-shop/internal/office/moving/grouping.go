@@ -201,8 +201,8 @@ func (g *grouping) addPerformance(e *performance, row *movefile.Row) {
 }
 
 // addExample adds a cell to a short list that has each text once.
-func addExample(list []string, cell string, most int) []string {
-	if cell == "" || len(list) >= most || slices.Contains(list, shorten(cell)) {
+func addExample(list []string, cell string, limit int) []string {
+	if cell == "" || len(list) >= limit || slices.Contains(list, shorten(cell)) {
 		return list
 	}
 	return append(list, shorten(cell))

@@ -200,14 +200,14 @@ func (p *Planner) allotmentsToCopy(ctx context.Context, e *catalog.Event) ([]cli
 
 // PutAllotment makes or changes an allotment, step by step if there are more seats than one request may name.
 func (p *Planner) PutAllotment(ctx context.Context, event, name string, r *client.AllotmentRequest) error {
-	const most = 20_000
+	const maxSeatsPerCall = 20_000
 	places := cmp.Or(r.Add, r.Remove)
-	for left := places.Seats; ; left = left[most:] {
-		places.Seats = left[:min(len(left), most)]
+	for left := places.Seats; ; left = left[maxSeatsPerCall:] {
+		places.Seats = left[:min(len(left), maxSeatsPerCall)]
 		if _, err := p.core.PutAllotment(ctx, event, name, *r); err != nil {
 			return err
 		}
-		if len(left) <= most {
+		if len(left) <= maxSeatsPerCall {
 			return nil
 		}
 		*places = client.AllottedPlaces{} // all but the other seats is done

@@ -32,8 +32,8 @@ type ticketmasterEvent struct {
 
 // Events implements Site. It gives the first 1,000.
 func (s *Ticketmaster) Events(ctx context.Context) (found []Found, err error) {
-	const size, most = 200, 1000
-	for number := 0; number*size < most; number++ {
+	const size, maxEvents = 200, 1000
+	for number := 0; number*size < maxEvents; number++ {
 		query := url.Values{"venueId": {s.Venue}, "size": {strconv.Itoa(size)}, "page": {strconv.Itoa(number)}}
 		query.Set("sort", "date,asc")
 		var page struct {

@@ -71,12 +71,12 @@ func withoutBullet(cell string) string {
 
 // Addresses returns the mail addresses of a list, each once: recipients from a mail program, rows of a spreadsheet, or
 // addresses with spaces between them. A row without an address is an error, so that nobody is left out unnoticed.
-func Addresses(text string, most int) (*List[string], error) {
+func Addresses(text string, limit int) (*List[string], error) {
 	const signsPerRow = 3 // other columns may have an @, too
-	if strings.Count(text, "@") > signsPerRow*most {
+	if strings.Count(text, "@") > signsPerRow*limit {
 		return nil, ErrTooLong
 	}
-	t, err := readTable(text, most, ofAddresses)
+	t, err := readTable(text, limit, ofAddresses)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func Addresses(text string, most int) (*List[string], error) {
 			}
 		}
 		count += len(found)
-		if count > most {
+		if count > limit {
 			return nil, ErrTooLong
 		}
 		for _, address := range found {

@@ -125,8 +125,8 @@ var ofDates = content{
 }
 
 // Dates returns the beginnings in a list. They are in the zone of usual, and a day without a time takes its time.
-func Dates(text string, usual time.Time, most int) (*List[time.Time], error) {
-	t, err := readTable(text, most, ofDates)
+func Dates(text string, usual time.Time, limit int) (*List[time.Time], error) {
+	t, err := readTable(text, limit, ofDates)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func Dates(text string, usual time.Time, most int) (*List[time.Time], error) {
 			return nil, refuse(line.shown, err)
 		}
 		dates = append(dates, at.In(usual.Location()))
-		if len(dates) > most {
+		if len(dates) > limit {
 			return nil, ErrTooLong
 		}
 	}

@@ -144,8 +144,8 @@ var (
 )
 
 // readTable cuts a list that should have at most some values.
-func readTable(text string, most int, of content) (*table, error) {
-	if len(text) > min(listBytes+most*bytesPerValue, maxBytes) {
+func readTable(text string, limit int, of content) (*table, error) {
+	if len(text) > min(listBytes+limit*bytesPerValue, maxBytes) {
 		return nil, ErrTooLong
 	}
 	text = lineBreaks.Replace(string(typed.Text([]byte(text))))
@@ -153,7 +153,7 @@ func readTable(text string, most int, of content) (*table, error) {
 	for _, end := range "\n\t;,|" {
 		cells += strings.Count(text, string(end))
 	}
-	if cells > listCells+most*cellsPerValue || strings.Count(text, "\n") > maxRows {
+	if cells > listCells+limit*cellsPerValue || strings.Count(text, "\n") > maxRows {
 		return nil, ErrTooLong
 	}
 	t, seen := &table{separator: separatorOf(text, of)}, 0

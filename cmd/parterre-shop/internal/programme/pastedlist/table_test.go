@@ -35,16 +35,16 @@ func count[T any](list *List[T], err error) (int, error) {
 func TestTheLargestListsAreReadAndLargerOnesRefused(t *testing.T) {
 	const row = "%d\tAnna\tMuster\t4b\tanna%[1]d@school.example\tSeeweg 12\t8001\t079 123 45 67\r\n"
 	for reader, c := range map[string]struct {
-		row  string
-		most int
+		row   string
+		limit int
 	}{"names": {row, 1000}, "addresses": {row, 10_000}, "dates": {"%d\tFr\t23.03.40\t19:30\tPremiere\n", 200}} {
 		var text strings.Builder
-		for i := range c.most {
+		for i := range c.limit {
 			fmt.Fprintf(&text, c.row, i)
 		}
 		tenfold := strings.Repeat(text.String(), 10)
 		costtest.AtMost(t, 128, reader, func() {
-			if got, err := readers[reader](text.String()); got != c.most {
+			if got, err := readers[reader](text.String()); got != c.limit {
 				t.Errorf("%d %s: %v", got, reader, err)
 			}
 			if got, err := readers[reader](tenfold); !errors.Is(err, ErrTooLong) {

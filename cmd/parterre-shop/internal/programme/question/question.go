@@ -155,8 +155,8 @@ func (q *Question) IsMet(answer string) bool {
 	return !q.Required || answer != "" && (q.Kind != YesNo || answer == Yes)
 }
 
-// Most returns how many letters an answer may have.
-func (q *Question) Most() int {
+// MaxChars returns how many letters an answer may have.
+func (q *Question) MaxChars() int {
 	if q.Kind == Name {
 		return MaxName
 	}
@@ -171,8 +171,8 @@ func (q *Question) Check(w *i18n.Words, text, earlier string) (answer, problem s
 	}
 	isOffered := func(o Option) bool { return o.Value == answer }
 	switch options := q.Options(w, earlier); {
-	case utf8.RuneCountInString(answer) > q.Most():
-		problem = w.T("answers_too_long", q.Most())
+	case utf8.RuneCountInString(answer) > q.MaxChars():
+		problem = w.T("answers_too_long", q.MaxChars())
 	case answer == "" && earlier != "" && q.Required:
 		problem = w.T("answers_needed")
 	case answer != "" && options != nil && !slices.ContainsFunc(options, isOffered):

@@ -51,7 +51,7 @@ func (t Table) Find(ctx context.Context, texts ...string) (all []Found, _ error)
 // FindScanned works like Find for a text from a scanner. If no ticket has the text as it has arrived, it tries what
 // the scanner may have meant on another keyboard.
 func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error) {
-	if len(arrived) < Shortest || len(arrived) > 2*Longest {
+	if len(arrived) < MinLength || len(arrived) > 2*MaxLength {
 		return nil, nil
 	}
 	found, err := t.Find(ctx, arrived)

@@ -11,8 +11,8 @@ import (
 
 // The lengths of a barcode, in bytes. Staff would type a shorter one by chance, as a seat's number.
 const (
-	Shortest = 4
-	Longest  = 1000
+	MinLength = 4
+	MaxLength = 1000
 )
 
 // The errors of [Check].
@@ -31,9 +31,9 @@ var (
 // Check returns an error if a text cannot be a barcode.
 func Check(text string) error {
 	switch key := Key(text); {
-	case len(text) > Longest:
+	case len(text) > MaxLength:
 		return ErrLong
-	case len(key) < Shortest:
+	case len(key) < MinLength:
 		return ErrShort
 	case roundedNumber.MatchString(key):
 		return ErrSpoilt

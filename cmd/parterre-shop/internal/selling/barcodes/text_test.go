@@ -9,7 +9,7 @@ import (
 func TestATextThatCannotBeABarcodeIsRefused(t *testing.T) {
 	for text, want := range map[string]error{
 		"5.00E+17": ErrSpoilt, "5,1E17": ErrSpoilt, "5E+17": ErrSpoilt, "5E170042": nil,
-		" 1 2 ": ErrShort, "0012": nil, strings.Repeat("x", Longest+1): ErrLong,
+		" 1 2 ": ErrShort, "0012": nil, strings.Repeat("x", MaxLength+1): ErrLong,
 	} {
 		if err := Check(text); !errors.Is(err, want) {
 			t.Errorf("%q: %v, want %v", text, err, want)

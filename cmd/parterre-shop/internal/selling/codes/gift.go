@@ -156,6 +156,6 @@ func (l List) SumCards(ctx context.Context) (all []Cards, err error) {
 }
 
 // NewestCards returns the last gift cards that were made, with their present codes.
-func (l List) NewestCards(ctx context.Context, most int) ([]*Code, error) {
-	return read(ctx, l.Store, `kind = 'gift_card' and ended_why != 'lost' order by created desc, code limit $1`, most)
+func (l List) NewestCards(ctx context.Context, limit int) ([]*Code, error) {
+	return read(ctx, l.Store, `kind = 'gift_card' and ended_why != 'lost' order by created desc, code limit $1`, limit)
 }

@@ -13,7 +13,7 @@ import (
 func TestAnHourOfGuessingGetsFewAnswers(t *testing.T) {
 	for name, c := range map[string]struct {
 		address func(try int) string
-		most    int
+		limit   int
 	}{
 		"one address":            {func(int) string { return "192.0.2.1" }, 10 + 60},
 		"one IPv6 network":       {func(try int) string { return fmt.Sprintf("2001:db8::%x", try) }, 10 + 60},
@@ -27,8 +27,8 @@ func TestAnHourOfGuessingGetsFewAnswers(t *testing.T) {
 				answers++
 			}
 		}
-		if answers > c.most || answers < c.most-1 {
-			t.Errorf("%s: %d answers, want %d", name, answers, c.most)
+		if answers > c.limit || answers < c.limit-1 {
+			t.Errorf("%s: %d answers, want %d", name, answers, c.limit)
 		}
 	}
 }
@@ -112,15 +112,15 @@ func TestAGuesserWhoLooksLikeEverybodyBlocksNoCartAndNoGeneratedCode(t *testing.
 }
 
 func TestManyCartsGetFewAnswers(t *testing.T) {
-	for address, most := range map[string]int{"": 300 + 600 + 300 + 5*600, "192.0.2.1": 10 + 10} {
+	for address, limit := range map[string]int{"": 300 + 600 + 300 + 5*600, "192.0.2.1": 10 + 10} {
 		g, began, answers := &Guard{}, time.Now(), 0
 		for try := range 30_000 { // in ten minutes
 			if g.Allows(&Try{Address: address, Cart: fmt.Sprint(try)}, began.Add(time.Duration(try)*20*time.Millisecond)) {
 				answers++
 			}
 		}
-		if answers > most || answers < most*9/10 {
-			t.Errorf("%q: %d answers, want %d", address, answers, most)
+		if answers > limit || answers < limit*9/10 {
+			t.Errorf("%q: %d answers, want %d", address, answers, limit)
 		}
 	}
 }

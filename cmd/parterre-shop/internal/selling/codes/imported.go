@@ -103,8 +103,8 @@ func ImportCard(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, e
 }
 
 // ImportedCards returns the next gift cards of an import after an ID. The name "" stands for all imports.
-func ImportedCards(ctx context.Context, s *store.Store, name, after string, most int) ([]*Code, error) {
-	return read(ctx, s, `imported != '' and $1 in ('', imported) and code > $2 order by code limit $3`, name, after, most)
+func ImportedCards(ctx context.Context, s *store.Store, name, after string, limit int) ([]*Code, error) {
+	return read(ctx, s, `imported != '' and $1 in ('', imported) and code > $2 order by code limit $3`, name, after, limit)
 }
 
 // TakeCardBack deletes an imported gift card, and reverses its entry in the books. It reports false for a card that
@@ -125,6 +125,6 @@ func TakeCardBack(s *store.Store, id string) (isGone bool, err error) {
 }
 
 // CardsWithBalance returns the next gift cards after an ID that have money on them, for an export.
-func CardsWithBalance(ctx context.Context, s *store.Store, after string, most int) ([]*Code, error) {
-	return read(ctx, s, `code > $1 and kind = '`+GiftCard+`' and balance > 0 order by code limit $2`, after, most)
+func CardsWithBalance(ctx context.Context, s *store.Store, after string, limit int) ([]*Code, error) {
+	return read(ctx, s, `code > $1 and kind = '`+GiftCard+`' and balance > 0 order by code limit $2`, after, limit)
 }

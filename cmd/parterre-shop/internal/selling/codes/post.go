@@ -49,9 +49,9 @@ const isVoid = `exists (select 1 from orders o cross join tickets t
 // OpenBooks posts the gift cards among the next codes of an earlier version, on the days on which they were given away
 // and blocked. It returns the last code; "" = none was left. The purchases must have been posted. It returns those
 // among them that have to be settled again, as when money has come back to a card after its ticket was cancelled.
-func OpenBooks(ctx context.Context, tx *sql.Tx, after string, most int) (last string, unsettled []string, err error) {
+func OpenBooks(ctx context.Context, tx *sql.Tx, after string, limit int) (last string, unsettled []string, err error) {
 	some, err := store.All(store.RowsIn(ctx, tx, `select `+posted+` from codes where code > $1 order by code limit $2`,
-		after, most), postedFields)
+		after, limit), postedFields)
 	for i := 0; i < len(some) && err == nil; i++ {
 		c, hasNoTicket, differs := &some[i], false, false
 		last = c.ID

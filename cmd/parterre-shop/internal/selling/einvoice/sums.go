@@ -88,10 +88,10 @@ func signOf(n int64) int64 {
 // then moves towards the VAT, and the file states the difference as rounding.
 func baseOf(tax sale.Tax, currency string) int64 {
 	const hundredPercent = 100_00
-	most := int64(math.Pow10(i18n.Decimals(currency))) * hundredPercent * 99 / 100
+	maxOff := int64(math.Pow10(i18n.Decimals(currency))) * hundredPercent * 99 / 100
 	net, rate := tax.Gross-tax.Amount, int64(tax.Rate)
 	off := tax.Amount*hundredPercent - net*rate
-	if beyond := signOf(off)*off - most; beyond > 0 {
+	if beyond := signOf(off)*off - maxOff; beyond > 0 {
 		net += signOf(off) * ((beyond + rate - 1) / rate)
 	}
 	return net

@@ -78,14 +78,14 @@ func byPurchaseNumber(ctx context.Context, s *sale.Sale, text string) (hits []Hi
 // purchaseNumbers returns the numbers of purchases that a typed one may stand for. They have letters where people read
 // the digits 0, 1 and 8, and a small l may be an I.
 func purchaseNumbers(typed string) []string {
-	const most = 64
+	const maxSpellings = 64
 	compact := scancode.Compact(strings.ReplaceAll(typed, "l", "1"))
 	if len(compact) != idLetters && len(compact) != shortLetters {
 		return slices.Compact([]string{scancode.Compact(typed), typed})
 	}
 	all := []string{strings.NewReplacer("0", "O", "8", "B").Replace(compact)}
 	for i := range len(compact) {
-		if compact[i] != '1' || len(all) == most {
+		if compact[i] != '1' || len(all) == maxSpellings {
 			continue
 		}
 		for j, number := range all {

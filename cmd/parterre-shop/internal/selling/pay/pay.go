@@ -162,8 +162,8 @@ type Provider interface {
 	Movements(ctx context.Context, since time.Time) iter.Seq2[Movement, error]
 	// Balance returns what the provider holds for the seller in each currency, available or not yet.
 	Balance(ctx context.Context) (map[string]int64, error)
-	// Least returns the smallest payment that the provider takes in a currency. It makes no call.
-	Least(currency string) int64
+	// MinPayment returns the smallest payment that the provider takes in a currency. It makes no call.
+	MinPayment(currency string) int64
 	// PurchaseOf returns the purchase that a hint's reference belongs to; "" = none.
 	PurchaseOf(ctx context.Context, reference string) (string, error)
 	// Stuck reports whether the provider would answer with this error for ever under the same key.

@@ -13,7 +13,7 @@ const (
 type Rate struct {
 	second        int64 // of the latest call
 	calls, before int   // in that second, and in the one before
-	most          int   // in a second, as far as known
+	maxCalls      int   // in a second, as far as known
 	lowered       int64 // the second of the last refusal
 }
 
@@ -21,7 +21,7 @@ type Rate struct {
 func (r *Rate) Count(now time.Time) {
 	r.advance(now)
 	r.calls++
-	r.most = max(r.most, r.calls)
+	r.maxCalls = max(r.maxCalls, r.calls)
 }
 
 // Refused notes that the provider has refused a call as one too many: its limit is what it has just taken. One slow
@@ -29,7 +29,7 @@ func (r *Rate) Count(now time.Time) {
 func (r *Rate) Refused(now time.Time) {
 	r.advance(now)
 	if r.lowered != r.second {
-		r.most, r.lowered = max(r.calls, r.before, r.most/2), r.second
+		r.maxCalls, r.lowered = max(r.calls, r.before, r.maxCalls/2), r.second
 	}
 }
 
@@ -44,4 +44,4 @@ func (r *Rate) advance(now time.Time) {
 }
 
 // Gap returns the time between two calls that keeps them within the limit.
-func (r *Rate) Gap() time.Duration { return paddedSecond / time.Duration(max(usualLimit, r.most)) }
+func (r *Rate) Gap() time.Duration { return paddedSecond / time.Duration(max(usualLimit, r.maxCalls)) }

@@ -92,7 +92,7 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			if counts[event] == l.Count() { // the core has checked a single hold
 				continue
 			}
-			if most, err := s.maxPlaces(ctx, p, l, event); err != nil || counts[event] > most {
+			if limit, err := s.maxPlaces(ctx, p, l, event); err != nil || counts[event] > limit {
 				return l, ReasonTooMany, err
 			}
 		}
@@ -112,8 +112,8 @@ func (s *Sale) maxPlaces(ctx context.Context, p *Purchase, l *Line, event string
 	if err != nil {
 		return 0, err
 	}
-	most := cmp.Or(l.MaxPlacesPerHold, e.MaxPlacesPerHold)
-	return min(most, cmp.Or(e.MaxPlacesPerBuyer, most)), nil
+	limit := cmp.Or(l.MaxPlacesPerHold, e.MaxPlacesPerHold)
+	return min(limit, cmp.Or(e.MaxPlacesPerBuyer, limit)), nil
 }
 
 func isPerOrder(fee client.Charge) bool { return fee.Per == "order" }

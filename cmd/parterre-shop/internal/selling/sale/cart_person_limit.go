@@ -22,9 +22,9 @@ var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each p
 
 // personLimit is how many places of an event a person may have.
 type personLimit struct {
-	line       *Line // the first that has the event
-	event      string
-	most, back int64 // back are the places that an exchange gives back
+	line            *Line // the first that has the event
+	event           string
+	maxPlaces, back int64 // back are the places that an exchange gives back
 }
 
 // identity is a mailbox or a card.
@@ -50,12 +50,12 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 			if isKnown || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
 				continue
 			}
-			most, err := s.Catalog.LimitOf(ctx, event)
+			maxPlaces, err := s.Catalog.LimitOf(ctx, event)
 			if err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
 				return nil, err
 			}
-			if most > 0 {
-				limits = append(limits, personLimit{line: l, event: event, most: int64(most)})
+			if maxPlaces > 0 {
+				limits = append(limits, personLimit{line: l, event: event, maxPlaces: int64(maxPlaces)})
 			}
 		}
 	}
@@ -175,8 +175,8 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 			if who.card != "" {
 				rule = "limit_card"
 			}
-			if gain > 0 && had+gain > l.most {
-				facts := fmt.Sprintf("%d places at %s, limit %d", had+gain, l.event, l.most)
+			if gain > 0 && had+gain > l.maxPlaces {
+				facts := fmt.Sprintf("%d places at %s, limit %d", had+gain, l.event, l.maxPlaces)
 				return &excess{risk{Refuse, rule, facts}, l.line}
 			}
 		}
@@ -206,7 +206,7 @@ func (s *Sale) limitCorrection(ctx context.Context, p *Purchase, from, to string
 		return nil, nil
 	}
 	for i := range limits {
-		limits[i].most = max(limits[i].most, p.Bill.placesAt(limits[i].event))
+		limits[i].maxPlaces = max(limits[i].maxPlaces, p.Bill.placesAt(limits[i].event))
 	}
 	return store.InOrder(
 		func(tx *sql.Tx) error { return s.Store.LockIn(tx, now.lockName()) },

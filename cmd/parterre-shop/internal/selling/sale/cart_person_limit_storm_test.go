@@ -34,13 +34,13 @@ func withTwoShops(t *testing.T, test func(t *testing.T, shops [2]*saletest.World
 
 // sweep lets carts with as many places as the limit pay at once, and checks how many of them are sold. All others must
 // end uncaptured.
-func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, account func(i int) (address, card string)) {
+func sweep(t *testing.T, shops [2]*saletest.World, carts, limit, want int, account func(i int) (address, card string)) {
 	t.Helper()
-	g := newGig(shops[0], t, most, 5000)
+	g := newGig(shops[0], t, limit, 5000)
 	var all []*saletest.Counter
 	for i := range carts {
 		address, card := account(i)
-		c := shops[i%2].CartOf(t, fmt.Sprint(g.event, i), nil, saletest.BestOf(g.event, most)).As(address)
+		c := shops[i%2].CartOf(t, fmt.Sprint(g.event, i), nil, saletest.BestOf(g.event, limit)).As(address)
 		all = append(all, c)
 		if !c.Bank.PayWith(c.Now().Payment, fakestripe.Good, card) {
 			t.Fatalf("cart %d cannot pay: %s", i, c.Now().Reason)
@@ -63,7 +63,7 @@ func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, accoun
 	}
 	places, err := g.Sale.Core.Availability(t.Context(), g.event, client.Strong())
 	must(t, err)
-	if sold != want || places.Total.Sold != int64(want*most) || places.Total.Held > 0 {
+	if sold != want || places.Total.Sold != int64(want*limit) || places.Total.Held > 0 {
 		t.Errorf("%d purchases are sold, want %d: %+v", sold, want, places.Total)
 	}
 }

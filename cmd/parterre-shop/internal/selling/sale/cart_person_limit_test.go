@@ -19,11 +19,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-func setLimit(w *saletest.World, t *testing.T, event string, most int) {
+func setLimit(w *saletest.World, t *testing.T, event string, limit int) {
 	t.Helper()
 	w.HasLimits = true
 	err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event,
-		client.Settings{MaxPlacesPerBuyer: &most})
+		client.Settings{MaxPlacesPerBuyer: &limit})
 	must(t, err)
 }
 
@@ -33,10 +33,10 @@ type gig struct {
 	event string
 }
 
-func newGig(w *saletest.World, t *testing.T, most int, price int64) *gig {
+func newGig(w *saletest.World, t *testing.T, limit int, price int64) *gig {
 	event := "gig" + rand.Text()
 	w.PutEvent(t, event, price)
-	setLimit(w, t, event, most)
+	setLimit(w, t, event, limit)
 	return &gig{&saletest.Fair{World: w, T: t, Sale: w.NewShop(t, http.DefaultTransport)}, event}
 }
 

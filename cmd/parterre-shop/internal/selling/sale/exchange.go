@@ -204,11 +204,11 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	if slices.ContainsFunc(p.Events(), k.isGiftCard) {
 		return nil
 	}
-	least := s.Least(p.Currency)
+	minPayment := s.MinPayment(p.Currency)
 	if p.Request.ByStaff {
-		least = 0
+		minPayment = 0
 	}
-	p.Credit = GiftShare(p.Worth, p.Amount, least)
+	p.Credit = GiftShare(p.Worth, p.Amount, minPayment)
 	return nil
 }
 

@@ -43,19 +43,19 @@ func (s *Sale) UseGiftCard(id, card string) error {
 
 // GiftShare returns how much a gift card pays of an amount at a checkout. It leaves the provider either nothing, or at
 // least the smallest amount that the provider takes.
-func GiftShare(balance, toPay, least int64) int64 {
+func GiftShare(balance, toPay, minPayment int64) int64 {
 	if balance < toPay {
-		toPay -= least
+		toPay -= minPayment
 	}
 	return max(0, min(balance, toPay))
 }
 
 // chargeGiftCard books the share of a cart's gift card. The caller has moved the cart on in this transaction.
-func chargeGiftCard(tx *sql.Tx, id, card string, least int64) error {
+func chargeGiftCard(tx *sql.Tx, id, card string, minPayment int64) error {
 	if card == "" {
 		return nil
 	}
-	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, least) }
+	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, minPayment) }
 	if err := payWith(tx, id, card, "", share); !errors.Is(err, ErrCardEmpty) && !errors.Is(err, ErrCardForCard) {
 		return err
 	}

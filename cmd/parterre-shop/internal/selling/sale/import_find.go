@@ -166,9 +166,9 @@ func (pl *OldPlace) findTicket(tickets []soldTicket, evening int) int {
 }
 
 // ImportedIDs returns the next purchases of an import after an ID. The name "" stands for all imports.
-func (s *Sale) ImportedIDs(ctx context.Context, name, after string, most int) ([]string, error) {
+func (s *Sale) ImportedIDs(ctx context.Context, name, after string, limit int) ([]string, error) {
 	return s.Store.Texts(ctx, `select purchase from purchases where imported != '' and $1 in ('', imported)
-		and purchase > $2 order by purchase limit $3`, name, after, most)
+		and purchase > $2 order by purchase limit $3`, name, after, limit)
 }
 
 // ImportSum counts the orders and gift cards of an import that are not taken back.

@@ -69,9 +69,9 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 	if o.Key == "" || o.Import == "" || len(o.Places) == 0 {
 		return nil, errors.New("sale: an old order needs a key, the name of its import, and places")
 	}
-	most := MaxOldLines
+	maxLines := MaxOldLines
 	if o.ReserveUntil > 0 {
-		most = MaxLines
+		maxLines = MaxLines
 	}
 	for _, place := range o.Places {
 		if !place.isValid() {
@@ -85,7 +85,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 			lines = append(lines, &Line{ID: strconv.Itoa(at), Event: place.Events[0], Key: rand.Text(), IsNew: true})
 		}
 		lines[at].Old = append(lines[at].Old, place)
-		if len(lines) > most {
+		if len(lines) > maxLines {
 			return nil, &ImportRefusal{Reason: ReasonCartFull}
 		}
 		if len(lines[at].Old) > maxStaffPlaces {

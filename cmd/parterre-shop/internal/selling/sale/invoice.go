@@ -100,8 +100,8 @@ func (s *Sale) InvoicesOf(ctx context.Context, p *Purchase) (Invoices, error) {
 }
 
 // InvoicesBelow returns the newest invoices whose numbers are below a number; 0 = of all invoices.
-func (s *Sale) InvoicesBelow(ctx context.Context, number int64, most int) (Invoices, error) {
-	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, most)
+func (s *Sale) InvoicesBelow(ctx context.Context, number int64, limit int) (Invoices, error) {
+	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, limit)
 }
 
 // FindInvoices returns the invoices that meet a condition in SQL. It leaves out an invoice until the cluster has its

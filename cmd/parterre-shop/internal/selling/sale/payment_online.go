@@ -16,12 +16,12 @@ var ErrOffline = errors.New("sale: the shop takes no online payments")
 // IsOnline reports whether buyers can begin an online payment.
 func (s *Sale) IsOnline() bool { return s.Pay != nil && !s.IsOffline }
 
-// Least returns the smallest online payment in a currency; 0 = there are no online payments.
-func (s *Sale) Least(currency string) int64 {
+// MinPayment returns the smallest online payment in a currency; 0 = there are no online payments.
+func (s *Sale) MinPayment(currency string) int64 {
 	if !s.IsOnline() {
 		return 0
 	}
-	return s.Pay.Least(currency)
+	return s.Pay.MinPayment(currency)
 }
 
 // LivePayment returns a provider's payment that is under way, or has money for one of some events; "" = there is none.

@@ -80,11 +80,11 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 // nextLook returns when a payment of some age is looked at: when it is twice as old, and just before its hold ends.
 // While webhooks come, the first look is later: in a rush the provider's reads are needed for those who have paid.
 func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
-	least := s.Look
+	minWait := s.Look
 	if time.Since(time.UnixMilli(s.lastWebhook.Load())) < hintedLook {
-		least = max(least, hintedLook)
+		minWait = max(minWait, hintedLook)
 	}
-	wait, left := min(max(least, age), maxLook), time.Until(time.UnixMilli(holdEnds))
+	wait, left := min(max(minWait, age), maxLook), time.Until(time.UnixMilli(holdEnds))
 	for _, moment := range []time.Duration{left - lastLook, left + s.Grace} {
 		if moment > 0 {
 			return min(wait, moment)

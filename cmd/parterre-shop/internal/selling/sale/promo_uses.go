@@ -123,18 +123,18 @@ func (l *Line) discountOf(tickets ...client.Place) (discount int64) {
 func discountKey(firstNumber string, price int64) string { return fmt.Sprint(firstNumber, "@", price) }
 
 // keepUses gives back the uses that a purchase has beyond a number.
-func (p *Purchase) keepUses(tx *sql.Tx, most int64) error {
+func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 	var code string
 	var had int64
 	err := tx.QueryRow(`select code, code_uses from purchases where purchase = $1`, p.ID).Scan(&code, &had)
 	if err != nil {
 		return err
 	}
-	if had <= most {
+	if had <= maxUses {
 		return nil
 	}
-	_, err = codes.Take(tx, code, had, most, most)
-	return errors.Join(err, p.set(`code_uses = $2`, most)(tx))
+	_, err = codes.Take(tx, code, had, maxUses, maxUses)
+	return errors.Join(err, p.set(`code_uses = $2`, maxUses)(tx))
 }
 
 // lendable returns the names of the tickets with a use of a cart's code that its exchange would cancel. x may be nil.

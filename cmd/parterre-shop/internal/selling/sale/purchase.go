@@ -210,15 +210,15 @@ func (p *Purchase) IsHeldUp() bool {
 
 // Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
 // buyer, who would otherwise see a waiting page.
-func (s *Sale) Await(ctx context.Context, id string, most time.Duration) (*Purchase, error) {
+func (s *Sale) Await(ctx context.Context, id string, maxWait time.Duration) (*Purchase, error) {
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return p, err
 	}
-	if !p.Busy || most <= 0 {
+	if !p.Busy || maxWait <= 0 {
 		return p, nil
 	}
-	if _, err := s.AwaitProgress(ctx, p, most); store.Optional(err) != nil {
+	if _, err := s.AwaitProgress(ctx, p, maxWait); store.Optional(err) != nil {
 		return nil, err
 	}
 	return s.Find(ctx, id)
@@ -229,9 +229,9 @@ type Progress struct{ Step, PaymentURL string }
 
 // AwaitProgress waits as [Sale.Await] does, and reads only a few columns. It returns sql.ErrNoRows if the links of the
 // purchase have ended since it was read.
-func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, most time.Duration) (now Progress, err error) {
+func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, maxWait time.Duration) (now Progress, err error) {
 	const first, last = 20 * time.Millisecond, 200 * time.Millisecond
-	end := time.Now().Add(most)
+	end := time.Now().Add(maxWait)
 	for pause := first; ; pause = min(2*pause, last) {
 		var isBusy bool
 		err := s.Store.QueryRowContext(s.Store.Brief(ctx), `select step, payment_url, busy = 1 from purchases

@@ -33,8 +33,8 @@ func (s *Sale) RefundTransferOf(ctx context.Context, c *Case) (t *RefundTransfer
 }
 
 // ListRefundTransfers returns the oldest transfers, and notes that those with an account are in a list now.
-func (s *Sale) ListRefundTransfers(ctx context.Context, most int) ([]*RefundTransfer, error) {
-	cases, err := s.OpenCases(ctx, CaseTooOld, 0, most)
+func (s *Sale) ListRefundTransfers(ctx context.Context, limit int) ([]*RefundTransfer, error) {
+	cases, err := s.OpenCases(ctx, CaseTooOld, 0, limit)
 	if err != nil {
 		return nil, err
 	}

@@ -44,9 +44,9 @@ func (p *Purchase) AwaitsLink() bool {
 }
 
 // ReservationIDs returns the next reservations for an event after an ID. The event "" stands for all events.
-func (s *Sale) ReservationIDs(ctx context.Context, event, after string, most int) ([]string, error) {
+func (s *Sale) ReservationIDs(ctx context.Context, event, after string, limit int) ([]string, error) {
 	return s.Store.Texts(ctx, `select purchase from purchases p where `+IsReservedSQL+`
-		and ($1 = '' or `+HasDate("$1")+`) and purchase > $2 order by purchase limit $3`, event, after, most)
+		and ($1 = '' or `+HasDate("$1")+`) and purchase > $2 order by purchase limit $3`, event, after, limit)
 }
 
 // ReservedFor returns the reservations for an event, and those whose customers have yet to hear that they have lost

@@ -242,8 +242,8 @@ func holdSeconds(until int64) int {
 
 // rest lets a reservation whose cart is filled wait for its next check, or repeats the check if it was woken meanwhile.
 func (p *Purchase) rest(cart jobs.Next) jobs.Next {
-	const shortest = time.Second // in case the core's clock is behind
-	cart.Wait = min(cart.Wait, keepEvery, max(shortest, time.Until(time.UnixMilli(p.deadline()))))
+	const minWait = time.Second // in case the core's clock is behind
+	cart.Wait = min(cart.Wait, keepEvery, max(minWait, time.Until(time.UnixMilli(p.deadline()))))
 	if cart.Wait > 0 {
 		cart.Write = store.InOrder(cart.Write, p.hurryIfStale())
 	}

@@ -184,13 +184,13 @@ func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *rem
 				return nil
 			}
 		}
-		if err := chargeGiftCard(tx, id, giftCard, s.Least(currency)); err != nil {
+		if err := chargeGiftCard(tx, id, giftCard, s.MinPayment(currency)); err != nil {
 			return err
 		}
 		if invoice != nil {
 			return s.payByBank(tx, id, invoice)
 		}
-		return s.checkLeast(tx, id, left, currency)
+		return s.checkMinPayment(tx, id, left, currency)
 	})
 }
 

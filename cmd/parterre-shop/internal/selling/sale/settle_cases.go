@@ -94,8 +94,8 @@ func (s *Sale) cases(ctx context.Context, which string, args ...any) (cases []Ca
 }
 
 // OpenCases returns a page of the open cases of a kind, the oldest first.
-func (s *Sale) OpenCases(ctx context.Context, kind string, skip, most int) ([]Case, error) {
-	return s.cases(ctx, `settled_at = 0 and kind = $1 order by since, id limit $2 offset $3`, kind, most, skip)
+func (s *Sale) OpenCases(ctx context.Context, kind string, skip, limit int) ([]Case, error) {
+	return s.cases(ctx, `settled_at = 0 and kind = $1 order by since, id limit $2 offset $3`, kind, limit, skip)
 }
 
 // CountCases returns how many cases of each kind are open.

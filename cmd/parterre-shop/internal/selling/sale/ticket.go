@@ -147,9 +147,9 @@ func CompareLabels(a, b string) int {
 
 // PurchasesOfMail returns the purchases of a mail address that led to tickets, the newest first.
 func (s *Sale) PurchasesOfMail(ctx context.Context, hash []byte) (purchases []*Purchase, err error) {
-	const most = 100
+	const maxPurchases = 100
 	ids, err := s.Store.Texts(ctx, `select p.purchase from people join purchases p on p.purchase = people.purchase
-		where mail_hash = $1 and sold_at > 0 order by created desc limit $2`, hash, most)
+		where mail_hash = $1 and sold_at > 0 order by created desc limit $2`, hash, maxPurchases)
 	if err != nil {
 		return nil, err
 	}

@@ -25,10 +25,10 @@ var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
 const leftToPay = `amount - credit
 	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
 
-// checkLeast returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its gift
+// checkMinPayment returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its gift
 // card was charged: the card never makes a rest too small, but may have paid all of it.
-func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) error {
-	if before <= 0 || s.IsOnline() && before >= s.Least(currency) {
+func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency string) error {
+	if before <= 0 || s.IsOnline() && before >= s.MinPayment(currency) {
 		return nil
 	}
 	var left int64
@@ -63,7 +63,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 		if p.ToPay() <= 0 {
 			return nil
 		}
-		if err := s.checkLeast(tx, p.ID, p.ToPay(), p.Currency); err != nil {
+		if err := s.checkMinPayment(tx, p.ID, p.ToPay(), p.Currency); err != nil {
 			return err
 		}
 		return AddMail(tx, p.ID+".pay"+p.Edition, p.ID, MailPay)

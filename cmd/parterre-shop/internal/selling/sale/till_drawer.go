@@ -91,8 +91,8 @@ func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Draw
 }
 
 // Closings returns the newest closings of all tills.
-func (s *Sale) Closings(ctx context.Context, most int) (Payments, error) {
-	return readPayments(ctx, s.Store, `means = 'closing' order by at desc, payment limit $1`, most)
+func (s *Sale) Closings(ctx context.Context, limit int) (Payments, error) {
+	return readPayments(ctx, s.Store, `means = 'closing' order by at desc, payment limit $1`, limit)
 }
 
 // PaymentNote returns what staff or a bank have written about a payment.

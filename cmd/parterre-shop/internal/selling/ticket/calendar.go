@@ -73,8 +73,8 @@ func endOf(e *catalog.Event) string {
 
 // fold writes a line of at most 75 bytes, and its rest on lines that begin with a space.
 func fold(b *strings.Builder, line string) {
-	const most = 75
-	for room := most; len(line) > room; room = most - 1 {
+	const maxLineBytes = 75
+	for room := maxLineBytes; len(line) > room; room = maxLineBytes - 1 {
 		end := room
 		for !utf8.RuneStart(line[end]) {
 			end--

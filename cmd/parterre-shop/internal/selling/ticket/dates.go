@@ -111,7 +111,7 @@ func (o *Order) TitleFor(events []string) string {
 }
 
 func (o *Order) titleOfLines(lines []*sale.Line) string {
-	const most = 2
+	const maxTitles = 2
 	slices.SortStableFunc(lines, func(a, b *sale.Line) int { return ByDate(o.EventOf(a.Event), o.EventOf(b.Event)) })
 	var titles []string
 	for _, l := range lines {
@@ -122,8 +122,8 @@ func (o *Order) titleOfLines(lines []*sale.Line) string {
 	switch {
 	case len(titles) == 0:
 		return o.Event.TitleIn(o.Lang)
-	case len(titles) > most+1:
-		return o.T("more_titles", strings.Join(titles[:most], ", "), len(titles)-most)
+	case len(titles) > maxTitles+1:
+		return o.T("more_titles", strings.Join(titles[:maxTitles], ", "), len(titles)-maxTitles)
 	}
 	return strings.Join(titles, ", ")
 }

@@ -32,7 +32,7 @@ type Maker struct {
 	InvoiceLogo *Logo
 	InvoiceZone *time.Location // nil = Zone
 	// LineTakes returns how many returned places of a category a waiting list takes, up to a number; nil = none.
-	LineTakes func(ctx context.Context, e *catalog.Event, category string, most int) (int, error)
+	LineTakes func(ctx context.Context, e *catalog.Event, category string, limit int) (int, error)
 
 	cuts  catalog.Recent[[]byte]
 	lines catalog.Recent[int]

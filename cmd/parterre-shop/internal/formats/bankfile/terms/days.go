@@ -24,8 +24,8 @@ var (
 
 // ReadDay reads a day whose parts have an order, unless its form shows another. A time behind it does not count.
 func ReadDay(text, order string) (day time.Time, ok bool) {
-	const longest = 40
-	if text == "" || len(text) > longest {
+	const maxBytes = 40
+	if text == "" || len(text) > maxBytes {
 		return day, false
 	}
 	m := DayInDigits.FindStringSubmatch(text)

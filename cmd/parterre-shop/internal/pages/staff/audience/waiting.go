@@ -58,7 +58,7 @@ func readWaitingVersion(v *frame.Visit, e *catalog.Event) (string, error) {
 }
 
 func setWaiting(v *frame.Visit, e *catalog.Event) error {
-	const least, most = 5, 24 * 60
+	const minMinutes, maxMinutes = 5, 24 * 60
 	if e.HasBallot {
 		return frame.Invalid("The ballot sets this list. Its entries come before the people who are counted here.")
 	}
@@ -66,8 +66,8 @@ func setWaiting(v *frame.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if minutes != 0 && (minutes < least || minutes > most) {
-		return frame.InvalidAt("keep", "Seats can be kept for %d to %d minutes.", least, most)
+	if minutes != 0 && (minutes < minMinutes || minutes > maxMinutes) {
+		return frame.InvalidAt("keep", "Seats can be kept for %d to %d minutes.", minMinutes, maxMinutes)
 	}
 	if command, err := keyCommand(v); err != nil {
 		return err

@@ -123,13 +123,13 @@ func (u *upload) lost() string {
 
 // inShort returns as many remarks in one text as the cookie of [frame.Visit.Done] can carry.
 func inShort(remarks []string) string {
-	const most = 3000
+	const maxBytes = 3000
 	for shown := min(len(remarks), chart.MaxProblems); ; shown-- {
 		text := strings.Join(remarks[:shown], "; ")
 		if shown < len(remarks) {
 			text += fmt.Sprintf(" (and %d more, which “parterre chart import” lists)", len(remarks)-shown)
 		}
-		if len(url.QueryEscape(text)) <= most {
+		if len(url.QueryEscape(text)) <= maxBytes {
 			return strings.Replace(text+".", "?.", "?", 1)
 		}
 	}

@@ -16,8 +16,8 @@ import (
 
 // hallChoices returns the charts with their names. If two charts have the same name, their keys are appended.
 func hallChoices(v *frame.Visit) (halls []catalog.Part, err error) {
-	const most = 1000
-	charts, err := v.Core.Charts(v.R.Context(), client.Page{Limit: most})
+	const maxCharts = 1000
+	charts, err := v.Core.Charts(v.R.Context(), client.Page{Limit: maxCharts})
 	if err != nil {
 		return nil, err
 	}

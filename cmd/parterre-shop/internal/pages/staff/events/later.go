@@ -59,9 +59,9 @@ func notChanged(v *frame.Visit, date string, err error) string {
 
 // fitSentences returns as many sentences as the note of a page can carry. Each begins with a space.
 func fitSentences(v *frame.Visit, sentences []string) (text string) {
-	const most = 1200 // bytes; the note's cookie needs up to three for each
+	const maxBytes = 1200 // bytes; the note's cookie needs up to three for each
 	for i, sentence := range sentences {
-		if len(text)+len(sentence) > most {
+		if len(text)+len(sentence) > maxBytes {
 			return text + " " + v.T("The same goes for %s more.", len(sentences)-i)
 		}
 		text += " " + strings.TrimSpace(sentence)

@@ -220,9 +220,9 @@ var (
 
 // keyOf makes a name into one that a path can have: "Così fan tutte" is cosi-fan-tutte.
 func keyOf(name string) string {
-	const most = 60
+	const maxBytes = 60
 	plain := accents.ReplaceAllString(norm.NFD.String(strings.ToLower(name)), "")
 	key := strings.Trim(notInKey.ReplaceAllString(plain, "-"), "-")
-	key = strings.Trim(key[:min(len(key), most)], "-")
+	key = strings.Trim(key[:min(len(key), maxBytes)], "-")
 	return cmp.Or(key, fmt.Sprintf("event-%.4x", sha256.Sum256([]byte(name)))) // it may be in another script
 }

@@ -15,10 +15,10 @@ import (
 // readRows makes a hall of rows that are all alike, and of standing places before them; nil = none were asked for.
 func readRows(v *frame.Visit) (*chart.Document, error) {
 	numbers := map[string]int64{}
-	for field, most := range map[string]int64{"rows": 500, "seats": 500, "standing": 1_000_000} {
+	for field, limit := range map[string]int64{"rows": 500, "seats": 500, "standing": 1_000_000} {
 		n, err := typed.Whole(cmp.Or(v.Field(field), "0"))
-		if err != nil || n > most {
-			return nil, frame.InvalidAt(field, "The number of %s must be 0 to %s.", i18n.Label(field), most)
+		if err != nil || n > limit {
+			return nil, frame.InvalidAt(field, "The number of %s must be 0 to %s.", i18n.Label(field), limit)
 		}
 		numbers[field] = n
 	}

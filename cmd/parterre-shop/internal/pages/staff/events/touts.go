@@ -58,12 +58,12 @@ func readLimits(v *frame.Visit, e *catalog.Event, to *client.Settings) (err erro
 	if perPerson < 0 || perPerson > seatmap.MaxPlacesPerBuyer {
 		return frame.InvalidAt("per_person", "“Places for each person” must be empty, or 1 to %d.", seatmap.MaxPlacesPerBuyer)
 	}
-	most := min(cmp.Or(perPerson, seatmap.MaxPlacesPerHold), seatmap.MaxPlacesPerHold)
+	limit := min(cmp.Or(perPerson, seatmap.MaxPlacesPerHold), seatmap.MaxPlacesPerHold)
 	if v.R.PostForm.Has("per_order") {
-		perOrder, err = v.LimitField(max(most, perOrder))
+		perOrder, err = v.LimitField(max(limit, perOrder))
 	}
 	if perPerson != e.MaxPlacesPerBuyer {
-		to.MaxPlacesPerBuyer, perOrder = &perPerson, min(perOrder, most)
+		to.MaxPlacesPerBuyer, perOrder = &perPerson, min(perOrder, limit)
 	}
 	if perOrder != e.MaxPlacesPerHold {
 		to.MaxPlacesPerHold = &perOrder

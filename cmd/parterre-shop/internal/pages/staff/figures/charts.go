@@ -43,7 +43,7 @@ func whole(v float64) string {
 
 // drawReport draws the column that a report is about, for each currency.
 func drawReport(v *frame.Visit, t *reports.Table) (all []figure) {
-	const most = 800 // columns that can be told apart on a wide screen
+	const maxColumns = 800 // columns that can be told apart on a wide screen
 	if t.Drawn == 0 {
 		return nil
 	}
@@ -53,7 +53,7 @@ func drawReport(v *frame.Visit, t *reports.Table) (all []figure) {
 	}
 	for _, currency := range slices.Sorted(maps.Keys(rows)) {
 		columns := columnsOf(v, t, rows[currency])
-		if len(columns) < 2 || len(columns) > most || repeatNames(columns) {
+		if len(columns) < 2 || len(columns) > maxColumns || repeatNames(columns) {
 			continue
 		}
 		chart := &plot.Columns{

@@ -155,9 +155,9 @@ func WarnOfCharacters(v *Visit, texts ...string) {
 	if len(missing) == 0 {
 		return
 	}
-	const most = 12
-	shown := strings.Join(strings.Split(string(missing[:min(len(missing), most)]), ""), " ")
-	if len(missing) > most {
+	const maxShown = 12
+	shown := strings.Join(strings.Split(string(missing[:min(len(missing), maxShown)]), ""), " ")
+	if len(missing) > maxShown {
 		shown += " …"
 	}
 	v.Warning = v.T("Printed tickets and receipts cannot show these characters: %s. Write others, or "+

@@ -30,10 +30,10 @@ func (v *Visit) WholeField(field, name string) (int, error) {
 func (v *Visit) CountField(field string) (int, error) { return v.WholeField(field, "“How many”") }
 
 // LimitField reads how many tickets one order may have.
-func (v *Visit) LimitField(most int) (int, error) {
+func (v *Visit) LimitField(maximum int) (int, error) {
 	limit, err := v.WholeField("per_order", "“Most tickets in one order”")
-	if err == nil && (limit < 1 || limit > most) {
-		err = InvalidAt("per_order", "“Most tickets in one order” must be 1 to %d.", most)
+	if err == nil && (limit < 1 || limit > maximum) {
+		err = InvalidAt("per_order", "“Most tickets in one order” must be 1 to %d.", maximum)
 	}
 	return limit, err
 }

@@ -141,8 +141,8 @@ func PostalAddress(v *Visit, old *remittance.Address) (*remittance.Address, erro
 	switch name := i18n.Label(addressNames[wrong.Field]); {
 	case wrong.Field == "country":
 		return nil, InvalidAt("to_country", "“Country” must be the two letters of a country, such as CH or DE.")
-	case wrong.Most > 0:
-		return nil, InvalidAt("to_"+wrong.Field, "%s may have %s characters.", name, wrong.Most)
+	case wrong.MaxChars > 0:
+		return nil, InvalidAt("to_"+wrong.Field, "%s may have %s characters.", name, wrong.MaxChars)
 	default:
 		return nil, InvalidAt("to_"+wrong.Field, "%s is empty.", name)
 	}

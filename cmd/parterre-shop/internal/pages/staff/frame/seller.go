@@ -17,10 +17,10 @@ func ReadSeller(v *Visit, a *remittance.Account, isForInvoices bool) error {
 	}
 	a.Address = *address
 	for _, f := range []struct {
-		field string
-		name  i18n.Label
-		text  *string
-		most  int
+		field     string
+		name      i18n.Label
+		text      *string
+		maxLength int
 	}{
 		{"vat_number", "“VAT number”", &a.VATNumber, 70},
 		{"tax_number", "“Tax number”", &a.TaxNumber, 70},
@@ -31,8 +31,8 @@ func ReadSeller(v *Visit, a *remittance.Account, isForInvoices bool) error {
 		if v.R.Form.Has(f.field) {
 			*f.text = PlainLines(v.Field(f.field))
 		}
-		if utf8.RuneCountInString(*f.text) > f.most {
-			return InvalidAt(f.field, "%s may have %s characters.", f.name, f.most)
+		if utf8.RuneCountInString(*f.text) > f.maxLength {
+			return InvalidAt(f.field, "%s may have %s characters.", f.name, f.maxLength)
 		}
 	}
 	a.VATNumber = remittance.TidyVATNumber(a.VATNumber)

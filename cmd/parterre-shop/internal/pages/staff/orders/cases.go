@@ -49,7 +49,7 @@ func (c *moneyCase) Number() string { return sale.ShortNumber(c.Purchase) }
 
 // readSeats names the seats that the case's order has given back, so that staff know a customer by the ticket.
 func (c *moneyCase) readSeats(v *frame.Visit) error {
-	const most = 12
+	const maxSeats = 12
 	o, err := frame.ReadOrder(v, c.Purchase)
 	if _, isGone := errors.AsType[*i18n.Refusal](err); isGone {
 		return nil
@@ -65,8 +65,8 @@ func (c *moneyCase) readSeats(v *frame.Visit) error {
 			seats = append(seats, frame.NameTicket(o, &t.Ticket))
 		}
 	}
-	if len(seats) > most {
-		seats = append(seats[:most], "…")
+	if len(seats) > maxSeats {
+		seats = append(seats[:maxSeats], "…")
 	}
 	c.Seats = strings.Join(seats, ", ")
 	if o.HasDates() && c.Seats != "" { // the case knows only the first date, and each seat names its own

@@ -215,7 +215,7 @@ func (p *columnsPage) addSenses(of bankfile.Meaning, known map[string]bankfile.S
 
 // showColumns shows the first rows of each kind, so that a debit or a pending row is seen if the file has one.
 func showColumns(v *frame.Visit, p *columnsPage) error {
-	const ofKind, most = 8, 100
+	const maxOfKind, maxRows = 8, 100
 	shown := map[string]int{}
 	for i := 0; p.File != nil && i < len(p.File.Statements); i++ {
 		s := &p.File.Statements[i]
@@ -224,7 +224,7 @@ func showColumns(v *frame.Visit, p *columnsPage) error {
 			r := &s.Rows[k]
 			kind := fmt.Sprint(i, r.IsDebit, r.State, r.Doubt)
 			shown[kind]++
-			if shown[kind] > ofKind || len(p.Rows) == most {
+			if shown[kind] > maxOfKind || len(p.Rows) == maxRows {
 				continue
 			}
 			row := bankimport.NewLine(s, r)

@@ -69,14 +69,14 @@ func doneAt(v *frame.Visit, path string, err error) error {
 }
 
 // readTexts reads pasted texts of at most so many bytes into values.
-func (p *housePage) readTexts(v *frame.Visit, values shopsettings.Values, most int, names ...string) error {
+func (p *housePage) readTexts(v *frame.Visit, values shopsettings.Values, limit int, names ...string) error {
 	for _, name := range names {
 		if !p.isFree(name) || !v.R.Form.Has(name) {
 			continue
 		}
 		values[name] = i18n.Tidy(frame.PlainLines(v.Field(name)))
-		if len(values[name]) > most {
-			return frame.InvalidAt(name, "The text may have at most %s kB.", most/1000)
+		if len(values[name]) > limit {
+			return frame.InvalidAt(name, "The text may have at most %s kB.", limit/1000)
 		}
 	}
 	return nil

@@ -29,7 +29,7 @@ const (
 // textLimits are the texts of a show with their lengths. The longest may have several lines.
 var textLimits = []struct {
 	shows.Field
-	most int
+	maxLength int
 }{
 	{shows.Title, maxTitle},
 	{shows.Line, maxLine},
@@ -120,16 +120,16 @@ func saveAbout(v *frame.Visit, e *catalog.Event, sent *shows.Show) error {
 
 func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 	sh = &shows.Show{Texts: shows.Texts{}}
-	read := func(field string, most int) string {
-		text := plainText(v.R.FormValue(field), most == maxText)
-		if length := utf8.RuneCountInString(text); err == nil && length > most {
-			err = frame.InvalidAt(field, "This text has %s characters, and may have %s.", length, most)
+	read := func(field string, limit int) string {
+		text := plainText(v.R.FormValue(field), limit == maxText)
+		if length := utf8.RuneCountInString(text); err == nil && length > limit {
+			err = frame.InvalidAt(field, "This text has %s characters, and may have %s.", length, limit)
 		}
 		return text
 	}
 	for _, lang := range i18n.Languages {
 		for _, f := range textLimits {
-			sh.Texts.Set(lang, f.Field, read(string(f.Field)+":"+lang, f.most))
+			sh.Texts.Set(lang, f.Field, read(string(f.Field)+":"+lang, f.maxLength))
 		}
 	}
 	sh.Place = shows.Place{

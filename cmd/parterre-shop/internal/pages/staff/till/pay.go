@@ -219,7 +219,7 @@ func (v *visit) end(way, tendered string, failed error) error {
 		return frame.Invalid("The shop takes no online payments. Take this sum in another way.")
 	case errors.Is(failed, sale.ErrTooSmall):
 		return frame.Invalid("The smallest online payment is %s. Take this sum in another way.",
-			v.Money(v.Sale.Least(v.cart.Currency), v.cart.Currency))
+			v.Money(v.Sale.MinPayment(v.cart.Currency), v.cart.Currency))
 	case failed != nil:
 		return failed
 	}

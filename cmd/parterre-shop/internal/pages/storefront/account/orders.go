@@ -71,8 +71,8 @@ func showOrders(v *site.Visit, page *ordersPage, purchases []*sale.Purchase) err
 
 // ownPurchases returns the purchases of this browser that led to tickets, the newest first.
 func ownPurchases(v *site.Visit) (all []*sale.Purchase, err error) {
-	const most = 30  // proxies refuse requests with many more cookies
-	left := 3 * most // reads of the database: anybody can send thousands of such cookies
+	const maxCookies = 30  // proxies refuse requests with many more cookies
+	left := 3 * maxCookies // reads of the database: anybody can send thousands of such cookies
 	for _, c := range slices.Backward(v.R.Cookies()) {
 		id, _, _ := strings.Cut(c.Value, ".")
 		if c.Name != cookies.Order.For(id).Name {
@@ -83,7 +83,7 @@ func ownPurchases(v *site.Visit) (all []*sale.Purchase, err error) {
 			break
 		}
 		switch p, err := v.Sale.FindByLink(v.R.Context(), c.Value, 0); {
-		case errors.Is(err, sale.ErrNotFound), err == nil && (p.Step == jobs.Failed || len(all) == most):
+		case errors.Is(err, sale.ErrNotFound), err == nil && (p.Step == jobs.Failed || len(all) == maxCookies):
 			v.SetCookie(cookies.Order.For(id), "")
 		case err != nil:
 			return nil, err

@@ -83,8 +83,8 @@ func (p *entryPage) KnowsAhead() bool { return p.Ahead >= 0 && p.Ahead < notices
 
 // Dots returns the classes of the dots that picture the line. In a long line, a dot stands for several ranks.
 func (p *entryPage) Dots() []string {
-	const most = 28 * 12
-	each := (p.Count + most - 1) / most
+	const maxDots = 28 * 12
+	each := (p.Count + maxDots - 1) / maxDots
 	dots := make([]string, (p.Count+each-1)/each)
 	for i := range min(uint64(p.Reached), p.Count) / each {
 		dots[i] = "had"

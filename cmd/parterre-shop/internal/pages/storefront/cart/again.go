@@ -101,9 +101,9 @@ func askForSame(v *site.Visit, l, before *sale.Line, old *site.OrderPage) error 
 
 // wrapAgain gives a choice the amount and the greeting of an earlier line, as far as its gift card still takes them.
 func wrapAgain(v *site.Visit, old *sale.Line, e *catalog.Event, c *sale.Choice) error {
-	least, most, err := site.GiftRange(v, e)
+	minAmount, maxAmount, err := site.GiftRange(v, e)
 	c.Greeting = old.Greeting
-	if old.Amount >= least && old.Amount <= most {
+	if old.Amount >= minAmount && old.Amount <= maxAmount {
 		c.Amount = old.Amount
 	}
 	return err

@@ -15,11 +15,11 @@ type cartCodes struct {
 	Coded, Card *codes.Code
 	BuysCard    bool  // so Card pays nothing
 	IsOffline   bool  // nothing can be paid online
-	Least       int64 // the smallest sum that can be paid online
+	MinPayment  int64 // the smallest sum that can be paid online
 }
 
 func readCartCodes(v *site.Visit, p *sale.Purchase) (c cartCodes, err error) {
-	c.Least, c.IsOffline = v.Sale.Least(p.Currency), !v.Sale.IsOnline() && p.Step == sale.Cart
+	c.MinPayment, c.IsOffline = v.Sale.MinPayment(p.Currency), !v.Sale.IsOnline() && p.Step == sale.Cart
 	if c.Coded, err = v.Sale.FindCode(v.R.Context(), p.Code); err != nil {
 		return c, err
 	}
@@ -56,7 +56,7 @@ func (p *cartPage) IsPartlyCoded() bool { return p.CodeUses < int64(p.PlaceCount
 // GiftShare returns how much the cart's gift card has paid, or would pay now.
 func (p *cartPage) GiftShare() int64 {
 	share := p.Payments.By(sale.Gift) // the buyer has come back from the payment page
-	return min(share+sale.GiftShare(p.cardBalance(), p.ToPay(), p.Least), p.Purchase.Amount-p.Credit)
+	return min(share+sale.GiftShare(p.cardBalance(), p.ToPay(), p.MinPayment), p.Purchase.Amount-p.Credit)
 }
 
 // cardBalance returns the money that the cart's gift card has for the checkout.
@@ -67,17 +67,17 @@ func (p *cartPage) cardBalance() int64 {
 	return p.Card.Balance
 }
 
-// LeastNote says how the smallest sum that can be paid online affects the cart, or returns "".
-func (p *cartPage) LeastNote() string {
-	switch left, least := p.LeftToPay(), p.Money(p.Least, p.Currency); {
+// MinPaymentNote says how the smallest sum that can be paid online affects the cart, or returns "".
+func (p *cartPage) MinPaymentNote() string {
+	switch left, minPayment := p.LeftToPay(), p.Money(p.MinPayment, p.Currency); {
 	case p.IsReserved():
 		return p.Note("at_box_office")
 	case left > 0 && p.IsOffline:
 		return p.Note("offline")
-	case left > 0 && left < p.Least:
-		return p.T("least_sum", least)
+	case left > 0 && left < p.MinPayment:
+		return p.T("least_sum", minPayment)
 	case left > 0 && p.ToPay()-p.cardBalance() < left:
-		return p.T("least_gift", least)
+		return p.T("least_gift", minPayment)
 	}
 	return ""
 }

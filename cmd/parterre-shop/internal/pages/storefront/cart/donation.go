@@ -88,9 +88,9 @@ func takesDonation(v *site.Visit, p *sale.Purchase) (isTaken bool, err error) {
 
 // setDonation puts an amount into the cart, and leads back to it.
 func setDonation(v *site.Visit, p *sale.Purchase, d *donation, text, note string) error {
-	const most = 100_000_000 // in minor units
+	const maxAmount = 100_000_000 // in minor units
 	amount, err := i18n.ReadAmount(text, p.Currency)
-	if err != nil || amount > most {
+	if err != nil || amount > maxAmount {
 		v.KeepTyped()
 		return v.GoTo(v.Tickets.PathOf(p) + "?note=donation_wrong")
 	}

@@ -117,9 +117,9 @@ func (p *cartPage) ExtraLines() (lines []extraLine) {
 	}
 	for i := range lines {
 		l := &lines[i]
-		most := l.More
+		limit := l.More
 		l.Name, l.Less, l.More = p.NameOf(&l.Extra), l.Quantity-1, l.Quantity+1
-		if l.More > most {
+		if l.More > limit {
 			l.More = 0
 		}
 	}

@@ -20,7 +20,7 @@ const greetingChars, greetingLines = 300, 8
 
 // giftForm is what a gift card's page asks besides a quantity, as the request has filled it in.
 type giftForm struct {
-	Least, Most                int64 // 0 = the card has its price only
+	MinAmount, MaxAmount       int64 // 0 = the card has its price only
 	Amount, Greeting, Quantity string
 	Wrong                      map[string]string // by field
 
@@ -50,8 +50,8 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 		g.Wrong["greeting"] = v.T("gift_greeting_letters", string(missing))
 	}
 	var err error
-	g.Least, g.Most, err = site.GiftRange(v, e)
-	if g.Least == 0 {
+	g.MinAmount, g.MaxAmount, err = site.GiftRange(v, e)
+	if g.MinAmount == 0 {
 		if g.Amount != "" { // the page was shown before the card was changed
 			g.Wrong["amount"] = v.T("gift_amount_fixed")
 		}
@@ -60,8 +60,8 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 	usual := e.Price("", e.Areas[0].Category)
 	if !v.R.PostForm.Has("amount") {
 		g.Amount = v.Amount(usual, e.Currency)
-	} else if amount, err := i18n.ReadAmount(g.Amount, e.Currency); err != nil || amount < g.Least || amount > g.Most {
-		g.Wrong["amount"] = v.T("gift_amount_wrong", v.Money(g.Least, e.Currency), v.Money(g.Most, e.Currency))
+	} else if amount, err := i18n.ReadAmount(g.Amount, e.Currency); err != nil || amount < g.MinAmount || amount > g.MaxAmount {
+		g.Wrong["amount"] = v.T("gift_amount_wrong", v.Money(g.MinAmount, e.Currency), v.Money(g.MaxAmount, e.Currency))
 	} else if amount != usual {
 		g.price = amount
 	}

@@ -100,7 +100,7 @@ func TestASeasonTakesAChoiceWithinItsLimitOfPlaces(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		choice string
-		most   int
+		limit  int
 		want   error
 	}{
 		"the most":     {string(all), len(seats), nil},
@@ -113,10 +113,10 @@ func TestASeasonTakesAChoiceWithinItsLimitOfPlaces(t *testing.T) {
 		if r == nil {
 			continue
 		}
-		event := &catalog.Event{Event: client.Event{Event: "cup:1", MaxPlacesPerHold: c.most}}
+		event := &catalog.Event{Event: client.Event{Event: "cup:1", MaxPlacesPerHold: c.limit}}
 		request := &sale.Request{Choice: sale.Choice{Season: &sale.SeasonRequest{}}}
 		err := chooseSeason(r, &season.Season{Types: []string{"season"}, Events: []*catalog.Event{event}}, request)
-		if !errors.Is(err, c.want) || err == nil && len(request.Season.Seats) != c.most {
+		if !errors.Is(err, c.want) || err == nil && len(request.Season.Seats) != c.limit {
 			t.Errorf("%s: %d seats are asked for: %v", name, len(request.Season.Seats), err)
 		}
 	}

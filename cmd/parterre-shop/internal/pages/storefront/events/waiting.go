@@ -12,9 +12,9 @@ type waitingList struct {
 	IsSoldOut bool
 	HasBegun  bool // places in carts do not go back on sale
 	// AtOnce says that a kept place is free that needs no special wish, and that nobody waits.
-	AtOnce  bool
-	Options []notices.Option
-	Most    int // places in one wish
+	AtOnce    bool
+	Options   []notices.Option
+	MaxPlaces int // places in one wish
 }
 
 // waitingListOf returns the form for an event's page, or nil if the event has no waiting list. The visitor takes places
@@ -24,7 +24,7 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 		return nil, nil
 	}
 	ctx, has := v.R.Context(), page.TraitsIn("")
-	list := &waitingList{IsSoldOut: page.Left.IsEmpty(), Most: site.MaxWished(page.Event)}
+	list := &waitingList{IsSoldOut: page.Left.IsEmpty(), MaxPlaces: site.MaxWished(page.Event)}
 	if has.Has(catalog.Ordinary | catalog.Restricted) {
 		list.Options = notices.OptionsOf(has | catalog.Apart)
 	}

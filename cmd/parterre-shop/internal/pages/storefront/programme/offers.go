@@ -127,8 +127,8 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 	if len(prices) == 0 {
 		return offer{State: o.T("none_on_sale"), chance: isEmpty}
 	}
-	if least, _, _ := site.GiftRange(o.Visit, e); least > 0 { // the card's own page reports an error
-		prices = append(prices, e.PriceAlone(least))
+	if minAmount, _, _ := site.GiftRange(o.Visit, e); minAmount > 0 { // the card's own page reports an error
+		prices = append(prices, e.PriceAlone(minAmount))
 	}
 	found := offer{chance: isOnSale, lowest: slices.Min(prices), IsFew: left.IsFew()}
 	found.Price = o.T("from", o.Money(found.lowest, e.Currency))

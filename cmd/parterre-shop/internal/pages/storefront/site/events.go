@@ -96,7 +96,7 @@ const minGiftDivisor, maxGiftFactor = 5, 10
 
 // GiftRange returns the amounts that the buyer may name for a gift card; 0 = the card has its price only. A name with a
 // digit probably says the amount already.
-func GiftRange(v *Visit, e *catalog.Event) (least, most int64, _ error) {
+func GiftRange(v *Visit, e *catalog.Event) (minAmount, maxAmount int64, _ error) {
 	if e.Kind != shows.GiftCard || e.HasSeats() || len(e.Areas) != 1 || len(e.TicketTypes) > 0 ||
 		strings.ContainsFunc(e.Title()+e.Areas[0].Name, unicode.IsDigit) {
 		return 0, 0, nil

@@ -86,8 +86,8 @@ func InvoiceAddress(v *Visit, p *sale.Purchase) (*remittance.Address, error) {
 		return to, nil
 	}
 	v.KeepTyped()
-	query := url.Values{"wrong": {wrong.Field}, "most": {strconv.Itoa(wrong.Most)}}
-	if wrong.Most == 0 && wrong.Field != "street" {
+	query := url.Values{"wrong": {wrong.Field}, "most": {strconv.Itoa(wrong.MaxChars)}}
+	if wrong.MaxChars == 0 && wrong.Field != "street" {
 		query.Set("note", "address")
 	}
 	return nil, v.GoTo(WithQuery(v.Tickets.PathOf(p), query))

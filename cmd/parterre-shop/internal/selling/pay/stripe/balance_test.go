@@ -177,11 +177,11 @@ func TestLeastIsWhatStripeTakes(t *testing.T) {
 	_, s := newBank(t)
 	for currency := range strings.FieldsSeq("AED CHF CZK DKK EUR GBP HKD HUF JPY MXN MYR NOK PLN RON SEK THB USD") {
 		o := *order
-		o.Currency, o.Amount = currency, s.Least(currency)
+		o.Currency, o.Amount = currency, s.MinPayment(currency)
 		_, err := s.Open(t.Context(), currency, &o)
 		o.Amount--
 		if _, tooSmall := s.Open(t.Context(), currency+"-1", &o); err != nil || !errors.Is(tooSmall, pay.ErrRefused) {
-			t.Errorf("%s %d: %v; one less: %v", currency, s.Least(currency), err, tooSmall)
+			t.Errorf("%s %d: %v; one less: %v", currency, s.MinPayment(currency), err, tooSmall)
 		}
 	}
 }

@@ -70,15 +70,15 @@ const (
 	expand = "payment_intent.latest_charge.refunds"
 )
 
-// least has the smallest payments that are not 50 minor units (docs.stripe.com/currencies).
-var least = map[string]int64{
+// minPayments has the smallest payments that are not 50 minor units (docs.stripe.com/currencies).
+var minPayments = map[string]int64{
 	"AED": 200, "CZK": 1500, "DKK": 250, "GBP": 30, "HKD": 400, "HUF": 17500, "MXN": 1000, "MYR": 200, "NOK": 300,
 	"PLN": 200, "RON": 200, "SEK": 300, "THB": 1000,
 }
 
-// Least returns Stripe's minimum for an account that is paid out in the currency. A payment that Stripe converts must
+// MinPayment returns Stripe's minimum for an account that is paid out in the currency. A payment that Stripe converts must
 // reach the minimum of the account's own currency, which may be more.
-func (*Client) Least(currency string) int64 { return cmp.Or(least[currency], 50) }
+func (*Client) MinPayment(currency string) int64 { return cmp.Or(minPayments[currency], 50) }
 
 // Open makes a Checkout session.
 func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payment, error) {

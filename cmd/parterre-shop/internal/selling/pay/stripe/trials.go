@@ -78,9 +78,9 @@ func (s *Client) tryPage(ctx context.Context, shopURL, currency string) error {
 // openTrialPage opens a session that names neither shop nor purchase, so webhooks, reconciliation and recovery skip it.
 // The minimum of a converted payment depends on the day's rate, so a refused amount is followed by a larger amount.
 func (s *Client) openTrialPage(ctx context.Context, shopURL, currency string) (payment *pay.Payment, err error) {
-	for _, timesLeast := range []int64{20, 2_000, 200_000} {
+	for _, timesMinimum := range []int64{20, 2_000, 200_000} {
 		payment, err = s.Open(ctx, rand.Text(), &pay.Order{
-			Title: "Check of the shop's connection", Currency: currency, Amount: timesLeast * s.Least(currency),
+			Title: "Check of the shop's connection", Currency: currency, Amount: timesMinimum * s.MinPayment(currency),
 			Return: shopURL + "/", SecondFactor: true, Payers: pay.UnhiddenCards,
 		})
 		if !hasCode(err, "amount_too_small") {

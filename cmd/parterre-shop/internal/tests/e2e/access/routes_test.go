@@ -248,11 +248,11 @@ func (w *walk) tryLimits(u *walker, method, path string, body form.Body) {
 // tryURL sends a URL that is one byte too long.
 func (w *walk) tryURL(u *walker, method, path string, body form.Body) {
 	w.Helper()
-	most := form.URLBytes
+	limit := form.URLBytes
 	if body.HasLongURL {
-		most = form.LongURLBytes
+		limit = form.LongURLBytes
 	}
-	w.send(u, method, path+"?"+strings.Repeat("x", most-len(path)), wholeForm("sure=yes"), http.StatusRequestURITooLong)
+	w.send(u, method, path+"?"+strings.Repeat("x", limit-len(path)), wholeForm("sure=yes"), http.StatusRequestURITooLong)
 }
 
 // endedLinks are the routes that take a wrong link for a link that has ended, and say so.

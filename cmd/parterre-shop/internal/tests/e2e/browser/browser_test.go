@@ -219,9 +219,9 @@ func TestBrowserFromTheMapToTheTicket(t *testing.T) {
 // isLight checks how many bytes the page has transferred.
 func (p *phone) isLight() {
 	p.t.Helper()
-	const most = 100_000
+	const limit = 100_000
 	sum := p.eval(`String(performance.getEntries().reduce((sum, e) => sum + (e.transferSize || e.encodedBodySize || 0), 0))`)
-	if n, err := strconv.Atoi(sum); err != nil || n > most {
+	if n, err := strconv.Atoi(sum); err != nil || n > limit {
 		p.t.Errorf("the page has transferred %s bytes", sum)
 	} else {
 		p.t.Logf("the page has transferred %s bytes", sum)

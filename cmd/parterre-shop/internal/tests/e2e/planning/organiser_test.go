@@ -29,10 +29,10 @@ func TestTheStepsForOrganisersWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	count := e2e.Follow(s.NewBrowser(t), string(page), s.Key(t, "olga", "box_office", "planner", "gate"))
-	const most = 40
+	const maxActions = 40
 	t.Logf("%d clicks and fields", count)
-	if count < 5 || count > most {
-		t.Errorf("%d clicks and fields, at most %d", count, most)
+	if count < 5 || count > maxActions {
+		t.Errorf("%d clicks and fields, at most %d", count, maxActions)
 	}
 	e, err := s.Core.Event(t.Context(), "cosi-fan-tutte-2030-05-01", client.Strong())
 	if err != nil || e.State != "on_sale" || e.Prices["1"] != 8000 || e.Chart != "theatre" {
