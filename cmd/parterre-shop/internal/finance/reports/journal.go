@@ -77,7 +77,7 @@ func journalRows(ctx context.Context, db store.Querier, q *Query, n journal.Numb
 // MaxJournalPage is how many rows of the journal a page shows. A workbook has up to [MaxLines], and CSV has no limit.
 const MaxJournalPage = 10_000
 
-// Journal returns the rows of the journal in the period, or an [ErrTooMuch] if it has more than most.
+// Journal returns the rows of the journal in the period, or an [ErrTooMuch] if it has more than a limit.
 func (b *Books) Journal(ctx context.Context, q *Query, limit int) (*Table, error) {
 	q, err := b.inBooks(ctx, q)
 	if err != nil {

@@ -30,7 +30,7 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 	return all, nil
 }
 
-// addLaterTickets adds to an outing the valid tickets for which those of a purchase were exchanged, in any number of
+// addLaterTickets adds to some performances the valid tickets for which those of a purchase were exchanged, in any number of
 // steps.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)

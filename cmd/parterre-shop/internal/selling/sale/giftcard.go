@@ -84,7 +84,7 @@ func (s *Sale) PayByGiftCard(id, typed, who string) error {
 }
 
 func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) int64) error {
-	m := &Payment{Purchase: id, Means: Gift, Till: card, Who: who}
+	m := &Payment{Purchase: id, Means: Gift, GiftCard: card, Who: who}
 	var toPay int64
 	var bill Bill
 	err := tx.QueryRow(`select currency, `+leftToPay+`, bill from purchases where purchase = $1`, id).

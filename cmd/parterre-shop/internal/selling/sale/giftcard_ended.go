@@ -46,7 +46,7 @@ func (p *Purchase) Undecided() int64 {
 // EndedCardsOf returns the gift cards whose shares of a purchase staff would have to pay out.
 func (s *Sale) EndedCardsOf(ctx context.Context, p *Purchase) (ended []*codes.Code, _ error) {
 	for _, share := range p.Payments.GiftShares() {
-		card, err := codes.Find(ctx, s.Store, share.Till)
+		card, err := codes.Find(ctx, s.Store, share.GiftCard)
 		if err != nil {
 			return nil, err
 		}

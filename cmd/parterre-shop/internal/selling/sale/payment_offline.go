@@ -35,7 +35,8 @@ type Payment struct {
 	Amount       int64 // below 0 = given back
 	Rounding     int64 // of cash; book sets it
 	Currency     string
-	Till         string // the drawer, or the gift card
+	Till         string // the drawer; "" = no till took part
+	GiftCard     string // the card's ID, if Means is Gift
 	Who          string
 	Corrects     string // the payment that was booked with the wrong means
 	Source       string // of an exchange's credit: the purchase whose money it is
@@ -44,6 +45,14 @@ type Payment struct {
 	isBlocked    bool   // it went back to a gift card that was blocked for fraud by then
 	cardState    string // of its gift card, as it was when the row was read
 	cardFirstID  string // "" = that card was never replaced
+}
+
+// tillColumn returns what the column till stores. For the means Gift, that column has the ID of the gift card.
+func (m *Payment) tillColumn() string {
+	if m.Means == Gift {
+		return m.GiftCard
+	}
+	return m.Till
 }
 
 // Payments are rows of payments, the oldest first.
@@ -101,12 +110,23 @@ func (p *Purchase) ToGiveBack() int64 { return max(0, -p.Outstanding) }
 func readPayments(ctx context.Context, db store.Querier, which string, args ...any) (all Payments, err error) {
 	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about,
 		rounding, source, blocked = 1, ` + cardColumns + ` from payments where `
-	return store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
+	all, err = store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
 		return []any{
 			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.sealedNote,
 			&m.Rounding, &m.Source, &m.isBlocked, &m.cardState, &m.cardFirstID,
 		}
 	})
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range all {
+		if m := &all[i]; m.Means == Gift { // see tillColumn
+			m.GiftCard = m.Till
+			m.Till = ""
+		}
+	}
+	return all, nil
 }
 
 // paymentsOf returns the payments of a purchase. A transaction passes no context of its own, as in [store.Store.Tx].
@@ -127,7 +147,7 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		id = fmt.Sprintf("%s/%03d", m.Purchase, before)
 	}
 	if m.Means == Gift { // the provider's note of a payment may name a code that was replaced since
-		if m.Till, err = codes.PresentID(tx, m.Till); err != nil {
+		if m.GiftCard, err = codes.PresentID(tx, m.GiftCard); err != nil {
 			return false, err
 		}
 	}
@@ -138,12 +158,12 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, blocked, booked)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14,
 			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
-		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.sealedNote, m.Rounding,
+		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.tillColumn(), m.Who, m.Corrects, m.Closing, m.sealedNote, m.Rounding,
 		m.Source, store.Bit(m.isBlocked))
 	if !isNew || m.Means != Gift {
 		return isNew, err
 	}
-	unsettled, err := codes.Charge(tx, m.Till, m.Amount)
+	unsettled, err := codes.Charge(tx, m.GiftCard, m.Amount)
 	if err == nil && unsettled != "" {
 		err = settleAgain(context.Background(), tx, unsettled, unsettled)
 	}
@@ -154,14 +174,14 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 func (all Payments) GiftShares() (shares Payments) {
 	seen := map[string]bool{}
 	for i := range all {
-		card := all[i].Till
+		card := all[i].GiftCard
 		if all[i].Means != Gift || seen[card] {
 			continue
 		}
 		seen[card] = true
-		if left := all.sum(func(m *Payment) bool { return m.Means == Gift && m.Till == card }); left > 0 {
+		if left := all.sum(func(m *Payment) bool { return m.Means == Gift && m.GiftCard == card }); left > 0 {
 			shares = append(shares, Payment{
-				Purchase: all[i].Purchase, Means: Gift, Amount: left, Currency: all[i].Currency, Till: card,
+				Purchase: all[i].Purchase, Means: Gift, Amount: left, Currency: all[i].Currency, GiftCard: card,
 				cardState: all[i].cardState, cardFirstID: all[i].cardFirstID,
 			})
 		}
@@ -222,7 +242,7 @@ func (p *Purchase) giveUp(tx *sql.Tx) error {
 func (p *Purchase) writeGiftShares() string {
 	var words []string
 	for _, share := range p.Payments.GiftShares() {
-		words = append(words, cmp.Or(share.cardFirstID, share.Till), strconv.FormatInt(share.Amount, 10))
+		words = append(words, cmp.Or(share.cardFirstID, share.GiftCard), strconv.FormatInt(share.Amount, 10))
 	}
 	return strings.Join(words, " ")
 }
@@ -232,7 +252,7 @@ func readGiftShares(text, purchase, currency string) (shares Payments) {
 	for _, pair := range readParts(text) {
 		if amount, err := strconv.ParseInt(pair.Hold, 10, 64); err == nil && amount > 0 {
 			shares = append(shares, Payment{
-				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, Till: pair.Event,
+				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, GiftCard: pair.Event,
 			})
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestMoneyGoesBackToTheCardThenByHandThenToTheGiftCard(t *testing.T) {
-	gift, cash := Payment{Means: Gift, Till: "g", Amount: 5000}, Payment{Means: Cash, Amount: 3300}
+	gift, cash := Payment{Means: Gift, GiftCard: "g", Amount: 5000}, Payment{Means: Cash, Amount: 3300}
 	for name, c := range map[string]struct {
 		card, total                 int64
 		payments                    Payments

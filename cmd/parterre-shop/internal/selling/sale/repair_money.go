@@ -160,7 +160,7 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 	}
 	for _, sum := range addUp(append(differences, wanted...)) {
 		m := Payment{
-			Purchase: p.ID, Means: sum.Means, Till: sum.Card, Source: sum.Source, Amount: sum.Amount, Currency: p.Currency,
+			Purchase: p.ID, Means: sum.Means, GiftCard: sum.Card, Source: sum.Source, Amount: sum.Amount, Currency: p.Currency,
 			isBlocked: sum.Means == Gift && sum.IsOut,
 		}
 		switch {

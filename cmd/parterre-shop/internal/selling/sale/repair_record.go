@@ -96,7 +96,7 @@ func (all Payments) sums() (sums []record.Sum) {
 		m := &all[i]
 		way := record.Sum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
 		if m.Means == Gift {
-			way.Card, way.IsOut = m.Till, m.isBlocked
+			way.Card, way.IsOut = m.GiftCard, m.isBlocked
 		}
 		if !m.isLent() {
 			sums = append(sums, way)

@@ -211,7 +211,7 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card,
 			codes.IDOfTicket(f.sale.Store.Keys, name, ""))
 		for i := 0; i < len(paid) && err == nil; i++ {
-			if m := &paid[i]; m.Till != card {
+			if m := &paid[i]; m.tillColumn() != card {
 				_, err = codes.Charge(tx, card, m.Amount)
 				err = errors.Join(err, store.Statement(`update payments set till = $2
 					where payment = $1 and means = 'gift'`, m.ID, card)(tx))

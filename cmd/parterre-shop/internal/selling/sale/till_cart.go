@@ -226,13 +226,13 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 		all, err := paymentsOf(tx, id)
 		for _, share := range all.GiftShares() {
 			share.Amount, share.Who = -share.Amount, who
-			if err == nil && share.Till == without {
+			if err == nil && share.GiftCard == without {
 				_, err = book(tx, &share)
 			}
 		}
 		for _, share := range all.GiftShares() {
-			if err == nil && share.Till != without {
-				err = payWith(tx, id, share.Till, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
+			if err == nil && share.GiftCard != without {
+				err = payWith(tx, id, share.GiftCard, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
 			}
 			if errors.Is(err, ErrCardEmpty) {
 				err = nil

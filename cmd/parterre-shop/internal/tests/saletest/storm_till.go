@@ -80,7 +80,7 @@ func (m *Storm) atTheTill() bool {
 		case dice < 4 && card != nil:
 			change(func(s *sale.Sale) error { return s.PayByGiftCard(id, card.Text, "olga") })
 		case dice == 4:
-			must(m.T, m.Sale.FitGiftCards(id, pick(m, m.Purchase(m.T, id).Payments.GiftShares()...).Till, "olga"))
+			must(m.T, m.Sale.FitGiftCards(id, pick(m, m.Purchase(m.T, id).Payments.GiftShares()...).GiftCard, "olga"))
 		}
 	}
 	if left := m.Purchase(m.T, id).ToPay(); left < 0 {

@@ -124,7 +124,7 @@ func readBasket(v *frame.Visit, p *sale.Purchase) (b *basket, err error) {
 		}
 	}
 	for _, share := range p.Payments.GiftShares() {
-		card, err := v.Sale.FindCode(ctx, share.Till)
+		card, err := v.Sale.FindCode(ctx, share.GiftCard)
 		if err != nil {
 			return nil, err
 		}
