@@ -175,3 +175,35 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 	}
 	return nil, nil
 }
+
+// checkSameGiver returns ErrNameTaken unless the stored purchase with a transfer's id is a transfer from the same
+// giver, as when a form comes twice.
+func checkSameGiver(tx *sql.Tx, p *Purchase) error {
+	var giver string
+	err := tx.QueryRow(`select payer from purchases where purchase = $1`, p.ID).Scan(&giver)
+	if err == nil && giver != p.Payer {
+		return ErrNameTaken
+	}
+	return err
+}
+
+// ErrPassedOn says that tickets were passed on too often: each time a mail goes to an address that anybody may type.
+var ErrPassedOn = errors.New("sale: the tickets were passed on too often")
+
+// ErrUnpaid says that tickets cannot be passed on yet: their new owner would get codes that wait for an invoice.
+var ErrUnpaid = errors.New("sale: the tickets are not paid")
+
+// maxOwners is how many people may have a ticket one after the other.
+const maxOwners = 5
+
+func checkOwners(tx *sql.Tx, id string) error {
+	var owners int
+	err := tx.QueryRow(`with recursive owners (payer) as (
+		select payer from purchases where purchase = $1
+		union all select p.payer from purchases p join owners on p.purchase = owners.payer
+		) select count(*) from owners`, id).Scan(&owners)
+	if err == nil && owners > maxOwners {
+		err = ErrPassedOn
+	}
+	return err
+}

@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
+// ErrBusy says that something else is being done with a purchase.
+var ErrBusy = errors.New("sale: the purchase is being worked on")
+
 // How long a request waits for a busy order, and how often it checks.
 const (
 	busyLimit = 20 * time.Second

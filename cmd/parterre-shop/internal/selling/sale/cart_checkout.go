@@ -1,0 +1,62 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+)
+
+// Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
+// is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
+// ErrTooSmall, if the provider would refuse its sum, and with ErrReserved if it is a reservation.
+func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
+	return s.checkOut(ctx, id, who, nil)
+}
+
+// checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
+func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *remittance.Address) error {
+	return s.change(ctx, id, func(tx *sql.Tx) error {
+		var hasCode, isReserved bool
+		var giftCard, currency string
+		var left int64
+		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, reserved_until > 0, gift_card, currency, `+leftToPay,
+			id, Cart, Open, jobs.Now()).Scan(&hasCode, &isReserved, &giftCard, &currency, &left)
+		if errors.Is(err, sql.ErrNoRows) {
+			return s.correctPerson(tx, id, who)
+		}
+		if isReserved { // an unpaid or failed payment would end it before its deadline
+			return ErrReserved
+		}
+		if err == nil {
+			err = s.writePerson(tx, id, who)
+		}
+		if err != nil {
+			return err
+		}
+		if hasCode {
+			isLimited, err := limitBuyer(tx, id)
+			if err != nil {
+				return err
+			}
+			if isLimited {
+				return nil
+			}
+		}
+		if err := chargeGiftCard(tx, id, giftCard, s.MinPayment(currency)); err != nil {
+			return err
+		}
+		if invoice != nil {
+			return s.payByBank(tx, id, invoice)
+		}
+		return s.checkMinPayment(tx, id, left, currency)
+	})
+}
+
+// LeaveCart gives the places of a cart back. A reservation stays.
+func (s *Sale) LeaveCart(ctx context.Context, id string) error {
+	return s.change(ctx, id, store.Statement(moveOnSQL+` and reserved_until = 0`, id, Cart, Undo, jobs.Now()))
+}

@@ -1,0 +1,40 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Follow schedules purchases for settling whose orders were changed, for example by the box office. It is a hook for
+// salesdb.Copier.
+func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) error {
+	for i := range changes {
+		var err error
+		switch c := &changes[i]; c.Type {
+		case client.ChangeOrderCancelled, client.ChangeOrderChanged, client.ChangeOrderMoved:
+			err = settleAgain(ctx, tx, c.Reference, c.Buyer) // the payer and the owner of the tickets
+		case client.ChangeEventChanged:
+			err = errors.Join(settleOldCodes(ctx, tx, c.Event), followChange(tx, c))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// settleAgain schedules purchases for settling. A purchase that a worker has is settled once more, since the worker may
+// have read the order before the change.
+func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
+	_, err := tx.ExecContext(ctx, `update purchases set stale = 1 where purchase in ($1, $2) and busy = 1`, payer, owner)
+	if err != nil {
+		return err
+	}
+	_, err = tx.ExecContext(ctx, `update purchases set step = $3, due = $4, version = version + 1
+		where purchase in ($1, $2) and busy = 0 and step in `+StepsWith(Resting), payer, owner, Settle, jobs.Now())
+	return err
+}
