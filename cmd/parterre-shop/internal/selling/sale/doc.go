@@ -8,12 +8,12 @@
 //	 ▼        └─────────────────┴─────────┴──► undo ─┼─┘
 //	failed ◄───────────────────────────────────────────
 //
-// These are the usual steps. purchase_steps.go has all of them, with one table of their moves and traits. A condition on several
-// steps asks for a [Trait].
+// These are the usual steps. purchase_steps.go has all of them, with one table of their moves and traits. A condition
+// on several steps asks for a [Trait].
 //
-// A purchase is a list of at most [MaxLines] lines. A [Line] is one hold of the core, or one for each event of a season.
-// The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot
-// be held leaves the cart. Rows of release 0.3.0 are read as lines (purchase_old_rows.go).
+// A purchase is a list of at most [MaxLines] lines. A [Line] is one hold of the core, or one for each event of a
+// season. The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line
+// that cannot be held leaves the cart. Rows of release 0.3.0 are read as lines (purchase_old_rows.go).
 //
 // Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
 // reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and
@@ -24,13 +24,13 @@
 // and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
 // a ticket, and an exchange borrows it only from a ticket that it cancels.
 //
-// [Sale.Plan] says what any change of sold tickets would do, and [Sale.Accept] carries a plan out, whole or not at all.
-// The plan of an exchange is accepted by its cart.
+// [Sale.Plan] says what a [ChangeRequest] for sold tickets would do, and [Sale.Accept] carries a plan out, whole or not
+// at all. The plan of an exchange is accepted by its cart.
 //
 // A line may name an order that is not its purchase's. [Purchase.Owns] decides whose a ticket is.
 //
-// A ticket stays the same ticket with another seat, type or code (ticket_identity.go). A subscription renews its regular seats,
-// whatever happens on one evening (subscription_regular_seats.go, subscription_renewal.go).
+// A ticket stays the same ticket with another seat, type or code (ticket_identity.go). A subscription renews its
+// regular seats, whatever happens on one evening (subscription_regular_seats.go, subscription_renewal.go).
 //
 // An order from another system begins in the step move_in, and is paid by the means [Opening] (import.go).
 //
@@ -43,10 +43,39 @@
 // is taken in the transaction that writes a step, and given back in the transaction that writes failed.
 //
 // Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
-// charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its cause.
-// The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them again.
-// Some payment methods take refunds only for a time (payment_methods.go). The buyer then names an account (refund_account.go).
+// charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its
+// cause. The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them
+// again. Some payment methods take refunds only for a time (payment_methods.go). The buyer then names an account
+// (refund_account.go).
 //
-// Each order has a signed record of its purchase (repair_record.go). Package recovery compares database and cluster after
-// one of them was restored, and writes what it finds through a [Repair].
+// Each order has a signed record of its purchase (repair_record.go). Package recovery compares database and cluster
+// after one of them was restored, and writes what it finds through a [Repair].
+//
+// A [Sale] needs four services from other packages, and none is optional (sale_services.go).
+//
+// # Files
+//
+// The name of each file begins with one of these prefixes. Begin with purchase_steps.go, purchase_worker.go and
+// settle.go.
+//
+//   - books: a purchase's entries in the journal, and the opening and closing of the books
+//   - cart: holding places, checking and pricing them, limits for each person, fraud rules, and the checkout
+//   - change: changes of sold tickets, from the request and its plan to the refund, transfer, other seat or other type
+//   - event: the cancellation of a whole event, with its refunds
+//   - exchange: giving tickets back as credit for a new purchase
+//   - giftcard: selling gift cards, paying with them, and blocking or replacing them
+//   - import: orders from another system
+//   - invoice: invoices and credit notes, with their numbers and due dates
+//   - notifications: which mails a buyer gets, and their queue
+//   - payment: payments through the provider and outside it, and the comparison with the provider's books
+//   - promo: promo codes, and which tickets use them
+//   - purchase: a purchase's row, lines, steps and links, and the worker that runs the steps
+//   - refund: refunds that staff transfer to a bank account
+//   - repair: the record in each order, and what a recovery writes
+//   - reservation: carts that are kept until a deadline
+//   - sale: the type [Sale], and the services that it needs
+//   - settle: the step that makes tickets and money agree, with its bill, its ledger and the cases for staff
+//   - subscription: the same places at each event of a season, their exchange and their renewal
+//   - ticket: the tickets that a purchase owns, their identity, and the answers to their questions
+//   - till: carts and checkouts by staff, cash drawers, and the rounding of cash
 package sale
