@@ -71,7 +71,8 @@ func TestALargeFormHasABoundOnItsFields(t *testing.T) {
 		r := httptest.NewRequest("POST", "/", strings.NewReader("a"+strings.Repeat("&a", count-1)))
 		r.Header.Set("Content-Type", encoded)
 		refused := Read(httptest.NewRecorder(), r, Fields(4<<20))
-		if count == maxCount && len(r.Form["a"]) != maxCount || count > maxCount && (refused == nil || !refused.IsTooLarge()) {
+		if count == maxCount && len(r.Form["a"]) != maxCount ||
+			count > maxCount && (refused == nil || !refused.IsTooLarge()) {
 			t.Errorf("%d of %d fields: %v", len(r.Form["a"]), count, refused)
 		}
 	}

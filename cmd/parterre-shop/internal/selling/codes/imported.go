@@ -104,7 +104,8 @@ func ImportCard(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, e
 
 // ImportedCards returns the next gift cards of an import after an ID. The name "" stands for all imports.
 func ImportedCards(ctx context.Context, s *store.Store, name, after string, limit int) ([]*Code, error) {
-	return read(ctx, s, `imported != '' and $1 in ('', imported) and code > $2 order by code limit $3`, name, after, limit)
+	return read(ctx, s, `imported != '' and $1 in ('', imported) and code > $2 order by code limit $3`,
+		name, after, limit)
 }
 
 // TakeCardBack deletes an imported gift card, and reverses its entry in the books. It reports false for a card that

@@ -29,7 +29,9 @@ func TestTheDatabaseIsLostBetweenTwoOrdersOfAChange(t *testing.T) {
 		stops(c, sale.ChangeRequest{Kind: sale.ToRefund, Tickets: c.NamesAt("a", "b")[:2]})
 	}
 	names := moved.NamesAt("a", "b")
-	stops(moved, sale.ChangeRequest{Kind: sale.ToOtherSeats, ByStaff: true, To: map[string]string{names[0]: "A-40-1", names[1]: "A-40-1"}})
+	stops(moved, sale.ChangeRequest{
+		Kind: sale.ToOtherSeats, ByStaff: true, To: map[string]string{names[0]: "A-40-1", names[1]: "A-40-1"},
+	})
 	d.restoreDatabase()
 	d.recover(sale.ErrOlderDatabase)
 	for _, c := range refunded {

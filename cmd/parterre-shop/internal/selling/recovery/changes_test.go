@@ -56,7 +56,8 @@ func TestThePayersCreditSurvivesALostDatabaseAtEveryCall(t *testing.T) {
 		payer := d.buys(fmt.Sprint("payer", n), saletest.BestOf(shoptest.Event, 1))
 		payer.PassesOn(5000)
 		owner := &saletest.Counter{World: d.World, Sale: d.Sale, T: t, ID: payer.ID + "-friend"}
-		next := owner.Exchanges(sale.ChangeRequest{Event: shoptest.Event, ByStaff: true}, saletest.BestOf(shoptest.Season[0], 1))
+		next := owner.Exchanges(sale.ChangeRequest{Event: shoptest.Event, ByStaff: true},
+			saletest.BestOf(shoptest.Season[0], 1))
 		isKilled = d.killed(n, func(s *sale.Sale) error { return s.Checkout(t.Context(), next.ID, saletest.Ann) })
 		if _, err := d.Sale.Core.Order(t.Context(), shoptest.Season[0], next.Now().Hold); err == nil {
 			exchanges[payer] = next

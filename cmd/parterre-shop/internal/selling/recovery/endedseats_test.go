@@ -35,7 +35,8 @@ func TestASeatStaysEndedAlthoughTheClusterHasLostIt(t *testing.T) {
 
 		for _, old := range []sale.Ticket{between, last} {
 			from := c.TicketsOf(d.T, c.ID)[0].Place
-			_, err := c.Accept(d.T.Context(), c.Now(), c.RequestTo(sale.ToOtherSeats, "a", from+">"+old.Place), sale.Consent{})
+			_, err := c.Accept(d.T.Context(), c.Now(),
+				c.RequestTo(sale.ToOtherSeats, "a", from+">"+old.Place), sale.Consent{})
 			if keepsSale && !errors.Is(err, sale.ErrEndedSeat) || !keepsSale && err != nil { // else the order is a new one
 				d.T.Errorf("the move to %s gets %v", old.Place, err)
 			}

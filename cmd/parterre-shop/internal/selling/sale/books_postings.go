@@ -85,8 +85,8 @@ func (t *purchaseTotals) takeProviderSums(money *pay.Payment) {
 	t.captured, t.refunded, t.unfunded, t.chargedBack = money.Captured, money.Refunded, unfunded(money), money.ChargedBack
 }
 
-// readPurchaseTotals returns purchases as they were last settled, with the time of their sale. Tickets that were passed on
-// are on the payer's bill only.
+// readPurchaseTotals returns purchases as they were last settled, with the time of their sale. Tickets that were passed
+// on are on the payer's bill only.
 func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals, error) {
 	const (
 		sum     = `(select cast(coalesce(sum(amount), 0) as bigint) from `

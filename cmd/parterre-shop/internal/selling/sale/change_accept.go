@@ -15,8 +15,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With ErrPlanChanged or the
-// error of an obstacle nothing has changed, and the result has the plan to show. An exchange is accepted by its cart.
+// Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With
+// ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange is
+// accepted by its cart.
 func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c Consent) (r *Result, err error) {
 	request.OnlyTicked = request.OnlyTicked || c.Digest == ""
 	err = whenFree(ctx, func() error {
@@ -104,7 +105,9 @@ func (r rowState) seize(tx *sql.Tx, step string, wait time.Duration) error {
 // refund writes the step Cancel, and works on it.
 func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhistory.Action) error {
 	first := pl.endings[0]
-	terms := acceptedPlan{First: first.Part, Version: first.version, AllTheSame: pl.Request.AllTheSame && pl.Request.ByStaff}
+	terms := acceptedPlan{
+		First: first.Part, Version: first.version, AllTheSame: pl.Request.AllTheSame && pl.Request.ByStaff,
+	}
 	return s.change(ctx, seen.id, func(tx *sql.Tx) error {
 		if err := seen.seize(tx, Cancel, 0); err != nil {
 			return err

@@ -82,7 +82,8 @@ func TestAnUnpaidEveningKeepsItsCurrency(t *testing.T) {
 	c.End(t, c.Sale, c.ID, sale.Owed)
 	standing := oneAddOn("abroad")
 	standing.IsExtra = false
-	c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[1], ByStaff: true}, standing).IsUndone(sale.ReasonExchangeCurrency)
+	c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[1], ByStaff: true}, standing).
+		IsUndone(sale.ReasonExchangeCurrency)
 }
 
 func TestAnExchangedEveningTurnsNoBlockedCardIntoMoney(t *testing.T) {
@@ -129,7 +130,8 @@ func TestAnOrderAndItsExchangesArePromisedTheirMoneyOnce(t *testing.T) {
 	first := h.pays(h.Start(p))
 	all := []*saletest.Counter{first}
 	for _, name := range first.NamesAt(shoptest.Event) {
-		all = append(all, h.pays(first.Exchanges(sale.ChangeRequest{Tickets: []string{name}, ByStaff: true}, oneSeat("equal"))))
+		all = append(all, h.pays(first.Exchanges(sale.ChangeRequest{Tickets: []string{name}, ByStaff: true},
+			oneSeat("equal"))))
 	}
 	card, err := codes.Find(t.Context(), h.DB, p.GiftCard)
 	must(t, err, h.Sale.BlockCard(t.Context(), card, codes.Fraud, sale.Author{Key: "olga"}))

@@ -30,8 +30,8 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 	return all, nil
 }
 
-// addLaterTickets adds to some performances the valid tickets for which those of a purchase were exchanged, in any number of
-// steps.
+// addLaterTickets adds to some performances the valid tickets for which those of a purchase were exchanged, in any
+// number of steps.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
 	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
@@ -70,7 +70,9 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 
 // planAddOnsOf plans the refund of an earlier purchase's add-ons, and joins it to a plan.
 func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
-	earlier, err := s.beginPlan(ctx, p, ChangeRequest{Kind: ToRefund, Keep: pl.Request.Keep, OnlyTicked: pl.Request.OnlyTicked})
+	earlier, err := s.beginPlan(ctx, p, ChangeRequest{
+		Kind: ToRefund, Keep: pl.Request.Keep, OnlyTicked: pl.Request.OnlyTicked,
+	})
 	if err != nil {
 		return err
 	}

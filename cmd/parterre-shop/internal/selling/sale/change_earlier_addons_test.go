@@ -15,7 +15,8 @@ import (
 // movesOn exchanges a purchase's tickets for one event, and leaves its add-ons.
 func (h playhouse) movesOn(c *saletest.Counter, from, to string) *saletest.Counter {
 	h.T.Helper()
-	return h.pays(c.Exchanges(sale.ChangeRequest{Event: from, OnlyTicked: true, ByStaff: c.Now().Payer != ""}, oneSeat(to)))
+	return h.pays(c.Exchanges(sale.ChangeRequest{Event: from, OnlyTicked: true, ByStaff: c.Now().Payer != ""},
+		oneSeat(to)))
 }
 
 func TestEarlierAddOnsFollowTheLastNewTicket(t *testing.T) {
@@ -108,7 +109,8 @@ func TestAnEarlierAddOnThatStaysIsAnOpenItemOfItsOwnOrder(t *testing.T) {
 	last := h.movesOn(first, "equal", "dear")
 	h.scans(first, "drink", false)
 	request := staffsRefund(last.NamesAt("dear")...)
-	_, err := h.NewShop(t, sellersKey{}).Accept(t.Context(), last.Now(), request, sale.Consent{Digest: last.Plans(request).Digest()})
+	_, err := h.NewShop(t, sellersKey{}).Accept(t.Context(), last.Now(), request,
+		sale.Consent{Digest: last.Plans(request).Digest()})
 	must(t, err)
 	h.Has(first, 1, 6200, 5000, "unfinished 0")
 	wantUnfinished(last)

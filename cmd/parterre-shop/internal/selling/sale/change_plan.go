@@ -31,8 +31,9 @@ type planState struct {
 	lacksScans bool // the copy has not caught up in time
 }
 
-// Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A request that
-// is refused gives a plan with obstacles. But a copy that is behind can give ErrBusy or ErrScansMissing as the error.
+// Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A
+// request that is refused gives a plan with obstacles. But a copy that is behind can give ErrBusy or ErrScansMissing as
+// the error.
 func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*Plan, error) {
 	pl, err := s.beginPlan(ctx, p, request)
 	if err != nil {

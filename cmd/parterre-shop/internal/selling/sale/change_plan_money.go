@@ -266,8 +266,8 @@ func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fund
 	}
 }
 
-// addToSplit adds where an amount would go. It follows the credit of exchanges to the payments from which it came. A bank
-// may have taken those back since, and then less arrives.
+// addToSplit adds where an amount would go. It follows the credit of exchanges to the payments from which it came. A
+// bank may have taken those back since, and then less arrives.
 func (all fundingChain) addToSplit(split *RefundSplit, amount int64) {
 	for _, source := range all {
 		amount = source.addToSplit(split, amount)

@@ -329,7 +329,9 @@ func TestOnlyItsSignatureLetsAKeyExchangeAScannedTicket(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(oneSeat(shoptest.Event))
 	h.scans(c, shoptest.Event, true)
-	key := c.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true, AllTheSame: true}).Key()
+	key := c.Plans(sale.ChangeRequest{
+		Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true, AllTheSame: true,
+	}).Key()
 	for _, request := range []sale.ChangeRequest{{Key: key}, {Key: key[:len(key)-1], ByStaff: true}} {
 		request.Kind = sale.ToExchange
 		if c.Plans(request).Err() == nil {

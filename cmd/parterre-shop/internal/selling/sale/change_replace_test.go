@@ -54,7 +54,8 @@ func wantHolders(c *saletest.Counter, want ...string) {
 	answers, err := c.Answers(c.T.Context(), c.ID)
 	var got []string
 	for _, t := range c.TicketsOf(c.T, c.ID) {
-		got = append(got, answers[sale.AnswerSubject{Purchase: c.ID, Event: t.Event, Ticket: t.Name}][question.Name]+">"+t.Place)
+		got = append(got,
+			answers[sale.AnswerSubject{Purchase: c.ID, Event: t.Event, Ticket: t.Name}][question.Name]+">"+t.Place)
 	}
 	if err != nil || fmt.Sprint(got) != fmt.Sprint(want) || len(answers) != len(want) {
 		c.T.Errorf("%s has %d names, and seats %v, want %v: %v", c.ID, len(answers), got, want, err)
@@ -75,8 +76,8 @@ func copyChanges(f *saletest.Fair, c *saletest.Counter) {
 	f.Rest()
 }
 
-// withEachKill runs a story again and again. Its request is granted by a shop that is killed at one more call each time,
-// before or after the answer. Staff repeat the request unless the core has changed a ticket.
+// withEachKill runs a story again and again. Its request is granted by a shop that is killed at one more call each
+// time, before or after the answer. Staff repeat the request unless the core has changed a ticket.
 func withEachKill(f *saletest.Fair, story func(n int, grant func(*saletest.Counter, sale.ChangeRequest))) {
 	for n, wasKilled := 1, true; wasKilled && !f.T.Failed(); n++ {
 		story(n, func(c *saletest.Counter, request sale.ChangeRequest) {
@@ -158,7 +159,8 @@ func TestAnAdultBecomesAChildAndBack(t *testing.T) {
 		if now := c.TicketFor(c.ID, "A-1-1"); now.Name != old.Name || now.Type != "child" || now.Price != 1500 {
 			t.Errorf("%+v has become %+v", old, now)
 		}
-		if r := c.Grants(c.RequestTo(sale.ToTicketType, c.ID, "A-1-1>adult")); r.Plan.ToPay != 3500 || r.Payer.Outstanding != 3500 {
+		if r := c.Grants(c.RequestTo(sale.ToTicketType, c.ID, "A-1-1>adult")); r.Plan.ToPay != 3500 ||
+			r.Payer.Outstanding != 3500 {
 			t.Errorf("%d were to be taken, and %d are", r.Plan.ToPay, r.Payer.Outstanding)
 		}
 	})

@@ -90,7 +90,8 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 // hasUse reports whether a ticket has a use of its payer's code.
 func (pl *Plan) hasUse(t Ticket) bool {
 	l := pl.soldIn(t)
-	return l.IsCoded && pl.payer.CodeUses > 0 && slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
+	return l.IsCoded && pl.payer.CodeUses > 0 &&
+		slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
 }
 
 // categoryNow returns the category that a ticket's place has today.

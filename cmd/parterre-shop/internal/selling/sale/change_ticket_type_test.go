@@ -35,7 +35,9 @@ func TestAStandingTicketThatKeptItsTypeIsNotReportedAsChanged(t *testing.T) {
 			}
 		}
 	}})
-	request := sale.ChangeRequest{Kind: sale.ToTicketType, ByStaff: true, To: map[string]string{names[0]: "bike", names[2]: "bike"}}
+	request := sale.ChangeRequest{
+		Kind: sale.ToTicketType, ByStaff: true, To: map[string]string{names[0]: "bike", names[2]: "bike"},
+	}
 	r, err := shop.Accept(ctx, c.Now(), request, sale.Consent{})
 	must(t, err)
 	if len(r.Done) != 1 || len(r.Stayed) != 1 {
@@ -57,7 +59,8 @@ func TestWithLivePricesAnotherTypeCostsTodaysPriceAndAnotherSeatTheOldOne(t *tes
 	request := c.RequestTo(sale.ToTicketType, "play", "A-1-1>adult")
 	shown := c.Plans(request)
 	setPrice(7000)
-	if _, err := c.Accept(ctx, c.Now(), request, sale.Consent{Digest: shown.Digest()}); !errors.Is(err, sale.ErrPlanChanged) {
+	if _, err := c.Accept(ctx, c.Now(), request,
+		sale.Consent{Digest: shown.Digest()}); !errors.Is(err, sale.ErrPlanChanged) {
 		t.Fatalf("the plan at an old price gets %v", err)
 	}
 	c.Reseats("play", "A-1-2>A-1-3")

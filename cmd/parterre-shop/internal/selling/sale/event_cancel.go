@@ -53,7 +53,9 @@ const ownersSQL = `with recursive owners (purchase) as (
 
 // addPerformancesOf adds the performances on a purchase's bill to those of a cancelled event, and then those for which
 // its tickets were exchanged, by whoever had them.
-func (c *eventCache) addPerformancesOf(ctx context.Context, o *orderPerformances, p *Purchase, cancelled string, mayHaveExchanges bool) error {
+func (c *eventCache) addPerformancesOf(
+	ctx context.Context, o *orderPerformances, p *Purchase, cancelled string, mayHaveExchanges bool,
+) error {
 	for _, l := range p.Lines {
 		for _, key := range l.Events() {
 			if !c.isPerformance(l) || !p.Bill.hasPlacesOf(key) {

@@ -10,8 +10,8 @@ import (
 // The page that cancels a performance adds up the plans of all its purchases. It takes them from the stored bills and
 // the shop's copy, and reads no order from the core.
 
-// CancellationImpact has the valid orders and tickets of an event, and the money that goes back if it is cancelled. Nothing goes
-// back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
+// CancellationImpact has the valid orders and tickets of an event, and the money that goes back if it is cancelled.
+// Nothing goes back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
 type CancellationImpact struct {
 	Orders, Tickets int64
 	AddOns          int64 // that end with the tickets
@@ -42,7 +42,9 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 	if err != nil {
 		return nil, err
 	}
-	t := &cancellationTally{eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{}}
+	t := &cancellationTally{
+		eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{},
+	}
 	held, err := t.holdingsAt(ctx, event)
 	if err != nil {
 		return nil, err

@@ -51,10 +51,12 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	for story, more := range map[string]sale.CancellationImpact{
 		"comes-by-car":             {Orders: 1, Tickets: 2, AddOns: 1, RefundSplit: sale.RefundSplit{ByProvider: 11_500}},
 		"pays-a-part-by-gift-card": {Orders: 1, Tickets: 1, RefundSplit: sale.RefundSplit{ToGiftCards: 5000}},
-		"pays-at-the-till":         {Orders: 1, Tickets: 1, RefundSplit: sale.RefundSplit{AtTill: 5000}}, // as much waits for its buyer already
-		"pays-an-invoice":          {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 10_000}},
-		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 5000}},
-		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, RefundSplit: sale.RefundSplit{ByProvider: 10_000}},
+		"pays-at-the-till": {
+			Orders: 1, Tickets: 1, RefundSplit: sale.RefundSplit{AtTill: 5000},
+		}, // as much waits for its buyer already
+		"pays-an-invoice":         {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 10_000}},
+		"pays-half-of-an-invoice": {Orders: 1, Tickets: 2, RefundSplit: sale.RefundSplit{ByBank: 5000}},
+		"takes-a-friends-ticket":  {Orders: 2, Tickets: 2, RefundSplit: sale.RefundSplit{ByProvider: 10_000}},
 	} {
 		live(w, t, story, story)
 		adds(story, more)

@@ -159,7 +159,9 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	request := ChangeRequest{Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff}
+	request := ChangeRequest{
+		Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff,
+	}
 	x, err = s.Plan(ctx, old, request)
 	if err != nil {
 		return nil, err

@@ -59,7 +59,9 @@ func (w swapWatch) RoundTrip(r *http.Request) (*http.Response, error) {
 // A guest goes in with an old ticket after the exchange was judged.
 func TestASeasonIsExchangedWholeOrNotAtAll(t *testing.T) {
 	f := saletest.NewFair(t)
-	for name, wanted := range map[string]func(string) *sale.Purchase{"group": saletest.NewSeason, "shows": newSubscription} {
+	for name, wanted := range map[string]func(string) *sale.Purchase{
+		"group": saletest.NewSeason, "shows": newSubscription,
+	} {
 		for date, isExchanged := range []bool{false, true, true} {
 			old := f.Start(wanted(name + shoptest.Season[date][len("league:"):]))
 			old.Buys()
@@ -191,7 +193,9 @@ func TestSeatsThatJoinedADateAreExchangedWithTheOthers(t *testing.T) {
 	later.ID = "later"
 	old := f.Start(&sale.Purchase{ID: "old", Lines: []*sale.Line{first, later}, Code: code})
 	old.Buys()
-	if x, err := f.Sale.Plan(t.Context(), old.Now(), sale.ChangeRequest{Kind: sale.ToExchange, Key: later.ID}); err != nil || len(x.Tickets) != 3 {
+	if x, err := f.Sale.Plan(t.Context(), old.Now(), sale.ChangeRequest{
+		Kind: sale.ToExchange, Key: later.ID,
+	}); err != nil || len(x.Tickets) != 3 {
 		t.Errorf("the exchange of the whole date is %+v: %v", x, err)
 	}
 	next := f.Swap("next", old, saletest.LineAt("b", "adult", "student"), 0, 3600)

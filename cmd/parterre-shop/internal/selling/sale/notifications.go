@@ -219,8 +219,8 @@ func (p *Purchase) mailName(sold *soldOrders) string {
 	return name
 }
 
-// readNotified reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that happened
-// before their last mail.
+// readNotified reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that
+// happened before their last mail.
 func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedState, err error) {
 	if p.SoldAt == 0 {
 		return &notifiedState{}, nil
@@ -400,8 +400,8 @@ func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table:
 // Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
 const Claimed = "claimed"
 
-// ClaimFact stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
-// since a time.
+// ClaimFact stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another
+// value since a time.
 func ClaimFact(s *store.Store, fact, value, purchase string, since int64) (isFirst bool, err error) {
 	return s.ChangeTx(`insert into mails (mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
 		on conflict (mail) do update set news = excluded.news, created = excluded.created

@@ -24,7 +24,8 @@ type lineMetadata struct {
 	Evenings []int64 `json:"e,omitempty"` // the prices that its tickets have from a subscription
 }
 
-// paymentMetadata returns what the provider keeps with the payment. Parts are written as "event hold", one after the other.
+// paymentMetadata returns what the provider keeps with the payment. Parts are written as "event hold", one after the
+// other.
 func (p *Purchase) paymentMetadata(shop string) pay.About {
 	var parts, lines []string
 	for _, l := range p.Lines {
@@ -48,7 +49,8 @@ func readParts(text string) (parts []Part) {
 	return parts
 }
 
-// linesOf returns the lines that paymentMetadata wrote. Release 0.3.0 described one line, and all further parts were extras.
+// linesOf returns the lines that paymentMetadata wrote. Release 0.3.0 described one line, and all further parts were
+// extras.
 func linesOf(a *pay.About) (lines []*Line) {
 	group, others, _ := strings.Cut(a.Season, " ")
 	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
@@ -63,7 +65,8 @@ func linesOf(a *pay.About) (lines []*Line) {
 		end := min(1+max(metadata.Others, 0), len(parts))
 		lines = append(lines, &Line{
 			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: metadata.IsExtra,
-			NoFee: metadata.NoFee, Season: Season{Hold: metadata.Group, Others: parts[1:end]}, Evenings: eveningsAt(metadata.Evenings),
+			NoFee: metadata.NoFee, Season: Season{Hold: metadata.Group, Others: parts[1:end]},
+			Evenings: eveningsAt(metadata.Evenings),
 		})
 		parts = parts[end:]
 	}

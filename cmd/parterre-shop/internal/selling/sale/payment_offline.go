@@ -112,7 +112,8 @@ func readPayments(ctx context.Context, db store.Querier, which string, args ...a
 		rounding, source, blocked = 1, ` + cardColumns + ` from payments where `
 	all, err = store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
 		return []any{
-			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.sealedNote,
+			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing,
+			&m.sealedNote,
 			&m.Rounding, &m.Source, &m.isBlocked, &m.cardState, &m.cardFirstID,
 		}
 	})
@@ -158,7 +159,8 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, blocked, booked)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14,
 			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
-		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.tillColumn(), m.Who, m.Corrects, m.Closing, m.sealedNote, m.Rounding,
+		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.tillColumn(), m.Who, m.Corrects, m.Closing,
+		m.sealedNote, m.Rounding,
 		m.Source, store.Bit(m.isBlocked))
 	if !isNew || m.Means != Gift {
 		return isNew, err

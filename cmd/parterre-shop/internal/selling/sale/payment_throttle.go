@@ -20,8 +20,8 @@ const (
 	keptForRead = time.Minute
 )
 
-// paymentThrottle gives purchases their turns for a payment page while the provider refuses calls as too many. A turn is stored as
-// the time at which the row is due, so nobody loses it in a crash.
+// paymentThrottle gives purchases their turns for a payment page while the provider refuses calls as too many. A turn
+// is stored as the time at which the row is due, so nobody loses it in a crash.
 type paymentThrottle struct {
 	mu   sync.Mutex
 	last time.Time // the last turn; in the past = there is no line

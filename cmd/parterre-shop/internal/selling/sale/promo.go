@@ -128,7 +128,9 @@ func (p *Purchase) claim(code *codes.Code) *promoClaim {
 }
 
 func (c *promoClaim) sort() {
-	slices.SortStableFunc(c.places, func(a, b claimedPlace) int { return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price)) })
+	slices.SortStableFunc(c.places, func(a, b claimedPlace) int {
+		return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price))
+	})
 }
 
 // keepToLimit takes the code away from the places of a date beyond its limit, which were chosen without that limit. If

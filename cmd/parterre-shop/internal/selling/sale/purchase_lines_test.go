@@ -68,18 +68,24 @@ func init() {
 		"returns-the-date-with-the-fee": {
 			card: fakestripe.Good, begin: both, after: saletest.ReturnFirst, keeps: 15350, keptFee: 350,
 		},
-		"removes-a-date": {card: fakestripe.Good, begin: both, keeps: 15350, edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
-			if len(p.Lines) == 1 {
-				return nil
-			}
-			return &sale.CartChange{Remove: []string{p.Lines[0].ID}}
-		}},
-		"adds-too-many": {card: fakestripe.Good, begin: one, keeps: 6350, edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
-			if len(p.Refused) > 0 {
-				return nil
-			}
-			return &sale.CartChange{Add: []*sale.Line{saletest.BestOf(tempest, 900)}}
-		}},
+		"removes-a-date": {
+			card: fakestripe.Good, begin: both, keeps: 15350,
+			edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
+				if len(p.Lines) == 1 {
+					return nil
+				}
+				return &sale.CartChange{Remove: []string{p.Lines[0].ID}}
+			},
+		},
+		"adds-too-many": {
+			card: fakestripe.Good, begin: one, keeps: 6350,
+			edits: func(_ *life, p *sale.Purchase) *sale.CartChange {
+				if len(p.Refused) > 0 {
+					return nil
+				}
+				return &sale.CartChange{Add: []*sale.Line{saletest.BestOf(tempest, 900)}}
+			},
+		},
 		"loses-the-second-date": {card: fakestripe.Good, begin: both, fails: true, meanwhile: releaseLast},
 		"loses-it-and-has-paid": {card: fakestripe.AtOnce, begin: both, fails: true, days: 2, meanwhile: releaseLast},
 	})

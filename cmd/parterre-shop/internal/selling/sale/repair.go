@@ -87,8 +87,8 @@ func (r *Repair) ReportLostReservations(context.Context) error {
 	return r.sale.Store.Tx(c.reopen)
 }
 
-// ReportLostImports asks staff to import their files again if the backup has an import from its last day. That import may
-// have been under way, and an order gets its old barcodes only after it is sold.
+// ReportLostImports asks staff to import their files again if the backup has an import from its last day. That import
+// may have been under way, and an order gets its old barcodes only after it is sold.
 func (r *Repair) ReportLostImports(ctx context.Context) error {
 	var hasImports bool
 	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases

@@ -160,7 +160,8 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 	}
 	for _, sum := range addUp(append(differences, wanted...)) {
 		m := Payment{
-			Purchase: p.ID, Means: sum.Means, GiftCard: sum.Card, Source: sum.Source, Amount: sum.Amount, Currency: p.Currency,
+			Purchase: p.ID, Means: sum.Means, GiftCard: sum.Card, Source: sum.Source, Amount: sum.Amount,
+			Currency:  p.Currency,
 			isBlocked: sum.Means == Gift && sum.IsOut,
 		}
 		switch {
@@ -242,7 +243,8 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 		for i, o := range f.orders {
 			isClaimed := func(ticket string) bool { return owned[o] != nil && key.names(owned[o], o.Event, ticket) }
 			f.orders[i] = withBack(o, func(gone client.RemovedPlace) bool {
-				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= pl.Request.BeganMillis && isClaimed(gone.Ticket)
+				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= pl.Request.BeganMillis &&
+					isClaimed(gone.Ticket)
 				if isExchanged {
 					at, ended[o.Order] = max(at, gone.At.UnixMilli()), 1
 				}

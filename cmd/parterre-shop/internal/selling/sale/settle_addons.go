@@ -105,7 +105,8 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	return s.follow(ctx, pl, o)
 }
 
-// follow notes the add-ons that end with the tickets for some performances, and adds those that the request does not keep.
+// follow notes the add-ons that end with the tickets for some performances, and adds those that the request does not
+// keep.
 func (s *Sale) follow(ctx context.Context, pl *Plan, o orderPerformances) error {
 	for _, t := range pl.valid {
 		l := pl.soldIn(t)

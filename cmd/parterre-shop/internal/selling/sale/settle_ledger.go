@@ -290,9 +290,9 @@ func unfunded(money *pay.Payment) (sum int64) {
 	return sum
 }
 
-// notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the news
-// of a cancelled event announced it. Other refusals stand in the mail about the returned tickets.
-// A refund that is too old always gets the mail, which asks for a bank account.
+// notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the
+// news of a cancelled event announced it. Other refusals stand in the mail about the returned tickets. A refund that is
+// too old always gets the mail, which asks for a bank account.
 func (c *Case) notifyBuyer(tx *sql.Tx) (err error) {
 	needsMail := c.Kind == CaseFailed || c.Kind == CaseTooOld
 	if c.Kind == CaseRefused {

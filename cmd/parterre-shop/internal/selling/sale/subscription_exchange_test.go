@@ -31,7 +31,8 @@ func TestStaffExchangeOneEveningAtEveryCall(t *testing.T) {
 		h.scans(c, shoptest.Season[0], true)
 		p := saletest.WithLines(rand.Text(), saletest.BestOf("equal", 2))
 		p.Request.ByStaff = true
-		p.MakeExchange(c.Now(), c.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Season[1], ByStaff: true}))
+		p.MakeExchange(c.Now(),
+			c.Plans(sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Season[1], ByStaff: true}))
 		next := &saletest.Counter{World: h.World, Sale: h.Sale, T: t, ID: p.ID}
 		killed(func(s *sale.Sale) error { return s.Start(t.Context(), p) })
 		h.Rest()
@@ -65,7 +66,8 @@ func TestASubscriberExchangesAnEveningOnline(t *testing.T) {
 		if err := saletest.Return(t.Context(), h.Sale, c.Now(), first[:1]); !errors.Is(err, sale.ErrSeasonBroken) {
 			t.Errorf("the return of the rest gives %v", err)
 		}
-		c.Exchanges(sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season...)}, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
+		c.Exchanges(sale.ChangeRequest{Tickets: c.NamesAt(shoptest.Season...)}, anotherSeason()).
+			IsUndone(sale.ReasonPartOfSeason)
 		h.refunds(c, sale.ChangeRequest{Kind: sale.ToRefund, Tickets: first[1:]}, 12000) // the other seat is still whole
 	}
 }

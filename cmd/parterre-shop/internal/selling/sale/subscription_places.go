@@ -23,7 +23,9 @@ func (s *Sale) SeasonPlaces(ctx context.Context, p *Purchase, valid []Ticket) ([
 }
 
 // seasonPlaces works like SeasonPlaces, and prefers the orders that were read from the core.
-func (s *Sale) seasonPlaces(ctx context.Context, p *Purchase, valid []Ticket, read orderFamilies) (all []SeasonPlace, _ error) {
+func (s *Sale) seasonPlaces(
+	ctx context.Context, p *Purchase, valid []Ticket, read orderFamilies,
+) (all []SeasonPlace, _ error) {
 	for _, l := range p.Lines {
 		if !l.IsSeason() {
 			continue
@@ -60,7 +62,9 @@ func (s *Sale) seasonPlaces(ctx context.Context, p *Purchase, valid []Ticket, re
 
 // lossesOf returns the labels of a subscription's tickets that were passed on or exchanged, and reports whether any
 // ticket has got another seat.
-func (s *Sale) lossesOf(ctx context.Context, p *Purchase, l *Line, read orderFamilies) (broken []string, hasMoved bool, _ error) {
+func (s *Sale) lossesOf(
+	ctx context.Context, p *Purchase, l *Line, read orderFamilies,
+) (broken []string, hasMoved bool, _ error) {
 	parts := p.PartsOf(l)
 	for _, part := range p.lost { // the exchanges still name the orders that a recovery has replaced
 		if slices.Contains(l.Events(), part.Event) {
@@ -93,7 +97,9 @@ func (s *Sale) lossesOf(ctx context.Context, p *Purchase, l *Line, read orderFam
 }
 
 // removedOf returns the places that an order has lost: as it was read, or else from the copy.
-func (s *Sale) removedOf(ctx context.Context, p *Purchase, part Part, read orderFamilies) ([]client.RemovedPlace, error) {
+func (s *Sale) removedOf(
+	ctx context.Context, p *Purchase, part Part, read orderFamilies,
+) ([]client.RemovedPlace, error) {
 	if _, o := read.find(part.Hold + "-"); o != nil {
 		return o.Removed, nil
 	}

@@ -147,7 +147,8 @@ func TestADonationKeepsNoRightToRenew(t *testing.T) {
 func TestASeatRenewsAfterAFriendHasExchangedItsLastTicket(t *testing.T) {
 	h := newPlayhouse(t)
 	c, single := h.subscriberWithOneTicket(oneSeat("equal"))
-	_, err := single.Accept(t.Context(), single.Now(), sale.ChangeRequest{Kind: sale.ToTransfer, Event: "equal", ByStaff: true},
+	_, err := single.Accept(t.Context(), single.Now(),
+		sale.ChangeRequest{Kind: sale.ToTransfer, Event: "equal", ByStaff: true},
 		sale.Consent{NewID: "ben", NewOwner: sale.Person{Name: "Ben", Mail: "ben@buyer.test"}})
 	must(t, err)
 	h.Rest()
@@ -165,7 +166,8 @@ func TestSeatsThatWereExchangedTogetherRenewEachByItself(t *testing.T) {
 	for _, seat := range seats {
 		refundSeat(c, seat, shoptest.Season[1:]...)
 	}
-	singles := h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[0], ByStaff: true}, saletest.BestOf("equal", 3)))
+	singles := h.pays(c.Exchanges(sale.ChangeRequest{Event: shoptest.Season[0], ByStaff: true},
+		saletest.BestOf("equal", 3)))
 	c.Renews(seats[:3]...)
 
 	singles.Reseats("equal", h.TicketsOf(t, singles.ID)[0].Place+">A-9-9")

@@ -21,7 +21,8 @@ import (
 func buyIn(w *saletest.World, t *testing.T, wanted *sale.Purchase) *sale.Purchase {
 	t.Helper()
 	l := &life{
-		World: w, t: t, story: story{card: fakestripe.Good, wanted: wanted}, id: wanted.ID, crash: &saletest.Crash{At: "never"},
+		World: w, t: t, story: story{card: fakestripe.Good, wanted: wanted}, id: wanted.ID,
+		crash: &saletest.Crash{At: "never"},
 	}
 	l.live()
 	return w.Purchase(t, wanted.ID)

@@ -25,8 +25,8 @@ var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
 const leftToPay = `amount - credit
 	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
 
-// checkMinPayment returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its gift
-// card was charged: the card never makes a rest too small, but may have paid all of it.
+// checkMinPayment returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its
+// gift card was charged: the card never makes a rest too small, but may have paid all of it.
 func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency string) error {
 	if before <= 0 || s.IsOnline() && before >= s.MinPayment(currency) {
 		return nil

@@ -32,7 +32,9 @@ func (m *Maker) Accept(ctx context.Context, o *Order, request sale.ChangeRequest
 		}
 		defer unlock()
 		valid, err := m.Sale.Tickets(ctx, o.Purchase)
-		isFirstTime := slices.ContainsFunc(valid, func(t sale.Ticket) bool { return slices.Contains(request.Tickets, t.Name) })
+		isFirstTime := slices.ContainsFunc(valid, func(t sale.Ticket) bool {
+			return slices.Contains(request.Tickets, t.Name)
+		})
 		if isFirstTime {
 			err = m.CheckLine(ctx, o, request.Tickets)
 		}

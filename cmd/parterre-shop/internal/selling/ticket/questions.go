@@ -113,7 +113,9 @@ func (o *Order) addForm(t *Ticket, forWhat string, list question.List, answered 
 }
 
 func (f *Form) isMet(answered sale.Answered) bool {
-	return !slices.ContainsFunc(f.Fields, func(field *Field) bool { return !field.IsMet(answered[f.AnswerSubject][field.ID]) })
+	return !slices.ContainsFunc(f.Fields, func(field *Field) bool {
+		return !field.IsMet(answered[f.AnswerSubject][field.ID])
+	})
 }
 
 func (o *Order) offerPastes() {

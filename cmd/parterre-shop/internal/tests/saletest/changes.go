@@ -48,7 +48,9 @@ func Transfer(ctx context.Context, s *sale.Sale, from *sale.Purchase, tickets []
 
 // PlanExchange returns the staff's plan for exchanging exactly some tickets, or its first obstacle.
 func PlanExchange(ctx context.Context, s *sale.Sale, p *sale.Purchase, tickets []string) (*sale.Plan, error) {
-	pl, err := s.Plan(ctx, p, sale.ChangeRequest{Kind: sale.ToExchange, Tickets: tickets, ByStaff: true, OnlyTicked: true})
+	pl, err := s.Plan(ctx, p, sale.ChangeRequest{
+		Kind: sale.ToExchange, Tickets: tickets, ByStaff: true, OnlyTicked: true,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,9 @@ func requests(kind sale.ChangeKind) func(*Storm, *sale.Purchase) bool {
 func (m *Storm) plan(id string, kind sale.ChangeKind) *sale.Plan {
 	p, tickets := m.Purchase(m.T, id), m.TicketsOf(m.T, id)
 	isReplacing := kind == sale.ToOtherSeats || kind == sale.ToTicketType
-	request := sale.ChangeRequest{Kind: kind, ByStaff: !m.oneIn(3) || isReplacing, AllTheSame: m.oneIn(3), To: map[string]string{}}
+	request := sale.ChangeRequest{
+		Kind: kind, ByStaff: !m.oneIn(3) || isReplacing, AllTheSame: m.oneIn(3), To: map[string]string{},
+	}
 	one, dice := pick(m, tickets...), m.IntN(4)
 	for _, t := range tickets {
 		if t.Name == one.Name || dice == 0 && t.Event == one.Event || dice == 1 && t.Kind == "seat" {

@@ -44,7 +44,9 @@ type seenTicket struct {
 type flow struct{ online, byHand, toCards, blocked int64 }
 
 func flowOf(split sale.RefundSplit) flow {
-	return flow{split.ByProvider + split.TooOld, split.AtTill + split.ByBank + split.Undecided, split.ToGiftCards, split.Blocked}
+	return flow{
+		split.ByProvider + split.TooOld, split.AtTill + split.ByBank + split.Undecided, split.ToGiftCards, split.Blocked,
+	}
 }
 
 // watch returns a witness for a change of a purchase. What has happened behind the shop's back is settled first, since

@@ -166,7 +166,9 @@ func (c *change) addFields(o *ticket.Order, tickets []ticket.Ticket) {
 }
 
 // readChangeRequest returns what the form asks for the ticked tickets, without "all the same".
-func readChangeRequest(v *frame.Visit, o *ticket.Order, kind sale.ChangeKind, ticked []string) (request sale.ChangeRequest, err error) {
+func readChangeRequest(
+	v *frame.Visit, o *ticket.Order, kind sale.ChangeKind, ticked []string,
+) (request sale.ChangeRequest, err error) {
 	request = sale.ChangeRequest{Kind: kind, ByStaff: true}
 	request.Covers = func(events []string) bool { return v.Catalog.Events.Covers(events) }
 	switch kind {

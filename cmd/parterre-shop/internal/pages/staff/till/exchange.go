@@ -56,7 +56,8 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 		return nil
 	}
 	b.IsJoining = b.Step != "" && b.Request.Instead == ""
-	x, err := planExchange(v, s.State.Get("instead"), sale.ChangeRequest{Key: s.State.Get("exchanged"), BeganMillis: beganMillis})
+	x, err := planExchange(v, s.State.Get("instead"),
+		sale.ChangeRequest{Key: s.State.Get("exchanged"), BeganMillis: beganMillis})
 	if x == nil {
 		return err
 	}

@@ -21,7 +21,9 @@ func retired(do frame.Handler) frame.Handler {
 			v.R.Form.Set("instead", purchase)
 		}
 		if event != "" && purchase != "" {
-			x, err := planExchange(v, purchase, sale.ChangeRequest{Tickets: v.R.Form["ticket"], Event: event, OnlyTicked: true})
+			x, err := planExchange(v, purchase, sale.ChangeRequest{
+				Tickets: v.R.Form["ticket"], Event: event, OnlyTicked: true,
+			})
 			if err != nil {
 				return err
 			}

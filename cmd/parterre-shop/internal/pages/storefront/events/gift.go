@@ -60,7 +60,8 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 	usual := e.Price("", e.Areas[0].Category)
 	if !v.R.PostForm.Has("amount") {
 		g.Amount = v.Amount(usual, e.Currency)
-	} else if amount, err := i18n.ReadAmount(g.Amount, e.Currency); err != nil || amount < g.MinAmount || amount > g.MaxAmount {
+	} else if amount, err := i18n.ReadAmount(g.Amount, e.Currency); err != nil ||
+		amount < g.MinAmount || amount > g.MaxAmount {
 		g.Wrong["amount"] = v.T("gift_amount_wrong", v.Money(g.MinAmount, e.Currency), v.Money(g.MaxAmount, e.Currency))
 	} else if amount != usual {
 		g.price = amount

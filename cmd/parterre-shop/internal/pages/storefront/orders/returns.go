@@ -25,15 +25,17 @@ func newPlanPage(page *orderPage, pl *sale.Plan) *planPage {
 	return &planPage{orderPage: page, Plan: pl, View: page.Describe(pl), Followers: page.Planned(pl.Followers)}
 }
 
-// readChangeRequest returns the request for the tickets and add-ons that a form has ticked. A form that only asks for the plan
-// may be stale, and goes on with the tickets that are still valid.
+// readChangeRequest returns the request for the tickets and add-ons that a form has ticked. A form that only asks for
+// the plan may be stale, and goes on with the tickets that are still valid.
 func readChangeRequest(v *site.Visit, page *orderPage, kind sale.ChangeKind) sale.ChangeRequest {
 	request := page.ChangeRequest(kind, v.R.Form["ticket"])
 	if valid := ticket.Only(page.Tickets, request.Tickets); len(valid) > 0 && v.R.Method == http.MethodGet {
 		request.Tickets = ticket.Names(valid)
 	}
 	request.Keep = ticket.Unticked(v.R.Form["offered"], v.R.Form["with"])
-	request.Tickets = slices.DeleteFunc(slices.Clone(request.Tickets), func(name string) bool { return slices.Contains(request.Keep, name) })
+	request.Tickets = slices.DeleteFunc(slices.Clone(request.Tickets), func(name string) bool {
+		return slices.Contains(request.Keep, name)
+	})
 	return request
 }
 

@@ -76,8 +76,8 @@ var minPayments = map[string]int64{
 	"PLN": 200, "RON": 200, "SEK": 300, "THB": 1000,
 }
 
-// MinPayment returns Stripe's minimum for an account that is paid out in the currency. A payment that Stripe converts must
-// reach the minimum of the account's own currency, which may be more.
+// MinPayment returns Stripe's minimum for an account that is paid out in the currency. A payment that Stripe converts
+// must reach the minimum of the account's own currency, which may be more.
 func (*Client) MinPayment(currency string) int64 { return cmp.Or(minPayments[currency], 50) }
 
 // Open makes a Checkout session.

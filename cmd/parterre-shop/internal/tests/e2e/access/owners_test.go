@@ -45,7 +45,8 @@ func TestNamingAnOrderIsNotOwningIt(t *testing.T) {
 		return nil
 	})
 	late := sale.Consent{NewID: rand.Text(), NewOwner: sale.Person{Name: "Eve", Mail: "eve@buyer.test"}}
-	_, err := racing.Accept(t.Context(), &sale.Purchase{ID: annasID}, sale.ChangeRequest{Kind: sale.ToTransfer, Tickets: tickets[:1]}, late)
+	_, err := racing.Accept(t.Context(), &sale.Purchase{ID: annasID},
+		sale.ChangeRequest{Kind: sale.ToTransfer, Tickets: tickets[:1]}, late)
 	if !errors.Is(err, sale.ErrTicketsChanged) {
 		t.Fatalf("the slower transfer gives %v", err)
 	}
