@@ -50,7 +50,7 @@ export const withFallback = [
   ['storefront/static/shop.css', 2, containers, 'Prices are aligned left.'],
   ['storefront/static/shop.js', 5, ['api.BroadcastChannel'], "Another tab's map is not reloaded."],
   ['storefront/static/shop.js', 1, ['api.SubmitEvent.submitter'], 'The pressed button is not dimmed.'],
-  ['desk/pages/frame.html', 4, ['html.global_attributes.popover', 'html.elements.button.popovertarget'], 'Open menus.'],
+  ['frame/pages/frame.html', 4, ['html.global_attributes.popover', 'html.elements.button.popovertarget'], 'Open menus.'],
   ['till/pages/sell.html', 2, ['html.elements.dialog'], 'till.css shows and hides it.'],
   ['staff/static/till.js', 3, ['api.HTMLDialogElement'], 'The attribute open.'],
   ['staff/static/submit.js', 1, ['api.SubmitEvent.submitter'], 'The last click.'],
