@@ -164,36 +164,48 @@ func TestTooFewFilesAreRefusedWithARemedy(t *testing.T) {
 	}
 }
 
-// A server that is made elsewhere has no timeouts and no share of the open files.
+// mayMakeServers are the folders that may have servers of their own, with the folders below them.
+var mayMakeServers = map[string]string{
+	"internal/httpserver": "it makes the servers of all others",
+	"bench":               "measuring tools serve no customer",
+	"cmd/parterre-bench":  "the command of these tools",
+}
+
+// A server that is made elsewhere has no timeouts and no share of the open files. The test reads the whole repository,
+// so that code cannot escape it by moving to a new folder.
 func TestNoProgramMakesItsOwnServer(t *testing.T) {
 	own := regexp.MustCompile(`http\.Server\{|new\(http\.Server\)|\w http\.Server\b|http\.(ListenAnd)?Serve(TLS)?\(|` +
 		`\.ListenAndServe(TLS)?\(`)
-	const root = "../.."
-	read := 0
-	for _, dir := range []string{
-		"actors", "cluster", "raftlog", "httpapi", "internal", "cmd/cli", "cmd/parterre", "cmd/parterre-shop",
-		"cmd/parterre-relay",
-	} {
-		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") ||
-				filepath.Dir(path) == filepath.Join(root, "internal/httpserver") {
-				return err
-			}
-			text, err := os.ReadFile(path)
-			if err != nil {
-				return err
-			}
-			read++
-			for line := range strings.Lines(string(text)) {
-				// The pattern is slow under the race detector, so it sees only the lines that may match.
-				if code, _, _ := strings.Cut(line, "// "); strings.Contains(code, "Serve") && own.MatchString(code) {
-					t.Errorf("%s: use httpserver.New and httpserver.Start: %s", path, line)
-				}
-			}
-			return nil
-		})
-		if err != nil || read == 0 {
-			t.Fatal(dir, err)
+	root := os.DirFS("../..")
+	for folder := range mayMakeServers {
+		if _, err := fs.Stat(root, folder); err != nil {
+			t.Errorf("remove the exemption: %v", err)
 		}
+	}
+
+	err := fs.WalkDir(root, ".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && (mayMakeServers[path] != "" || entry.Name() == ".git" || entry.Name() == "node_modules"):
+			return fs.SkipDir
+		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go"):
+			return nil
+		}
+
+		text, err := fs.ReadFile(root, path)
+		if err != nil {
+			return err
+		}
+		for line := range strings.Lines(string(text)) {
+			// The pattern is slow under the race detector, so it sees only the lines that may match.
+			if code, _, _ := strings.Cut(line, "// "); strings.Contains(code, "Serve") && own.MatchString(code) {
+				t.Errorf("%s: use httpserver.New and httpserver.Start: %s", path, line)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
