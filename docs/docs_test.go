@@ -94,7 +94,10 @@ func TestLinksLeadSomewhere(t *testing.T) {
 func TestMetricsAreThere(t *testing.T) {
 	words := map[string]bool{}
 	quoted := regexp.MustCompile(`"([a-z_]+)"`)
-	for _, code := range files(t, ".go", "process_test.go") {
+	for path, code := range files(t, ".go", "") {
+		if strings.HasSuffix(path, "_test.go") { // a test may name a metric that is gone
+			continue
+		}
 		for _, m := range quoted.FindAllStringSubmatch(code, -1) {
 			words[m[1]] = true
 		}

@@ -38,6 +38,9 @@ func TestRecordReleaseGoProgram(t *testing.T) {
 func sourceFiles(t *testing.T, dir string) []string {
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	must(t, err)
+	if len(files) == 0 {
+		t.Fatalf("%s has no Go files", dir)
+	}
 	return slices.DeleteFunc(files, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
 }
 
