@@ -27,18 +27,22 @@ func (w *world) replace(ctx context.Context, f Fault) (string, error) {
 		return "", errSkipped
 	}
 	defer w.unlock(lost, membership)
+
 	w.kill(lost)
 	sleep(ctx, f.For)
 	hit := lost.Name
 	if err := w.remove(ctx, lost.Name); err != nil {
 		return hit, err
 	}
+
+	// Partial result: if the new node has started but gets no vote, it must still take the lost node's place.
 	next, err := w.join(ctx, lost)
 	if next == nil {
 		return hit, err
 	}
 	hit += " by " + next.Name
 	err = errors.Join(err, w.removeVolume(lost))
+
 	w.mu.Lock()
 	w.members = slices.Clone(w.members)
 	w.members[slices.Index(w.members, lost)] = next
@@ -52,13 +56,15 @@ func (w *world) extra(ctx context.Context, f Fault) (string, error) {
 		return "", errSkipped
 	}
 	defer w.unlock(membership)
+
 	n, err := w.join(ctx, nil)
-	if n == nil {
-		return "", err
-	}
 	if err != nil {
+		if n == nil {
+			return "", err
+		}
 		return n.Name, err
 	}
+
 	w.expect(n.Name) // a node that is removed stops itself
 	if err := w.remove(ctx, n.Name); err != nil {
 		return n.Name, err

@@ -239,13 +239,20 @@ func sumOver(ctx context.Context, rooms []*room, pick figure) (sum int, err erro
 
 // await waits until a figure of some rooms has fallen to a target, or until the run is ending.
 func (sh *show) await(ctx context.Context, rooms []*room, pick figure, target int) error {
-	lowest, since := maxStadiumSeats, time.Now()
+	lowest := maxStadiumSeats
+	since := time.Now()
 	for !sh.stadium.isEnding.Load() && sleep(ctx, lockPause) {
-		switch sum, err := sumOver(ctx, rooms, pick); {
-		case err != nil, sum <= target:
+		sum, err := sumOver(ctx, rooms, pick)
+		if err != nil {
 			return err
+		}
+
+		switch {
+		case sum <= target:
+			return nil
 		case sum < lowest:
-			lowest, since = sum, time.Now()
+			lowest = sum
+			since = time.Now()
 		case time.Since(since) > stallPatience:
 			return fmt.Errorf("%w: the phase has made no progress for %s", ErrBroken, stallPatience)
 		}

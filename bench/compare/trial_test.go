@@ -22,8 +22,11 @@ func TestAMachineThatChangesItsSpeedDoesNotChooseTheProcessors(t *testing.T) {
 				}
 				return speed, nil
 			})
-			if got != better || err != nil {
-				t.Errorf("with a drift of %.0f: all processors is %t, %v", drift, got, err)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got != better {
+				t.Errorf("with a drift of %.0f: all processors is %t", drift, got)
 			}
 		}
 	}

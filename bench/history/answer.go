@@ -184,8 +184,15 @@ func (s *scanner) text() []byte {
 // number reads a whole number of at least 0.
 func (s *scanner) number() uint64 {
 	value, err := s.decoder.ReadValue()
-	n, malformed := strconv.ParseUint(string(value), 10, 64)
-	s.bad = s.bad || err != nil || malformed != nil
+	if err != nil {
+		s.bad = true
+		return 0
+	}
+
+	n, err := strconv.ParseUint(string(value), 10, 64)
+	if err != nil {
+		s.bad = true
+	}
 	return n
 }
 

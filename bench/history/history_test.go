@@ -217,11 +217,12 @@ func TestAnAnswerThatCannotBeReadLeavesTheOutcomeOpen(t *testing.T) {
 	for _, body := range []string{`{`, `{"hold":}`, `{"places":[{]}`, `{"revision":-1}`, `[]`, `{"a":"`, `{"a" 1}`, `{"a":` + strings.Repeat("[", 100)} {
 		var o Op
 		o.Begin(KindHold, 0, 1)
-		if decided, err := o.AnsweredWith(c, 201, []byte(body), 2); decided || !errors.Is(err, ErrAnswer) ||
-			o.Outcome != Unknown {
+		decided, err := o.AnsweredWith(c, 201, []byte(body), 2)
+		if !errors.Is(err, ErrAnswer) || decided || o.Outcome != Unknown {
 			t.Errorf("%s: %v %v %s", body, decided, err, o.Outcome)
 		}
 	}
+
 	var o Op
 	o.Begin(KindHold, 0, 1)
 	if _, err := o.AnsweredWith(c, 502, []byte("<h1>Bad gateway</h1>"), 2); err != nil || o.Code != CodeOther ||

@@ -39,6 +39,7 @@ func (r *Result) OrdersPerSecond() float64 { return float64(r.Orders) / r.Elapse
 // Run drives the work until its duration has passed, ctx ends or everything is sold.
 func Run(ctx context.Context, w Work) (*Result, error) {
 	failed := make(chan error, 1)
+	// Partial result: once the load has begun, its counts come with the errors of its workers.
 	r, err := many.Run(ctx, many.Work{
 		Endpoints: w.Endpoints, Connections: w.Connections, Duration: w.Duration, Timeout: w.Timeout, Pace: w.Pace,
 		History: w.History,
@@ -46,6 +47,7 @@ func Run(ctx context.Context, w Work) (*Result, error) {
 			if o.Event, o.Body, ok = w.Next(o.Body[:0]); !ok {
 				return false
 			}
+
 			err := w.recordable(o)
 			if err != nil {
 				select {
@@ -64,6 +66,7 @@ func Run(ctx context.Context, w Work) (*Result, error) {
 	if r == nil {
 		return nil, err
 	}
+
 	close(failed)
 	return &Result{r.Orders, r.Refused, r.Retried, r.Elapsed, r.Hold, r.Confirm}, errors.Join(err, <-failed)
 }

@@ -62,7 +62,9 @@ func (k *worker) converse(ctx context.Context, c *wire.Conn) error {
 	k.data = k.data[:0]
 	coder := coder{msgpack: k.work.Msgpack, keyless: k.work.Keyless, prefix: k.prefix}
 	now := time.Now()
-	k.unsent, k.later = k.unsent[:0], k.later[:0]
+
+	k.unsent = k.unsent[:0]
+	k.later = k.later[:0]
 	underWay := 0
 	for i := range k.slots {
 		if k.slots[i].state != slotEmpty {
@@ -70,6 +72,7 @@ func (k *worker) converse(ctx context.Context, c *wire.Conn) error {
 			k.unsent = append(k.unsent, i)
 		}
 	}
+
 	for underWay > 0 {
 		b := c.Chunk()
 		for _, i := range k.unsent {
@@ -84,13 +87,15 @@ func (k *worker) converse(ctx context.Context, c *wire.Conn) error {
 		if err := c.Send(b); err != nil {
 			return err
 		}
+
 		data, closed, err := c.Receive(k.data, now)
-		k.data = data
 		if err != nil {
 			return err
 		}
+		k.data = data
 		k.reads++
 		now = time.Now()
+
 		ended, err := k.take(ctx, now)
 		if err != nil {
 			return err

@@ -21,7 +21,10 @@ func Usage(pid int) (used time.Duration, resident int64, err error) {
 		return 0, 0, err
 	}
 	stat, err := p.Stat()
-	return time.Duration(stat.CPUTime() * float64(time.Second)), int64(stat.ResidentMemory()), err
+	if err != nil {
+		return 0, 0, err
+	}
+	return time.Duration(stat.CPUTime() * float64(time.Second)), int64(stat.ResidentMemory()), nil
 }
 
 // tick is the unit of the times in /proc.

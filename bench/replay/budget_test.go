@@ -32,8 +32,9 @@ func TestABudgetIsForNinetyNineOfAHundredRequests(t *testing.T) {
 		for range c.givenUp {
 			m.givenUp(opHold, false)
 		}
+
 		line, err := (&Result{measure: m}).Judge(Budgets{"hold": 500 * time.Millisecond})
-		if !strings.Contains(line, says) || errors.Is(err, ErrBudget) != c.missed {
+		if errors.Is(err, ErrBudget) != c.missed || !strings.Contains(line, says) {
 			t.Errorf("%+v: %s, %v", c, line, err)
 		}
 	}

@@ -21,14 +21,19 @@ func (t *task) read(e *Event, a *wire.Answer, now int64) bool {
 	if t.op == opMap || t.op == opMapAgain {
 		return t.readMap(e, a, now)
 	}
+
 	if a.Revision != 0 {
 		o.Revision = a.Revision
 	}
 	if a.Replayed {
 		o.Flags |= history.FlagReplayed
 	}
+
 	done, err := o.AnsweredWith(e.venue.chart, a.Status, a.Body, now)
-	return done && err == nil
+	if err != nil {
+		return false
+	}
+	return done
 }
 
 // readMap keeps the view that a shopper was shown.

@@ -93,8 +93,13 @@ func (r *Reader) advance() error {
 		if err := r.next(); err != nil {
 			return err
 		}
-		if done, err := r.take(); done || err != nil {
+
+		done, err := r.take()
+		if err != nil {
 			return err
+		}
+		if done {
+			return nil
 		}
 	}
 }
@@ -104,16 +109,24 @@ func (r *Reader) take() (done bool, err error) {
 	switch r.kind {
 	case kindChart:
 		var c Chart
-		if err := unmarshal(r.payload, &c); err != nil || len(r.charts) == MaxEvents {
+		if err := unmarshal(r.payload, &c); err != nil {
 			return false, errors.Join(ErrDamaged, err)
+		}
+		if len(r.charts) == MaxEvents {
+			return false, ErrDamaged
 		}
 		r.charts = append(r.charts, c)
+
 	case kindEvent:
 		var e Event
-		if err := unmarshal(r.payload, &e); err != nil || len(r.events) == MaxEvents || e.Chart >= uint32(len(r.charts)) {
+		if err := unmarshal(r.payload, &e); err != nil {
 			return false, errors.Join(ErrDamaged, err)
 		}
+		if len(r.events) == MaxEvents || e.Chart >= uint32(len(r.charts)) {
+			return false, ErrDamaged
+		}
 		r.events = append(r.events, e)
+
 	case kindRecords:
 		r.block = decoder{b: r.payload}
 		base := int64(r.block.number(maxAtMicros))
@@ -122,6 +135,7 @@ func (r *Reader) take() (done bool, err error) {
 			return false, fmt.Errorf("%w: block after record %d", ErrDamaged, r.records)
 		}
 		return true, nil
+
 	case kindTrailer:
 		var t Trailer
 		if err := unmarshal(r.payload, &t); err != nil || t.Records != r.records {
@@ -129,6 +143,7 @@ func (r *Reader) take() (done bool, err error) {
 		}
 		r.trailer = &t
 		return true, io.EOF
+
 	default:
 		return false, fmt.Errorf("%w: block of kind %q", ErrDamaged, r.kind)
 	}

@@ -9,6 +9,7 @@ const FateLapsed = FateExpired
 //
 // Deprecated: use ReadFront.
 func ReadEvents(in io.Reader) (charts []Chart, events []Event, err error) {
+	// Partial result: a damaged file still has the charts and events before the damage.
 	r, err := ReadFront(in)
 	if r == nil {
 		return nil, nil, err

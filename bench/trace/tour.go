@@ -33,24 +33,31 @@ func GenerateTour(
 	if t.Shows < 1 || t.Shows >= MaxEvents || t.Visitors < 0 || t.RobotRequests < 0 {
 		return nil, fmt.Errorf("%w: a tour needs 1 to %d shows, and no negative numbers", ErrParameter, MaxEvents-1)
 	}
+
 	w, err := NewWriter(out, &Header{Made: Generated, Seed: p.Seed, Parameters: &p, Retry: p.Retry})
-	if err == nil {
-		_, err = w.AddChart(Chart{Name: chart, Document: v.Document})
-	}
-	all, sources := &Summary{}, []func(*Record) error{t.outsiders(&p)}
-	for show := 0; show < t.Shows && err == nil; show++ {
-		var next func(*Record) error
-		next, err = addShow(ctx, w, p, show, v, all)
-		sources = append(sources, next)
-	}
-	if err == nil {
-		err = interleave(ctx, w, sources)
-	}
 	if err != nil {
 		return nil, err
 	}
+	if _, err := w.AddChart(Chart{Name: chart, Document: v.Document}); err != nil {
+		return nil, err
+	}
+
+	all := &Summary{}
+	sources := []func(*Record) error{t.outsiders(&p)}
+	for show := range t.Shows {
+		next, err := addShow(ctx, w, p, show, v, all)
+		if err != nil {
+			return nil, err
+		}
+		sources = append(sources, next)
+	}
+	if err := interleave(ctx, w, sources); err != nil {
+		return nil, err
+	}
+
 	err = w.Close()
-	all.Records, all.Bytes = w.Records(), w.Bytes()
+	all.Records = w.Records()
+	all.Bytes = w.Bytes()
 	return all, err
 }
 
@@ -58,13 +65,16 @@ func GenerateTour(
 func addShow(
 	ctx context.Context, w *Writer, p Parameters, show int, v *venue.Venue, all *Summary,
 ) (func(*Record) error, error) {
-	p.Seed, p.Event = mix(p.Seed)+uint64(show), fmt.Sprintf("%s-%02d", p.Event, show+1)
+	p.Seed = mix(p.Seed) + uint64(show)
+	p.Event = fmt.Sprintf("%s-%02d", p.Event, show+1)
 	var file bytes.Buffer
 	made, err := Generate(ctx, &file, p, "hall", v)
 	if err != nil {
 		return nil, err
 	}
-	all.Shoppers, all.Sessions = all.Shoppers+made.Shoppers, all.Sessions+made.Sessions
+	all.Shoppers += made.Shoppers
+	all.Sessions += made.Sessions
+
 	front, err := ReadFront(bytes.NewReader(file.Bytes()))
 	if err != nil {
 		return nil, err
@@ -73,12 +83,19 @@ func addShow(
 	if _, err := w.AddEvent(event); err != nil {
 		return nil, err
 	}
+
 	reader, err := NewReader(&file)
+	if err != nil {
+		return nil, err
+	}
 	return func(r *Record) error {
-		err := reader.Next(r)
-		r.Event, r.Shopper = uint32(show), uint64(show)<<showBits|r.Shopper
-		return err
-	}, err
+		if err := reader.Next(r); err != nil {
+			return err
+		}
+		r.Event = uint32(show)
+		r.Shopper |= uint64(show) << showBits
+		return nil
+	}, nil
 }
 
 // outsiders returns the source of the records of visitors without a code, and of robots. Each record has its own shopper.

@@ -107,13 +107,18 @@ func (w *Writer) Bytes() int64 { return w.written }
 
 // Flush closes the open block, so that a reader sees its records.
 func (w *Writer) Flush() error {
-	if w.inBlock == 0 || w.err != nil {
+	if w.err != nil {
 		return w.err
 	}
+	if w.inBlock == 0 {
+		return nil
+	}
+
 	prefix := binary.AppendUvarint(nil, uint64(w.base))
 	prefix = binary.AppendUvarint(prefix, uint64(w.inBlock))
 	w.putBlock(kindRecords, append(prefix, w.block...))
-	w.block, w.inBlock = w.block[:0], 0
+	w.block = w.block[:0]
+	w.inBlock = 0
 	return w.err
 }
 

@@ -73,6 +73,8 @@ func (c *Conn) Receive(data []byte, now time.Time) (_ []byte, ended bool, err er
 	if err := c.fill(); err != nil {
 		return data, false, err
 	}
+
+	// Partial result: the bytes before a malformed line are in data already, so they must leave the buffer.
 	data, taken, err := c.stream.join(data, c.in[:c.end])
 	c.end = copy(c.in, c.in[taken:c.end])
 	return data, c.stream.ended, err

@@ -110,7 +110,11 @@ func readAnswer(r *bufio.Reader) (status int, body []byte, err error) {
 func (s *server) ProcessorTime() (total time.Duration, err error) {
 	for _, n := range s.cluster.Nodes {
 		used, nodeErr := process.ProcessorTime(n.PID())
-		total, err = total+used, errors.Join(err, nodeErr)
+		if nodeErr != nil {
+			err = errors.Join(err, nodeErr)
+			continue
+		}
+		total += used
 	}
 	return total, err
 }

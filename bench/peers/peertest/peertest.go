@@ -131,8 +131,12 @@ func Confirm(ctx context.Context, t *testing.T, c peers.Client, p *peers.Party) 
 func wantTotals(ctx context.Context, t *testing.T, server peers.Server, want peers.Totals) {
 	t.Helper()
 	got, err := server.Totals(ctx)
-	if err != nil || got != want {
-		t.Errorf("the server says %+v, %v; want %+v", got, err, want)
+	if err != nil {
+		t.Errorf("the server has no totals: %v; want %+v", err, want)
+		return
+	}
+	if got != want {
+		t.Errorf("the server says %+v; want %+v", got, want)
 	}
 }
 
@@ -269,9 +273,11 @@ func driven(ctx context.Context, t *testing.T, server peers.Server, mode peers.M
 		if err := server.Fresh(ctx, mode.Name, 1, best); err != nil {
 			t.Fatal(err)
 		}
+
 		var given, sold atomic.Int64
 		next := func(p *peers.Party) bool {
-			p.Number, p.Quantity = given.Add(1), 2
+			p.Number = given.Add(1)
+			p.Quantity = 2
 			if seat := int32(p.Number-1) * 2; !best {
 				p.Seats = append(p.Seats, seat, seat+1)
 			}
@@ -282,10 +288,15 @@ func driven(ctx context.Context, t *testing.T, server peers.Server, mode peers.M
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		totals, err := server.Totals(ctx)
+		if err != nil {
+			t.Errorf("drove %d orders, but the server has no totals: %v", r.Orders, err)
+			continue
+		}
 		want := peers.Totals{Orders: int64(Hall.Seats() / 2), Tickets: int64(Hall.Seats())}
-		if err != nil || r.Orders != want.Orders || sold.Load() != want.Orders || totals != want {
-			t.Errorf("drove %d orders, was told of %d, the server has %+v, %v; want %+v", r.Orders, sold.Load(), totals, err, want)
+		if r.Orders != want.Orders || sold.Load() != want.Orders || totals != want {
+			t.Errorf("drove %d orders, was told of %d, the server has %+v; want %+v", r.Orders, sold.Load(), totals, want)
 		}
 	}
 }

@@ -87,10 +87,14 @@ func (o *onSale) Hold(ctx context.Context, e *sixcalls.Event, hold int64, seats 
 func (o *onSale) HoldBest(ctx context.Context, e *sixcalls.Event, hold int64, quantity int) ([]int32, error) {
 	const call = "SELECT hold_best($1, $2, $3, $4, $5)"
 	seats, err := o.step(ctx, call, e.Number, hold, e.HoldTTL, quantity, false)
+	if err != nil {
+		return seats, err
+	}
+
 	if onlyLockedRows := seats != nil && len(seats) == 0; onlyLockedRows {
 		return o.step(ctx, call, e.Number, hold, e.HoldTTL, quantity, true)
 	}
-	return seats, err
+	return seats, nil
 }
 
 func (o *onSale) Release(ctx context.Context, e *sixcalls.Event, hold int64) error {

@@ -19,10 +19,11 @@ func TestWhereNoServerIsInstalledAPlainErrorNamesThePackage(t *testing.T) {
 
 func TestAnAnswerIsAnIntegerOrAnError(t *testing.T) {
 	for text, want := range map[string]int64{":0\r\n": 0, ":-1\r\n": -1, ":49999\r\n": 49_999} {
-		if got, err := readInteger(bufio.NewReader(strings.NewReader(text))); got != want || err != nil {
+		if got, err := readInteger(bufio.NewReader(strings.NewReader(text))); err != nil || got != want {
 			t.Errorf("%q: got %d, %v, want %d", text, got, err, want)
 		}
 	}
+
 	for text, want := range map[string]error{
 		"-NOSCRIPT No matching script\r\n": ErrServer, "+OK\r\n": ErrProtocol, ":x\r\n": ErrProtocol, ":-\r\n": ErrProtocol,
 		":1\n": ErrProtocol, ":99999999999999999999\r\n": ErrProtocol,

@@ -29,21 +29,29 @@ func TestAStepWaitsForOneOfTwoReplicasOverTLS(t *testing.T) {
 	peer := Peer{Replicated: true, TLS: peers.FullTLS}
 	ctx, started := peertest.Start(t, peer, peers.HoldTTL)
 	s := started.(*server)
-	if plain, err := s.control.ConfigGet(ctx, "port").Result(); plain["port"] != "0" {
-		t.Errorf("the primary listens without TLS: %v, %v", plain, err)
+	plain, err := s.control.ConfigGet(ctx, "port").Result()
+	if err != nil {
+		t.Fatal(err)
 	}
+	if plain["port"] != "0" {
+		t.Errorf("the primary listens without TLS: %v", plain)
+	}
+
 	c := peertest.Open(ctx, t, s, peer.Facts().Modes[0], 1, false)[0]
 	for _, replica := range s.replicas {
 		if err := replica.Signal(syscall.SIGSTOP); err != nil {
 			t.Fatal(err)
 		}
 	}
-	p, answered := peertest.Party(1, 0, 1, 0), make(chan error, 1)
+
+	p := peertest.Party(1, 0, 1, 0)
+	answered := make(chan error, 1)
 	go func() { answered <- c.Hold(ctx, p) }()
 	blocked := func(ctx context.Context) error { return reports(ctx, s.control, "blocked_clients:1") }
 	if err := process.Await(ctx, time.Minute, blocked); err != nil || len(answered) > 0 {
 		t.Errorf("the hold did not wait: %v", err)
 	}
+
 	if err := s.replicas[1].Signal(syscall.SIGCONT); err != nil {
 		t.Error(err)
 	}

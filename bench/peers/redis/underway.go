@@ -38,8 +38,11 @@ func (s *spoken) Confirm(b []byte, p *peers.Party) []byte { return s.caller.conf
 
 func (s *spoken) Held(r *bufio.Reader, p *peers.Party) error {
 	first, err := readInteger(r)
+	if err != nil {
+		return err
+	}
 	held(p, first)
-	return err
+	return nil
 }
 
 func (s *spoken) Confirmed(r *bufio.Reader, _ *peers.Party) error {

@@ -48,8 +48,12 @@ func (f *file) earlierSales(event string) trace.Omissions {
 	if f.options.SoldBy == nil {
 		return 0
 	}
+
 	sold, err := f.options.SoldBy(event, f.started)
-	return trace.OmitsEarlierSales.If(sold || err != nil)
+	if err != nil {
+		return trace.OmitsEarlierSales
+	}
+	return trace.OmitsEarlierSales.If(sold)
 }
 
 // noteChanges describes the file's events again, and notes what has changed since their first action.

@@ -15,14 +15,19 @@ func TestARecordingNamesWhatItLeftOutAlsoWhenMergedOrCutOff(t *testing.T) {
 	r, o := start(t, func(o *Options) {
 		o.Describe = func(event string) (trace.Chart, trace.Event, error) {
 			c, e, err := describe(event)
+			if err != nil {
+				return c, e, err
+			}
 			e.LeftOut = trace.OmitsBlockedPlaces
 			if described {
-				e.LeftOut, e.Settings = trace.OmitsRooms, []byte(`{}`)
+				e.LeftOut = trace.OmitsRooms
+				e.Settings = []byte(`{}`)
 			}
 			described = true
-			return c, e, err
+			return c, e, nil
 		}
 	})
+
 	r.Decided("gala", &seatmap.Request{
 		Op: seatmap.OpHold, BestAvailable: seatmap.BestAvailable{Quantity: 2, MaxPrice: 5000},
 		BoxOffice: &seatmap.BoxOfficeRequest{Allotments: []string{"fans"}, Override: true},
@@ -31,6 +36,7 @@ func TestARecordingNamesWhatItLeftOutAlsoWhenMergedOrCutOff(t *testing.T) {
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	whole, err := os.ReadFile(files(t, o.Dir)[0])
 	if err != nil {
 		t.Fatal(err)
@@ -59,10 +65,14 @@ func TestAMergeNamesSettingsThatChangedBetweenItsFiles(t *testing.T) {
 		r, o := start(t, func(o *Options) {
 			o.Describe = func(event string) (trace.Chart, trace.Event, error) {
 				c, e, err := describe(event)
+				if err != nil {
+					return c, e, err
+				}
 				e.Settings = []byte(settings)
-				return c, e, err
+				return c, e, nil
 			}
 		})
+
 		r.Looked("gala", "a", false)
 		if err := r.Close(); err != nil {
 			t.Fatal(err)
@@ -73,6 +83,7 @@ func TestAMergeNamesSettingsThatChangedBetweenItsFiles(t *testing.T) {
 		}
 		parts = append(parts, bytes.NewReader(part))
 	}
+
 	var merged bytes.Buffer
 	if _, err := trace.Merge(&merged, parts); err != nil {
 		t.Fatal(err)
