@@ -62,27 +62,32 @@ func TestReplayAndCheckUseAClusterWithKeysAndTLS(t *testing.T) {
 	cluster, _ := startNodesAlone(t, "--auth", "on") // the test sets a variable
 	full := makeKey(t, cluster.Endpoints(), "", "load", "seller", "planner", "operator")
 	narrow := makeKey(t, cluster.Endpoints(), full, "shop", "seller", "planner")
-	reach, dir := behindTLS(t, cluster.Endpoints()), t.TempDir()
+	reach := behindTLS(t, cluster.Endpoints())
+	dir := t.TempDir()
 	saw := filepath.Join(dir, "history")
 	replay := append([]string{
 		"replay", "--trace", smallTrace(t, "--minutes", "0.2"), "--speed", "max", "--connections", "4", "--limit", "200",
 		"--history", saw, "--report", dir,
 	}, reach...)
+
 	for _, key := range []string{"", narrow} {
 		t.Setenv(cli.KeyVariable, key)
 		if code, _, errs := call(t, replay...); code != cli.ExitFailure || !strings.Contains(errs, "Set PARTERRE_KEY") {
 			t.Fatalf("too few rights: exit code %d\n%s", code, errs)
 		}
 	}
+
 	t.Setenv(cli.KeyVariable, full) // the event is still unsold
 	if code, out, errs := call(t, replay...); code != cli.ExitOK || !strings.Contains(singleSpaced(out), "Errors 0 ") {
 		t.Fatalf("exit code %d\n%s%s", code, out, errs)
 	}
+
 	t.Setenv(cli.KeyVariable, narrow) // a 403 shows that the key arrived, and a whole check would wait for a checkpoint
 	code, out, errs := call(t, append([]string{"check", "--history", saw}, reach...)...)
 	if code != cli.ExitFailure || !strings.Contains(errs, "403") || !strings.Contains(errs, "seller and operator") {
 		t.Errorf("check: exit code %d\n%s%s", code, out, errs)
 	}
+
 	written, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -95,9 +100,13 @@ func TestReplayAndCheckUseAClusterWithKeysAndTLS(t *testing.T) {
 	if strings.Contains(out+errs, narrow) {
 		t.Error("the refusal shows the API key")
 	}
+
 	page, err := os.ReadFile(filepath.Join(dir, report.MarkdownFile))
-	if text := string(page); err != nil || !strings.Contains(text, "The load came from a machine with") ||
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := string(page); !strings.Contains(text, "The load came from a machine with") ||
 		strings.Contains(text, "Measured on") || strings.Contains(text, "fsync") {
-		t.Errorf("the report takes this machine for the nodes': %v\n%s", err, page)
+		t.Errorf("the report takes this machine for the nodes':\n%s", page)
 	}
 }

@@ -83,10 +83,14 @@ func (c *cellConfig) print(std cli.Streams, sale *many.Result, memory, logBytes 
 // used returns the bytes that a node has written to its log, and its memory.
 func used(ctx context.Context, n *nodes.Node) (logBytes, memory float64, err error) {
 	series, err := n.Metrics(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+
 	for name, value := range series {
 		if strings.HasPrefix(name, "parterre_disk_store_bytes_total{") && strings.Contains(name, `op="append"`) {
 			logBytes += value
 		}
 	}
-	return logBytes, series["process_resident_memory_bytes"], err
+	return logBytes, series["process_resident_memory_bytes"], nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -123,25 +124,32 @@ func runChaos(cmd *cobra.Command, c *chaosConfig, std cli.Streams) (err error) {
 	}
 	again := c.again(cmd)
 	fmt.Fprintln(std.Out, again)
-	var result *chaos.Result
-	switch {
-	case c.isOneShow:
-		result, err = chaos.Stadium(cmd.Context(), *o)
-	case c.availability > 0:
-		result, err = chaos.Availability(cmd.Context(), *o, c.availability)
-	default:
-		result, err = chaos.Run(cmd.Context(), *o)
-	}
+
+	// Partial result: a run that could not be checked still has a result, which is printed and recorded.
+	result, err := c.runScenario(cmd.Context())
 	if result != nil {
 		result.Print(std.Out)
 		err = errors.Join(err, result.Err(), addRecord(c.record, result.Record(o, again)))
 	}
+
 	fmt.Fprintln(std.Out, "the same again:", again)
 	if err == nil {
 		return cli.Fail(cli.ExitFailure, os.RemoveAll(o.Dir))
 	}
 	fmt.Fprintln(std.Out, "kept:", o.Dir)
 	return cli.Fail(cli.ExitFailure, err)
+}
+
+// runScenario runs the kind of test that the flags choose.
+func (c *chaosConfig) runScenario(ctx context.Context) (*chaos.Result, error) {
+	switch {
+	case c.isOneShow:
+		return chaos.Stadium(ctx, c.Options)
+	case c.availability > 0:
+		return chaos.Availability(ctx, c.Options, c.availability)
+	default:
+		return chaos.Run(ctx, c.Options)
+	}
 }
 
 // dir creates a directory for the run.

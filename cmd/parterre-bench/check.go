@@ -92,7 +92,12 @@ func (c *checkConfig) load(std cli.Streams) (*history.Run, error) {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 	}
+
 	whole, clocks, err := history.Join(parts, c.options.ClockSlack)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, k := range clocks {
 		says := "no hold shows the nodes' time, so its clock is trusted"
 		if k.Measured {
@@ -100,7 +105,7 @@ func (c *checkConfig) load(std cli.Streams) (*history.Run, error) {
 		}
 		fmt.Fprintf(std.Err, "part %s: %s; its times count as right within %.3f s\n", k.Part, says, k.Margin.Seconds())
 	}
-	return whole, err
+	return whole, nil
 }
 
 // measured are the options for benchmark runs, which should not wait long for the search.

@@ -81,6 +81,7 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 		return err
 	}
 	defer api.Close()
+
 	sale := &onsale.Sale{
 		Client: api, Event: "tour-2027:opening", Arena: arena, Buyers: c.buyers, Seed: c.seed,
 	}
@@ -90,6 +91,7 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 	fmt.Fprintf(std.Out,
 		"an arena: %d seats in %d rows, %d standing places, %d tables; %d buyers at once on three nodes\n",
 		c.seats, len(sale.Arena.Rows), sale.Arena.Standing(), len(sale.Arena.Tables), c.buyers)
+
 	if c.watch {
 		link, err := deskLink(ctx, api, sale.Event, false) // the audit would report changes that no buyer has made
 		if err != nil {
@@ -99,17 +101,22 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 		fmt.Fprintf(std.Out, "the buyers' seat map is at http://%s/map/%s\n", cluster.Nodes[0].HTTP, sale.Event)
 		waitForEnter(ctx, std, "open the on-sale desk, then press Enter to begin the sale:\n  "+link)
 	}
+
 	killed := make(chan error, 1)
 	sale.AtHalf = func() {
 		k := &leaderKill{api: api, cluster: cluster, event: sale.Event}
 		what, err := k.kill(ctx)
-		fmt.Fprintf(std.Out, "half of it is sold (%d places): %s\n", sale.Sold(), what)
-		if err == nil {
-			err = k.wait(ctx)
+		if err != nil {
+			killed <- err
+			return
 		}
+		fmt.Fprintf(std.Out, "half of it is sold (%d places): %s\n", sale.Sold(), what)
+
+		err = k.wait(ctx)
 		fmt.Fprintln(std.Out, "the killed node is back and has caught up")
 		killed <- err
 	}
+
 	selling, sold := context.WithCancel(ctx)
 	var showing sync.WaitGroup
 	showing.Go(func() { showSale(selling, std, sale, c.seats+sale.Arena.Standing()) })
@@ -119,6 +126,7 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 	if err != nil {
 		return err
 	}
+
 	select {
 	case err := <-killed:
 		if err != nil {
@@ -127,6 +135,7 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 	case <-ctx.Done():
 		return fmt.Errorf("the killed node did not come back: %w", ctx.Err())
 	}
+
 	result, err := check.Run(ctx, check.Input{History: outcome.Run, Endpoints: cluster.Endpoints()}, check.Options{})
 	if err != nil {
 		return err

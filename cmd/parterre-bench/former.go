@@ -26,12 +26,17 @@ func formerCommands(std cli.Streams) []*cobra.Command {
 // renamed hides a command under a former name. Before it runs, its flags get the values that translate returns.
 func renamed(name string, cmd *cobra.Command, translate func() (map[string]string, error)) *cobra.Command {
 	cmd.Long = fmt.Sprintf("%s is a former name of `parterre-bench %s`.\n\n%s", name, cmd.Name(), cmd.Short)
-	cmd.Use, cmd.Hidden = name, true
+	cmd.Use = name
+	cmd.Hidden = true
 	if translate == nil {
 		return cmd
 	}
+
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		values, err := translate()
+		if err != nil {
+			return err
+		}
 		for flag, value := range values {
 			if !cmd.Flags().Changed(flag) {
 				err = errors.Join(err, cmd.Flags().Set(flag, value))

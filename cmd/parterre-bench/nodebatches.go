@@ -39,6 +39,10 @@ func batches(ctx context.Context, cluster *nodes.Cluster) (*report.Buckets, erro
 // scrapeBatches adds one node's histogram.
 func scrapeBatches(ctx context.Context, n *nodes.Node, all *report.Buckets, upTo map[float64]int64) error {
 	metrics, err := n.Metrics(ctx)
+	if err != nil {
+		return err
+	}
+
 	for series, value := range metrics {
 		name, ours := strings.CutPrefix(series, batchSeries+"_")
 		switch {
@@ -55,15 +59,19 @@ func scrapeBatches(ctx context.Context, n *nodes.Node, all *report.Buckets, upTo
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // value returns the value of a node's series without labels.
 func value(ctx context.Context, n *nodes.Node, name string) (float64, error) {
 	series, err := n.Metrics(ctx)
-	value, found := series[name]
-	if err == nil && !found {
-		err = fmt.Errorf("%s has no %s", n.Name, name)
+	if err != nil {
+		return 0, err
 	}
-	return value, err
+
+	value, found := series[name]
+	if !found {
+		return 0, fmt.Errorf("%s has no %s", n.Name, name)
+	}
+	return value, nil
 }

@@ -48,17 +48,19 @@ func runQuality(c qualityConfig, std cli.Streams) error {
 	if c.rounds < 1 {
 		return fmt.Errorf("--rounds: want 1 or more, not %d", c.rounds)
 	}
+
 	runs := make([][]*quality.Result, c.rounds)
 	for i := range runs {
 		o := quality.Options{Venue: c.venue, Crowd: c.venue.Seed + uint64(i), Insist: c.insist}
 		o.Venue.Seed = o.Crowd
 		d, results, err := quality.Compare(o)
-		if d == nil {
-			return err // a mistake in the call: the venue cannot be made
-		}
 		if err != nil {
+			if d == nil {
+				return err // a mistake in the call: the venue cannot be made
+			}
 			return cli.Fail(cli.ExitFailure, err)
 		}
+
 		if i == 0 && c.out != "" {
 			if err := drawQuality(c.out, d, results); err != nil {
 				return cli.Fail(cli.ExitFailure, err)

@@ -192,7 +192,9 @@ func (r *rejoin) insist(ctx context.Context, order func(context.Context) (*clien
 func (r *rejoin) phase(ctx context.Context, name string, do func(context.Context) error) (p99 float64, err error) {
 	loaded, cancel := context.WithCancel(ctx)
 	defer cancel()
-	begin, seen := time.Now(), r.c.state.history()
+
+	begin := time.Now()
+	seen := r.c.state.history()
 	var paced atomic.Int64
 	var result *many.Result
 	var driving errgroup.Group
@@ -210,13 +212,18 @@ func (r *rejoin) phase(ctx context.Context, name string, do func(context.Context
 		file := fmt.Sprintf("%d-%s", r.round, strings.ReplaceAll(name, " ", "-"))
 		return profile(ctx, r.c.profiles, r.c.window, r.cluster.Nodes[:2], file)
 	})
+
 	err = do(ctx)
 	cancel()
 	if err := errors.Join(err, driving.Wait()); err != nil {
 		return 0, err
 	}
+
+	// Partial result: the latencies do not come from the history, so they are printed even if only a part of it can be
+	// read.
 	gap, _, err := seen.LongestGap()
-	return r.print(name, result, gap), err
+	p99 = r.print(name, result, gap)
+	return p99, err
 }
 
 func (r *rejoin) print(name string, result *many.Result, gap time.Duration) (p99 float64) {

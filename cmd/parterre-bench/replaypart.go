@@ -28,12 +28,10 @@ func (c *replayConfig) readPart() error {
 	if c.partText == "" {
 		return nil
 	}
-	first, second, _ := strings.Cut(c.partText, "/")
-	number, errNumber := strconv.Atoi(typed.Trim(first))
-	of, errOf := strconv.Atoi(typed.Trim(second))
-	c.part = &history.Part{Number: number, Of: of}
+
+	c.part = parsePart(c.partText)
 	switch {
-	case errNumber != nil || errOf != nil || !c.part.Valid():
+	case c.part == nil:
 		return fmt.Errorf("--part: %q: want this part and the number of parts, as 2/4; at most %d", c.partText,
 			history.MaxParts)
 	case len(c.endpoints) == 0:
@@ -44,6 +42,25 @@ func (c *replayConfig) readPart() error {
 		return errors.New("--part and --room: choose one, since histories do not have the visits to a room")
 	}
 	return nil
+}
+
+// parsePart reads a text such as 2/4. It returns nil unless the text names a valid part.
+func parsePart(text string) *history.Part {
+	first, second, _ := strings.Cut(text, "/")
+	number, err := strconv.Atoi(typed.Trim(first))
+	if err != nil {
+		return nil
+	}
+	of, err := strconv.Atoi(typed.Trim(second))
+	if err != nil {
+		return nil
+	}
+
+	part := &history.Part{Number: number, Of: of}
+	if !part.Valid() {
+		return nil
+	}
+	return part
 }
 
 // meeting lets the parts of a replay start together, whatever their clocks say. It is an event with a seat for each
@@ -60,6 +77,7 @@ func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, partsPatience)
 	defer cancel()
+
 	m := meeting{r, cmp.Or(r.event, r.front.Events()[0].Name) + "-parts"}
 	hold, err := m.arrive(ctx)
 	if err != nil {
@@ -72,25 +90,32 @@ func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
 			_ = r.api.Release(ctx, m.key, hold.Hold) // otherwise the hold expires
 		}
 	}()
+
 	fmt.Fprintf(r.std.Err, "part %s waits for the others, for %s at most\n", r.part, partsPatience)
 	if err := m.wait(ctx, 'f'); err != nil {
 		return nil, err
 	}
+
 	if stage, err = r.createEvents(ctx); err != nil {
 		return nil, err
 	}
 	for _, e := range stage.Events { // the check needs the TTL to read the nodes' time from deadlines
 		stage.Run.Allow(e.Number, 0, uint32(e.HoldTTL.Seconds()))
 	}
+
 	if _, err := r.api.Confirm(ctx, m.key, client.ConfirmRequest{Hold: hold.Hold}); err != nil {
 		return nil, fmt.Errorf("event %s: %w", m.key, err)
 	}
 	if err := m.wait(ctx, 'h'); err != nil {
 		return nil, err
 	}
+
 	first, err := r.api.Orders(ctx, m.key, client.ListQuery{Limit: 1}, client.Strong())
-	if err != nil || len(first.Orders) == 0 {
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot read the orders of event %s", m.key), err)
+	}
+	if len(first.Orders) == 0 {
+		return nil, fmt.Errorf("cannot read the orders of event %s", m.key)
 	}
 	stage.Run.Part = &history.Part{Number: r.part.Number, Of: r.part.Of, Run: first.Orders[0].Order}
 	return stage, nil

@@ -85,16 +85,21 @@ func (c *comparison) describe(command *report.Command, targets []replayTarget) (
 	startsOurs := slices.Contains(targets, ourTarget) && len(c.endpoints) == 0
 	switch s := &command.Settings; {
 	case startsOurs:
-		s.Nodes, s.Processes, s.LogStore = 3, "one system at a time on this machine, beside the load", c.logStore
+		s.Nodes = 3
+		s.Processes = "one system at a time on this machine, beside the load"
+		s.LogStore = c.logStore
 	case len(c.endpoints) == 0:
 		s.Processes = ""
 	}
+
 	startsAny := startsOurs || slices.ContainsFunc(targets, replayTarget.isDatabase)
 	if startsAny && (c.report != "" || c.output == "json") {
-		command.Machine, err = report.ThisMachine(os.TempDir())
+		if command.Machine, err = report.ThisMachine(os.TempDir()); err != nil {
+			return err
+		}
 		command.Machine.LoadOnly = len(c.endpoints) > 0
 	}
-	return err
+	return nil
 }
 
 // playOn plays the trace on a running system, and adds its column. Parterre has endpoints in place of a URL.

@@ -276,22 +276,27 @@ func TestRetiredNamesOfProcesses(t *testing.T) {
 	if !errors.Is(err, peers.ErrEnded) || failed == nil {
 		t.Errorf("%v; %v", err, failed)
 	}
+
 	free, err := peers.FreeAddr()
 	noError(t, err)
 	for endpoint, want := range map[string]string{free: free, "https://[::1]/": "[::1]:443", "ftp://a": "", "a/b": ""} {
 		addr, secure, err := wire.Endpoint(endpoint)
-		if addr != want || secure != strings.HasPrefix(endpoint, "https") ||
-			errors.Is(err, wire.ErrEndpoint) != (want == "") {
+		if errors.Is(err, wire.ErrEndpoint) != (want == "") || addr != want ||
+			secure != strings.HasPrefix(endpoint, "https") {
 			t.Errorf("%s: %s, %t, %v", endpoint, addr, secure, err)
 		}
 	}
+
 	next, sold := peertest.Pairs(2)
 	for party := new(peers.Party); next(party); {
 		sold.Add(party)
 	}
-	sum, one := peers.NewMeasured(), peers.NewMeasured()
+
+	sum := peers.NewMeasured()
+	one := peers.NewMeasured()
 	peers.Record(one.Hold, time.Second)
-	one.Orders, sum.Elapsed = sold.Orders(), time.Second
+	one.Orders = sold.Orders()
+	sum.Elapsed = time.Second
 	sum.Add(one)
 	if sum.OrdersPerSecond() != float64(peertest.Hall.Seats()) || sum.Requests != 1 {
 		t.Errorf("%+v", sum)

@@ -27,6 +27,7 @@ func TestTheRecordDaySellsOnlyToPeopleWithACode(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d\n%s\n%s", code, out.String(), errs.String())
 	}
+
 	for _, want := range []string{
 		`Tickets: [1-9]\d* of 400 sold in \d+ orders, 0 doubled, 0 lost`, "Errors: 0 for people with a code",
 		"killed with SIGKILL", "40 people with a code, 160 without", "every promise held",
@@ -36,10 +37,14 @@ func TestTheRecordDaySellsOnlyToPeopleWithACode(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", want, out.String())
 		}
 	}
+
 	page, err := os.ReadFile(filepath.Join(dir, "index.html"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, want := range []string{"&lt;i&gt;Day", "invitation_required", "pass_required", "killed with SIGKILL"} {
 		if !strings.Contains(string(page), want) {
-			t.Errorf("the page lacks %q (%v)", want, err)
+			t.Errorf("the page lacks %q", want)
 		}
 	}
 }

@@ -47,6 +47,7 @@ func showTrace(file string, head int, asJSON bool, std cli.Streams) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+
 	var first []json.RawMessage
 	tally, err := trace.NewTally(r, func(rec *trace.Record) (err error) {
 		if len(first) == head {
@@ -54,14 +55,17 @@ func showTrace(file string, head int, asJSON bool, std cli.Streams) error {
 		}
 		text := []byte(lineOf(rec))
 		if asJSON {
-			text, err = json.Marshal(rec)
+			if text, err = json.Marshal(rec); err != nil {
+				return err
+			}
 		}
 		first = append(first, text)
-		return err
+		return nil
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+
 	out := bufio.NewWriter(std.Out)
 	if asJSON {
 		err = writeTraceJSON(out, r, tally, first)

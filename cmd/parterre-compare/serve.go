@@ -39,9 +39,13 @@ func runServe(ctx context.Context, c *compareConfig, std cli.Streams) error {
 	if !known {
 		return fmt.Errorf("--serve %s: want postgres or redis", c.serve)
 	}
-	if _, err := peer.Program(); err != nil || c.findOnly {
+	if _, err := peer.Program(); err != nil {
 		return cli.Fail(cli.ExitFailure, err)
 	}
+	if c.findOnly {
+		return nil
+	}
+
 	return cli.Fail(cli.ExitFailure, serve(ctx, peer, c.workDir, std))
 }
 

@@ -92,11 +92,14 @@ func (t *tally) readAmount(text string) (float64, error) {
 			return amount, nil
 		}
 	}
+
 	multiple := 1.0
 	if parts := withUnit.FindStringSubmatch(typed.PlainSpaces(text)); parts != nil {
-		text, multiple = parts[1], multiples[parts[2]]
+		text = parts[1]
+		multiple = multiples[parts[2]]
 		t.noteUnit(parts[3])
 	}
+
 	n, ok := typed.ReadNumber(text)
 	switch {
 	case !ok:
@@ -107,8 +110,12 @@ func (t *tally) readAmount(text string) (float64, error) {
 	default:
 		return 0, fmt.Errorf("could mean two numbers: write %s or %s.%s0", n.Thousands().Whole, n.Whole, n.Fraction)
 	}
+
 	amount, err := strconv.ParseFloat(n.Whole+"."+n.Fraction, 64)
-	return amount * multiple, err
+	if err != nil {
+		return 0, err
+	}
+	return amount * multiple, nil
 }
 
 // finishCounts turns rates and running totals into arrivals.

@@ -80,6 +80,7 @@ func (c *clock) read(text string) (time.Time, error) {
 	if at, ok := unixTime(text); ok {
 		return at, nil
 	}
+
 	from, until := secondsIn(text)
 	sinceMinute := time.Duration(0)
 	if until > from {
@@ -89,10 +90,15 @@ func (c *clock) read(text string) (time.Time, error) {
 	if minute, isKnown := c.minutes[string(c.key)]; isKnown {
 		return minute.Add(sinceMinute), nil
 	}
+
 	m, err := readTime(text, c.dates, c.zone)
-	if err != nil || m.IsDay {
-		return time.Time{}, cmp.Or(err, errDayOnly)
+	if err != nil {
+		return time.Time{}, err
 	}
+	if m.IsDay {
+		return time.Time{}, errDayOnly
+	}
+
 	if len(c.minutes) == maxRemembered {
 		clear(c.minutes)
 	}

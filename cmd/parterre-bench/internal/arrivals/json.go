@@ -257,11 +257,15 @@ func (w *walker) take(e *entry) error {
 			return nil
 		}
 	}
+
 	isTaken, err := w.log.takeValue(e, w.wrappers)
+	if err != nil {
+		return err
+	}
 	if isTaken {
 		w.entries++
 	}
-	return err
+	return nil
 }
 
 // text returns an entry for --arrivals-match, with each field as "name":"value".

@@ -55,11 +55,15 @@ func (t *tally) takeK6Request(line int, text string) error {
 	if err := t.addPending(); err != nil {
 		return err
 	}
+
 	at, ok, err := t.timeOf(line, text)
+	if err != nil {
+		return err
+	}
 	if ok {
 		t.pending = k6Request{line, text, at}
 	}
-	return err
+	return nil
 }
 
 func (t *tally) takeK6Other(metric, text, value string) error {

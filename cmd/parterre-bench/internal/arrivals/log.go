@@ -65,11 +65,15 @@ func (l *logReader) readLines(text *bufio.Reader) error {
 		if !l.matches(line) {
 			return nil
 		}
+
 		isTaken, err := l.takeLine(number, line, 0)
+		if err != nil {
+			return err
+		}
 		if !isTaken {
 			l.skipTimeless(number)
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
@@ -193,11 +197,16 @@ func (l *logReader) takeValue(e *entry, wrappers int) (isTaken bool, err error) 
 			continue
 		}
 		if line := bytes.TrimSpace(f.value); len(line) > 0 && (e.time == "" || l.isWrappedRequest(line)) {
-			if isTaken, err := l.takeLine(e.line, line, wrappers+1); isTaken || err != nil {
-				return true, err
+			isTaken, err := l.takeLine(e.line, line, wrappers+1)
+			if err != nil {
+				return false, err
+			}
+			if isTaken {
+				return true, nil
 			}
 		}
 	}
+
 	if e.time == "" {
 		return false, nil
 	}

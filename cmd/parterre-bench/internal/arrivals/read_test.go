@@ -112,11 +112,15 @@ func readOne(file io.Reader, o Options) (*trace.Curve, []string, error) {
 	if err := r.Add("file", file); err != nil {
 		return nil, nil, err
 	}
+
 	c, report, err := r.Curve()
+	if err != nil {
+		return nil, nil, err
+	}
 	for i := range report {
 		report[i] = strings.TrimPrefix(report[i], "file: ")
 	}
-	return c, report, err
+	return c, report, nil
 }
 
 func expect(t *testing.T, file string, o Options, want trace.Curve, inReport string) {

@@ -62,6 +62,7 @@ func (t *Trace) addChart(c trace.Chart) error {
 	if v.Places() > seatmap.MaxSeats {
 		return fmt.Errorf("its %d places would all become seats, and a chart has %d at most", v.Places(), seatmap.MaxSeats)
 	}
+
 	type object = map[string]any
 	var rows []object
 	seats := 0
@@ -70,6 +71,7 @@ func (t *Trace) addChart(c trace.Chart) error {
 		rows = append(rows, object{"key": strconv.Itoa(len(rows) + 1), "rank": len(rows), "seats": run})
 		seats += count
 	}
+
 	h := hall{trace.Seat: make([]uint32, v.Seats())}
 	for _, row := range v.Rows {
 		for i := range row.Labels {
@@ -86,10 +88,14 @@ func (t *Trace) addChart(c trace.Chart) error {
 			addRow(min(left, areaRowSeats))
 		}
 	}
+
 	document, err := json.Marshal(object{
 		"categories": []object{{"key": "1"}}, "sections": []object{{"key": "A", "category": "1", "rows": rows}},
 	})
+	if err != nil {
+		return err
+	}
 	t.Charts = append(t.Charts, trace.Chart{Name: fmt.Sprintf("plain-%.8x", sha256.Sum256(document)), Document: document})
 	t.halls = append(t.halls, h)
-	return err
+	return nil
 }

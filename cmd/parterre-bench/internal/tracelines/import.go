@@ -149,9 +149,13 @@ func (im *importer) addChart(c *trace.Chart) error {
 	if err != nil {
 		return err
 	}
+
 	index, err := im.out.AddChart(*c)
+	if err != nil {
+		return err
+	}
 	im.charts[c.Name] = defined{index, h}
-	return err
+	return nil
 }
 
 func (im *importer) addEvent(e *event) error {
@@ -164,6 +168,7 @@ func (im *importer) addEvent(e *event) error {
 	case chart.hall == nil:
 		return fmt.Errorf("unknown chart %.60q: define it in an earlier line", e.Chart)
 	}
+
 	var settings client.Settings
 	if len(e.Settings) > 0 {
 		if err := decode(e.Settings, &settings); err != nil {
@@ -177,13 +182,19 @@ func (im *importer) addEvent(e *event) error {
 	if seconds <= 0 || e.HoldTTLSeconds != 0 && e.HoldTTLSeconds != seconds {
 		return errors.New("hold_ttl_seconds must be above 0, and equal in the event and its settings")
 	}
-	e.Event.Chart, e.HoldTTLSeconds = chart.index, seconds
+
+	e.Event.Chart = chart.index
+	e.HoldTTLSeconds = seconds
 	if err := e.completeSettings(chart.hall); err != nil {
 		return err
 	}
+
 	index, err := im.out.AddEvent(e.Event)
+	if err != nil {
+		return err
+	}
 	im.events[e.Name] = defined{index, chart.hall}
-	return err
+	return nil
 }
 
 // completeSettings adds the settings without which a replay would sell nothing. Complete settings keep their bytes.
