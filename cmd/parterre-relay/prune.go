@@ -46,8 +46,13 @@ func prune(ctx context.Context, db *sql.DB, before time.Time) error {
 		if err != nil {
 			return err
 		}
-		if events, err := result.RowsAffected(); err != nil || events == 0 {
+
+		events, err := result.RowsAffected()
+		if err != nil {
 			return err
+		}
+		if events == 0 {
+			return nil
 		}
 	}
 }

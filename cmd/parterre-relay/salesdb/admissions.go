@@ -168,10 +168,14 @@ func (r *rows) replaceMoves(moves lostMoves) error {
 func (r *rows) replaceUnrepairedMoves(moves lostMoves) error {
 	order := moves.lost[0].orderKey
 	ended, err := r.ticketsOf(endedTickets, order)
+	if err != nil {
+		return err
+	}
+
 	for _, t := range ended[order] {
 		if t.isLost() && slices.ContainsFunc(moves.lost, func(m ticketMove) bool { return m.to == t.name }) {
 			return r.replaceMoves(moves)
 		}
 	}
-	return err
+	return nil
 }

@@ -26,14 +26,19 @@ func (r *rows) findUnusual(changes []client.Change) error {
 			touched[orderKey{c.Event, c.From.Order}] = true
 		}
 	}
+
 	ended, err := r.ticketsOf(endedTickets, slices.Collect(maps.Keys(touched))...)
+	if err != nil {
+		return err
+	}
+
 	r.isUnusual = map[orderKey]bool{}
 	for order := range touched {
 		r.isUnusual[order] = slices.ContainsFunc(ended[order], func(t *storedTicket) bool {
 			return t.isLost() || t.isRenamed()
 		})
 	}
-	return err
+	return nil
 }
 
 var errOvertaken = errors.New("a shop has written a later sale of a ticket meanwhile")
@@ -48,13 +53,18 @@ func (r *rows) checkUsual() error {
 			usual = append(usual, order)
 		}
 	}
+
 	ended, err := r.ticketsOf(endedTickets, usual...)
+	if err != nil {
+		return err
+	}
+
 	for _, tickets := range ended {
 		if slices.ContainsFunc(tickets, (*storedTicket).isRenamed) {
 			return errOvertaken
 		}
 	}
-	return err
+	return nil
 }
 
 // comeBack renames an order's earlier tickets for the places that it gets again. An end after the change is

@@ -163,6 +163,10 @@ func (c *Copier) countPartitions(ctx context.Context) (int, error) {
 // partitions asks how many there are, and gives each a position: before its first change.
 func (c *Copier) partitions(ctx context.Context) (int, error) {
 	count, err := c.countPartitions(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	for partition := range count {
 		_, err := c.DB.ExecContext(ctx, `insert into positions (partition_number, position) values ($1, '0')
 			on conflict do nothing`, partition)
@@ -170,7 +174,7 @@ func (c *Copier) partitions(ctx context.Context) (int, error) {
 			return 0, err
 		}
 	}
-	return count, err
+	return count, nil
 }
 
 // next copies the next page of a partition.

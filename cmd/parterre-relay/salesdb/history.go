@@ -125,10 +125,16 @@ func (c *Copier) eachKeptChange(ctx context.Context, do func(*client.Change)) (i
 
 func (c *Copier) previewLists(ctx context.Context, partition int) error {
 	events, err := c.events(ctx, partition)
-	for i := 0; i < len(events) && err == nil; i++ {
-		err = c.eachPortion(ctx, events[i], func([]*client.Order) error { return nil })
+	if err != nil {
+		return err
 	}
-	return err
+
+	for _, event := range events {
+		if err := c.eachPortion(ctx, event, func([]*client.Order) error { return nil }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *Copier) inspectChanges(ctx context.Context, changes []client.Change) error {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"embed"
-	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -73,12 +72,19 @@ func Apply(ctx context.Context, db *sql.DB, table string, schema fs.FS) error {
 // numbersOf returns the numbers of a schema's steps, in order.
 func numbersOf(schema fs.FS) (numbers []int, err error) {
 	files, err := fs.Glob(schema, "*.sql")
+	if err != nil {
+		return nil, err
+	}
+
 	for _, file := range files {
-		number, wrong := strconv.Atoi(strings.TrimSuffix(file, ".sql"))
-		numbers, err = append(numbers, number), errors.Join(err, wrong)
+		number, err := strconv.Atoi(strings.TrimSuffix(file, ".sql"))
+		if err != nil {
+			return nil, err
+		}
+		numbers = append(numbers, number)
 	}
 	slices.Sort(numbers)
-	return numbers, err
+	return numbers, nil
 }
 
 func inTransaction(ctx context.Context, db *sql.DB, do func(*sql.Tx) error) error {

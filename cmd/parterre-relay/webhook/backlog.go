@@ -50,7 +50,11 @@ func (s *Sender) withFormerEndpoints(ctx context.Context) (map[string]*Endpoint,
 	for i := range s.config.Endpoints {
 		all[s.config.Endpoints[i].Name] = &s.config.Endpoints[i]
 	}
+
 	names, err := list(ctx, s.db, scanText, `select endpoint from webhook_endpoints`)
+	if err != nil {
+		return nil, err
+	}
 	for _, name := range names {
 		if all[name] == nil {
 			s.log.Warn("messages pile up for an endpoint that is not in the file: add it again, or remove it",
@@ -58,5 +62,5 @@ func (s *Sender) withFormerEndpoints(ctx context.Context) (map[string]*Endpoint,
 			all[name] = &Endpoint{Name: name}
 		}
 	}
-	return all, err
+	return all, nil
 }

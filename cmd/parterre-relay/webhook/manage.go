@@ -54,9 +54,15 @@ func changeEndpoint(ctx context.Context, db *sql.DB, endpoint, ofEndpoint, ofPos
 		if err != nil {
 			return err
 		}
-		if n, err := result.RowsAffected(); err != nil || n == 0 {
+
+		n, err := result.RowsAffected()
+		if err != nil {
 			return errors.Join(fmt.Errorf("there is no endpoint %q", endpoint), err)
 		}
+		if n == 0 {
+			return fmt.Errorf("there is no endpoint %q", endpoint)
+		}
+
 		_, err = tx.ExecContext(ctx, ofPositions, endpoint)
 		return err
 	})

@@ -72,12 +72,16 @@ func (t *turn) readUnsent(ctx context.Context) error {
 	if !t.stored.hasUnsent {
 		return nil
 	}
+
 	entries, err := t.positions.unsent(ctx, t.event)
+	if err != nil {
+		return err
+	}
 	for _, e := range entries {
 		e.hasFailed = true // it waits if the event is paused
 		t.window.add(e)
 	}
-	return err
+	return nil
 }
 
 func (t *turn) readPage(ctx context.Context) error {
