@@ -33,9 +33,13 @@ func files(t *testing.T, extension, but string) map[string]string {
 		case d.IsDir() || filepath.Ext(path) != extension || d.Name() == but:
 			return nil
 		}
+
 		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
 		found[path] = string(text)
-		return err
+		return nil
 	})
 	if err != nil || len(found) < 10 {
 		t.Fatalf("%d files: %v", len(found), err)

@@ -81,11 +81,17 @@ var translators = map[string]func(string) (string, error){
 	"uint": wholeNumber, "uint16": wholeNumber, "uint32": wholeNumber, "uint64": wholeNumber,
 	"bool": func(text string) (string, error) {
 		yes, err := typed.YesOrNo(text)
-		return strconv.FormatBool(yes), err
+		if err != nil {
+			return "", err
+		}
+		return strconv.FormatBool(yes), nil
 	},
 	"duration": func(text string) (string, error) {
 		d, err := typed.Duration(text)
-		return d.String(), err
+		if err != nil {
+			return "", err
+		}
+		return d.String(), nil
 	},
 	"stringSlice": func(text string) (string, error) {
 		if !strings.Contains(text, `"`) {
@@ -129,18 +135,25 @@ func List(text string) []string {
 var programmers = regexp.MustCompile(`^(?:(0[xob][0-9a-fA-F_]+|[1-9][0-9_]*)|\d+(?:\.\d+)?[eE]\+?\d\d?)$`)
 
 func wholeNumber(text string) (string, error) {
-	text, sign := strings.TrimPrefix(typed.Trim(text), "+"), ""
+	text = strings.TrimPrefix(typed.Trim(text), "+")
+	sign := ""
 	if rest, isNegative := strings.CutPrefix(text, "-"); isNegative {
-		text, sign = rest, "-"
+		text = rest
+		sign = "-"
 	}
+
 	if form := programmers.FindStringSubmatch(text); form != nil && form[1] != "" {
 		return sign + text, nil
 	} else if form != nil {
 		value, _ := strconv.ParseFloat(text, 64) // the pattern has matched it
 		text = strconv.FormatFloat(value, 'f', -1, 64)
 	}
+
 	n, err := typed.Whole(text)
-	return sign + strconv.FormatInt(n, 10), err
+	if err != nil {
+		return "", err
+	}
+	return sign + strconv.FormatInt(n, 10), nil
 }
 
 // byteCount parses a number with an optional unit, such as 64MiB or 1 GB. All 64-bit flags count bytes.

@@ -13,9 +13,11 @@ import (
 func CheckCommands(t *testing.T, root *cobra.Command) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(nearest("released/testdata/released"), "*", root.Name()+".commands"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no release has recorded the commands of %s: %v", root.Name(), err)
+	must(t, err)
+	if len(files) == 0 {
+		t.Fatalf("no release has recorded the commands of %s", root.Name())
 	}
+
 	for _, file := range files {
 		for line := range strings.Lines(string(Read(t, file))) {
 			path, names, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -24,6 +26,7 @@ func CheckCommands(t *testing.T, root *cobra.Command) {
 				t.Errorf("%s: the command %q is gone", file, path)
 				continue
 			}
+
 			if cmd.DisableFlagParsing { // another program gets its flags, and checks them
 				continue
 			}

@@ -62,8 +62,9 @@ func must(t *testing.T, err error) {
 func Files(t *testing.T, name string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(nearest(root), "*", name))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no release has the fixture %s: %v", name, err)
+	must(t, err)
+	if len(files) == 0 {
+		t.Fatalf("no release has the fixture %s", name)
 	}
 	return files
 }

@@ -113,8 +113,10 @@ func TestRetiredNamesOfALog(t *testing.T) {
 	before, err := raftlog.HasState(config.Dir)
 	must(t, err)
 	must(t, raftlog.Bootstrap(config))
-	if after, err := raftlog.HasState(config.Dir); before || !after || err != nil {
-		t.Errorf("state before the bootstrap: %t; after it: %t, %v", before, after, err)
+	after, err := raftlog.HasState(config.Dir)
+	must(t, err)
+	if before || !after {
+		t.Errorf("state before the bootstrap: %t; after it: %t", before, after)
 	}
 }
 

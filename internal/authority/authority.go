@@ -101,18 +101,28 @@ func Parse(text []byte) (*Authority, error) {
 func (a *Authority) read(block *pem.Block) error {
 	if block.Type == certificateBlock {
 		certificate, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return err
+		}
 		a.trusted = append(a.trusted, certificate)
-		return err
+		return nil
 	}
 	if a.key != nil || !strings.HasSuffix(block.Type, keyBlock) {
 		return nil
 	}
+
+	const wantECDSA = "the private key must be an ECDSA key, such as P-256, in PKCS #8 and without a password"
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
-	key, isECDSA := parsed.(*ecdsa.PrivateKey)
-	if err != nil || !isECDSA {
-		return errors.New("the private key must be an ECDSA key, such as P-256, in PKCS #8 and without a password")
+	if err != nil {
+		return errors.New(wantECDSA)
 	}
-	a.key, a.keyDER = key, block.Bytes
+	key, isECDSA := parsed.(*ecdsa.PrivateKey)
+	if !isECDSA {
+		return errors.New(wantECDSA)
+	}
+
+	a.key = key
+	a.keyDER = block.Bytes
 	return nil
 }
 

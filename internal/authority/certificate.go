@@ -54,13 +54,16 @@ func (a *Authority) template(node string, hosts []string, now time.Time) *x509.C
 	if c.NotAfter.After(a.NotAfter()) {
 		c.NotAfter = a.NotAfter()
 	}
+
 	for _, host := range slices.Compact(slices.Sorted(slices.Values(hosts))) {
+		if host == "" || host == node {
+			continue
+		}
 		switch address, err := netip.ParseAddr(host); {
-		case host == "", host == node, address.IsUnspecified():
-		case err == nil:
-			c.IPAddresses = append(c.IPAddresses, address.AsSlice())
-		default:
+		case err != nil:
 			c.DNSNames = append(c.DNSNames, host)
+		case !address.IsUnspecified():
+			c.IPAddresses = append(c.IPAddresses, address.AsSlice())
 		}
 	}
 	return c

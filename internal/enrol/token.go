@@ -49,12 +49,19 @@ func ParseToken(pasted string) (Token, error) {
 	if found[1] != tokenPrefix {
 		return Token{}, errNewerToken
 	}
-	const sealAt, wordsAt = sha256.Size, sha256.Size + authority.SealBytes
+
 	raw, err := base64.RawURLEncoding.Strict().DecodeString(found[2])
-	sumAt := len(raw) - crc32.Size
-	if err != nil || sumAt < wordsAt || binary.BigEndian.Uint32(raw[sumAt:]) != crc32.ChecksumIEEE(raw[:sumAt]) {
+	if err != nil {
 		return Token{}, errDamaged
 	}
+
+	const sealAt = sha256.Size
+	const wordsAt = sealAt + authority.SealBytes
+	sumAt := len(raw) - crc32.Size
+	if sumAt < wordsAt || binary.BigEndian.Uint32(raw[sumAt:]) != crc32.ChecksumIEEE(raw[:sumAt]) {
+		return Token{}, errDamaged
+	}
+
 	words := strings.Fields(string(raw[wordsAt:sumAt]))
 	if len(words) < 2 {
 		return Token{}, errDamaged

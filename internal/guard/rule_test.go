@@ -30,30 +30,41 @@ var exempt = map[string]string{
 var starters = []string{"Go", "TryGo", "AfterFunc", "DoChan"}
 
 func TestGoroutinesAreGuarded(t *testing.T) {
-	root, positions, packages := os.DirFS("../.."), token.NewFileSet(), map[string][]*ast.File{}
+	root := os.DirFS("../..")
 	for folder := range exempt {
 		if _, err := fs.Stat(root, folder); err != nil {
 			t.Errorf("remove the exemption: %v", err)
 		}
 	}
+
+	positions := token.NewFileSet()
+	packages := map[string][]*ast.File{}
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && (exempt[name] != "" || entry.Name() == "testdata" || entry.Name() == "node_modules") {
-			return fs.SkipDir
-		}
-		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+		if err != nil {
 			return err
 		}
+		if exempt[name] != "" || entry.Name() == "testdata" || entry.Name() == "node_modules" {
+			return fs.SkipDir
+		}
+		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			return nil
+		}
+
 		source, err := fs.ReadFile(root, name)
 		if err != nil {
 			return err
 		}
 		file, err := parser.ParseFile(positions, name, source, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
 		packages[path.Dir(name)] = append(packages[path.Dir(name)], file)
-		return err
+		return nil
 	})
 	if err != nil || packages["httpapi"] == nil {
 		t.Fatalf("the source was not read: %v", err)
 	}
+
 	for _, files := range packages {
 		for _, at := range unguarded(files) {
 			t.Errorf("%s: say what a panic ends, with guard.Connection, guard.Task or guard.Process", positions.Position(at))

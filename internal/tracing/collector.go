@@ -54,12 +54,17 @@ func (v variable) wrong(advice string) error { return errors.New(v.name + ": " +
 
 // readCollector returns the collector that the variables name; nil = traces are off.
 func readCollector() (*collector, error) {
-	if wanted, err := isWanted(); !wanted {
+	wanted, err := isWanted()
+	if err != nil {
 		return nil, err
+	}
+	if !wanted {
+		return nil, nil
 	}
 	if v := read("PROTOCOL"); v.value != "" && v.value != "http/protobuf" {
 		return nil, v.wrong("only http/protobuf works; collectors take it at port 4318")
 	}
+
 	endpoint := read("ENDPOINT")
 	to, err := url.Parse(cmp.Or(endpoint.value, "http://localhost:4318"))
 	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
@@ -68,11 +73,13 @@ func readCollector() (*collector, error) {
 	if endpoint.name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
 		to = to.JoinPath("v1/traces")
 	}
+
 	timeout := read("TIMEOUT")
 	millis, err := strconv.ParseInt(cmp.Or(timeout.value, "10000"), 10, 32)
 	if err != nil || millis <= 0 {
 		return nil, timeout.wrong("write a number of milliseconds above 0")
 	}
+
 	header, err := readHeader()
 	if err != nil {
 		return nil, err
@@ -144,13 +151,18 @@ func (c *collector) UploadTraces(ctx context.Context, spans []*otlp.ResourceSpan
 		_ = w.Close()
 		body = packed.Bytes()
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	for pause := firstPause; ; pause *= 2 {
 		wait, err := c.post(ctx, body)
+		if err == nil {
+			return nil
+		}
 		if wait == 0 {
 			return err
 		}
+
 		select {
 		case <-time.After(wait + rand.N(pause)):
 		case <-ctx.Done():

@@ -106,22 +106,29 @@ func (r *release) writeArchives() error {
 		if entry.IsDir() || path.Ext(name) == ".go" {
 			return nil
 		}
+
 		info, err := os.Stat(name)
 		if err != nil {
 			return err
 		}
 		data, err := os.ReadFile(name)
+		if err != nil {
+			return err
+		}
+
 		if path.Ext(name) == ".yaml" {
 			data = ownImage.ReplaceAllLiteral(data, []byte("parterre:"+r.version))
 		}
 		deploy[name] = file{data: data, mode: int64(fixedMode(info.Mode()))}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	for _, p := range r.platforms {
-		name, files := r.name(p.system+"_"+p.arch), tree{}
+		name := r.name(p.system + "_" + p.arch)
+		files := tree{}
 		files.put(name, p.programs, r.legal, deploy)
 		err = errors.Join(err, r.writeTarGz(name+".tar.gz", files.withParents()))
 	}

@@ -133,10 +133,13 @@ func (b *buyer) address(link string) string {
 func (b *buyer) show(answer *http.Response, err error) {
 	must(b.t, err)
 	defer func() { _ = answer.Body.Close() }()
+
 	page, err := io.ReadAll(answer.Body)
-	b.at, b.page = answer.Request.URL, string(page)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		b.t.Fatalf("%s: %s, %v\n%s", b.at, answer.Status, err, page)
+	must(b.t, err)
+	b.at = answer.Request.URL
+	b.page = string(page)
+	if answer.StatusCode != http.StatusOK {
+		b.t.Fatalf("%s: %s\n%s", b.at, answer.Status, page)
 	}
 }
 

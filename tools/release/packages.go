@@ -28,6 +28,10 @@ func (r *release) writePackages() error {
 		return fmt.Errorf("a package cannot have the version %q: give one like PACKAGE_VERSION=1.0.0", r.version)
 	}
 	platforms, err := r.linux()
+	if err != nil {
+		return err
+	}
+
 	for _, p := range platforms {
 		for _, format := range sortedKeys(packagers) {
 			err = errors.Join(err, r.writePackage(p, format))

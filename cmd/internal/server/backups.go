@@ -175,6 +175,9 @@ func FindShopFiles() (ShopFiles, error) {
 	if err != nil {
 		return ShopFiles{}, err
 	}
+
+	// Partial result: if the variables cannot be read, the files are still found by the settings. The shop's check for
+	// an unfinished restore ignores the error, and uses them.
 	variables, err := ReadVariables(ShopEnvironment)
 	beside := strings.TrimSuffix(ShopSettings, ".yaml")
 	files := ShopFiles{Keys: inShopData(cmp.Or(settings["keys"], beside+".keys"))}

@@ -40,6 +40,10 @@ func hasCredentials() bool {
 // LoadCredentials gives this process the variables with which the node reaches its archive. Its own variables win.
 func LoadCredentials() error {
 	stored, err := ReadVariables(Environment)
+	if err != nil {
+		return err
+	}
+
 	hasOwn := hasCredentials()
 	for name, value := range stored {
 		isReplaced := os.Getenv(name) != "" || hasOwn && slices.Contains(credentialVariables, name)
@@ -47,6 +51,7 @@ func LoadCredentials() error {
 			err = errors.Join(err, os.Setenv(name, value))
 		}
 	}
+
 	// Root's ~/.aws/credentials would pass a trial, but the node cannot read that file.
 	return errors.Join(err, os.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull))
 }

@@ -73,11 +73,12 @@ func onElement[T any](ctx context.Context, tab *chromedp.Target, selector, funct
 	call := chromedp.Evaluate[[]T](fmt.Sprintf(`[document.querySelector(%s)]
 		.filter(e => document.readyState === "complete" && e?.checkVisibility({visibilityProperty: true}))
 		.map(%s)`, quoted, function))
+
 	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, maxPause) {
 		var results []T
 		// An evaluation fails if the page is replaced meanwhile.
 		results, err = call(ctx, tab)
-		if len(results) > 0 {
+		if err == nil && len(results) > 0 {
 			return results[0], nil
 		}
 		time.Sleep(pause)

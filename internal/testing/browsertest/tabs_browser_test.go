@@ -27,9 +27,10 @@ func TestTestsThatShareChromiumKeepTheirFocusAndStorage(t *testing.T) {
 		_, _ = io.WriteString(w, formPage)
 	}))
 	defer site.Close()
+
 	check := func(tab context.Context, expression, want string) {
 		t.Helper()
-		if got, err := Run(tab, chromedp.Evaluate[string](expression)); got != want || err != nil {
+		if got, err := Run(tab, chromedp.Evaluate[string](expression)); err != nil || got != want {
 			t.Errorf("%s is %q, want %q: %v", expression, got, want, err)
 		}
 	}
@@ -41,6 +42,7 @@ func TestTestsThatShareChromiumKeepTheirFocusAndStorage(t *testing.T) {
 		check(tab, `enter("`+name+`")`, "visible,true,INPUT,"+name+","+name)
 		return tab
 	}
+
 	first := enter("anna")
 	enter("ben")
 	check(first, "state()", "visible,true,INPUT,anna,anna")

@@ -33,6 +33,10 @@ func (n Name) String() string {
 // now come last.
 func (p Place) Names(ctx context.Context, now time.Time) ([]Name, error) {
 	nodes, err := p.List(ctx, folder, "")
+	if err != nil {
+		return nil, err
+	}
+
 	var past, future []Name
 	for _, node := range nodes {
 		node, isFolder := strings.CutSuffix(node, "/")
@@ -53,10 +57,11 @@ func (p Place) Names(ctx context.Context, now time.Time) ([]Name, error) {
 			}
 		}
 	}
+
 	newestFirst := func(a, b Name) int { return b.At.Compare(a.At) }
 	slices.SortStableFunc(past, newestFirst)
 	slices.SortStableFunc(future, newestFirst)
-	return append(past, future...), err
+	return append(past, future...), nil
 }
 
 // Prune deletes old copies after one was sent. The sender keeps its newest 48, and the last of each of some days; 0
@@ -64,7 +69,12 @@ func (p Place) Names(ctx context.Context, now time.Time) ([]Name, error) {
 // unless the sender has the shop, since it may be the shop's last.
 func (p Place) Prune(ctx context.Context, sent Name, days int, hasShop bool) error {
 	names, err := p.Names(ctx, sent.At)
-	counts, seenDays := map[string]int{}, map[int64]bool{}
+	if err != nil {
+		return err
+	}
+
+	counts := map[string]int{}
+	seenDays := map[int64]bool{}
 	for _, name := range names {
 		counts[name.Node]++
 		isRecent := days == 0 || int(sent.At.Sub(name.At)/day) < days
@@ -74,6 +84,7 @@ func (p Place) Prune(ctx context.Context, sent Name, days int, hasShop bool) err
 			stays = counts[name.Node] <= keptNewest || isRecent && !seenDays[date] || name.String() == sent.String()
 			seenDays[date] = true
 		}
+
 		if !stays {
 			err = errors.Join(err, p.Delete(ctx, name.String()))
 		}

@@ -67,8 +67,10 @@ func send(t *testing.T, p Place, c *Copy) error {
 }
 
 func TestANewCopyAndAStoredCopyOpenWhole(t *testing.T) {
-	fresh, key := placeIn(t, t.TempDir()), fixtureKey(t)
+	fresh := placeIn(t, t.TempDir())
+	key := fixtureKey(t)
 	check(t, errors.Join(fresh.Claim(t.Context(), key.Recipient()), send(t, fresh, sampleCopy())))
+
 	for _, p := range []Place{fresh, placeIn(t, "testdata/format1")} {
 		var database []byte
 		got, err := p.Read(t.Context(), Name{"n1", sentAt}, key, func(r io.Reader) (err error) {
@@ -77,8 +79,9 @@ func TestANewCopyAndAStoredCopyOpenWhole(t *testing.T) {
 		})
 		check(t, err)
 		owner, err := p.Owner(t.Context(), key.Recipient())
+		check(t, err)
 		if !reflect.DeepEqual(got, sampleCopy()) || string(database) != "orders" || owner != ThisInstallation {
-			t.Errorf("read %+v with %q; the owner is %d, %v", got, database, owner, err)
+			t.Errorf("read %+v with %q; the owner is %d", got, database, owner)
 		}
 	}
 }
@@ -92,8 +95,12 @@ func (s cuttingStore) Get(ctx context.Context, name string) (io.ReadCloser, erro
 		return nil, err
 	}
 	defer object.Close()
+
 	all, err := io.ReadAll(object)
-	return io.NopCloser(bytes.NewReader(all[:len(all)-1])), err
+	if err != nil {
+		return nil, err
+	}
+	return io.NopCloser(bytes.NewReader(all[:len(all)-1])), nil
 }
 
 func TestDamagedCopiesAreRefused(t *testing.T) {
@@ -149,20 +156,27 @@ func TestPruningKeepsTwoDaysOfHoursAndThenOneCopyADay(t *testing.T) {
 }
 
 func TestTheStoresOwnerCanNeitherRenameACopyNorStopAServer(t *testing.T) {
-	dir, key, ctx := t.TempDir(), fixtureKey(t), t.Context()
-	p, later := placeIn(t, dir), Name{"n1", sentAt.Add(day)}
+	dir := t.TempDir()
+	key := fixtureKey(t)
+	ctx := t.Context()
+	p := placeIn(t, dir)
+	later := Name{"n1", sentAt.Add(day)}
 	duplicate := func(from, to string) { check(t, os.Link(filepath.Join(dir, from), filepath.Join(dir, to))) }
 	check(t, send(t, p, sampleCopy()))
+
 	duplicate(Name{"n1", sentAt}.String(), later.String())
 	if _, err := p.Read(ctx, later, key, nil); err == nil {
 		t.Error("an old copy passes for a new copy")
 	}
+
 	check(t, p.MarkReplaced(ctx, key.Recipient(), "former", ""))
 	check(t, p.MarkReplaced(ctx, key.Recipient(), "running", "n1"))
 	duplicate(replacedPrefix+"former", replacedPrefix+"running")
 	for host, want := range map[[2]string]bool{{"former", "n2"}: true, {"running", "n1"}: true, {"running", "n2"}: false} {
-		if got, err := p.IsReplaced(ctx, key.Recipient(), host[0], host[1]); got != want || err != nil {
-			t.Errorf("%s is replaced: %t, %v", host, got, err)
+		got, err := p.IsReplaced(ctx, key.Recipient(), host[0], host[1])
+		check(t, err)
+		if got != want {
+			t.Errorf("%s is replaced: %t", host, got)
 		}
 	}
 }

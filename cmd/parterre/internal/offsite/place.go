@@ -80,13 +80,17 @@ const (
 // nil for a server that has none yet.
 func (p Place) Owner(ctx context.Context, key *age.X25519Recipient) (Owner, error) {
 	mark, err := p.readNote(ctx, installationName)
+	if err != nil {
+		return Nobody, err
+	}
+
 	switch {
 	case mark == "":
-		return Nobody, err
+		return Nobody, nil
 	case key != nil && mark == markOf(key):
-		return ThisInstallation, err
+		return ThisInstallation, nil
 	}
-	return AnotherInstallation, err
+	return AnotherInstallation, nil
 }
 
 // Claim marks the place as that of the installation with a recovery key.
@@ -101,15 +105,23 @@ func markOf(key *age.X25519Recipient) string {
 // HasArchive reports whether any cluster has archived its log at the place.
 func (p Place) HasArchive(ctx context.Context) (bool, error) {
 	names, err := p.List(ctx, "", "")
+	if err != nil {
+		return false, err
+	}
+
 	for _, name := range names {
 		if !strings.HasSuffix(name, "/") {
 			continue
 		}
-		if text, err := p.readNote(ctx, name+"cluster.json"); text != "" || err != nil {
-			return text != "", err
+		text, err := p.readNote(ctx, name+"cluster.json")
+		if err != nil {
+			return false, err
+		}
+		if text != "" {
+			return true, nil
 		}
 	}
-	return false, err
+	return false, nil
 }
 
 // MarkReplaced records that a restore has replaced one host of a cluster, or all its hosts if node is "".
@@ -156,7 +168,10 @@ func (p Place) MarkUnfinished(ctx context.Context, key *age.X25519Recipient, clu
 func (p Place) IsUnfinished(ctx context.Context, key *age.X25519Recipient, cluster string) (bool, error) {
 	name := unfinishedPrefix + cluster
 	text, err := p.readNote(ctx, name)
-	return text == proofOf(key, name), err
+	if err != nil {
+		return false, err
+	}
+	return text == proofOf(key, name), nil
 }
 
 // MarkSuccessor records that a restored cluster has replaced all its ancestors.

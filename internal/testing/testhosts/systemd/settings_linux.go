@@ -42,6 +42,10 @@ var (
 
 func (s settings) read(file string) error {
 	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+
 	for _, line := range assignment.FindAllStringSubmatch(strings.ReplaceAll(string(text), "\\\n", " "), -1) {
 		name, value := line[1], line[2]
 		if value == "" {
@@ -49,7 +53,7 @@ func (s settings) read(file string) error {
 		}
 		s[name] = append(s[name], value)
 	}
-	return err
+	return nil
 }
 
 func (s settings) last(name string) string {
