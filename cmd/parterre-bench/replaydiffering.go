@@ -53,11 +53,11 @@ func (l *differingLimit) judge(p *report.Replay) error {
 }
 
 // traceWarnings returns a sentence for each way in which a trace is known to be incomplete.
-func traceWarnings(front *trace.Reader) (list []string) {
-	if omissions := front.LeftOut(); omissions != 0 {
+func traceWarnings(metadata *trace.Reader) (list []string) {
+	if omissions := metadata.LeftOut(); omissions != 0 {
 		list = append(list, "The recording left out: "+omissions.String()+". So this replay is not the same sale.")
 	}
-	switch trailer := front.Trailer(); {
+	switch trailer := metadata.Trailer(); {
 	case trailer == nil:
 		list = append(list, "The trace was cut off: its end is missing.")
 	case trailer.Dropped > 0:

@@ -71,14 +71,14 @@ type meeting struct {
 }
 
 // meet waits for all parts, creates the trace's events, and returns when all parts have found them unsold.
-func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
-	if len(r.front.Events()) == 0 {
+func (r *replayRun) meet(ctx context.Context) (sale *replay.Stage, err error) {
+	if len(r.metadata.Events()) == 0 {
 		return nil, fmt.Errorf("%s has no events", r.trace)
 	}
 	ctx, cancel := context.WithTimeout(ctx, partsPatience)
 	defer cancel()
 
-	m := meeting{r, cmp.Or(r.event, r.front.Events()[0].Name) + "-parts"}
+	m := meeting{r, cmp.Or(r.event, r.metadata.Events()[0].Name) + "-parts"}
 	hold, err := m.arrive(ctx)
 	if err != nil {
 		return nil, err
@@ -96,11 +96,11 @@ func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
 		return nil, err
 	}
 
-	if stage, err = r.createEvents(ctx); err != nil {
+	if sale, err = r.createEvents(ctx); err != nil {
 		return nil, err
 	}
-	for _, e := range stage.Events { // the check needs the TTL to read the nodes' time from deadlines
-		stage.Run.Allow(e.Number, 0, uint32(e.HoldTTL.Seconds()))
+	for _, e := range sale.Events { // the check needs the TTL to read the nodes' time from deadlines
+		sale.Run.Allow(e.Number, 0, uint32(e.HoldTTL.Seconds()))
 	}
 
 	if _, err := r.api.Confirm(ctx, m.key, client.ConfirmRequest{Hold: hold.Hold}); err != nil {
@@ -117,8 +117,8 @@ func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
 	if len(first.Orders) == 0 {
 		return nil, fmt.Errorf("cannot read the orders of event %s", m.key)
 	}
-	stage.Run.Part = &history.Part{Number: r.part.Number, Of: r.part.Of, Run: first.Orders[0].Order}
-	return stage, nil
+	sale.Run.Part = &history.Part{Number: r.part.Number, Of: r.part.Of, Run: first.Orders[0].Order}
+	return sale, nil
 }
 
 // arrive creates the meeting's event, if no other part has, and holds this part's seat. The event's name has all

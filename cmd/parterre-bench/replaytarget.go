@@ -25,8 +25,8 @@ import (
 type comparison struct {
 	*replayRun
 	plain    *plain.Trace
-	page     *report.Run
-	results  []*replay.Result // one for each of the page's replays
+	report   *report.Run
+	results  []*replay.Result // one for each of the report's replays
 	verdicts []error          // why systems did not pass
 }
 
@@ -62,7 +62,7 @@ func (c *comparison) prepare(ctx context.Context, targets []replayTarget) (err e
 	if err = errors.Join(err, c.open()); err != nil {
 		return err
 	}
-	if c.plain, err = plain.New(c.front.Charts(), c.front.Events()); err != nil {
+	if c.plain, err = plain.New(c.metadata.Charts(), c.metadata.Events()); err != nil {
 		return fmt.Errorf("%s: %w", c.trace, err)
 	}
 	if c.event != "" {
@@ -74,10 +74,10 @@ func (c *comparison) prepare(ctx context.Context, targets []replayTarget) (err e
 	if len(c.endpoints) > 0 {
 		c.access.apiKey = os.Getenv(cli.KeyVariable)
 	}
-	if c.page, err = c.begin(); err != nil {
+	if c.report, err = c.begin(); err != nil {
 		return err
 	}
-	return c.describe(&c.page.Commands[0], targets)
+	return c.describe(&c.report.Commands[0], targets)
 }
 
 // describe adds Parterre's nodes and this machine to a command, if it starts systems here.
@@ -93,7 +93,7 @@ func (c *comparison) describe(command *report.Command, targets []replayTarget) (
 	}
 
 	startsAny := startsOurs || slices.ContainsFunc(targets, replayTarget.isDatabase)
-	if startsAny && (c.report != "" || c.output == "json") {
+	if startsAny && (c.reportDir != "" || c.output == "json") {
 		if command.Machine, err = report.ThisMachine(os.TempDir()); err != nil {
 			return err
 		}
@@ -102,23 +102,23 @@ func (c *comparison) describe(command *report.Command, targets []replayTarget) (
 	return nil
 }
 
-// playOn plays the trace on a running system, and adds its column. Parterre has endpoints in place of a URL.
+// playOn plays the trace on a running system, and adds its measurement. Parterre has endpoints in place of a URL.
 func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []string) (err error) {
-	scene := replay.Scene{Header: c.front.Header(), Charts: c.plain.Charts, Events: c.plain.Events, Speed: c.speed}
+	setup := replay.Scene{Header: c.metadata.Header(), Charts: c.plain.Charts, Events: c.plain.Events, Speed: c.speed}
 	var base *url.URL
 	if len(endpoints) > 0 {
-		scene.Client, err = client.New(client.Options{Endpoints: endpoints, Key: c.access.apiKey, TLS: c.access.tls})
+		setup.Client, err = client.New(client.Options{Endpoints: endpoints, Key: c.access.apiKey, TLS: c.access.tls})
 		if err != nil {
 			return fmt.Errorf("--endpoints: %w", err)
 		}
-		defer scene.Client.Close()
-		if err := c.refuseExistingEvents(ctx, scene.Client); err != nil {
+		defer setup.Client.Close()
+		if err := c.refuseExistingEvents(ctx, setup.Client); err != nil {
 			return err
 		}
 	} else if base, err = url.Parse(s.URL); err != nil {
 		return err
 	}
-	stage, err := replay.SetupTarget(ctx, scene, base, c.access.tls)
+	sale, err := replay.SetupTarget(ctx, setup, base, c.access.tls)
 	if errors.Is(err, replay.ErrNotFresh) {
 		return fmt.Errorf("%w with --event", err)
 	}
@@ -126,23 +126,23 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 		return err
 	}
 	processorSeconds := meterProcessors(s.PIDs)
-	result, source, err := c.playPlain(ctx, stage, endpoints)
+	result, source, err := c.playPlain(ctx, sale, endpoints)
 	if err != nil {
 		return err
 	}
 	if result.Pressure.Requests == 0 {
 		return errNothingSent
 	}
-	column := result.Replay(s.System.Name, report.Trace{
-		File: filepath.Base(c.trace), Digest: c.digest, Seed: c.front.Header().Seed, Places: stage.Places(),
+	measurement := result.Replay(s.System.Name, report.Trace{
+		File: filepath.Base(c.trace), Digest: c.digest, Seed: c.metadata.Header().Seed, Places: sale.Places(),
 		Actions: source.Read(), Plain: true,
 	})
-	column.System, column.ProcessorSeconds = &s.System, processorSeconds()
-	column.Notes = append(column.Notes, source.Note())
-	if err := errors.Join(judgeSales(ctx, stage, &column), c.judge(&column, result)); err != nil {
-		c.verdicts = append(c.verdicts, fmt.Errorf("%s: %w", column.Name, err))
+	measurement.System, measurement.ProcessorSeconds = &s.System, processorSeconds()
+	measurement.Notes = append(measurement.Notes, source.Note())
+	if err := errors.Join(judgeSales(ctx, sale, &measurement), c.judge(&measurement, result)); err != nil {
+		c.verdicts = append(c.verdicts, fmt.Errorf("%s: %w", measurement.Name, err))
 	}
-	c.page.Replays = append(c.page.Replays, column)
+	c.report.Replays = append(c.report.Replays, measurement)
 	c.results = append(c.results, result)
 	return nil
 }
@@ -162,7 +162,7 @@ func (c *comparison) refuseExistingEvents(ctx context.Context, api *client.Clien
 }
 
 func (c *comparison) playPlain(
-	ctx context.Context, stage *replay.Stage, endpoints []string,
+	ctx context.Context, sale *replay.Stage, endpoints []string,
 ) (*replay.Result, *plain.Source, error) {
 	f, err := os.Open(c.trace)
 	if err != nil {
@@ -175,21 +175,21 @@ func (c *comparison) playPlain(
 	}
 	source := c.plain.Source(reader, c.limit, c.until)
 	result, err := replay.Play(ctx, replay.Options{
-		Stage: stage, Source: source, Retry: c.front.Header().Retry, Endpoints: endpoints, Speed: c.speed,
+		Stage: sale, Source: source, Retry: c.metadata.Header().Retry, Endpoints: endpoints, Speed: c.speed,
 		Connections: c.connections, Progress: progressOn(c.std.Err), APIKey: c.access.apiKey, TLS: c.access.tls,
 	})
 	return result, source, err
 }
 
-// judgeSales puts a system's final sales into its column, and returns an error unless they agree with its answers.
-func judgeSales(ctx context.Context, stage *replay.Stage, column *report.Replay) error {
-	column.Audit = &report.Audit{Name: column.Name, Rules: []report.Rule{}}
-	verdict, err := stage.Judge(ctx)
+// judgeSales puts a system's final sales into its measurement, and returns an error unless they agree with its answers.
+func judgeSales(ctx context.Context, sale *replay.Stage, measurement *report.Replay) error {
+	measurement.Audit = &report.Audit{Name: measurement.Name, Rules: []report.Rule{}}
+	verdict, err := sale.Judge(ctx)
 	if err != nil {
-		column.Audit.Failure = err.Error()
+		measurement.Audit.Failure = err.Error()
 		return err
 	}
-	column.Sales, column.Audit.Rules = &verdict.Sales, verdict.Rules
+	measurement.Sales, measurement.Audit.Rules = &verdict.Sales, verdict.Rules
 	var lines []string
 	if s := verdict.Sales; s.Doubled+s.Lost > 0 {
 		lines = append(lines, fmt.Sprintf("%d doubled, %d lost", s.Doubled, s.Lost))
@@ -205,28 +205,28 @@ func judgeSales(ctx context.Context, stage *replay.Stage, column *report.Replay)
 
 // show prints the systems side by side, and writes the report. Both name the targets that were not measured.
 func (c *comparison) show(failures []error) (err error) {
-	if len(c.page.Replays) == 0 {
+	if len(c.report.Replays) == 0 {
 		return nil
 	}
-	c.page.Commands[0].Seconds = time.Since(c.start).Seconds()
-	for i := range c.page.Replays {
+	c.report.Commands[0].Seconds = time.Since(c.start).Seconds()
+	for i := range c.report.Replays {
 		for _, failure := range failures {
-			c.page.Replays[i].Failures = append(c.page.Replays[i].Failures, failure.Error())
+			c.report.Replays[i].Failures = append(c.report.Replays[i].Failures, failure.Error())
 		}
 	}
 	if c.output == "json" {
-		err = errors.Join(report.WriteWarnings(c.std.Err, c.page), report.Encode(c.std.Out, c.page))
+		err = errors.Join(report.WriteWarnings(c.std.Err, c.report), report.Encode(c.std.Out, c.report))
 	} else {
-		err = report.WriteReplays(c.std.Out, c.page)
+		err = report.WriteReplays(c.std.Out, c.report)
 	}
 	if c.output == "long" {
 		for i, result := range c.results {
-			fmt.Fprintf(c.std.Out, "\n%s\n", c.page.Replays[i].Name)
+			fmt.Fprintf(c.std.Out, "\n%s\n", c.report.Replays[i].Name)
 			result.Print(c.std.Out)
 		}
 	}
-	if c.report != "" {
-		err = errors.Join(err, report.Write(c.report, c.page))
+	if c.reportDir != "" {
+		err = errors.Join(err, report.Write(c.reportDir, c.report))
 	}
 	return err
 }

@@ -26,9 +26,9 @@ func databaseProgramDir(t *testing.T) string {
 
 func TestPostgreSQLAndRedisPassAsTargets(t *testing.T) {
 	t.Setenv("PATH", databaseProgramDir(t)+":"+os.Getenv("PATH"))
-	columns, _ := replayOn(t, "postgres,redis", cli.ExitOK)
-	checkSoldCleanly(t, columns, 2)
-	for _, c := range columns {
+	measurements, _ := replayOn(t, "postgres,redis", cli.ExitOK)
+	checkSoldCleanly(t, measurements, 2)
+	for _, c := range measurements {
 		if c.System.Copies != 2 || c.System.Version == "" {
 			t.Errorf("%+v", c.System)
 		}
@@ -70,6 +70,6 @@ func TestTheManualsServerPassesAsATarget(t *testing.T) {
 		t.Fatal(err)
 	}
 	callstest.Check(t, strings.TrimSpace(line))
-	columns, _ := replayOn(t, "mine="+strings.TrimSpace(line), cli.ExitOK)
-	checkSoldCleanly(t, columns, 1)
+	measurements, _ := replayOn(t, "mine="+strings.TrimSpace(line), cli.ExitOK)
+	checkSoldCleanly(t, measurements, 1)
 }

@@ -127,24 +127,24 @@ func targetURL(t *testing.T, h http.Handler) string {
 	return server.URL
 }
 
-// replayOn plays a small on-sale on some targets, and returns their columns.
-func replayOn(t *testing.T, targets string, wantCode int) (columns []report.Replay, errs string) {
+// replayOn plays a small on-sale on some targets, and returns their measurements.
+func replayOn(t *testing.T, targets string, wantCode int) (measurements []report.Replay, errs string) {
 	t.Helper()
 	code, out, errs := call(t, "replay", "--trace", smallTrace(t), "--speed", "max", "--connections", "4",
 		"--target", targets, "-o", "json")
-	var page report.Run
-	if err := json.Unmarshal([]byte(out), &page); code != wantCode || out != "" && err != nil {
+	var run report.Run
+	if err := json.Unmarshal([]byte(out), &run); code != wantCode || out != "" && err != nil {
 		t.Fatalf("exit code %d, %v\n%s", code, err, errs)
 	}
-	return page.Replays, errs
+	return run.Replays, errs
 }
 
-func checkSoldCleanly(t *testing.T, columns []report.Replay, want int) {
+func checkSoldCleanly(t *testing.T, measurements []report.Replay, want int) {
 	t.Helper()
-	if len(columns) != want {
-		t.Fatalf("%d columns, want %d", len(columns), want)
+	if len(measurements) != want {
+		t.Fatalf("%d measurements, want %d", len(measurements), want)
 	}
-	for _, c := range columns {
+	for _, c := range measurements {
 		if c.Sales.Orders < 3 || !c.Audit.Passed() || c.Audit.Rules[1].Checked != c.Sales.Orders {
 			t.Errorf("%s: %+v, %+v", c.Name, c.Sales, c.Audit)
 		}
@@ -156,10 +156,10 @@ func checkSoldCleanly(t *testing.T, columns []report.Replay, want int) {
 
 func TestTargetsThatDoubleOrForgetFailBesideParterre(t *testing.T) {
 	t.Parallel()
-	columns, errs := replayOn(t, "doubles="+targetURL(t, &testTarget{doubles: true})+
+	measurements, errs := replayOn(t, "doubles="+targetURL(t, &testTarget{doubles: true})+
 		",forgets="+targetURL(t, &testTarget{forgets: true})+",parterre", cli.ExitFailure)
-	checkSoldCleanly(t, columns[2:], 1)
-	if s := columns[0].Sales; s.Doubled == 0 || s.Lost != 0 || !strings.Contains(errs, "is in the orders") {
+	checkSoldCleanly(t, measurements[2:], 1)
+	if s := measurements[0].Sales; s.Doubled == 0 || s.Lost != 0 || !strings.Contains(errs, "is in the orders") {
 		t.Errorf("the target that doubles: %+v\n%s", s, errs)
 	}
 	if !strings.Contains(errs, "forgets: 0 doubled, 1 lost") || strings.Contains(errs, "Parterre:") {
@@ -203,8 +203,8 @@ func TestAwkwardTargetsWork(t *testing.T) {
 		}),
 	} {
 		t.Run(name, func(t *testing.T) {
-			columns, _ := replayOn(t, targetURL(t, http.StripPrefix("/shop/api", h))+"/shop/api/", cli.ExitOK)
-			checkSoldCleanly(t, columns, 1)
+			measurements, _ := replayOn(t, targetURL(t, http.StripPrefix("/shop/api", h))+"/shop/api/", cli.ExitOK)
+			checkSoldCleanly(t, measurements, 1)
 		})
 	}
 }
@@ -273,12 +273,12 @@ func TestAComparisonDescribesOnlyTheNodesThatItHas(t *testing.T) {
 	} {
 		c := comparison{replayRun: &replayRun{}}
 		c.endpoints, c.logStore = test.endpoints, "wal"
-		page, err := c.begin()
+		run, err := c.begin()
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = c.describe(&page.Commands[0], test.targets)
-		s := page.Commands[0].Settings
+		err = c.describe(&run.Commands[0], test.targets)
+		s := run.Commands[0].Settings
 		if got := fmt.Sprintf("%d, %s, %s", s.Nodes, s.LogStore, s.Processes); err != nil || !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, %v, want %q", got, err, want)
 		}

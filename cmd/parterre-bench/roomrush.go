@@ -123,7 +123,7 @@ func (b *roomBench) play(ctx context.Context, r *replayRun) (*rushed, error) {
 	if err := r.open(); err != nil {
 		return nil, err
 	}
-	stage, err := r.setUp(ctx)
+	sale, err := r.setUp(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -132,12 +132,12 @@ func (b *roomBench) play(ctx context.Context, r *replayRun) (*rushed, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, err := r.replay(ctx, stage)
+	result, err := r.replay(ctx, sale)
 	p99, rerr := reads.end()
 	if err = errors.Join(err, rerr); err != nil {
 		return nil, err
 	}
-	checked, err := r.check(ctx, stage, result)
+	checked, err := r.check(ctx, sale, result)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (b *roomBench) play(ctx context.Context, r *replayRun) (*rushed, error) {
 	result.Print(b.std.Out)
 	checked.Print(b.std.Out)
 	r.start = b.all.Commands[0].StartedAt
-	r.finish(&b.all, stage, result, checked)
+	r.finish(&b.all, sale, result, checked)
 	out := &rushed{shop: map[string]float64{}, reads: p99}
 	for _, o := range result.Operations() {
 		out.shop[o.Name] = float64(o.Service.ValueAtQuantile(99)) / 1000

@@ -115,7 +115,7 @@ func (c *tourConfig) read(f *pflag.FlagSet, file string) error {
 	p, r := &c.shoppers.parameters, &c.replay
 	p.Event, p.Users, p.BotSessions, p.BotRequests = tourGroup+":show", c.day.Shoppers(), 0, 0
 	r.trace = filepath.Join(c.out, "tour.trace")
-	r.speed, r.output, r.report = fmt.Sprint(c.day.Speed), "table", filepath.Join(c.out, "replay")
+	r.speed, r.output, r.reportDir = fmt.Sprint(c.day.Speed), "table", filepath.Join(c.out, "replay")
 	r.clockSlack, r.room.PerMinute = 10*time.Millisecond, 1+int64(float64(p.Users)/c.admitWithin.Minutes())
 	r.room.MaxInside = int64(p.Users)
 	r.public = true
