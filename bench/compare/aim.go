@@ -6,8 +6,9 @@ import (
 	"github.com/parterre/parterre/bench/report"
 )
 
-// Select selects cells by peer (Facts.Name), modes (empty = all), number of clients (0 = any) and case (empty = plain
-// cells).
+// Select chooses cells by peer (Facts.Name), modes (empty = all), work, number of clients (0 = any) and case (empty =
+// cells without a case). A peer is one of the compared systems. A [Cell] is one way to load it, which is measured once
+// in every round.
 type Select struct {
 	Peer    string
 	Modes   []string
@@ -16,58 +17,86 @@ type Select struct {
 	Case    string
 }
 
-func (s *Select) has(c *Cell) bool {
-	// A case of Options.Special is named after its mode, and selected by it.
-	special := s.Case == "" && c.Case.Name == c.Mode.Title && slices.Contains(s.Modes, c.Mode.Name)
-	named := c.Case.Name == s.Case || special
-	return named && (len(s.Modes) == 0 || slices.Contains(s.Modes, c.Mode.Name)) && c.Work == s.Work &&
-		(s.Clients == 0 || c.Clients == s.Clients)
+// matches reports whether a cell is selected. The caller checks the peer.
+func (s *Select) matches(c *Cell) bool {
+	namesMode := slices.Contains(s.Modes, c.Mode.Name)
+	if len(s.Modes) > 0 && !namesMode {
+		return false
+	}
+	if c.Work != s.Work {
+		return false
+	}
+	if s.Clients != 0 && c.Clients != s.Clients {
+		return false
+	}
+
+	// The deprecated Options.Special names each of its cases after the mode's title. Its users select such a case by
+	// the mode alone.
+	isSpecialCase := s.Case == "" && namesMode && c.Case.Name == c.Mode.Title
+	return c.Case.Name == s.Case || isSpecialCase
 }
 
-// Target is an aim, and what is measured for it.
+// Target is an aim of the benchmark, and says how to measure it. An aim is a bound for one figure of our system, such
+// as the p99 of holds, or for the ratio of that figure to a peer's.
 type Target struct {
 	report.Aim
+	// Ours selects the cells that have our figure.
 	Ours Select
-	// Theirs is the divisor for our figure. With an empty Peer there is no division.
+	// Theirs selects the cells that have the divisor for our figure. With an empty Peer there is no division.
 	Theirs Select
-	Value  report.Figure
+	// Value takes the figure from a measurement.
+	Value report.Figure
 }
 
-// Measure measures an aim. It takes the selected cells with the best medians, and divides ours by theirs round by
-// round.
+// Measure returns a target's aim with the measured figure. It takes the selected cells with the best medians, and
+// divides ours by theirs round by round. If one of these cells was not measured, the aim is returned as it is.
 func (r *Result) Measure(t *Target) report.Aim {
-	a := t.Aim
+	aim := t.Aim
 	ours := r.best(t, &t.Ours)
-	switch {
-	case ours == nil:
-	case t.Theirs.Peer == "":
-		a.Measured = ours.Spread(t.Value)
-	default:
-		if theirs := r.best(t, &t.Theirs); theirs != nil {
-			a.Measured = report.Ratio(ours, theirs, t.Value)
-		}
+	if ours == nil {
+		return aim
 	}
-	return a
+
+	if t.Theirs.Peer == "" {
+		aim.Measured = ours.Spread(t.Value)
+		return aim
+	}
+
+	if theirs := r.best(t, &t.Theirs); theirs != nil {
+		aim.Measured = report.Ratio(ours, theirs, t.Value)
+	}
+	return aim
 }
 
-// best returns the best selected cell, which is the lowest if the aim is an upper bound. It returns nil if no cell was
-// measured.
+// best returns the measurements of the selected cell whose median over the rounds is best. It returns nil if no
+// selected cell was measured.
 func (r *Result) best(t *Target, s *Select) (best *report.Entry) {
-	median := 0.0
+	bestMedian := 0.0
 	for _, system := range r.systems {
 		if system.facts.Name != s.Peer {
 			continue
 		}
+
 		for _, c := range system.cells {
-			e := c.entry()
-			seen := e.Spread(t.Value)
-			if seen == nil || !s.has(&c.Cell) {
+			entry := c.entry()
+			spread := entry.Spread(t.Value) // nil if no round has measured the cell
+			if spread == nil || !s.matches(&c.Cell) {
 				continue
 			}
-			if best == nil || (seen.Median < median) == t.AtMost && seen.Median != median {
-				best, median = &e, seen.Median
+			if best == nil || t.isBetter(spread.Median, bestMedian) {
+				best = &entry
+				bestMedian = spread.Median
 			}
 		}
 	}
 	return best
+}
+
+// isBetter reports whether the figure a is better than b. If the aim is an upper bound, as for a latency, lower is
+// better.
+func (t *Target) isBetter(a, b float64) bool {
+	if t.AtMost {
+		return a < b
+	}
+	return a > b
 }

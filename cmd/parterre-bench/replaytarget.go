@@ -21,13 +21,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// comparison plays one plain trace on several systems in turn.
+// comparison is one `parterre-bench replay --target`. It plays a trace, which is a file of shoppers' actions, on
+// several ticketing systems in turn, and reports their measurements side by side. These systems are the targets:
+// Parterre, PostgreSQL, Redis, or a server of the user. docs/how-to/bench/compare-systems.md defines the six HTTP calls
+// that a target must answer.
 type comparison struct {
 	*replayRun
-	plain    *plain.Trace
-	report   *report.Run
-	results  []*replay.Result // one for each of the report's replays
-	verdicts []error          // why systems did not pass
+	plain      *plain.Trace     // the trace, reduced to the six calls, so that every target gets the same work
+	report     *report.Run      // its Replays have one measurement for each target that was played
+	results    []*replay.Result // the details of each measurement, in the same order
+	violations []error          // why measured targets did not pass, such as a seat that was sold twice
 }
 
 // compare plays the trace on each target. A target that fails does not stop the others.
@@ -39,6 +42,7 @@ func (r *replayRun) compare(ctx context.Context, targets []replayTarget) error {
 	if err := r.announce(); err != nil {
 		return err
 	}
+
 	var failures []error
 	for i, t := range targets {
 		fmt.Fprintf(r.std.Err, "target %d of %d: %s\n", i+1, len(targets), t.name)
@@ -49,61 +53,74 @@ func (r *replayRun) compare(ctx context.Context, targets []replayTarget) error {
 			break
 		}
 	}
-	return errors.Join(c.show(failures), errors.Join(failures...), errors.Join(c.verdicts...))
+
+	err := c.show(failures)
+	return errors.Join(err, errors.Join(failures...), errors.Join(c.violations...))
 }
 
 // prepare does everything that can fail before the first system starts.
 func (c *comparison) prepare(ctx context.Context, targets []replayTarget) (err error) {
+	// The errors are collected, so that the user learns of all missing programs and of a bad trace at once.
 	for _, t := range targets {
 		if missing := c.findPrograms(ctx, t); missing != nil {
 			err = errors.Join(err, fmt.Errorf("--target %s: %w", t.name, missing))
 		}
 	}
-	if err = errors.Join(err, c.open()); err != nil {
+	err = errors.Join(err, c.open())
+	if err != nil {
 		return err
 	}
+
 	if c.plain, err = plain.New(c.metadata.Charts(), c.metadata.Events()); err != nil {
 		return fmt.Errorf("%s: %w", c.trace, err)
 	}
 	if c.event != "" {
 		c.plain.Rename(c.event)
 	}
+
 	if c.access.tls, err = cli.Trusted(c.access.ca); err != nil {
 		return err
 	}
 	if len(c.endpoints) > 0 {
 		c.access.apiKey = os.Getenv(cli.KeyVariable)
 	}
+
 	if c.report, err = c.begin(); err != nil {
 		return err
 	}
 	return c.describe(&c.report.Commands[0], targets)
 }
 
-// describe adds Parterre's nodes and this machine to a command, if it starts systems here.
+// describe completes the report's description of the command. It adds the nodes' settings if the command starts
+// Parterre, and this machine if the command starts any system.
 func (c *comparison) describe(command *report.Command, targets []replayTarget) (err error) {
-	startsOurs := slices.Contains(targets, ourTarget) && len(c.endpoints) == 0
+	hasCluster := len(c.endpoints) > 0 // the user has named a running cluster
+	startsParterre := slices.Contains(targets, ourTarget) && !hasCluster
 	switch s := &command.Settings; {
-	case startsOurs:
+	case startsParterre:
 		s.Nodes = 3
 		s.Processes = "one system at a time on this machine, beside the load"
 		s.LogStore = c.logStore
-	case len(c.endpoints) == 0:
-		s.Processes = ""
+	case !hasCluster:
+		s.Processes = "" // begin has assumed an existing cluster, but Parterre is no target
 	}
 
-	startsAny := startsOurs || slices.ContainsFunc(targets, replayTarget.isDatabase)
-	if startsAny && (c.reportDir != "" || c.output == "json") {
+	// Measuring the machine takes a moment, so it is left out unless a report shows it.
+	startsAny := startsParterre || slices.ContainsFunc(targets, replayTarget.isDatabase)
+	showsMachine := c.reportDir != "" || c.output == "json"
+	if startsAny && showsMachine {
 		if command.Machine, err = report.ThisMachine(os.TempDir()); err != nil {
 			return err
 		}
-		command.Machine.LoadOnly = len(c.endpoints) > 0
+		command.Machine.LoadOnly = hasCluster
 	}
 	return nil
 }
 
-// playOn plays the trace on a running system, and adds its measurement. Parterre has endpoints in place of a URL.
+// playOn plays the trace on a running system, and adds its measurement to the report. Parterre has endpoints in place
+// of a URL. An error means that the system was not measured. A system that fails its checks is added to c.violations.
 func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []string) (err error) {
+	// Parterre gets its events through its own client. Other systems get them through the six calls, below their URL.
 	setup := replay.Scene{Header: c.metadata.Header(), Charts: c.plain.Charts, Events: c.plain.Events, Speed: c.speed}
 	var base *url.URL
 	if len(endpoints) > 0 {
@@ -115,16 +132,22 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 		if err := c.refuseExistingEvents(ctx, setup.Client); err != nil {
 			return err
 		}
-	} else if base, err = url.Parse(s.URL); err != nil {
-		return err
+	} else {
+		base, err = url.Parse(s.URL)
+		if err != nil {
+			return err
+		}
 	}
+
+	// The sale has the events as the system has created them. It also collects the answers for judgeSales.
 	sale, err := replay.SetupTarget(ctx, setup, base, c.access.tls)
 	if errors.Is(err, replay.ErrNotFresh) {
-		return fmt.Errorf("%w with --event", err)
+		return fmt.Errorf("%w with --event", err) // the error's text ends with the advice to name another event
 	}
 	if err != nil {
 		return err
 	}
+
 	processorSeconds := meterProcessors(s.PIDs)
 	result, source, err := c.playPlain(ctx, sale, endpoints)
 	if err != nil {
@@ -133,15 +156,21 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 	if result.Pressure.Requests == 0 {
 		return errNothingSent
 	}
+
 	measurement := result.Replay(s.System.Name, report.Trace{
 		File: filepath.Base(c.trace), Digest: c.digest, Seed: c.metadata.Header().Seed, Places: sale.Places(),
 		Actions: source.Read(), Plain: true,
 	})
-	measurement.System, measurement.ProcessorSeconds = &s.System, processorSeconds()
+	measurement.System = &s.System
+	measurement.ProcessorSeconds = processorSeconds() // before the final orders are read, which is no part of the load
 	measurement.Notes = append(measurement.Notes, source.Note())
-	if err := errors.Join(judgeSales(ctx, sale, &measurement), c.judge(&measurement, result)); err != nil {
-		c.verdicts = append(c.verdicts, fmt.Errorf("%s: %w", measurement.Name, err))
+
+	salesErr := judgeSales(ctx, sale, &measurement)
+	limitsErr := c.judge(&measurement, result)
+	if err := errors.Join(salesErr, limitsErr); err != nil {
+		c.violations = append(c.violations, fmt.Errorf("%s: %w", measurement.Name, err))
 	}
+
 	c.report.Replays = append(c.report.Replays, measurement)
 	c.results = append(c.results, result)
 	return nil
@@ -161,6 +190,8 @@ func (c *comparison) refuseExistingEvents(ctx context.Context, api *client.Clien
 	return nil
 }
 
+// playPlain sends the actions of the reduced trace to a sale. The source that it returns has counted the actions that
+// were read, dropped or changed.
 func (c *comparison) playPlain(
 	ctx context.Context, sale *replay.Stage, endpoints []string,
 ) (*replay.Result, *plain.Source, error) {
@@ -173,6 +204,7 @@ func (c *comparison) playPlain(
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", c.trace, err)
 	}
+
 	source := c.plain.Source(reader, c.limit, c.until)
 	result, err := replay.Play(ctx, replay.Options{
 		Stage: sale, Source: source, Retry: c.metadata.Header().Retry, Endpoints: endpoints, Speed: c.speed,
@@ -181,7 +213,8 @@ func (c *comparison) playPlain(
 	return result, source, err
 }
 
-// judgeSales puts a system's final sales into its measurement, and returns an error unless they agree with its answers.
+// judgeSales reads a system's final orders, and adds the totals and the audit to its measurement. It returns an error
+// unless the orders agree with the answers that the system gave during the replay.
 func judgeSales(ctx context.Context, sale *replay.Stage, measurement *report.Replay) error {
 	measurement.Audit = &report.Audit{Name: measurement.Name, Rules: []report.Rule{}}
 	verdict, err := sale.Judge(ctx)
@@ -189,7 +222,9 @@ func judgeSales(ctx context.Context, sale *replay.Stage, measurement *report.Rep
 		measurement.Audit.Failure = err.Error()
 		return err
 	}
-	measurement.Sales, measurement.Audit.Rules = &verdict.Sales, verdict.Rules
+	measurement.Sales = &verdict.Sales
+	measurement.Audit.Rules = verdict.Rules
+
 	var lines []string
 	if s := verdict.Sales; s.Doubled+s.Lost > 0 {
 		lines = append(lines, fmt.Sprintf("%d doubled, %d lost", s.Doubled, s.Lost))
@@ -208,12 +243,15 @@ func (c *comparison) show(failures []error) (err error) {
 	if len(c.report.Replays) == 0 {
 		return nil
 	}
+
 	c.report.Commands[0].Seconds = time.Since(c.start).Seconds()
+	// A target that was not measured has no measurement of its own, so each measurement names its failure.
 	for i := range c.report.Replays {
 		for _, failure := range failures {
 			c.report.Replays[i].Failures = append(c.report.Replays[i].Failures, failure.Error())
 		}
 	}
+
 	if c.output == "json" {
 		err = errors.Join(report.WriteWarnings(c.std.Err, c.report), report.Encode(c.std.Out, c.report))
 	} else {
@@ -225,6 +263,7 @@ func (c *comparison) show(failures []error) (err error) {
 			result.Print(c.std.Out)
 		}
 	}
+
 	if c.reportDir != "" {
 		err = errors.Join(err, report.Write(c.reportDir, c.report))
 	}
