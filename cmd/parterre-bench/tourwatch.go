@@ -92,7 +92,8 @@ func (w *tourWatch) follow(ctx context.Context, r *replayRun) {
 		}
 		w.forecasts.print(w.std.Out)
 		checked.PrintBroken(w.std.Out)
-		fmt.Fprintf(w.std.Out, "The conclusion is kept as %s, and every figure in %s/%s.\n", w.page, r.reportDir, report.PageFile)
+		fmt.Fprintf(w.std.Out, "The conclusion is kept as %s, and every figure in %s/%s.\n",
+			w.page, r.reportDir, report.PageFile)
 		return os.WriteFile(w.page, w.board.Page(), 0o644)
 	}
 }

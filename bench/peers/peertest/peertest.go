@@ -296,7 +296,8 @@ func driven(ctx context.Context, t *testing.T, server peers.Server, mode peers.M
 		}
 		want := peers.Totals{Orders: int64(Hall.Seats() / 2), Tickets: int64(Hall.Seats())}
 		if r.Orders != want.Orders || sold.Load() != want.Orders || totals != want {
-			t.Errorf("drove %d orders, was told of %d, the server has %+v; want %+v", r.Orders, sold.Load(), totals, want)
+			t.Errorf("drove %d orders, was told of %d, the server has %+v; want %+v",
+				r.Orders, sold.Load(), totals, want)
 		}
 	}
 }
