@@ -111,17 +111,19 @@ func newLoad(ctx context.Context, o *Options, w *world, s sales) (*load, error) 
 
 // open puts an event on sale. Holds are short, so that many expire; some events have limits.
 func (l *load) open(ctx context.Context, api *client.Client, e *event, i int) error {
-	ttl, extensions, most := 2+3*(i%3), i%3, 12*(i%2)
+	ttl := 2 + 3*(i%3)
+	extensions := i % 3
+	maxPlaces := 12 * (i % 2)
 	s := client.Settings{
 		Chart: "chaos", Currency: "CHF", Prices: l.hall.Prices(), State: "on_sale", HoldTTLSeconds: &ttl, HoldExtensions: &extensions,
 	}
-	if most > 0 {
-		s.MaxPlacesPerBuyer = &most
+	if maxPlaces > 0 {
+		s.MaxPlacesPerBuyer = &maxPlaces
 	}
 	if _, err := api.PutEvent(ctx, e.name, s); err != nil {
 		return fmt.Errorf("chaos: event %s: %w", e.name, err)
 	}
-	l.run.Allow(e.number, uint32(most), uint32(ttl))
+	l.run.Allow(e.number, uint32(maxPlaces), uint32(ttl))
 	return nil
 }
 

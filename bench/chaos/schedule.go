@@ -100,31 +100,31 @@ func (s Schedule) Round(number int) Round {
 
 // duration draws the duration of a fault: mostly short, seldom long.
 func duration(k Kind, random *rand.Rand) time.Duration {
-	least, most := 100*time.Millisecond, 2*time.Second
+	minDuration, maxDuration := 100*time.Millisecond, 2*time.Second
 	switch k {
 	case KillLeader, KillFollower, KillMajority, KillAll, DiskEIO, DiskEIOFsync, DiskFull, DiskLose, PowerLeader, PowerAll:
-		least, most = 0, 800*time.Millisecond
+		minDuration, maxDuration = 0, 800*time.Millisecond
 	case StopLeader, StopFollower, StopMajority:
-		most = 1500 * time.Millisecond
+		maxDuration = 1500 * time.Millisecond
 		if random.IntN(12) == 0 {
-			least, most = 2*time.Second, 18*time.Second // some last longer than a disk may hang
+			minDuration, maxDuration = 2*time.Second, 18*time.Second // some last longer than a disk may hang
 		}
 	case DiskSlow, ClockStep:
 		if random.IntN(4) == 0 {
-			least, most = 2*time.Second, 8*time.Second // long enough for the leadership to move
+			minDuration, maxDuration = 2*time.Second, 8*time.Second // long enough for the leadership to move
 		}
 	case ClientBreak:
 		if random.IntN(4) == 0 {
-			least, most = 5*time.Second, 8*time.Second // longer than a node waits for a header
+			minDuration, maxDuration = 5*time.Second, 8*time.Second // longer than a node waits for a header
 		}
 	case Transfer, Snapshot, TermOne, TermRolling, DiskHang, MemberExtra:
 		return 0 // no fixed duration
 	case MemberReplace:
-		least, most = 0, time.Second // until the repair begins
+		minDuration, maxDuration = 0, time.Second // until the repair begins
 	case NetIsolate, NetSilent, NetDeaf, NetPair, NetSplit:
 		if random.IntN(10) == 0 {
-			least, most = 2*time.Second, 6*time.Second
+			minDuration, maxDuration = 2*time.Second, 6*time.Second
 		}
 	}
-	return (least + time.Duration(random.Int64N(int64(most-least)+1))).Round(time.Millisecond)
+	return (minDuration + time.Duration(random.Int64N(int64(maxDuration-minDuration)+1))).Round(time.Millisecond)
 }

@@ -66,8 +66,9 @@ func TestAnOpenLoopKeepsItsRateAndCountsFromTheIntendedStart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	most := int64(200*fast.Elapsed.Seconds()) + 1 // a machine that is busy elsewhere starts fewer, none starts more
-	if n := fast.Orders + fast.Refused; n < 10 || int64(n) > most {
+	// A machine that is busy elsewhere starts fewer orders, and none starts more.
+	maxOrders := int64(200*fast.Elapsed.Seconds()) + 1
+	if n := fast.Orders + fast.Refused; n < 10 || int64(n) > maxOrders {
 		t.Errorf("%d orders in half a second at 200 a second", n)
 	}
 	// One client and answers of 20 ms cannot keep up with 200 a second: the wait of those behind must show.

@@ -58,15 +58,15 @@ type Wait struct {
 	Expected time.Duration `json:"-"`
 }
 
-// Waits returns waits and estimates by the time of the estimate, in no more than most parts.
-func (l *Line) Waits(most int) (waits []Wait) {
+// Waits returns waits and estimates by the time of the estimate, in no more than maxParts parts.
+func (l *Line) Waits(maxParts int) (waits []Wait) {
 	list := l.foretold()
 	slices.SortFunc(list, func(a, b *Visit) int { return int(min(max(a.Foretold-b.Foretold, -1), 1)) })
-	if len(list) == 0 || most < 1 {
+	if len(list) == 0 || maxParts < 1 {
 		return nil
 	}
 	first, last := list[0].Foretold, list[len(list)-1].Foretold
-	width := max(int64(time.Second), (last-first)/int64(most)+1)
+	width := max(int64(time.Second), (last-first)/int64(maxParts)+1)
 	for from := 0; from < len(list); {
 		part := (list[from].Foretold - first) / width
 		to := from

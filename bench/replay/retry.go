@@ -31,9 +31,10 @@ const (
 
 // retry is a trace's Retry as durations.
 type retry struct {
-	first, most time.Duration
-	attempts    int
-	timeout     time.Duration
+	firstPause time.Duration
+	maxPause   time.Duration
+	attempts   int
+	timeout    time.Duration
 }
 
 func retryOf(r trace.Retry) retry {
@@ -41,7 +42,9 @@ func retryOf(r trace.Retry) retry {
 		r = trace.DefaultRetry()
 	}
 	ms := func(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
-	return retry{first: ms(r.FirstMillis), most: ms(r.MostMillis), attempts: r.Attempts, timeout: ms(r.TimeoutMillis)}
+	return retry{
+		firstPause: ms(r.FirstMillis), maxPause: ms(r.MostMillis), attempts: r.Attempts, timeout: ms(r.TimeoutMillis),
+	}
 }
 
 // next reports whether an undecided attempt is retried with the same key, and after which pause. After 429, 503 and
@@ -64,9 +67,9 @@ func (r retry) next(t *tries, e ending, retryAfter time.Duration) (pause time.Du
 	if t.refused > r.attempts {
 		return 0, false
 	}
-	pause = r.first
-	for i := 1; i < t.refused && pause < r.most; i++ {
+	pause = r.firstPause
+	for i := 1; i < t.refused && pause < r.maxPause; i++ {
 		pause *= 2
 	}
-	return max(min(pause, r.most), min(retryAfter, maxRetryAfter)), true
+	return max(min(pause, r.maxPause), min(retryAfter, maxRetryAfter)), true
 }

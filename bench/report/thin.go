@@ -7,9 +7,9 @@ import (
 	"github.com/parterre/parterre/bench/report/plot"
 )
 
-// peaks thins a line to at most so many points. Of each run of neighbours it keeps the highest.
-func peaks(points []plot.Point, most int) (kept []plot.Point) {
-	for neighbours := range slices.Chunk(points, max(1, (len(points)+most-1)/most)) {
+// peaks thins a line to at most maxPoints. Of each run of neighbours it keeps the highest.
+func peaks(points []plot.Point, maxPoints int) (kept []plot.Point) {
+	for neighbours := range slices.Chunk(points, max(1, (len(points)+maxPoints-1)/maxPoints)) {
 		kept = append(kept, slices.MaxFunc(neighbours, byValue))
 	}
 	return kept

@@ -16,8 +16,9 @@ func TestThinningKeepsThePeak(t *testing.T) {
 		for i, v := range rapid.SliceOfN(rapid.Float64Range(0, 1e7), 1, 400).Draw(t, "values") {
 			points = append(points, plot.Point{X: float64(i), Y: v})
 		}
-		most := rapid.IntRange(1, 100).Draw(t, "most")
-		if kept := peaks(points, most); len(kept) > most || !slices.Contains(kept, slices.MaxFunc(points, byValue)) {
+		maxPoints := rapid.IntRange(1, 100).Draw(t, "maxPoints")
+		kept := peaks(points, maxPoints)
+		if len(kept) > maxPoints || !slices.Contains(kept, slices.MaxFunc(points, byValue)) {
 			t.Fatalf("kept %v", kept)
 		}
 	})

@@ -21,10 +21,10 @@ func (d *decoder) u8() byte {
 	return v
 }
 
-// number reads a varint that must not exceed most.
-func (d *decoder) number(most uint64) uint64 {
+// number reads a varint that must not exceed limit.
+func (d *decoder) number(limit uint64) uint64 {
 	v, n := binary.Uvarint(d.b)
-	if n <= 0 || v > most {
+	if n <= 0 || v > limit {
 		d.bad, d.b = true, nil
 		return 0
 	}

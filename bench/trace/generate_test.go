@@ -183,10 +183,10 @@ func size(r Record) int {
 
 func TestPartySizesFollowTheirWeights(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		change func(*Parameters)
-		mean   float64
-		most   int
+		name      string
+		change    func(*Parameters)
+		mean      float64
+		maxPlaces int
 	}{
 		{"usual", nil, 3.04, 6},
 		{"cap of four", (*Parameters).CapFour, 259.0 / 92, 4},
@@ -199,8 +199,8 @@ func TestPartySizesFollowTheirWeights(t *testing.T) {
 			}
 		}
 		near(t, c.name, float64(sum)/float64(n), c.mean, 0.03)
-		if most != c.most {
-			t.Errorf("%s: a party of %d, want %d at most", c.name, most, c.most)
+		if most != c.maxPlaces {
+			t.Errorf("%s: a party of %d, want %d at most", c.name, most, c.maxPlaces)
 		}
 	}
 }

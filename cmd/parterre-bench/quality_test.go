@@ -34,14 +34,14 @@ func TestBenchQualityComparesAllocatorsAndDrawsThem(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, out)
 		}
 	}
-	const most = 150_000 // bytes: the pictures stand in the documentation
+	const maxBytes = 150_000 // bytes: the pictures stand in the documentation
 	for _, allocator := range quality.Allocators() {
 		picture, err := os.ReadFile(filepath.Join(dir, allocator+".svg"))
 		if err != nil {
 			t.Error(err)
 		}
 		if !strings.HasPrefix(string(picture), "<svg ") || !strings.Contains(string(picture), allocator+", 80 % taken") ||
-			len(picture) > most {
+			len(picture) > maxBytes {
 			t.Errorf("%s: %d bytes: %.200s", allocator, len(picture), picture)
 		}
 	}

@@ -11,17 +11,18 @@ import (
 
 // differingLimit is the value of --max-differing. The zero value allows any number.
 type differingLimit struct {
-	given bool
-	most  int64
+	given      bool
+	maxAnswers int64
 }
 
 // Set reads the flag.
 func (l *differingLimit) Set(text string) error {
-	most, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || most < 0 {
+	maxAnswers, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || maxAnswers < 0 {
 		return errors.New("want a number of answers, 0 or more")
 	}
-	l.given, l.most = true, most
+	l.given = true
+	l.maxAnswers = maxAnswers
 	return nil
 }
 
@@ -30,7 +31,7 @@ func (l *differingLimit) String() string {
 	if !l.given {
 		return ""
 	}
-	return strconv.FormatInt(l.most, 10)
+	return strconv.FormatInt(l.maxAnswers, 10)
 }
 
 // Type names the value in the help.
@@ -43,8 +44,9 @@ func (l *differingLimit) judge(p *report.Replay) error {
 	case !l.given:
 	case p.Differing == nil:
 		err = errors.New("--max-differing: no replayed action has a recorded status; replay a recording, or leave it out")
-	case p.Differing.Total > l.most:
-		err = fmt.Errorf("--max-differing allows %d differing answers, and the replay has %d", l.most, p.Differing.Total)
+	case p.Differing.Total > l.maxAnswers:
+		err = fmt.Errorf("--max-differing allows %d differing answers, and the replay has %d",
+			l.maxAnswers, p.Differing.Total)
 	}
 	if err != nil {
 		p.Failures = append(p.Failures, "The run FAILED: "+err.Error()+".")

@@ -74,14 +74,14 @@ func (r *regions) leader() int {
 }
 
 // awaitLeader checks how long it takes until a node leads.
-func (r *regions) awaitLeader(name string, least, most time.Duration) {
+func (r *regions) awaitLeader(name string, minWait, maxWait time.Duration) {
 	r.t.Helper()
 	begun := time.Now()
 	poll.For(r.t, name+" leads", func() bool { return r.partitionAt(2).Leader == name }, poll.Every(100*time.Millisecond))
 	took := time.Since(begun)
 	r.t.Logf("%s leads after %.1f s", name, took.Seconds())
-	if took < least || took > most {
-		r.t.Errorf("want %s to %s", least, most)
+	if took < minWait || took > maxWait {
+		r.t.Errorf("want %s to %s", minWait, maxWait)
 	}
 }
 

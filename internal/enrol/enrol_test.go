@@ -153,8 +153,8 @@ func TestAnEndedTokenIsSeldomCheckedThroughTheLogAndDelaysNoOther(t *testing.T) 
 			t.Fatal("a valid token must wait")
 		}
 	}
-	if most := 1 + int(time.Since(began)/recheckInterval); checks < 1 || checks > most {
-		t.Errorf("%d checks through the log, want 1 to %d", checks, most)
+	if maxChecks := 1 + int(time.Since(began)/recheckInterval); checks < 1 || checks > maxChecks {
+		t.Errorf("%d checks through the log, want 1 to %d", checks, maxChecks)
 	}
 }
 

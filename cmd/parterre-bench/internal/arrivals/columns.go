@@ -235,16 +235,16 @@ func (c *columns) isJMeter() bool {
 
 // names lists columns by their headings, or else by their numbers.
 func (c *columns) names(columns ...int) string {
-	const most = 20
+	const maxNames = 20
 	var names []string
-	for _, i := range columns[:min(len(columns), most)] {
+	for _, i := range columns[:min(len(columns), maxNames)] {
 		if heading := c.heading.cell(i); heading != "" {
 			names = append(names, fmt.Sprintf("%.60q", heading))
 		} else {
 			names = append(names, "no. "+strconv.Itoa(i+1))
 		}
 	}
-	if len(columns) > most {
+	if len(columns) > maxNames {
 		names = append(names, "…")
 	}
 	return strings.Join(names, ", ")
