@@ -108,7 +108,8 @@ for (const release of releases) test(`the page of ${release} holds a seat, with 
   const { url, key } = await startSale(t, `http://127.0.0.1:${port}`);
   const { Parterre } = await clientIn(await installed());
   const { token } = await new Parterre({ url, key }).createBuyerToken('opening', { buyer: 'b-81' });
-  const blocks = await releasedBlocks(release, 'docs/how-to/develop/seat-map.md', 'docs/SEATMAP.md');
+  const folder = ['2b16fe2f', 'd68727cd'].includes(release) ? 'develop' : 'api';
+  const blocks = await releasedBlocks(release, `docs/how-to/${folder}/seat-map.md`, 'docs/SEATMAP.md');
   const html = blocks[0].code.replace('…', token);
   const shop = await serve(t, async ({ url: path = '' }, answer) => {
     if (path.endsWith('.js')) {
