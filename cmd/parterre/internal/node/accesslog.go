@@ -21,9 +21,13 @@ func (a *accessLog) open(path string) (*slog.Logger, error) {
 	case "-":
 		return slog.New(slog.NewJSONHandler(os.Stdout, nil)), nil
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return slog.New(slog.NewJSONHandler(a, nil)), a.switchTo(path)
+	if err := a.switchTo(path); err != nil {
+		return nil, err
+	}
+	return slog.New(slog.NewJSONHandler(a, nil)), nil
 }
 
 // reopen opens the file's path again. After an error, the previous file stays in use.
@@ -36,6 +40,7 @@ func (a *accessLog) reopen() error {
 	return a.switchTo(a.file.Name())
 }
 
+// switchTo opens a file, and then closes the previous file. The caller holds mu.
 func (a *accessLog) switchTo(path string) error {
 	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o640)
 	if err != nil {

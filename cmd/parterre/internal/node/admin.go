@@ -20,18 +20,22 @@ func guardHosts(listener net.Addr, names []string, next http.Handler) http.Handl
 	own, _ := os.Hostname()
 	names = append([]string{"", "localhost", own}, names...) // browsers always send a Host; some health checks do not
 	address, isTCP := listener.(*net.TCPAddr)
-	local := isTCP && address.IP.IsLoopback()
+	onLoopback := isTCP && address.IP.IsLoopback()
+
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := r.Host
 		if name, _, err := net.SplitHostPort(host); err == nil {
 			host = name
 		}
-		known := slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, host) }) ||
-			net.ParseIP(strings.Trim(host, "[]")) != nil
-		if known || forMonitoring(r.URL.Path) && !(local && fromBrowser(r)) {
+
+		isOwnName := slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, host) })
+		isIP := net.ParseIP(strings.Trim(host, "[]")) != nil
+		isLocalBrowser := onLoopback && fromBrowser(r)
+		if isOwnName || isIP || (forMonitoring(r.URL.Path) && !isLocalBrowser) {
 			next.ServeHTTP(w, r)
 			return
 		}
+
 		reason := fmt.Sprintf("%q is not known as a name of this node: start it with --admin-hosts %s", host, host)
 		http.Error(w, reason, http.StatusForbidden)
 	})
@@ -56,13 +60,16 @@ const OwnerSocket = "admin.sock"
 // locked the directory, so an existing socket was left by a crash.
 func listenForOwner(dir string) (net.Listener, error) {
 	path := filepath.Join(dir, OwnerSocket)
-	if most := len(syscall.RawSockaddrUnix{}.Path) - 1; len(path) > most {
+	maxPathBytes := len(syscall.RawSockaddrUnix{}.Path) - 1 // the last byte is the terminating zero
+	if len(path) > maxPathBytes {
 		return nil, fmt.Errorf("the path of a socket may have %d bytes, and %s has %d: name a shorter --data",
-			most, path, len(path))
+			maxPathBytes, path, len(path))
 	}
+
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	listener, err := net.Listen("unix", path)
 	if err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -21,31 +20,34 @@ const (
 	EncryptionKeySetting = "encryption-key-file"
 )
 
-// archiveKeys returns the keys of the node's archive, or nil if that is plain.
+// archiveKeys returns the keys of the node's archive, or nil if the archive is not encrypted.
 func (c *Config) archiveKeys() (*disk.Keys, error) {
 	return LoadArchiveKeys(c.ArchiveKeyFile, c.EncryptionKeyFile, c.settingsFile)
 }
 
-// LoadArchiveKeys returns the keys of an archive, or nil if both files of keys are "". If the public half of a recovery
-// key lies beside the settings, the recovery key also opens all that these keys encrypt. So no change of those files
-// can lock a restore out.
+// LoadArchiveKeys returns the keys of an archive, or nil if archiveFile and encryptionFile are both "". If the public
+// half of a recovery key lies beside the settings file, the returned keys also encrypt for the recovery key. So a
+// restore stays possible, however the two key files are changed.
 func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Keys, error) {
-	own, err := loadKeys(ArchiveKeySetting, archiveFile)
+	archiveKeys, err := loadKeys(ArchiveKeySetting, archiveFile)
 	if err != nil {
 		return nil, err
 	}
-	ofData, err := LoadEncryptionKeys(encryptionFile)
+	dataKeys, err := LoadEncryptionKeys(encryptionFile)
 	if err != nil {
 		return nil, err
 	}
 
-	all := []*disk.Keys{own, ofData}
-	if settingsFile == "" || cmp.Or(all...) == nil {
+	all := []*disk.Keys{archiveKeys, dataKeys}
+	if settingsFile == "" || (archiveKeys == nil && dataKeys == nil) {
 		return disk.JoinKeys(all), nil
 	}
 
 	recovery, err := ReadKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
-	if err != nil || recovery == nil { // sales must not depend on that file, and `backup send` reports its damage
+	if err != nil { // sales must not depend on that file, and `backup send` reports its damage
+		return disk.JoinKeys(all), nil
+	}
+	if recovery == nil {
 		return disk.JoinKeys(all), nil
 	}
 	return disk.JoinKeys(all, recovery), nil
@@ -59,13 +61,15 @@ func (c *Config) checkArchiveKeyFile() error {
 
 // plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".
 func (c *Config) plainArchiveWarning() string {
-	if c.Archive == "" || c.Archive == lastcopy.Declined || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
+	hasArchive := c.Archive != "" && c.Archive != lastcopy.Declined
+	isEncrypted := c.ArchiveKeyFile != "" || c.EncryptionKeyFile != ""
+	if !hasArchive || isEncrypted {
 		return ""
 	}
 	return server.PlainArchiveWarning
 }
 
-// ReadKeyFile reads a half of the recovery key. It returns nil if the file does not exist.
+// ReadKeyFile reads the public or the secret half of the recovery key. It returns nil if the file does not exist.
 func ReadKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, error) {
 	text, err := typed.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -74,6 +78,7 @@ func ReadKeyFile[Key any](file string, parse func(string) (*Key, error)) (*Key, 
 	if err != nil {
 		return nil, err
 	}
+
 	key, err := parse(typed.Unquote(string(text)))
 	if err != nil {
 		return nil, fmt.Errorf("%s is damaged: put the recovery key into %s, as its only line", file, server.RecoveryKey)

@@ -13,7 +13,8 @@ import (
 	"github.com/parterre/parterre/internal/authority"
 )
 
-// ownCertificate says how a node with --authority signs a port's certificate.
+// ownCertificate says how a node with --authority signs a port's certificate. The authority is the cluster's own
+// certificate authority: every node has its private key, and so needs nobody to issue or renew its certificates.
 type ownCertificate struct {
 	node      string
 	hosts     []string
@@ -31,13 +32,15 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 		return FlagError("authority", "cannot be combined with --peer-cert, --peer-key and --peer-ca: "+
 			"a node signs its own certificate, or is given one")
 	}
+
 	node := c.Node
 	if c.joinsItself {
 		node = string(cluster.RoleGateway)
 	}
+
 	for _, port := range []string{"peer", "http"} {
 		if port == "http" && (c.HTTPPlain || ports[port] != nil) {
-			continue
+			continue // the operator wants no TLS for the API, or has given it a certificate
 		}
 		own := &ownCertificate{node: node, hosts: c.ownHosts()}
 		ports[port] = &certificates{port: port, files: []string{c.Authority}, own: own}
@@ -51,7 +54,11 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 // exposedAuthority returns a warning if the mode of the authority's file lets all users read or change it.
 func (c *Config) exposedAuthority() []string {
 	const readOrWriteByOthers = 0o006
-	if file, err := os.Stat(c.Authority); err != nil || file.Mode()&readOrWriteByOthers == 0 {
+	file, err := os.Stat(c.Authority)
+	if err != nil {
+		return nil
+	}
+	if file.Mode()&readOrWriteByOthers == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s is open to all users of this machine, and lets them act as any node: "+
@@ -61,12 +68,13 @@ func (c *Config) exposedAuthority() []string {
 // ownHosts returns the names and addresses at which settings and data say that this node is reached.
 func (c *Config) ownHosts() []string {
 	addresses := []string{c.Peer, c.Advertise, c.HTTP, c.AdvertiseHTTP, cluster.KnownAddress(c.Data, c.Node)}
-	founders, _ := c.members() // validate reports the error
+	founders, _ := c.members() // Validate reports the error
 	for _, m := range founders {
 		if m.Node == c.Node {
 			addresses = append(addresses, m.Peer)
 		}
 	}
+
 	hosts := []string{"localhost", "127.0.0.1", "::1"}
 	for _, address := range addresses {
 		if host, _, err := net.SplitHostPort(address); err == nil {
@@ -77,18 +85,23 @@ func (c *Config) ownHosts() []string {
 }
 
 // renew signs a new certificate if the authority's file has changed, or the certificate is due. While the file is
-// invalid, it returns an error and goes on renewing with the last valid authority.
+// invalid, it returns an error and goes on renewing with the last valid authority. So changed can be true beside an
+// error.
 func (c *certificates) renew(now time.Time) (changed bool, err error) {
-	used := c.own.authority.Load()
-	read, err := authority.Load(c.files[0])
-	if err == nil && (used == nil || !bytes.Equal(read.PEM(), used.PEM())) {
-		if err = c.signWith(read, now); err == nil {
+	used := c.own.authority.Load() // nil at the start
+	loaded, err := authority.Load(c.files[0])
+	if err == nil && (used == nil || !bytes.Equal(loaded.PEM(), used.PEM())) {
+		err = c.signWith(loaded, now)
+		if err == nil {
 			return true, nil
 		}
 	}
+
+	// The file is unchanged, or err says why it cannot be used. In both cases the certificate must not expire.
 	if used != nil && authority.IsDue(c.current.Load().Certificates[0].Leaf, now) {
-		failure := c.signWith(used, now)
-		changed, err = failure == nil, errors.Join(err, failure)
+		signErr := c.signWith(used, now)
+		changed = signErr == nil
+		err = errors.Join(err, signErr)
 	}
 	if err != nil {
 		return changed, FlagError("authority", "%w", err)
@@ -99,12 +112,15 @@ func (c *certificates) renew(now time.Time) (changed bool, err error) {
 // signWith puts a new certificate into use. It refuses a change to an authority that the peers would reject.
 func (c *certificates) signWith(a *authority.Authority, now time.Time) error {
 	config, err := a.Sign(c.own.node, c.own.hosts, now)
-	if used := c.own.authority.Load(); err == nil && used != nil && used != a {
-		err = errors.Join(a.CheckFollows(used), doubt(config))
-	}
 	if err != nil {
 		return err
 	}
+	if used := c.own.authority.Load(); used != nil && used != a {
+		if err := errors.Join(a.CheckFollows(used), doubt(config)); err != nil {
+			return err
+		}
+	}
+
 	c.own.authority.Store(a)
 	c.current.Store(config)
 	return nil

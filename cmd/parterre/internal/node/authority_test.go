@@ -38,7 +38,10 @@ func TestANodeRenewsItsCertificateEvenWhileTheFileIsWrong(t *testing.T) {
 		for _, step := range []time.Duration{time.Hour, day, 400 * day, -3 * day} {
 			now = now.Add(step)
 			changed, err := c.renew(now)
-			if changed != (step != time.Hour) || (err == nil) != (content == text) || c.own.authority.Load() != first {
+			if (err == nil) != (content == text) {
+				t.Errorf("after %s: %v", step, err)
+			}
+			if changed != (step != time.Hour) || c.own.authority.Load() != first {
 				t.Errorf("after %s: changed %t, %v", step, changed, err)
 			}
 			leaf := c.current.Load().Certificates[0].Leaf

@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -38,19 +37,24 @@ var certificateFlags = [...]string{"cert", "key", "ca"}
 func (c *Config) certificates() (map[string]*certificates, error) {
 	ports := map[string]*certificates{}
 	var errs []error
-	for port, files := range map[string][]string{
-		"http": {c.HTTPCert, c.HTTPKey}, "admin": {c.AdminCert, c.AdminKey}, "peer": {c.PeerCert, c.PeerKey, c.PeerCA},
-	} {
+	filesByPort := map[string][]string{
+		"http":  {c.HTTPCert, c.HTTPKey},
+		"admin": {c.AdminCert, c.AdminKey},
+		"peer":  {c.PeerCert, c.PeerKey, c.PeerCA},
+	}
+	for port, files := range filesByPort {
 		if strings.Join(files, "") == "" {
 			continue
 		}
+
 		ports[port] = &certificates{port: port, files: files, settings: c}
 		_, err := ports[port].reload()
-		if !slices.Contains(files, "") {
+		if !slices.Contains(files, "") { // a missing flag is a wrong setting, but a bad file may be mended soon
 			err = mayPass(err)
 		}
 		errs = append(errs, err)
 	}
+
 	errs = append(errs, c.addOwnCertificates(ports))
 	return ports, errors.Join(errs...)
 }
@@ -63,6 +67,7 @@ func (c *certificates) reload() (changed bool, err error) {
 	if slices.Contains(c.files, "") {
 		return false, fmt.Errorf("%s: TLS needs all of these flags", c.flags())
 	}
+
 	content := make([][]byte, len(c.files))
 	for i, file := range c.files {
 		if content[i], err = typed.ReadFile(file); err != nil {
@@ -72,17 +77,37 @@ func (c *certificates) reload() (changed bool, err error) {
 	if slices.EqualFunc(content, c.content, bytes.Equal) {
 		return false, nil
 	}
-	config, err := parseCertificates(content)
-	if used := c.current.Load(); err == nil && used != nil { // only on reload: at the start there is no fallback
-		err = cmp.Or(doubt(config), c.settings.checkRenewal(c.port, used.Certificates[0].Leaf, config.Certificates[0].Leaf))
-	}
+
+	config, err := c.parseAndCheck(content)
 	if err != nil {
 		return false, fmt.Errorf("%s: %s: %w", c.flags(), strings.Join(c.files, ", "), err)
 	}
+
 	c.content = content
 	c.noteRenewal(config)
 	c.current.Store(config)
 	return true, nil
+}
+
+// parseAndCheck parses the files' content. It refuses a replacement that clients or peers would reject. At the start
+// it accepts such a certificate, since the port has no other.
+func (c *certificates) parseAndCheck(content [][]byte) (*tls.Config, error) {
+	config, err := parseCertificates(content)
+	if err != nil {
+		return nil, err
+	}
+	used := c.current.Load()
+	if used == nil {
+		return config, nil
+	}
+
+	if err := doubt(config); err != nil {
+		return nil, err
+	}
+	if err := c.settings.checkRenewal(c.port, used.Certificates[0].Leaf, config.Certificates[0].Leaf); err != nil {
+		return nil, err
+	}
+	return config, nil
 }
 
 // flags returns the names of the port's flags.
@@ -100,6 +125,7 @@ func parseCertificates(content [][]byte) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	config := &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}}
 	if len(content) > 2 {
 		config.RootCAs = x509.NewCertPool()
@@ -120,6 +146,7 @@ func doubt(config *tls.Config) error {
 	if time.Now().Before(leaf.NotBefore) {
 		return fmt.Errorf("the certificate is not valid before %s", leaf.NotBefore.Format(time.RFC3339))
 	}
+
 	if config.RootCAs == nil {
 		return nil // not the peer port: the clients' authorities are unknown
 	}

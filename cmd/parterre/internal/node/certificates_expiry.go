@@ -11,11 +11,13 @@ import (
 const (
 	// certificateNotice is how long before its end a certificate causes a warning.
 	certificateNotice = 14 * 24 * time.Hour
-	// A certificate is taken to be renewed by a program if its whole life is under shortLife, or under renewedShortLife
-	// once the node has seen such a renewal. Both have a day to spare, since issuers backdate.
+	// shortLife and renewedShortLife tell whether a program renews a certificate. That is assumed if its whole life is
+	// under shortLife, or under renewedShortLife once the node has seen such a renewal. Both have a day to spare, since
+	// issuers backdate.
 	shortLife        = 11 * 24 * time.Hour
 	renewedShortLife = 15 * 24 * time.Hour
-	// shortNoticeDivisor gives the last part of such a life, which causes a warning. Some programs renew very late.
+	// shortNoticeDivisor makes such a certificate cause a warning only in the last twentieth of its life. Some programs
+	// renew very late.
 	shortNoticeDivisor = 20
 )
 
@@ -35,23 +37,26 @@ type verifiedChain struct {
 	chain []*x509.Certificate
 }
 
-// chain returns the port's certificate and the authorities above it. Of several chains it returns the last to end.
+// chain returns the port's certificate and the authorities above it. A chain ends when its first certificate expires,
+// and of several chains this function returns the last to end.
 func (c *certificates) chain() []*x509.Certificate {
-	config, verified := c.current.Load(), c.verified.Load()
-	if verified == nil || verified.of != config {
-		chain := slices.MaxFunc(chainsOf(config), func(a, b []*x509.Certificate) int {
-			return byEnd(slices.MinFunc(a, byEnd), slices.MinFunc(b, byEnd))
-		})
-		verified = &verifiedChain{of: config, chain: chain}
-		c.verified.Store(verified)
+	config := c.current.Load()
+	if cached := c.verified.Load(); cached != nil && cached.of == config {
+		return cached.chain
 	}
-	return verified.chain
+
+	chain := slices.MaxFunc(chainsOf(config), func(a, b []*x509.Certificate) int {
+		return byEnd(slices.MinFunc(a, byEnd), slices.MinFunc(b, byEnd))
+	})
+	c.verified.Store(&verifiedChain{of: config, chain: chain})
+	return chain
 }
 
 // firstToEnd returns the port's certificate, or the authority above it that ends earlier.
 func (c *certificates) firstToEnd() *x509.Certificate { return slices.MinFunc(c.chain(), byEnd) }
 
-// firstOverdue returns the first to end of the chain's certificates that should have been replaced by now, or nil.
+// firstOverdue returns the certificate of the chain that should have been replaced by now, or nil. Of several, it
+// returns the first to end.
 func (c *certificates) firstOverdue(now time.Time) *x509.Certificate {
 	for _, certificate := range slices.SortedStableFunc(slices.Values(c.chain()), byEnd) {
 		if certificate.NotAfter.Sub(now) <= c.noticeFor(certificate) {
@@ -64,13 +69,14 @@ func (c *certificates) firstOverdue(now time.Time) *x509.Certificate {
 // noticeFor returns how long before its end a certificate causes a warning.
 func (c *certificates) noticeFor(certificate *x509.Certificate) time.Duration {
 	life := lifeOf(certificate)
-	if c.own == nil && (life < shortLife || life < renewedShortLife && c.renewedShort.Load()) {
+	isRenewedByProgram := life < shortLife || (life < renewedShortLife && c.renewedShort.Load())
+	if c.own == nil && isRenewedByProgram {
 		return life / shortNoticeDivisor
 	}
 	return certificateNotice
 }
 
-// noteRenewal records that the certificate in use is about to be replaced.
+// noteRenewal records whether a short-lived certificate is being replaced by a certificate that ends later.
 func (c *certificates) noteRenewal(renewed *tls.Config) {
 	used := c.current.Load()
 	if used != nil && byEnd(renewed.Certificates[0].Leaf, used.Certificates[0].Leaf) > 0 {
@@ -99,7 +105,8 @@ func chainsOf(config *tls.Config) [][]*x509.Certificate {
 
 // shownChain returns the certificates that a port shows, its own first, and a pool of the others.
 func shownChain(config *tls.Config) (shown []*x509.Certificate, intermediates *x509.CertPool) {
-	shown, intermediates = []*x509.Certificate{config.Certificates[0].Leaf}, x509.NewCertPool()
+	shown = []*x509.Certificate{config.Certificates[0].Leaf}
+	intermediates = x509.NewCertPool()
 	for _, der := range config.Certificates[0].Certificate[1:] {
 		if certificate, err := x509.ParseCertificate(der); err == nil {
 			shown = append(shown, certificate)

@@ -143,7 +143,7 @@ func TestAReloadChangesWhatOneClientMayHold(t *testing.T) {
 	writeFile(t, file, "node: n1\n")
 	var log strings.Builder
 	r := reloads(t, &log, "--config", file)
-	r.limit(func(c *Config) {
+	r.onLimits(func(c *Config) {
 		if options, err := c.httpOptions(); err == nil {
 			s.nodes[0].(*httpapi.Handler).SetLimits(options.Limits)
 		}

@@ -110,23 +110,55 @@ type Config struct {
 // gatewayName stays the same while this process runs, however often its settings are read.
 var gatewayName = sync.OnceValue(cluster.NewGatewayName)
 
+// DefaultConfig returns the settings that apply where no flag, variable or file sets them.
 func DefaultConfig() Config {
 	return Config{
-		HTTP: "127.0.0.1:8080", Peer: "127.0.0.1:7080", Admin: "127.0.0.1:9080", Data: "data",
-		Role:          "voter",
-		RaftHeartbeat: raftlog.DefaultHeartbeat, RaftElection: raftlog.DefaultElection,
-		RaftLease: raftlog.DefaultLeaderLease, RaftCommit: raftlog.DefaultCommit, SnapshotBytes: 64 << 20,
+		HTTP:  "127.0.0.1:8080",
+		Peer:  "127.0.0.1:7080",
+		Admin: "127.0.0.1:9080",
+		Data:  "data",
+		Role:  "voter",
+
+		RaftHeartbeat:     raftlog.DefaultHeartbeat,
+		RaftElection:      raftlog.DefaultElection,
+		RaftLease:         raftlog.DefaultLeaderLease,
+		RaftCommit:        raftlog.DefaultCommit,
+		SnapshotBytes:     64 << 20,
 		SnapshotSendBytes: raftlog.DefaultSnapshotSendBytes,
-		ChangesBytes:      journal.DefaultKeepBytes, ChangesAge: journal.DefaultKeep,
-		ArchiveInterval: archive.DefaultInterval, ArchiveDays: 30,
-		QueueCommands: 16_384, EventCommands: 8_192, ConcurrentRequests: 8_192, RequestTimeout: 10 * time.Second,
-		Streams: 256, StreamOperations: 8_192,
-		RatePerKey: "300000/s,300000", RatePerBuyer: "10/s,60", RatePerAddress: "1000/s,4000",
-		UnpaidPerBuyer: 16, UnpaidPerAddress: 1_000, BodiesPerClient: 64 << 20,
+		ChangesBytes:      journal.DefaultKeepBytes,
+		ChangesAge:        journal.DefaultKeep,
+
+		ArchiveInterval: archive.DefaultInterval,
+		ArchiveDays:     30,
+
+		QueueCommands:      16_384,
+		EventCommands:      8_192,
+		ConcurrentRequests: 8_192,
+		RequestTimeout:     10 * time.Second,
+		Streams:            256,
+		StreamOperations:   8_192,
+
+		RatePerKey:       "300000/s,300000",
+		RatePerBuyer:     "10/s,60",
+		RatePerAddress:   "1000/s,4000",
+		UnpaidPerBuyer:   16,
+		UnpaidPerAddress: 1_000,
+		BodiesPerClient:  64 << 20,
+
 		PeerNames: string(peerport.NamesWarn), // nodes of earlier versions may share one certificate
 		SignIn:    signInConfig{RolesClaim: "roles"},
-		FastFail:  true, FastHTTP: true, DirectWrites: true, RecordFileBytes: 256 << 20, RecordFileAge: time.Hour,
-		DrainTimeout: 15 * time.Second, DrainDelay: 7 * time.Second, LogLevel: "info", LogFormat: "auto",
+
+		FastFail:     true,
+		FastHTTP:     true,
+		DirectWrites: true,
+
+		RecordFileBytes: 256 << 20,
+		RecordFileAge:   time.Hour,
+
+		DrainTimeout: 15 * time.Second,
+		DrainDelay:   7 * time.Second,
+		LogLevel:     "info",
+		LogFormat:    "auto",
 	}
 }
 
@@ -137,6 +169,7 @@ func (c *Config) register(f *pflag.FlagSet) {
 	f.StringVar(&c.HTTP, "http", c.HTTP, "address of the HTTP API")
 	f.StringVar(&c.Peer, "peer", c.Peer, "address of the peer port, where the other nodes reach this one")
 	f.StringVar(&c.Admin, "admin", c.Admin, "address that serves metrics and Go's profiler (pprof); empty = none")
+
 	f.StringVar(&c.Cluster, "cluster", c.Cluster,
 		"founding nodes as name=host:port,… (peer ports); only for a node without data (default: this node alone)")
 	f.StringVar(&c.Join, "join", c.Join,
@@ -154,11 +187,13 @@ func (c *Config) register(f *pflag.FlagSet) {
 			"(default: --http, with the peer address's host if it has none)")
 	f.IntVar(&c.Partitions, "partitions", c.Partitions,
 		"number of Raft groups, fixed when the cluster is founded; 0 = as it was founded, 1 for a new cluster")
+
 	f.StringVar(&c.LogStore, "log-store", c.LogStore, "log store of a new data directory: wal (raft-wal) or bolt "+
 		"(raft-boltdb); an existing one keeps its own (default wal)")
 	f.BoolVar(&c.DirectWrites, "direct-writes", c.DirectWrites,
 		"let the kernel write the log past the page cache, which can be faster; for wal on ext4 and xfs")
 	RegisterEncryptionKeys(f, &c.EncryptionKeyFile)
+
 	f.DurationVar(&c.RaftHeartbeat, "raft-heartbeat", c.RaftHeartbeat,
 		"a follower starts an election after this long without a message")
 	f.DurationVar(&c.RaftElection, "raft-election", c.RaftElection,
@@ -167,12 +202,14 @@ func (c *Config) register(f *pflag.FlagSet) {
 		"a leader steps down after this long without answers from a majority")
 	f.DurationVar(&c.RaftCommit, "raft-commit", c.RaftCommit,
 		"an idle leader sends its followers the commit index this often")
+
 	f.Int64Var(&c.SnapshotSendBytes, "snapshot-send-bytes", c.SnapshotSendBytes,
 		"bytes per second at which a partition's snapshot is sent to a follower")
 	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes, "take a snapshot after this many bytes of log")
 	f.Int64Var(&c.ChangesBytes, "changes-bytes", c.ChangesBytes,
 		"bytes that the change feed keeps in each partition; 0 = record no changes")
 	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "how long the change feed keeps a change")
+
 	f.StringVar(&c.Archive, "archive", c.Archive,
 		"where to back up the log: file:///directory that all nodes share, or "+
 			"s3://bucket/prefix?endpoint=host:port&region=name (without TLS, add &insecure=true); empty = no backups; "+
@@ -182,6 +219,7 @@ func (c *Config) register(f *pflag.FlagSet) {
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
 		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
 	RegisterArchiveKeys(f, &c.ArchiveKeyFile)
+
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
 		"commands that may wait to be written to a partition's log; more get status 429")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
@@ -195,6 +233,7 @@ func (c *Config) register(f *pflag.FlagSet) {
 		"operations of one stream that may be in flight before the node stops reading it")
 	f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout,
 		"time after which an undecided request gets status 503 or 504")
+
 	f.BoolVar(&c.FastFail, "fast-fail", c.FastFail,
 		"let the leader refuse requests for sold seats at once, without writing them to the Raft log")
 	f.BoolVar(&c.FastHTTP, "fast-http", c.FastHTTP,
@@ -202,16 +241,19 @@ func (c *Config) register(f *pflag.FlagSet) {
 			"serves HTTP/2 and all other requests")
 	f.BoolVar(&c.Sysexits, "sysexits", c.Sysexits,
 		"for service managers: exit with 78 for invalid settings and 75 for temporary file errors, instead of 2")
+
 	f.StringVar(&c.PublicURLs, "public-urls", c.PublicURLs,
 		"where browsers reach the nodes, as https://host[/path],…: waiting room and desk fail over between them "+
 			"(default: the page's own address)")
 	c.registerClientLimits(f)
 	f.StringVar(&c.TrustedProxies, "trusted-proxies", c.TrustedProxies,
 		"proxies whose X-Forwarded-For names the client, as address or network,…; empty = none")
+
 	f.StringVar(&c.Record, "record", c.Record,
 		"directory for traces of shoppers' requests, for parterre-bench replay; empty = none")
 	f.Int64Var(&c.RecordFileBytes, "record-file-bytes", c.RecordFileBytes, "size at which a new trace file starts")
 	f.DurationVar(&c.RecordFileAge, "record-file-age", c.RecordFileAge, "age at which a new trace file starts")
+
 	f.StringVar(&c.Authority, "authority", c.Authority,
 		"file with the cluster's own CA certificate and its private key (PEM); the node then issues and renews "+
 			"its certificates for peer port and API itself")
@@ -230,15 +272,18 @@ func (c *Config) register(f *pflag.FlagSet) {
 	f.StringVar(&c.PeerNames, "peer-names", c.PeerNames,
 		"what happens to a node whose certificate does not carry its name: off (nothing), warn (it is logged), "+
 			"on (it is refused); always on with --authority")
+
 	f.StringVar(&c.Auth, "auth", c.Auth, "what to do with requests that no key allows: off (allow them), "+
 		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
 	c.SignIn.register(f)
+
 	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
 		"time after --drain-delay to hand over leaderships and finish requests")
 	f.DurationVar(&c.DrainDelay, "drain-delay", c.DrainDelay,
 		"time after SIGTERM in which /readyz fails but requests are still served, so that load balancers "+
 			"stop sending; the default covers three failed checks 2 s apart (HAProxy), "+
 			"and the 5 s that Kubernetes may take")
+
 	f.StringVar(&c.LogLevel, "log-level", c.LogLevel, "debug, info, warn or error")
 	f.StringVar(&c.AccessLog, "access-log", c.AccessLog,
 		"file that gets a JSON line for each HTTP request, reopened at SIGHUP; - = standard output "+
@@ -264,11 +309,13 @@ func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 	f.StringVar(&c.RatePerAddress, "rate-per-address", c.RatePerAddress,
 		"rate limit for requests with buyer tokens from one IP address; the default lets 200 people behind it "+
 			"open the seat map in the same second")
+
 	f.IntVar(&c.UnpaidPerBuyer, "unpaid-per-buyer", c.UnpaidPerBuyer,
 		"unpaid places that one buyer may hold at an event with buyer tokens; the default is two holds of 8; 0 = no limit")
 	f.IntVar(&c.UnpaidPerAddress, "unpaid-per-address", c.UnpaidPerAddress,
 		"unpaid places that all buyers at one IP address may hold at an event with buyer tokens; the default is "+
 			"200 people with 5 places each; 0 = no limit")
+
 	f.Int64Var(&c.BodiesPerClient, "bodies-per-client", c.BodiesPerClient,
 		"bytes of large request bodies that one API key or IP address may have in flight; the default is half "+
 			"of the node's limit")
@@ -278,13 +325,15 @@ func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 
 // resolve fills in unset flags from the environment and the file. f must have been parsed into c.
 func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (string, bool)) error {
-	given := map[string]string{} // flags and environment override the file
-	var errs []error
 	cli.ReadAsTyped(f)
+
 	if value, ok := getenv(EnvName("config")); ok && file == "" {
 		file = value
 	}
 	c.settingsFile = file
+
+	// The file writes into the same flags. So the values that override it are saved now, and set again afterwards.
+	given := map[string]string{}
 	f.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed {
 			given[flag.Name] = flag.Value.String()
@@ -292,21 +341,27 @@ func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (str
 			given[flag.Name] = value
 		}
 	})
+
 	if file != "" {
 		if err := ReadSettings(f, file); err != nil {
 			return fmt.Errorf("--config: %s: %w", file, err)
 		}
 	}
+
+	var errs []error
 	for name, value := range given {
 		if err := f.Set(name, value); err != nil {
 			errs = append(errs, fmt.Errorf("--%s: %w", name, err))
 		}
 	}
+
+	// Some settings follow from others.
 	if c.Authority != "" {
 		c.PeerNames = string(peerport.NamesOn)
 	}
 	if c.Node == "" && c.Role == string(cluster.RoleGateway) {
-		c.Node, c.joinsItself = gatewayName(), true
+		c.Node = gatewayName()
+		c.joinsItself = true
 	}
 	return errors.Join(errs...)
 }
@@ -314,18 +369,28 @@ func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (str
 // ReadSettings sets flags from a file. It does not mark them as changed, so that a reload can set them again.
 func ReadSettings(f *pflag.FlagSet, file string) error {
 	all, err := settingsfile.Read(file)
-	errs := []error{err}
+	if err != nil {
+		return err
+	}
+
+	var errs []error
 	for _, s := range all {
-		flag, err := s.Flag(f)
-		switch {
-		case s.Name == "config" || s.Name == "help":
-			err = s.Wrong(errors.New("it is for the command line only"))
-		case err == nil && !s.IsNull:
-			if err = flag.Value.Set(s.Value); err != nil {
-				err = s.Wrong(err)
-			}
+		if s.Name == "config" || s.Name == "help" {
+			errs = append(errs, s.Wrong(errors.New("it is for the command line only")))
+			continue
 		}
-		errs = append(errs, err)
+
+		flag, err := s.Flag(f)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		if s.IsNull { // a name without a value keeps the default
+			continue
+		}
+		if err := flag.Value.Set(s.Value); err != nil {
+			errs = append(errs, s.Wrong(err))
+		}
 	}
 	return errors.Join(errs...)
 }

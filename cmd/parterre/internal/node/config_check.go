@@ -23,10 +23,12 @@ import (
 // Validate returns everything that is wrong with the settings, by the flags' names.
 func (c *Config) Validate() error {
 	var errs []error
-	for _, check := range []func() []error{c.checkChoices, c.checkAddresses, c.checkNumbers, c.checkTimes, c.checkLists} {
+	checks := []func() []error{c.checkChoices, c.checkAddresses, c.checkNumbers, c.checkTimes, c.checkLists}
+	for _, check := range checks {
 		errs = append(errs, check()...)
 	}
 	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+
 	// Some errors come from maps, whose order is random.
 	slices.SortFunc(errs, func(a, b error) int { return cmp.Compare(a.Error(), b.Error()) })
 	return errors.Join(errs...)
@@ -37,6 +39,7 @@ func FlagError(flag, format string, args ...any) error {
 	return fmt.Errorf("--%s: %w", flag, fmt.Errorf(format, args...))
 }
 
+// checkChoices checks the settings that are a name, a path, or one of a few words.
 func (c *Config) checkChoices() (errs []error) {
 	if c.Node == "" {
 		errs = append(errs, FlagError("node", "missing: give this node's name here, or in the file of --config"))
@@ -44,6 +47,7 @@ func (c *Config) checkChoices() (errs []error) {
 		errs = append(errs, FlagError("node", "%q is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ -",
 			c.Node, cluster.MaxNodeNameBytes))
 	}
+
 	if err := c.writable(c.Data); err != nil {
 		errs = append(errs, FlagError("data", "%w", err))
 	}
@@ -57,6 +61,7 @@ func (c *Config) checkChoices() (errs []error) {
 			errs = append(errs, FlagError("access-log", "%w", err))
 		}
 	}
+
 	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
 		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
 	}
@@ -64,12 +69,14 @@ func (c *Config) checkChoices() (errs []error) {
 		errs = append(errs, mayPass(err))
 	}
 	errs = append(errs, c.checkArchiveKeyFile())
+
 	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
 		errs = append(errs, FlagError("auth", "%q is neither off, warn nor on", c.Auth))
 	}
 	if err := peerport.NameCheck(c.PeerNames).Check(); err != nil {
 		errs = append(errs, FlagError("peer-names", "%w", err))
 	}
+
 	switch {
 	case c.Role != "voter" && c.Role != "gateway":
 		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
@@ -82,10 +89,13 @@ func (c *Config) checkChoices() (errs []error) {
 		errs = append(errs, FlagError("key-file",
 			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
 	}
+
 	_, err := newLogger(io.Discard, c.LogFormat, c.LogLevel, new(slog.LevelVar))
 	return append(errs, err)
 }
 
+// checkAddresses checks the addresses that the node listens on or advertises. Several ports may have the number 0, for
+// which the system picks a free port.
 func (c *Config) checkAddresses() (errs []error) {
 	taken := map[string]string{}
 	for _, port := range []struct{ flag, addr string }{{"http", c.HTTP}, {"peer", c.Peer}, {"admin", c.Admin}} {
@@ -99,6 +109,7 @@ func (c *Config) checkAddresses() (errs []error) {
 		}
 		taken[port.addr] = port.flag
 	}
+
 	if c.AdvertiseHTTP != "" {
 		if err := CheckRemote(c.AdvertiseHTTP); err != nil {
 			errs = append(errs, FlagError("advertise-http", "want host:port: %w", err))
@@ -113,25 +124,37 @@ func (c *Config) checkAddresses() (errs []error) {
 }
 
 func (c *Config) checkNumbers() (errs []error) {
-	for flag, n := range map[string]int64{
-		"queue-commands": int64(c.QueueCommands), "event-commands": int64(c.EventCommands),
+	positive := map[string]int64{
+		"queue-commands":      int64(c.QueueCommands),
+		"event-commands":      int64(c.EventCommands),
 		"concurrent-requests": int64(c.ConcurrentRequests),
-		"streams":             int64(c.Streams), "stream-operations": int64(c.StreamOperations),
-		"snapshot-bytes": c.SnapshotBytes, "snapshot-send-bytes": c.SnapshotSendBytes,
-		"record-file-bytes": c.RecordFileBytes, "bodies-per-client": c.BodiesPerClient,
-	} {
+		"streams":             int64(c.Streams),
+		"stream-operations":   int64(c.StreamOperations),
+		"snapshot-bytes":      c.SnapshotBytes,
+		"snapshot-send-bytes": c.SnapshotSendBytes,
+		"record-file-bytes":   c.RecordFileBytes,
+		"bodies-per-client":   c.BodiesPerClient,
+	}
+	for flag, n := range positive {
 		if n < 1 {
 			errs = append(errs, FlagError(flag, "%d, but must be at least 1", n))
 		}
 	}
+
 	if c.Partitions > cluster.MaxPartitions {
 		errs = append(errs, FlagError("partitions", "%d, but must be at most %d", c.Partitions, cluster.MaxPartitions))
 	}
-	for flag, n := range map[string]int64{
-		"connections": int64(c.Connections), "connections-per-address": int64(c.ConnsPerAddress),
-		"unpaid-per-buyer": int64(c.UnpaidPerBuyer), "unpaid-per-address": int64(c.UnpaidPerAddress),
-		"changes-bytes": c.ChangesBytes, "partitions": int64(c.Partitions), "archive-days": int64(c.ArchiveDays),
-	} {
+
+	notNegative := map[string]int64{
+		"connections":             int64(c.Connections),
+		"connections-per-address": int64(c.ConnsPerAddress),
+		"unpaid-per-buyer":        int64(c.UnpaidPerBuyer),
+		"unpaid-per-address":      int64(c.UnpaidPerAddress),
+		"changes-bytes":           c.ChangesBytes,
+		"partitions":              int64(c.Partitions),
+		"archive-days":            int64(c.ArchiveDays),
+	}
+	for flag, n := range notNegative {
 		if n < 0 {
 			errs = append(errs, FlagError(flag, "%d, but must not be below 0", n))
 		}
@@ -140,17 +163,24 @@ func (c *Config) checkNumbers() (errs []error) {
 }
 
 func (c *Config) checkTimes() (errs []error) {
-	for flag, d := range map[string]struct{ is, least time.Duration }{
-		"raft-heartbeat": {c.RaftHeartbeat, minRaftTime}, "raft-election": {c.RaftElection, minRaftTime},
-		"raft-lease": {c.RaftLease, minRaftTime}, "raft-commit": {c.RaftCommit, time.Millisecond},
-		"request-timeout": {c.RequestTimeout, time.Millisecond}, "record-file-age": {c.RecordFileAge, time.Millisecond},
-		"changes-age": {c.ChangesAge, time.Second}, "archive-interval": {c.ArchiveInterval, minArchiveInterval},
-		"drain-timeout": {c.DrainTimeout, time.Millisecond}, "drain-delay": {c.DrainDelay, 0},
-	} {
-		if d.is < d.least {
-			errs = append(errs, FlagError(flag, "%s, but must be at least %s", d.is, d.least))
+	durations := map[string]struct{ value, minimum time.Duration }{
+		"raft-heartbeat":   {c.RaftHeartbeat, minRaftTime},
+		"raft-election":    {c.RaftElection, minRaftTime},
+		"raft-lease":       {c.RaftLease, minRaftTime},
+		"raft-commit":      {c.RaftCommit, time.Millisecond},
+		"request-timeout":  {c.RequestTimeout, time.Millisecond},
+		"record-file-age":  {c.RecordFileAge, time.Millisecond},
+		"changes-age":      {c.ChangesAge, time.Second},
+		"archive-interval": {c.ArchiveInterval, minArchiveInterval},
+		"drain-timeout":    {c.DrainTimeout, time.Millisecond},
+		"drain-delay":      {c.DrainDelay, 0},
+	}
+	for flag, d := range durations {
+		if d.value < d.minimum {
+			errs = append(errs, FlagError(flag, "%s, but must be at least %s", d.value, d.minimum))
 		}
 	}
+
 	if c.RaftLease > c.RaftHeartbeat {
 		errs = append(errs, FlagError("raft-lease",
 			"must not exceed --raft-heartbeat: a leader must step down before others may elect"))
@@ -161,15 +191,17 @@ func (c *Config) checkTimes() (errs []error) {
 	return errs
 }
 
-// checkLists reads the settings that have parts, and the files of certificates.
+// checkLists parses the settings that have parts, and the files of certificates. Some of its errors may be nil.
 func (c *Config) checkLists() []error {
-	_, certificates := c.certificates()
-	_, joins := c.joins()
-	_, urls := c.publicURLs()
-	_, members := c.members()
-	_, signIn := c.SignIn.settings()
-	_, archived := c.archiveOptions(nil)
-	errs := []error{archived, certificates, joins, urls, members, signIn, c.clientLimits(&httpapi.Options{})}
+	_, certificatesErr := c.certificates()
+	_, joinErr := c.joins()
+	_, urlsErr := c.publicURLs()
+	_, membersErr := c.members()
+	_, signInErr := c.SignIn.settings()
+	_, archiveErr := c.archiveOptions(nil)
+	limitsErr := c.clientLimits(&httpapi.Options{})
+	errs := []error{archiveErr, certificatesErr, joinErr, urlsErr, membersErr, signInErr, limitsErr}
+
 	if c.Join != "" && c.Cluster != "" {
 		errs = append(errs, FlagError("join", "cannot be combined with --cluster: a node founds a cluster or joins one"))
 	}
@@ -184,7 +216,7 @@ func (c *Config) checkLists() []error {
 // minArchiveInterval is a lower bound because each interval creates an object in the archive.
 const minArchiveInterval = 100 * time.Millisecond
 
-// minRaftTime is the shortest of these timeouts that Raft takes.
+// minRaftTime is the shortest heartbeat, election or lease timeout that Raft accepts.
 const minRaftTime = 5 * time.Millisecond
 
 // checkAddress requires a host:port whose port is a number or a known service.
@@ -205,11 +237,16 @@ func CheckRemote(addr string) error {
 	if err := checkAddress(addr); err != nil {
 		return err
 	}
+
 	host, port, err := net.SplitHostPort(addr)
-	if ip := net.ParseIP(host); host == "" || port == "0" || ip != nil && ip.IsUnspecified() {
+	if err != nil {
+		return err
+	}
+	isAnyHost := host == "" || net.ParseIP(host).IsUnspecified()
+	if isAnyHost || port == "0" {
 		return fmt.Errorf("%q is not an address that another node can dial", addr)
 	}
-	return err
+	return nil
 }
 
 // writableDir returns an error if a directory cannot be written or created. It creates and removes a test directory in
@@ -218,22 +255,25 @@ func writableDir(path string) error {
 	if path == "" {
 		return errors.New("missing: a directory must be named")
 	}
-	there, err := filepath.Abs(path)
+
+	existing, err := filepath.Abs(path)
 	if err != nil {
 		return err
 	}
 	for {
-		if _, err = os.Stat(there); !errors.Is(err, fs.ErrNotExist) || there == filepath.Dir(there) {
+		_, err = os.Stat(existing)
+		if !errors.Is(err, fs.ErrNotExist) || existing == filepath.Dir(existing) {
 			break
 		}
-		there = filepath.Dir(there)
+		existing = filepath.Dir(existing)
 	}
 	if err != nil {
 		return mayPass(err)
 	}
-	probe, err := os.MkdirTemp(there, ".parterre-check-")
+
+	probe, err := os.MkdirTemp(existing, ".parterre-check-")
 	if err != nil {
-		return mayPass(fmt.Errorf("%s cannot be written: %w", there, err))
+		return mayPass(fmt.Errorf("%s cannot be written: %w", existing, err))
 	}
 	return os.Remove(probe)
 }

@@ -22,13 +22,15 @@ import (
 func newConfig(std cli.Streams) *cobra.Command {
 	config := &cobra.Command{Use: "config", Short: "Check or print the settings that serve would run with"}
 	cli.Group(config)
-	for _, verb := range []struct {
+
+	verbs := []struct {
 		use, short string
 		do         func(*Config, *pflag.FlagSet, cli.Streams) error
 	}{
 		{"check", "Validate the settings; exit code 2 if they are invalid", (*Config).check},
 		{"print", "Print the settings as a file that --config reads", (*Config).print},
-	} {
+	}
+	for _, verb := range verbs {
 		cmd := &cobra.Command{Use: verb.use, Short: verb.short, Args: cobra.NoArgs}
 		settings, file := ServeFlags(cmd)
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -46,33 +48,38 @@ func newConfig(std cli.Streams) *cobra.Command {
 	return config
 }
 
-// ServiceConfig has the settings of the service that the packages install.
+// ServiceConfig is the settings file of the service that the packages install.
 var ServiceConfig = "/etc/parterre/parterre.yaml"
 
 // isServices reports whether to use the installed service's settings: its file exists and no other settings are given.
 func isServices(f *pflag.FlagSet) bool {
-	_, elsewhere := os.LookupEnv(EnvName("config"))
+	if _, hasOtherFile := os.LookupEnv(EnvName("config")); hasOtherFile || f.NFlag() > 0 {
+		return false
+	}
 	_, err := os.Stat(ServiceConfig)
-	return f.NFlag() == 0 && !elsewhere && err == nil
+	return err == nil
 }
 
 func (c *Config) print(_ *pflag.FlagSet, std cli.Streams) error {
 	text, err := yaml.Marshal(c)
-	if err == nil {
-		_, err = std.Out.Write(text)
+	if err != nil {
+		return cli.Fail(cli.ExitFailure, err)
 	}
+	_, err = std.Out.Write(text)
 	return cli.Fail(cli.ExitFailure, err)
 }
 
+// check prints the warnings about the settings, and returns their errors.
 func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(EnvName("config")))
 	var warnings []string
 	err := c.AsService(file, func() error {
-		certificates, _ := c.certificates() // validate reports their errors
+		certificates, _ := c.certificates() // Validate reports their errors
 		warnings = append(c.warnings(f, certificates), c.dataObstacles()...)
 		for _, warning := range warnings {
 			fmt.Fprintln(std.Err, "parterre: warning:", warning)
 		}
+
 		if err := c.Validate(); err != nil {
 			return err
 		}
@@ -81,6 +88,7 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintln(std.Out, "ok") // scripts expect it, and the exit code 0, also after a warning
 	if len(warnings) > 0 {
 		fmt.Fprintln(std.Err, "parterre: valid, but with warnings: read them before you start the node")
@@ -95,6 +103,7 @@ func (c *Config) tryArchive() error {
 	if err != nil {
 		return err
 	}
+
 	if !strings.HasPrefix(c.Archive, "file:") {
 		return nil
 	}
@@ -140,6 +149,7 @@ func unknownVariables(f *pflag.FlagSet, environ []string) []string {
 		names[EnvName(flag.Name)] = true
 		known.AddCommand(&cobra.Command{Use: flag.Name, Hidden: flag.Hidden, Run: func(*cobra.Command, []string) {}})
 	})
+
 	var unknown []string
 	for _, variable := range environ {
 		name, _, _ := strings.Cut(variable, "=")
@@ -147,7 +157,9 @@ func unknownVariables(f *pflag.FlagSet, environ []string) []string {
 		if !ours || names[name] || name == cli.KeyVariable || serviceLink.MatchString(variable) {
 			continue
 		}
+
 		text := name + " is not a setting and has no effect"
+		// The distance grows step by step, so that only the closest names are suggested.
 		for typos := range maxTypos {
 			known.SuggestionsMinimumDistance = typos + 1
 			if meant := known.SuggestionsFor(strings.ReplaceAll(flag, "_", "-")); len(meant) > 0 {

@@ -28,6 +28,7 @@ func (c *Config) joins() ([]string, error) {
 	if c.Join == "" {
 		return nil, nil
 	}
+
 	addrs, err := cluster.JoinAddresses(c.Join)
 	if err != nil {
 		return nil, fmt.Errorf("--join: %w", err)
@@ -59,8 +60,12 @@ func (c *Config) publicURLs() ([]string, error) {
 // IsBrowserAddress reports whether a text is http://host or https://host, with or without a path.
 func IsBrowserAddress(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
-		u.Scheme+"://"+u.Host+u.EscapedPath() == text
+	if err != nil {
+		return false
+	}
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	hasNothingElse := u.Scheme+"://"+u.Host+u.EscapedPath() == text // no user, query or fragment
+	return isWeb && u.Host != "" && hasNothingElse
 }
 
 // archiveOptions returns the options for archiving the log. It does not try to write: an unavailable archive must not
@@ -70,6 +75,7 @@ func (c *Config) archiveOptions(keys *disk.Keys) (archive.Options, error) {
 	if c.Archive == "" || c.Archive == lastcopy.Declined {
 		return o, nil
 	}
+
 	var err error
 	if o.Store, err = archive.Open(c.Archive); err != nil {
 		return o, FlagError("archive", "%w", err)
@@ -87,19 +93,25 @@ func (c *Config) adminHosts() []string {
 // directory has the member list, so the settings of its first start are not needed.
 func (c *Config) setMembers(into *cluster.Config) error {
 	var err error
-	if c.Cluster == "" && (c.Join != "" || cluster.HasData(c.Data)) {
-		into.Role, into.Peer = cluster.Role(c.Role), c.Peer
-		if host, port, err := net.SplitHostPort(c.Advertise); err == nil {
-			into.Peer = net.JoinHostPort(host, port) // without the brackets that a manifest puts around any address
-		}
-		into.Join, err = c.joins()
-		if c.joinsItself && err == nil {
-			into.JoinKey, err = ReadKey(c.KeyFile)
-		}
+	founds := c.Cluster != "" || (c.Join == "" && !cluster.HasData(c.Data))
+	if founds {
+		into.Partitions = c.Partitions
+		into.Members, err = c.members()
 		return err
 	}
-	into.Partitions = c.Partitions
-	into.Members, err = c.members()
+
+	into.Role = cluster.Role(c.Role)
+	into.Peer = c.Peer
+	if host, port, err := net.SplitHostPort(c.Advertise); err == nil {
+		into.Peer = net.JoinHostPort(host, port) // without the brackets that a manifest puts around any address
+	}
+
+	if into.Join, err = c.joins(); err != nil {
+		return err
+	}
+	if c.joinsItself {
+		into.JoinKey, err = ReadKey(c.KeyFile)
+	}
 	return err
 }
 
@@ -108,6 +120,7 @@ func (c *Config) members() ([]raftlog.Member, error) {
 	if c.Cluster == "" {
 		return []raftlog.Member{{Node: c.Node, Peer: c.Peer}}, nil
 	}
+
 	check := CheckRemote
 	if cluster.HasData(c.Data) {
 		check = checkAddress // the cluster exists: an upgrade must not reject the addresses that founded it
@@ -116,6 +129,7 @@ func (c *Config) members() ([]raftlog.Member, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--cluster: %w", err)
 	}
+
 	if len(members) > cluster.MaxMembers {
 		return nil, fmt.Errorf("--cluster: names %d nodes, but at most %d are allowed", len(members), cluster.MaxMembers)
 	}
@@ -125,7 +139,7 @@ func (c *Config) members() ([]raftlog.Member, error) {
 	return members, nil
 }
 
-// ReadMembers reads name=host:port,…
+// ReadMembers parses a list of name=host:port with commas between them, and calls check for each address.
 func ReadMembers(text string, check func(addr string) error) ([]raftlog.Member, error) {
 	var members []raftlog.Member
 	seen := map[string]bool{}
@@ -140,10 +154,12 @@ func ReadMembers(text string, check func(addr string) error) ([]raftlog.Member, 
 		if err := check(addr); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
+
 		if seen[name] || seen[addr] {
 			return nil, fmt.Errorf("%q is listed twice", part)
 		}
-		seen[name], seen[addr] = true, true
+		seen[name] = true
+		seen[addr] = true
 		members = append(members, raftlog.Member{Node: name, Peer: addr})
 	}
 	return members, nil
@@ -152,11 +168,15 @@ func ReadMembers(text string, check func(addr string) error) ([]raftlog.Member, 
 // clientLimits copies --trusted-proxies and the per-client limits into o.
 func (c *Config) clientLimits(o *httpapi.Options) error {
 	l := &o.Limits
-	l.UnpaidPerBuyer, l.UnpaidPerAddress, l.ArrivingPerClient = c.UnpaidPerBuyer, c.UnpaidPerAddress, c.BodiesPerClient
+	l.UnpaidPerBuyer = c.UnpaidPerBuyer
+	l.UnpaidPerAddress = c.UnpaidPerAddress
+	l.ArrivingPerClient = c.BodiesPerClient
+
 	var err error
 	o.TrustedProxies, err = parseProxies(c.TrustedProxies)
 	errs := []error{err}
-	for _, rate := range []struct {
+
+	rates := []struct {
 		flag, text string
 		into       *httpapi.Rate
 	}{
@@ -165,7 +185,8 @@ func (c *Config) clientLimits(o *httpapi.Options) error {
 		{"rate-per-key", c.RatePerKey, &l.KeyRate},
 		{"rate-per-buyer", c.RatePerBuyer, &l.BuyerRate},
 		{"rate-per-address", c.RatePerAddress, &l.BuyersAddressRate},
-	} {
+	}
+	for _, rate := range rates {
 		*rate.into, err = parseRate(rate.flag, rate.text)
 		errs = append(errs, err)
 	}
@@ -174,27 +195,45 @@ func (c *Config) clientLimits(o *httpapi.Options) error {
 
 // parseRate parses "20/s,40" or "1,000/s, 4,000 at once". The default burst is one second's requests. An empty text
 // means no limit.
-func parseRate(flag, text string) (r httpapi.Rate, err error) {
+func parseRate(flag, text string) (httpapi.Rate, error) {
 	if text == "" {
-		return r, nil
+		return httpapi.Rate{}, nil
 	}
-	rate, rest, perSecond := strings.Cut(strings.TrimSpace(text), "/s")
-	if r.PerSecond, err = strconv.ParseFloat(rate, 64); err != nil {
-		var whole int64
-		whole, err = typed.Whole(rate)
-		r.PerSecond = float64(whole)
+	invalid := fmt.Errorf("--%s: %q is not a rate and a burst, such as 20/s,40 or 0.5/s,10", flag, text)
+
+	rate, rest, hasUnit := strings.Cut(strings.TrimSpace(text), "/s")
+	if !hasUnit {
+		return httpapi.Rate{}, invalid
 	}
-	if burst, found := strings.CutPrefix(strings.TrimSpace(rest), ","); found && err == nil {
-		var whole int64
-		whole, err = typed.Whole(strings.TrimPrefix(typed.Trim(strings.TrimSuffix(burst, "at once")), "+"))
-		r.Burst = int(whole)
-	} else if rest == "" {
-		r.Burst = int(math.Ceil(r.PerSecond))
+	perSecond, err := strconv.ParseFloat(rate, 64)
+	if err != nil { // it may have separators of thousands
+		whole, err := typed.Whole(rate)
+		if err != nil {
+			return httpapi.Rate{}, invalid
+		}
+		perSecond = float64(whole)
 	}
-	if err != nil || !perSecond || !(r.PerSecond > 0 && r.PerSecond <= 1e6) || r.Burst < 1 {
-		return httpapi.Rate{}, fmt.Errorf("--%s: %q is not a rate and a burst, such as 20/s,40 or 0.5/s,10", flag, text)
+	isInRange := perSecond > 0 && perSecond <= 1e6 // false for NaN
+	if !isInRange {
+		return httpapi.Rate{}, invalid
 	}
-	return r, nil
+	if rest == "" {
+		return httpapi.Rate{PerSecond: perSecond, Burst: int(math.Ceil(perSecond))}, nil
+	}
+
+	burstText, hasComma := strings.CutPrefix(strings.TrimSpace(rest), ",")
+	if !hasComma {
+		return httpapi.Rate{}, invalid
+	}
+	burstText = typed.Trim(strings.TrimSuffix(burstText, "at once"))
+	burst, err := typed.Whole(strings.TrimPrefix(burstText, "+"))
+	if err != nil {
+		return httpapi.Rate{}, invalid
+	}
+	if int(burst) < 1 {
+		return httpapi.Rate{}, invalid
+	}
+	return httpapi.Rate{PerSecond: perSecond, Burst: int(burst)}, nil
 }
 
 // parseProxies parses comma-separated addresses and networks.

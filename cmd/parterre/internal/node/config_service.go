@@ -19,18 +19,29 @@ const serviceData = "/var/lib/parterre"
 // Otherwise it calls check with the caller's rights.
 func (c *Config) AsService(file string, check func() error) error {
 	path, err := filepath.Abs(file)
-	if err != nil || file == "" || os.Geteuid() != 0 || filepath.Dir(path) != filepath.Dir(ServiceConfig) {
+	if err != nil {
+		return check()
+	}
+	isServiceFile := file != "" && filepath.Dir(path) == filepath.Dir(ServiceConfig)
+	if !isServiceFile || os.Geteuid() != 0 {
 		return check()
 	}
 	user, err := osuser.Find(server.NodeUser)
 	if err != nil {
 		return check() // the package is not installed
 	}
-	data, err := os.Stat(serviceData)
-	c.awaitsServiceData = err != nil || osuser.Of(data).ID != user.ID
+
+	// The service's user may not own its data directory yet: systemd hands it over at the service's start.
+	if data, err := os.Stat(serviceData); err != nil {
+		c.awaitsServiceData = true
+	} else {
+		c.awaitsServiceData = osuser.Of(data).ID != user.ID
+	}
+
 	err = user.Do(func() error {
-		_, unread := os.ReadFile(path)
-		return errors.Join(unread, check())
+		_, readErr := os.ReadFile(path) // root has read the settings, but the service must be able to read them too
+		checkErr := check()
+		return errors.Join(readErr, checkErr)
 	})
 	if errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("%w\nThe service runs as the user %[2]s. For a file: chown root:%[2]s FILE && chmod 640 FILE. "+

@@ -44,27 +44,32 @@ func (c *signInConfig) register(f *pflag.FlagSet) {
 // settings returns the validated sign-in settings, or nil if there is no provider.
 func (c *signInConfig) settings() (*signin.Settings, error) {
 	if c.Issuer == "" {
-		for flag, value := range map[string]string{
+		needIssuer := map[string]string{
 			"oidc-audience": c.Audience, "oidc-role-map": c.RoleMap, "oidc-acr": c.ACR, "oidc-amr": c.AMR,
-		} {
+		}
+		for flag, value := range needIssuer {
 			if value != "" {
 				return nil, FlagError(flag, "only with --oidc-issuer")
 			}
 		}
 	}
+
+	// All errors are collected, so that the operator sees them at once.
 	s := &signin.Settings{Issuer: c.Issuer, Audience: c.Audience, RolesClaim: c.RolesClaim}
-	var errs [5]error
-	s.Roles, errs[0] = c.roles()
-	s.ACR, errs[1] = listOf("oidc-acr", c.ACR)
-	s.AMR, errs[2] = listOf("oidc-amr", c.AMR)
+	var rolesErr, acrErr, amrErr error
+	s.Roles, rolesErr = c.roles()
+	s.ACR, acrErr = listOf("oidc-acr", c.ACR)
+	s.AMR, amrErr = listOf("oidc-amr", c.AMR)
+	errs := []error{rolesErr, acrErr, amrErr}
 	if slices.Contains(strings.Split(c.RolesClaim, "."), "") {
-		errs[3] = FlagError("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim)
+		errs = append(errs, FlagError("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim))
 	}
+
 	if c.Issuer == "" {
-		return nil, errors.Join(errs[:]...)
+		return nil, errors.Join(errs...)
 	}
-	errs[4] = c.checkProvider()
-	return s, errors.Join(errs[:]...)
+	errs = append(errs, c.checkProvider())
+	return s, errors.Join(errs...)
 }
 
 // start returns a function that verifies tokens until ctx ends, or nil if there is no provider.
@@ -73,6 +78,7 @@ func (c *signInConfig) start(ctx context.Context, log *slog.Logger) func(context
 	if settings == nil {
 		return nil
 	}
+
 	settings.Logger = log
 	verifier := signin.New(*settings)
 	task := guard.Task(log, "reading the provider's keys")
@@ -96,9 +102,10 @@ func CheckIssuer(issuer string) error {
 	if err != nil {
 		return err
 	}
-	ip := net.ParseIP(u.Hostname())
-	local := u.Hostname() == "localhost" || ip.IsLoopback()
-	if u.Host == "" || u.Scheme != "https" && !(u.Scheme == "http" && local) {
+
+	isLocal := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
+	isSafe := u.Scheme == "https" || (u.Scheme == "http" && isLocal)
+	if u.Host == "" || !isSafe {
 		return errors.New("want https://…, or http://… on this machine")
 	}
 	return nil
@@ -107,9 +114,13 @@ func CheckIssuer(issuer string) error {
 // roles parses --oidc-role-map into a map from the provider's roles to ours.
 func (c *signInConfig) roles() (map[string]string, error) {
 	pairs, err := listOf("oidc-role-map", c.RoleMap)
+	if err != nil {
+		return nil, err
+	}
+
 	roles := map[string]string{}
 	for _, pair := range pairs {
-		at := strings.LastIndexByte(pair, '=')
+		at := strings.LastIndexByte(pair, '=') // the provider's name may have equals signs, and ours has none
 		if at < 1 || ops.RoleOf(pair[at+1:]) == 0 {
 			return nil, FlagError("oidc-role-map",
 				"%q is not word=role, with reader, seller, pricing, box_office, gate, planner, gateway or "+
@@ -117,7 +128,7 @@ func (c *signInConfig) roles() (map[string]string, error) {
 		}
 		roles[pair[:at]] = pair[at+1:]
 	}
-	return roles, err
+	return roles, nil
 }
 
 // listOf splits a list at its commas.
@@ -125,6 +136,7 @@ func listOf(flag, text string) ([]string, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	list := strings.Split(text, ",")
 	for i := range list {
 		list[i] = strings.TrimSpace(list[i])

@@ -57,8 +57,12 @@ func TestAKeyFileIsReadAsPowerShellWritesIt(t *testing.T) {
 	if err := os.WriteFile(file, []byte("\xff\xfek\x00_\x001\x00\r\x00\n\x00"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if key, err := ReadKey(file); key != "k_1" || err != nil {
-		t.Errorf("%q %v", key, err)
+	key, err := ReadKey(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if key != "k_1" {
+		t.Errorf("%q", key)
 	}
 }
 

@@ -8,12 +8,14 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// RegisterEncryptionKeys adds the flag --encryption-key-file.
 func RegisterEncryptionKeys(f *pflag.FlagSet, file *string) {
 	f.StringVar(file, EncryptionKeySetting, os.Getenv(EnvName(EncryptionKeySetting)),
 		"file of age identities, one per line, that encrypt data directories and archives: the first encrypts new data, "+
 			"the others decrypt older data (default: no encryption)")
 }
 
+// RegisterArchiveKeys adds the flag --archive-key-file.
 func RegisterArchiveKeys(f *pflag.FlagSet, file *string) {
 	f.StringVar(file, ArchiveKeySetting, os.Getenv(EnvName(ArchiveKeySetting)),
 		"file like that of --encryption-key-file, whose keys encrypt only the archive; 'parterre setup' makes one")

@@ -21,11 +21,13 @@ var sharedSettings = []string{
 // travels: it opens the copies of the shop.
 const sharedFile = "recovery.pub"
 
-// enrolment returns the server that lets hosts with a token in, or nil for a node without --authority.
+// enrolment returns the server that gives a new host the cluster's settings and keys, if the host shows a token of
+// `parterre member token`. It returns nil for a node without --authority.
 func (c *Config) enrolment(r *reloader) *enrol.Server {
 	if c.Authority == "" {
 		return nil
 	}
+
 	settings := map[string]string{}
 	for _, name := range sharedSettings {
 		if flag := r.given.Lookup(name); flag.Value.String() != flag.DefValue {
@@ -33,8 +35,9 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 		}
 	}
 	if c.ArchiveKeyFile != "" {
-		settings[ArchiveKeySetting] = server.ArchiveKey
+		settings[ArchiveKeySetting] = server.ArchiveKey // the new host's path, which may differ from this node's
 	}
+
 	return &enrol.Server{
 		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
 		Shared: func() (enrol.Shared, error) { return c.shared(settings) },
@@ -47,6 +50,7 @@ func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 	if strings.HasPrefix(c.Archive, "s3:") {
 		s.Environment = bucketVariables(os.Environ())
 	}
+
 	if c.EncryptionKeyFile != "" {
 		keys, err := os.ReadFile(c.EncryptionKeyFile)
 		if err != nil {
@@ -61,12 +65,15 @@ func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 		}
 		s.Files[filepath.Base(server.ArchiveKey)] = string(keys)
 	}
-	switch text, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), sharedFile)); {
-	case err == nil:
-		s.Files[sharedFile] = string(text)
-	case !errors.Is(err, fs.ErrNotExist):
+
+	publicKey, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), sharedFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	if err != nil {
 		return s, err
 	}
+	s.Files[sharedFile] = string(publicKey)
 	return s, nil
 }
 

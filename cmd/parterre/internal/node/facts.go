@@ -14,7 +14,8 @@ import (
 	"github.com/parterre/parterre/internal/lastcopy"
 )
 
-// factsInterval is how often the facts are brought up to date.
+// factsInterval is how often the facts are brought up to date. The facts are the part of `parterre status` that only
+// this process knows, and not its cluster.Node: the state of certificates and backups.
 const factsInterval = time.Second
 
 // gatherFacts stores what `status` shows about this node's certificates and backups.
@@ -24,6 +25,7 @@ func (r *reloader) gatherFacts(now time.Time) {
 	warn := func(detail string) {
 		facts.Warnings = append(facts.Warnings, cluster.Warning{Check: "certificate", Detail: detail})
 	}
+
 	for _, ending := range endingCertificates(r.certificates, now) {
 		warn(ending)
 	}
@@ -37,10 +39,14 @@ func (r *reloader) gatherFacts(now time.Time) {
 			warn("the previous certificate stays in use only until the next start, so correct the new files: " + failure)
 		}
 	}
+
 	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
-	if warning := c.plainArchiveWarning(); warning != "" { // a note, or an upgrade would change the exit code of `status`
+
+	// This is a note and no warning, or an upgrade would change the exit code of `status`.
+	if warning := c.plainArchiveWarning(); warning != "" {
 		facts.Notes = []cluster.Warning{{Check: "backup", Detail: warning}}
 	}
+
 	r.facts.Store(&facts)
 }
 
@@ -51,15 +57,18 @@ func endingCertificates(ports map[string]*certificates, now time.Time) (warnings
 		if first == nil {
 			continue
 		}
-		subject, ends := "the certificate in", "ends"
+
+		subject := "the certificate in"
 		if port.own != nil {
 			subject = "the authority in"
 		} else if !first.Equal(port.current.Load().Certificates[0].Leaf) {
 			subject = fmt.Sprintf("the authority %q that signed", first.Subject.CommonName)
 		}
+		ends := "ends"
 		if now.After(first.NotAfter) {
 			ends = "ended"
 		}
+
 		warnings = append(warnings, fmt.Sprintf("%s %s %s at %s: replace it, or new connections fail. No restart is needed",
 			subject, port.files[0], ends, first.NotAfter.UTC().Format(time.RFC3339)))
 	}
@@ -77,11 +86,13 @@ func archiveID(address string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(address)))
 }
 
-// backupAdvice returns advice if this node has no backup address, or its host's copies do not arrive there.
+// backupAdvice returns advice if this node has no backup address (--archive), or if the copies that
+// `parterre backup send` makes of its host do not arrive there.
 func (c *Config) backupAdvice(lastCopy, started, now time.Time) []cluster.Warning {
 	if c.Archive == lastcopy.Declined || c.Role == string(cluster.RoleGateway) {
 		return nil
 	}
+
 	if c.Archive == "" {
 		remedy := "set `archive`"
 		if c.Data == serviceData {
@@ -91,6 +102,8 @@ func (c *Config) backupAdvice(lastCopy, started, now time.Time) []cluster.Warnin
 			Check: "backup", Detail: "no backup address is set: " + remedy + ", or decline with `archive: none`",
 		}}
 	}
+
+	// A host that should send copies, but never has, counts from the node's start.
 	if lastCopy.IsZero() && c.sendsCopies() {
 		lastCopy = started
 	}
@@ -104,6 +117,9 @@ func (c *Config) backupAdvice(lastCopy, started, now time.Time) []cluster.Warnin
 
 // sendsCopies reports whether `setup` has given this node's host the key for which copies are encrypted.
 func (c *Config) sendsCopies() bool {
+	if c.Authority == "" {
+		return false
+	}
 	_, err := os.Stat(filepath.Join(filepath.Dir(c.Authority), sharedFile))
-	return c.Authority != "" && err == nil
+	return err == nil
 }

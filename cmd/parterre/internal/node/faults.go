@@ -15,7 +15,8 @@ import (
 func (c *Config) registerFaults(f *pflag.FlagSet) {
 	f.StringVar(&c.FaultDisk, "fault-disk", "", "file that says how this node's disk misbehaves")
 	f.StringVar(&c.FaultClock, "fault-clock", "", "file that says how this node's clock misbehaves")
-	f.Lookup("fault-disk").Hidden, f.Lookup("fault-clock").Hidden = true, true
+	f.Lookup("fault-disk").Hidden = true
+	f.Lookup("fault-clock").Hidden = true
 }
 
 // FollowFaults replaces this process by parterre-faults if the flags ask for faults: the normal build contains none.
@@ -24,9 +25,12 @@ var FollowFaults = func(_ *cluster.Config, diskFile, clockFile string, _ *slog.L
 	if diskFile+clockFile == "" {
 		return nil
 	}
+
+	const needsProgram = "--fault-disk and --fault-clock need %s-faults, which `make build` builds: %w"
 	self, err := os.Executable()
-	if err == nil {
-		err = syscall.Exec(self+"-faults", os.Args, os.Environ())
+	if err != nil {
+		return fmt.Errorf(needsProgram, self, err)
 	}
-	return fmt.Errorf("--fault-disk and --fault-clock need %s-faults, which `make build` builds: %w", self, err)
+	err = syscall.Exec(self+"-faults", os.Args, os.Environ()) // it returns only if it fails
+	return fmt.Errorf(needsProgram, self, err)
 }

@@ -7,15 +7,19 @@ import (
 )
 
 const (
-	// diskParts is the part of the limit on open files that is kept for the disk and the process itself.
+	// diskParts keeps a quarter of the limit on open files for the disk and the process itself.
 	diskParts = 4
-	// peerParts is the part for each direction of the connections with peers.
+	// peerParts keeps a sixth for each direction of the connections with peers.
 	peerParts = 6
-	// processFiles are the logs, listeners and pollers of the process. partitionFiles are a partition's log, votes,
-	// journal, and a snapshot and an archive's file that are being written.
-	processFiles, partitionFiles = 16, 12
-	// memberConnections are a member's link and greeting. partitionConnections are for heartbeats, entries and votes.
-	memberConnections, partitionConnections = 2, 3
+
+	// processFiles are the logs, listeners and pollers of the process.
+	processFiles = 16
+	// partitionFiles are a partition's log, votes, journal, and the snapshot and archive file being written.
+	partitionFiles = 12
+	// memberConnections are a member's link and greeting.
+	memberConnections = 2
+	// partitionConnections are for heartbeats, entries and votes.
+	partitionConnections = 3
 )
 
 // nodeFiles divides a node's open files among its disk, its peers and its listeners.
@@ -24,10 +28,16 @@ type nodeFiles struct {
 	http, admin, owner, peer int // incoming connections
 }
 
+// divideFiles takes the shares out of a budget, and gives the rest to the HTTP API.
 func divideFiles(b *httpserver.Budget) nodeFiles {
+	// These two shares are only set aside: no listener enforces them.
 	b.Share(diskParts, 1_024)
 	b.Share(peerParts, 1_024) // connections to peers
-	f := nodeFiles{budget: b, peer: b.Share(peerParts, 1_024), admin: b.MetricsShare(), owner: b.Share(32, 256)}
+
+	f := nodeFiles{budget: b}
+	f.peer = b.Share(peerParts, 1_024)
+	f.admin = b.MetricsShare()
+	f.owner = b.Share(32, 256)
 	f.http = b.Left()
 	return f
 }

@@ -21,12 +21,13 @@ import (
 )
 
 // front is a node's HTTP API and admin listener. Both answer from the start, so that an orchestrator sees a node that
-// is waiting for its peers as alive but not ready.
+// is waiting for its peers as alive but not ready. The front also serves the owner's socket, through which the owner of
+// the data directory sends requests without a key.
 type front struct {
 	servers    []*httpserver.Server // the HTTP API's is the first
 	files      nodeFiles
-	api, admin atomic.Pointer[http.Handler]
-	tokens     http.ServeMux // only for the owner; empty until the node runs
+	api, admin atomic.Pointer[http.Handler] // whileStarting at first; serveNode replaces them
+	tokens     http.ServeMux                // makes tokens for new hosts; only for the owner, once the node runs
 	settings   atomic.Pointer[Config]
 	started    chan struct{}          // closed when the node's API is in place
 	waiting    atomic.Pointer[string] // why the node waits for others; only the owner may read it
@@ -42,6 +43,8 @@ const (
 	adminIdleTimeout  = 2 * time.Minute // the port has few connections, and no load balancer keeps them
 )
 
+// startFront starts the servers of the HTTP API and the admin port. They report a starting node until serveNode is
+// called.
 func startFront(
 	c *Config, l *listeners, certificates map[string]*certificates, registry *prometheus.Registry, logger *slog.Logger,
 ) *front {
@@ -49,6 +52,7 @@ func startFront(
 		registry: registry, failed: make(chan error, 1), started: make(chan struct{}), leaving: make(chan struct{}),
 		files: l.files, log: logger,
 	}
+
 	patience := time.Duration(0)
 	if cluster.HasData(c.Data) {
 		patience = restartPatience
@@ -58,60 +62,69 @@ func startFront(
 		handler.Store(&starting)
 	}
 	f.settings.Store(c)
+
 	server := httpapi.NewServer(f.answer(&f.api))
 	options := httpserver.Options{
 		Name: "http", Connections: f.files.connections(c.Connections), PerAddress: c.ConnsPerAddress,
 		TLS: certificates["http"].serverTLS(),
 	}
 	if c.FastHTTP {
+		// Package http1 then serves ordinary HTTP/1.1 requests itself, and leaves all others to net/http.
 		options.Front = func(port net.Listener) httpserver.Front {
 			together := http1.Together{Serve: httpapi.ServeTogether, Group: f.group}
 			return http1.ListenTLS(port, server, together, options.TLS)
 		}
 	}
 	f.serve(l.http, server, options)
+
 	if l.admin != nil {
-		f.serve(l.admin, newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin))),
+		admin := newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin)))
+		f.serve(l.admin, admin,
 			httpserver.Options{Name: "admin", Connections: f.files.admin, TLS: certificates["admin"].serverTLS()})
 	}
 	return f
 }
 
+// newAdmin creates a server with the timeouts of the admin port.
 func newAdmin(handler http.Handler) *http.Server {
 	server := httpapi.NewServer(handler)
-	server.WriteTimeout, server.IdleTimeout = httpserver.Timeout(adminWriteTimeout), httpserver.Timeout(adminIdleTimeout)
+	server.WriteTimeout = httpserver.Timeout(adminWriteTimeout)
+	server.IdleTimeout = httpserver.Timeout(adminIdleTimeout)
 	return server
 }
 
 // serveOwner serves the whole API and the admin routes to the owner of the data directory.
 func (f *front) serveOwner(listener net.Listener) {
-	api, admin := f.answer(&f.api), f.answer(&f.admin)
+	api := f.answer(&f.api)
+	admin := f.answer(&f.admin)
 	all := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if reason := f.waiting.Load(); reason != nil && r.URL.Path != "/healthz" {
 			refuseWhileStarting(w, *reason)
 			return
 		}
-		if strings.HasPrefix(r.URL.Path, "/v1/") {
+
+		switch {
+		case strings.HasPrefix(r.URL.Path, "/v1/"):
 			api.ServeHTTP(w, r)
-			return
-		}
-		if r.URL.Path == enrol.TokenPath {
+		case r.URL.Path == enrol.TokenPath:
 			f.tokens.ServeHTTP(w, r)
-			return
+		default:
+			admin.ServeHTTP(w, r)
 		}
-		admin.ServeHTTP(w, r)
 	})
+
 	f.serve(listener, newAdmin(httpapi.AsOwner(all)),
 		httpserver.Options{Name: "owner", Connections: f.files.owner, PerAddress: f.files.owner})
 }
 
 // serve serves until the front is closed.
 func (f *front) serve(listener net.Listener, server *http.Server, o httpserver.Options) {
-	o.Log, o.Registerer = f.log, f.registry
+	o.Log = f.log
+	o.Registerer = f.registry
 	o.Failed = func(err error) {
 		select {
 		case f.failed <- err:
-		default:
+		default: // the first error stops the node
 		}
 	}
 	f.servers = append(f.servers, httpserver.Start(listener, server, o))
@@ -154,7 +167,7 @@ func (f *front) whileStarting(handler *atomic.Pointer[http.Handler], patience ti
 		case "/healthz":
 			_, _ = w.Write([]byte("ok\n"))
 			return
-		case "/readyz":
+		case "/readyz": // a health check gets its refusal at once
 		default:
 			select {
 			case <-f.started:
@@ -164,6 +177,7 @@ func (f *front) whileStarting(handler *atomic.Pointer[http.Handler], patience ti
 			case <-r.Context().Done():
 			}
 		}
+
 		refuseWhileStarting(w, "it waits for the other nodes")
 	})
 }
@@ -182,11 +196,15 @@ func refuseWhileStarting(w http.ResponseWriter, reason string) {
 func (f *front) serveNode(o httpapi.Options) (setLimits func(*Config)) {
 	o.Draining = f.leaving
 	api := httpapi.New(o)
-	handler, admin := http.Handler(api), f.withSettings(api.Admin(f.registry))
+	handler := http.Handler(api)
+	admin := f.withSettings(api.Admin(f.registry))
+
+	// The handlers are stored before started is closed, since the waiting requests then load them.
 	f.waiting.Store(nil)
 	f.api.Store(&handler)
 	f.admin.Store(&admin)
 	close(f.started)
+
 	server := f.servers[0]
 	return func(c *Config) {
 		f.settings.Store(c)

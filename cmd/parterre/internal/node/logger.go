@@ -9,12 +9,13 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 )
 
-// newLogger creates a logger in the given format. It sets min to the level; the caller may change min later.
-func newLogger(w io.Writer, format, level string, min *slog.LevelVar) (*slog.Logger, error) {
-	if err := min.UnmarshalText([]byte(level)); err != nil {
+// newLogger creates a logger in the given format. It stores the level in minLevel, which the caller may change later.
+func newLogger(w io.Writer, format, level string, minLevel *slog.LevelVar) (*slog.Logger, error) {
+	if err := minLevel.UnmarshalText([]byte(level)); err != nil {
 		return nil, fmt.Errorf("--log-level: %q is none of debug, info, warn, error", level)
 	}
-	options := &slog.HandlerOptions{Level: min}
+
+	options := &slog.HandlerOptions{Level: minLevel}
 	switch formatFor(w, format) {
 	case "json":
 		return slog.New(slog.NewJSONHandler(w, options)), nil
@@ -35,8 +36,8 @@ func formatFor(w io.Writer, format string) string {
 	return "json"
 }
 
-// logExit logs a non-nil err as the reason why serve ends, if the log is JSON. Otherwise log collectors could not parse
-// the most important line.
+// logExit returns the error with which serve ends, with its exit code; nil stays nil. If the log is JSON, it also logs
+// the error, since log collectors could not parse the most important line if it were printed as plain text.
 func (c *Config) logExit(std cli.Streams, code int, err error) error {
 	if err == nil {
 		return nil
@@ -44,6 +45,7 @@ func (c *Config) logExit(std cli.Streams, code int, err error) error {
 	if code == cli.ExitUsage && c.Sysexits {
 		code = sysexitOf(err)
 	}
+
 	logged := formatFor(std.Err, c.LogFormat) != "text"
 	if logged {
 		log := slog.New(slog.NewJSONHandler(std.Err, nil))

@@ -29,12 +29,14 @@ func newRegistry(dataDir string) (*prometheus.Registry, error) {
 		}, func() float64 { return 1 }),
 	)
 	registerDisk(registry, dataDir)
+
 	sink, err := newRaftSink(registry)
 	if err != nil {
 		return nil, fmt.Errorf("metrics: raft's sink: %w", err)
 	}
 	config := gometrics.DefaultConfig("")
-	config.EnableHostname, config.EnableRuntimeMetrics = false, false
+	config.EnableHostname = false
+	config.EnableRuntimeMetrics = false
 	if _, err := gometrics.NewGlobal(config, sink); err != nil {
 		return nil, fmt.Errorf("metrics: raft's sink: %w", err)
 	}
@@ -53,6 +55,7 @@ func registerDisk(registry *prometheus.Registry, dataDir string) {
 			return float64(blocks(&s)) * float64(s.Bsize)
 		}))
 	}
+
 	gauge("parterre_disk_free_bytes", "Free space on the data directory's file system.",
 		func(s *unix.Statfs_t) uint64 { return s.Bavail })
 	gauge("parterre_disk_size_bytes", "Size of the file system that the data directory is on.",

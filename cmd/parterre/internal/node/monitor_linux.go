@@ -25,13 +25,17 @@ const monitorSlack = time.Millisecond
 func CalmMonitor() {
 	runtime.LockOSThread() // the slack belongs to this thread, and the new program inherits it
 	defer runtime.UnlockOSThread()
-	if timerSlack() >= monitorSlack {
+
+	if timerSlack() >= monitorSlack { // true after the exec, so it happens only once
 		return
 	}
-	err := unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(monitorSlack), 0, 0, 0)
-	if err != nil || timerSlack() < monitorSlack { // a thread with real-time priority has no slack
+	if err := unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(monitorSlack), 0, 0, 0); err != nil {
 		return
 	}
+	if timerSlack() < monitorSlack { // a thread with real-time priority has no slack
+		return
+	}
+
 	if self, err := os.Executable(); err == nil {
 		_ = syscall.Exec(self, os.Args, os.Environ())
 	}
@@ -52,9 +56,10 @@ const largePage = 2 << 20
 // useLargePages asks the kernel to back the next bytes of the heap with huge pages. The heap grows fast when a sale
 // begins, and faults on small pages cost an eighth of the processor time.
 func useLargePages(bytes int) {
-	heap := make([]byte, bytes) // freed below, and then used first
-	begin := -uintptr(unsafe.Pointer(unsafe.SliceData(heap))) % largePage
-	_ = unix.Madvise(heap[begin:], unix.MADV_HUGEPAGE) // harmless if huge pages are unavailable
+	// The block is freed below. The heap then grows into it first, and the advice still holds.
+	heap := make([]byte, bytes)
+	begin := -uintptr(unsafe.Pointer(unsafe.SliceData(heap))) % largePage // the offset of the first whole huge page
+	_ = unix.Madvise(heap[begin:], unix.MADV_HUGEPAGE)                    // harmless if huge pages are unavailable
 
 	// Go clears the whole block if any of it was used before, and an idle node would then keep it resident.
 	debug.FreeOSMemory()

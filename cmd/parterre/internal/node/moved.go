@@ -28,6 +28,7 @@ func newMoved(std cli.Streams) *cobra.Command {
 			return cli.Fail(cli.ExitFailure, err)
 		},
 	}
+
 	cmd.Flags().StringVar(&data, "data", "", "the data directory's new path")
 	_ = cmd.MarkFlagRequired("data") // the flag exists
 	return cmd

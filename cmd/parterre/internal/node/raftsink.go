@@ -28,6 +28,7 @@ type raftSink struct {
 	sweptAt time.Time
 }
 
+// raftSeries is the count and the sum of the samples with one name and one set of labels.
 type raftSeries struct {
 	prometheus.Summary
 	isOfPeer bool
@@ -51,11 +52,13 @@ func (s *raftSink) AddSample(parts []string, value float32) { s.AddSampleWithLab
 
 // AddSampleWithLabels implements gometrics.MetricSink.
 func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []gometrics.Label) {
-	var room [192]byte
-	key := sampleKey(room[:0], parts, labels)
+	// The key stays on the stack, and a map lookup by string(key) does not allocate.
+	var buffer [192]byte
+	key := sampleKey(buffer[:0], parts, labels)
 	s.mu.RLock()
 	sample := s.samples[string(key)]
 	s.mu.RUnlock()
+
 	if sample == nil {
 		sample = s.newSample(string(key), parts, labels)
 		if sample == nil {
@@ -63,15 +66,18 @@ func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []g
 			return
 		}
 	}
+
 	sample.isUsed.Store(true)
 	sample.Observe(float64(value))
 }
 
 // sweep drops the series of peers that have had no sample since the last sweep: each run of a gateway has a new name.
+// The caller holds mu.
 func (s *raftSink) sweep(now time.Time) {
 	if now.Sub(s.sweptAt) < raftMetricExpiration {
 		return
 	}
+
 	s.sweptAt = now
 	for key, series := range s.samples {
 		if series.isOfPeer && !series.isUsed.Swap(false) {
@@ -81,7 +87,8 @@ func (s *raftSink) sweep(now time.Time) {
 	}
 }
 
-// newSample returns a key's series, and registers it if it is new. It returns nil if the limit is reached.
+// newSample returns a key's series, and registers it if it is new. It returns nil if the limit is reached, or the
+// registry refuses the series.
 func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Label) *raftSeries {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -89,12 +96,14 @@ func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Labe
 	if sample := s.samples[key]; sample != nil || len(s.samples) >= maxRaftSamples {
 		return sample
 	}
+
 	name := strings.NewReplacer(" ", "_", ".", "_", "=", "_", "-", "_", "/", "_").Replace(strings.Join(parts, "_"))
 	constant := make(prometheus.Labels, len(labels))
 	for _, label := range labels {
 		constant[label.Name] = label.Value
 	}
 	sample := prometheus.NewSummary(prometheus.SummaryOpts{Name: name, Help: name, ConstLabels: constant})
+
 	if err := s.registerer.Register(sample); err != nil {
 		existing, ok := errors.AsType[prometheus.AlreadyRegisteredError](err)
 		if !ok {
@@ -102,17 +111,22 @@ func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Labe
 		}
 		sample = existing.ExistingCollector.(prometheus.Summary)
 	}
+
 	s.samples[key] = &raftSeries{Summary: sample, isOfPeer: constant["peer_id"] != ""}
 	return s.samples[key]
 }
 
-// sampleKey appends the key that identifies a series.
+// sampleKey appends the key that identifies a series. The bytes 0 and 1 keep its parts and labels apart.
 func sampleKey(b []byte, parts []string, labels []gometrics.Label) []byte {
 	for _, part := range parts {
-		b = append(append(b, part...), 0)
+		b = append(b, part...)
+		b = append(b, 0)
 	}
 	for _, label := range labels {
-		b = append(append(append(append(b, 1), label.Name...), 0), label.Value...)
+		b = append(b, 1)
+		b = append(b, label.Name...)
+		b = append(b, 0)
+		b = append(b, label.Value...)
 	}
 	return b
 }

@@ -18,6 +18,7 @@ func (c *Config) obstacles(ports map[string]*certificates) (found []string) {
 	if obstacle := c.addressObstacle(c.knownAs()); obstacle != "" {
 		found = append(found, obstacle)
 	}
+
 	for _, port := range inUse(ports) {
 		config := port.current.Load()
 		if err := doubt(config); err != nil {
@@ -46,14 +47,15 @@ func (c *Config) knownAs() knownPeer {
 	known := knownPeer{source: "the member list"}
 	members := cluster.KnownMembers(c.Data)
 	switch {
-	case members != nil && !c.joinsItself:
+	case members != nil && !c.joinsItself: // the member list overrides the settings
 	case c.Join != "":
-		joins, _ := c.joins() // validate reports the error
+		joins, _ := c.joins() // Validate reports the error
 		return knownPeer{address: cmp.Or(c.Advertise, c.Peer), source: "--advertise, else --peer", others: joins}
 	default:
 		known.source = "--cluster"
-		members, _ = c.members() // validate reports the error
+		members, _ = c.members() // Validate reports the error
 	}
+
 	for _, m := range members {
 		if m.Node == c.Node {
 			known.address = m.Peer
@@ -64,6 +66,7 @@ func (c *Config) knownAs() knownPeer {
 	return known
 }
 
+// isDialled reports whether other nodes dial the address, which they do not in a cluster of one node.
 func (k knownPeer) isDialled() bool { return k.address != "" && len(k.others) > 0 }
 
 // addressObstacle returns the reason why the known address may not lead to the peer port, or "".
@@ -71,9 +74,12 @@ func (c *Config) addressObstacle(known knownPeer) string {
 	if !known.isDialled() {
 		return ""
 	}
-	at, listener := endpointOf(known.address), endpointOf(c.Peer)
+
+	at := endpointOf(known.address)
+	listener := endpointOf(c.Peer)
 	isRemote := func(address string) bool { return !endpointOf(address).isLoopback() }
 	lookFor := fmt.Sprintf("the other nodes look for %s at %s (%s), but ", c.Node, known.address, known.source)
+
 	switch {
 	case (at.isLoopback() || at.isAny()) && slices.ContainsFunc(known.others, isRemote):
 		return lookFor + "other machines cannot dial that address: name one of this machine's network addresses"
@@ -85,7 +91,7 @@ func (c *Config) addressObstacle(known knownPeer) string {
 		return lookFor + fmt.Sprintf("that is the port of --http: name the port of --peer %s there", c.Peer)
 	case c.Admin != "" && endpointOf(c.Admin).accepts(at):
 		return lookFor + fmt.Sprintf("that is the port of --admin: name the port of --peer %s there", c.Peer)
-	case endpointOf(c.Advertise) == at:
+	case endpointOf(c.Advertise) == at: // the operator says that NAT or a proxy leads from there to the peer port
 		return ""
 	}
 	return lookFor + fmt.Sprintf("it listens at --peer %s: correct one of them. If NAT or a proxy connects them, "+
@@ -98,7 +104,7 @@ type endpoint struct {
 	port int
 }
 
-// endpointOf splits an address. It ignores errors, which validate reports.
+// endpointOf splits an address. It ignores errors, which Validate reports.
 func endpointOf(address string) endpoint {
 	host, service, _ := net.SplitHostPort(address)
 	port, _ := net.LookupPort("tcp", service)
@@ -108,12 +114,15 @@ func endpointOf(address string) endpoint {
 
 func (e endpoint) isLoopback() bool { return e.host == "localhost" || net.ParseIP(e.host).IsLoopback() }
 
+// isAny reports whether the host stands for all addresses of a machine, as 0.0.0.0 does.
 func (e endpoint) isAny() bool { return e.host == "" || net.ParseIP(e.host).IsUnspecified() }
 
 // accepts reports whether a listener at e may get the connections to an address. A name may stand for any IP address.
 func (e endpoint) accepts(dialled endpoint) bool {
-	own, other := net.ParseIP(e.host), net.ParseIP(dialled.host)
-	return e.port == dialled.port && (e.isAny() || own == nil || other == nil || own.Equal(other))
+	own := net.ParseIP(e.host)
+	other := net.ParseIP(dialled.host)
+	eitherIsName := own == nil || other == nil
+	return e.port == dialled.port && (e.isAny() || eitherIsName || own.Equal(other))
 }
 
 // missingNames returns the names that others expect in a port's certificate and do not find, each with its reason.
@@ -123,11 +132,14 @@ func (c *Config) missingNames(port string, leaf *x509.Certificate) (missing []st
 			missing = append(missing, at.host+", "+reason)
 		}
 	}
+
 	if port == "http" {
 		expect(cmp.Or(c.AdvertiseHTTP, c.HTTP), "where clients look for this node (--advertise-http, else --http)")
 	}
+
 	if known := c.knownAs(); port == "peer" && known.isDialled() {
 		expect(known.address, "where the other nodes look for this node ("+known.source+")")
+
 		name := c.Node
 		if c.joinsItself {
 			name = string(cluster.RoleGateway)
@@ -154,9 +166,13 @@ func (c *Config) checkRenewal(port string, used, renewed *x509.Certificate) erro
 // dataObstacles returns the reason why the next start would refuse the data directory, if there is one.
 func (c *Config) dataObstacles() []string {
 	config := cluster.Config{Node: c.Node, Dir: c.Data, LogStore: c.LogStore}
-	if c.joinsItself || c.setMembers(&config) != nil {
+	if c.joinsItself {
 		return nil
 	}
+	if err := c.setMembers(&config); err != nil {
+		return nil // Validate reports the error
+	}
+
 	if err := cluster.CheckData(config); err != nil {
 		return []string{"the node will not start: " + err.Error()}
 	}

@@ -17,25 +17,36 @@ import (
 )
 
 // startRecorder starts recording shoppers' requests at this node. It returns nil if --record is not set.
-func (c *Config) startRecorder(node *cluster.Node, registry prometheus.Registerer, log *slog.Logger) (*record.Recorder, error) {
+func (c *Config) startRecorder(
+	node *cluster.Node, registry prometheus.Registerer, log *slog.Logger,
+) (*record.Recorder, error) {
 	if c.Record == "" {
 		return nil, nil
 	}
 	return record.Start(record.Options{
-		Dir: c.Record, Node: c.Node, By: c.Node + " " + cli.Version(), FileBytes: c.RecordFileBytes, FileAge: c.RecordFileAge,
-		Logger: log, Registerer: registry,
-		SoldBy: func(event string, at time.Time) (bool, error) { return soldBy(node, event, at) },
-		Describe: func(event string) (trace.Chart, trace.Event, error) {
-			d, err := httpapi.Describe(node, event)
-			if err != nil {
-				return trace.Chart{}, trace.Event{}, err
-			}
-			leftOut := trace.OmitsAllotments.If(d.HasAllotments) | trace.OmitsRooms.If(d.HasRooms) |
-				trace.OmitsBlockedPlaces.If(d.HasBlockedPlaces)
-			return trace.Chart{Name: d.Chart, Document: d.Document},
-				trace.Event{Settings: d.Settings, HoldTTLSeconds: int64(d.HoldTTLSeconds), LeftOut: leftOut}, nil
-		},
+		Dir:        c.Record,
+		Node:       c.Node,
+		By:         c.Node + " " + cli.Version(),
+		FileBytes:  c.RecordFileBytes,
+		FileAge:    c.RecordFileAge,
+		Logger:     log,
+		Registerer: registry,
+		SoldBy:     func(event string, at time.Time) (bool, error) { return soldBy(node, event, at) },
+		Describe:   func(event string) (trace.Chart, trace.Event, error) { return describeEvent(node, event) },
 	})
+}
+
+// describeEvent returns an event's chart and settings for a trace, and notes the parts that a trace leaves out.
+func describeEvent(node *cluster.Node, event string) (trace.Chart, trace.Event, error) {
+	d, err := httpapi.Describe(node, event)
+	if err != nil {
+		return trace.Chart{}, trace.Event{}, err
+	}
+
+	leftOut := trace.OmitsAllotments.If(d.HasAllotments) | trace.OmitsRooms.If(d.HasRooms) |
+		trace.OmitsBlockedPlaces.If(d.HasBlockedPlaces)
+	return trace.Chart{Name: d.Chart, Document: d.Document},
+		trace.Event{Settings: d.Settings, HoldTTLSeconds: int64(d.HoldTTLSeconds), LeftOut: leftOut}, nil
 }
 
 // soldBy reports whether an event has holds or orders that were begun by that time. Its counts cannot tell, since they
@@ -45,6 +56,7 @@ func soldBy(node *cluster.Node, event string, at time.Time) (bool, error) {
 		patience    = 10 * time.Second
 		firstOrders = 1_000 // orders are listed by payment, so the oldest need not be the first
 	)
+
 	e, ok := node.Event(event)
 	if !ok {
 		return false, actors.ErrGone
@@ -55,15 +67,18 @@ func soldBy(node *cluster.Node, event string, at time.Time) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+
+	oldestHold := seatmap.Query{Limit: 1}
+	earliestOrders := seatmap.Query{Orders: true, State: seatmap.HoldConfirmed, Limit: firstOrders}
 	var found seatmap.Answer
-	for _, query := range []seatmap.Query{{Limit: 1}, {Orders: true, State: seatmap.HoldConfirmed, Limit: firstOrders}} {
+	for _, query := range []seatmap.Query{oldestHold, earliestOrders} {
 		numbers, err := records.Find(&query)
 		if err != nil {
 			return false, err
 		}
 		for _, number := range numbers {
 			records.Read(number, &found)
-			if found.ID.Millis() <= at.UnixMilli() {
+			if found.ID.Millis() <= at.UnixMilli() { // an id carries the time at which its hold was made
 				return true, nil
 			}
 		}

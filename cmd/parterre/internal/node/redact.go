@@ -23,6 +23,7 @@ var secrets = []struct {
 	{regexp.MustCompile(`(?im)^([\w-]*(?:secret|password)[\w-]*: ).+`), "${1}REMOVED"}, // settings
 }
 
+// Redact removes keys, tokens, passwords and e-mail addresses from a text.
 func Redact(text []byte) []byte {
 	for _, s := range secrets {
 		text = s.pattern.ReplaceAll(text, []byte(s.instead))
@@ -48,8 +49,9 @@ func RedactLog(log []byte) []byte {
 			kept.Write(line)
 			continue
 		}
+
 		attributes := map[string]json.RawMessage{}
-		if json.Unmarshal(line, &attributes) != nil {
+		if err := json.Unmarshal(line, &attributes); err != nil {
 			continue
 		}
 		for name := range attributes {

@@ -22,7 +22,8 @@ import (
 // symbolic links.
 const certificateInterval = 10 * time.Second
 
-// reloader updates a running node: certificates when their files change, and settings on SIGHUP.
+// reloader updates a running node: certificates when their files change, and settings on SIGHUP. It also owns the logs,
+// and gathers the facts that `parterre status` shows.
 type reloader struct {
 	given        *pflag.FlagSet    // flags and environment, which override the file
 	used         map[string]string // the values of all settings in use
@@ -52,19 +53,26 @@ var changeable = map[string]bool{
 func newReloader(given *pflag.FlagSet, settings *Config, out io.Writer) (*reloader, error) {
 	r := &reloader{given: given, used: map[string]string{}, level: new(slog.LevelVar), failures: map[string]string{}}
 	given.VisitAll(func(flag *pflag.Flag) { r.used[flag.Name] = flag.Value.String() })
-	var logErr, err error
+
+	var logErr, certificatesErr error
 	r.log, logErr = newLogger(out, settings.LogFormat, settings.LogLevel, r.level)
-	r.certificates, err = settings.certificates()
-	r.started, r.startedAt = settings, time.Now()
+	r.certificates, certificatesErr = settings.certificates()
+
+	r.started = settings
+	r.startedAt = time.Now()
 	r.gatherFacts(r.startedAt)
-	return r, errors.Join(logErr, err)
+	return r, errors.Join(logErr, certificatesErr)
 }
 
 // follow handles SIGHUP, polls the certificates and gathers the facts until stop is called.
 func (r *reloader) follow() (stop func()) {
-	hangups, done := make(chan os.Signal, 1), make(chan struct{})
+	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
-	ticks, looks := time.NewTicker(certificateInterval), time.NewTicker(factsInterval)
+	certificateTicker := time.NewTicker(certificateInterval)
+	factsTicker := time.NewTicker(factsInterval)
+	done := make(chan struct{})
+
+	// One goroutine does all this work, so failures and used need no lock.
 	guard.Process("the settings may be half applied").Go(func() {
 		for {
 			select {
@@ -76,19 +84,20 @@ func (r *reloader) follow() (stop func()) {
 				if err := r.accessLog.reopen(); err != nil {
 					r.log.Error("the access log cannot be reopened; the previous file stays in use", "error", err)
 				}
-			case <-ticks.C:
+			case <-certificateTicker.C:
 				r.reloadCertificates()
-			case now := <-looks.C:
+			case now := <-factsTicker.C:
 				r.gatherFacts(now)
 			case <-done:
 				return
 			}
 		}
 	})
+
 	return func() {
 		signal.Stop(hangups)
-		ticks.Stop()
-		looks.Stop()
+		certificateTicker.Stop()
+		factsTicker.Stop()
 		close(done)
 	}
 }
@@ -104,6 +113,8 @@ func (r *reloader) reloadCertificates() {
 		case err == nil:
 			delete(r.failures, port)
 		}
+
+		// A node that signs its own certificate may have renewed it in spite of an error.
 		if changed {
 			r.log.Info("new certificates are in use", "port", port, "expires", c.current.Load().Certificates[0].Leaf.NotAfter)
 		}
@@ -112,24 +123,18 @@ func (r *reloader) reloadCertificates() {
 
 // reloadSettings applies the file's changes, or nothing if any setting is invalid.
 func (r *reloader) reloadSettings() {
-	cmd := &cobra.Command{}
-	settings, file := ServeFlags(cmd)
-	flags := cmd.Flags()
-	// The value was accepted before.
-	r.given.Visit(func(flag *pflag.Flag) { _ = flags.Set(flag.Name, flag.Value.String()) })
-	err := settings.resolve(flags, *file, os.LookupEnv)
-	if err == nil {
-		err = settings.Validate()
-	}
+	settings, flags, err := r.readSettings()
 	if err != nil {
 		r.log.Error("the settings are wrong; the previous ones stay in use", "error", err)
 		return
 	}
-	flags.VisitAll(func(flag *pflag.Flag) { r.compare(flag.Name, flag.Value.String()) })
+
+	flags.VisitAll(func(flag *pflag.Flag) { r.logChange(flag.Name, flag.Value.String()) })
 	ports, _ := settings.certificates() // they were validated
 	for _, obstacle := range append(settings.obstacles(ports), settings.dataObstacles()...) {
 		r.log.Warn(obstacle)
 	}
+
 	_ = r.level.UnmarshalText([]byte(settings.LogLevel)) // it was validated
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -139,8 +144,26 @@ func (r *reloader) reloadSettings() {
 	}
 }
 
-// limit registers the function that applies reloaded limits.
-func (r *reloader) limit(set func(*Config)) {
+// readSettings reads and validates the settings as a new start with the same command line would.
+func (r *reloader) readSettings() (*Config, *pflag.FlagSet, error) {
+	cmd := &cobra.Command{}
+	settings, file := ServeFlags(cmd)
+	flags := cmd.Flags()
+	r.given.Visit(func(flag *pflag.Flag) {
+		_ = flags.Set(flag.Name, flag.Value.String()) // the value was accepted before
+	})
+
+	if err := settings.resolve(flags, *file, os.LookupEnv); err != nil {
+		return nil, nil, err
+	}
+	if err := settings.Validate(); err != nil {
+		return nil, nil, err
+	}
+	return settings, flags, nil
+}
+
+// onLimits registers the function that applies reloaded limits.
+func (r *reloader) onLimits(set func(*Config)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.setLimits = set
@@ -149,8 +172,8 @@ func (r *reloader) limit(set func(*Config)) {
 	}
 }
 
-// compare logs whether a changed setting was applied or needs a restart.
-func (r *reloader) compare(setting, value string) {
+// logChange logs whether a changed setting was applied or needs a restart.
+func (r *reloader) logChange(setting, value string) {
 	before := r.used[setting]
 	switch {
 	case value == before:

@@ -46,7 +46,7 @@ func TestARunningNodeTakesOverItsLogLevelAndLimits(t *testing.T) {
 	var log strings.Builder
 	r := reloads(t, &log, "--config", file)
 	limits := 0
-	r.limit(func(c *Config) { limits = c.Streams })
+	r.onLimits(func(c *Config) { limits = c.Streams })
 	for _, step := range []struct {
 		file  string
 		level slog.Level

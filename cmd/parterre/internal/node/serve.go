@@ -26,6 +26,7 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// newServe creates `parterre serve`, which runs one node.
 func newServe(std cli.Streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
@@ -35,36 +36,45 @@ func newServe(std cli.Streams) *cobra.Command {
 			"A gateway without --node joins by itself, under a name for this start only, and leaves when it is stopped.\n" +
 			"On SIGTERM the node drains: it fails /readyz, hands over its leaderships, and empties its queues.",
 	}
+
+	// Errors in the command line go through logExit, too, so that they get the log's format.
 	settings, file := ServeFlags(cmd)
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		return settings.logExit(std, cli.ExitUsage, cobra.NoArgs(cmd, args))
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return settings.logExit(std, cli.ExitUsage, err) })
+
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		err := settings.resolve(cmd.Flags(), *file, os.LookupEnv)
-		if err == nil {
-			err = settings.Validate()
-		}
-		if err != nil {
+		if err := settings.resolve(cmd.Flags(), *file, os.LookupEnv); err != nil {
 			return settings.logExit(std, cli.ExitUsage, err)
 		}
+		if err := settings.Validate(); err != nil {
+			return settings.logExit(std, cli.ExitUsage, err)
+		}
+
 		r, err := newReloader(cmd.Flags(), settings, std.Err)
 		if err != nil {
 			return settings.logExit(std, cli.ExitUsage, err)
 		}
 		slog.SetDefault(r.log) // libraries write there, too
-		defer followSignals(r.log)()
-		defer r.follow()()
+
+		stopSignals := followSignals(r.log)
+		defer stopSignals()
+		stopReloading := r.follow()
+		defer stopReloading()
+
 		for _, warning := range settings.warnings(cmd.Flags(), r.certificates) {
 			r.log.Warn(warning)
 		}
 		if warning := settings.plainArchiveWarning(); warning != "" {
 			r.log.Warn(warning)
 		}
+
 		registry, err := newRegistry(settings.Data)
-		if err == nil {
-			err = serve(cmd.Context(), settings, r, registry)
+		if err != nil {
+			return settings.logExit(std, cli.ExitFailure, err)
 		}
+		err = serve(cmd.Context(), settings, r, registry)
 		return settings.logExit(std, cli.ExitFailure, err)
 	}
 	return cmd
@@ -83,21 +93,26 @@ type runningNode struct {
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
 func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Registry) error {
 	useLargePages(gcpace.Headroom)
-	defer gcpace.Start()()
+	stopPacing := gcpace.Start()
+	defer stopPacing()
+
 	for _, port := range r.certificates {
 		registry.MustRegister(port.expiry())
 	}
 	if !raftMetrics {
 		r.log.Warn("built without tag hashicorpmetrics: no raft_* metrics", "remedy", "make build")
 	}
+
 	config, err := c.clusterConfig(r.certificates["peer"])
 	if err != nil {
 		return err
 	}
-	config.Logger, config.Registerer = r.log, registry
+	config.Logger = r.log
+	config.Registerer = registry
 	if err := FollowFaults(&config, c.FaultDisk, c.FaultClock, r.log); err != nil {
 		return err
 	}
+
 	listeners, err := c.listen()
 	if err != nil {
 		return err
@@ -106,10 +121,13 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 		r.log.Warn("there is no data, and neither --cluster nor --join is set: this node founds a new, empty cluster of its own",
 			"data", c.Data, "remedy", "if there should be data, stop the node and name its directory with --data")
 	}
-	p := &runningNode{
-		Config: c, log: r.log, front: startFront(c, listeners, r.certificates, registry, r.log), fatal: make(chan error, 1),
-	}
-	config.Listener, config.HTTP = listeners.peer, listeners.http.Addr().String()
+
+	// The front starts before the node, since cluster.Start may wait long for the other nodes.
+	p := &runningNode{Config: c, log: r.log, fatal: make(chan error, 1)}
+	p.front = startFront(c, listeners, r.certificates, registry, r.log)
+
+	config.Listener = listeners.peer
+	config.HTTP = listeners.http.Addr().String()
 	config.PeerStrangers = listeners.files.peer
 	enrolment := c.enrolment(r)
 	if enrolment != nil {
@@ -118,6 +136,7 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 	config.OnFatal = func(err error) { p.fatal <- err }
 	config.Facts = func() cluster.Facts { return *r.facts.Load() }
 	config.OnWaiting = p.showWaiting(c.obstacles(r.certificates))
+
 	if p.node, err = cluster.Start(ctx, config); err != nil {
 		p.front.close()
 		if ctx.Err() != nil {
@@ -125,6 +144,8 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 		}
 		return err
 	}
+
+	// If enrolment is nil, its handler answers that the node has no authority.
 	p.front.tokens.Handle("POST "+enrol.TokenPath, enrolment.Tokens(p.node))
 	return p.run(ctx, r, config)
 }
@@ -138,12 +159,15 @@ func (p *runningNode) showWaiting(obstacles []string) func(reason string) {
 	}
 }
 
+// openOwnerSocket lets the owner of the data directory send requests without a key. The node must have locked the
+// directory, which it has when it waits for others or runs.
 func (p *runningNode) openOwnerSocket() {
-	if owner, err := listenForOwner(p.Data); err != nil {
+	listener, err := listenForOwner(p.Data)
+	if err != nil {
 		p.log.Warn("cannot open the owner's socket: local commands need a key", "error", err)
-	} else {
-		p.front.serveOwner(owner)
+		return
 	}
+	p.front.serveOwner(listener)
 }
 
 // run serves requests with the node, until ctx ends or something breaks.
@@ -151,30 +175,43 @@ func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Confi
 	if err := p.front.files.check(p.node.Partitions(), len(p.node.Members().Members)); err != nil {
 		p.log.Warn("the node may run out of files in a rush", "error", err)
 	}
+
 	options, err := p.httpOptions()
 	if err != nil {
 		return p.giveUp(err)
 	}
+
 	recorder, err := p.startRecorder(p.node, config.Registerer, p.log)
 	if err != nil {
 		return p.giveUp(err)
 	}
+	// A drain ends the recording itself, before it closes the node. The deferred call is for all other exits.
 	endRecording := sync.OnceFunc(func() { closeRecorder(recorder, p.log) })
 	defer endRecording()
+
 	accessLog, err := r.accessLog.open(p.AccessLog)
 	if err != nil {
 		return p.giveUp(err)
 	}
 	defer r.accessLog.close()
+
 	tracer, flush := tracing.Start("parterre", cli.Version(), p.Node, p.log)
 	defer flush()
-	options.AccessLog, options.Tracer = accessLog, tracer
-	options.Node, options.Recorder, options.Logger, options.Registerer = p.node, recorderOf(recorder), p.log, config.Registerer
+
+	options.AccessLog = accessLog
+	options.Tracer = tracer
+	options.Node = p.node
+	options.Recorder = recorderOf(recorder)
+	options.Logger = p.log
+	options.Registerer = config.Registerer
 	options.SignIn = p.SignIn.start(ctx, p.log)
-	r.limit(p.front.serveNode(options))
+
+	setLimits := p.front.serveNode(options)
+	r.onLimits(setLimits)
 	p.owner.Do(p.openOwnerSocket)
 	p.log.Info("serving", "node", p.Node, "http", config.HTTP, "peer", config.Listener.Addr().String(),
 		"version", cli.Version(), "connections", p.front.files.connections(p.Connections))
+
 	select {
 	case err := <-p.fatal:
 		return p.failStop(err)
@@ -204,24 +241,33 @@ func (p *runningNode) drain(endRecording func()) error {
 		"delay", p.DrainDelay.String(), "timeout", p.DrainTimeout.String())
 	ctx, cancel := context.WithTimeout(context.Background(), p.DrainTimeout+p.DrainDelay)
 	defer cancel()
+
+	// Requests are still served during the delay, in which load balancers notice that /readyz fails.
 	p.front.unready()
 	select {
 	case <-time.After(p.DrainDelay):
 	case err := <-p.fatal:
 		return p.failStop(err)
 	}
+
+	// If the handover fails, the remaining steps still run, and the error is reported at the end.
 	p.front.endStreams()
-	err := p.node.Drain(ctx)
-	end, _ := ctx.Deadline()
-	clients, cut := context.WithTimeout(ctx, time.Until(end)*2/3) // the last third is kept for leaving
-	defer cut()
-	p.front.shutdown(clients)
-	p.node.Leave(ctx)
+	drainErr := p.node.Drain(ctx)
+
+	// Open requests get two thirds of the remaining time. The last third is kept for Leave.
+	deadline, _ := ctx.Deadline()
+	requestsCtx, cancelRequests := context.WithTimeout(ctx, time.Until(deadline)*2/3)
+	defer cancelRequests()
+	p.front.shutdown(requestsCtx)
+
+	p.node.Leave(ctx) // only a gateway that joined by itself leaves the cluster
 	p.node.ShipRest()
-	endRecording() // it reads the events
-	if err = errors.Join(err, p.node.Close()); err != nil {
+	endRecording() // it reads the events, so the node must still be open
+	closeErr := p.node.Close()
+	if err := errors.Join(drainErr, closeErr); err != nil {
 		return fmt.Errorf("drain: %w", err)
 	}
+
 	p.log.Info("drained")
 	return nil
 }
@@ -239,6 +285,7 @@ func (c *Config) clusterConfig(peers *certificates) (cluster.Config, error) {
 			SnapshotSendBytes: c.SnapshotSendBytes, ChangesBytes: c.ChangesBytes, ChangesAge: c.ChangesAge,
 		},
 	}
+
 	var err error
 	if config.Keys, err = LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		return config, err
@@ -250,13 +297,16 @@ func (c *Config) clusterConfig(peers *certificates) (cluster.Config, error) {
 	if config.Archive, err = c.archiveOptions(archiveKeys); err != nil {
 		return config, err
 	}
+
 	if c.ChangesBytes == 0 {
 		config.Limits.ChangesBytes = -1 // in Limits, 0 would mean the default
 	}
 	if peers != nil {
 		config.TLS = peerport.TLS{Config: peers.current.Load, Names: peerport.NameCheck(c.PeerNames)}
 	}
-	return config, c.setMembers(&config)
+
+	err = c.setMembers(&config)
+	return config, err
 }
 
 // httpOptions returns the HTTP API's options from the settings.
@@ -268,9 +318,11 @@ func (c *Config) httpOptions() (httpapi.Options, error) {
 			Streams: c.Streams, StreamOperations: c.StreamOperations,
 		},
 	}
-	var err error
-	options.PublicURLs, err = c.publicURLs()
-	return options, errors.Join(err, c.clientLimits(&options))
+
+	var urlsErr error
+	options.PublicURLs, urlsErr = c.publicURLs()
+	limitsErr := c.clientLimits(&options)
+	return options, errors.Join(urlsErr, limitsErr)
 }
 
 // listeners are a node's three ports, bound before anything else so that a port in use is reported at once.
@@ -279,16 +331,19 @@ type listeners struct {
 	files             nodeFiles
 }
 
+// listen binds the ports that have an address, and divides the limit on open files among them.
 func (c *Config) listen() (*listeners, error) {
 	budget, err := httpserver.OpenFiles()
 	if err != nil {
 		return nil, err
 	}
+
 	l := &listeners{files: divideFiles(budget)}
-	for _, port := range []struct {
+	ports := []struct {
 		flag, addr string
 		into       *net.Listener
-	}{{"http", c.HTTP, &l.http}, {"peer", c.Peer, &l.peer}, {"admin", c.Admin, &l.admin}} {
+	}{{"http", c.HTTP, &l.http}, {"peer", c.Peer, &l.peer}, {"admin", c.Admin, &l.admin}}
+	for _, port := range ports {
 		if port.addr == "" {
 			continue
 		}

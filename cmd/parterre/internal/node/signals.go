@@ -17,12 +17,13 @@ import (
 //   - SIGHUP: see reloader.
 //   - SIGPIPE: the reader of the log is gone, which is no reason to stop selling.
 //
-// SIGQUIT keeps Go's own meaning: all goroutines' stacks, and the end.
+// SIGQUIT keeps Go's own meaning: it prints the stacks of all goroutines, and ends the process.
 func followSignals(log *slog.Logger) (stop func()) {
 	signals := make(chan os.Signal, 8)
 	done := make(chan struct{})
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	signal.Ignore(syscall.SIGPIPE)
+
 	guard.Process("no signal could stop the node").Go(func() {
 		ending := false
 		for {
@@ -38,6 +39,7 @@ func followSignals(log *slog.Logger) (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		signal.Stop(signals)
 		signal.Reset(syscall.SIGPIPE)

@@ -28,13 +28,15 @@ func mayPass(err error) error {
 
 // sysexitOf returns exitTryAgain if all errors may be temporary, or else exitWrongSettings.
 func sysexitOf(err error) int {
-	if joined, is := err.(interface{ Unwrap() []error }); is {
-		if slices.ContainsFunc(joined.Unwrap(), func(one error) bool { return sysexitOf(one) == exitWrongSettings }) {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		isLasting := func(one error) bool { return sysexitOf(one) == exitWrongSettings }
+		if slices.ContainsFunc(joined.Unwrap(), isLasting) {
 			return exitWrongSettings
 		}
 		return exitTryAgain
 	}
-	if _, is := errors.AsType[notYet](err); is {
+
+	if _, ok := errors.AsType[notYet](err); ok {
 		return exitTryAgain
 	}
 	return exitWrongSettings
