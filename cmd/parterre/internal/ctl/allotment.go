@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// allotmentConfig are the settings of the commands about allotments.
+// allotmentConfig holds the settings of the commands about allotments.
 type allotmentConfig struct {
 	AskConfig
 	placeFilter
@@ -27,18 +27,24 @@ type allotmentConfig struct {
 func newAllotment(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "allotment", Short: "Reserve an event's places in named allotments"}
 	cli.Group(root)
+
 	c := &allotmentConfig{remarks: std.Err}
 	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+
 	list := c.command(std, "list EVENT", "Show allotments, and how many places are in them", cobra.ExactArgs(1), c.list)
 	c.RegisterOutput(list.Flags())
+
 	put := c.command(std, "put EVENT NAME", "Make or change an allotment", cobra.ExactArgs(2), c.put)
 	put.Example = "  parterre allotment put opening sponsors --sections A --releases 2027-03-01T10:00:00Z\n" +
 		"  parterre allotment put opening sponsors --add A-1-1,Floor=20 --remove B-3-7"
 	c.registerPut(put)
-	root.AddCommand(list, put, c.command(std, "delete EVENT NAME", "Delete an allotment and open its places to everybody",
+
+	remove := c.command(std, "delete EVENT NAME", "Delete an allotment and open its places to everybody",
 		cobra.ExactArgs(2), func(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
 			return api.DeleteAllotment(ctx, args[0], args[1])
-		}))
+		})
+
+	root.AddCommand(list, put, remove)
 	return root
 }
 
@@ -52,15 +58,21 @@ func (c *allotmentConfig) registerPut(cmd *cobra.Command) {
 	f.Func("releases", "`when` its places are open to everybody as well, or never", momentInto(&c.request.ReleasesAt))
 }
 
+// momentInto returns a parser for a flag that takes a time or "never". Without the flag, *into stays nil, and the
+// allotment keeps its time.
 func momentInto(into **client.Moment) func(string) error {
 	return func(text string) error {
-		*into = &client.Moment{}
 		if text == "never" {
+			*into = &client.Moment{}
 			return nil
 		}
+
 		at, err := cli.Time(text)
-		(*into).Time = at.Time
-		return err
+		if err != nil {
+			return err
+		}
+		*into = &client.Moment{Time: at.Time}
+		return nil
 	}
 }
 
@@ -69,6 +81,7 @@ func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []st
 	if err != nil {
 		return err
 	}
+
 	add, remove := &client.AllottedPlaces{}, &client.AllottedPlaces{}
 	if add.Selection, err = names.selection(c.add); err != nil {
 		return err
@@ -79,7 +92,9 @@ func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []st
 	if add.Where, err = c.where(names); err != nil {
 		return err
 	}
-	c.request.Add, c.request.Remove = add, remove
+
+	c.request.Add = add
+	c.request.Remove = remove
 	if _, err = api.PutAllotment(ctx, args[0], args[1], c.request); err != nil {
 		return err
 	}
@@ -97,6 +112,7 @@ func (c *allotmentConfig) remarkOnSize(ctx context.Context, api *client.Client, 
 	if at < 0 {
 		return
 	}
+
 	a := &all.Allotments[at]
 	places := a.Free + a.Held + a.Sold
 	fmt.Fprintf(c.remarks, "Places in the allotment %s: %d.\n", name, places)

@@ -24,7 +24,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// AskConfig holds the settings of all commands that send requests to nodes.
+// AskConfig holds the settings of all commands that send requests to nodes. A command asks either the nodes of
+// --endpoints, or a node on this machine through the owner's socket, which lies in its data directory and needs no key.
 type AskConfig struct {
 	endpoints   []string
 	ca, keyFile string
@@ -61,15 +62,19 @@ func (c *AskConfig) registerOwner(f *pflag.FlagSet) {
 		"data directory of a local node; if that node runs, it is asked instead of --endpoints")
 }
 
-// ownData returns the default data directory for commands on a node's machine.
+// ownData returns the default of --data: the directory that `parterre serve` would use here, if it exists, or else the
+// directory of the installed service, if a node has used it.
 func ownData() string {
 	here := cmp.Or(os.Getenv(node.EnvName("data")), node.DefaultConfig().Data)
 	if _, err := os.Stat(here); err == nil {
 		return here
 	}
-	service, _ := server.ReadSettings(node.ServiceConfig) // without settings, the directory is serviceData
-	_, err := os.Stat(filepath.Join(service.Data(), node.OwnerSocket))
-	if err == nil || cluster.HasData(service.Data()) { // a node that waits for others has only its socket
+
+	service, _ := server.ReadSettings(node.ServiceConfig) // without settings, Data returns the service's default
+	if _, err := os.Stat(filepath.Join(service.Data(), node.OwnerSocket)); err == nil {
+		return service.Data() // a node that waits for others has only its socket
+	}
+	if cluster.HasData(service.Data()) {
 		return service.Data()
 	}
 	return here
@@ -101,6 +106,7 @@ func (c *AskConfig) runningSocket() string {
 	return ""
 }
 
+// RegisterOutput adds the flag --output, which Print follows.
 func (c *AskConfig) RegisterOutput(f *pflag.FlagSet) {
 	f.StringVarP(&c.output, "output", "o", "table", "table or json")
 }
@@ -123,6 +129,7 @@ func (c *AskConfig) Print(out io.Writer, answer any, text func(io.Writer) error)
 	return PrintJSON(out, answer)
 }
 
+// PrintJSON writes an answer as indented JSON.
 func PrintJSON(out io.Writer, answer any) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
@@ -138,22 +145,31 @@ func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Cl
 	if c.output != "" && c.output != "table" && c.output != "json" {
 		return fmt.Errorf("--output: %q is neither table nor json", c.output)
 	}
+
 	api, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
 	defer api.Close()
+
 	if c.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 	}
+
 	err = do(ctx, api)
-	var coded *cli.Error
-	if err == nil || errors.As(err, &coded) {
+	if err == nil {
+		return nil
+	}
+	if _, hasExitCode := errors.AsType[*cli.Error](err); hasExitCode {
 		return err
 	}
-	if errors.As(err, new(*client.Problem)) && !errors.As(err, new(*url.Error)) { // the last attempt was answered
+
+	// After retries, an error can have both a node's refusal and the failure of the last attempt to reach a node.
+	_, wasRefused := errors.AsType[*client.Problem](err)
+	_, wasUnanswered := errors.AsType[*url.Error](err)
+	if wasRefused && !wasUnanswered {
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -178,25 +194,29 @@ func (c *AskConfig) whomElse() string {
 		"or nodes with --endpoints", c.Data)
 }
 
+// client creates a client for the owner's socket, or else for the endpoints.
 func (c *AskConfig) client(ctx context.Context) (*client.Client, error) {
 	key, err := node.ReadKey(c.keyFile)
 	if err != nil {
 		return nil, err
 	}
+
 	if socket := c.askedSocket(); socket != "" { // on the socket, a key only identifies the caller
 		return client.New(client.Options{
 			Endpoints: []string{"http://owner"}, Attempts: 2, AttemptTimeout: c.timeout, Key: key,
 			HTTP: overSocket(socket),
 		})
 	}
+
 	if key == "" && c.keyFile == "" {
-		key = signedIn(ctx)
+		key = signedIn(ctx) // the token of `parterre login`
 	}
 	c.preferService()
 	trusted, err := cli.Trusted(c.ca)
 	if err != nil {
 		return nil, err
 	}
+
 	api, err := client.New(client.Options{
 		Endpoints: c.endpoints, Attempts: 2 * len(c.endpoints), AttemptTimeout: c.timeout, Key: key, TLS: trusted,
 	})

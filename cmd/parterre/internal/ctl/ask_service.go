@@ -10,21 +10,28 @@ import (
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 )
 
-// preferService replaces the default endpoints, which are plain HTTP, if this machine's service has an authority. So
-// users who cannot open the owner's socket need only their key.
+// preferService replaces the default endpoints, which are plain HTTP, by the address of this machine's service, if that
+// has its own certificate authority (--authority). So users who cannot open the owner's socket need only their key.
 func (c *AskConfig) preferService() {
 	if c.flags.Changed("endpoints") {
 		return
 	}
+
 	cmd := &cobra.Command{}
 	service, _ := node.ServeFlags(cmd)
-	if node.ReadSettings(cmd.Flags(), node.ServiceConfig) != nil || service.Authority == "" || service.HTTPCert != "" {
+	if err := node.ReadSettings(cmd.Flags(), node.ServiceConfig); err != nil {
 		return
 	}
+	if service.Authority == "" || service.HTTPCert != "" {
+		return
+	}
+
+	// An address such as 0.0.0.0:8080 cannot be dialled, but the service then listens on loopback too.
 	address := service.HTTP
 	if _, port, err := net.SplitHostPort(address); err == nil && node.CheckRemote(address) != nil {
 		address = net.JoinHostPort("127.0.0.1", port)
 	}
+
 	if service.HTTPPlain {
 		c.endpoints = []string{"http://" + address}
 		return

@@ -19,6 +19,8 @@ import (
 // maxRecordBytes has room for a million entries that are set aside, each on an indented line.
 const maxRecordBytes = 32 << 20
 
+// newBallot creates `parterre ballot verify`. A ballot gives its entries a random order. The order follows from a
+// number that the public service drand publishes and signs, so anybody can compute it again.
 func newBallot(std cli.Streams) *cobra.Command {
 	cmd := &cobra.Command{Use: "ballot", Short: "Check the draw of a ballot"}
 	cli.Group(cmd)
@@ -35,20 +37,24 @@ func newBallotVerify(std cli.Streams) *cobra.Command {
 		Example: "  parterre ballot verify record.json --entry 3284",
 		Args:    cobra.ExactArgs(1),
 	}
+
 	entry := cmd.Flags().String("entry", "", "show the rank of the entry with this `number`")
 	all := cmd.Flags().Bool("all", false, "list all entries in the order of their ranks, as CSV")
 	cmd.MarkFlagsMutuallyExclusive("entry", "all")
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		data, err := readIn(cmd, args[0], maxRecordBytes)
 		if err != nil {
 			return err
 		}
 		b, err := verifyBallot(data)
+		if err != nil {
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], err))
+		}
+
 		switch {
-		case err != nil:
-			err = fmt.Errorf("%s: %w", args[0], err)
 		case *all:
-			b.describe(std.Err)
+			b.describe(std.Err) // standard output gets only the CSV
 			err = b.listRanks(std.Out)
 		case cmd.Flags().Changed("entry"):
 			err = b.showEntry(std.Out, *entry)
@@ -66,20 +72,23 @@ type drawnBallot struct {
 	ranks *beacon.Ranks
 }
 
+// verifyBallot parses a ballot's record, verifies drand's signature in it, and computes the ranks.
 func verifyBallot(data []byte) (b *drawnBallot, err error) {
 	b = &drawnBallot{}
 	if err = json.Unmarshal(data, &b.Record); err != nil {
-		if wrong, is := errors.AsType[*json.UnmarshalTypeError](err); is && wrong.Field != "" {
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
 			err = fmt.Errorf("%s cannot be this %s", wrong.Field, wrong.Value)
 		}
 		return nil, fmt.Errorf("this is no ballot's record: %w", err)
 	}
+
 	switch {
 	case b.Count == 0:
 		return nil, errors.New("count is 0 or missing, so there are no ranks")
 	case b.SetAside == nil: // a misspelt list would give its entries offers
 		return nil, errors.New("set_aside is missing: write [] if no entry is set aside")
 	}
+
 	slices.Sort(b.SetAside)
 	b.SetAside = slices.Compact(b.SetAside)
 	b.ranks, err = beacon.Quicknet().Draw(&b.Record)
@@ -87,8 +96,8 @@ func verifyBallot(data []byte) (b *drawnBallot, err error) {
 }
 
 func (b *drawnBallot) isAside(entry uint64) bool {
-	_, is := slices.BinarySearch(b.SetAside, entry)
-	return is
+	_, found := slices.BinarySearch(b.SetAside, entry)
+	return found
 }
 
 // describe says what is verified, and what is left to the reader.
@@ -111,6 +120,7 @@ func (b *drawnBallot) showEntry(out io.Writer, text string) error {
 	if number < 1 || entry > b.Count {
 		return fmt.Errorf("--entry must be from 1 to %d", b.Count)
 	}
+
 	b.describe(out)
 	fmt.Fprintf(out, "Entry %d has rank %d.\n", entry, b.ranks.Of(entry))
 	if b.isAside(entry) {
@@ -121,10 +131,12 @@ func (b *drawnBallot) showEntry(out io.Writer, text string) error {
 
 func (b *drawnBallot) listRanks(out io.Writer) error {
 	w := bufio.NewWriter(out)
-	_, err := fmt.Fprintln(w, "entry,rank,set_aside")
-	for rank := uint64(1); rank <= b.Count && err == nil; rank++ {
+	fmt.Fprintln(w, "entry,rank,set_aside")
+	for rank := uint64(1); rank <= b.Count; rank++ {
 		entry := b.ranks.At(rank)
-		_, err = fmt.Fprintf(w, "%d,%d,%t\n", entry, rank, b.isAside(entry))
+		if _, err := fmt.Fprintf(w, "%d,%d,%t\n", entry, rank, b.isAside(entry)); err != nil {
+			return err
+		}
 	}
 	return w.Flush()
 }

@@ -23,22 +23,26 @@ type categoryConfig struct {
 func newCategory(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "category", Short: "Move an event's seats to other price categories"}
 	cli.Group(root)
+
 	c := &categoryConfig{}
 	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+
 	put := c.command(std, "put EVENT CATEGORY", "Move seats of an event with live prices to a category of its chart",
 		cobra.ExactArgs(2), c.put)
 	put.Example = "  parterre category put opening platinum --rows A-1 --add A-2-7"
 	put.Flags().Func("add", "`labels` of seats to move", linesInto(&c.add))
 	put.Flags().Func("tables", "`keys` of tables that are sold whole", linesInto(&c.tables))
 	c.registerFilter(put, "places")
+
 	root.AddCommand(put)
 	return root
 }
 
 func (c *categoryConfig) put(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
-	if c.add+c.tables == "" && c.placeFilter == (placeFilter{}) {
+	if c.add == "" && c.tables == "" && c.placeFilter == (placeFilter{}) {
 		return cli.Fail(cli.ExitUsage, errors.New("name the seats, as with --add, --rows or --sections"))
 	}
+
 	names, err := askNames(ctx, api, args[0])
 	if err != nil {
 		return err
@@ -53,6 +57,7 @@ func (c *categoryConfig) put(ctx context.Context, api *client.Client, args []str
 	for _, key := range names.places.List(c.tables) {
 		add.Tables = append(add.Tables, client.Table{Table: key})
 	}
+
 	_, err = api.PutCategory(ctx, args[0], names.categories.Spell(args[1]), client.CategoryRequest{Add: add})
 	return err
 }

@@ -18,7 +18,7 @@ import (
 // tailPause is the interval between polls for new changes.
 const tailPause = 500 * time.Millisecond
 
-// changesConfig are the settings of `parterre changes tail|verify|show`.
+// changesConfig holds the settings of `parterre changes tail|verify|show`.
 type changesConfig struct {
 	AskConfig
 	event, from    string
@@ -29,6 +29,7 @@ type changesConfig struct {
 // visitChange takes the next change. An error ends the reading.
 type visitChange func(*client.Change) error
 
+// newChanges creates the commands that read the change feed, in which nodes record each change of an event.
 func newChanges(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "changes",
@@ -38,6 +39,7 @@ func newChanges(std cli.Streams) *cobra.Command {
 			"Exit code 0: done; 1: refused, or something is wrong with the changes; 3: no node answered.",
 	}
 	cli.Group(root)
+
 	c := &changesConfig{}
 	f := root.PersistentFlags()
 	c.Register(f, 0, "give up after this long; 0 = never")
@@ -46,13 +48,16 @@ func newChanges(std cli.Streams) *cobra.Command {
 	f.Lookup("data").Usage = "data directory of a node of this machine, which is asked if it runs; " +
 		"if it is stopped and this flag is set, its files are read"
 	node.RegisterEncryptionKeys(f, &c.encryptionKeys)
+
 	tail := c.subcommand("tail", "Print all changes, then follow new ones", func(cmd *cobra.Command) error {
 		return c.tail(cmd.Context(), std)
 	})
 	tail.Flags().StringVar(&c.from, "from", "", "position in the --event after which to begin (default: the oldest "+
 		"stored change)")
+
 	verify := c.subcommand("verify", "Check that no change is missing, and that each matches the state before it",
 		func(cmd *cobra.Command) error { return c.verify(cmd.Context(), std.Out) })
+
 	root.AddCommand(tail, verify, newChangesShow(std, c))
 	return root
 }
@@ -71,6 +76,7 @@ func (c *changesConfig) tail(ctx context.Context, std cli.Streams) error {
 	if c.from != "" && (c.event == "" || c.readsFiles()) {
 		return errors.New("--from is a position in an event: it needs --event and a running node")
 	}
+
 	show := func(change *client.Change) error { return printChange(std.Out, change) }
 	if c.output == "json" {
 		show = func(change *client.Change) error { return printJSONLine(std.Out, change) }
@@ -78,22 +84,25 @@ func (c *changesConfig) tail(ctx context.Context, std cli.Streams) error {
 	if c.readsFiles() {
 		return c.eachInFiles(show)
 	}
+
 	return c.Run(ctx, func(ctx context.Context, api *client.Client) error {
 		r := c.reader(api, show)
 		err := r.readAll(ctx)
 		for err == nil && Sleep(ctx, tailPause) {
 			err = r.readAll(ctx)
 		}
+
 		if c.event != "" && r.positions[0] != "" {
 			fmt.Fprintf(std.Err, "to go on: --from %s\n", r.positions[0])
 		}
-		if errors.Is(ctx.Err(), context.Canceled) {
+		if errors.Is(ctx.Err(), context.Canceled) { // Ctrl-C is the usual end
 			return nil
 		}
 		return err
 	})
 }
 
+// Sleep waits for the pause, and returns false if ctx ends first.
 func Sleep(ctx context.Context, pause time.Duration) bool {
 	select {
 	case <-time.After(pause):
@@ -125,13 +134,16 @@ func (c *changesConfig) reader(api *client.Client, visit visitChange) *changeRea
 
 // readAll reads up to the end.
 func (r *changeReader) readAll(ctx context.Context) error {
+	// The first page tells how many partitions there are, so positions may grow during this loop.
 	for i := 0; i < len(r.positions); i++ {
-		for more := true; more; {
+		for {
 			before := r.positions[i]
 			if err := r.readPage(ctx, i); err != nil {
 				return err
 			}
-			more = r.positions[i] != before
+			if r.positions[i] == before {
+				break
+			}
 		}
 	}
 	return nil
@@ -149,11 +161,13 @@ func (r *changeReader) readPage(ctx context.Context, partition int) error {
 	if err != nil {
 		return err
 	}
+
 	for i := range page.Changes {
 		if err := r.visit(&page.Changes[i]); err != nil {
 			return cli.Fail(cli.ExitFailure, err)
 		}
 	}
+
 	*at = page.Next
 	for len(r.positions) < page.Partitions {
 		r.positions = append(r.positions, "")
@@ -178,9 +192,10 @@ func printChange(out io.Writer, c *client.Change) error {
 			line = append(line, word)
 		}
 	}
+
 	for i := range c.Places {
 		p := &c.Places[i]
-		place := p.Seat + p.Table + p.Area
+		place := p.Seat + p.Table + p.Area // only one of them is set
 		if p.Quantity > 1 {
 			place = fmt.Sprint(p.Quantity, "×", place)
 		}
@@ -189,6 +204,7 @@ func printChange(out io.Writer, c *client.Change) error {
 	if c.Type == client.ChangeCategoryChanged {
 		line = append(line, fmt.Sprint(c.Seats, "×", c.Category))
 	}
+
 	_, err := fmt.Fprintln(out, strings.Join(line, " "))
 	return cli.Fail(cli.ExitFailure, err)
 }
@@ -204,6 +220,7 @@ func (c *changesConfig) verify(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintf(out, "events: %d, changes: %d. None is missing, and each matches the state before it.\n",
 		len(v), changes)
 	return cli.Fail(cli.ExitFailure, err)
@@ -218,20 +235,25 @@ type changedEvent struct {
 	states    map[string]string // states of the seats and tables that were changed
 }
 
+// check returns an error if a change does not have its event's next revision, or contradicts the last known state of a
+// place.
 func (v changeVerifier) check(c *client.Change) error {
 	e := v[c.Event]
-	if e == nil || e.isDeleted && c.Type == client.ChangeEventCreated && c.Revision > e.revision {
+	isCreatedAgain := e != nil && e.isDeleted && c.Type == client.ChangeEventCreated && c.Revision > e.revision
+	if e == nil || isCreatedAgain {
 		e = &changedEvent{revision: c.Revision - 1, states: map[string]string{}} // older changes may have been deleted
 		v[c.Event] = e
 	}
+
 	e.revision++
 	e.isDeleted = c.Type == client.ChangeEventDeleted
 	if c.Revision != e.revision {
 		return fmt.Errorf("%s: revision %d follows %d", c.Event, c.Revision, e.revision-1)
 	}
+
 	for i := range c.Places {
 		p := &c.Places[i]
-		place := p.Seat + p.Table
+		place := p.Seat + p.Table // "" for an area, which has no single state
 		if was, known := e.states[place]; known && was != p.Was {
 			return fmt.Errorf("%s, revision %d: %s was %s, and the change says %s", c.Event, c.Revision, place, was, p.Was)
 		}

@@ -22,33 +22,47 @@ func (c *changesConfig) eachInFiles(visit visitChange) error {
 	if err != nil {
 		return err
 	}
+
 	dirs, err := filepath.Glob(filepath.Join(c.Data, "partitions", "*", "changes"))
-	dirs = slices.DeleteFunc(dirs, func(dir string) bool { // a copy of a partition's directory would count twice
-		return strings.Trim(filepath.Base(filepath.Dir(dir)), "0123456789") != ""
-	})
-	if err == nil && len(dirs) == 0 {
-		err = fmt.Errorf("--data: %s is not the data directory of a node that keeps changes", c.Data)
+	if err != nil {
+		return cli.Fail(cli.ExitFailure, err)
 	}
+	// A partition's directory is named by its number. A copy under another name would count twice.
+	dirs = slices.DeleteFunc(dirs, func(dir string) bool {
+		partition := filepath.Base(filepath.Dir(dir))
+		return strings.Trim(partition, "0123456789") != ""
+	})
+	if len(dirs) == 0 {
+		return cli.Fail(cli.ExitFailure,
+			fmt.Errorf("--data: %s is not the data directory of a node that keeps changes", c.Data))
+	}
+
 	for _, dir := range dirs {
-		if err == nil {
-			err = journal.ReadFiles(dir, keys, func(e journal.Entry) error { return c.eachInEntry(&e, visit) })
+		err := journal.ReadFiles(dir, keys, func(e journal.Entry) error { return c.eachInEntry(&e, visit) })
+		if err != nil {
+			return cli.Fail(cli.ExitFailure, err)
 		}
 	}
-	return cli.Fail(cli.ExitFailure, err)
+	return nil
 }
 
-func (c *changesConfig) eachInEntry(e *journal.Entry, visit visitChange) (err error) {
-	wrong := actors.EachChange(e.Changes, c.event, func(event string, record *seatmap.Change) {
+// eachInEntry visits the changes of one entry of the journal. Each change goes through the API's JSON, so that files
+// and nodes give the same values.
+func (c *changesConfig) eachInEntry(e *journal.Entry, visit visitChange) error {
+	var visitErr error
+	readErr := actors.EachChange(e.Changes, c.event, func(event string, record *seatmap.Change) {
+		if visitErr != nil { // EachChange cannot be stopped
+			return
+		}
+
 		var change client.Change
-		if err == nil {
-			err = json.Unmarshal(httpapi.EncodeChange(event, e, record), &change)
+		if visitErr = json.Unmarshal(httpapi.EncodeChange(event, e, record), &change); visitErr != nil {
+			return
 		}
-		if err == nil {
-			err = visit(&change)
-		}
+		visitErr = visit(&change)
 	})
-	if err != nil {
-		return err
+	if visitErr != nil {
+		return visitErr
 	}
-	return wrong
+	return readErr
 }

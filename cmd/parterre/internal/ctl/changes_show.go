@@ -27,6 +27,7 @@ func newChangesShow(std cli.Streams, c *changesConfig) *cobra.Command {
 		func(cmd *cobra.Command) error { return c.show(cmd, std) })
 	cmd.Example = "  parterre changes show --event opening --at 20:04\n" +
 		"  parterre changes show --event opening --at 2027-03-02T20:04:00+01:00 --out hall.svg"
+
 	f := cmd.Flags()
 	f.StringVar(&c.at, "at", "", "time: 20:04 means the most recent 20:04, local time (default: now)")
 	f.StringVar(&c.chart, "chart", "", "file with the event's chart: only the --data of a stopped node needs it")
@@ -34,15 +35,18 @@ func newChangesShow(std cli.Streams, c *changesConfig) *cobra.Command {
 	return cmd
 }
 
+// show prints the counts of an event's seat map at the time of --at. With a running node, it goes back from the current
+// map. The files of a stopped node give it only the changes, so it goes forward from the event's creation.
 func (c *changesConfig) show(cmd *cobra.Command, std cli.Streams) error {
 	at, err := ParseMoment(c.at, time.Now())
 	if err != nil {
 		return err
 	}
 	stopped := c.readsFiles()
-	if c.event == "" || stopped && c.chart == "" {
+	if c.event == "" || (stopped && c.chart == "") {
 		return errors.New("--event is required; with the --data of a stopped node, --chart is required too")
 	}
+
 	var p *pastMap
 	if stopped {
 		p, err = c.replay(cmd, at)
@@ -52,16 +56,19 @@ func (c *changesConfig) show(cmd *cobra.Command, std cli.Streams) error {
 	if err != nil {
 		return err
 	}
+
 	if c.out != "" {
 		if err := writeImage(c.out, std, p.chart, p.finish()); err != nil {
 			return err
 		}
-		if c.out == "-" {
+		if c.out == "-" { // standard output gets only the image
 			return nil
 		}
 	}
+
 	counts := p.counts(at)
-	return cli.Fail(cli.ExitFailure, c.Print(std.Out, counts, func(out io.Writer) error { return counts.print(out) }))
+	err = c.Print(std.Out, counts, counts.print)
+	return cli.Fail(cli.ExitFailure, err)
 }
 
 // ParseMoment parses a date with a time, or a time of day, which means its last occurrence before now.
@@ -69,6 +76,7 @@ func ParseMoment(text string, now time.Time) (time.Time, error) {
 	if text == "" {
 		return now, nil
 	}
+
 	for _, layout := range []string{"15:04", "15:04:05"} {
 		if t, err := time.Parse(layout, text); err == nil {
 			at := time.Date(now.Year(), now.Month(), now.Day(), t.Hour(), t.Minute(), t.Second(), 0, now.Location())
@@ -78,6 +86,7 @@ func ParseMoment(text string, now time.Time) (time.Time, error) {
 			return at, nil
 		}
 	}
+
 	at, err := typed.OneTime(text, now.Location())
 	switch {
 	case err != nil:
@@ -94,20 +103,23 @@ func ParseMoment(text string, now time.Time) (time.Time, error) {
 type pastMap struct {
 	chart  *chart.Document
 	state  *svg.State
-	seats  []byte         // state.Seats
+	seats  []byte         // a copy of state.Seats that can be changed: f, h, s or b for each seat
 	number map[string]int // each seat's index in seats
 }
 
+// newPastMap numbers a chart's seats in the order of svg.State: first the rows, then the tables that are sold by seat.
 func newPastMap(d *chart.Document, s *svg.State) *pastMap {
 	p := &pastMap{chart: d, state: s, seats: []byte(s.Seats), number: map[string]int{}}
 	d.EachSeat(func(s *chart.Section, r *chart.Row, seat chart.Seat) {
 		p.number[chart.Label(s.Key, r.Key, seat.Key)] = len(p.number)
 	})
 	for i := range d.Tables {
-		for seat := range d.Tables[i].Seats {
-			if d.Tables[i].Book == chart.BookSeat {
-				p.number[chart.Label(d.Tables[i].Key, "", strconv.FormatInt(seat+1, 10))] = len(p.number)
-			}
+		table := &d.Tables[i]
+		if table.Book != chart.BookSeat {
+			continue
+		}
+		for seat := range table.Seats {
+			p.number[chart.Label(table.Key, "", strconv.FormatInt(seat+1, 10))] = len(p.number)
 		}
 	}
 	return p
@@ -124,6 +136,7 @@ func newFreeMap(event string, d *chart.Document) *pastMap {
 	for i := range d.Areas {
 		s.Areas[d.Areas[i].Key] = svg.Counts{Free: d.Areas[i].Capacity}
 	}
+
 	p := newPastMap(d, s)
 	p.seats = []byte(strings.Repeat("f", len(p.number)))
 	return p
@@ -141,14 +154,16 @@ func (c *changesConfig) rewind(ctx context.Context, at time.Time) (p *pastMap, e
 			return err
 		}
 		p = newPastMap(d, now)
+
 		var changes []client.Change
-		err = c.reader(api, func(change *client.Change) error {
+		collect := func(change *client.Change) error {
 			changes = append(changes, *change)
 			return nil
-		}).readAll(ctx)
-		if err != nil {
+		}
+		if err := c.reader(api, collect).readAll(ctx); err != nil {
 			return err
 		}
+
 		first, err := c.firstAfter(changes, at)
 		if err != nil {
 			return err
@@ -158,10 +173,11 @@ func (c *changesConfig) rewind(ctx context.Context, at time.Time) (p *pastMap, e
 	return p, err
 }
 
-// undoAll undoes the changes that the map shows at its revision. It cannot go back to a deleted namesake.
+// undoAll undoes the changes that the map shows at its revision. It cannot go back to an earlier, deleted event of the
+// same name.
 func (p *pastMap) undoAll(changes []client.Change, revision uint64) error {
 	for _, change := range slices.Backward(changes) {
-		if change.Revision > revision {
+		if change.Revision > revision { // it was made after the map was read
 			continue
 		}
 		if change.Type == client.ChangeEventCreated {
@@ -180,6 +196,7 @@ func (c *changesConfig) replay(cmd *cobra.Command, at time.Time) (*pastMap, erro
 		return nil, err
 	}
 	p := newFreeMap(c.event, d)
+
 	var changes []client.Change
 	err = c.eachInFiles(func(change *client.Change) error {
 		changes = append(changes, *change)
@@ -192,7 +209,9 @@ func (c *changesConfig) replay(cmd *cobra.Command, at time.Time) (*pastMap, erro
 	if err != nil {
 		return nil, err
 	}
-	for created, change := range slices.Backward(changes[:first]) { // older changes are those of a deleted namesake
+
+	// The replay begins at the last creation, since older changes belong to a deleted event of the same name.
+	for created, change := range slices.Backward(changes[:first]) {
 		if change.Type != client.ChangeEventCreated {
 			continue
 		}
@@ -207,10 +226,13 @@ func (c *changesConfig) replay(cmd *cobra.Command, at time.Time) (*pastMap, erro
 // firstAfter returns the index of the first change after at. It fails if no earlier change is kept, since the state at
 // that time is then unknown.
 func (c *changesConfig) firstAfter(changes []client.Change, at time.Time) (int, error) {
-	first := len(changes) // search from the end: after the log time was set back, older changes can have later times
+	// The search begins at the end: after the log time was set back, older changes can have later times. Without --at,
+	// all changes count.
+	first := len(changes)
 	for c.at != "" && first > 0 && changes[first-1].At.After(at) {
 		first--
 	}
+
 	switch {
 	case first > 0:
 		return first, nil
@@ -247,6 +269,7 @@ func (p *pastMap) move(place *client.ChangedPlace, from, to string) {
 		}
 		return
 	}
+
 	counts := client.Counts(p.state.Areas[place.Area])
 	quantity := int64(cmp.Or(place.Quantity, 1))
 	*countOf(&counts, from[0]) -= quantity
@@ -254,6 +277,7 @@ func (p *pastMap) move(place *client.ChangedPlace, from, to string) {
 	p.state.Areas[place.Area] = svg.Counts(counts)
 }
 
+// countOf returns the counter for a state's letter.
 func countOf(c *client.Counts, state byte) *int64 {
 	switch state {
 	case 'h':
@@ -266,6 +290,7 @@ func countOf(c *client.Counts, state byte) *int64 {
 	return &c.Free
 }
 
+// finish returns the options that draw the map in its present state.
 func (p *pastMap) finish() svg.Options {
 	p.state.Seats = string(p.seats)
 	return svg.Options{State: p.state}
@@ -285,13 +310,15 @@ type placeCounts struct {
 }
 
 func (p *pastMap) counts(at time.Time) *pastCounts {
-	seats, tables := placeCounts{Of: "seats"}, placeCounts{Of: "tables"}
+	seats := placeCounts{Of: "seats"}
+	tables := placeCounts{Of: "tables"}
 	for _, state := range p.seats {
 		*countOf(&seats.Counts, state)++
 	}
 	for _, state := range p.state.Tables {
 		*countOf(&tables.Counts, state)++
 	}
+
 	c := &pastCounts{Event: p.state.Event, At: at, Revision: p.state.Revision, Places: []placeCounts{seats}}
 	if len(p.state.Tables) > 0 {
 		c.Places = append(c.Places, tables)

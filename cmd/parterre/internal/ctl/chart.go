@@ -28,7 +28,8 @@ func newChart(std cli.Streams) *cobra.Command {
 }
 
 func newChartMake(std cli.Streams) *cobra.Command {
-	o, out := venue.Options{}, ""
+	var o venue.Options
+	var out string
 	cmd := &cobra.Command{
 		Use:   "make",
 		Short: "Generate a venue: a theatre, an arena or a stadium",
@@ -43,6 +44,7 @@ func newChartMake(std cli.Streams) *cobra.Command {
 			return writeChart(out, std, d)
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar((*string)(&o.Kind), "kind", string(venue.Theatre), "theatre, arena or stadium")
 	f.IntVar(&o.Seats, "seats", 2_000, fmt.Sprintf("numbered seats, %d to %d", venue.MinSeats, venue.MaxSeats))
@@ -60,6 +62,7 @@ func writeChart(out string, std cli.Streams, d *chart.Document) error {
 	return writeOut(out, std, append(d.Canonical(), '\n'))
 }
 
+// writeOut writes data to a file, or to standard output for "-".
 func writeOut(out string, std cli.Streams, data []byte) (err error) {
 	if out == "-" {
 		_, err = std.Out.Write(data)
@@ -81,17 +84,22 @@ func readIn(cmd *cobra.Command, name string, limit int64) ([]byte, error) {
 		defer f.Close()
 		in = f
 	}
+
 	// UTF-16 needs twice the bytes. Leave room for a byte order mark, a line end and one character past the limit.
 	data, err := io.ReadAll(io.LimitReader(in, 2*(limit+4)))
+	if err != nil {
+		return nil, cli.Fail(cli.ExitFailure, err)
+	}
 	if kind := filekind.Of(data); kind != "" {
 		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s is a picture or a document (%s), not JSON: "+
 			"to trace a picture of a plan, start 'parterre chart edit' with a new file", name, kind))
 	}
+
 	data = bytes.TrimSuffix(importer.Text(data), []byte("\n"))
-	if err == nil && int64(len(data)) > limit {
-		err = fmt.Errorf("%s: larger than %d MiB", name, limit>>20)
+	if int64(len(data)) > limit {
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s: larger than %d MiB", name, limit>>20))
 	}
-	return data, cli.Fail(cli.ExitFailure, err)
+	return data, nil
 }
 
 // readChart reads and validates a chart.
@@ -100,11 +108,11 @@ func readChart(cmd *cobra.Command, name string) (*chart.Document, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	d, err := chart.Parse(data)
 	if err != nil {
+		// For another program's drawing, the advice to import it helps more than the parser's error.
 		err = cmp.Or(importer.RefuseOthers(data), err)
-	}
-	if err != nil {
 		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", name, err))
 	}
 	return d, nil

@@ -27,12 +27,16 @@ func newChartCheck(std cli.Streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			d, _, err := importer.Read(data, importer.Chart, nil)
-			if err == nil {
-				return cli.Fail(cli.ExitFailure, summarize(std.Out, d))
+			if err != nil {
+				// For another program's drawing, the advice to import it helps more than the parser's error.
+				err = explain(std.Out, cmp.Or(importer.RefuseOthers(data), err))
+				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], err))
 			}
-			err = explain(std.Out, cmp.Or(importer.RefuseOthers(data), err))
-			return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], err))
+
+			err = summarize(std.Out, d)
+			return cli.Fail(cli.ExitFailure, err)
 		},
 	}
 }
@@ -43,6 +47,7 @@ func explain(w io.Writer, err error) error {
 	if !errors.As(err, &invalid) {
 		return err
 	}
+
 	for _, p := range invalid.Problems {
 		fmt.Fprintln(w, p)
 	}
@@ -59,7 +64,8 @@ func explain(w io.Writer, err error) error {
 // inventory counts a chart's contents.
 type inventory struct {
 	rows, seats, accessible, companions, restricted int
-	whole, bySeat, chairs                           int
+	whole, bySeat                                   int // tables that are sold whole, or by seat
+	chairs                                          int // at the tables that are sold whole
 	standing                                        int64
 	byCategory                                      map[string]int64 // counts all places for sale
 }
@@ -69,7 +75,8 @@ func takeInventory(d *chart.Document) inventory {
 	for i := range d.Sections {
 		n.rows += len(d.Sections[i].Rows)
 	}
-	d.EachSeat(func(_ *chart.Section, _ *chart.Row, seat chart.Seat) { n.seat(&seat) })
+	d.EachSeat(func(_ *chart.Section, _ *chart.Row, seat chart.Seat) { n.addSeat(&seat) })
+
 	for _, t := range d.Tables {
 		if t.Book == chart.BookWhole {
 			n.whole++
@@ -81,6 +88,7 @@ func takeInventory(d *chart.Document) inventory {
 			n.byCategory[t.Category] += t.Seats
 		}
 	}
+
 	for _, a := range d.Areas {
 		n.standing += a.Capacity
 		n.byCategory[a.Category] += a.Capacity
@@ -88,29 +96,33 @@ func takeInventory(d *chart.Document) inventory {
 	return n
 }
 
-func (n *inventory) seat(seat *chart.Seat) {
+func (n *inventory) addSeat(seat *chart.Seat) {
 	n.seats++
 	n.byCategory[seat.Category]++
-	for _, property := range []struct {
-		has   bool
-		count *int
-	}{{seat.Accessible, &n.accessible}, {seat.Companion, &n.companions}, {seat.RestrictedView, &n.restricted}} {
-		if property.has {
-			*property.count++
-		}
+
+	if seat.Accessible {
+		n.accessible++
+	}
+	if seat.Companion {
+		n.companions++
+	}
+	if seat.RestrictedView {
+		n.restricted++
 	}
 }
 
-// reordered prints the names whose order in the drawing differs from the chart's lists, since the author may expect
-// other neighbours.
-func reordered(w io.Writer, what string, names []string) {
-	const most = 5
+// printReordered prints the names whose order in the drawing differs from the chart's lists, since the author may
+// expect other neighbours.
+func printReordered(w io.Writer, what string, names []string) {
+	const maxNames = 5
 	if len(names) == 0 {
 		return
 	}
-	list, more := strings.Join(names[:min(len(names), most)], ", "), ""
-	if len(names) > most {
-		more = fmt.Sprintf(" and %d more", len(names)-most)
+
+	list := strings.Join(names[:min(len(names), maxNames)], ", ")
+	more := ""
+	if len(names) > maxNames {
+		more = fmt.Sprintf(" and %d more", len(names)-maxNames)
 	}
 	fmt.Fprintf(w, "neighbours\tby position, not in the listed order: %s %s%s\n", what, list, more)
 }
@@ -122,6 +134,7 @@ func summarize(w io.Writer, d *chart.Document) error {
 	for i, c := range d.Categories {
 		categories[i] = fmt.Sprintf("%s (%d places)", c.Key, n.byCategory[c.Key])
 	}
+
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(table, "name\t%s\n", d.Name)
 	fmt.Fprintf(table, "seats\t%d numbered, in %d rows of %d sections\n", n.seats, n.rows, len(d.Sections))
@@ -130,6 +143,7 @@ func summarize(w io.Writer, d *chart.Document) error {
 	fmt.Fprintf(table, "categories\t%d: %s\n", len(d.Categories), strings.Join(categories, ", "))
 	fmt.Fprintf(table, "areas\t%d with %d places\n", len(d.Areas), n.standing)
 	fmt.Fprintf(table, "tables\t%d sold whole with %d chairs, %d sold by seat\n", n.whole, n.chairs, n.bySeat)
+
 	if len(d.Floors) > 0 {
 		names := make([]string, len(d.Floors))
 		for i, f := range d.Floors {
@@ -141,7 +155,7 @@ func summarize(w io.Writer, d *chart.Document) error {
 		fmt.Fprintf(table, "covered\t%s\n", covered)
 	}
 	rows, sections := d.Reordered()
-	reordered(table, "seats of rows", rows)
-	reordered(table, "rows of sections", sections)
+	printReordered(table, "seats of rows", rows)
+	printReordered(table, "rows of sections", sections)
 	return table.Flush()
 }

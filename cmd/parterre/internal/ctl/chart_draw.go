@@ -14,7 +14,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// chartDrawConfig are the settings of `parterre chart draw`.
+// chartDrawConfig holds the settings of `parterre chart draw`.
 type chartDrawConfig struct {
 	AskConfig
 	event, out string
@@ -33,6 +33,7 @@ func newChartDraw(std cli.Streams) *cobra.Command {
 			if len(args) == 0 && c.event == "" {
 				return errors.New("nothing to draw: name a FILE, or an event with --event")
 			}
+
 			var d *chart.Document
 			if len(args) == 1 {
 				var err error
@@ -43,6 +44,7 @@ func newChartDraw(std cli.Streams) *cobra.Command {
 			return drawChart(cmd.Context(), c, std, d)
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&c.event, "event", "", "key of an event whose state to draw")
 	c.Register(f, 10*time.Second, "give up after this long")
@@ -67,6 +69,7 @@ func drawChart(ctx context.Context, c chartDrawConfig, std cli.Streams, d *chart
 			return err
 		}
 	}
+
 	return writeImage(c.out, std, d, o)
 }
 
@@ -78,6 +81,7 @@ func writeImage(out string, std cli.Streams, d *chart.Document, o svg.Options) e
 	return writeOut(out, std, image.Bytes())
 }
 
+// askChart fetches the chart that an event uses.
 func askChart(ctx context.Context, api *client.Client, event string) (*chart.Document, error) {
 	settings, err := api.Event(ctx, event)
 	if err != nil {
@@ -87,8 +91,12 @@ func askChart(ctx context.Context, api *client.Client, event string) (*chart.Doc
 	if err != nil {
 		return nil, err
 	}
+
 	d, err := chart.Parse(drawing)
-	return d, cli.Fail(cli.ExitFailure, err)
+	if err != nil {
+		return nil, cli.Fail(cli.ExitFailure, err)
+	}
+	return d, nil
 }
 
 // askState fetches the states of an event's places, in the form that package svg expects.
@@ -97,6 +105,7 @@ func askState(ctx context.Context, api *client.Client, event string) (*svg.State
 	if err != nil {
 		return nil, err
 	}
+
 	s := &svg.State{
 		Event: m.Event, Revision: m.Revision, Seats: m.States,
 		Tables: make(map[string]byte, len(m.Tables)), Areas: make(map[string]svg.Counts, len(m.Areas)),

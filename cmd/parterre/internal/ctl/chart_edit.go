@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +21,8 @@ import (
 )
 
 func newChartEdit(std cli.Streams) *cobra.Command {
-	noOpen, port := false, uint16(0)
+	var noOpen bool
+	var port uint16
 	cmd := &cobra.Command{
 		Use:   "edit FILE",
 		Short: "Draw a hall in the browser",
@@ -34,19 +34,24 @@ func newChartEdit(std cli.Streams) *cobra.Command {
 			if err := checkEditable(cmd, args[0]); err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
+
 			listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			e := editor.New(args[0], summarize)
 			page := "http://" + listener.Addr().String() + e.Path()
+
 			fmt.Fprintf(std.Out, "Draw your hall at\n\n  %s\n\nCtrl-C ends it.\n", page)
 			if !noOpen {
 				openPage(page)
 			}
-			return cli.Fail(cli.ExitFailure, serveUntil(cmd.Context(), listener, e))
+
+			err = serveUntil(cmd.Context(), listener, e)
+			return cli.Fail(cli.ExitFailure, err)
 		},
 	}
+
 	cmd.Flags().BoolVar(&noOpen, "no-open", false, "only print the page's address")
 	cmd.Flags().Uint16Var(&port, "port", 0, "port of 127.0.0.1 (default: any)")
 	return cmd
@@ -59,11 +64,14 @@ func checkEditable(cmd *cobra.Command, name string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if err == nil {
-		_, _, err = chart.Read(data)
-		err = cmp.Or(err, importer.RefuseOthers(data))
-	}
 	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+
+	if _, _, err := chart.Read(data); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	if err := importer.RefuseOthers(data); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return nil
@@ -71,16 +79,21 @@ func checkEditable(cmd *cobra.Command, name string) error {
 
 // openPage opens a page in the system's browser. A failure is harmless: the address was printed.
 func openPage(page string) {
-	command := map[string][]string{
-		"darwin": {"open"}, "windows": {"rundll32", "url.dll,FileProtocolHandler"},
-	}[runtime.GOOS]
-	if command == nil {
+	var command []string
+	switch runtime.GOOS {
+	case "darwin":
+		command = []string{"open"}
+	case "windows":
+		command = []string{"rundll32", "url.dll,FileProtocolHandler"}
+	default:
 		command = []string{"xdg-open"}
 	}
+
 	cmd := exec.Command(command[0], append(command[1:], page)...)
-	if cmd.Start() == nil {
-		guard.Task(nil, "waiting for the browser").Go(func() { _ = cmd.Wait() })
+	if err := cmd.Start(); err != nil {
+		return
 	}
+	guard.Task(nil, "waiting for the browser").Go(func() { _ = cmd.Wait() })
 }
 
 // serveUntil serves until ctx ends.
@@ -89,6 +102,7 @@ func serveUntil(ctx context.Context, listener net.Listener, handler http.Handler
 	server := httpserver.Start(listener, httpserver.New(handler),
 		httpserver.Options{Name: "editor", Paced: true, Failed: func(err error) { failed <- err }})
 	defer server.Close()
+
 	select {
 	case err := <-failed:
 		return err

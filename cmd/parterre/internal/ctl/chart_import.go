@@ -12,7 +12,7 @@ import (
 )
 
 func newChartImport(std cli.Streams) *cobra.Command {
-	from, out, focal := "", "", ""
+	var from, out, focal string
 	cmd := &cobra.Command{
 		Use:   "import [--from pretix|seatsio] FILE",
 		Short: "Turn another system's seating plan into a chart",
@@ -27,35 +27,43 @@ func newChartImport(std cli.Streams) *cobra.Command {
 			if format != "" && format != importer.Pretix && format != importer.SeatsIO {
 				return fmt.Errorf("--from: want pretix or seatsio, not %q", from)
 			}
+
 			var at *chart.Point
 			if cmd.Flags().Changed("focal") {
 				at = &chart.Point{}
 				var rest string
+				// The %s catches any text after the two numbers, which makes the count 3.
 				if n, _ := fmt.Sscanf(focal, "%g,%g%s", &at.X, &at.Y, &rest); n != 2 {
 					return fmt.Errorf("--focal: want x,y such as 350,-20, not %q", focal)
 				}
 			}
+
 			data, err := readIn(cmd, args[0], importer.MaxBytes)
 			if err != nil {
 				return err
 			}
-			if format == "" && chart.CheckJSON(data) == nil && importer.FormatOf(data) == importer.Chart {
+			mayBeChart := format == "" && chart.CheckJSON(data) == nil && importer.FormatOf(data) == importer.Chart
+			if mayBeChart {
 				return fmt.Errorf("--from: %s is not a seating plan from pretix or seats.io; it may be a chart already",
 					args[0])
 			}
+
 			d, notes, err := importer.Read(data, format, at)
 			if errors.Is(err, importer.ErrNoStage) {
 				err = fmt.Errorf("%w: set --focal x,y to the point that the audience faces", err)
 			}
 			if err != nil {
-				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], explain(std.Err, err)))
+				err = explain(std.Err, err)
+				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], err))
 			}
+
 			for _, n := range notes {
 				fmt.Fprintln(std.Err, n)
 			}
 			return writeChart(out, std, d)
 		},
 	}
+
 	cmd.Flags().StringVar(&from, "from", "", "the other system: pretix or seatsio (default: detected from the file)")
 	cmd.Flags().StringVar(&focal, "focal", "",
 		"x,y of the point that the audience faces, in the plan's units; default: where the plan has its stage")

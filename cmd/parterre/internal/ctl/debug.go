@@ -25,6 +25,7 @@ import (
 func newDebug(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "debug", Short: "Collect diagnostics for a maintainer"}
 	cli.Group(root)
+
 	b := &bundle{std: std}
 	cmd := &cobra.Command{
 		Use:   "bundle",
@@ -37,11 +38,13 @@ func newDebug(std cli.Streams) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cli.Fail(cli.ExitFailure, b.write(cmd.Context())) },
 	}
+
 	f := cmd.Flags()
 	b.registerOwner(f)
 	f.StringArrayVar(&b.logs, "log", nil, "`file` with logs of the node; - = standard input; may be repeated")
 	f.DurationVar(&b.cpu, "cpu", 10*time.Second, "profile the processor for this long")
 	f.StringVar(&b.out, "out", "", "file to write; - = standard output (default: parterre-debug-TIME.tar.gz)")
+
 	root.AddCommand(cmd)
 	return root
 }
@@ -63,12 +66,17 @@ func (b *bundle) write(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	packed := gzip.NewWriter(out)
 	b.archive = tar.NewWriter(packed)
-	err = errors.Join(b.fill(ctx), b.archive.Close(), packed.Close(), out.Close())
-	if err != nil {
+	fillErr := b.fill(ctx)
+
+	// Each writer flushes into the next, and all are closed even after an error.
+	closeErr := errors.Join(b.archive.Close(), packed.Close(), out.Close())
+	if err := errors.Join(fillErr, closeErr); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+
 	_, err = fmt.Fprintf(b.std.Err, "%s is written. Check its content before you send it.\n", name)
 	return err
 }
@@ -78,6 +86,7 @@ func (b *bundle) create() (name string, out io.WriteCloser, err error) {
 	if b.out == "-" {
 		return "standard output", keptOpen{b.std.Out}, nil
 	}
+
 	name = b.out
 	if name == "" {
 		name = "parterre-debug-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"
@@ -86,23 +95,31 @@ func (b *bundle) create() (name string, out io.WriteCloser, err error) {
 	return name, out, err
 }
 
+// keptOpen is a writer whose Close does nothing.
 type keptOpen struct{ io.Writer }
 
 func (keptOpen) Close() error { return nil }
 
 // fill adds all parts. It fails only if the archive cannot be written, since an incomplete bundle is still useful.
 func (b *bundle) fill(ctx context.Context) error {
-	err := errors.Join(
-		b.add("bundle.txt", []byte("written by parterre "+cli.Version()+"\n"), nil),
-		b.askNode(ctx),
-		b.add("machine.txt", machine(), nil),
-		b.add("data.txt", dataFiles(b.Data), nil),
-	)
+	var errs []error
+	errs = append(errs, b.add("bundle.txt", []byte("written by parterre "+cli.Version()+"\n")))
+	errs = append(errs, b.askNode(ctx))
+	errs = append(errs, b.add("machine.txt", machine()))
+	errs = append(errs, b.add("data.txt", dataFiles(b.Data)))
+
 	for i, name := range b.logs {
-		text, readErr := readLog(name)
-		err = errors.Join(err, b.add(fmt.Sprintf("log%d.txt", i+1), node.RedactLog(text), readErr))
+		file := fmt.Sprintf("log%d.txt", i+1)
+		text, err := readLog(name)
+		if err != nil {
+			b.noteMissing(file, err)
+			continue
+		}
+		errs = append(errs, b.add(file, node.RedactLog(text)))
 	}
-	return errors.Join(err, b.add("missing.txt", []byte(b.missing.String()), nil))
+
+	errs = append(errs, b.add("missing.txt", []byte(b.missing.String())))
+	return errors.Join(errs...)
 }
 
 // askNode adds the running node's reports about itself.
@@ -112,8 +129,8 @@ func (b *bundle) askNode(ctx context.Context) error {
 		socket = filepath.Join(b.Data, node.OwnerSocket) // the error says what is wrong with it
 	}
 	owner := overSocket(socket)
-	var errs []error
-	for _, part := range []struct{ file, path string }{
+
+	parts := []struct{ file, path string }{
 		{"cluster.json", "/v1/cluster"},
 		{"members.json", "/v1/cluster/members"},
 		{"ready.json", "/readyz?verbose"},
@@ -122,13 +139,20 @@ func (b *bundle) askNode(ctx context.Context) error {
 		{"goroutines.txt", "/debug/pprof/goroutine?debug=2"},
 		{"heap.pprof", "/debug/pprof/heap"},
 		{"cpu.pprof", fmt.Sprintf("/debug/pprof/profile?seconds=%d", max(1, int(b.cpu.Seconds())))},
-	} {
+	}
+	var errs []error
+	for _, part := range parts {
 		content, err := get(ctx, owner, part.path)
-		errs = append(errs, b.add(part.file, content, err))
+		if err != nil {
+			b.noteMissing(part.file, err)
+			continue
+		}
+		errs = append(errs, b.add(part.file, content))
 	}
 	return errors.Join(errs...)
 }
 
+// get reads a page through the owner's socket.
 func get(ctx context.Context, owner *http.Client, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://owner"+path, http.NoBody)
 	if err != nil {
@@ -139,29 +163,36 @@ func get(ctx context.Context, owner *http.Client, path string) ([]byte, error) {
 		return nil, err
 	}
 	defer answer.Body.Close()
+
 	body, err := io.ReadAll(answer.Body)
-	unready := path == "/readyz?verbose" && answer.StatusCode == http.StatusServiceUnavailable // a valid answer
-	if err == nil && answer.StatusCode != http.StatusOK && !unready {
-		err = errors.New(answer.Status)
+	if err != nil {
+		return nil, err
 	}
-	return body, err
+	unready := path == "/readyz?verbose" && answer.StatusCode == http.StatusServiceUnavailable // a valid answer
+	if answer.StatusCode != http.StatusOK && !unready {
+		return nil, errors.New(answer.Status)
+	}
+	return body, nil
 }
 
-// add adds a file, or notes why it is missing.
-func (b *bundle) add(file string, content []byte, err error) error {
-	if err != nil {
-		fmt.Fprintf(&b.missing, "%s: %v\n", file, err)
-		fmt.Fprintf(b.std.Err, "parterre: warning: the bundle lacks %s: %v\n", file, err)
-		return nil
-	}
-	if !strings.HasSuffix(file, ".pprof") {
+// noteMissing tells the user and the bundle's reader why a file is missing.
+func (b *bundle) noteMissing(file string, reason error) {
+	fmt.Fprintf(&b.missing, "%s: %v\n", file, reason)
+	fmt.Fprintf(b.std.Err, "parterre: warning: the bundle lacks %s: %v\n", file, reason)
+}
+
+// add adds a file, without secrets.
+func (b *bundle) add(file string, content []byte) error {
+	if !strings.HasSuffix(file, ".pprof") { // a profile is binary
 		content = node.Redact(content)
 	}
+
 	header := &tar.Header{Name: "parterre-debug/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: time.Now()}
+
 	if err := b.archive.WriteHeader(header); err != nil {
 		return err
 	}
-	_, err = b.archive.Write(content)
+	_, err := b.archive.Write(content)
 	return err
 }
 
@@ -204,6 +235,7 @@ func readLog(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer file.Close()
+
 	if info, err := file.Stat(); err == nil && info.Size() > maxLogBytes {
 		_, _ = file.Seek(-maxLogBytes, io.SeekEnd) // a pipe cannot seek
 	}

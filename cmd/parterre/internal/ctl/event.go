@@ -16,11 +16,13 @@ import (
 func newEvent(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "event", Short: "List events, watch and steer their sales, and delete them"}
 	cli.Group(root)
-	root.AddCommand(newEventList(std), newEventShow(std), newEventWatch(std), newEventDesk(std), newState(std), newPrices(std),
+	root.AddCommand(newEventList(std), newEventShow(std), newEventWatch(std), newEventDesk(std),
+		newState(std), newPrices(std),
 		newDelete(std, "EVENT", "Delete an event that is no longer in use", (*client.Client).DeleteEvent))
 	return root
 }
 
+// newState creates `parterre event state`, which stops at the first event that it cannot change.
 func newState(std cli.Streams) *cobra.Command {
 	c := &AskConfig{}
 	set := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
@@ -32,6 +34,7 @@ func newState(std cli.Streams) *cobra.Command {
 		}
 		return nil
 	}
+
 	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
 		cobra.MinimumNArgs(2), set)
 	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
@@ -40,11 +43,11 @@ func newState(std cli.Streams) *cobra.Command {
 
 // newDelete creates a command that deletes something from the cluster by name.
 func newDelete(
-	std cli.Streams, what, short string, forget func(*client.Client, context.Context, string, ...client.Option) error,
+	std cli.Streams, what, short string, remove func(*client.Client, context.Context, string, ...client.Option) error,
 ) *cobra.Command {
 	c := &AskConfig{}
 	do := func(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
-		return forget(api, ctx, args[0])
+		return remove(api, ctx, args[0])
 	}
 	cmd := c.command(std, "delete "+what, short, cobra.ExactArgs(1), do)
 	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")

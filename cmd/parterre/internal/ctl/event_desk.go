@@ -25,10 +25,13 @@ type deskConfig struct {
 	remarks io.Writer
 }
 
+// newEventDesk creates `parterre event desk`. The desk is a page of the nodes on which staff watch and steer a sale.
+// Its link carries a token, so its users need no API key.
 func newEventDesk(std cli.Streams) *cobra.Command {
 	c := &deskConfig{remarks: std.Err}
 	cmd := c.command(std, "desk "+eventOrGroup, "Print a link to the on-sale desk", cobra.ExactArgs(1), c.printLink)
 	cmd.Example = "  parterre event desk 'tour:*' --steer --for 4h"
+
 	f := cmd.Flags()
 	f.BoolVar(&c.steers, "steer", false, "the link may also use the desk's controls; needs the role planner")
 	f.DurationVar(&c.life, "for", 12*time.Hour, "how long the link works: at most 24h, or 2h for a person without an API key")
@@ -46,6 +49,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 	if c.address != "" && !node.IsBrowserAddress(c.address) {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--url: %q is not http://host or https://host", c.address))
 	}
+
 	var meta client.Meta
 	request := client.DeskTokenRequest{Events: args[0], Steer: c.steers, Seconds: int(c.life.Seconds())}
 	token, err := api.DeskToken(ctx, request, client.WithMeta(&meta))
@@ -55,6 +59,8 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 	if err := checkEventsExist(ctx, api, token.Events); err != nil {
 		return err
 	}
+
+	// A node makes the link itself if it has --public-urls.
 	if c.address != "" || token.Link == "" {
 		address, err := c.addressForBrowsers(ctx, api, meta.Endpoint)
 		if err != nil {
@@ -62,6 +68,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 		}
 		token.Link = client.DeskLink(address, token.Events, token.Token)
 	}
+
 	return c.Print(out, token, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, token.Link)
 		c.explain(token)
@@ -76,16 +83,23 @@ func checkEventsExist(ctx context.Context, api *client.Client, events string) er
 		_, err := api.Event(ctx, events)
 		return suggestGroup(ctx, api, events, err)
 	}
+
 	page, err := api.Events(ctx, client.Page{Limit: 1}, client.Matching(client.EventQuery{Group: group}))
-	if err == nil && len(page.Events) == 0 {
+	if err != nil {
+		return err
+	}
+	if len(page.Events) == 0 {
 		return cli.Fail(cli.ExitFailure, fmt.Errorf("the group %s has no events: 'parterre event list' shows all", group))
 	}
-	return err
+	return nil
 }
 
 // suggestGroup adds a hint to the error about an unknown event, if a group has that name.
 func suggestGroup(ctx context.Context, api *client.Client, name string, err error) error {
-	if client.CodeOf(err) != client.CodeUnknownEvent || checkEventsExist(ctx, api, name+wholeGroup) != nil {
+	if client.CodeOf(err) != client.CodeUnknownEvent {
+		return err
+	}
+	if groupErr := checkEventsExist(ctx, api, name+wholeGroup); groupErr != nil {
 		return err
 	}
 	return fmt.Errorf("%w For all events of the group, write '%s'", err, name+wholeGroup)
@@ -100,6 +114,7 @@ func (c *deskConfig) addressForBrowsers(ctx context.Context, api *client.Client,
 	if c.askedSocket() == "" {
 		return asked, nil
 	}
+
 	status, err := api.Cluster(ctx)
 	if err != nil {
 		return "", err
@@ -109,10 +124,12 @@ func (c *deskConfig) addressForBrowsers(ctx context.Context, api *client.Client,
 			return "http://" + n.HTTP, nil
 		}
 	}
+
 	const advice = "the node has no --public-urls: say where browsers reach it, with --url https://host"
 	return "", cli.Fail(cli.ExitUsage, errors.New(advice))
 }
 
+// explain says what the link allows, and for how long.
 func (c *deskConfig) explain(token *client.DeskToken) {
 	rights := "watch"
 	if token.Steer {

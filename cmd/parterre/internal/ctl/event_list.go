@@ -39,11 +39,13 @@ func newEventList(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// list reads no pulses, since the nodes would then follow every listed event instead of the running sales.
+// list prints the events with their counts of places. It does not read their pulses (the live figures of `event show`),
+// since the nodes would then follow every listed event instead of the running sales.
 func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
 	if group, isWhole := strings.CutSuffix(c.query.Group, wholeGroup); isWhole && group != "" {
 		c.query.Group = group
 	}
+
 	events := []listedEvent{}
 	var meta client.Meta
 	for e, err := range api.AllEvents(ctx, client.Matching(c.query), client.WithMeta(&meta)) {
@@ -59,14 +61,16 @@ func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []stri
 		}
 		events = append(events, listedEvent{e.Event, e.Name, e.State, places.Total})
 	}
+
 	if meta.AgeSeconds > 0 {
 		fmt.Fprintln(c.remarks, staleWarning)
 	}
-	if len(events) == 0 && c.query.Group != "" {
+	if len(events) == 0 && c.query.Group != "" { // the group's name may be mistyped
 		if err := checkEventsExist(ctx, api, c.query.Group+wholeGroup); err != nil {
 			return err
 		}
 	}
+
 	return c.Print(out, events, func(out io.Writer) error {
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "EVENT\tSTATE\t"+countsHeading+"\tNAME")

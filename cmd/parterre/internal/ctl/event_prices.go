@@ -39,6 +39,7 @@ func newPrices(std cli.Streams) *cobra.Command {
 	cmd := c.command(std, "prices EVENT [CATEGORY=PRICE…]", "Show an event's prices, or change some of them",
 		cobra.MinimumNArgs(1), c.changeAndShow)
 	cmd.Example = "  parterre event prices opening platinum=450 2=89.50"
+
 	cmd.Flags().BoolVar(&c.live, "live", false, "switch live prices on; this cannot be undone")
 	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
 	c.RegisterOutput(cmd.Flags())
@@ -51,14 +52,17 @@ func (c *pricesConfig) changeAndShow(ctx context.Context, api *client.Client, ar
 			return err
 		}
 	}
+
 	e, err := api.Event(ctx, args[0], client.Strong())
 	if err != nil {
 		return err
 	}
-	prices := &eventPrices{e.Currency, e.Prices, e.LivePrices, e.TicketTypes}
+	prices := &eventPrices{Currency: e.Currency, Prices: e.Prices, LivePrices: e.LivePrices, TicketTypes: e.TicketTypes}
 	return c.Print(out, prices, prices.print)
 }
 
+// change sets the prices of the pairs. It reads the event first, since the currency decides how many decimals a price
+// has.
 func (c *pricesConfig) change(ctx context.Context, api *client.Client, event string, pairs []string) error {
 	e, err := api.Event(ctx, event, client.Strong())
 	if err != nil {
@@ -87,17 +91,19 @@ func (c *pricesConfig) change(ctx context.Context, api *client.Client, event str
 func readPrices(pairs []string, code string) (map[string]int64, error) {
 	prices := map[string]int64{}
 	for _, pair := range pairs {
-		at := strings.LastIndexByte(pair, '=')
+		at := strings.LastIndexByte(pair, '=') // a category may have equals signs, and a price has none
 		number, isNumber := typed.ReadNumber(pair[at+1:])
 		if at < 1 || !isNumber {
 			return nil, fmt.Errorf("%s: want a category and its price, as platinum=450", pair)
 		}
+
 		category := pair[:at]
 		price, fits := number.Scaled(currency.Decimals(code))
-		switch _, twice := prices[category]; {
+		_, twice := prices[category]
+		switch {
 		case twice:
 			return nil, fmt.Errorf("%s: the category is named twice", pair)
-		case number.Doubt != 0:
+		case number.Doubt != 0: // as in 1,250, where the comma may separate thousands or decimals
 			return nil, fmt.Errorf("%s has two meanings: write %s or %s.%s0", pair, number.Thousands().Whole,
 				number.Whole, number.Fraction)
 		case !fits:
@@ -115,6 +121,7 @@ func (p *eventPrices) print(out io.Writer) error {
 		fmt.Fprint(table, "\t", t.Key)
 	}
 	fmt.Fprintln(table)
+
 	for _, category := range slices.Sorted(maps.Keys(p.Prices)) {
 		fmt.Fprint(table, category, "\t", moneyText(p.Currency, p.Prices[category]))
 		for _, t := range p.TicketTypes {
@@ -142,7 +149,7 @@ func (p *eventPrices) priceOf(t client.TicketType, category string) int64 {
 // moneyText returns an amount as people write it.
 func moneyText(code string, minorUnits int64) string {
 	decimals := currency.Decimals(code)
-	digits := fmt.Sprintf("%0*d", decimals+1, minorUnits)
+	digits := fmt.Sprintf("%0*d", decimals+1, minorUnits) // at least one digit stands before the point
 	point := len(digits) - decimals
 	return code + " " + strings.TrimSuffix(digits[:point]+"."+digits[point:], ".")
 }

@@ -25,7 +25,8 @@ const (
 	staleWarning = "no leader: the figures may be stale"
 )
 
-// salePulse is the pulse of an event or of a group.
+// salePulse is the pulse of an event or of a group. A pulse has the live figures of a sale: places, revenue, queues
+// and refusals.
 type salePulse struct {
 	*client.PulseTotals
 	*client.PulseHistory
@@ -37,23 +38,27 @@ type salePulse struct {
 func readPulse(ctx context.Context, api *client.Client, events string, q client.PulseQuery) (*salePulse, error) {
 	if group, isGroup := strings.CutSuffix(events, wholeGroup); isGroup {
 		p, err := api.GroupPulse(ctx, group, q)
-		if err == nil && len(p.Events) == 0 && q.After.IsZero() { // a watch checks the name only once
-			err = checkEventsExist(ctx, api, events)
-		}
 		if err != nil {
 			return nil, err
 		}
-		return &salePulse{&p.PulseTotals, &p.PulseHistory, p, time.Local}, nil
+		if len(p.Events) == 0 && q.After.IsZero() { // a watch checks the name only once
+			if err := checkEventsExist(ctx, api, events); err != nil {
+				return nil, err
+			}
+		}
+		return &salePulse{PulseTotals: &p.PulseTotals, PulseHistory: &p.PulseHistory, answer: p, zone: time.Local}, nil
 	}
+
 	p, err := api.Pulse(ctx, events, q)
 	if err != nil {
 		return nil, suggestGroup(ctx, api, events, err)
 	}
-	zone, err := time.LoadLocation(p.TimeZone)
-	if err != nil || p.TimeZone == "" {
-		zone = time.Local
+
+	zone := time.Local
+	if named, err := time.LoadLocation(p.TimeZone); err == nil && p.TimeZone != "" { // "" would load UTC
+		zone = named
 	}
-	return &salePulse{&p.PulseTotals, &p.PulseHistory, p, zone}, nil
+	return &salePulse{PulseTotals: &p.PulseTotals, PulseHistory: &p.PulseHistory, answer: p, zone: zone}, nil
 }
 
 func newEventShow(std cli.Streams) *cobra.Command {
@@ -65,7 +70,9 @@ func newEventShow(std cli.Streams) *cobra.Command {
 		}
 		return c.Print(out, p.answer, p.print)
 	}
-	cmd := c.command(std, "show "+eventOrGroup, "Show a sale's places, revenue, queues and refusals", cobra.ExactArgs(1), show)
+
+	cmd := c.command(std, "show "+eventOrGroup, "Show a sale's places, revenue, queues and refusals",
+		cobra.ExactArgs(1), show)
 	c.Register(cmd.Flags(), 30*time.Second, "give up after this long")
 	c.RegisterOutput(cmd.Flags())
 	return cmd
@@ -114,12 +121,13 @@ func printAllotments(table io.Writer, all []client.Allotment) {
 	shown := slices.DeleteFunc(slices.Clone(all), func(a client.Allotment) bool {
 		return a.Allotment == "blocked" && a.Sold+a.Held+a.Free == 0 // every event has this allotment
 	})
+
 	if len(shown) > 0 {
 		fmt.Fprintln(table, "\nALLOTMENT\tSOLD\tHELD\tKEPT BACK")
 	}
 	for _, a := range shown {
 		keptBack := a.Free
-		if a.Released {
+		if a.Released { // its free places are open to everybody
 			a.Allotment += " (released)"
 			keptBack = 0
 		}
@@ -155,6 +163,7 @@ func (p *salePulse) printRefusals(table io.Writer) {
 		fmt.Fprintln(table, "\nRefusals are unknown.")
 		return
 	}
+
 	fmt.Fprintf(table, "\nRefusals since %s, counted by %s:\n", p.clock(r.Since), strings.Join(r.CountedBy, ", "))
 	if len(r.Codes) == 0 {
 		fmt.Fprintln(table, "none")
@@ -188,10 +197,13 @@ func (p *salePulse) sellOutText(s client.SellOut) string {
 	if s.SellOutAt == nil {
 		return "-"
 	}
-	earliest, latest := p.clock(*cmp.Or(s.SellOutEarliest, s.SellOutAt)), "never"
+
+	earliest := p.clock(*cmp.Or(s.SellOutEarliest, s.SellOutAt))
+	latest := "never"
 	if s.SellOutLatest != nil {
 		latest = p.clock(*s.SellOutLatest)
 	}
+
 	if earliest == latest {
 		return earliest
 	}

@@ -34,16 +34,18 @@ func newEventWatch(std cli.Streams) *cobra.Command {
 			return w.watch(cmd.Context())
 		},
 	}
+
 	cmd.Flags().DurationVar(&w.every, "every", 10*time.Second, "time between two lines; at least 1s")
 	w.Register(cmd.Flags(), 10*time.Second, "give up on one answer after this long")
 	return cmd
 }
 
-// watch prints lines until the context ends or a node refuses for good. After its first line, it outlasts outages.
+// watch prints lines until the context ends, or a node's refusal is final. After its first line, it outlasts outages.
 func (w *saleWatch) watch(ctx context.Context) error {
 	if w.every < time.Second {
 		return cli.Fail(cli.ExitUsage, errors.New("--every: want at least 1s"))
 	}
+
 	ticker := time.NewTicker(w.every)
 	defer ticker.Stop()
 	for {
@@ -65,6 +67,7 @@ func (w *saleWatch) watch(ctx context.Context) error {
 		default:
 			fmt.Fprintf(w.std.Err, "%s  no figures: %v\n", time.Now().In(w.last.zone).Format(time.TimeOnly), err)
 		}
+
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
@@ -72,21 +75,34 @@ func (w *saleWatch) watch(ctx context.Context) error {
 	}
 }
 
-// read reads the pulse with a new client, which renews a sign-in. After a failure, the next read begins with another
-// node, since the first may hang.
+// read reads the pulse with a new client, which renews a sign-in. After a failure, or an answer from a node without a
+// leader, the next read begins with another node, since the first may hang or be cut off.
 func (w *saleWatch) read(ctx context.Context) (pulse *salePulse, err error) {
 	var query client.PulseQuery
 	if w.last != nil {
-		query.After = w.last.At // a line needs no curves
+		query.After = w.last.At // a line needs no history
 	}
+
 	err = w.Run(ctx, func(ctx context.Context, api *client.Client) error {
 		pulse, err = readPulse(ctx, api, w.events, query)
 		return err
 	})
-	if (err != nil || pulse.Cluster.Leaderless) && len(w.endpoints) > 1 {
+	if err != nil {
+		w.rotateEndpoints()
+		return nil, err
+	}
+
+	if pulse.Cluster.Leaderless {
+		w.rotateEndpoints()
+	}
+	return pulse, nil
+}
+
+// rotateEndpoints moves the first endpoint to the end.
+func (w *saleWatch) rotateEndpoints() {
+	if len(w.endpoints) > 1 {
 		w.endpoints = append(w.endpoints[1:], w.endpoints[0])
 	}
-	return pulse, err
 }
 
 // isFinalRefusal reports whether a node has refused a request for a reason that waiting does not lift.
@@ -101,6 +117,7 @@ func (p *salePulse) line(earlier *salePulse) string {
 	if earlier != nil {
 		sold += fmt.Sprintf(" (%+d)", p.Places.Sold-earlier.Places.Sold)
 	}
+
 	parts := []string{
 		p.At.In(p.zone).Format(time.TimeOnly), sold, fmt.Sprint("held ", p.Places.Held), fmt.Sprint("in line ", p.Waiting),
 		revenueText(p.Revenue),

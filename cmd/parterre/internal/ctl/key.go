@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// keyConfig are the settings of the commands about API keys.
+// keyConfig holds the settings of the commands about API keys.
 type keyConfig struct {
 	AskConfig
 	std cli.Streams
@@ -31,8 +31,10 @@ func newKey(std cli.Streams) *cobra.Command {
 			"own machine, these commands use the socket in --data, unless --endpoints are given.",
 	}
 	cli.Group(root)
+
 	c := &keyConfig{std: std}
 	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
+
 	list := c.command(std, "list", "Show the keys and what they allow", cobra.NoArgs, c.list)
 	c.RegisterOutput(list.Flags())
 	root.AddCommand(
@@ -49,7 +51,9 @@ func (c *keyConfig) newMake() *cobra.Command {
 		cobra.ExactArgs(1), c.make)
 	cmd.Example = "  KEY=$(parterre key make shop --role seller --events 'tour-2027:*')\n" +
 		"  parterre key make agency-1 --role seller --partner --account agency --allotments agency"
-	f, k := cmd.Flags(), &c.key
+
+	f := cmd.Flags()
+	k := &c.key
 	f.Func("role",
 		"`roles`: reader, seller, pricing, box_office, gate, planner, gateway or operator; several are possible",
 		listInto(&k.Roles))
@@ -64,6 +68,7 @@ func (c *keyConfig) newMake() *cobra.Command {
 		listInto(&k.Origins))
 	f.Func("addresses",
 		"IP `addresses` and networks from which the key may be used (default: all)", listInto(&k.Addresses))
+
 	f.BoolVar(&k.PersonalIDs, "personal-ids", false,
 		"allow buyers and references that look like names or e-mail addresses")
 	f.Func("account",
@@ -75,6 +80,7 @@ func (c *keyConfig) newMake() *cobra.Command {
 		})
 	f.BoolVar(&k.Partner, "partner", false,
 		"permanently confine the key to the holds and orders of its account; needs --account and --allotments")
+
 	f.Func("expires", "`when` it expires: after a day, as 2027-12-31 (local time), or at a time, as 2027-12-31T18:00:00Z "+
 		"(default: never)", c.setExpiry)
 	_ = cmd.MarkFlagRequired("role") // the flag exists
@@ -113,31 +119,35 @@ func (c *keyConfig) setExpiry(text string) error {
 
 // make creates a key. Only the secret goes to standard output, so that a script can capture it.
 func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
+	// The old key, if there is one, is read only to show what changes.
 	old, err := api.Key(ctx, args[0])
 	if err != nil && client.CodeOf(err) != unknownKey {
 		return err
 	}
+
 	made, err := api.PutKey(ctx, args[0], c.key)
 	if err != nil {
 		return err
 	}
 	c.warnOf(made.PendingNodes)
-	if made.Secret == "" {
+	if made.Secret == "" { // only a new key comes with its secret
 		c.tellChange(old, made)
 		return nil
 	}
+
 	fmt.Fprintf(c.std.Err, "The key %s allows: %s.\nThis is its secret, which is shown only now:\n", made.Key,
 		strings.Join(allowed(made), "; "))
 	_, err = fmt.Fprintln(out, made.Secret)
 	return err
 }
 
-// unknownKey is the code of a problem.
+// unknownKey is the code with which a node answers a request about a key that does not exist.
 const unknownKey = "unknown_key"
 
 // tellChange prints how an existing key has changed.
 func (c *keyConfig) tellChange(old, made *client.Key) {
 	fmt.Fprintf(c.std.Err, "The key %s was there already, and keeps its secret.\n", made.Key)
+
 	now := allowed(made)
 	if old == nil { // another command made it meanwhile
 		old = made
@@ -147,6 +157,7 @@ func (c *keyConfig) tellChange(old, made *client.Key) {
 			fmt.Fprintf(c.std.Err, "Changed: %s → %s\n", before, now[i])
 		}
 	}
+
 	fmt.Fprintf(c.std.Err, "It allows: %s.\n"+
 		"Is its secret lost? Revoke the key and make it again, or make another one with --account %s.\n",
 		strings.Join(now, "; "), made.Account)
@@ -194,7 +205,9 @@ func printKeys(out io.Writer, keys []client.Key) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tID\tROLES\tEVENTS\tCHARTS\tFROM\tEXPIRES\tMADE\tBY\tPARTNER")
 	for i := range keys {
-		k, partner := &keys[i], ""
+
+		k := &keys[i]
+		partner := ""
 		if k.Partner {
 			partner = k.Account
 		}
@@ -206,13 +219,16 @@ func printKeys(out io.Writer, keys []client.Key) error {
 }
 
 func (c *keyConfig) revoke(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
+	// The key is looked up first, so that a mistyped name is not reported as revoked.
 	if _, err := api.Key(ctx, args[0]); client.CodeOf(err) == unknownKey {
 		return cli.Fail(cli.ExitFailure, fmt.Errorf("there is no key %s: `parterre key list` shows all", args[0]))
 	}
+
 	after, err := api.DeleteKey(ctx, args[0])
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(c.std.Err, "The key %s is revoked.\n", args[0])
 	c.warnOf(after.PendingNodes)
 	return nil
@@ -246,6 +262,7 @@ func newAccess(std cli.Streams) *cobra.Command {
 		}
 		return c.setAccess(ctx, api, args[0], force)
 	}
+
 	cmd := c.command(std, "access [off|warn|on]", "Show or set what happens to requests that no key allows",
 		cobra.MatchAll(cobra.MaximumNArgs(1), cobra.OnlyValidArgs), do)
 	cmd.Long = "Set what happens to requests that no key allows: off allows them, warn allows and logs them,\n" +
@@ -266,13 +283,15 @@ func (c *keyConfig) setAccess(ctx context.Context, api *client.Client, mode stri
 		return cli.Fail(cli.ExitFailure, errors.New("there is no key yet: all requests would be refused except from the "+
 			"nodes' own machines. Make one first (parterre key make NAME --role operator), or add --force"))
 	}
+
 	after, err := api.SetAccess(ctx, mode)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(c.std.Err, "Access control is %s. Keys: %d.\n", after.Mode, after.Keys)
 	c.warnOf(after.PendingNodes)
-	_, err = c.modes(ctx, api, after.Mode)
+
+	_, err = c.modes(ctx, api, after.Mode) // only for its warnings
 	return err
 }
 
@@ -285,6 +304,7 @@ func (c *keyConfig) showAccess(ctx context.Context, api *client.Client, out io.W
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(out, "cluster: %s, keys: %d\n", now.Mode, now.Keys)
 	for i := range nodes {
 		fmt.Fprintf(out, "%s: %s\n", nodes[i].Node, cmp.Or(nodes[i].Auth, "not known"))
@@ -298,6 +318,7 @@ func (c *keyConfig) modes(ctx context.Context, api *client.Client, mode string) 
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range seen.Nodes {
 		if n := &seen.Nodes[i]; n.Auth != "" && n.Auth != mode {
 			fmt.Fprintf(c.std.Err, "WARNING: access control is %s at %s, which was started with --auth %s.\n",

@@ -21,7 +21,7 @@ import (
 	"github.com/parterre/parterre/internal/redirect"
 )
 
-// login is `parterre login`.
+// login holds the settings of `parterre login`, which signs a person in with an OpenID Connect provider.
 type login struct {
 	session
 	std     cli.Streams
@@ -40,6 +40,7 @@ func newLogin(std cli.Streams) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return l.run(cmd) },
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&l.Issuer, "issuer", "", "the provider's address, as the nodes' --oidc-issuer")
 	f.StringVar(&l.Client, "client", "", "Parterre's client ID at the provider, as the nodes' --oidc-audience")
@@ -53,16 +54,20 @@ func newLogin(std cli.Streams) *cobra.Command {
 }
 
 func (l *login) run(cmd *cobra.Command) error {
-	if before, err := readSession(); err == nil && l.Issuer == "" && l.Client == "" {
-		before.IDToken, before.RefreshToken = "", ""
-		l.session = *before
+	// If the flags name no provider, the settings of the last login are used, without its tokens.
+	if last, err := readSession(); err == nil && l.Issuer == "" && l.Client == "" {
+		last.IDToken = ""
+		last.RefreshToken = ""
+		l.session = *last
 	}
+
 	if l.Client == "" {
 		return node.FlagError("client", "missing: the client ID that the provider has for Parterre")
 	}
 	if err := node.CheckIssuer(l.Issuer); err != nil {
 		return node.FlagError("issuer", "%w", err)
 	}
+
 	ctx, cancel := context.WithTimeout(cmd.Context(), l.timeout)
 	defer cancel()
 	name, err := l.signIn(ctx)
@@ -73,11 +78,14 @@ func (l *login) run(cmd *cobra.Command) error {
 	return nil
 }
 
+// signIn gets the tokens and stores the session. It returns the user's e-mail address, or else the user's ID at the
+// provider.
 func (l *login) signIn(ctx context.Context) (name string, err error) {
 	provider, config, err := l.provider(ctx)
 	if err != nil {
 		return "", err
 	}
+
 	ask := l.askBrowser
 	if l.device {
 		ask = l.askDevice
@@ -86,15 +94,20 @@ func (l *login) signIn(ctx context.Context) (name string, err error) {
 	if err != nil {
 		return "", err
 	}
+
 	token, err := l.take(ctx, provider, answer)
 	if err != nil {
 		return "", err
 	}
+	if err := l.write(); err != nil {
+		return "", err
+	}
+
 	var claims struct{ Email string }
 	if err := token.Claims(&claims); err == nil && claims.Email != "" {
-		return claims.Email, l.write()
+		return claims.Email, nil
 	}
-	return token.Subject, l.write()
+	return token.Subject, nil
 }
 
 func (l *login) options() []oauth2.AuthCodeOption {
@@ -121,13 +134,17 @@ func (l *login) askBrowser(ctx context.Context, config *oauth2.Config) (*oauth2.
 	if err != nil {
 		return nil, err
 	}
+
 	config.RedirectURL = "http://" + listener.Addr().String() + "/callback"
-	state, verifier := rand.Text(), oauth2.GenerateVerifier()
+	state := rand.Text()
 	answers := make(chan url.Values, 1)
 	server := httpserver.Start(listener, httpserver.New(callback(state, answers)), httpserver.Options{Name: "login"})
 	defer server.Shutdown(ctx)
+
+	verifier := oauth2.GenerateVerifier()
 	page := config.AuthCodeURL(state, append(l.options(), oauth2.S256ChallengeOption(verifier))...)
 	fmt.Fprintf(l.std.Err, "Open this page to sign in:\n\n  %s\n\n", page)
+
 	select {
 	case answer := <-answers:
 		if problem := answer.Get("error"); problem != "" {
@@ -143,15 +160,17 @@ func (l *login) askBrowser(ctx context.Context, config *oauth2.Config) (*oauth2.
 func callback(state string, answers chan<- url.Values) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /callback", func(w http.ResponseWriter, r *http.Request) {
-		if answer := r.URL.Query(); answer.Get("state") == state {
-			select {
-			case answers <- answer:
-			default:
-			}
-			_, _ = w.Write([]byte("Go back to your terminal. You can close this page.\n"))
+		answer := r.URL.Query()
+		if answer.Get("state") != state {
+			http.Error(w, "This page belongs to another sign-in.", http.StatusBadRequest)
 			return
 		}
-		http.Error(w, "This page belongs to another sign-in.", http.StatusBadRequest)
+
+		select {
+		case answers <- answer:
+		default: // only the first redirect counts
+		}
+		_, _ = w.Write([]byte("Go back to your terminal. You can close this page.\n"))
 	})
 	return mux
 }
@@ -169,10 +188,12 @@ func (s *session) provider(ctx context.Context) (*oidc.Provider, *oauth2.Config,
 	if err != nil {
 		return nil, nil, err
 	}
-	var has struct {
+
+	var supported struct {
 		Scopes []string `json:"scopes_supported"`
 	}
-	_ = provider.Claims(&has) // the list is optional
+	_ = provider.Claims(&supported) // the list is optional
+
 	config := &oauth2.Config{
 		ClientID: s.Client, ClientSecret: s.ClientSecret, Endpoint: provider.Endpoint(),
 		Scopes: append([]string{oidc.ScopeOpenID}, s.Scopes...),
@@ -180,7 +201,7 @@ func (s *session) provider(ctx context.Context) (*oidc.Provider, *oauth2.Config,
 	if s.ClientSecret == "" { // auto-detecting the style needs a second try, but a code works only once
 		config.Endpoint.AuthStyle = oauth2.AuthStyleInParams
 	}
-	if slices.Contains(has.Scopes, oidc.ScopeOfflineAccess) { // asks for a refresh token
+	if slices.Contains(supported.Scopes, oidc.ScopeOfflineAccess) { // asks for a refresh token
 		config.Scopes = append(config.Scopes, oidc.ScopeOfflineAccess)
 	}
 	return provider, config, nil
@@ -191,7 +212,7 @@ func forTokens(ctx context.Context) context.Context {
 	return oidc.ClientContext(ctx, redirect.Within(http.DefaultClient))
 }
 
-// take stores the provider's tokens in the session.
+// take verifies the provider's ID token, and stores the tokens in the session.
 func (s *session) take(ctx context.Context, provider *oidc.Provider, answer *oauth2.Token) (*oidc.IDToken, error) {
 	text, _ := answer.Extra("id_token").(string)
 	if text == "" {
@@ -201,8 +222,10 @@ func (s *session) take(ctx context.Context, provider *oidc.Provider, answer *oau
 	if err != nil {
 		return nil, err
 	}
-	s.IDToken, s.ExpiresAt = text, token.Expiry
-	if answer.RefreshToken != "" {
+
+	s.IDToken = text
+	s.ExpiresAt = token.Expiry
+	if answer.RefreshToken != "" { // a renewal need not bring a new refresh token
 		s.RefreshToken = answer.RefreshToken
 	}
 	return token, nil

@@ -16,10 +16,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// memberConfig are the settings of the commands about members.
+// memberConfig holds the settings of the commands about members.
 type memberConfig struct {
 	AskConfig
-	in   client.NewMember
+	in   client.NewMember // the flags of add
 	wait bool
 }
 
@@ -36,9 +36,11 @@ func newMember(std cli.Streams) *cobra.Command {
 			"Exit code 0: done; 1: refused, or not done in time; 3: no node answered.",
 	}
 	cli.Group(root)
+
 	c := &memberConfig{}
 	c.Register(root.PersistentFlags(), 2*time.Minute, "stop waiting after this long; the change continues")
 	c.RegisterOutput(root.PersistentFlags())
+
 	root.AddCommand(
 		c.command(std, "list", "Show every member with its role, state and lag in each partition, and the names that are used up",
 			cobra.NoArgs, c.list),
@@ -60,7 +62,9 @@ func newMember(std cli.Streams) *cobra.Command {
 }
 
 func (c *memberConfig) newAdd(std cli.Streams) *cobra.Command {
-	add := c.command(std, "add NODE", "Add a node, which is started with --join, as a learner or gateway", cobra.ExactArgs(1), c.add)
+	add := c.command(std, "add NODE", "Add a node, which is started with --join, as a learner or gateway",
+		cobra.ExactArgs(1), c.add)
+
 	f := add.Flags()
 	f.StringVar(&c.in.Peer, "peer", "", "host:port of the new node's peer port, as in its own --peer")
 	f.StringVar(&c.in.HTTP, "http", "", "the new node's HTTP address, shown until it reports its own")
@@ -72,11 +76,12 @@ func (c *memberConfig) newAdd(std cli.Streams) *cobra.Command {
 
 func (c *memberConfig) newMove(std cli.Streams) *cobra.Command {
 	peer := ""
-	order := func(api *client.Client, ctx context.Context, name string, options ...client.Option) (*client.Member, error) {
-		return api.MoveMember(ctx, name, peer, options...)
+	request := func(api *client.Client, ctx context.Context, name string, o ...client.Option) (*client.Member, error) {
+		return api.MoveMember(ctx, name, peer, o...)
 	}
+
 	move := c.command(std, "move NODE", "Change a member's address: stop it, run this command, start it there with --peer",
-		cobra.ExactArgs(1), c.change(order))
+		cobra.ExactArgs(1), c.change(request))
 	move.Flags().StringVar(&peer, "peer", "", "new host:port of the member's peer port")
 	_ = move.MarkFlagRequired("peer") // the flag exists
 	return move
@@ -95,34 +100,38 @@ func newAddresses(std cli.Streams) *cobra.Command {
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			members, err := node.ReadMembers(strings.Join(args, ","), node.CheckRemote)
-			if err == nil {
-				err = cluster.Readdress(data, members)
-			}
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
+			if err := cluster.Readdress(data, members); err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+
 			_, err = fmt.Fprintf(std.Out, "The node of %s will use these addresses.\n", data)
 			return cli.Fail(cli.ExitFailure, err)
 		},
 	}
+
 	cmd.Flags().StringVar(&data, "data", "", "the node's data directory")
 	_ = cmd.MarkFlagRequired("data") // the flag exists
 	return cmd
 }
 
 func setTimeBack(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
-	err := api.SetTimeBack(ctx)
-	if err == nil {
-		fmt.Fprintln(out, "No log time is ahead now.")
+	if err := api.SetTimeBack(ctx); err != nil {
+		return err
 	}
-	return err
+	fmt.Fprintln(out, "No log time is ahead now.")
+	return nil
 }
 
-func changeLevel(order func(*client.Client, context.Context, ...client.Option) error) action {
+// changeLevel returns an action that sends a request about the feature level, and then prints the level.
+func changeLevel(request func(*client.Client, context.Context, ...client.Option) error) action {
 	return func(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
-		if err := order(api, ctx); err != nil {
+		if err := request(api, ctx); err != nil {
 			return err
 		}
+
 		seen, err := api.Cluster(ctx)
 		if err != nil {
 			return err
@@ -145,42 +154,60 @@ func (c *memberConfig) list(ctx context.Context, api *client.Client, _ []string,
 
 func (c *memberConfig) add(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	c.in.Node = args[0]
-	order := func(ctx context.Context) (*client.Member, error) { return api.AddMember(ctx, c.in) }
-	m, err := follow(ctx, order)
-	for err == nil && c.wait && !m.Ready {
-		if err = pause(ctx, m); err == nil {
-			m, err = order(ctx)
+	request := func(ctx context.Context) (*client.Member, error) { return api.AddMember(ctx, c.in) }
+	m, err := repeatUntilDone(ctx, request)
+	if err != nil {
+		return err
+	}
+
+	for c.wait && !m.Ready {
+		if err := awaitNextPoll(ctx, m); err != nil {
+			return err
+		}
+		if m, err = request(ctx); err != nil {
+			return err
 		}
 	}
-	return c.printMember(out, m, err)
+	return c.printMember(out, m)
 }
 
-type memberOrder func(*client.Client, context.Context, string, ...client.Option) (*client.Member, error)
+// memberRequest is a method of the client that changes the member of a given name.
+type memberRequest func(*client.Client, context.Context, string, ...client.Option) (*client.Member, error)
 
-func (c *memberConfig) change(order memberOrder) action {
+// change returns an action that changes a member, and waits until the change is done.
+func (c *memberConfig) change(request memberRequest) action {
 	return func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-		m, err := follow(ctx, func(ctx context.Context) (*client.Member, error) { return order(api, ctx, args[0]) })
-		return c.printMember(out, m, err)
+		m, err := repeatUntilDone(ctx, func(ctx context.Context) (*client.Member, error) {
+			return request(api, ctx, args[0])
+		})
+		if err != nil {
+			return err
+		}
+		return c.printMember(out, m)
 	}
 }
 
-// follow repeats a membership request until the change is done or ctx ends.
-func follow(ctx context.Context, order func(context.Context) (*client.Member, error)) (*client.Member, error) {
+// repeatUntilDone repeats a membership request until the change is done or ctx ends. Repeating is harmless, and each
+// answer has the member's current state.
+func repeatUntilDone(
+	ctx context.Context, request func(context.Context) (*client.Member, error),
+) (*client.Member, error) {
 	for {
-		m, err := order(ctx)
+		m, err := request(ctx)
 		if err != nil {
-			return m, err
+			return nil, err
 		}
 		if !m.UnderWay() {
 			return m, nil
 		}
-		if err := pause(ctx, m); err != nil {
+		if err := awaitNextPoll(ctx, m); err != nil {
 			return nil, err
 		}
 	}
 }
 
-func pause(ctx context.Context, m *client.Member) error {
+// awaitNextPoll waits for memberPoll. If ctx ends first, it returns an error that says how far the change has come.
+func awaitNextPoll(ctx context.Context, m *client.Member) error {
 	select {
 	case <-time.After(memberPoll):
 		return nil
@@ -191,10 +218,7 @@ func pause(ctx context.Context, m *client.Member) error {
 	}
 }
 
-func (c *memberConfig) printMember(out io.Writer, m *client.Member, err error) error {
-	if err != nil {
-		return err
-	}
+func (c *memberConfig) printMember(out io.Writer, m *client.Member) error {
 	return c.Print(out, m, func(out io.Writer) error {
 		_, err := fmt.Fprintf(out, "%s: %s\n", m.Node, m.State)
 		return err
@@ -210,8 +234,10 @@ func printMembers(w io.Writer, m *client.Members) error {
 		}
 	}
 	fmt.Fprintln(table)
+
 	for _, n := range m.Members {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s", n.Node, n.Role, n.State, n.Peer, n.HTTP, yesNo(n.Reachable), yesNo(n.Ready))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s",
+			n.Node, n.Role, n.State, n.Peer, n.HTTP, yesNo(n.Reachable), yesNo(n.Ready))
 		for _, p := range n.Partitions {
 			lag := "unknown"
 			if n.Reachable {
@@ -221,6 +247,7 @@ func printMembers(w io.Writer, m *client.Members) error {
 		}
 		fmt.Fprintln(table)
 	}
+
 	for _, r := range m.Removed {
 		fmt.Fprintf(table, "%s\t-\tremoved %s\n", r.Node, r.RemovedAt.Format(time.RFC3339))
 	}

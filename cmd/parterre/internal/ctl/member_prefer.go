@@ -17,11 +17,13 @@ import (
 func (c *memberConfig) newPrefer(std cli.Streams) *cobra.Command {
 	none := false
 	nodesOrNone := func(_ *cobra.Command, args []string) error {
-		if none == (len(nodesOf(args)) > 0) {
+		hasNodes := len(nodesOf(args)) > 0
+		if none == hasNodes { // exactly one of them is needed
 			return errors.New("either name the preferred leaders, the best first, or end the preference with --none")
 		}
 		return nil
 	}
+
 	cmd := c.command(std, "prefer NODE…", "Name the voters that are to lead, the best first", nodesOrNone, c.prefer)
 	cmd.Long = "Name the voters that are to lead, the best first. All partitions go to the first of them that has been\n" +
 		"healthy for 30 seconds. If none is, any other voter leads."
@@ -40,6 +42,7 @@ func (c *memberConfig) prefer(ctx context.Context, api *client.Client, args []st
 	if err := api.PreferLeaders(ctx, nodes); err != nil {
 		return err
 	}
+
 	text := "No leader is preferred."
 	if len(nodes) > 0 {
 		text = "Leaders return to " + strings.Join(nodes, ", else ") + "."

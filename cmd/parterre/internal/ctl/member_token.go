@@ -27,16 +27,19 @@ func (c *memberConfig) newToken(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
+// token prints a new token for joining. Nodes make tokens only on the owner's socket, and not through the API.
 func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Writer) error {
 	if err := enrol.CheckLife(life); err != nil {
 		return cli.Fail(cli.ExitUsage, node.FlagError("valid-for", "%w", err))
 	}
+
 	const remedy = "run `sudo parterre member token` on the machine of a running member, without --endpoints. " +
 		"If its node is not the package's service, add --data DIR"
 	socket := c.askedSocket()
 	if socket == "" {
 		return cli.Fail(cli.ExitFailure, errors.New("only the owner of a node's data directory makes tokens: "+remedy))
 	}
+
 	token, err := enrol.RequestToken(ctx, socket, life)
 	if errors.As(err, new(*url.Error)) {
 		return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w: %s", err, remedy))
@@ -44,6 +47,7 @@ func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Wri
 	if err != nil {
 		return cli.Fail(cli.ExitFailure, err)
 	}
+
 	return c.Print(out, map[string]string{"token": token.String(), "key": token.KeyName()}, func(out io.Writer) error {
 		_, err := fmt.Fprintf(out, "Keep this token secret: it opens the whole cluster. `parterre key revoke %s` ends it.\n"+
 			"Before %s, run on each new host:\n  sudo parterre setup %s\n",

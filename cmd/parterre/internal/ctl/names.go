@@ -27,9 +27,12 @@ func askNames(ctx context.Context, api *client.Client, event string) (*chartName
 	if err != nil {
 		return nil, err
 	}
+
 	return &chartNames{
-		chart.NewNames(d.Labels()), chart.NewNames(d.RowLabels()), chart.NewNames(d.SectionKeys()),
-		chart.NewNames(d.CategoryKeys()),
+		places:     chart.NewNames(d.Labels()),
+		rows:       chart.NewNames(d.RowLabels()),
+		sections:   chart.NewNames(d.SectionKeys()),
+		categories: chart.NewNames(d.CategoryKeys()),
 	}, nil
 }
 
@@ -41,7 +44,8 @@ func linesInto(lines *string) func(string) error {
 	}
 }
 
-// cutAtSign splits a text at the equals sign for which fits returns true, or else at the first one.
+// cutAtSign splits a text at the equals sign for which fits returns true, or else at the first equals sign. A name in
+// a chart may itself have an equals sign.
 func cutAtSign(text string, fits func(before, after string) bool) (before, after string, found bool) {
 	for i := range len(text) {
 		if text[i] == '=' && fits(text[:i], text[i+1:]) {
@@ -61,12 +65,14 @@ func (n *chartNames) selection(text string) (s client.Selection, err error) {
 		area, number, _ := cutAtSign(item, isArea)
 		return n.places.Has(item) || isArea(area, number)
 	}
+
 	for _, item := range n.places.Split(text, isKnown) {
 		area, number, hasNumber := cutAtSign(item, isArea)
 		if !hasNumber || n.places.Has(item) {
 			s.Seats = append(s.Seats, n.places.Spell(item))
 			continue
 		}
+
 		quantity, err := strconv.Atoi(typed.Trim(number))
 		if err != nil {
 			return s, cli.Fail(cli.ExitUsage, fmt.Errorf("%s: want a number of places, as Floor=20", item))
@@ -83,6 +89,7 @@ func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
 		from, to, _ := cutAtSign(item, areSeats)
 		return areSeats(from, to)
 	}
+
 	for _, item := range n.places.Split(text, isKnown) {
 		from, to, isPair := cutAtSign(item, areSeats)
 		if !isPair {

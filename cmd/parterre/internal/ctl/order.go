@@ -17,7 +17,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// listConfig are the settings of the commands that list orders and holds.
+// listConfig holds the settings of the commands about orders and holds.
 type listConfig struct {
 	AskConfig
 	query  client.ListQuery
@@ -31,16 +31,20 @@ type listConfig struct {
 func newOrder(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "order", Short: "List, find, export, show, change and split an event's orders"}
 	cli.Group(root)
+
 	c := &listConfig{remarks: std.Err}
 	c.Register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
+
 	list := c.command(std, "list EVENT", "List orders by confirmation time", cobra.ExactArgs(1), c.listOrders)
 	list.Long = "List orders by confirmation time: as CSV with a line for each ticket, including cancelled\n" +
 		"tickets, from one revision; or as JSON."
 	list.Example = "  parterre order list opening > orders.csv\n  parterre order list opening --seat A-1-5 -o json"
 	c.registerQuery(list, "confirmed or cancelled (default: both)")
 	list.Flags().StringVar(&c.query.Reference, "reference", "", "only the orders with this payment reference")
+
 	show := c.command(std, "show EVENT ORDER", "Show an order", cobra.ExactArgs(2), c.showOrder)
 	c.RegisterOutput(show.Flags())
+
 	root.AddCommand(list, show, newOrderChange(std, c), newOrderSplit(std, c), newOrderCancel(std, c))
 	return root
 }
@@ -49,29 +53,35 @@ func newOrder(std cli.Streams) *cobra.Command {
 func newHold(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "hold", Short: "List, find and release an event's holds"}
 	cli.Group(root)
+
 	c := &listConfig{remarks: std.Err}
 	c.Register(root.PersistentFlags(), 2*time.Minute, "give up after this long")
+
 	list := c.command(std, "list EVENT", "List holds by creation time", cobra.ExactArgs(1), c.listHolds)
 	c.registerQuery(list, "held or expired (default: held)")
+
 	release := c.command(std, "release EVENT [HOLD…]", "Give back places that are held and not paid",
 		cobra.MinimumNArgs(1), c.release)
 	release.Example = "  parterre hold release opening 01MADPD9J5E4M971KBRSFWS2HG\n" +
 		"  parterre hold release opening --buyer b-81"
 	release.Flags().StringVar(&c.query.Buyer, "buyer", "", "release all holds of this buyer")
 	release.Flags().Func("account", "the partner's `account`, if --buyer is a partner's buyer", c.setAccount)
+
 	root.AddCommand(list, release)
 	return root
 }
 
 // release releases the named holds, or all holds of a buyer. It continues after a hold that cannot be released.
 func (c *listConfig) release(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-	event, holds := args[0], args[1:]
-	if (len(holds) == 0) == (c.query.Buyer == "") {
+	event := args[0]
+	holds := args[1:]
+	if (len(holds) == 0) == (c.query.Buyer == "") { // exactly one of them is needed
 		return cli.Fail(cli.ExitUsage, errors.New("name the holds, or their buyer with --buyer"))
 	}
 	if c.query.Account != "" && c.query.Buyer == "" {
 		return cli.Fail(cli.ExitUsage, errors.New("--account needs --buyer: leave it out if you name the holds"))
 	}
+
 	if c.query.Buyer != "" {
 		for hold, err := range api.AllHolds(ctx, event, c.query) {
 			if err != nil {
@@ -80,6 +90,7 @@ func (c *listConfig) release(ctx context.Context, api *client.Client, args []str
 			holds = append(holds, hold.Hold)
 		}
 	}
+
 	var errs []error
 	for _, hold := range holds {
 		if err := api.Release(ctx, event, hold); err != nil {
@@ -108,16 +119,18 @@ func (c *listConfig) setAccount(text string) error {
 	return notEmpty(text)
 }
 
-// spellSeat converts --seat to the chart's spelling.
+// spellSeat converts --seat to the chart's spelling, since a letter outside ASCII can be encoded in several ways.
 func (c *listConfig) spellSeat(ctx context.Context, api *client.Client, event string) error {
 	if !strings.ContainsFunc(c.query.Seat, func(r rune) bool { return r > unicode.MaxASCII }) {
 		return nil
 	}
+
 	names, err := askNames(ctx, api, event)
-	if err == nil {
-		c.query.Seat = names.places.Spell(c.query.Seat)
+	if err != nil {
+		return err
 	}
-	return err
+	c.query.Seat = names.places.Spell(c.query.Seat)
+	return nil
 }
 
 func (c *listConfig) listOrders(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
@@ -125,13 +138,14 @@ func (c *listConfig) listOrders(ctx context.Context, api *client.Client, args []
 		return err
 	}
 	c.remarkOnAccount(ctx, api, args[0])
+
 	if c.format == "json" {
 		return printAll(out, api.AllOrders(ctx, args[0], c.query))
 	}
 	return c.printFile(out, func(out io.Writer) error { return api.OrdersCSV(ctx, args[0], c.query, out) })
 }
 
-// remarkOnAccount says so if the account of --account has no orders, since its name may be wrong.
+// remarkOnAccount prints a remark if the account of --account has no orders, since its name may be wrong.
 func (c *listConfig) remarkOnAccount(ctx context.Context, api *client.Client, event string) {
 	if c.query.Account == "" {
 		return
@@ -153,6 +167,7 @@ func (c *listConfig) listHolds(ctx context.Context, api *client.Client, args []s
 	return c.printFile(out, func(out io.Writer) error { return api.HoldsCSV(ctx, args[0], c.query, out) })
 }
 
+// printFile writes the CSV that print writes, in the form for spreadsheets.
 func (c *listConfig) printFile(out io.Writer, print func(io.Writer) error) error {
 	if c.format != "csv" {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--output: %q is neither csv nor json", c.format))
@@ -160,6 +175,7 @@ func (c *listConfig) printFile(out io.Writer, print func(io.Writer) error) error
 	return c.sheet.Write(out, print)
 }
 
+// printAll writes all rows as one JSON array, or nothing after an error.
 func printAll[T any](out io.Writer, rows iter.Seq2[*T, error]) error {
 	all := []*T{}
 	for row, err := range rows {
@@ -186,6 +202,7 @@ func printOrder(out io.Writer, o *client.Order) error {
 	}
 	fmt.Fprintf(out, "made %s, confirmed %s\n\n",
 		o.CreatedAt.Format(time.RFC3339), timeOr(o.ConfirmedAt, "at an unknown time"))
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "PLACE\tCATEGORY\tPRICE\tTICKET\tSTATE")
 	row := func(p *client.Place, state string) {
@@ -200,16 +217,21 @@ func printOrder(out io.Writer, o *client.Order) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
+
 	if o.Truncated {
 		fmt.Fprintln(out, "The oldest removed tickets are left out. The list of orders as CSV has them.")
 	}
+
 	fmt.Fprintln(out)
 	for _, fee := range o.Fees {
 		fmt.Fprintf(out, "fee %s %d\n", fee.Key, fee.Amount)
 	}
-	_, err := fmt.Fprintf(out, "total %d %s, in minor units\n", o.Total, o.Currency)
-	if err == nil && o.Due != 0 {
-		_, err = fmt.Fprintf(out, "due %d; a negative amount is a refund\n", o.Due)
+	if _, err := fmt.Fprintf(out, "total %d %s, in minor units\n", o.Total, o.Currency); err != nil {
+		return err
 	}
+	if o.Due == 0 {
+		return nil
+	}
+	_, err := fmt.Fprintf(out, "due %d; a negative amount is a refund\n", o.Due)
 	return err
 }

@@ -36,8 +36,8 @@ func (p *placeFilter) where(names *chartNames) (*client.Where, error) {
 	}
 
 	// A list that names nothing would be no condition, and so select more places.
-	if p.sections != "" && len(w.Sections) == 0 || p.categories != "" && len(w.Categories) == 0 ||
-		p.rows != "" && len(w.Rows) == 0 {
+	isBlank := func(text string, list []string) bool { return text != "" && len(list) == 0 }
+	if isBlank(p.sections, w.Sections) || isBlank(p.categories, w.Categories) || isBlank(p.rows, w.Rows) {
 		return nil, cli.Fail(cli.ExitUsage, errors.New("one of --sections, --categories and --rows names nothing"))
 	}
 	return w, nil

@@ -20,7 +20,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// roomConfig are the settings of the commands about waiting rooms.
+// roomConfig holds the settings of the commands about waiting rooms.
 type roomConfig struct {
 	AskConfig
 	invite client.InviteRequest
@@ -39,32 +39,43 @@ func newRoom(std cli.Streams) *cobra.Command {
 			"Exit code 0: done; 1: refused, or the draw is not as it was promised; 3: no node answered.",
 	}
 	cli.Group(root)
+
 	c := &roomConfig{remarks: std.Err}
 	c.Register(root.PersistentFlags(), 10*time.Second, "give up after this long")
 	c.RegisterOutput(root.PersistentFlags())
-	one, two := cobra.ExactArgs(1), cobra.ExactArgs(2)
-	set := c.command(std, "set EVENT NAME=VALUE...", "Change settings one by one; null = back to the default", cobra.MinimumNArgs(2), c.set)
+
+	one := cobra.ExactArgs(1)
+	two := cobra.ExactArgs(2)
+	set := c.command(std, "set EVENT NAME=VALUE...", "Change settings one by one; null = back to the default",
+		cobra.MinimumNArgs(2), c.set)
 	set.Example = "  parterre room set opening opens_at=2027-03-02T10:00:00Z max_inside=800\n" +
 		`  parterre room set opening 'notice={"en":"Standing has run out."}'`
+
 	recall := c.command(std, "recall EVENT NUMBER", "Put a visitor whose turn or visit has ended back in line",
 		two, c.recall)
 	recall.Flags().StringVar(&c.lane, "lane", "", "the visitor's lane (default: the public lane)")
+
 	invite := c.command(std, "invite EVENT LANE", "Sign an invitation to a lane", two, c.signInvitation)
 	invite.Flags().StringVar(&c.invite.Buyer, "buyer", "", "the only buyer who may use it (default: any)")
 	invite.Flags().IntVar(&c.invite.LifeSeconds, "life", 0,
 		"seconds from the room's opening, at most its token_life_seconds; 0 = that setting, but at most seven days")
+
 	root.AddCommand(
 		c.command(std, "show EVENT", "Show the room's settings and figures", one, c.show), set, newRoomVerify(std, c),
-		c.command(std, "pause EVENT", "Call no visitor until resumed", one, c.order((*client.Client).PauseRoom)),
-		c.command(std, "resume EVENT", "Resume calling visitors after a pause", one, c.order((*client.Client).ResumeRoom)),
-		c.command(std, "close EVENT", "Stop letting visitors in", one, c.order((*client.Client).CloseRoom)),
-		c.command(std, "keys EVENT", "Sign tokens and passes with a new key from now on", one, c.order((*client.Client).RotateRoomKeys)),
+		c.command(std, "pause EVENT", "Call no visitor until resumed", one, c.steer((*client.Client).PauseRoom)),
+		c.command(std, "resume EVENT", "Resume calling visitors after a pause",
+			one, c.steer((*client.Client).ResumeRoom)),
+		c.command(std, "close EVENT", "Stop letting visitors in", one, c.steer((*client.Client).CloseRoom)),
+		c.command(std, "keys EVENT", "Sign tokens and passes with a new key from now on",
+			one, c.steer((*client.Client).RotateRoomKeys)),
 		c.command(std, "rate EVENT N", "Call N visitors a minute; 0 = as many as there are places inside",
-			two, c.numbered((*client.Client).SetRoomRate)),
+			two, c.steerWithNumber((*client.Client).SetRoomRate)),
 		c.command(std, "admit EVENT N", "Call N visitors now, regardless of the rate",
-			two, c.numbered((*client.Client).AdmitToRoom)),
+			two, c.steerWithNumber((*client.Client).AdmitToRoom)),
 		recall, invite, newRoomDelete(std, c),
 	)
+
+	// The command list is added last, since it alone has no flag --room.
 	for _, cmd := range root.Commands() {
 		cmd.Flags().Func("room", "the `name` of a named room (default: the general room)", c.nameRoom)
 	}
@@ -72,29 +83,40 @@ func newRoom(std cli.Streams) *cobra.Command {
 	return root
 }
 
-type roomOrder func(*client.Client, context.Context, string, ...client.Option) (*client.RoomReceipt, error)
+// roomRequest is a method of the client that changes a room of the given event.
+type roomRequest func(*client.Client, context.Context, string, ...client.Option) (*client.RoomReceipt, error)
 
-func (c *roomConfig) order(do roomOrder) action {
+// steer returns an action that sends a request for the room, and prints the receipt.
+func (c *roomConfig) steer(do roomRequest) action {
 	return func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 		r, err := do(api, ctx, args[0], c.inRoom())
-		return c.printReceipt(out, r, err)
+		if err != nil {
+			return err
+		}
+		return c.printReceipt(out, r)
 	}
 }
 
-type numberedRoomOrder func(*client.Client, context.Context, string, int, ...client.Option) (*client.RoomReceipt, error)
+// numberRequest is a roomRequest that also takes a number.
+type numberRequest func(*client.Client, context.Context, string, int, ...client.Option) (*client.RoomReceipt, error)
 
-func (c *roomConfig) numbered(do numberedRoomOrder) action {
+// steerWithNumber works like steer, and takes the request's number from the second argument.
+func (c *roomConfig) steerWithNumber(do numberRequest) action {
 	return func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 		n, err := strconv.Atoi(args[1])
 		if err != nil {
 			return cli.Fail(cli.ExitUsage, fmt.Errorf("%q is not a number", args[1]))
 		}
+
 		r, err := do(api, ctx, args[0], n, c.inRoom())
-		return c.printReceipt(out, r, err)
+		if err != nil {
+			return err
+		}
+		return c.printReceipt(out, r)
 	}
 }
 
-// set reads each value as JSON, or else as a text.
+// set changes the settings that the arguments name. It reads each value as JSON, or else as a text.
 func (c *roomConfig) set(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	settings := map[string]any{}
 	for _, setting := range args[1:] {
@@ -103,13 +125,17 @@ func (c *roomConfig) set(ctx context.Context, api *client.Client, args []string,
 			return cli.Fail(cli.ExitUsage, fmt.Errorf("%q is not NAME=VALUE", setting))
 		}
 		var value any
-		if json.Unmarshal([]byte(text), &value) != nil {
+		if err := json.Unmarshal([]byte(text), &value); err != nil {
 			value = text
 		}
 		settings[name] = value
 	}
+
 	r, err := api.PatchRoom(ctx, args[0], settings, c.inRoom())
-	return c.printReceipt(out, r, err)
+	if err != nil {
+		return err
+	}
+	return c.printReceipt(out, r)
 }
 
 func (c *roomConfig) recall(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
@@ -117,14 +143,15 @@ func (c *roomConfig) recall(ctx context.Context, api *client.Client, args []stri
 	if err != nil {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("%q is not a number", args[1]))
 	}
-	r, err := api.RecallToRoom(ctx, args[0], c.lane, number, c.inRoom())
-	return c.printReceipt(out, r, err)
-}
 
-func (c *roomConfig) printReceipt(out io.Writer, r *client.RoomReceipt, err error) error {
+	r, err := api.RecallToRoom(ctx, args[0], c.lane, number, c.inRoom())
 	if err != nil {
 		return err
 	}
+	return c.printReceipt(out, r)
+}
+
+func (c *roomConfig) printReceipt(out io.Writer, r *client.RoomReceipt) error {
 	return c.Print(out, r, func(out io.Writer) error {
 		_, err := fmt.Fprintf(out, "%s: %s\n", path.Join(r.Event, r.Room), r.Phase)
 		return err
@@ -137,6 +164,7 @@ func (c *roomConfig) signInvitation(ctx context.Context, api *client.Client, arg
 	if err != nil {
 		return err
 	}
+
 	return c.Print(out, i, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, i.Invitation)
 		const remark = "The invitation is valid until %s. If the room or the sale opens later, that time moves.\n"
@@ -162,6 +190,7 @@ func (c *roomConfig) showRoom(out io.Writer, r *client.Room) error {
 func printRoom(w io.Writer, r *client.Room) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	row := func(name, format string, values ...any) { fmt.Fprintf(table, name+"\t"+format+"\n", values...) }
+
 	row("event", "%s", r.Event)
 	if r.Room != "" {
 		row("room", "%s", r.Room)
@@ -169,6 +198,7 @@ func printRoom(w io.Writer, r *client.Room) error {
 	}
 	row("mode", "%s", r.Mode)
 	row("phase", "%s", r.Phase)
+
 	row("pre-queue opens", "%s", timeOr(r.PreQueueOpensAt, "at once"))
 	row("opens", "%s", timeOr(r.OpensAt, "at once"))
 	if r.ClosesAt != nil {
@@ -177,6 +207,7 @@ func printRoom(w io.Writer, r *client.Room) error {
 	if r.SaleOpensAt != nil {
 		row("sale opens", "%s", timeOr(r.SaleOpensAt, ""))
 	}
+
 	row("who may join", "%s", r.Join)
 	if r.MaxPerAddress > 0 {
 		row("numbers of one address", "at most %d", r.MaxPerAddress)
@@ -190,15 +221,18 @@ func printRoom(w io.Writer, r *client.Room) error {
 	for _, language := range slices.Sorted(maps.Keys(r.Notice)) {
 		row("notice ("+language+")", "%s", r.Notice[language])
 	}
+
 	row("inside", "%d of %d, %d called", r.Inside, r.MaxInside, r.Called)
 	row("waiting and there", "%d", r.Present)
 	row("called a minute", "%d (set: %s; pressure %d ‰)", r.RatePerMinute, perMinute(r.AdmitPerMinute), r.PressurePermille)
 	row("enter within", "%d s", r.EnterWithinSeconds)
 	row("idle, stay", "%d s, %d s", r.IdleSeconds, r.StaySeconds)
+
 	if r.SeedHash != "" {
 		row("seed's SHA-256", "%s", r.SeedHash)
 		row("seed", "%s", cmp.Or(r.Seed, "shown after the draw"))
 	}
+
 	fmt.Fprintln(table, "\nLANE\tSHARE\tNUMBERS\tDRAWN\tCALLED UP TO\tWAITING")
 	for _, l := range r.Lanes {
 		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\n", l.Lane, l.Share, l.Given, l.Drawn, l.CalledUpTo, l.Waiting)

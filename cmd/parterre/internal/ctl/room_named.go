@@ -16,6 +16,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// generalRoomWords stands in tables for the general room, which has no name. An event can also have named rooms, each
+// of which guards some of its allotments.
 const generalRoomWords = "(general)"
 
 // nameRoom takes the value of --room. An empty value, as of an unset variable, must not mean the general room.
@@ -35,11 +37,14 @@ func (c *roomConfig) list(ctx context.Context, api *client.Client, args []string
 	if err != nil {
 		return err
 	}
-	if general, err := api.Room(ctx, args[0]); err == nil {
+
+	general, err := api.Room(ctx, args[0])
+	if err == nil {
 		list.Rooms = append([]client.Room{*general}, list.Rooms...)
-	} else if client.CodeOf(err) != client.CodeUnknownRoom {
+	} else if client.CodeOf(err) != client.CodeUnknownRoom { // an event need not have a general room
 		return err
 	}
+
 	return c.Print(out, list, func(out io.Writer) error {
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "ROOM\tMODE\tPHASE\tOPENS\tCLOSES\tWAITING\tINSIDE\tFREE\tALLOTMENTS")
@@ -62,6 +67,7 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 		if confirmed {
 			return api.DeleteRoom(ctx, args[0], c.inRoom())
 		}
+
 		r, err := api.Room(ctx, args[0], c.inRoom())
 		if err != nil {
 			return err
@@ -70,6 +76,7 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 		if err != nil {
 			return err
 		}
+
 		if err := c.showRoom(out, r); err != nil {
 			return err
 		}
@@ -78,6 +85,7 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 		_, err = fmt.Fprintln(c.remarks, "Nothing was changed. To delete this room, add --yes.")
 		return err
 	}
+
 	cmd := c.command(std, "delete EVENT", "Delete a room, so that it can be made anew", cobra.ExactArgs(1), remove)
 	cmd.Long = cmd.Short + ". Without --yes, the room is only shown.\n" + roomDeletionWords + "\n" +
 		"Close the room first, and let the visits end. If its places are on sale and have no other guard, pause the sale\n" +
@@ -90,14 +98,19 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 func printObstacles(out io.Writer, r *client.Room, e *client.Event) {
 	hasQueue := r.Mode != "open"
 	hasLine := r.Called > 0 || slices.ContainsFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Waiting > 0 })
-	if hasQueue && r.Phase != "closed" && (r.Room != "" || hasLine || r.Inside > 0) {
+
+	mustBeClosed := r.Room != "" || hasLine || r.Inside > 0 // an empty general room can be deleted while it is open
+	if hasQueue && r.Phase != "closed" && mustBeClosed {
 		fmt.Fprintln(out, `The room is not closed. First close it with "parterre room close".`)
 	}
+
 	if r.Inside > 0 {
 		fmt.Fprintf(out, "Visitors inside: %d. Wait until they have been idle for %d s and their holds have ended, "+
 			"or let them leave (POST …/visitors/me/leave).\n", r.Inside, r.IdleSeconds)
 	}
-	if hasQueue && e.State == "on_sale" && r.SaleOpensAt == nil && r.Free+r.Held > 0 {
+
+	isOnSale := e.State == "on_sale" && r.SaleOpensAt == nil
+	if hasQueue && isOnSale && r.Free+r.Held > 0 {
 		fmt.Fprintf(out, "The event is on sale. Unless another room would guard these places, pause the sale with "+
 			"\"parterre event state paused %s\".\n", r.Event)
 	}

@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -18,7 +19,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// verifyConfig are the settings of `parterre room verify`.
+// verifyConfig holds the settings of `parterre room verify`.
 type verifyConfig struct {
 	file, hash, lane string
 	number           int64
@@ -42,16 +43,19 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 			"GET /v1/events/EVENT/room or /v1/events/EVENT/rooms/ROOM answered.",
 		Args: cobra.MaximumNArgs(1),
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&v.file, "file", "", "read the room's figures from a file; - = standard input")
 	f.StringVar(&v.hash, "hash", "", "the seed's SHA-256 as published before the draw (default: the room's current value)")
 	f.StringVar(&v.lane, "lane", "public", "lane whose draw is checked")
 	f.Int64Var(&v.number, "number", -1, "show the place of this number")
 	f.BoolVar(&v.all, "all", false, "list the place of every number that was drawn, as CSV")
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if (v.file == "") == (len(args) == 0) {
+		if (v.file == "") == (len(args) == 0) { // exactly one of them is needed
 			return errors.New("name an event, or --file")
 		}
+
 		if v.file != "" {
 			data, err := readIn(cmd, v.file, chart.MaxDocumentBytes)
 			if err != nil {
@@ -64,49 +68,60 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 			if c.room != "" && c.room != room.Room {
 				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s does not show the room %s", v.file, c.room))
 			}
-			return cli.Fail(cli.ExitFailure, v.verify(&room, std.Out))
+			err = v.verify(&room, std.Out)
+			return cli.Fail(cli.ExitFailure, err)
 		}
+
 		return c.Run(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			room, err := api.Room(ctx, args[0], c.inRoom())
 			if err != nil {
 				return err
 			}
-			return cli.Fail(cli.ExitFailure, v.verify(room, std.Out))
+			err = v.verify(room, std.Out)
+			return cli.Fail(cli.ExitFailure, err)
 		})
 	}
 	return cmd
 }
 
-// verify checks the seed and recomputes the draw.
+// verify checks the seed and recomputes the draw. A room publishes the hash of its seed before the draw, and the seed
+// afterwards. So the organiser cannot choose the seed once the visitors have their numbers.
 func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
-	var seed [draw.SeedBytes]byte
 	if r.Seed == "" {
 		return errNotDrawn
 	}
+	const wrongSeed = "the seed %q is not 32 bytes in hexadecimal"
 	raw, err := hex.DecodeString(r.Seed)
-	if err != nil || copy(seed[:], raw) != len(raw) || len(raw) != len(seed) {
-		return fmt.Errorf("the seed %q is not 32 bytes in hexadecimal", r.Seed)
+	if err != nil {
+		return fmt.Errorf(wrongSeed, r.Seed)
 	}
-	promised, hash := v.hash, draw.SeedHash(&seed)
-	if promised == "" {
-		promised = r.SeedHash
+	if len(raw) != draw.SeedBytes {
+		return fmt.Errorf(wrongSeed, r.Seed)
 	}
+	seed := [draw.SeedBytes]byte(raw)
+
+	promised := cmp.Or(v.hash, r.SeedHash)
+	hash := draw.SeedHash(&seed)
 	if got := hex.EncodeToString(hash[:]); got != promised || got != r.SeedHash {
 		return fmt.Errorf("%w: its SHA-256 is %s, the promised hash is %s, and the room shows %s",
 			errOtherSeed, got, promised, r.SeedHash)
 	}
+
 	lane := slices.IndexFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Lane == v.lane })
 	if lane < 0 {
 		return fmt.Errorf("the room has no lane %q", v.lane)
 	}
 	d := draw.New(&seed, uint8(lane), r.Lanes[lane].Drawn)
+
 	if v.hash == "" {
 		fmt.Fprintln(v.remarks, "Without --hash, the seed is only compared with the hash that came with it, which does not "+
 			"prove the promise.\nGive --hash the SHA-256 that was published before the draw.")
 	}
+
 	if v.all {
 		return listPlaces(out, d)
 	}
+
 	fmt.Fprintf(out, "The seed is the one that was promised: its SHA-256 is %s.\n", promised)
 	if d.Count() == 1 {
 		fmt.Fprintf(out, "1 number of lane %s was drawn.\n", v.lane)
@@ -114,13 +129,15 @@ func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
 		fmt.Fprintf(out, "%d numbers of lane %s were drawn.\n", d.Count(), v.lane)
 	}
 	printOtherDraws(out, r)
-	if v.number < 0 {
+
+	if v.number < 0 { // --number is not set
 		return nil
 	}
 	if given := r.Lanes[lane].Given; uint64(v.number) >= given {
 		return fmt.Errorf("the number %d was not given: lane %s has %d", v.number, v.lane, given)
 	}
-	place, how := d.Place(uint64(v.number)), "drawn"
+	place := d.Place(uint64(v.number))
+	how := "drawn"
 	if uint64(v.number) >= d.Count() {
 		how = "it came after the draw, so its place is its number"
 	}

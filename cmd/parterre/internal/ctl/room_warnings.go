@@ -102,7 +102,8 @@ func (c *AskConfig) partnersBehind(ctx context.Context, api *client.Client, r *c
 	return slices.Compact(accounts), nil
 }
 
-// guardedBy returns the allotments that a room guards. The general room has those that no named room has now.
+// guardedBy returns the allotments that a room guards. The general room guards the open places, released allotments,
+// and the allotments that no named room lists.
 func guardedBy(ctx context.Context, api *client.Client, r *client.Room) ([]string, error) {
 	if r.Room != "" {
 		return r.Allotments, nil

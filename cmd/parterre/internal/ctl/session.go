@@ -30,7 +30,10 @@ const renewBefore = 30 * time.Second
 
 func sessionFile() (string, error) {
 	dir, err := os.UserConfigDir()
-	return filepath.Join(dir, "parterre", "login.json"), err
+	if err != nil {
+		return "", err
+	}
+	return filepath.Join(dir, "parterre", "login.json"), nil
 }
 
 func readSession() (*session, error) {
@@ -42,8 +45,12 @@ func readSession() (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := new(session)
-	return s, json.Unmarshal(text, s)
+	if err := json.Unmarshal(text, s); err != nil {
+		return nil, err
+	}
+	return s, nil
 }
 
 // write replaces the file atomically. Only the owner can read a file from os.CreateTemp.
@@ -55,25 +62,31 @@ func (s *session) write() error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return err
 	}
+
 	next, err := os.CreateTemp(filepath.Dir(file), "login")
 	if err != nil {
 		return err
 	}
-	err = errors.Join(json.NewEncoder(next).Encode(s), next.Close())
-	if err == nil {
-		err = os.Rename(next.Name(), file)
-	}
-	if err != nil {
+	writeErr := json.NewEncoder(next).Encode(s)
+	closeErr := next.Close()
+	if err := errors.Join(writeErr, closeErr); err != nil {
 		_ = os.Remove(next.Name())
+		return err
 	}
-	return err
+
+	if err := os.Rename(next.Name(), file); err != nil {
+		_ = os.Remove(next.Name())
+		return err
+	}
+	return nil
 }
 
 func removeSession() error {
 	file, err := sessionFile()
-	if err == nil {
-		err = os.Remove(file)
+	if err != nil {
+		return err
 	}
+	err = os.Remove(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -100,10 +113,12 @@ func signedIn(ctx context.Context) string {
 func renew(ctx context.Context) (*session, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	file, err := sessionFile()
 	if err != nil {
 		return nil, err
 	}
+	// The lock is on the directory, since write replaces the file. Closing the directory releases it.
 	dir, err := os.Open(filepath.Dir(file))
 	if err != nil {
 		return nil, err
@@ -112,13 +127,15 @@ func renew(ctx context.Context) (*session, error) {
 	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
 		return nil, err
 	}
+
 	s, err := readSession()
 	if err != nil {
-		return s, err
+		return nil, err
 	}
-	if time.Until(s.ExpiresAt) >= renewBefore { // another command has done it
+	if time.Until(s.ExpiresAt) >= renewBefore { // another command has renewed it while this one waited for the lock
 		return s, nil
 	}
+
 	provider, config, err := s.provider(ctx)
 	if err != nil {
 		return nil, err
@@ -127,8 +144,12 @@ func renew(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if _, err := s.take(ctx, provider, answer); err != nil {
 		return nil, err
 	}
-	return s, s.write()
+	if err := s.write(); err != nil {
+		return nil, err
+	}
+	return s, nil
 }

@@ -16,13 +16,14 @@ import (
 // Spreadsheet writes CSV so that it opens with a double click.
 type Spreadsheet struct{ semicolons bool }
 
+// Register adds the flag --semicolons.
 func (s *Spreadsheet) Register(f *pflag.FlagSet) {
 	f.BoolVar(&s.semicolons, "semicolons", false, "separate CSV cells with semicolons, for Excel in countries that "+
 		"write 12,50")
 }
 
 // Write copies the CSV that a function writes to out. A new file gets a byte order mark, which Excel needs to read
-// UTF-8. A pipe gets no mark, since a program reads it.
+// UTF-8. A pipe gets no mark, since a program reads it, unless --semicolons asks for Excel's form.
 func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	if isNewFile(out) || s.semicolons {
 		out = &markedWriter{out, "\ufeff"}
@@ -30,33 +31,44 @@ func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	if !s.semicolons {
 		return write(out)
 	}
+
+	// The function writes commas, so its output is parsed and written again with semicolons.
 	commas, in := io.Pipe()
 	defer func() { _ = commas.Close() }() // stops the writer
-	guard.Process("the list would be incomplete").Go(func() { _ = in.CloseWithError(write(in)) })
-	r, w := csv.NewReader(commas), csv.NewWriter(out)
-	r.ReuseRecord, w.Comma, w.UseCRLF = true, ';', true
+	guard.Process("the list would be incomplete").Go(func() {
+		err := write(in)
+		_ = in.CloseWithError(err)
+	})
+
+	r := csv.NewReader(commas)
+	r.ReuseRecord = true
+	w := csv.NewWriter(out)
+	w.Comma = ';'
+	w.UseCRLF = true
+
 	for {
 		cells, err := r.Read()
-		if err == nil {
-			err = w.Write(cells)
-		}
-		if err == io.EOF { // a wrapped EOF means that the list was truncated
+		if err == io.EOF { // not errors.Is: a wrapped EOF means that the list was truncated
 			w.Flush()
 			return w.Error()
 		}
 		if err != nil {
 			return err
 		}
+		if err := w.Write(cells); err != nil {
+			return err
+		}
 	}
 }
 
+// isNewFile reports whether out is an empty regular file, as after a shell's > redirection.
 func isNewFile(out io.Writer) bool {
 	file, isFile := out.(*os.File)
 	if !isFile {
 		return false
 	}
-	about, err := file.Stat()
-	return err == nil && about.Mode().IsRegular() && about.Size() == 0
+	info, err := file.Stat()
+	return err == nil && info.Mode().IsRegular() && info.Size() == 0
 }
 
 // markedWriter writes a mark before the first bytes, so that a command that fails at once leaves an empty file.

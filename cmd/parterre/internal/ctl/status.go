@@ -32,6 +32,7 @@ func newStatus(std cli.Streams) *cobra.Command {
 	cmd.Long = "Show nodes, partitions, leaders and lag, as one node sees them, and each problem with its remedy.\n" +
 		"Exit code 0: all is well, or there are only notes; 1: a node is unreachable or waits for others, a partition\n" +
 		"has no leader or is halted, or a node warns, as about disk, backups or certificates; 3: no node answered."
+
 	c.Register(cmd.Flags(), 5*time.Second, "give up after this long")
 	c.RegisterOutput(cmd.Flags())
 	cmd.Flags().StringSliceVar(&c.ignored, "ignore", nil,
@@ -58,13 +59,15 @@ func (c *statusConfig) status(ctx context.Context, api *client.Client, _ []strin
 			return cli.Fail(cli.ExitUsage, fmt.Errorf("--ignore: %q is none of %s", check, strings.Join(earlyChecks, ", ")))
 		}
 	}
+
 	seen, err := api.Cluster(ctx)
 	if err != nil {
 		return err
 	}
 	c.noteIgnored(seen)
-	err = c.Print(out, seen, func(out io.Writer) error { return printStatus(out, seen) })
-	return cli.Fail(cli.ExitFailure, errors.Join(err, troubles(seen)))
+
+	printErr := c.Print(out, seen, func(out io.Writer) error { return printStatus(out, seen) })
+	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen)))
 }
 
 func printStatus(w io.Writer, s *client.ClusterStatus) error {
@@ -72,6 +75,7 @@ func printStatus(w io.Writer, s *client.ClusterStatus) error {
 	if s.FeatureLevelWaits != "" {
 		fmt.Fprintf(w, "a higher feature level: %s\n", s.FeatureLevelWaits)
 	}
+
 	fmt.Fprintln(w)
 	if err := printNodes(w, s); err != nil {
 		return err
@@ -79,10 +83,12 @@ func printStatus(w io.Writer, s *client.ClusterStatus) error {
 	if len(s.PreferredLeaders) > 0 {
 		fmt.Fprintf(w, "preferred leaders: %s\n", strings.Join(s.PreferredLeaders, ", "))
 	}
+
 	fmt.Fprintln(w)
 	if err := printPartitions(w, s); err != nil {
 		return err
 	}
+
 	if len(s.Notes) > 0 {
 		fmt.Fprintln(w)
 	}
@@ -99,6 +105,7 @@ func printNodes(w io.Writer, s *client.ClusterStatus) error {
 		fmt.Fprintf(table, "\tTO %s", to.Node)
 	}
 	fmt.Fprintln(table, "\tLEADS")
+
 	for _, n := range s.Nodes {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%+d ms\t%s",
 			n.Node, n.HTTP, n.Peer, n.Version, yesNo(n.Reachable), n.ClockOffsetMS, certificateCell(n))
@@ -139,6 +146,7 @@ func findingLines(findings []client.Warning) (lines []string) {
 		}
 		nodes[text] = append(nodes[text], f.Node)
 	}
+
 	for i, text := range lines {
 		lines[i] = strings.Join(nodes[text], ", ") + ": " + text
 	}
@@ -154,9 +162,11 @@ func printPartitions(w io.Writer, s *client.ClusterStatus) error {
 			newest = max(newest, r.Committed)
 		}
 		leader := cmp.Or(p.Leader, "NONE")
+
 		for _, r := range p.Replicas {
+			lag := newest - min(newest, r.Applied) // never below 0
 			fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%d\t%d\t%d\t%s\t%s\n", p.Partition, leader, p.Term, r.Node,
-				r.Applied, newest-min(newest, r.Applied), r.HashIndex, r.StateHash, r.Halted)
+				r.Applied, lag, r.HashIndex, r.StateHash, r.Halted)
 		}
 	}
 	return table.Flush()
@@ -185,9 +195,11 @@ func troubles(s *client.ClusterStatus) error {
 				n.Node, off))
 		}
 	}
+
 	for _, line := range findingLines(s.Warnings) {
 		errs = append(errs, errors.New(line))
 	}
+
 	for _, p := range s.Partitions {
 		if p.Leader == "" {
 			errs = append(errs, fmt.Errorf("partition %d has no leader: most voters must run and reach each other",
@@ -208,15 +220,21 @@ func troubles(s *client.ClusterStatus) error {
 
 // unreachableRemedy returns what to do about an unreachable node.
 func unreachableRemedy(s *client.ClusterStatus, lost client.NodeStatus) string {
-	replace, checkClocks := "parterre member add NAME --peer HOST:PORT", ""
+	replace := "parterre member add NAME --peer HOST:PORT"
+	checkClocks := ""
+
+	// Nodes that renew their certificates have the cluster's own authority. New hosts then join with a token, and a
+	// host whose clock is far off rejects the others' certificates.
 	if slices.ContainsFunc(s.Nodes, func(n client.NodeStatus) bool { return n.CertificateRenews }) {
 		replace = "parterre member token"
 		checkClocks = "If it runs, check the hosts' clocks: they must agree within a day. "
 	}
+
 	if !reachesLeader(s) {
 		return checkClocks +
 			"This node reaches no leader, and may itself be cut off: remove nothing, and run `parterre status` on another host"
 	}
+
 	remedy := checkClocks + fmt.Sprintf("If its disk is lost: parterre member remove %s; %s", lost.Node, replace)
 	if lost.Version == "" { // the answering node has never heard from it
 		remedy += fmt.Sprintf(". If %s is not its address: parterre member move %s --peer HOST:PORT", lost.Peer, lost.Node)

@@ -12,13 +12,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// ticketRequest sends one request about a ticket, and returns the ticket as it is afterwards.
+type ticketRequest func(api *client.Client, ctx context.Context, event, ticket string) (*client.Ticket, error)
+
 // newTicket creates `parterre ticket show|check-in|check-out`.
 func newTicket(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "ticket", Short: "Show a ticket, and check it in or out"}
 	cli.Group(root)
-	c, scan := &AskConfig{}, client.Scan{}
+
+	c := &AskConfig{}
 	c.Register(root.PersistentFlags(), 30*time.Second, "give up after this long")
-	ask := func(use, short string, do func(*client.Client, context.Context, string, string) (*client.Ticket, error)) *cobra.Command {
+
+	addCommand := func(use, short string, do ticketRequest) *cobra.Command {
 		command := c.command(std, use+" EVENT TICKET", short, cobra.ExactArgs(2),
 			func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 				ticket, err := do(api, ctx, args[0], args[1])
@@ -31,17 +36,22 @@ func newTicket(std cli.Streams) *cobra.Command {
 		root.AddCommand(command)
 		return command
 	}
-	ask("show", "Show a ticket", func(api *client.Client, ctx context.Context, event, ticket string) (*client.Ticket, error) {
-		return api.Ticket(ctx, event, ticket)
-	})
-	in := ask("check-in", "Check a ticket in, once",
+
+	addCommand("show", "Show a ticket",
+		func(api *client.Client, ctx context.Context, event, ticket string) (*client.Ticket, error) {
+			return api.Ticket(ctx, event, ticket)
+		})
+
+	var scan client.Scan
+	in := addCommand("check-in", "Check a ticket in, once",
 		func(api *client.Client, ctx context.Context, event, ticket string) (*client.Ticket, error) {
 			return api.CheckIn(ctx, event, ticket, scan)
 		})
-	out := ask("check-out", "Check a ticket out, so that it can be checked in again",
+	out := addCommand("check-out", "Check a ticket out, so that it can be checked in again",
 		func(api *client.Client, ctx context.Context, event, ticket string) (*client.Ticket, error) {
 			return api.CheckOut(ctx, event, ticket, client.Scan{Gate: scan.Gate})
 		})
+
 	for _, command := range []*cobra.Command{in, out} {
 		command.Flags().StringVar(&scan.Gate, "gate", "", "name of the gate")
 	}
@@ -50,9 +60,12 @@ func newTicket(std cli.Streams) *cobra.Command {
 }
 
 func printTicket(out io.Writer, t *client.Ticket) error {
-	_, err := fmt.Fprintf(out, "%s, %s %s\n", t.State, t.Seat+t.Table+t.Area, t.Type)
-	if err == nil && t.CheckedInAt != nil {
-		_, err = fmt.Fprintf(out, "in since %s, gate %q\n", t.CheckedInAt.Format(time.RFC3339), t.Gate)
+	if _, err := fmt.Fprintf(out, "%s, %s %s\n", t.State, t.Seat+t.Table+t.Area, t.Type); err != nil {
+		return err
 	}
+	if t.CheckedInAt == nil {
+		return nil
+	}
+	_, err := fmt.Fprintf(out, "in since %s, gate %q\n", t.CheckedInAt.Format(time.RFC3339), t.Gate)
 	return err
 }
