@@ -176,11 +176,11 @@ func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Cl
 		err = fmt.Errorf("no answer within %s. Changes need a majority of the nodes: 'parterre status' shows them",
 			c.timeout)
 	}
-	return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w%s", err, c.whomElse()))
+	return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w%s", err, c.otherNodesHint()))
 }
 
-// whomElse returns a hint on how to ask other nodes, or "" if the caller named the nodes.
-func (c *AskConfig) whomElse() string {
+// otherNodesHint returns a hint on how to ask other nodes, or "" if the caller named the nodes.
+func (c *AskConfig) otherNodesHint() string {
 	switch {
 	case c.askedSocket() != "":
 		return fmt.Sprintf(". Only the node of %s was asked: name others with --endpoints", c.Data)

@@ -14,7 +14,7 @@ func TestACommandThatFindsNoNodeSaysHowToNameOne(t *testing.T) {
 	t.Setenv(node.EnvName("data"), t.TempDir())
 	c := &AskConfig{}
 	c.Register(pflag.NewFlagSet("status", pflag.ContinueOnError), time.Second, "")
-	if hint := c.whomElse(); !strings.Contains(hint, "--data DIR") {
+	if hint := c.otherNodesHint(); !strings.Contains(hint, "--data DIR") {
 		t.Error(hint)
 	}
 }

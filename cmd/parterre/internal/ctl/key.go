@@ -129,9 +129,9 @@ func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string,
 	if err != nil {
 		return err
 	}
-	c.warnOf(made.PendingNodes)
+	c.warnOfPending(made.PendingNodes)
 	if made.Secret == "" { // only a new key comes with its secret
-		c.tellChange(old, made)
+		c.printKeyChange(old, made)
 		return nil
 	}
 
@@ -144,8 +144,8 @@ func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string,
 // unknownKey is the code with which a node answers a request about a key that does not exist.
 const unknownKey = "unknown_key"
 
-// tellChange prints how an existing key has changed.
-func (c *keyConfig) tellChange(old, made *client.Key) {
+// printKeyChange prints how an existing key has changed.
+func (c *keyConfig) printKeyChange(old, made *client.Key) {
 	fmt.Fprintf(c.std.Err, "The key %s was there already, and keeps its secret.\n", made.Key)
 
 	now := allowed(made)
@@ -230,7 +230,7 @@ func (c *keyConfig) revoke(ctx context.Context, api *client.Client, args []strin
 	}
 
 	fmt.Fprintf(c.std.Err, "The key %s is revoked.\n", args[0])
-	c.warnOf(after.PendingNodes)
+	c.warnOfPending(after.PendingNodes)
 	return nil
 }
 
@@ -240,12 +240,12 @@ func (c *keyConfig) rotate(ctx context.Context, api *client.Client, _ []string, 
 		return err
 	}
 	fmt.Fprintln(c.std.Err, "A new key signs buyer and desk tokens.")
-	c.warnOf(after.PendingNodes)
+	c.warnOfPending(after.PendingNodes)
 	return nil
 }
 
-// warnOf prints the nodes that have not received a change yet.
-func (c *keyConfig) warnOf(pending []string) {
+// warnOfPending prints the nodes that have not received a change yet.
+func (c *keyConfig) warnOfPending(pending []string) {
 	if len(pending) > 0 {
 		fmt.Fprintf(c.std.Err, "Unreachable or slow nodes that do not have the change yet: %s\n",
 			strings.Join(pending, ", "))
@@ -289,7 +289,7 @@ func (c *keyConfig) setAccess(ctx context.Context, api *client.Client, mode stri
 		return err
 	}
 	fmt.Fprintf(c.std.Err, "Access control is %s. Keys: %d.\n", after.Mode, after.Keys)
-	c.warnOf(after.PendingNodes)
+	c.warnOfPending(after.PendingNodes)
 
 	_, err = c.modes(ctx, api, after.Mode) // only for its warnings
 	return err

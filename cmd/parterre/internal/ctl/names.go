@@ -44,9 +44,9 @@ func linesInto(lines *string) func(string) error {
 	}
 }
 
-// cutAtSign splits a text at the equals sign for which fits returns true, or else at the first equals sign. A name in
+// cutAtEquals splits a text at the equals sign for which fits returns true, or else at the first equals sign. A name in
 // a chart may itself have an equals sign.
-func cutAtSign(text string, fits func(before, after string) bool) (before, after string, found bool) {
+func cutAtEquals(text string, fits func(before, after string) bool) (before, after string, found bool) {
 	for i := range len(text) {
 		if text[i] == '=' && fits(text[:i], text[i+1:]) {
 			return text[:i], text[i+1:], true
@@ -62,12 +62,12 @@ func (n *chartNames) selection(text string) (s client.Selection, err error) {
 		return err == nil && n.places.Has(area)
 	}
 	isKnown := func(item string) bool {
-		area, number, _ := cutAtSign(item, isArea)
+		area, number, _ := cutAtEquals(item, isArea)
 		return n.places.Has(item) || isArea(area, number)
 	}
 
 	for _, item := range n.places.Split(text, isKnown) {
-		area, number, hasNumber := cutAtSign(item, isArea)
+		area, number, hasNumber := cutAtEquals(item, isArea)
 		if !hasNumber || n.places.Has(item) {
 			s.Seats = append(s.Seats, n.places.Spell(item))
 			continue
@@ -86,12 +86,12 @@ func (n *chartNames) selection(text string) (s client.Selection, err error) {
 func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
 	areSeats := func(from, to string) bool { return n.places.Has(from) && n.places.Has(to) }
 	isKnown := func(item string) bool {
-		from, to, _ := cutAtSign(item, areSeats)
+		from, to, _ := cutAtEquals(item, areSeats)
 		return areSeats(from, to)
 	}
 
 	for _, item := range n.places.Split(text, isKnown) {
-		from, to, isPair := cutAtSign(item, areSeats)
+		from, to, isPair := cutAtEquals(item, areSeats)
 		if !isPair {
 			return nil, cli.Fail(cli.ExitUsage, fmt.Errorf("--swap: %s: want two seats, as A-1-5=C-3-4", item))
 		}

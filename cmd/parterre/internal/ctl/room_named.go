@@ -16,9 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// generalRoomWords stands in tables for the general room, which has no name. An event can also have named rooms, each
+// generalRoomLabel stands in tables for the general room, which has no name. An event can also have named rooms, each
 // of which guards some of its allotments.
-const generalRoomWords = "(general)"
+const generalRoomLabel = "(general)"
 
 // nameRoom takes the value of --room. An empty value, as of an unset variable, must not mean the general room.
 func (c *roomConfig) nameRoom(name string) error {
@@ -49,7 +49,8 @@ func (c *roomConfig) list(ctx context.Context, api *client.Client, args []string
 		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "ROOM\tMODE\tPHASE\tOPENS\tCLOSES\tWAITING\tINSIDE\tFREE\tALLOTMENTS")
 		for _, r := range list.Rooms {
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%s\n", cmp.Or(r.Room, generalRoomWords), r.Mode, r.Phase,
+			fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%s\n",
+				cmp.Or(r.Room, generalRoomLabel), r.Mode, r.Phase,
 				timeOr(r.OpensAt, "at once"), timeOr(r.ClosesAt, "never"), r.Present, r.Inside, r.Free,
 				strings.Join(r.Allotments, ","))
 		}
@@ -57,7 +58,7 @@ func (c *roomConfig) list(ctx context.Context, api *client.Client, args []string
 	})
 }
 
-const roomDeletionWords = `Deleting a room ends its invitations, tokens and passes, and the proof of its draw.
+const roomDeletionHelp = `Deleting a room ends its invitations, tokens and passes, and the proof of its draw.
 To verify the draw later, first save the output of "parterre room show -o json".
 Visitors of the event's other and later rooms see that a drawn room was deleted.`
 
@@ -80,14 +81,14 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 		if err := c.showRoom(out, r); err != nil {
 			return err
 		}
-		fmt.Fprintf(c.remarks, "\n%s\n", roomDeletionWords)
+		fmt.Fprintf(c.remarks, "\n%s\n", roomDeletionHelp)
 		printObstacles(c.remarks, r, e)
 		_, err = fmt.Fprintln(c.remarks, "Nothing was changed. To delete this room, add --yes.")
 		return err
 	}
 
 	cmd := c.command(std, "delete EVENT", "Delete a room, so that it can be made anew", cobra.ExactArgs(1), remove)
-	cmd.Long = cmd.Short + ". Without --yes, the room is only shown.\n" + roomDeletionWords + "\n" +
+	cmd.Long = cmd.Short + ". Without --yes, the room is only shown.\n" + roomDeletionHelp + "\n" +
 		"Close the room first, and let the visits end. If its places are on sale and have no other guard, pause the sale\n" +
 		`with "parterre event state paused EVENT".`
 	cmd.Flags().BoolVar(&confirmed, "yes", false, "delete the room")
@@ -121,7 +122,7 @@ func printOtherDraws(out io.Writer, r *client.Room) {
 	unlisted := r.DeletedDraws
 	for _, d := range r.OtherDraws {
 		fmt.Fprintf(out, "Another draw of this event: room %s, %d drawn, SHA-256 %s",
-			cmp.Or(d.Room, generalRoomWords), d.Drawn, d.SeedHash)
+			cmp.Or(d.Room, generalRoomLabel), d.Drawn, d.SeedHash)
 		if d.DeletedAt != nil {
 			unlisted--
 			fmt.Fprintf(out, "; deleted at %s", timeOr(d.DeletedAt, ""))

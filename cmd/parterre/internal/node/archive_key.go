@@ -43,7 +43,8 @@ func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 		return disk.JoinKeys(all), nil
 	}
 
-	recovery, err := ReadKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
+	publicFile := filepath.Join(filepath.Dir(settingsFile), recoveryPublicFile)
+	recovery, err := ReadKeyFile(publicFile, age.ParseX25519Recipient)
 	if err != nil { // sales must not depend on that file, and `backup send` reports its damage
 		return disk.JoinKeys(all), nil
 	}
@@ -56,7 +57,7 @@ func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 // checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
 func (c *Config) checkArchiveKeyFile() error {
 	_, err := loadKeys(ArchiveKeySetting, c.ArchiveKeyFile)
-	return mayPass(err)
+	return markTemporary(err)
 }
 
 // plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".

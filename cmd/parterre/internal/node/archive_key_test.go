@@ -12,7 +12,7 @@ import (
 func TestTheRecoveryKeyOpensAnArchiveWhoseKeyNoCopyHas(t *testing.T) {
 	recovery, _ := newKeyFile(t)
 	dir := t.TempDir()
-	mustSucceed(t, os.WriteFile(filepath.Join(dir, sharedFile), []byte(recovery.Recipient().String()), 0o600))
+	mustSucceed(t, os.WriteFile(filepath.Join(dir, recoveryPublicFile), []byte(recovery.Recipient().String()), 0o600))
 
 	postQuantum, err := age.GenerateHybridIdentity()
 	mustSucceed(t, err)

@@ -45,7 +45,7 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 		own := &ownCertificate{node: node, hosts: c.ownHosts()}
 		ports[port] = &certificates{port: port, files: []string{c.Authority}, own: own}
 		if _, err := ports[port].renew(time.Now()); err != nil {
-			return mayPass(err)
+			return markTemporary(err)
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (c *certificates) signWith(a *authority.Authority, now time.Time) error {
 		return err
 	}
 	if used := c.own.authority.Load(); used != nil && used != a {
-		if err := errors.Join(a.CheckFollows(used), doubt(config)); err != nil {
+		if err := errors.Join(a.CheckFollows(used), checkAcceptable(config)); err != nil {
 			return err
 		}
 	}

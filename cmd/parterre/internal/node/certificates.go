@@ -50,7 +50,7 @@ func (c *Config) certificates() (map[string]*certificates, error) {
 		ports[port] = &certificates{port: port, files: files, settings: c}
 		_, err := ports[port].reload()
 		if !slices.Contains(files, "") { // a missing flag is a wrong setting, but a bad file may be mended soon
-			err = mayPass(err)
+			err = markTemporary(err)
 		}
 		errs = append(errs, err)
 	}
@@ -101,7 +101,7 @@ func (c *certificates) parseAndCheck(content [][]byte) (*tls.Config, error) {
 		return config, nil
 	}
 
-	if err := doubt(config); err != nil {
+	if err := checkAcceptable(config); err != nil {
 		return nil, err
 	}
 	if err := c.settings.checkRenewal(c.port, used.Certificates[0].Leaf, config.Certificates[0].Leaf); err != nil {
@@ -136,9 +136,9 @@ func parseCertificates(content [][]byte) (*tls.Config, error) {
 	return config, nil
 }
 
-// doubt returns the reason why others will reject a certificate: it is not valid now, or the shared authorities did not
-// sign it for both server and client use.
-func doubt(config *tls.Config) error {
+// checkAcceptable returns the reason why others will reject a certificate: it is not valid now, or the shared
+// authorities did not sign it for both server and client use.
+func checkAcceptable(config *tls.Config) error {
 	leaf := config.Certificates[0].Leaf
 	if time.Now().After(leaf.NotAfter) {
 		return fmt.Errorf("the certificate expired at %s", leaf.NotAfter.Format(time.RFC3339))

@@ -66,7 +66,7 @@ func (c *Config) checkChoices() (errs []error) {
 		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
 	}
 	if _, err := LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
-		errs = append(errs, mayPass(err))
+		errs = append(errs, markTemporary(err))
 	}
 	errs = append(errs, c.checkArchiveKeyFile())
 
@@ -84,7 +84,7 @@ func (c *Config) checkChoices() (errs []error) {
 		errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
 	}
 	if key, err := ReadKey(c.KeyFile); err != nil {
-		errs = append(errs, mayPass(err))
+		errs = append(errs, markTemporary(err))
 	} else if c.joinsItself && key == "" {
 		errs = append(errs, FlagError("key-file",
 			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
@@ -268,12 +268,12 @@ func writableDir(path string) error {
 		existing = filepath.Dir(existing)
 	}
 	if err != nil {
-		return mayPass(err)
+		return markTemporary(err)
 	}
 
 	probe, err := os.MkdirTemp(existing, ".parterre-check-")
 	if err != nil {
-		return mayPass(fmt.Errorf("%s cannot be written: %w", existing, err))
+		return markTemporary(fmt.Errorf("%s cannot be written: %w", existing, err))
 	}
 	return os.Remove(probe)
 }

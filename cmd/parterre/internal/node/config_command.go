@@ -34,7 +34,7 @@ func newConfig(std cli.Streams) *cobra.Command {
 		cmd := &cobra.Command{Use: verb.use, Short: verb.short, Args: cobra.NoArgs}
 		settings, file := ServeFlags(cmd)
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-			if *file == "" && isServices(cmd.Flags()) {
+			if *file == "" && usesServiceSettings(cmd.Flags()) {
 				*file = ServiceConfig
 				fmt.Fprintf(std.Err, "parterre: using the settings of %s\n", ServiceConfig)
 			}
@@ -51,8 +51,9 @@ func newConfig(std cli.Streams) *cobra.Command {
 // ServiceConfig is the settings file of the service that the packages install.
 var ServiceConfig = "/etc/parterre/parterre.yaml"
 
-// isServices reports whether to use the installed service's settings: its file exists and no other settings are given.
-func isServices(f *pflag.FlagSet) bool {
+// usesServiceSettings reports whether to use the installed service's settings: its file exists and no other
+// settings are given.
+func usesServiceSettings(f *pflag.FlagSet) bool {
 	if _, hasOtherFile := os.LookupEnv(EnvName("config")); hasOtherFile || f.NFlag() > 0 {
 		return false
 	}

@@ -17,9 +17,9 @@ var sharedSettings = []string{
 	"request-timeout", "http-plain", "trusted-proxies",
 }
 
-// sharedFile lies beside the authority's file, and has the public half of the recovery key. The secret half never
-// travels: it opens the copies of the shop.
-const sharedFile = "recovery.pub"
+// recoveryPublicFile lies beside the authority's file, and has the public half of the recovery key. The secret
+// half never travels: it opens the copies of the shop.
+const recoveryPublicFile = "recovery.pub"
 
 // enrolment returns the server that gives a new host the cluster's settings and keys, if the host shows a token of
 // `parterre member token`. It returns nil for a node without --authority.
@@ -66,14 +66,14 @@ func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 		s.Files[filepath.Base(server.ArchiveKey)] = string(keys)
 	}
 
-	publicKey, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), sharedFile))
+	publicKey, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), recoveryPublicFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
 	}
 	if err != nil {
 		return s, err
 	}
-	s.Files[sharedFile] = string(publicKey)
+	s.Files[recoveryPublicFile] = string(publicKey)
 	return s, nil
 }
 

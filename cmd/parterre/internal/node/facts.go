@@ -120,6 +120,6 @@ func (c *Config) sendsCopies() bool {
 	if c.Authority == "" {
 		return false
 	}
-	_, err := os.Stat(filepath.Join(filepath.Dir(c.Authority), sharedFile))
+	_, err := os.Stat(filepath.Join(filepath.Dir(c.Authority), recoveryPublicFile))
 	return err == nil
 }

@@ -8,7 +8,7 @@ import (
 
 func TestAdviceAboutBackups(t *testing.T) {
 	dir, now := t.TempDir(), time.Now()
-	writeFile(t, filepath.Join(dir, sharedFile), "")
+	writeFile(t, filepath.Join(dir, recoveryPublicFile), "")
 	byHand, bySetup := Config{Archive: "file:///b"}, Config{Archive: "file:///b", Authority: dir + "/authority.pem"}
 	never, lately, early := time.Time{}, now.Add(-179*time.Minute), now.Add(-3*time.Hour)
 	for name, c := range map[string]struct {

@@ -21,7 +21,7 @@ func (c *Config) obstacles(ports map[string]*certificates) (found []string) {
 
 	for _, port := range inUse(ports) {
 		config := port.current.Load()
-		if err := doubt(config); err != nil {
+		if err := checkAcceptable(config); err != nil {
 			found = append(found, fmt.Sprintf("clients or peers will refuse %s: %v", port.files[0], err))
 		}
 		if port.port == "http" && c.AdvertiseHTTP == "" {

@@ -12,18 +12,18 @@ const (
 	exitWrongSettings = 78 // EX_CONFIG
 )
 
-// notYet is a possibly temporary error of a file that a setting names: a disk is full or not mounted, or a certificate
-// is being written.
-type notYet struct{ error }
+// temporaryError is an error of a file that a setting names, which may go away by itself: a disk is full or not
+// mounted, or a certificate is being written.
+type temporaryError struct{ error }
 
-func (e notYet) Unwrap() error { return e.error }
+func (e temporaryError) Unwrap() error { return e.error }
 
-// mayPass marks an error as notYet; nil stays nil.
-func mayPass(err error) error {
+// markTemporary marks an error as temporaryError; nil stays nil.
+func markTemporary(err error) error {
 	if err == nil {
 		return nil
 	}
-	return notYet{err}
+	return temporaryError{err}
 }
 
 // sysexitOf returns exitTryAgain if all errors may be temporary, or else exitWrongSettings.
@@ -36,7 +36,7 @@ func sysexitOf(err error) int {
 		return exitTryAgain
 	}
 
-	if _, ok := errors.AsType[notYet](err); ok {
+	if _, ok := errors.AsType[temporaryError](err); ok {
 		return exitTryAgain
 	}
 	return exitWrongSettings
