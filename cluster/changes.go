@@ -98,7 +98,7 @@ func (n *Node) fillJournals() {
 // fill asks one peer after the other for the first part of a gap, until one has it.
 func (n *Node) fill(part *partition, gap journal.Gap) bool {
 	for _, p := range n.members().peers {
-		err := n.fillFrom(p.member, part, gap)
+		err := n.fillFrom(p.member.Node, part, gap)
 		switch {
 		case err == nil:
 			n.log.Info("fetched missing changes from a peer", "partition", part.id, "peer", p.member.Node,
@@ -114,11 +114,11 @@ func (n *Node) fill(part *partition, gap journal.Gap) bool {
 }
 
 // fillFrom fetches the first part of a gap from one peer, on a connection of its own.
-func (n *Node) fillFrom(peer raftlog.Member, part *partition, gap journal.Gap) error {
+func (n *Node) fillFrom(node string, part *partition, gap journal.Gap) error {
 	ctx, cancel := context.WithTimeout(n.ctx, fillTimeout)
 	defer cancel()
 
-	conn, err := n.dial(ctx, peer, peerport.KindFill)
+	conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)}, peerport.KindFill)
 	if err != nil {
 		return err
 	}

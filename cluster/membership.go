@@ -113,7 +113,7 @@ func (n *Node) setMembers(list *memberList) {
 			p = old.byName[m.Node]
 		}
 		if p == nil {
-			p = &peer{member: raftlog.Member{Node: m.Node, Peer: m.Peer}, poke: make(chan struct{}, 1)}
+			p = &peer{member: raftlog.Member{Node: m.Node}, poke: make(chan struct{}, 1)}
 			p.ctx, p.cancel = context.WithCancel(n.ctx)
 			added = append(added, p)
 		}
@@ -185,7 +185,7 @@ const abandonAfter = 100 * time.Millisecond
 
 // peer is another member and the link to it.
 type peer struct {
-	member raftlog.Member
+	member raftlog.Member // has no address, since a member can move: see Node.peerOf
 	link   *link.Client
 	poke   chan struct{}   // asks for an exchange now
 	apart  time.Duration   // added to this peer's pauses; only in a simulator, see gossipApart

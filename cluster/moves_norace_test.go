@@ -69,6 +69,32 @@ func TestAllMembersMoveAtOnce(t *testing.T) {
 	decided(t, c.Node(2), clustertest.Hold("opening", "S-2"), seatmap.CodeOK)
 }
 
+// The node starts with the old addresses in its member list, and must not keep them for fetching changes.
+func TestLostChangesComeFromAPeerThatHasMoved(t *testing.T) {
+	c := clustertest.Start(t, 3, clustertest.Partitions(1))
+	c.MakeEvent("opening", 10)
+	holdSeats(t, c.Node(0), 0, 5)
+	before := waitSameChanges(t, c, 0)
+	if err := c.Node(1).Snapshot(within(t, long)); err != nil { // so the node cannot replay the changes from its log
+		t.Fatal(err)
+	}
+
+	stopAll(c)
+	if err := os.RemoveAll(filepath.Join(c.Dir(1), "partitions", "0", "changes")); err != nil {
+		t.Fatal(err)
+	}
+	var now []raftlog.Member
+	for i, old := range c.Config(0).Members {
+		listenAt(t, old.Peer) // so no node gets this address again
+		now = append(now, raftlog.Member{Node: old.Node, Peer: c.Move(i, "127.0.0.1")})
+	}
+	startMoved(t, c, now)
+
+	if after := waitSameChanges(t, c, 0); len(after) != len(before) {
+		t.Errorf("%d entries, then %d", len(before), len(after))
+	}
+}
+
 func stopAll(c *clustertest.Cluster) {
 	for i := range c.Nodes() {
 		c.Stop(i)

@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"fmt"
+	"net"
 	"testing"
 
 	"github.com/parterre/parterre/actors/feature"
@@ -33,6 +34,17 @@ func waitAt(c *clustertest.Cluster, want ...raftlog.Member) {
 			})
 		}
 	}
+}
+
+// listenAt occupies an address until the test ends, and never answers.
+func listenAt(t *testing.T, address string) net.Listener {
+	t.Helper()
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	return l
 }
 
 func TestAMoveThatWouldCutAMemberOffIsRefused(t *testing.T) {
