@@ -67,9 +67,11 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 		return "", err
 	}
 
-	writeErr := m.write(s.Dir)
-	removeErr := os.Remove(filepath.Join(s.Dir, unfinishedFile))
-	return m.Cluster, errors.Join(writeErr, removeErr)
+	// After a failed write the mark stays, so that the next attempt accepts the directory.
+	if err := m.write(s.Dir); err != nil {
+		return "", err
+	}
+	return m.Cluster, os.Remove(filepath.Join(s.Dir, unfinishedFile))
 }
 
 // succeededBy returns the first member list of a new cluster, with one node and a higher version than any directory
