@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -180,6 +181,36 @@ func TestTheQueueIsBoundedInBytesToo(t *testing.T) {
 				t.Error(b.Err)
 			}
 		}
+	})
+}
+
+// countedRefusals is a counter that a test can read.
+type countedRefusals struct {
+	prometheus.Counter
+	count int
+}
+
+func (c *countedRefusals) Inc() { c.count++ }
+
+func TestEachBatchThatAFullQueueRefusesIsCountedOnce(t *testing.T) {
+	withProposer(t, 1, func(p *proposer, _ *fakeRaft) {
+		refusals := &countedRefusals{}
+		p.metrics.overloaded = refusals
+		inFlight := submit(t, p, reads("x", 1))
+		synctest.Wait()
+		queued := submit(t, p, reads("y", 1))
+
+		for name, b := range map[string]*Batch{"a read": reads("z", 1), "a large chart": chart(preEncodeBytes)} {
+			refusals.count = 0
+			if err := p.submit(b, false); !errors.Is(err, ErrOverloaded) {
+				t.Errorf("%s: %v", name, err)
+			}
+			if refusals.count != 1 {
+				t.Errorf("%s was counted %d times", name, refusals.count)
+			}
+		}
+		<-inFlight
+		<-queued
 	})
 }
 
