@@ -22,7 +22,7 @@ type Event struct {
 	// venue changes only when the event is moved to another chart.
 	venue atomic.Pointer[venue]
 
-	// Set at creation; these fields never change.
+	// Set at creation. Only SetBack changes madeMillis; identity follows it and the venue.
 	createKey   seatmap.Key // idempotency key of the command that created the event
 	fingerprint [32]byte    // of that command: see creationFingerprint
 	bornAt      uint64      // revision right after creation

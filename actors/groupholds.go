@@ -83,7 +83,6 @@ func (g *groupHolds) put(sum *stateSum, h *groupHold) {
 	g.count(h, 1)
 }
 
-// count adds n to the number of open holds, if h is open.
 func (g *groupHolds) count(h *groupHold, n int) {
 	if !h.ended {
 		g.open += n

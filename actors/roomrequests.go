@@ -51,7 +51,7 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 	switch {
 	case refusal.Code != seatmap.CodeOK:
 	case q.Op == waitroom.OpDelete && a.rooms.hasDeletedFor(q): // a retry succeeds, and deletes nothing
-	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // a change of single settings creates no room
+	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // only whole settings create a room
 		return a.createRoom(nowMillis, q, answer)
 	case room == nil, q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round:
 		answer.Code = waitroom.CodeNoRoom

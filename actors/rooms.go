@@ -40,7 +40,6 @@ func (s *rooms) in(slots slotSet) iter.Seq2[uint8, *waitroom.Room] {
 	}
 }
 
-// named returns the slots of the named rooms.
 func (s *rooms) named() slotSet { return s.used &^ generalRoom }
 
 // find returns the room of that name, or nil. The general room's name is empty.

@@ -13,7 +13,6 @@ type board[T any] struct {
 	changed chan struct{}
 }
 
-// current returns the newest value.
 func (b *board[T]) current() (v T) {
 	if shown := b.value.Load(); shown != nil {
 		v = *shown

@@ -273,7 +273,6 @@ type position struct {
 	dataBytes, count, segments int // of the last draft
 }
 
-// mark returns the queue's current position.
 func (q *queue) mark() position {
 	p := position{drafts: len(q.drafts), commands: q.commands, bytes: q.bytes}
 	if p.drafts > 0 {

@@ -21,7 +21,6 @@ const (
 	arenaOffsetBits  = 16
 	arenaChunkBytes  = 1 << arenaOffsetBits
 	arenaFirstChunk  = 1 << 9
-	maxArenaChunks   = 1 << (32 - arenaOffsetBits)
 	arenaIdleGarbage = 16 << 10 // less garbage than this is left alone
 	// maxTextBytes bounds the live strings of one event; with as much garbage they fit into the arena's numbers.
 	maxTextBytes = 1 << 30

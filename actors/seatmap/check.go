@@ -378,7 +378,6 @@ func (m *Map) checkTombstones() error {
 	return nil
 }
 
-// broken returns an error that wraps ErrBroken.
 func broken(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrBroken, fmt.Sprintf(format, args...))
 }

@@ -59,11 +59,11 @@ func (m *Map) setMoved(v *moved) {
 
 // replayBefore answers a request whose key the previous map knows. The answer is the same, except that it has the
 // current state of the hold or order.
-func (m *Map) replayBefore(d *decision, answered bool) bool {
+func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 	if m.moved == nil {
 		return false
 	}
-	if known := m.moved.before.replay(d, answered); !known {
+	if known := m.moved.before.replay(d, wantsAnswer); !known {
 		return false
 	}
 

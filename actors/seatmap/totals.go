@@ -31,7 +31,7 @@ func (m *Map) checkNewTotal(d *decision, p *picks) Code {
 		return CodeOK
 	}
 
-	// The partition sets GroupTotal if the sum is not the expected one. Each event then remembers the group's refusal.
+	// The partition sets GroupTotal if the sum is not the expected one. The first event then remembers the refusal.
 	if sum := d.req.BoxOffice.GroupTotal; sum.Said() {
 		return d.checkTotal(sum.Units())
 	}

@@ -69,7 +69,7 @@ func TestOnlyABuyerWhoStillWaitsGetsTheSameNumber(t *testing.T) {
 	if got := c.join(0, greedy, 0, greedy); !slices.Equal(got, []uint64{0, 1, 2, 1}) {
 		t.Errorf("before the opening: %v", got)
 	}
-	c.ask(Request{Op: OpJoin, Count: 3 * maxAsk})
+	c.ask(Request{Op: OpJoin, Count: 3 * minAsk})
 	far := c.join(patient)[0]
 	c.open()
 	if got := c.join(patient, greedy, greedy); !slices.Equal(got, []uint64{far, far + 1, far + 1}) {

@@ -16,7 +16,7 @@ const (
 	arrivedMillis  = 5_000  // for a visitor who has just joined, since a page polls at once
 	presentMillis  = 90_000 // a visitor who answered counts as present for this long
 	refreshMillis  = 60_000 // a visitor is asked again when only this much of presentMillis is left
-	maxAsk         = 4_096  // least number of places of a line that are asked together
+	minAsk         = 4_096  // least number of places of a line that are asked together
 	askEveryMillis = 1_000
 	enoughPresent  = 2_048 // asking pauses while this many visitors wait to be called
 	maxCall        = 16_384
@@ -140,7 +140,7 @@ func (r *Room) askLanes() {
 	for i := range r.lanes[:r.laneCount()] {
 		if at, ok := r.lanes[i].asksAtMillis(); ok && at <= r.nowMillis {
 			r.lanes[i].askedMillis = r.nowMillis
-			r.ask(uint8(i), max(maxAsk, uint64(r.freePlaces())), r.answerPeriod())
+			r.ask(uint8(i), max(minAsk, uint64(r.freePlaces())), r.answerPeriod())
 		}
 	}
 }

@@ -112,7 +112,7 @@ func CheckKeys(ctx context.Context, from Store, cluster string, partition uint32
 		return hasObjects, err
 	}
 	if hasObjects {
-		return hasObjects, nil
+		return true, nil
 	}
 	return openNewest(ctx, from, dir+"/log")
 }
