@@ -86,8 +86,18 @@ func (r *Restore) prepare(ctx context.Context) (err error) {
 }
 
 // checkNoDatabaseRestore returns an error if a restore of the database is unfinished, which keeps the shop stopped.
-func checkNoDatabaseRestore() error {
-	files, _ := server.FindShopFiles() // a server without a shop has no such restore
+func checkNoDatabaseRestore() error { return checkNoRestoreMark(server.FindShopFiles) }
+
+// checkNoRestoreMark looks for the mark of an unfinished restore beside the database that find returns.
+func checkNoRestoreMark(find func() (server.ShopFiles, error)) error {
+	files, err := find()
+	if errors.Is(err, fs.ErrNotExist) { // a server without the shop's settings has no such restore
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
 	if files.Database != "" && server.Exists(files.Database+unfinishedSuffix) {
 		return errors.New("a restore of the database is unfinished: first run `sudo parterre-shop restore`")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
@@ -56,5 +57,32 @@ func TestAnArchiveSetByHandExpectsNoCopies(t *testing.T) {
 	}
 	if !expectsCopies("s3://b", true) || !expectsCopies("", false) {
 		t.Error("missing copies cause no warning")
+	}
+}
+
+func TestASetupStopsUnlessItKnowsThatNoRestoreIsUnfinished(t *testing.T) {
+	dir := t.TempDir()
+	whole := server.ShopFiles{Database: filepath.Join(dir, "whole.db")}
+	marked := server.ShopFiles{Database: filepath.Join(dir, "marked.db")}
+	if err := os.WriteFile(marked.Database+unfinishedSuffix, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, noShop := server.ReadSettings(filepath.Join(dir, "shop.yaml"))
+	_, unreadable := server.ReadVariables(dir) // not even root can read a directory as a file
+
+	for name, c := range map[string]struct {
+		files server.ShopFiles
+		err   error
+		stops bool
+	}{
+		"no shop":              {err: noShop},
+		"no restore":           {files: whole},
+		"unfinished restore":   {files: marked, stops: true},
+		"unreadable variables": {files: whole, err: unreadable, stops: true},
+	} {
+		err := checkNoRestoreMark(func() (server.ShopFiles, error) { return c.files, c.err })
+		if (err != nil) != c.stops {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
