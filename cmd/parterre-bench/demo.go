@@ -112,9 +112,12 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 		}
 		fmt.Fprintf(std.Out, "half of it is sold (%d places): %s\n", sale.Sold(), what)
 
-		err = k.wait(ctx)
+		if err := k.wait(ctx); err != nil {
+			killed <- err
+			return
+		}
 		fmt.Fprintln(std.Out, "the killed node is back and has caught up")
-		killed <- err
+		killed <- nil
 	}
 
 	selling, sold := context.WithCancel(ctx)

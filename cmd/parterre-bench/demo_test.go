@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -25,6 +26,21 @@ func TestTheDemoHoldsEveryPromiseWithALeaderKilledHalfWay(t *testing.T) {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in:\n%s", want, out.String())
 		}
+	}
+}
+
+func TestTheDemoDoesNotReportANodeAsBackThatFailsToRestart(t *testing.T) {
+	// A node has the same arguments at each start, so mkdir fails at its second start.
+	script := fmt.Sprintf("#!/bin/sh\nmkdir \"$0.$(echo \"$@\" | cksum)\" && exec '%s' \"$@\"\n", nodeProgram(t))
+	node := filepath.Join(t.TempDir(), "parterre")
+	if err := os.WriteFile(node, []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PARTERRE", node)
+
+	code, out, errs := call(t, "demo", "--seats", "1200", "--buyers", "24")
+	if code != cli.ExitFailure || !strings.Contains(out, "killed with SIGKILL") || strings.Contains(out, "is back") {
+		t.Errorf("exit code %d\n%s\n%s", code, out, errs)
 	}
 }
 
