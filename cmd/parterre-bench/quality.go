@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,10 +21,12 @@ type qualityConfig struct {
 	rounds int
 	insist bool
 	out    string
+
+	compare func(quality.Options) (*chart.Document, []*quality.Result, error) // tests replace it
 }
 
 func newQuality(std cli.Streams) *cobra.Command {
-	c := qualityConfig{}
+	c := qualityConfig{compare: quality.Compare}
 	cmd := &cobra.Command{
 		Use:   "quality",
 		Short: "Compare the seating of best available and greedy allocators, with the same crowd and venue",
@@ -53,11 +56,11 @@ func runQuality(c qualityConfig, std cli.Streams) error {
 	for i := range runs {
 		o := quality.Options{Venue: c.venue, Crowd: c.venue.Seed + uint64(i), Insist: c.insist}
 		o.Venue.Seed = o.Crowd
-		d, results, err := quality.Compare(o)
+		d, results, err := c.compare(o)
+		if errors.Is(err, venue.ErrKind) || errors.Is(err, venue.ErrSeats) {
+			return err // a mistake in the call: the venue cannot be made
+		}
 		if err != nil {
-			if d == nil {
-				return err // a mistake in the call: the venue cannot be made
-			}
 			return cli.Fail(cli.ExitFailure, err)
 		}
 

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/bench/quality"
 	"github.com/parterre/parterre/cmd/cli"
 )
@@ -60,5 +62,16 @@ func TestBenchQualityTellsMistakesFromFailures(t *testing.T) {
 		if code, _, errs := call(t, append([]string{"quality"}, test.args...)...); code != test.want {
 			t.Errorf("%v: exit code %d, want %d (%s)", test.args, code, test.want, errs)
 		}
+	}
+}
+
+// No flag makes a sale fail: only a fault of an allocator or of the seat map does.
+func TestBenchQualityReportsAFailedSaleAsAFailure(t *testing.T) {
+	c := qualityConfig{rounds: 1, compare: func(quality.Options) (*chart.Document, []*quality.Result, error) {
+		return nil, nil, errors.New("quality: a hold was refused")
+	}}
+	err := runQuality(c, cli.Streams{Out: t.Output()})
+	if coded, ok := errors.AsType[*cli.Error](err); !ok || coded.Code != cli.ExitFailure {
+		t.Errorf("%v lacks the exit code of a failure", err)
 	}
 }
