@@ -118,17 +118,24 @@ func (r *restoring) checkAndUnpack(ctx context.Context) error {
 	if err != nil {
 		return server.Unchanged(err)
 	}
+	return r.unpackWithProgress(ctx, unpack, r.saveProgress)
+}
 
+// unpackWithProgress calls unpack, and stores the progress with save before and after it.
+func (r *restoring) unpackWithProgress(ctx context.Context, unpack setupWork, save func() error) error {
 	// The progress is stored before the first change, so that the next run knows the files on this host as its own.
-	if err := r.saveProgress(); err != nil {
-		return err
+	if err := save(); err != nil {
+		return server.Unfinished(err)
 	}
 	if err := unpack(ctx); err != nil {
 		return server.Unfinished(err)
 	}
 
 	r.progress.IsUnpacked = true
-	return r.saveProgress()
+	if err := save(); err != nil {
+		return server.Unfinished(err)
+	}
+	return nil
 }
 
 // inTurn does pieces of work until one fails.
