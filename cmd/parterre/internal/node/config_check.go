@@ -56,7 +56,7 @@ func (c *Config) checkChoices() (errs []error) {
 			errs = append(errs, FlagError("record", "%w", err))
 		}
 	}
-	if c.AccessLog != "" {
+	if c.AccessLog != "" && c.AccessLog != "-" { // "-" is standard output
 		if err := c.writable(filepath.Dir(c.AccessLog)); err != nil {
 			errs = append(errs, FlagError("access-log", "%w", err))
 		}

@@ -334,3 +334,25 @@ func TestTheCheckWritesOnlyWhereTheNodeWill(t *testing.T) {
 		t.Errorf("the working directory has changed (%v)", err)
 	}
 }
+
+func TestAnAccessLogOnStandardOutputNeedsNoWorkingDirectory(t *testing.T) {
+	c := DefaultConfig()
+	c.Node = "n1"
+	c.Data = t.TempDir()
+
+	// Root can write to a directory without the permission, but not to a removed directory.
+	removed := t.TempDir()
+	t.Chdir(removed)
+	if err := os.Remove(removed); err != nil {
+		t.Fatal(err)
+	}
+
+	c.AccessLog = "-"
+	if err := c.Validate(); err != nil {
+		t.Error(err)
+	}
+	c.AccessLog = "access.log"
+	if err := c.Validate(); err == nil {
+		t.Error("a file in the working directory is accepted")
+	}
+}
