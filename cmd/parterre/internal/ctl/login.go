@@ -13,6 +13,7 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"golang.org/x/oauth2"
 
 	"github.com/parterre/parterre/cmd/cli"
@@ -36,7 +37,8 @@ func newLogin(std cli.Streams) *cobra.Command {
 		Use:   "login",
 		Short: "Sign in with the provider that the nodes were given by --oidc-issuer",
 		Long: "Sign in with the provider that the nodes were given by --oidc-issuer. Commands that ask nodes then do so in your\n" +
-			"name, unless they have an API key. Flags that you omit keep their values from the last login.",
+			"name, unless they have an API key. Flags that you omit keep their values from the last login.\n" +
+			"The client secret is kept only for the same issuer and client.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return l.run(cmd) },
 	}
@@ -54,11 +56,8 @@ func newLogin(std cli.Streams) *cobra.Command {
 }
 
 func (l *login) run(cmd *cobra.Command) error {
-	// If the flags name no provider, the settings of the last login are used, without its tokens.
-	if last, err := readSession(); err == nil && l.Issuer == "" && l.Client == "" {
-		last.IDToken = ""
-		last.RefreshToken = ""
-		l.session = *last
+	if last, err := readSession(); err == nil {
+		l.keepOmitted(cmd.Flags(), last)
 	}
 
 	if l.Client == "" {
@@ -76,6 +75,28 @@ func (l *login) run(cmd *cobra.Command) error {
 	}
 	fmt.Fprintf(l.std.Err, "You are signed in as %s.\n", name)
 	return nil
+}
+
+// keepOmitted takes the values of omitted flags from the last login. It takes no tokens.
+func (l *login) keepOmitted(f *pflag.FlagSet, last *session) {
+	if !f.Changed("issuer") {
+		l.Issuer = last.Issuer
+	}
+	if !f.Changed("client") {
+		l.Client = last.Client
+	}
+	if !f.Changed("scopes") {
+		l.Scopes = last.Scopes
+	}
+	if !f.Changed("acr") {
+		l.ACR = last.ACR
+	}
+
+	// A secret belongs to one client of one provider, and must not be sent to another provider.
+	isSameClient := l.Issuer == last.Issuer && l.Client == last.Client
+	if !f.Changed("client-secret") && isSameClient {
+		l.ClientSecret = last.ClientSecret
+	}
 }
 
 // signIn gets the tokens and stores the session. It returns the user's e-mail address, or else the user's ID at the

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -97,6 +98,53 @@ func TestCommandsUseTheSignedInUsersToken(t *testing.T) {
 	}
 	if left, err := filepath.Glob(filepath.Join(filepath.Dir(file), "*")); err != nil || len(left) > 0 {
 		t.Errorf("logout has left %v (%v)", left, err)
+	}
+}
+
+func TestALoginKeepsTheValuesOfOmittedFlags(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("XDG_CONFIG_HOME", home)
+	p := signintest.Start(t)
+	other := signintest.Start(t)
+
+	for _, c := range []struct {
+		flags  []string
+		change func(want *session)
+	}{
+		{nil, func(*session) {}},
+		{[]string{"--acr", "mfa"}, func(s *session) { s.ACR = "mfa" }},
+		{[]string{"--acr", ""}, func(s *session) { s.ACR = "" }},
+		{[]string{"--scopes", "profile"}, func(s *session) { s.Scopes = []string{"profile"} }},
+		{[]string{"--client-secret", "new"}, func(s *session) { s.ClientSecret = "new" }},
+		{[]string{"--issuer", p.URL}, func(*session) {}},
+		{[]string{"--client", "parterre"}, func(*session) {}},
+		{[]string{"--issuer", other.URL}, func(s *session) {
+			s.Issuer = other.URL
+			s.ClientSecret = ""
+		}},
+	} {
+		t.Run(strings.Join(c.flags, " "), func(t *testing.T) {
+			want := session{
+				Issuer: p.URL, Client: "parterre", ClientSecret: "old", Scopes: []string{"groups"}, ACR: "gold",
+			}
+			if err := want.write(); err != nil {
+				t.Fatal(err)
+			}
+			c.change(&want)
+
+			signInAt(t, c.flags...)
+			got, err := readSession()
+			if err != nil {
+				t.Fatal(err)
+			}
+			settings := session{
+				Issuer: got.Issuer, Client: got.Client, ClientSecret: got.ClientSecret, Scopes: got.Scopes, ACR: got.ACR,
+			}
+			if !reflect.DeepEqual(settings, want) {
+				t.Errorf("got %+v, want %+v", settings, want)
+			}
+		})
 	}
 }
 
