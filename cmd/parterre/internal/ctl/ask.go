@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/url"
@@ -169,7 +170,8 @@ func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Cl
 	// After retries, an error can have both a node's refusal and the failure of the last attempt to reach a node.
 	_, wasRefused := errors.AsType[*client.Problem](err)
 	_, wasUnanswered := errors.AsType[*url.Error](err)
-	if wasRefused && !wasUnanswered {
+	_, isLocal := errors.AsType[*fs.PathError](err) // a file has failed, such as standard output on a full disk
+	if (wasRefused || isLocal) && !wasUnanswered {
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {

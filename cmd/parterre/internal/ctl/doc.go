@@ -7,7 +7,7 @@
 //	sign     with the key of --key-file or PARTERRE_KEY; at --endpoints also as the user of `parterre login`
 //	ask      through package httpapi/client, within --timeout
 //	print    a table, or JSON with --output json
-//	exit     with 1 if a node refused, and with 3 if no node answered
+//	exit     with 1 if a node refused or a local file failed, and with 3 if no node answered
 //
 // # Files
 //

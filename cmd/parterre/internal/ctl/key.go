@@ -137,8 +137,11 @@ func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string,
 
 	fmt.Fprintf(c.std.Err, "The key %s allows: %s.\nThis is its secret, which is shown only now:\n", made.Key,
 		strings.Join(allowed(made), "; "))
-	_, err = fmt.Fprintln(out, made.Secret)
-	return err
+	if _, err := fmt.Fprintln(out, made.Secret); err != nil {
+		return cli.Fail(cli.ExitFailure, fmt.Errorf("the key %s is made, but its secret could not be written: %w\n"+
+			"Revoke the key, and make it again", made.Key, err))
+	}
+	return nil
 }
 
 // unknownKey is the code with which a node answers a request about a key that does not exist.
