@@ -3,7 +3,6 @@ package cluster_test
 import (
 	"fmt"
 	"net"
-	"slices"
 	"testing"
 
 	"github.com/parterre/parterre/actors/feature"
@@ -46,37 +45,6 @@ func listenAt(t *testing.T, address string) net.Listener {
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	return l
-}
-
-// The survivor got new addresses while it was stopped, and never ran again, so its member list has the old addresses.
-func TestARecoveryLooksForMembersAtTheirNewAddressesToo(t *testing.T) {
-	c := clustertest.Start(t, 1)
-	c.Stop(0)
-	atOld := listenAt(t, c.Config(0).Members[0].Peer)
-	atNew := listenAt(t, "127.0.0.1:0")
-	now := []raftlog.Member{{Node: "n1", Peer: atNew.Addr().String()}}
-	if err := cluster.Readdress(c.Dir(0), now); err != nil {
-		t.Fatal(err)
-	}
-
-	r, all := remains(t, c)
-	defer cluster.CloseRebuilt(all)
-	if got := r.Members(); !slices.Equal(got, now) {
-		t.Errorf("the members are %v, want %v", got, now)
-	}
-
-	wantAnswer := func(where string) {
-		t.Helper()
-		if there := r.Answering(t.Context()); !slices.Equal(there, []string{"n1"}) {
-			t.Errorf("n1 answers at %s, and counted as there are %v", where, there)
-		}
-	}
-	wantAnswer("both addresses")
-	_ = atOld.Close()
-	wantAnswer("its new address")
-	_ = atNew.Close()
-	listenAt(t, atOld.Addr().String())
-	wantAnswer("its old address")
 }
 
 func TestAMoveThatWouldCutAMemberOffIsRefused(t *testing.T) {

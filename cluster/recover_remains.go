@@ -14,7 +14,6 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/raftlog"
@@ -30,7 +29,6 @@ import (
 // can be made from it, which other nodes then join. The caller must close it.
 type Remains struct {
 	meta    *meta       // taken from the directory with the newest member list
-	moves   moves       // new addresses from all directories, which the member list may not have yet
 	node    string      // the node of the first directory
 	owner   fs.FileInfo // owner of the first directory; nil for an archive
 	open    func(partition uint32, untilMillis int64) (*partitionRemains, error)
@@ -70,7 +68,7 @@ func OpenRemains(dirs []string, keys *disk.Keys, logger *slog.Logger) (_ *Remain
 	return r, nil
 }
 
-// add locks one directory and reads its moves. It takes its metadata if it has the newest member list so far.
+// add locks one directory, and takes its metadata if it has the newest member list so far.
 func (r *Remains) add(dir string) error {
 	m, err := readMeta(dir)
 	if err != nil {
@@ -104,14 +102,6 @@ func (r *Remains) add(dir string) error {
 	}
 	if r.meta == nil || r.meta.members().Version < m.members().Version {
 		r.meta = m
-	}
-
-	data := &dataDir{dir: dir}
-	if err := data.readMoves(); err != nil {
-		return err
-	}
-	if pending := data.moves.Load(); pending != nil {
-		r.moves = append(r.moves, *pending...)
 	}
 	return nil
 }
@@ -229,11 +219,11 @@ func (r *Remains) Cluster() string { return r.meta.Cluster }
 // Node returns the name of the first directory's node.
 func (r *Remains) Node() string { return r.node }
 
-// Members returns the members in the newest surviving list, at their current addresses.
+// Members returns the members in the newest surviving list.
 func (r *Remains) Members() []raftlog.Member {
 	var all []raftlog.Member
 	for _, m := range r.meta.members().Members {
-		all = append(all, raftlog.Member{Node: m.Node, Peer: r.moves.of(m.Node, m.Peer)})
+		all = append(all, raftlog.Member{Node: m.Node, Peer: m.Peer})
 	}
 	return all
 }
@@ -248,31 +238,22 @@ func (r *Remains) Answering(ctx context.Context) []string {
 	defer cancel()
 
 	members := r.meta.members().Members
-	answers := make([]atomic.Bool, len(members))
+	names := make([]string, len(members))
 	var wg sync.WaitGroup
 	for i, m := range members {
 		if m.Role != RoleVoter {
 			continue
 		}
-		// A member may not have followed a move that the cluster never adopted, so both addresses count.
-		for _, peer := range slices.Compact([]string{m.Peer, r.moves.of(m.Node, m.Peer)}) {
-			endsProcess.GoIn(&wg, func() {
-				conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", peer)
-				if err != nil {
-					return
-				}
-				answers[i].Store(true)
-				_ = conn.Close()
-			})
-		}
+		endsProcess.GoIn(&wg, func() {
+			conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer)
+			if err != nil {
+				return
+			}
+			names[i] = m.Node
+			_ = conn.Close()
+		})
 	}
 	wg.Wait()
 
-	var names []string
-	for i, m := range members {
-		if answers[i].Load() {
-			names = append(names, m.Node)
-		}
-	}
-	return names
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
