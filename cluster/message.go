@@ -20,7 +20,6 @@ type message struct {
 	Samples json.RawMessage `json:"samples,omitempty"`
 }
 
-// reply is the answer to a message.
 type reply struct {
 	Report *report `json:"report,omitempty"`
 	Error  string  `json:"error,omitempty"`

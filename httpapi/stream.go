@@ -258,7 +258,6 @@ func poke(c chan struct{}) {
 	}
 }
 
-// emptyBatch returns an empty batch.
 func (s *stream) emptyBatch() (b *batch) {
 	select {
 	case b = <-s.spares:

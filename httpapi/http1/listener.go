@@ -72,7 +72,6 @@ type Listener struct {
 	conns map[int]*conn // by file descriptor
 }
 
-// accepted is a result of Accept.
 type accepted struct {
 	conn net.Conn
 	err  error
