@@ -175,10 +175,11 @@ func FindShopFiles() (ShopFiles, error) {
 	if err != nil {
 		return ShopFiles{}, err
 	}
-
-	// Partial result: if the variables cannot be read, the files are still found by the settings. The shop's check for
-	// an unfinished restore ignores the error, and uses them.
 	variables, err := ReadVariables(ShopEnvironment)
+	if err != nil {
+		return ShopFiles{}, err
+	}
+
 	beside := strings.TrimSuffix(ShopSettings, ".yaml")
 	files := ShopFiles{Keys: inShopData(cmp.Or(settings["keys"], beside+".keys"))}
 	database := cmp.Or(variables["PARTERRE_SHOP_DATABASE"], settings["database"], beside+".db")
@@ -186,7 +187,7 @@ func FindShopFiles() (ShopFiles, error) {
 		file, _, _ := strings.Cut(database, "?")
 		files.Database = inShopData(file)
 	}
-	return files, err
+	return files, nil
 }
 
 func inShopData(file string) string {
