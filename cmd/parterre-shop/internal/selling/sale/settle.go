@@ -16,35 +16,46 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// settle makes the money agree with what the core has sold.
+// settle makes the money agree with what the core has sold. It works from the present orders and the present payment,
+// and not from the change that led to it. So it may run any number of times, and a crash at any line only repeats it.
 func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	// An interrupted change of seats or types is finished first, since it may change what the orders cost.
 	if p.Lines[0].Intent.orders() > 0 {
 		return s.completeIntent(ctx, p, Settle)
 	}
-	can, err := s.canReissue(ctx, p)
-	if err != nil {
-		return jobs.Next{Step: Reissue}, err
-	}
-	if can {
-		return jobs.Next{Step: Reissue}, nil
-	}
-	sold, err := s.sold(ctx, p)
-	if err == nil {
-		p.adoptRegular(sold.orders)
-		err = s.keepRecord(ctx, p, sold)
-	}
-	if err == nil {
-		err = s.copyEnded(ctx, p, sold.orders)
-	}
+
+	canReissue, err := s.canReissue(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
+	if canReissue {
+		return jobs.Next{Step: Reissue}, nil
+	}
+
+	sold, err := s.sold(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	p.adoptRegular(sold.orders)
+
+	// A recovery relies on the record in the cluster and on the shop's copy. So both are written before money moves.
+	if err := s.keepRecord(ctx, p, sold); err != nil {
+		return jobs.Next{}, err
+	}
+	if err := s.copyEnded(ctx, p, sold.orders); err != nil {
+		return jobs.Next{}, err
+	}
+
 	if write := s.endImport(p, sold); write != nil {
 		return jobs.Next{Step: Settle, Write: write}, nil
 	}
+
+	// If the purchase gets stuck from here on, its case and its postings use these orders.
 	p.settling = sold
+
+	// A purchase without a provider has this payment, with which there is nothing to capture or to refund.
 	money := &pay.Payment{State: pay.Cancelled}
-	if p.Payer != "" { // the money is another purchase's matter
+	if p.Payer != "" { // the tickets came by a transfer, and the payer's purchase settles their money
 		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
 	}
 	if p.HasProvider() {
@@ -53,6 +64,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		}
 		sold.money = money
 	}
+
+	// A browser can change a hold until it is sold. So the sold places are checked again before money is taken.
 	var reason string
 	var wrong *Line
 	if p.mayBeUndone() && sold.places > 0 {
@@ -61,34 +74,49 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		}
 	}
 	reason = cmp.Or(reason, unpaid(p, sold, money))
+
+	dueOnline := p.leftOf(sold.total)
+	hasMoney := money.Kept() > 0
+	lacksOrders := len(sold.never) > 0
+	isUnsoldInDoubt := p.doubted > 0 && p.SoldAt == 0
 	switch {
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
-	case p.mayHaveTickets() && money.Kept() > 0 && sold.places > 0 &&
-		(len(sold.never) > 0 || money.Kept() > p.leftOf(sold.total)):
+	case p.mayHaveTickets() && hasMoney && sold.places > 0 && (lacksOrders || money.Kept() > dueOnline):
+		// A recovery has found only a part of a paid purchase. Undoing it would void tickets that the buyer may have.
 		return p.sellWhatIsLeft(sold), nil
-	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
+	case sold.hasDeletedEvent && p.Captured == 0 && hasMoney: // as after a restore from an old backup
 		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
-	case p.doubted > 0 && p.SoldAt == 0 && (sold.places == 0 || len(sold.never) > 0) && (money.Kept() > 0 || p.isSwapped):
+	case isUnsoldInDoubt && (sold.places == 0 || lacksOrders) && (hasMoney || p.isSwapped):
+		// The buyer has paid, with money or with old tickets, and a recovery could not sell the seats. Staff decide.
 		return jobs.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.notifyOfLoss)}, nil
 	case sold.hasCardInDoubt && !p.isSettledByHand:
 		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case reason != "" && p.Reason != "":
+		// The step Undo has run already, and has left the tickets valid. Another try would go round in a circle.
 		return s.stuck(ctx, p, "The order is not paid in full and cannot be cancelled, as when somebody is inside.")
 	case wrong != nil:
 		return p.undoFor(wrong, reason), nil
 	case reason != "":
 		return p.undo(reason), nil
 	}
-	if money, err = s.capture(ctx, p, t, money, p.leftOf(sold.total)); err != nil {
+
+	if money, err = s.capture(ctx, p, t, money, dueOnline); err != nil {
 		return jobs.Next{}, err
 	}
 	if money.State == pay.Arriving {
 		return s.lookAgain(p, Arriving), nil
 	}
-	if p.isSwapDue() && sold.places > 0 { // only now, so that nobody loses the old tickets with a payment that fails
-		return jobs.Next{Step: ClaimOld}, s.copyOwn(ctx, p, sold.orders)
+
+	// An exchange ends its old tickets only now, so that nobody loses them with a payment that fails. The new tickets
+	// go into the copy first, from which a recovery would sell them again.
+	if p.isSwapDue() && sold.places > 0 {
+		if err := s.copyOwn(ctx, p, sold.orders); err != nil {
+			return jobs.Next{}, err
+		}
+		return jobs.Next{Step: ClaimOld}, nil
 	}
+
 	return s.settleMoney(ctx, p, t, sold, money)
 }
 
@@ -100,15 +128,15 @@ type soldOrders struct {
 	total  int64
 	fees   int64 // the part of the total that is fees per order
 	bill   Bill
-	never  []Part       // what was never paid: events of a season that were cancelled before
-	isGone bool         // some of those parts were deleted with their event, so it is unknown whether they were sold
+	never  []Part       // the parts without an order, such as events of a season that were cancelled before the sale
 	cards  []codes.Code // the valid gift cards among the places
 	over   []string     // events that the core has forgotten, since they are long over
 	kinds  eventKinds
 	money  *pay.Payment // as it was read before anything was captured or refunded; nil = it was not
 
-	keptFeeOf      string // the event whose fee stays due for the other lines; "" = there is none
-	hasCardInDoubt bool   // the bill may still charge a cancelled gift card whose event is deleted
+	keptFeeOf       string // the event whose fee stays due for the other lines; "" = there is none
+	hasCardInDoubt  bool   // the bill may still charge a cancelled gift card whose event is deleted
+	hasDeletedEvent bool   // a part in never was deleted with its event, so it is unknown whether it was sold
 }
 
 // sold reads the purchase's orders, and the orders that were split off from them. This buyer pays for those too,
@@ -118,6 +146,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all := &soldOrders{kinds: k, of: map[*Line][]*client.Order{}}
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
@@ -126,21 +155,34 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 			}
 		}
 	}
-	if err := cmp.Or(s.addLost(ctx, p, all), s.addSharedFee(ctx, p, all)); err != nil {
+
+	if err := s.addLost(ctx, p, all); err != nil {
 		return nil, err
 	}
-	return all, s.addVAT(ctx, all.bill, p.Bill)
+	if err := s.addSharedFee(ctx, p, all); err != nil {
+		return nil, err
+	}
+	if err := s.addVAT(ctx, all.bill, p.Bill); err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 // addPart adds a part of a line to what is sold.
 func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *soldOrders) error {
-	family, err := s.family(ctx, p, l, part)
 	paysForCards := p.Payer == "" && all.kinds.isGiftCard(part.Event)
+
+	family, err := s.family(ctx, p, l, part)
+	isDeleted := client.CodeOf(err) == client.CodeUnknownEvent
 	switch {
-	case client.CodeOf(err) == client.CodeUnknownEvent && p.SoldAt == 0: // the bill is the cart's
-		all.never, all.isGone = append(all.never, part), true
-	case client.CodeOf(err) == client.CodeUnknownEvent: // the bill is empty if all was returned
-		bill, isInDoubt := p.Bill, false
+	case isDeleted && p.SoldAt == 0:
+		// The stored bill is still the cart's, and does not tell what was sold.
+		all.never = append(all.never, part)
+		all.hasDeletedEvent = true
+	case isDeleted:
+		// Deleting an event must not refund it, so the stored bill stands in. It is empty if all was returned.
+		bill := p.Bill
+		isInDoubt := false
 		if paysForCards {
 			if bill, isInDoubt, err = s.lessReturnedToCards(ctx, p, part.Event); err != nil {
 				return err
@@ -168,6 +210,7 @@ func (s *soldOrders) remember(bill Bill, event string) {
 	if s.bill.hasEvent(event) { // several parts are of one event
 		return
 	}
+
 	s.over = append(s.over, event)
 	for i := range bill {
 		if l := &bill[i]; l.Event == event {
@@ -178,10 +221,14 @@ func (s *soldOrders) remember(bill Bill, event string) {
 	}
 }
 
-// family reads an order of a line and the orders that were split off from it, and adds the purchase's own among them to
-// Reissued. The core knows the owner by the name under which the first order was held, which family replaces.
+// family reads an order of a line and the orders that were split off from it, as by a transfer or for new codes. It
+// adds the purchase's own among them to Reissued.
+//
+// The core knows the owner by the name under which the first order was held, such as a seat map's. In the returned
+// orders, the purchase's ID replaces that name.
 func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (orders []*client.Order, err error) {
-	seen, name := map[Part]bool{}, ""
+	seen := map[Part]bool{}
+	heldAs := "" // the owner's name in the core, if it is not the purchase's ID
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
 		left = left[1:]
@@ -189,6 +236,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 			continue
 		}
 		seen[next] = true
+
 		o, err := s.readOrder(ctx, p, next)
 		if client.CodeOf(err) == client.CodeUnknownOrder && p.SoldAt == 0 {
 			continue // a sold order that is missing is an error, and must not cause a refund
@@ -196,21 +244,26 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 		if err != nil {
 			return nil, err
 		}
+
+		// A line may name a stranger's order. The purchase must neither pay for that order nor own it.
 		if next == first && p.SoldAt == 0 && !p.hasOrdered(o) {
 			return nil, nil
 		}
 		if err := checkHistory(o); err != nil {
 			return nil, err
 		}
+
 		if next == first && o.Reference == p.ID && o.Buyer != p.ID {
-			name = o.Buyer
+			heldAs = o.Buyer
 		}
-		if name != "" && o.Buyer == name {
-			o.Buyer, p.hasOtherNames = p.ID, true
+		if heldAs != "" && o.Buyer == heldAs {
+			o.Buyer = p.ID
+			p.hasOtherNames = true
 		}
 		if next != first && o.Buyer == p.ID && !p.IsReissued(next.Event, next.Hold) {
 			p.Reissued = append(p.Reissued, NewOrder{next, l.ID})
 		}
+
 		orders = append(orders, o)
 		for i := range o.Removed {
 			if other := o.Removed[i].Order; other != "" {
@@ -224,27 +277,35 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 // add adds an order and those that were split off from it. They have paid fees per order once, which stay due for as
 // long as any ticket is valid. The core gives them back with the last ticket of the order that has them.
 func (s *soldOrders) add(family []*client.Order) {
-	places, charged, givenBack := 0, false, Bill(nil)
+	places := 0
+	isFeeCharged := false
+	var givenBack Bill
 	for _, o := range family {
 		places += len(o.Places)
 		s.total += o.Total
 		s.bill.addPlaces(o.Event, o.Places)
 		s.bill.addFees(o.Event, o.Fees)
+
 		for _, fee := range o.Fees {
 			if fee.Per == "order" && fee.Amount > 0 {
-				charged, s.fees = true, s.fees+fee.Amount
+				isFeeCharged = true
+				s.fees += fee.Amount
 			} else if fee.Per == "order" && fee.Each > 0 && !wasPassedOn(o) {
 				givenBack = append(givenBack, BillLine{Event: o.Event, Quantity: 1, Price: fee.Each, Kept: true, IsFee: true})
 			}
 		}
 	}
-	s.orders, s.places = append(s.orders, family...), s.places+places
-	if places == 0 || charged {
+
+	s.orders = append(s.orders, family...)
+	s.places += places
+
+	if places == 0 || isFeeCharged {
 		return
 	}
 	for i := range givenBack {
 		s.bill.add(&givenBack[i])
-		s.total, s.fees = s.total+givenBack[i].Price, s.fees+givenBack[i].Price
+		s.total += givenBack[i].Price
+		s.fees += givenBack[i].Price
 	}
 }
 
@@ -275,26 +336,32 @@ func (s *Sale) capture(
 	case money.State == pay.Authorised && total > 0:
 		return s.providerOf(p).Capture(ctx, p.key(t, "capture"), money, total)
 	case money.State == pay.Authorised || money.State == pay.Open:
-		now := *money
-		now.State = pay.Cancelled
-		return &now, s.providerOf(p).Cancel(ctx, p.key(t, "cancel"), money)
+		cancelled := *money
+		cancelled.State = pay.Cancelled
+		if err := s.providerOf(p).Cancel(ctx, p.key(t, "cancel"), money); err != nil {
+			return nil, err
+		}
+		return &cancelled, nil
 	}
 	return money, nil
 }
 
-// finish writes the tickets and the sums, and queues a mail if they have changed.
+// finish returns the last step of settling. Its transaction writes the tickets and the sums, and queues a mail if they
+// have changed.
 func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) jobs.Next {
-	next, money := jobs.Next{Step: jobs.Done}, l.money
+	next := jobs.Next{Step: jobs.Done}
 	soldAt := p.SoldAt
 	switch {
-	case soldAt > 0:
+	case soldAt > 0: // it stays sold, even if all its tickets were returned
 	case sold.places > 0:
 		soldAt = jobs.Now()
 		p.leaveOut(sold.never)
 	default:
 		next.Step = jobs.Failed
 	}
+
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	money := l.money
 	moves := p.followMoves(sold)
 	_, feesKept := sold.bill.kept()
 	sums := []any{
@@ -306,7 +373,10 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		asJSON{p.Reissued},
 		p.dates(), cmp.Or(methodOf(money), p.Method), cmp.Or(money.RefundUntilMillis, p.RefundUntil),
 	}
-	var isStale bool // the update locks the row, so this holds until the transaction ends
+
+	// A row is stale if an order has changed while this step ran: see settleAgain. The update locks the row, so the
+	// answer holds until the transaction ends.
+	var isStale bool
 	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
 		err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,
 			bill = $11, fees_kept = $12, event = $13, hold = $14, lines = $15, owed = $16, unfunded = $17,
@@ -314,8 +384,13 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 			cart_event = case event when $13 then cart_event else event end,
 			doubted = case sold_at when 0 then 0 else doubted end
 			where purchase = $1 and `+jobs.IfClaimed+` returning stale = 1`, append(step, sums...)...).Scan(&isStale)
+
+		// No row means that another worker has claimed the purchase, which package jobs learns from the count.
 		return driver.RowsAffected(store.Bit(err == nil)), store.Optional(err)
 	}
+
+	// p keeps the sums from before this step, and the writes compare them with the new sums. The tickets come first,
+	// since the answers follow them in the copy.
 	next.Write = func(tx *sql.Tx) error {
 		err := errors.Join(
 			p.writeOrders(ctx, tx, sold.orders),
@@ -332,6 +407,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		if err != nil {
 			return err
 		}
+
 		if !isStale {
 			return nil
 		}

@@ -21,22 +21,28 @@ type eventCache struct {
 
 func (s *Sale) newEventCache(ctx context.Context) (*eventCache, error) {
 	k, err := readEventKinds(ctx, s.Store)
-	return &eventCache{k, s, map[string]*catalog.Event{}}, err
+	if err != nil {
+		return nil, err
+	}
+	return &eventCache{k, s, map[string]*catalog.Event{}}, nil
 }
 
-// read returns an event. The options count for its first reading. A deleted event began long ago.
+// read returns an event. The options count only for its first reading. For a deleted event it returns an event that
+// began long ago.
 func (c *eventCache) read(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error) {
 	if e := c.known[key]; e != nil {
 		return e, nil
 	}
+
 	e, err := c.sale.Catalog.Event(ctx, key, options...)
 	if client.CodeOf(err) == client.CodeUnknownEvent {
-		e, err = &catalog.Event{Event: client.Event{StartsAt: new(time.Unix(0, 0))}}, nil
+		e = &catalog.Event{Event: client.Event{StartsAt: new(time.Unix(0, 0))}}
+	} else if err != nil {
+		return nil, err
 	}
-	if err == nil {
-		c.known[key] = e
-	}
-	return e, err
+
+	c.known[key] = e
+	return e, nil
 }
 
 // isAddOn reports whether a line accompanies tickets, and is neither a gift card nor a donation.
@@ -54,16 +60,22 @@ func (c *eventCache) follows(ctx context.Context, addOn *Line, o orderPerformanc
 	if err != nil {
 		return false, err
 	}
+
+	// An add-on without a date ends with the last ticket. Exchanged tickets do not take it along.
 	if own.StartsAt == nil && addOn.With == "" {
 		return len(o.ending) > 0 && len(o.staying) == 0, nil
 	}
+
+	// Any other add-on ends if a ticket of its evening ends or is exchanged, and no ticket of that evening stays.
 	hasEnded := false
 	for _, key := range slices.Concat(o.ending, o.exchanged, o.staying) {
 		e, err := c.read(ctx, key)
 		if err != nil {
 			return false, err
 		}
-		if key == addOn.With || own.StartsAt != nil && e.StartsAt != nil && catalog.IsSameEvening(own, e) {
+
+		isItsEvening := key == addOn.With || own.StartsAt != nil && e.StartsAt != nil && catalog.IsSameEvening(own, e)
+		if isItsEvening {
 			if slices.Contains(o.staying, key) {
 				return false, nil
 			}
@@ -97,11 +109,13 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
 	}
+
 	var o orderPerformances
 	o.add(leading, where(pl.valid, func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }))
 	if err := s.addLaterTickets(ctx, leading, &o, pl.old); err != nil {
 		return err
 	}
+
 	return s.follow(ctx, pl, o)
 }
 
@@ -121,10 +135,17 @@ func (s *Sale) follow(ctx context.Context, pl *Plan, o orderPerformances) error 
 			pl.Followers = append(pl.Followers, t)
 		}
 	}
+
+	// IsUsed was read without waiting for the copy, so it may lack the newest scans.
 	handedOut, err := s.scannedOf(ctx, pl, pl.Followers, everScanned)
-	pl.Followers = slices.DeleteFunc(pl.Followers, among(handedOut))
-	if !pl.Request.OnlyTicked {
-		pl.include(namesOf(where(pl.Followers, func(t Ticket) bool { return !slices.Contains(pl.Request.Keep, t.Name) })))
+	if err != nil {
+		return err
 	}
-	return err
+	pl.Followers = slices.DeleteFunc(pl.Followers, among(handedOut))
+
+	if !pl.Request.OnlyTicked {
+		isWanted := func(t Ticket) bool { return !slices.Contains(pl.Request.Keep, t.Name) }
+		pl.include(namesOf(where(pl.Followers, isWanted)))
+	}
+	return nil
 }

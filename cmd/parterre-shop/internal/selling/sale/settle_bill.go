@@ -25,6 +25,7 @@ type BillLine struct {
 // Bill is what a purchase costs, line by line.
 type Bill []BillLine
 
+// add adds a line, or only its quantity if the bill has a line that is the same otherwise.
 func (b *Bill) add(l *BillLine) {
 	for i := range *b {
 		known := &(*b)[i]
@@ -66,6 +67,7 @@ func (b Bill) Taxes() (taxes []Tax) {
 	for i := range b {
 		sums[b[i].VAT] += b[i].Quantity * b[i].Price
 	}
+
 	for _, rate := range slices.Sorted(maps.Keys(sums)) {
 		tax := Tax{rate, sums[rate], shows.VATIn(max(sums[rate], -sums[rate]), rate)}
 		if tax.Gross < 0 { // a credit note rounds as its invoice did
@@ -86,7 +88,8 @@ func (i *Invoice) Taxes() []Tax {
 	return i.VAT
 }
 
-// taxesLeft returns the VAT of a bill less the VAT that the invoices have stated, the lowest rate first. It is not nil.
+// taxesLeft returns the VAT of a bill less the VAT that the invoices have stated, the lowest rate first. The result is
+// never nil, since [Invoice.Taxes] works the VAT out anew for nil.
 func (all Invoices) taxesLeft(bill Bill) []Tax {
 	left := append([]Tax{}, bill.Taxes()...)
 	for i := range all {
@@ -99,6 +102,7 @@ func (all Invoices) taxesLeft(bill Bill) []Tax {
 			left[k].Amount -= stated.Amount
 		}
 	}
+
 	return slices.DeleteFunc(left, func(t Tax) bool { return t.Gross == 0 && t.Amount == 0 })
 }
 
@@ -134,11 +138,13 @@ func (s *Sale) addVAT(ctx context.Context, bill, earlier Bill) error {
 			l.VAT = rate
 			continue
 		}
+
 		if rates[l.Event] == nil {
-			var err error
-			if rates[l.Event], err = shows.RatesOf(ctx, s.Store, l.Event); err != nil {
+			read, err := shows.RatesOf(ctx, s.Store, l.Event)
+			if err != nil {
 				return err
 			}
+			rates[l.Event] = read
 		}
 		l.VAT = rates[l.Event].Of(l.Category)
 	}
@@ -156,6 +162,7 @@ func (b Bill) charges(event string, place *client.Place) bool {
 	})
 }
 
+// rateOf returns the VAT that the bill has for a line's event and category.
 func (b Bill) rateOf(l *BillLine) (rate int, found bool) {
 	for i := range b {
 		if b[i].Event == l.Event && b[i].Category == l.Category {

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -43,7 +42,7 @@ var CaseKinds = []string{
 	CaseStuck, CaseUnfinished, CaseUnreserved, CaseGiveBack, CaseMissing, CaseBlocked, CaseUnclear, CasePending,
 }
 
-// Case is a row of money_cases: money that needs a person.
+// Case is a row of money_cases: money that needs a person. Staff see it as an open item.
 type Case struct {
 	ID, Kind                 string
 	Purchase, Event, Payment string
@@ -118,8 +117,11 @@ var ErrCaseChanged = errors.New("sale: the case has changed")
 // OpenCase returns an open case, if it is still about an amount.
 func (s *Sale) OpenCase(ctx context.Context, id string, amount int64) (*Case, error) {
 	cases, err := s.cases(ctx, `id = $1 and amount = $2 and settled_at = 0`, id, amount)
+	if err != nil {
+		return nil, err
+	}
 	if len(cases) == 0 {
-		return nil, cmp.Or(err, ErrCaseChanged)
+		return nil, ErrCaseChanged
 	}
 	return &cases[0], nil
 }
@@ -146,28 +148,36 @@ func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *orde
 	if !c.CanPay() {
 		return ErrCaseChanged
 	}
+
 	m := &Payment{Purchase: c.Purchase, Means: means, Amount: c.Due(), Currency: c.Currency, Till: till, Who: a.Who}
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, _ bool) (sql.Result, error) {
 		if _, err := book(tx, m); err != nil {
 			return nil, err
 		}
-		if c.NeedsAccount() { // a later refund was in no list
+
+		// The listed amount is paid now. A later refund must not look as if a list of transfers had had it.
+		if c.NeedsAccount() {
 			if _, err := tx.Exec(`update purchases set listed = 0 where purchase = $1`, c.Purchase); err != nil {
 				return nil, err
 			}
 		}
-		if c.IsOwed() { // the provider goes on naming the failure
+
+		// The provider goes on naming a failure, so its case must stay, or settling would open it again. Any other case
+		// has lost its cause with the payment.
+		if c.IsOwed() {
 			return c.settle(tx, a.Who, nil)
 		}
 		return c.remove(tx)
 	})
 }
 
+// settle marks a case as settled. It changes no row if the case is no longer what staff saw.
 func (c *Case) settle(tx *sql.Tx, who string, note []byte) (sql.Result, error) {
 	return tx.Exec(`update money_cases set settled_at = $3, settled_by = $4, note = $5
 		where id = $1 and amount = $2 and settled_at = 0`, c.ID, c.Amount, jobs.Now(), who, note)
 }
 
+// remove deletes a case. It changes no row if the case is no longer what staff saw.
 func (c *Case) remove(tx *sql.Tx) (sql.Result, error) {
 	return tx.Exec(`delete from money_cases where id = $1 and amount = $2 and settled_at = 0`, c.ID, c.Amount)
 }
@@ -179,10 +189,13 @@ func (s *Sale) SettleCase(ctx context.Context, c *Case, a *orderhistory.Action) 
 	if c.IsOwed() {
 		return s.PayCase(ctx, c, Bank, "", a)
 	}
+
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, hasPurchase bool) (sql.Result, error) {
 		if err := c.endDoubt(tx); err != nil {
 			return nil, err
 		}
+
+		// The reason goes into the purchase's history. Without a purchase, the case keeps it.
 		var note []byte
 		if !hasPurchase {
 			note = s.Store.Seal(a.Why, "why", c.ID)
@@ -197,7 +210,9 @@ func (s *Sale) RetryCase(ctx context.Context, c *Case, a *orderhistory.Action) e
 	if !c.CanRetry() {
 		return ErrCaseChanged
 	}
+
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, _ bool) (sql.Result, error) {
+		// A settled case of the kind CaseStuck is what marks a purchase as settled by hand.
 		if c.Kind == CaseHeld {
 			_, err := tx.Exec(`delete from money_cases where purchase = $1 and kind = $2`, c.Purchase, CaseStuck)
 			if err != nil {
@@ -218,28 +233,39 @@ func (s *Sale) decideCase(
 	if err != nil {
 		return err
 	}
+
 	return s.changeWhenFree(ctx, c.Purchase, func(tx *sql.Tx) error {
 		if hasPurchase {
 			if err := s.resume(tx, c.Purchase, a); err != nil {
 				return err
 			}
 		}
-		changed, err := store.Changed(write(tx, hasPurchase))
-		if err == nil && !changed {
-			err = ErrCaseChanged
+
+		// If another member of staff was faster, the error also takes back what write has booked.
+		isChanged, err := store.Changed(write(tx, hasPurchase))
+		if err != nil {
+			return err
 		}
-		return err
+		if !isChanged {
+			return ErrCaseChanged
+		}
+		return nil
 	})
 }
 
-// resume makes a purchase due, and records what staff did, if anything. A finished purchase is settled again.
+// resume makes a purchase due, and records what staff did, if anything. A finished purchase is settled again. It
+// returns ErrBusy while a worker has the purchase, since that worker may be moving the same money.
 func (s *Sale) resume(tx *sql.Tx, id string, a *orderhistory.Action) error {
 	isFree, err := store.Changed(tx.Exec(`update purchases set step = case when due is null or step = $4 then $2
 		else step end, due = $3, tries = 0, version = version + 1 where purchase = $1 and busy = 0`,
 		id, Settle, jobs.Now(), Owed))
-	if err != nil || !isFree {
-		return cmp.Or(err, ErrBusy)
+	if err != nil {
+		return err
 	}
+	if !isFree {
+		return ErrBusy
+	}
+
 	return s.History().Add(tx, id, a)
 }
 
@@ -259,11 +285,13 @@ func (c caseCollector) Collect(to chan<- prometheus.Metric) {
 	const patience = 3 * time.Second
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
+
 	counts, err := c.sale.CountCases(ctx)
 	if err != nil {
 		to <- prometheus.NewInvalidMetric(casesMetric, err)
 		return
 	}
+
 	for _, kind := range CaseKinds {
 		to <- prometheus.MustNewConstMetric(casesMetric, prometheus.GaugeValue, float64(counts[kind]), kind)
 	}

@@ -34,6 +34,8 @@ func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
 	if err != nil {
 		return err
 	}
+
+	// A purchase in any other step has its settling still ahead, or has no tickets.
 	_, err = tx.ExecContext(ctx, `update purchases set step = $3, due = $4, version = version + 1
 		where purchase in ($1, $2) and busy = 0 and step in `+StepsWith(Resting), payer, owner, Settle, jobs.Now())
 	return err

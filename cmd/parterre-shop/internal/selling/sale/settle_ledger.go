@@ -19,8 +19,9 @@ import (
 // undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
 const undecidedFor = 24 * time.Hour
 
-// ledger compares all that was paid with what the order costs. Money goes back to the provider first, then by the hands
-// of staff, then to gift cards, and last to the purchase that has paid for an exchange: each up to what came that way.
+// ledger compares all that was paid with what the order costs. Money goes back through the provider first, then from
+// staff by hand, then to gift cards, and last to the purchase that has paid for an exchange. Each way gives back at
+// most what came that way.
 type ledger struct {
 	p     *Purchase
 	money *pay.Payment
@@ -29,7 +30,7 @@ type ledger struct {
 	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
 	// staff may be paying that in another way.
 	refund int64
-	// toGiftCard and toCredit go back when the ledger is written, and outstanding is the purchase's.
+	// toGiftCard and toCredit go back when the ledger is written. outstanding becomes [Purchase.Outstanding].
 	toGiftCard, toCredit, outstanding int64
 	doubted                           int64 // would go back, and waits for staff after a recovery
 	blocked, undecided                int64 // as in a surplus
@@ -38,8 +39,10 @@ type ledger struct {
 
 // funds are what the shop has of a purchase's money.
 type funds struct {
+	// These have come through the provider, and by all rows of the table payments.
 	provider, outside int64
-	// These are parts of outside. lent has moved to later exchanges, and is not above 0.
+	// These are parts of outside: from gift cards, from the old tickets of an exchange, and to later exchanges. lent is
+	// not above 0.
 	gifts, borrowed, lent int64
 	// These are parts of gifts, from cards that have ended: returned, blocked without a reason, and blocked for fraud.
 	returned, undecided, blocked int64
@@ -51,8 +54,10 @@ func (p *Purchase) funds(provider int64) funds {
 	f := funds{
 		provider: provider, outside: paid.Sum(), gifts: paid.By(Gift), borrowed: paid.borrowed(), lent: -p.ToExchanges(),
 	}
+
 	if p.SoldAt > 0 { // a cart gives each card its share back
-		f.returned, f.undecided = paid.byCards(codes.Returned), paid.byCards(cardUndecided)
+		f.returned = paid.byCards(codes.Returned)
+		f.undecided = paid.byCards(cardUndecided)
 		f.blocked = paid.byCards(codes.Fraud)
 	}
 	return f
@@ -72,8 +77,12 @@ type surplus struct {
 func (f funds) beyond(total int64) (s surplus) {
 	byHand := f.byHand()
 	left := max(0, f.provider+f.outside-total)
+
+	// Credit goes back last, so it gets only what all other ways together cannot take.
 	s.toCredit = min(f.borrowed, max(0, left-max(0, f.provider+byHand+f.gifts)))
 	left -= s.toCredit
+
+	// If staff have paid out more than they took, the provider gives back that much less.
 	s.refund = max(0, min(left, f.provider+min(0, byHand)))
 	s.giveBack = min(left-s.refund, max(0, byHand))
 	f.shareAmongCards(&s, min(left-s.refund-s.giveBack, f.gifts))
@@ -83,12 +92,15 @@ func (f funds) beyond(total int64) (s surplus) {
 // shareAmongCards adds money that gift cards have paid to a surplus. Staff pay out the shares of ended cards first,
 // since nobody could spend the money there. Valid cards follow, and cards that are blocked for fraud come last.
 func (f funds) shareAmongCards(s *surplus, amount int64) {
+	// Staff may have paid out more than provider and till have taken. That excess has used up the shares in this order.
 	paidOut := max(0, -f.provider-f.byHand())
 	take := func(share int64) int64 {
 		taken := min(amount, max(0, share-paidOut))
-		amount, paidOut = amount-taken, max(0, paidOut-share)
+		amount -= taken
+		paidOut = max(0, paidOut-share)
 		return taken
 	}
+
 	s.giveBack += take(f.returned)
 	s.undecided = take(f.undecided)
 	s.giveBack += s.undecided
@@ -96,11 +108,18 @@ func (f funds) shareAmongCards(s *surplus, amount int64) {
 	s.blocked = amount
 }
 
+// newLedger works out what goes back for a purchase that costs a total, and which cases apply. It moves no money.
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
 	back := l.funds().beyond(total)
-	l.refund, l.toGiftCard, l.toCredit = back.refund, back.toGiftCard, back.toCredit
-	l.blocked, l.undecided = back.blocked, back.undecided
+	l.refund = back.refund
+	l.toGiftCard = back.toGiftCard
+	l.toCredit = back.toCredit
+	l.blocked = back.blocked
+	l.undecided = back.undecided
+
+	// The money of a failed refund is with the seller again, so it counts as a surplus. owe keeps the shop from sending
+	// it a second time.
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:
@@ -111,6 +130,7 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 			l.add(CasePending, r.ID, r.Amount, "")
 		}
 	}
+
 	for _, d := range money.Disputes {
 		kind := CaseDispute
 		if d.IsLost {
@@ -118,23 +138,35 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		}
 		l.add(kind, d.ID, d.Amount, d.Why)
 	}
+
+	// The provider lists no refund that it has refused or left undecided. Only the cases from refundFailed tell of
+	// those. A refused refund waits for staff. An unclear refund waits until the provider can no longer make it.
 	for _, kind := range []string{CaseRefused, CaseUnclear} {
 		c := l.find(p.caseID(kind, l.serial(kind)))
 		if c != nil && (kind == CaseRefused || time.Since(time.UnixMilli(c.Since)) < undecidedFor) {
 			l.owe(kind, l.serial(kind), l.refund, c.Detail)
 		}
 	}
+
+	// No money moves by itself if staff may have paid it already, or if a recovery has left it in doubt.
 	l.holdBlocked()
 	if p.isSettledByHand {
 		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard+l.toCredit, "")
-		l.refund, l.toGiftCard, l.toCredit = 0, 0, 0
+		l.refund = 0
+		l.toGiftCard = 0
+		l.toCredit = 0
 	}
-	if p.doubted > 0 && p.SoldAt > 0 { // settling that case lets the money go
-		l.doubted, l.refund, l.toGiftCard, l.toCredit = l.refund+l.toGiftCard+l.toCredit, 0, 0, 0
+	if p.doubted > 0 && p.SoldAt > 0 { // settling the recovery's case lets the money go
+		l.doubted = l.refund + l.toGiftCard + l.toCredit
+		l.refund = 0
+		l.toGiftCard = 0
+		l.toCredit = 0
 	}
+
 	if isTooOld(money.RefundUntilMillis) {
 		l.owe(CaseTooOld, l.serial(CaseTooOld), l.refund, "")
 	}
+
 	missing := max(0, total-l.covered())
 	l.add(CaseMissing, l.serial(CaseMissing), missing, "")
 	l.add(CaseGiveBack, l.serial(CaseGiveBack), back.giveBack, "")
@@ -147,12 +179,15 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 func (l *ledger) holdBlocked() {
 	p := l.p
 	name := fmt.Sprint(p.ToBlockedCards() + l.blocked) // a later refund gets another case
+
+	// The buyer was told of a share when its case was opened, and is not told again.
 	l.newlyBlocked = l.blocked
 	for i := range l.known {
 		if c := &l.known[i]; c.Kind == CaseBlocked && (c.SettledAt == 0 || c.ID == p.caseID(CaseBlocked, name)) {
 			l.newlyBlocked = max(0, l.blocked-c.Amount)
 		}
 	}
+
 	if (p.isSettledByHand || p.IsDoubted()) && l.add(CaseBlocked, name, l.blocked, "") {
 		l.blocked = 0
 	}
@@ -163,6 +198,7 @@ func (l *ledger) covered() int64 {
 	return l.money.Captured - l.money.Refunded + l.p.Payments.Sum() + l.waived(CaseMissing)
 }
 
+// funds returns the purchase's funds, without the sums that staff were to give back and have settled without paying.
 func (l *ledger) funds() funds {
 	f := l.p.funds(l.money.Kept())
 	f.outside -= l.waived(CaseGiveBack)
@@ -198,6 +234,7 @@ func (l *ledger) serial(kind string) string {
 			settled++
 		}
 	}
+
 	if kind == CaseUnclear {
 		return fmt.Sprintf("%d.%d", settled, len(l.money.Refunds))
 	}
@@ -244,23 +281,41 @@ func (l *ledger) await() {
 }
 
 // write writes the cases, and books what goes back to gift cards and to an earlier purchase.
-func (l *ledger) write(tx *sql.Tx) (err error) {
+func (l *ledger) write(tx *sql.Tx) error {
+	// A case ends with its cause. The ledger does not know the causes of some kinds, and leaves those cases alone.
 	for i := range l.known {
 		c := &l.known[i]
-		holds := c.Kind == CaseUnknown || c.Kind == CaseRestored || c.Kind == CaseUnfinished || c.Kind == CaseUnreserved ||
-			slices.ContainsFunc(l.found, func(f Case) bool { return f.ID == c.ID })
-		if !holds && err == nil {
-			err = c.drop(tx)
+		isFromElsewhere := c.Kind == CaseUnknown || c.Kind == CaseRestored || c.Kind == CaseUnfinished ||
+			c.Kind == CaseUnreserved
+		stillApplies := slices.ContainsFunc(l.found, func(f Case) bool { return f.ID == c.ID })
+		if isFromElsewhere || stillApplies {
+			continue
+		}
+		if err := c.drop(tx); err != nil {
+			return err
 		}
 	}
+
 	for i := range l.found {
-		err = errors.Join(err, l.found[i].open(tx), l.found[i].notifyBuyer(tx))
+		if err := l.found[i].open(tx); err != nil {
+			return err
+		}
+		if err := l.found[i].notifyBuyer(tx); err != nil {
+			return err
+		}
 	}
-	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard),
-		returnToCardsIn(tx, l.p.ID, l.blocked, codes.Fraud), l.p.returnCredit(tx, l.toCredit))
+
+	if err := returnToGiftCards(tx, l.p.ID, l.toGiftCard); err != nil {
+		return err
+	}
+	if err := returnToCardsIn(tx, l.p.ID, l.blocked, codes.Fraud); err != nil {
+		return err
+	}
+	return l.p.returnCredit(tx, l.toCredit)
 }
 
-// owed returns what the buyer has yet to get, and the provider is not sending. The buyer may have a held refund.
+// owed returns what the buyer has yet to get, and the provider is not sending. It leaves out a held refund, which staff
+// may have paid already.
 func (l *ledger) owed() (sum int64) {
 	for i := range l.found {
 		if c := &l.found[i]; c.IsOwed() && c.Kind != CaseHeld {
@@ -293,22 +348,24 @@ func unfunded(money *pay.Payment) (sum int64) {
 // notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the
 // news of a cancelled event announced it. Other refusals stand in the mail about the returned tickets. A refund that is
 // too old always gets the mail, which asks for a bank account.
-func (c *Case) notifyBuyer(tx *sql.Tx) (err error) {
+func (c *Case) notifyBuyer(tx *sql.Tx) error {
 	needsMail := c.Kind == CaseFailed || c.Kind == CaseTooOld
 	if c.Kind == CaseRefused {
-		err = tx.QueryRow(`select exists (select 1 from mails where purchase = $1 and template = $2)`,
+		err := tx.QueryRow(`select exists (select 1 from mails where purchase = $1 and template = $2)`,
 			c.Purchase, mailCancellationWithRefund).Scan(&needsMail)
-	}
-	if err != nil {
-		return err
+		if err != nil {
+			return err
+		}
 	}
 	if !needsMail {
 		return nil
 	}
+
+	// Each settling comes here again. The mail is named after the case, so it is queued once.
 	return AddMail(tx, strings.ReplaceAll(c.ID, "/", "."), c.Purchase, MailOwed)
 }
 
-// report logs the cases that are new.
+// report logs the cases that are new, except for the two kinds that are everyday business.
 func (s *Sale) report(l *ledger) {
 	for i := range l.found {
 		if c := &l.found[i]; c.Kind != CasePending && c.Kind != CaseGiveBack && l.find(c.ID) == nil {
@@ -323,8 +380,7 @@ func (s *Sale) logCase(c *Case) {
 }
 
 // settleMoney gives back what was taken beyond the order's cost, and finishes the purchase. The payment's state decides
-// what is to be done, since keys are forgotten after a day. A refund's key says how many there were before it: no
-// second refund is made until the first is seen.
+// what is to be done, since the provider forgets idempotency keys after a day.
 func (s *Sale) settleMoney(
 	ctx context.Context, p *Purchase, t *jobs.Task, sold *soldOrders, money *pay.Payment,
 ) (jobs.Next, error) {
@@ -335,14 +391,18 @@ func (s *Sale) settleMoney(
 			return jobs.Next{}, err
 		}
 	}
+
 	l := newLedger(p, money, known, sold.total)
 	if l.refund > 0 {
+		// The key counts the earlier refunds. So a repeated step sends the same key until the payment shows this
+		// refund, and no second refund is made before that.
 		key := p.key(t, fmt.Sprint("refund", len(money.Refunds)))
 		if money, err = s.providerOf(p).Refund(ctx, key, money, l.refund); err != nil {
 			return s.refundFailed(l, t, err)
 		}
 		l = newLedger(p, money, known, sold.total)
 	}
+
 	var b billingUpdate
 	if p.Billing != "" {
 		if b, err = s.planBilling(ctx, p, sold, l); err != nil {
@@ -353,6 +413,7 @@ func (s *Sale) settleMoney(
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	s.report(l)
 	next := s.finish(ctx, p, sold, l)
 	next.Write = store.InOrder(next.Write, l.write)
@@ -360,8 +421,12 @@ func (s *Sale) settleMoney(
 		next = s.bill(p, b, next)
 	}
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) }, reverseOldIncome)
-	if l.toGiftCard+l.blocked+l.toCredit > 0 || b.invoice != nil || b.isPaid { // the record is written after its rows
-		next.Step, next.Wait = Settle, 0
+
+	// The record in the cluster must never be ahead of the database. So another settling writes it, after these rows.
+	booksPayments := l.toGiftCard+l.blocked+l.toCredit > 0
+	if booksPayments || b.invoice != nil || b.isPaid {
+		next.Step = Settle
+		next.Wait = 0
 	}
 	return next, nil
 }
@@ -378,8 +443,11 @@ func (s *Sale) refundFailed(l *ledger, t *jobs.Task, err error) (jobs.Next, erro
 	default:
 		return jobs.Next{}, err
 	}
-	t.Round++ // the answer is stuck to the key
+
+	t.Round++ // the provider would repeat its answer for the same key
 	c := l.newCase(kind, l.serial(kind), l.refund, pay.Reason(err))
 	s.logCase(c)
-	return jobs.Next{Step: Settle, Write: store.InOrder(c.drop, c.open)}, nil // its time begins anew
+
+	// The case is dropped first, so that its time begins anew: undecidedFor counts from the last try.
+	return jobs.Next{Step: Settle, Write: store.InOrder(c.drop, c.open)}, nil
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file computes with orders that are read already. It makes no call, and changes only copies.
+
 // OrderSet has orders of the cluster.
 type OrderSet map[Part]*client.Order
 
@@ -15,6 +17,8 @@ func (all OrderSet) Family(first Part) (family []*client.Order) {
 	if o := all[first]; o != nil {
 		family = append(family, o)
 	}
+
+	// The list grows while it is walked, since a split-off order can be split again.
 	for i := 0; i < len(family); i++ {
 		for _, gone := range family[i].Removed {
 			if next := all[Part{first.Event, gone.Order}]; next != nil && !slices.Contains(family, next) {
@@ -45,29 +49,34 @@ func EverSold(o *client.Order) []client.Place {
 	return places
 }
 
-// withBack returns an order as it was before it lost some places.
+// withBack returns an order as it was before it lost the places for which isBack reports true.
 func withBack(o *client.Order, isBack func(client.RemovedPlace) bool) *client.Order {
 	before := *o
-	before.Places, before.Fees = slices.Clone(o.Places), slices.Clone(o.Fees)
+	before.Places = slices.Clone(o.Places)
+	before.Fees = slices.Clone(o.Fees)
 	for _, gone := range o.Removed {
 		if isBack(gone) {
 			before.Places = append(before.Places, gone.Place)
 		}
 	}
+
+	// This restores the fees per order. without then works out the fees per ticket and the total.
 	for i := range before.Fees {
 		before.Fees[i].Amount = before.Fees[i].Each
 	}
-	return without(&before, func(client.Place) bool { return false }) // works the sums out
+	return without(&before, func(client.Place) bool { return false })
 }
 
 // riseOf returns what other ticket types have added to the prices of an order's tickets.
 func riseOf(o *client.Order) (rise int64) {
 	for i, former := range o.Repriced {
+		// Repriced has only the former prices. The new price is in the ticket's next entry, or else in its place.
 		var later []client.Place
 		for _, next := range o.Repriced[i+1:] {
 			later = append(later, next.Place)
 		}
 		later = append(later, EverSold(o)...)
+
 		if at := slices.IndexFunc(later, func(p client.Place) bool { return p.Ticket == former.Ticket }); at >= 0 {
 			rise += later[at].Price - former.Price
 		}
@@ -78,8 +87,11 @@ func riseOf(o *client.Order) (rise int64) {
 // without returns an order as the core would have it after some of its places were cancelled.
 func without(o *client.Order, isCancelled func(client.Place) bool) *client.Order {
 	left := *o
-	left.Places, left.Fees, left.Removed = nil, slices.Clone(o.Fees), slices.Clone(o.Removed)
-	paid := int64(0)
+	left.Places = nil
+	left.Fees = slices.Clone(o.Fees)
+	left.Removed = slices.Clone(o.Removed)
+
+	paid := int64(0) // how many of the remaining places have a price
 	for _, place := range o.Places {
 		if isCancelled(place) {
 			left.Removed = append(left.Removed, client.RemovedPlace{Place: place, Why: WhyCancelled})
@@ -90,6 +102,7 @@ func without(o *client.Order, isCancelled func(client.Place) bool) *client.Order
 			paid++
 		}
 	}
+
 	left.Total = worth(left.Places)
 	for i := range left.Fees {
 		switch fee := &left.Fees[i]; {
