@@ -19,7 +19,9 @@ import (
 // ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange is
 // accepted by its cart.
 func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c Consent) (r *Result, err error) {
+	// Without a digest nobody has seen a plan, so nothing may end that the request does not name.
 	request.OnlyTicked = request.OnlyTicked || c.Digest == ""
+
 	err = whenFree(ctx, func() error {
 		r, err = s.accept(ctx, p.ID, request, c)
 		return err
@@ -27,8 +29,10 @@ func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c
 	return r, err
 }
 
-// accept returns ErrBusy if the purchase has changed between the plan and its first write.
+// accept makes one attempt of Accept. It returns ErrBusy if the purchase has changed between the plan and its first
+// write.
 func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c Consent) (*Result, error) {
+	// The row's version is read before all else, so that seize notices any change that the plan may have missed.
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return nil, err
@@ -36,6 +40,7 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 	if Returning.Has(seen.step) || request.Kind == ToRefund && !seen.isFree {
 		return nil, ErrBusy
 	}
+
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return nil, err
@@ -45,31 +50,43 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 		return nil, err
 	}
 	r := &Result{Plan: pl, Payer: pl.payer}
+
+	// A form that comes twice finds its tickets gone, which must not count as an obstacle.
 	if request.Kind == ToTransfer {
-		if isRepeated, err := s.hasGiven(ctx, id, c.NewID); err != nil {
+		isRepeated, err := s.hasGiven(ctx, id, c.NewID)
+		if err != nil {
 			return nil, err
-		} else if isRepeated {
+		}
+		if isRepeated {
 			return r, nil
 		}
 	}
-	switch {
-	case pl.Err() != nil:
-		return r, pl.Err()
-	case c.Digest != "" && c.Digest != pl.Digest():
+
+	if err := pl.Err(); err != nil {
+		return r, err
+	}
+	if c.Digest != "" && c.Digest != pl.Digest() {
 		return r, ErrPlanChanged
-	case request.Kind == ToRefund:
+	}
+
+	worker := id // the purchase whose steps carry the plan out
+	switch request.Kind {
+	case ToRefund:
 		err = s.refund(ctx, pl, seen, c.Action)
-	case request.Kind == ToTransfer:
-		id, err = c.NewID, s.give(ctx, pl, c)
-	case request.Kind == ToOtherSeats || request.Kind == ToTicketType:
-		id, err = pl.Payer, s.replace(ctx, pl, c)
+	case ToTransfer:
+		worker = c.NewID
+		err = s.give(ctx, pl, c)
+	case ToOtherSeats, ToTicketType:
+		worker = pl.Payer
+		err = s.replace(ctx, pl, c)
 	default:
 		err = fmt.Errorf("sale: a wish of the kind %q cannot be accepted", request.Kind)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.resultOf(context.WithoutCancel(ctx), pl, id)
+
+	return s.resultOf(context.WithoutCancel(ctx), pl, worker)
 }
 
 // rowState is the state of a purchase's row before a plan reads anything else.
@@ -90,14 +107,23 @@ func (s *Sale) readState(ctx context.Context, id string) (rowState, error) {
 func (r rowState) seize(tx *sql.Tx, step string, wait time.Duration) error {
 	isSame, err := store.Changed(tx.Exec(`update purchases set step = $3, due = $4, tries = 0, version = version + 1
 		where purchase = $1 and version = $2`, r.id, r.version, step, jobs.Now()+wait.Milliseconds()))
-	if err != nil || !isSame {
-		return cmp.Or(err, ErrBusy)
+	if err != nil {
+		return err
 	}
-	var isTaken bool // give writes the step Take under the lock of the same row
+	if !isSame {
+		return ErrBusy
+	}
+
+	// A transfer does not raise this row's version. But give writes the step Take under the lock of the same row, so
+	// one of the two transactions sees the other.
+	var isTaken bool
 	err = tx.QueryRow(`select exists (select 1 from purchases where payer = $1 and payer != '' and sold_at = 0
 		and step in ($2, $3))`, r.id, Take, Settle).Scan(&isTaken)
-	if err != nil || isTaken {
-		return cmp.Or(err, ErrBusy)
+	if err != nil {
+		return err
+	}
+	if isTaken {
+		return ErrBusy
 	}
 	return nil
 }
@@ -108,16 +134,20 @@ func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhist
 	terms := acceptedPlan{
 		First: first.Part, Version: first.version, AllTheSame: pl.Request.AllTheSame && pl.Request.ByStaff,
 	}
+
+	// The tickets are stored before the core is called, so that the step can go on after a crash.
 	return s.change(ctx, seen.id, func(tx *sql.Tx) error {
 		if err := seen.seize(tx, Cancel, 0); err != nil {
 			return err
 		}
+
 		if a != nil {
 			terms.Action = rand.Text()
 			if err := s.History().AddAs(tx, terms.Action, seen.id, a); err != nil {
 				return err
 			}
 		}
+
 		return pl.old.set(`cancelling = $2, accepted = $3`, asJSON{pl.Names()}, asJSON{terms})(tx)
 	})
 }
@@ -129,17 +159,30 @@ const resultPatience = 3 * time.Second
 // database or the core fails now, so the result then says that the change is under way.
 func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, error) {
 	r := &Result{Plan: pl, Payer: pl.payer}
-	p, err := s.Await(ctx, worker, resultPatience)
-	if err != nil || p.Step == Cancel || p.Step == Take || p.Lines[0].Intent.orders() > 0 || s.readDone(ctx, r) != nil {
+	underWay := func() (*Result, error) {
 		r.IsUnderWay = true
 		return r, nil
 	}
+
+	p, err := s.Await(ctx, worker, resultPatience)
+	if err != nil {
+		return underWay()
+	}
+	if p.Step == Cancel || p.Step == Take || p.Lines[0].Intent.orders() > 0 {
+		return underWay()
+	}
+
+	if err := s.readDone(ctx, r); err != nil {
+		return underWay()
+	}
 	if len(r.Done) > 0 && p.Step != jobs.Failed {
-		if s.readMoved(ctx, r) != nil {
-			r.IsUnderWay = true
+		if err := s.readMoved(ctx, r); err != nil {
+			return underWay()
 		}
 		return r, nil
 	}
+
+	// The core has refused the change. A new plan shows why.
 	if pl, err = s.Plan(ctx, pl.old, pl.Request); err != nil {
 		return nil, err
 	}
@@ -156,6 +199,7 @@ func (s *Sale) readDone(ctx context.Context, r *Result) error {
 		if err != nil {
 			return err
 		}
+
 		for _, t := range e.tickets {
 			if r.Plan.isDone(t, o) {
 				r.Done = append(r.Done, t)
@@ -175,6 +219,7 @@ func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
 			return isSame && labelOf(&p) == next.Place && p.Type == next.Type
 		})
 	}
+
 	why := WhyCancelled
 	if pl.Request.Kind == ToTransfer {
 		why = WhyPassedOn
@@ -188,11 +233,14 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 	if pl.Request.Kind == ToTransfer {
 		return nil
 	}
-	if pl.payer != pl.old { // the copier would do it a moment later
+
+	if pl.payer != pl.old { // Follow would schedule it a moment later, too late for the result
 		if err := s.Store.Tx(func(tx *sql.Tx) error { return SettleAgain(tx, pl.Payer) }); err != nil {
 			return err
 		}
 	}
+
+	// Credit returns from purchase to purchase, so they are settled in that order.
 	var refunded, toCards, byHand int64
 	for i, source := range pl.funding {
 		s.Queue().Run(ctx, source.of.ID)
@@ -203,23 +251,30 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 		if i == 0 {
 			r.Payer = now
 		}
+
 		refunded += now.Refunded - now.Unfunded - (source.of.Refunded - source.of.Unfunded)
 		toCards += now.ToGiftCard() - source.of.ToGiftCard()
 		byHand += now.ToGiveBack() - source.of.ToGiveBack()
 		r.Waiting += max(0, now.Owed+now.Unfunded-source.of.Owed-source.of.Unfunded)
 		r.IsUnderWay = r.IsUnderWay || !Resting.Has(now.Step)
 	}
-	r.Back = pl.Back // an earlier change may have been settled at the same time
+
+	// An earlier change may have been settled at the same time. So no sum counts for more than the plan has.
+	r.Back = pl.Back
 	r.Back.ByProvider = min(pl.Back.ByProvider, max(0, refunded))
 	r.Back.ToGiftCards = min(pl.Back.ToGiftCards, max(0, toCards))
 	r.Back.ByBank = min(pl.Back.ByBank, max(0, byHand))
 	r.Back.AtTill = min(pl.Back.AtTill, max(0, byHand-r.Back.ByBank))
+
+	// A refund that is too old is among the owed sums, but has its own line in the result.
 	r.Back.TooOld = min(pl.Back.TooOld, r.Waiting)
 	r.Waiting -= r.Back.TooOld
 	if pl.IsHeld {
 		r.Back.TooOld = 0
 		r.Waiting = pl.Back.Total() - r.Back.Total()
 	}
+
+	// A purchase that is still busy does not matter once all money of the plan is accounted for.
 	r.IsUnderWay = r.IsUnderWay && r.Back.Total()+r.Waiting < pl.Back.Total()
 	return nil
 }

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -18,9 +17,10 @@ import (
 )
 
 // A stranger may have got the mails of a wrong address. So one transaction writes the right address, and ends the
-// purchase's links and the codes of its gift cards. The step Reissue then ends the codes of its tickets as passing on
-// does: the core moves the tickets to new orders, which have the same buyer. The core moves no ticket of a cancelled
-// event, so the step is repeated if that event takes place after all.
+// purchase's links and the codes of its gift cards. Links are signed for an edition, so a new edition ends them. The
+// step Reissue then ends the codes of its tickets as a transfer does: the core moves the tickets to new orders, which
+// have the same buyer. The core moves no ticket of a cancelled event, so the step is repeated if that event takes place
+// after all.
 
 // maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
 // may type.
@@ -39,19 +39,26 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	if who.Mail == address {
 		return nil
 	}
+
+	// Another address could give the tickets to another person, so the rules for transfers and the limits apply.
 	tickets, err := s.Tickets(ctx, p)
-	if err = cmp.Or(err, s.checkUnbound(ctx, p, namesOf(tickets))); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := s.checkUnbound(ctx, p, namesOf(tickets)); err != nil {
 		return err
 	}
 	keepLimit, err := s.limitCorrection(ctx, p, who.Mail, address)
 	if err != nil {
 		return err
 	}
+
 	edition, err := s.sendTo(ctx, p.ID, address, next, Author{}, store.InOrder(p.countCorrection, keepLimit))
-	if err == nil {
-		p.Edition = edition
+	if err != nil {
+		return err
 	}
-	return err
+	p.Edition = edition
+	return nil
 }
 
 // countCorrection counts a buyer's correction, unless it is one too many or p's edition has ended.
@@ -59,16 +66,22 @@ func (p *Purchase) countCorrection(tx *sql.Tx) error {
 	var corrections int
 	err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1 and edition = $2
 		returning corrections`, p.ID, p.Edition).Scan(&corrections)
-	if err == nil && corrections > maxCorrections {
-		err = ErrCorrectedOften
+	if err != nil {
+		return err
 	}
-	return err
+	if corrections > maxCorrections {
+		return ErrCorrectedOften
+	}
+	return nil
 }
 
 // WasMailedToOther reports whether staff have mailed the link of a cart to another mailbox than the given one.
 func (s *Sale) WasMailedToOther(p *Purchase, address string) bool {
 	old, err := s.BuyerOf(p)
-	return p.Request.ByStaff && (err != nil || old.Mail != "" && !strings.EqualFold(old.Mail, address))
+	if err != nil { // an address that cannot be read may be another one
+		return p.Request.ByStaff
+	}
+	return p.Request.ByStaff && old.Mail != "" && !strings.EqualFold(old.Mail, address)
 }
 
 // CorrectCart gives a cart another buyer, ends its link and mails a new link. It closes a payment page first, which
@@ -81,17 +94,23 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next st
 	if _, err := s.Await(ctx, p.ID, busyLimit); err != nil { // the first of two clicks may be closing the page
 		return err
 	}
+
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		if err := p.countCorrection(tx); err != nil {
 			return err
 		}
+
 		var edition string
 		err := tx.QueryRow(`update purchases set edition = $2 where purchase = $1 and step = $3 and busy = 0
 			returning edition`, p.ID, next, Cart).Scan(&edition)
 		if err != nil {
 			return err
 		}
-		return errors.Join(s.writePerson(tx, p.ID, who), AddMail(tx, p.ID+".pay"+edition, p.ID, MailPay))
+
+		if err := s.writePerson(tx, p.ID, who); err != nil {
+			return err
+		}
+		return AddMail(tx, p.ID+".pay"+edition, p.ID, MailPay)
 	})
 }
 
@@ -114,33 +133,42 @@ func (s *Sale) sendTo(
 			return err
 		}
 		old, err := s.BuyerOf(p)
-		cards, cardsErr := codes.BoughtBy(ctx, s.Store, id)
-		if err := errors.Join(err, cardsErr); err != nil {
+		if err != nil {
 			return err
 		}
-		isNew := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
+		cards, err := codes.BoughtBy(ctx, s.Store, id)
+		if err != nil {
+			return err
+		}
+
+		isNewMailbox := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
 		edition = p.Edition
-		if isNew {
+		if isNewMailbox {
 			edition = next
 		}
+
 		return s.change(ctx, id, func(tx *sql.Tx) error {
+			// The statement locks the row. A new edition writes the step Reissue, which must not replace the step of a
+			// worker, or a cancellation that is under way.
 			var isFree bool
 			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
 				returning edition = $2 and (not $3 or busy = 0 and step not in `+StepsWith(Returning)+`)`,
-				id, p.Edition, isNew).Scan(&isFree)
-			if err == nil && !isFree {
-				err = ErrBusy
-			}
-			if err == nil {
-				err = allow(tx)
-			}
-			if err == nil {
-				err = s.writePerson(tx, id, Person{Name: old.Name, Mail: address})
-			}
-			switch {
-			case err != nil:
+				id, p.Edition, isNewMailbox).Scan(&isFree)
+			if err != nil {
 				return err
-			case isNew:
+			}
+			if !isFree {
+				return ErrBusy
+			}
+
+			if err := allow(tx); err != nil {
+				return err
+			}
+			if err := s.writePerson(tx, id, Person{Name: old.Name, Mail: address}); err != nil {
+				return err
+			}
+
+			if isNewMailbox {
 				return s.beginEdition(tx, p, next, cards, by)
 			}
 			return p.mailAgain(tx, fmt.Sprint("again.", jobs.Now()))
@@ -153,7 +181,7 @@ func (s *Sale) sendTo(
 func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code, by Author) error {
 	for _, card := range cards {
 		_, err := s.replaceCard(tx, *card, edition)
-		if errors.Is(err, codes.ErrChanged) {
+		if errors.Is(err, codes.ErrChanged) { // sendTo then reads the cards again
 			return ErrBusy
 		}
 		if err != nil {
@@ -163,6 +191,7 @@ func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*co
 			return err
 		}
 	}
+
 	return p.set(`edition = $2, old_codes = $3, step = $4, due = $5, tries = 0, version = version + 1`,
 		edition, strings.Join(p.Events(), " "), Reissue, jobs.Now())(tx)
 }
@@ -172,9 +201,13 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 	var unpaid News
 	err := tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
 		where p.purchase = $1 and p.billing = $2 and i.unrecorded = 0`, p.ID, Withheld).Scan(&unpaid.Invoice)
-	if err != nil || unpaid.Invoice == 0 {
-		return errors.Join(err, AddMail(tx, p.ID+"."+name, p.ID, MailTickets))
+	if err != nil {
+		return err
 	}
+	if unpaid.Invoice == 0 {
+		return AddMail(tx, p.ID+"."+name, p.ID, MailTickets)
+	}
+
 	_, err = addNews(tx, p.ID+"."+name, p.ID, MailInvoice, &unpaid)
 	return err
 }
@@ -184,31 +217,52 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if p.Lines[0].Intent.orders() > 0 { // it names the orders that are about to be emptied
 		return s.completeIntent(ctx, p, Reissue)
 	}
-	k, err := readEventKinds(ctx, s.Store) // a gift card's ticket has no code of its own
-	events, cancelled := strings.Fields(p.oldCodes), ""
-	for _, part := range p.Parts() {
-		if err == nil && slices.Contains(events, part.Event) && !k.isGiftCard(part.Event) {
-			err = s.reissuePart(ctx, part)
-		}
-		if client.CodeOf(err) == client.CodeEventCancelled {
-			cancelled, err = cancelled+" "+part.Event, nil
-		}
-	}
+
+	k, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	events := strings.Fields(p.oldCodes)
+	cancelled := "" // the events whose tickets keep their old codes for now
+	for _, part := range p.Parts() {
+		if !slices.Contains(events, part.Event) || k.isGiftCard(part.Event) { // a gift card's ticket has no code
+			continue
+		}
+		err := s.reissuePart(ctx, part)
+		if client.CodeOf(err) == client.CodeEventCancelled {
+			cancelled += " " + part.Event
+		} else if err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
 	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
 	if err != nil {
 		return jobs.Next{}, err
 	}
 	moves := p.followMoves(sold)
-	ctx = context.WithoutCancel(ctx)
+
+	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	return jobs.Next{Step: Settle, Write: func(tx *sql.Tx) error {
-		return errors.Join(p.writeOrders(ctx, tx, sold.orders),
-			p.set(`reissued = $2, old_codes = $3, lines = $4, code_tickets = $5`,
-				asJSON{p.Reissued}, cancelled, asJSON{p.Lines}, asJSON{p.codeTickets})(tx),
-			s.renameAnswers(ctx, tx, p, moves),
-			s.followTickets(ctx, tx, p), p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued))))
+		if err := p.writeOrders(ctx, tx, sold.orders); err != nil {
+			return err
+		}
+		err := p.set(`reissued = $2, old_codes = $3, lines = $4, code_tickets = $5`,
+			asJSON{p.Reissued}, cancelled, asJSON{p.Lines}, asJSON{p.codeTickets})(tx)
+		if err != nil {
+			return err
+		}
+
+		if err := s.renameAnswers(ctx, tx, p, moves); err != nil {
+			return err
+		}
+		if err := s.followTickets(ctx, tx, p); err != nil {
+			return err
+		}
+
+		// One edition has a second mail if a cancelled event takes place after all. So the name counts the new orders.
+		return p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued)))
 	}}, nil
 }
 
@@ -216,8 +270,14 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
 	for key := range strings.FieldsSeq(p.oldCodes) {
 		event, err := s.Core.Event(ctx, key, client.Strong())
-		if !IsRefusal(err) && (err != nil || event.State != stateCancelled) { // a refusal means that it was deleted
-			return err == nil, err
+		if IsRefusal(err) { // the event was deleted
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		if event.State != stateCancelled {
+			return true, nil
 		}
 	}
 	return false, nil
@@ -244,10 +304,14 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 	if err != nil {
 		return err
 	}
+
 	err = s.splitOff(ctx, o, o.Places, o.Version)
 	if refusal, is := errors.AsType[*client.Problem](err); is && refusal.Code == client.CodeAlreadyInside {
 		err = s.splitOffOutside(ctx, o, refusal.Seats)
 	}
+
+	// A refusal that may pass goes to the caller. Any other would keep the purchase in this step for ever, and its
+	// buyer without a mail.
 	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
 	if IsRefusal(err) && !slices.Contains(temporary, client.CodeOf(err)) {
 		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
@@ -257,14 +321,16 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 }
 
 // splitOff moves places of an order to a new order.
-func (s *Sale) splitOff(ctx context.Context, o *client.Order, places []client.Place, version uint32) (err error) {
+func (s *Sale) splitOff(ctx context.Context, o *client.Order, places []client.Place, version uint32) error {
+	if len(places) == 0 {
+		return nil
+	}
+
 	request := client.OrderSplitRequest{IfVersion: version}
 	for _, place := range places {
 		request.Tickets = append(request.Tickets, place.Ticket)
 	}
-	if len(request.Tickets) > 0 {
-		_, err = s.Core.SplitOrder(ctx, o.Event, o.Order, request)
-	}
+	_, err := s.Core.SplitOrder(ctx, o.Event, o.Order, request)
 	return err
 }
 
@@ -275,11 +341,15 @@ func (s *Sale) splitOffOutside(ctx context.Context, o *client.Order, inside []st
 	if err := s.splitOff(ctx, o, slices.DeleteFunc(slices.Clone(o.Places), isNamed), o.Version); err != nil {
 		return err
 	}
+
 	for i, place := range o.Places {
 		if place.Area == "" || !isNamed(place) {
 			continue
 		}
-		if err := s.splitOff(ctx, o, o.Places[i:i+1], 0); err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
+
+		// The request names no version, since each split raises it.
+		err := s.splitOff(ctx, o, o.Places[i:i+1], 0)
+		if err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
 			return err
 		}
 	}
@@ -293,10 +363,14 @@ func (s *Sale) HasLostExchange(ctx context.Context, p *Purchase) (isLost bool, e
 	if r.Instead == "" {
 		return false, nil
 	}
+
 	var hasSameAddress bool
 	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2),
 		exists (select 1 from people where purchase = $1
 			and mail_hash = (select mail_hash from people where purchase = $3))`,
 		r.Instead, r.InsteadEdition, p.ID).Scan(&isLost, &hasSameAddress)
-	return isLost && (!r.ByStaff || !hasSameAddress), err
+	if err != nil {
+		return false, err
+	}
+	return isLost && (!r.ByStaff || !hasSameAddress), nil
 }

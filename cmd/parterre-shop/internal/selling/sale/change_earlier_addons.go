@@ -34,6 +34,10 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 // number of steps.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
+	if err != nil {
+		return err
+	}
+
 	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
 		later, err := s.Find(ctx, id)
 		if err != nil {
@@ -43,12 +47,13 @@ func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformanc
 		if err != nil {
 			return err
 		}
+
 		o.add(pl, where(tickets, func(t Ticket) bool { return pl.events.isPerformance(later.LineOf(t.Name)) }))
 		if err := s.addLaterTickets(ctx, pl, o, later); err != nil {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // planEarlier lists the add-ons of earlier purchases in a finished plan, and adds those that follow its refund.
@@ -56,8 +61,14 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 	if pl.Request.Kind != ToRefund && pl.Request.Kind != ToExchange {
 		return nil
 	}
+
 	all, err := s.earlierPurchases(ctx, pl.old)
+	if err != nil {
+		return err
+	}
+
 	for _, p := range all {
+		// The lines of a transfer may not say which are add-ons, so such a purchase is always planned.
 		if p.Payer == "" && !slices.ContainsFunc(p.Lines, pl.events.isAddOn) {
 			continue
 		}
@@ -65,7 +76,7 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // planAddOnsOf plans the refund of an earlier purchase's add-ons, and joins it to a plan.
@@ -76,11 +87,14 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	if err != nil {
 		return err
 	}
+
+	// The plan names the unused add-ons, even if it may not end them.
 	unused := where(earlier.valid, func(t Ticket) bool { return pl.events.isAddOn(earlier.soldIn(t)) && !t.IsUsed })
 	if len(unused) == 0 {
 		return nil
 	}
 	pl.Earlier = append(pl.Earlier, EarlierAddOns{p, unused})
+
 	may, err := s.mayRefundEarlier(ctx, pl, p)
 	if err != nil {
 		return err
@@ -88,6 +102,7 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	if !may {
 		return nil
 	}
+
 	if err := s.addFollowersOf(ctx, earlier, pl); err != nil {
 		return err
 	}
@@ -95,6 +110,7 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	if len(earlier.Tickets) == 0 {
 		return nil
 	}
+
 	if err := s.planMoney(ctx, earlier); err != nil {
 		return err
 	}
@@ -110,6 +126,7 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 	case request.ByStaff:
 		return request.Covers == nil || request.Covers(p.Events()), nil
 	}
+
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from people where purchase = $1
 		and mail_hash = (select mail_hash from people where purchase = $2))`, p.ID, pl.old.ID).Scan(&may)
 	return may, err
@@ -127,14 +144,17 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 		if err != nil {
 			return err
 		}
+
 		more[0].cost = p.Bill.total()
 		if err := s.refreshCosts(ctx, more); err != nil {
 			return err
 		}
 		pl.funding = append(pl.funding, more...)
 	}
+
 	pl.funding[slices.IndexFunc(pl.funding, isPayers)].addOns += earlier.Worth + earlier.OwesLess
 	pl.Back = pl.RefundSplitOf(pl.Worth)
+
 	pl.Tickets = append(pl.Tickets, earlier.Tickets...)
 	pl.endings = append(pl.endings, earlier.endings...)
 	pl.lacksScans = pl.lacksScans || earlier.lacksScans
@@ -144,11 +164,15 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	return nil
 }
 
-// cancelEarlier ends the add-ons of earlier purchases that an accepted refund names. It returns the function that has
-// their owners and payers settled, and opens an item for what has stayed.
+// cancelEarlier ends the add-ons of earlier purchases that an accepted refund names. It returns the function that
+// schedules their owners and payers for settling, and opens an item for what has stayed.
 func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.Tx) error, _ error) {
 	all, err := s.earlierPurchases(ctx, p)
-	later := p
+	if err != nil {
+		return nil, err
+	}
+
+	later := p // the exchange that has replaced the earlier purchase, and knows its payer
 	for _, earlier := range all {
 		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.own(p.Cancelling)) == 0 })
 		if payer := later.CreditFrom(); len(ending) > 0 {
@@ -162,5 +186,5 @@ func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.
 		}
 		later = earlier
 	}
-	return write, err
+	return write, nil
 }

@@ -19,43 +19,62 @@ import (
 
 // acceptedPlan says how the step Cancel carries out a plan.
 type acceptedPlan struct {
-	First      Part   `json:"first"`
-	Version    uint32 `json:"version"`
+	First      Part   `json:"first"`   // the order that decides
+	Version    uint32 `json:"version"` // of that order, as the plan has read it
 	AllTheSame bool   `json:"all_the_same,omitempty"`
 	Action     string `json:"action,omitempty"` // the ID of its line in the history
 }
 
 // cancel cancels the tickets of an accepted plan. Without one, as for a lapsed invoice, it cancels what the core allows.
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	err := s.Store.QueryRowContext(ctx, `select accepted from purchases where purchase = $1`, p.ID).Scan(asJSON{&p.accepted})
-	if err == nil && (p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack()) {
-		err = s.recordChange(ctx, p)
-	}
-	if err == nil && len(p.Cancelling) == 0 {
-		p.Cancelling, err = s.releasedReturn(ctx, p)
-	}
+	err := s.Store.QueryRowContext(ctx, `select accepted from purchases where purchase = $1`, p.ID).
+		Scan(asJSON{&p.accepted})
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	terms, parts := p.accepted, p.Parts()
+
+	// If the database is lost now, the orders alone do not tell of a refund that is half done, of a shared fee that
+	// stays due, or of an import that is taken back. So the record tells of these first.
+	if p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack() {
+		if err := s.recordChange(ctx, p); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
+	if len(p.Cancelling) == 0 {
+		if p.Cancelling, err = s.ticketsOfKeylessExchange(ctx, p); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
+	terms := p.accepted
+	parts := p.Parts()
 	if terms != nil {
 		_, err := s.cancelFirst(ctx, terms, terms.First.own(p.Cancelling))
-		if IsRefusal(err) {
-			return p.afterCancel(err), s.History().Withdraw(terms.Action)
+		if IsRefusal(err) { // nothing has changed, so the history must not tell of a refund
+			if err := s.History().Withdraw(terms.Action); err != nil {
+				return jobs.Next{}, err
+			}
+			return p.afterCancel(err), nil
 		}
 		if err != nil {
 			return jobs.Next{}, err
 		}
 		parts = slices.DeleteFunc(parts, func(part Part) bool { return part == terms.First })
 	}
+
+	// From here on there is no way back. A ticket that the core refuses stays valid and paid.
 	openItems, err := s.cancelIn(ctx, p, p.ID, parts)
-	var settleEarlier func(*sql.Tx) error
-	if err == nil && terms != nil {
-		settleEarlier, err = s.cancelEarlier(ctx, p)
-	}
 	if err != nil {
 		return jobs.Next{}, err
 	}
+	var settleEarlier func(*sql.Tx) error
+	if terms != nil {
+		if settleEarlier, err = s.cancelEarlier(ctx, p); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
 	next := p.afterCancel(nil)
 	next.Write = store.InOrder(next.Write, openItems, settleEarlier)
 	return next, nil
@@ -65,14 +84,17 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 // owner's items for those that stay against an accepted plan.
 func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []Part) (open func(*sql.Tx) error, _ error) {
 	for _, part := range parts {
-		var stayed []string
 		tickets := part.own(p.Cancelling)
-		err := s.cancelFollowing(ctx, part, tickets, p.accepted != nil)
-		if err == nil && p.accepted != nil && len(tickets) > 0 {
-			stayed, err = s.notCancelled(ctx, part, tickets)
-		}
-		if err != nil {
+		if err := s.cancelFollowing(ctx, part, tickets, p.accepted != nil); err != nil {
 			return nil, err
+		}
+
+		var stayed []string
+		if p.accepted != nil && len(tickets) > 0 {
+			var err error
+			if stayed, err = s.notCancelled(ctx, part, tickets); err != nil {
+				return nil, err
+			}
 		}
 		open = store.InOrder(open, unfinished(owner, ToRefund, part.Event, stayed))
 	}
@@ -90,6 +112,7 @@ func (s *Sale) notCancelled(ctx context.Context, part Part, tickets []string) (p
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range tickets {
 		if lastEnd(o, name).Why != WhyCancelled {
 			places = append(places, placeOf(o, name))
@@ -98,7 +121,7 @@ func (s *Sale) notCancelled(ctx context.Context, part Part, tickets []string) (p
 	return places, nil
 }
 
-// afterCancel returns the step that follows Cancel.
+// afterCancel returns the step that follows Cancel. It stores a check-in as the reason of a refusal, for resultOf.
 func (p *Purchase) afterCancel(refusal error) jobs.Next {
 	reason := ""
 	if client.CodeOf(refusal) == client.CodeAlreadyInside {
@@ -107,8 +130,8 @@ func (p *Purchase) afterCancel(refusal error) jobs.Next {
 	return jobs.Next{Step: Settle, Write: p.set(`cancelling = '', accepted = '', reason = $2`, reason)}
 }
 
-// releasedReturn returns the tickets that an exchange of release 0.3.0 gives back, which named none.
-func (s *Sale) releasedReturn(ctx context.Context, p *Purchase) ([]string, error) {
+// ticketsOfKeylessExchange returns the tickets that an exchange of release 0.3.0 gives back, which named none.
+func (s *Sale) ticketsOfKeylessExchange(ctx context.Context, p *Purchase) ([]string, error) {
 	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToExchange, BeganMillis: p.Created})
 	if err != nil {
 		return nil, err
@@ -125,16 +148,22 @@ func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []s
 	if len(tickets) == 0 { // a recovery has sold them again, in another order
 		return 0, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 	}
+
 	request := client.CancelRequest{Tickets: tickets, IfVersion: terms.Version}
 	o, refusal := s.cancelTickets(ctx, terms.First, request, terms.AllTheSame)
-	if err := refusal; err != nil {
-		if IsRefusal(err) {
-			o, err = s.readOld(ctx, terms.First)
-		}
-		if err != nil {
+	if refusal != nil && !IsRefusal(refusal) {
+		return 0, refusal
+	}
+
+	// A repeated step is refused, since its first call has raised the version. Only the order tells that from a real
+	// refusal.
+	if refusal != nil {
+		var err error
+		if o, err = s.readOld(ctx, terms.First); err != nil {
 			return 0, err
 		}
 	}
+
 	for _, name := range tickets {
 		end := lastEnd(o, name)
 		if end.Why != WhyCancelled {
@@ -161,10 +190,13 @@ func (s *Sale) cancelFollowing(ctx context.Context, part Part, tickets []string,
 	if len(tickets) == 0 {
 		return nil
 	}
+
 	_, err := s.cancelTickets(ctx, part, client.CancelRequest{Tickets: tickets}, overrides)
 	if !IsRefusal(err) {
 		return err
 	}
+
+	// One ticket makes the core refuse the whole request, so each is tried alone.
 	for i := 0; i < len(tickets) && len(tickets) > 1; i++ {
 		if err := s.cancelFollowing(ctx, part, tickets[i:i+1], overrides); err != nil {
 			return err
@@ -181,6 +213,7 @@ func (s *Sale) cancelTickets(
 	if !overrides || client.CodeOf(refusal) != client.CodeAlreadyInside {
 		return o, refusal
 	}
+
 	request.Override = true
 	o, err := s.Core.Cancel(ctx, part.Event, part.Hold, request)
 	if client.CodeOf(err) == client.CodeNotAllowed {
@@ -196,8 +229,12 @@ func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
 	if client.CodeOf(err) != client.CodeUnknownOrder {
 		return o, err
 	}
+
 	removed, err := s.endedInCopy(ctx, part)
-	return &client.Order{Removed: removed}, err
+	if err != nil {
+		return nil, err
+	}
+	return &client.Order{Removed: removed}, nil
 }
 
 // readFollowing works like readOld, and returns an empty order if the event was deleted.

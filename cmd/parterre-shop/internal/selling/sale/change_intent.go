@@ -20,7 +20,8 @@ import (
 // the payer's lines, and claims that purchase as a worker would. After a crash the claim expires, and settling
 // completes a change that has begun.
 
-// How long a request may call the core, and when its claim expires.
+// How long a request may call the core, and when its claim expires. The claim lasts longer, so that no worker begins
+// while the request is still calling.
 const (
 	replaceLimit = 20 * time.Second
 	replaceLease = 30 * time.Second
@@ -47,12 +48,15 @@ func isDenied(err error) bool { return IsRefusal(err) || client.CodeOf(err) == c
 // replace carries out a plan for other seats or types. It returns ErrBusy if an order has changed since the plan.
 func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it halfway
+
 	in := intent{Regular: pl.regular, Owner: pl.old.ID, Action: rand.Text()}
 	if pl.Request.Kind == ToOtherSeats {
 		in.Seats = pl.seatMoves()
 	} else {
 		in.Types = pl.typeChanges()
 	}
+
+	// The intent is stored before the core is called, so that settling finds it after a crash.
 	var claim int64
 	err := s.Store.Tx(func(tx *sql.Tx) (err error) {
 		if claim, err = pl.noteIntent(ctx, tx, in); err != nil {
@@ -63,17 +67,20 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	if err != nil {
 		return err
 	}
+
 	outcome := s.sendIntent(ctx, pl, in, cmp.Or(c.Core, s.Core))
+	// A failure here changes nothing for staff: the claim expires, and a worker settles the purchase.
 	if err := s.endClaim(ctx, pl.Payer, claim, in, outcome); err != nil {
 		s.Log.Warn("a change of tickets is settled later", "purchase", pl.Payer, "error", err)
 	}
+
 	switch {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
 	case client.CodeOf(outcome) == client.CodeLimitReached: // the core's remedy is for programs
 		return i18n.NewText("Nothing was changed, since a limit is reached. If it is the order’s limit, use Exchange or "+
 			"Transfer, which make a new order. The cluster says: %s", outcome.Error()).At("")
-	case errors.Is(outcome, errUnfinished):
+	case errors.Is(outcome, errUnfinished): // the result says what has happened to the other orders
 		return nil
 	}
 	return outcome
@@ -86,39 +93,58 @@ func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim in
 		step = case when step in `+StepsWith(Resting)+` then $3 else step end
 		where purchase = $1 and busy = 0 and step not in `+StepsWith(Returning)+` returning version`,
 		pl.Payer, jobs.Now()+replaceLease.Milliseconds(), Settle).Scan(&claim)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, ErrBusy
+	}
 	if err != nil {
-		return 0, cmp.Or(store.Optional(err), ErrBusy)
+		return 0, err
 	}
+
+	// The lines are read again under the lock, since they may have changed after the plan.
 	p, _, err := readRow(ctx, tx, pl.Payer)
-	if err != nil || p.Lines[0].Intent.orders() > 0 {
-		return 0, cmp.Or(err, ErrBusy)
+	if err != nil {
+		return 0, err
 	}
+	if p.Lines[0].Intent.orders() > 0 { // an interrupted change must be completed first
+		return 0, ErrBusy
+	}
+
+	// The new intent replaces the regular seats that an earlier one wanted, so those are adopted now.
 	p.adoptRegular(pl.families.orders())
 	p.Lines[0].Intent = in
+
 	for _, t := range pl.Tickets {
 		if l := p.Line(pl.soldIn(t).ID); l.IsCoded {
 			key := discountKey(TicketNumber(pl.firstNameOf(t)), pl.Becomes[t.Name].Price)
 			all := map[string]int64{}
 			maps.Copy(all, l.Discounts)
-			all[key], l.Discounts = pl.discounts[t.Name], all
+			all[key] = pl.discounts[t.Name]
+			l.Discounts = all
 		}
 	}
-	return claim, p.set(`lines = $2`, asJSON{p.Lines})(tx)
+
+	if err := p.set(`lines = $2`, asJSON{p.Lines})(tx); err != nil {
+		return 0, err
+	}
+	return claim, nil
 }
 
 // sendIntent changes the orders with the staff's key.
 func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client.Client) error {
 	ctx, stop := context.WithTimeout(ctx, replaceLimit)
 	defer stop()
+
+	// The database may be lost between two orders, so the record tells of the change first.
 	if in.orders() > 1 {
 		p, err := s.Find(ctx, pl.Payer)
-		if err == nil {
-			err = s.recordChange(ctx, p)
-		}
 		if err != nil {
 			return err
 		}
+		if err := s.recordChange(ctx, p); err != nil {
+			return err
+		}
 	}
+
 	if pl.Request.Kind == ToOtherSeats {
 		return pl.moveSeats(ctx, core, in.Seats)
 	}
@@ -136,12 +162,15 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 	} else if outcome != nil && !isPartial {
 		return outcome
 	}
+
 	err := s.change(ctx, payer, func(tx *sql.Tx) error {
 		isMine, err := store.Changed(tx.Exec(`update purchases set busy = 0, due = $3, version = version + 1
 			where purchase = $1 and version = $2`, payer, claim, jobs.Now()))
 		if err != nil {
 			return err
 		}
+
+		// If the claim has expired, the intent belongs to a worker. After a partial change it stays for completeIntent.
 		if !isMine || isPartial {
 			return nil
 		}
@@ -154,6 +183,7 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 	if err != nil {
 		return err
 	}
+
 	if in.Owner == payer {
 		return nil
 	}
@@ -174,12 +204,15 @@ type orderChange interface {
 	describe(o *client.Order) []string
 }
 
+// changes returns the intent's changes, one for each order. They are all of one kind.
 func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 	for _, m := range in.Seats {
-		kind, all = ToOtherSeats, append(all, m)
+		kind = ToOtherSeats
+		all = append(all, m)
 	}
 	for _, c := range in.Types {
-		kind, all = ToTicketType, append(all, c)
+		kind = ToTicketType
+		all = append(all, c)
 	}
 	return kind, all
 }
@@ -189,7 +222,8 @@ func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jobs.Next, error) {
 	in := p.Lines[0].Intent
 	kind, all := in.changes()
-	left := map[Part]*client.Order{}
+
+	left := map[Part]*client.Order{} // the orders that are not changed yet
 	for _, c := range all {
 		o, err := s.readFollowing(ctx, c.order())
 		if err != nil {
@@ -199,10 +233,16 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 			left[c.order()] = o
 		}
 	}
-	isLost := func(c orderChange) bool { return p.HasLost(c.order()) } // it may have been changed
+
+	// An order that a restored cluster has lost may have been changed, so the intent is not dropped then.
+	isLost := func(c orderChange) bool { return p.HasLost(c.order()) }
 	if len(left) == len(all) && !slices.ContainsFunc(all, isLost) {
-		return jobs.Next{Step: step, Write: p.endIntent}, s.History().Withdraw(in.Action)
+		if err := s.History().Withdraw(in.Action); err != nil {
+			return jobs.Next{}, err
+		}
+		return jobs.Next{Step: step, Write: p.endIntent}, nil
 	}
+
 	write := p.endIntent
 	for _, c := range all {
 		o := left[c.order()]
@@ -220,10 +260,16 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 
 // completeChange changes one order with the shop's key, and returns the places that have stayed.
 func (s *Sale) completeChange(ctx context.Context, c orderChange, o *client.Order) (stayed []string, _ error) {
-	if _, err := c.send(ctx, s.Core, o); !isDenied(err) {
+	_, err := c.send(ctx, s.Core, o)
+	if err == nil {
+		return nil, nil
+	}
+	if !isDenied(err) {
 		return nil, err
 	}
-	o, err := s.readFollowing(ctx, c.order()) // a request that got no answer may have arrived meanwhile
+
+	// The refusal may be due to the staff's own request, which got no answer and has arrived meanwhile.
+	o, err = s.readFollowing(ctx, c.order())
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"maps"
@@ -33,21 +32,22 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	for i, t := range pl.Tickets {
 		next := t
 		next.Place = pl.Request.To[t.Name]
-		var err error
 		switch {
 		case t.Kind != "seat":
 			pl.refuse(ErrNoSeat, t)
 		case next.Place != t.Place:
-			err = s.findSeat(ctx, pl, i, &next)
+			if err := s.findSeat(ctx, pl, i, &next); err != nil {
+				return err
+			}
 		}
-		if err != nil {
-			return err
-		}
+
 		pl.Becomes[t.Name] = next
 		pl.discounts[t.Name] = pl.soldIn(t).discountOf(client.Place{
 			Ticket: t.Name, Seat: t.Place, Category: t.Category, Type: t.Type, Price: t.Price,
 		})
 	}
+
+	// Below replaceLevel a move ends the old ticket, and the new ticket would lack its check-in.
 	moving := where(pl.Tickets, pl.moves)
 	if !pl.canReplace {
 		inside, err := s.scannedOf(ctx, pl, moving, stillInside)
@@ -56,6 +56,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 		}
 		pl.refuseIf(ErrGuestIn, among(inside))
 	}
+
 	if pl.Request.AreRegular {
 		return s.planRegular(ctx, pl)
 	}
@@ -66,6 +67,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
+// moves reports whether the plan gives a ticket another seat.
 func (pl *Plan) moves(t Ticket) bool { return pl.Becomes[t.Name].Place != t.Place }
 
 // findSeat completes the new seat of the plan's i-th ticket, or refuses it. The core decides about allotted seats.
@@ -74,15 +76,17 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	refuse := func(status int, code string) {
 		pl.refuse(&client.Problem{Status: status, Code: code, Seats: []string{next.Place}}, t)
 	}
+
 	seat, err := s.Core.Seat(ctx, t.Event, next.Place, client.Strong())
-	if IsRefusal(err) || err == nil && seat.Seat == "" {
+	if err != nil && !IsRefusal(err) {
+		return err
+	}
+	if IsRefusal(err) || seat.Seat == "" {
 		refuse(http.StatusNotFound, client.CodeUnknownSeat)
 		return nil
 	}
-	if err != nil {
-		return err
-	}
-	next.Place, next.Category = seat.Seat, seat.Category
+	next.Place = seat.Seat
+	next.Category = seat.Category
 
 	mayTake, err := s.MayTakeSeat(ctx, pl.orderOf(t.Name), t.Name, next.Place)
 	if err != nil {
@@ -118,7 +122,7 @@ type seatMove struct {
 	Version    uint32            `json:"version"`
 	Removed    int               `json:"removed"` // how many places the order had lost at that version
 	Seats      map[string]string `json:"seats"`   // the new seats by the present ones
-	First      map[string]string `json:"first"`   // the tickets' first names by both
+	First      map[string]string `json:"first"`   // the tickets' first names, by their present and their new seats
 	Allotments []string          `json:"allotments,omitempty"`
 	CanReplace bool              `json:"can_replace,omitempty"`
 }
@@ -132,29 +136,36 @@ func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMo
 			return err
 		}
 	}
+
 	var moved []*client.Order
 	for _, m := range all {
 		o, err := m.send(ctx, core, pl.orderOf(m.Hold+"-"))
 		switch {
 		case err == nil:
 			moved = append(moved, o)
-		case len(moved) > 0 && !isDenied(err): // this order may have moved, too
+		case len(moved) > 0 && !isDenied(err): // this order may have moved, too, so settling goes on from here
 			return errUnfinished
 		default:
-			return cmp.Or(moveBack(ctx, core, all, moved), err)
+			if backErr := moveBack(ctx, core, all, moved); backErr != nil {
+				return backErr
+			}
+			return err
 		}
 	}
 	return nil
 }
 
-// moveBack gives the orders that the first moves have changed their old seats.
+// moveBack gives the moved orders their old seats again. The last order goes first, since it may have taken a seat that
+// an earlier order gave up.
 func moveBack(ctx context.Context, core *client.Client, all []seatMove, moved []*client.Order) error {
 	for i, o := range slices.Backward(moved) {
 		back := all[i]
-		back.Version, back.Seats = o.Version, map[string]string{}
+		back.Version = o.Version
+		back.Seats = map[string]string{}
 		for from, to := range all[i].Seats {
 			back.Seats[to] = from
 		}
+
 		if _, err := back.send(ctx, core, o); err != nil {
 			return ErrPartlyMoved
 		}
@@ -162,6 +173,7 @@ func moveBack(ctx context.Context, core *client.Client, all []seatMove, moved []
 	return nil
 }
 
+// seatMoves returns the plan's moves, one for each order.
 func (pl *Plan) seatMoves() (all []seatMove) {
 	for _, t := range where(pl.Tickets, pl.moves) {
 		o := pl.orderOf(t.Name)
@@ -172,9 +184,13 @@ func (pl *Plan) seatMoves() (all []seatMove) {
 				Allotments: pl.Request.Allotments, CanReplace: pl.canReplace,
 			})
 		}
-		m, seat, first := all[len(all)-1], pl.Becomes[t.Name].Place, pl.firstNameOf(t)
+
+		m := all[len(all)-1] // a copy, which shares the maps
+		seat := pl.Becomes[t.Name].Place
+		first := pl.firstNameOf(t)
 		m.Seats[t.Place] = seat
-		m.First[t.Place], m.First[seat] = first, first
+		m.First[t.Place] = first
+		m.First[seat] = first
 	}
 	return all
 }
@@ -187,14 +203,15 @@ func (pl *Plan) trySeats(ctx context.Context, core *client.Client) error {
 			byEvent[t.Event] = append(byEvent[t.Event], seat)
 		}
 	}
+
 	for event, seats := range byEvent {
 		trial := client.HoldRequest{Buyer: rand.Text(), Override: true, Allotments: pl.Request.Allotments}
 		trial.Seats = seats
 		h, err := core.Hold(ctx, event, trial)
-		if err == nil {
-			err = core.Release(ctx, event, h.Hold)
-		}
 		if err != nil {
+			return err
+		}
+		if err := core.Release(ctx, event, h.Hold); err != nil {
 			return err
 		}
 	}
@@ -213,6 +230,7 @@ func (m seatMove) isMadeIn(o *client.Order) bool {
 			return true
 		}
 	}
+
 	return slices.ContainsFunc(o.Places, func(p client.Place) bool { return slices.Contains(wanted, p.Seat) })
 }
 
@@ -228,11 +246,13 @@ func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order
 	if o.Version != m.Version { // its seats may belong to other tickets now
 		return nil, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 	}
+
 	if m.CanReplace {
 		if err := m.noteFirstNames(ctx, core, o); err != nil {
 			return nil, err
 		}
 	}
+
 	r := client.OrderChangeRequest{Override: true, Allotments: m.Allotments, IfVersion: o.Version}
 	if !m.CanReplace {
 		r.Remove, r.Add = &client.Selection{}, &client.Selection{}
@@ -249,10 +269,12 @@ func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order
 			r.Add.Tickets = append(r.Add.Tickets, client.SeatTicket{Seat: seat, Type: place.Type, Price: &place.Price})
 		}
 	}
+
 	o, err := core.ChangeOrder(ctx, o.Event, o.Order, r)
 	if err != nil {
 		return nil, err
 	}
+
 	if !m.CanReplace {
 		_ = m.noteFirstNames(ctx, core, o) // without notes, settling pairs the tickets by their types
 	}
@@ -266,6 +288,7 @@ func (m seatMove) noteFirstNames(ctx context.Context, core *client.Client, o *cl
 		if first == "" || o.TicketMetadata[place.Ticket][record.FirstName] == first {
 			continue
 		}
+
 		_, err := core.SetTicketMetadata(ctx, o.Event, place.Ticket, client.Metadata{record.FirstName: first})
 		if err != nil && !IsRefusal(err) {
 			return err

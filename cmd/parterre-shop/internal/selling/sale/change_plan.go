@@ -17,8 +17,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A plan is the preview of a change of sold tickets. This file chooses its tickets and finds its obstacles,
+// change_plan_money.go works out its sums, and change_accept.go carries it out. "The copy" is the shop's copy of the
+// cluster's orders and scans, which may be behind.
+
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
+	// old owns the tickets, and payer has paid for them. They differ after a transfer.
 	old, payer *Purchase
 	events     *eventCache
 	families   orderFamilies // the payer's orders as they are now
@@ -26,9 +31,9 @@ type planState struct {
 	endings    []ending      // the order that decides comes first
 	funding    fundingChain
 	replacements
-	key        string
-	isReleased bool // it is the exchange of a cart that release 0.4.0 or an earlier one began, and keeps their rules
-	lacksScans bool // the copy has not caught up in time
+	key        string // see [Plan.Key]
+	isReleased bool   // it is the exchange of a cart that release 0.4.0 or an earlier one began, and keeps their rules
+	lacksScans bool   // the copy has not caught up in time
 }
 
 // Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A
@@ -39,6 +44,7 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*P
 	if err != nil {
 		return nil, err
 	}
+
 	switch request.Kind {
 	case ToRefund:
 		err = s.planRefund(ctx, pl)
@@ -56,6 +62,7 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*P
 	if err != nil {
 		return nil, err
 	}
+
 	pl.Stays = where(pl.valid, func(t Ticket) bool { return !pl.Has(t.Name) })
 	if err := s.planMoney(ctx, pl); err != nil {
 		return nil, err
@@ -63,23 +70,32 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*P
 	if err := pl.sortEndings(ctx); err != nil {
 		return nil, err
 	}
+
+	// The orders of earlier purchases are added after the sorting, so that none of them becomes the order that decides.
 	if err := s.planEarlier(ctx, pl); err != nil {
 		return nil, err
 	}
-	return pl, pl.refuseUnchecked()
+
+	if err := pl.refuseUnchecked(); err != nil {
+		return pl, err
+	}
+	return pl, nil
 }
 
 // beginPlan reads the orders, and returns a plan with the ticked tickets.
 func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest) (pl *Plan, err error) {
 	pl = &Plan{Request: request, Currency: p.Currency, Becomes: map[string]Ticket{}}
-	pl.old, pl.payer = p, p
+	pl.old = p
 	pl.isReleased = request.BeganMillis > 0 && isReleasedKey(request.Key)
+
+	pl.payer = p
 	for pl.payer.Payer != "" && !pl.isReleased { // the tickets may have been passed on several times
 		if pl.payer, err = s.Find(ctx, pl.payer.Payer); err != nil {
 			return nil, err
 		}
 	}
 	pl.Payer = pl.payer.ID
+
 	if pl.events, err = s.newEventCache(ctx); err != nil {
 		return nil, err
 	}
@@ -89,30 +105,39 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 	if err := s.readValid(ctx, pl); err != nil {
 		return nil, err
 	}
+
 	pl.tick()
 	return pl, nil
 }
 
-// readValid notes the tickets that the purchase owns by the core's word. A cancelled performance also ends those that
-// were passed on.
+// readValid notes the tickets that the purchase owns according to the core. A cancelled performance also ends the
+// tickets that were passed on.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	copied, err := s.Tickets(ctx, pl.old)
+	if err != nil {
+		return err
+	}
+
 	for _, o := range pl.families.orders() {
 		if !pl.old.Owns(o) && pl.Request.Kind != ToCancelDate {
 			continue
 		}
+
 		first := len(pl.valid)
 		for _, place := range o.Places {
 			t := Ticket{Event: o.Event, Name: place.Ticket, Place: labelOf(&place), Kind: kindOf(&place)}
+			// The copy knows whether a ticket was used. It may be behind, so type and price come from the core.
 			if at := slices.IndexFunc(copied, func(c Ticket) bool { return c.Name == t.Name }); at >= 0 {
 				t = copied[at]
 			}
-			t.Category, t.Type, t.Price = place.Category, place.Type, place.Price
+			t.Category = place.Category
+			t.Type = place.Type
+			t.Price = place.Price
 			pl.valid = append(pl.valid, t)
 		}
 		slices.SortStableFunc(pl.valid[first:], func(a, b Ticket) int { return CompareLabels(a.Place, b.Place) })
 	}
-	return err
+	return nil
 }
 
 func labelOf(place *client.Place) string { return place.Seat + place.Table + place.Area }
@@ -131,6 +156,7 @@ func kindOf(place *client.Place) string {
 func (pl *Plan) tick() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
+
 	switch {
 	case len(names) > 0:
 		pl.include(names)
@@ -201,6 +227,7 @@ func (pl *Plan) soldIn(t Ticket) *Line {
 	return l
 }
 
+// planRefund adds what ends together with the ticked tickets, and finds the obstacles of a refund.
 func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
 	if !pl.Request.ByStaff {
 		if err := s.keepPlacesWhole(ctx, pl); err != nil {
@@ -210,11 +237,17 @@ func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
 	if err := s.addFollowers(ctx, pl); err != nil {
 		return err
 	}
+
+	// An add-on that follows its tickets needs no right of its own to be returned.
 	if !pl.Request.ByStaff {
 		follows := among(pl.Followers)
 		pl.refuseIf(ErrTooLate, func(t Ticket) bool { return pl.rightTo(t) == NoReturn && !follows(t) })
 	}
-	return cmp.Or(s.refuseScanned(ctx, pl), s.refuseCards(ctx, pl))
+
+	if err := s.refuseScanned(ctx, pl); err != nil {
+		return err
+	}
+	return s.refuseCards(ctx, pl)
 }
 
 // rightTo returns how the buyer may return a ticket.
@@ -228,21 +261,31 @@ func (pl *Plan) rightTo(t Ticket) Right {
 	return ReturnWithPlace
 }
 
+// planTransfer finds the obstacles of a transfer.
 func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
 	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
 		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
 	}
+
 	if !pl.Request.ByStaff {
-		if err := s.checkUnbound(ctx, pl.old, pl.Names()); errors.Is(err, ErrBound) {
+		err := s.checkUnbound(ctx, pl.old, pl.Names())
+		if errors.Is(err, ErrBound) {
 			pl.refuse(ErrBound)
 		} else if err != nil {
 			return err
 		}
 	}
-	return cmp.Or(pl.refuseCalledOff(ctx), s.refuseInside(ctx, pl), s.refuseCards(ctx, pl))
+
+	if err := pl.refuseCalledOff(ctx); err != nil {
+		return err
+	}
+	if err := s.refuseInside(ctx, pl); err != nil {
+		return err
+	}
+	return s.refuseCards(ctx, pl)
 }
 
-// refuseCalledOff refuses the tickets of cancelled events, which the core lets only end.
+// refuseCalledOff refuses the tickets of cancelled events. The core lets such tickets end, but not change.
 func (pl *Plan) refuseCalledOff(ctx context.Context) error {
 	isCalledOff := map[string]bool{}
 	for _, t := range pl.Tickets {
@@ -252,6 +295,7 @@ func (pl *Plan) refuseCalledOff(ctx context.Context) error {
 		}
 		isCalledOff[t.Event] = e.IsCancelled()
 	}
+
 	pl.refuseIf(ErrCalledOff, func(t Ticket) bool { return isCalledOff[t.Event] })
 	return nil
 }
@@ -261,8 +305,11 @@ func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 	switch {
 	case !pl.Request.ByStaff:
 		used, err := s.usedTickets(ctx, pl.old)
+		if err != nil {
+			return err
+		}
 		pl.refuseIf(ErrTicketUsed, among(used))
-		return err
+		return nil
 	case pl.Request.AllTheSame:
 		return nil
 	}
@@ -272,8 +319,11 @@ func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 // refuseInside refuses the tickets whose holders are inside.
 func (s *Sale) refuseInside(ctx context.Context, pl *Plan) error {
 	inside, err := s.scannedOf(ctx, pl, pl.Tickets, stillInside)
+	if err != nil {
+		return err
+	}
 	pl.refuseIf(pl.errScanned(), among(inside))
-	return err
+	return nil
 }
 
 // errScanned returns the obstacle for a ticket that is checked in.
@@ -299,17 +349,21 @@ const (
 // scannedOf returns the tickets that were scanned, unless their event is cancelled. It reads the copy, since the
 // shop's key may not read tickets.
 func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) ([]Ticket, error) {
-	var scanned []Ticket
 	waiting, stop := context.WithTimeout(ctx, copyPatience)
 	defer stop()
+
+	var scanned []Ticket
 	for _, o := range pl.families.orders() {
 		own := where(tickets, isIn(o))
 		if len(own) == 0 {
 			continue
 		}
+
+		// A copy that is behind is no error here. refuseUnchecked decides whether the plan can do without its scans.
 		if s.Copier.Await(waiting, o.Event) != nil {
 			pl.lacksScans = true
 		}
+
 		names, err := s.Store.Texts(ctx, `select ticket from admissions where event = $1 and order_id = $2
 			and (left_at is null or $4) and not exists (select 1 from events where event = $1 and state = $3)`,
 			o.Event, o.Order, stateCancelled, which == everScanned)
@@ -327,6 +381,7 @@ func (pl *Plan) refuseUnchecked() error {
 	if !pl.lacksScans || !pl.reliesOnCopy() {
 		return nil
 	}
+
 	switch {
 	case pl.Request.Kind == ToCancelDate:
 		return ErrScansMissing
@@ -354,6 +409,10 @@ func isIn(o *client.Order) func(Ticket) bool {
 // refuseCards refuses the gift cards that must stay with the purchase.
 func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 	cards, err := codes.BoughtBy(ctx, s.Store, pl.old.ID)
+	if err != nil {
+		return err
+	}
+
 	for _, card := range cards {
 		why := whyCardStays(card, pl.Request.ByStaff)
 		if pl.Request.Kind == ToTransfer {
@@ -363,26 +422,30 @@ func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 			pl.refuseIf(why, func(t Ticket) bool { return t.Name == card.Ticket })
 		}
 	}
-	return err
+	return nil
 }
 
-// sortEndings puts the order of the performance nearest to now first, since a scan is most likely there.
+// sortEndings puts the order of the performance nearest to now first. Only the first order can still refuse the whole
+// change, and a scan is most likely there.
 func (pl *Plan) sortEndings(ctx context.Context) error {
 	if len(pl.endings) < 2 {
 		return nil
 	}
+
 	distance := map[Part]time.Duration{}
 	for _, e := range pl.endings {
 		event, err := pl.events.read(ctx, e.Event)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
+		}
+		switch {
 		case !pl.events.isPerformance(e.line):
 			distance[e.Part] = math.MaxInt64
 		case event.StartsAt != nil:
 			distance[e.Part] = time.Until(*event.StartsAt).Abs()
 		}
 	}
+
 	slices.SortStableFunc(pl.endings, func(a, b ending) int { return cmp.Compare(distance[a.Part], distance[b.Part]) })
 	return nil
 }
@@ -394,6 +457,7 @@ func (pl *Plan) Digest() string {
 		next := pl.Becomes[t.Name]
 		seen = append(seen, t.Name, t.Type, t.Price, next.Place, next.Type, next.Price)
 	}
+
 	text, _ := json.Marshal(seen) // of texts and numbers only
 	return fmt.Sprintf("%.8x", sha256.Sum256(text))
 }

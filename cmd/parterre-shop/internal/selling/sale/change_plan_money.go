@@ -10,7 +10,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A plan changes copies of the payer's orders, and asks the arithmetic of settle what they cost then.
+// A plan changes copies of the payer's orders, and works out what they then cost with the arithmetic of settle. So the
+// preview has the same sums as the money that moves later.
 
 // orderFamilies has the orders that a purchase pays for.
 type orderFamilies []orderFamily
@@ -28,6 +29,7 @@ func (s *Sale) readFamilies(ctx context.Context, p *Purchase) (all orderFamilies
 	if p.SoldAt == 0 {
 		return nil, nil
 	}
+
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
 			orders, err := s.family(ctx, p, l, part)
@@ -79,6 +81,7 @@ func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 		all.add(f.orders)
 		all.of[f.line] = append(all.of[f.line], f.orders...)
 	}
+
 	for _, l := range bill {
 		isSpent := l.Kept && !l.IsFee && k.isGiftCard(l.Event)
 		if (isSpent || l.Category == restoredSum) && !slices.Contains(all.over, l.Event) {
@@ -88,13 +91,13 @@ func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 	return all
 }
 
-// ending is what a plan takes from an order.
+// ending is what a plan takes from one order, or changes in it.
 type ending struct {
 	Part
 	line         *Line
-	version      uint32
+	version      uint32 // of the order, as the plan has read it
 	tickets      []Ticket
-	prices, fees int64
+	prices, fees int64 // how much less the order's places and the purchase's fees cost afterwards
 }
 
 // changeOrders notes what each order loses, and returns what all orders cost before and afterwards. keepsFee says that
@@ -108,6 +111,8 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 		}
 		return all
 	}
+
+	// The orders are changed one by one, so that each gets its share of the fees that end.
 	before = cost()
 	after = before
 	for i, f := range pl.families {
@@ -118,12 +123,14 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 			if len(e.tickets) == 0 {
 				continue
 			}
+
 			copies[i].orders[k] = pl.changed(o)
 			now := cost()
 			e.prices = worth(o.Places) - worth(copies[i].orders[k].Places)
 			e.fees = after.total - now.total - e.prices
 			pl.Fees += e.fees
-			pl.endings, after = append(pl.endings, e), now
+			pl.endings = append(pl.endings, e)
+			after = now
 		}
 	}
 	return before, after
@@ -132,12 +139,14 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 // changed returns an order as the plan would leave it. A transfer changes nothing for the payer.
 func (pl *Plan) changed(o *client.Order) *client.Order {
 	next := *o
-	next.Places, next.Fees = slices.Clone(o.Places), slices.Concat(o.Fees, pl.newFees[o.Order])
+	next.Places = slices.Clone(o.Places)
+	next.Fees = slices.Concat(o.Fees, pl.newFees[o.Order])
 	for i := range next.Places {
 		if t, has := pl.Becomes[next.Places[i].Ticket]; has {
 			next.Places[i].Price = t.Price
 		}
 	}
+
 	ends := slices.Contains([]ChangeKind{ToRefund, ToExchange, ToCancelDate}, pl.Request.Kind)
 	return without(&next, func(place client.Place) bool { return ends && pl.Has(place.Ticket) })
 }
@@ -146,8 +155,14 @@ func (pl *Plan) changed(o *client.Order) *client.Order {
 func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, _ error) {
 	fee := pl.families.addUp(pl.payer.Bill, pl.events.eventKinds).sharedFee(pl.payer)
 	isCredited, err := s.wasFeeCredited(ctx, pl.payer, fee)
-	before, after = pl.changeOrders(!isCredited && (!pl.isReleased || fee != nil))
-	return before, after, err
+	if err != nil {
+		return nil, nil, err
+	}
+
+	// An exchange under the rules of release 0.4.0 credits its line's fee, unless that fee is kept already.
+	keepsFee := !isCredited && (!pl.isReleased || fee != nil)
+	before, after = pl.changeOrders(keepsFee)
+	return before, after, nil
 }
 
 // refreshCosts asks the core what those earlier purchases cost that have yet to be settled. Right after an exchange
@@ -157,6 +172,7 @@ func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
 		if Resting.Has(source.of.Step) {
 			continue
 		}
+
 		unchanged, err := s.beginPlan(ctx, source.of, ChangeRequest{Kind: ToRefund})
 		if err != nil {
 			return err
@@ -177,18 +193,22 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 	if err != nil {
 		return err
 	}
+
 	cost := before.total
 	if pl.Request.Kind == ToCancelDate { // the core may have cancelled the tickets already
 		cost = max(cost, p.Bill.total())
 	}
+
 	if pl.funding, err = s.fundingOf(ctx, p, cost); err != nil {
 		return err
 	}
-	if pl.Request.Kind != ToCancelDate { // which counts from the bills
+	if pl.Request.Kind != ToCancelDate { // a cancellation counts from the stored bills
 		if err := s.refreshCosts(ctx, pl.funding[1:]); err != nil {
 			return err
 		}
 	}
+
+	// own.cost leaves out what is unpaid or charged back, so the worth is only money that the shop has.
 	own := pl.funding[0]
 	pl.Worth = max(0, own.cost-after.total)
 	pl.Back = pl.RefundSplitOf(pl.Worth)
@@ -196,10 +216,14 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 	pl.ToPay = max(0, after.total-max(cost, own.covered))
 	pl.ToGiveBack = own.beyond(after.total).giveBack
 	pl.IsHeld = pl.Worth > 0 && (p.isSettledByHand || p.IsDoubted())
+
+	// If the worth includes no fee per order, the new tickets bear none either. Else the buyer could pay it twice.
 	if pl.Request.Kind == ToExchange && before.fees == after.fees && len(pl.Tickets) > 0 {
-		pl.WaivesFee, err = s.Catalog.MayWaiveFees(ctx)
+		if pl.WaivesFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // RefundSplitOf returns where a part of the plan's worth would go.
@@ -223,6 +247,8 @@ func (pl *Plan) PayeesOf(amount int64) []Payee {
 	all := []Payee{{Purchase: pl.Payer}}
 	for _, source := range pl.funding {
 		amount = source.addToSplit(&all[len(all)-1].RefundSplit, amount)
+
+		// The credit came from another purchase than the owner's, so the rest belongs to another person.
 		if from := source.of.CreditFrom(); from != source.of.Request.Instead {
 			all = append(all, Payee{Purchase: from})
 		}
@@ -251,11 +277,13 @@ func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fund
 				return nil, err
 			}
 		}
+
 		f := l.funds()
 		if all == nil {
 			cost = min(cost, f.provider+f.outside)
 		}
 		all = append(all, fundingSource{funds: f, of: p, cost: cost, covered: l.covered()})
+
 		if f.borrowed <= 0 {
 			return all, nil
 		}
@@ -276,7 +304,8 @@ func (all fundingChain) addToSplit(split *RefundSplit, amount int64) {
 
 // addToSplit adds where an amount would go from one source, and returns the part that goes back to an earlier purchase.
 func (source fundingSource) addToSplit(split *RefundSplit, amount int64) (toCredit int64) {
-	before, after := source.beyond(source.cost), source.beyond(source.cost-amount-source.addOns)
+	before := source.beyond(source.cost)
+	after := source.beyond(source.cost - amount - source.addOns)
 	split.add(before, after, source.of)
 	return after.toCredit - before.toCredit
 }

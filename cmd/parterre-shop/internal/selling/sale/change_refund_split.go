@@ -16,7 +16,7 @@ func (split RefundSplit) Total() int64 {
 	return split.ByProvider + split.ToGiftCards + split.AtTill + split.ByBank + split.TooOld
 }
 
-// add adds what goes back for a purchase beyond an earlier surplus.
+// add adds what a change makes go back for a purchase: the difference between its surplus before and after the change.
 func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	if p.IsTooOldToRefund() {
 		split.TooOld += after.refund - before.refund
@@ -24,9 +24,14 @@ func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 		split.ByProvider += after.refund - before.refund
 	}
 	split.ToGiftCards += after.toGiftCard - before.toGiftCard
+
 	undecided := after.undecided - before.undecided
-	split.Blocked, split.Undecided = split.Blocked+after.blocked-before.blocked, split.Undecided+undecided
+	split.Blocked += after.blocked - before.blocked
+	split.Undecided += undecided
+
+	// Staff transfer as much as came by bank, and hand out the rest at a till.
 	byHand := after.giveBack - before.giveBack - undecided
 	byBank := min(byHand, max(0, p.Payments.By(Bank)))
-	split.ByBank, split.AtTill = split.ByBank+byBank, split.AtTill+byHand-byBank
+	split.ByBank += byBank
+	split.AtTill += byHand - byBank
 }

@@ -16,14 +16,20 @@ var (
 	ErrCalledOff  = i18n.NewText("The performance is cancelled, so its tickets cannot be changed.")
 )
 
-// canReplace reports whether the cluster can replace tickets.
+// canReplace reports whether the cluster can replace tickets. Only a yes is cached, since an upgrade can change a no.
 func (s *Sale) canReplace(ctx context.Context) (bool, error) {
 	if s.hasReplaceLevel.Load() {
 		return true, nil
 	}
+
 	level, err := s.Core.FeatureLevel(ctx)
-	s.hasReplaceLevel.Store(level >= replaceLevel)
-	return level >= replaceLevel, err
+	if err != nil {
+		return false, err
+	}
+
+	can := level >= replaceLevel
+	s.hasReplaceLevel.Store(can)
+	return can, nil
 }
 
 // replacements is what a plan for other seats or types has found.
@@ -40,21 +46,25 @@ func (s *Sale) planReplacing(ctx context.Context, pl *Plan) (err error) {
 	if len(pl.Tickets) == 0 && pl.Err() == nil {
 		pl.refuse(ErrNoneTicked)
 	}
-	pl.discounts, pl.newFees = map[string]int64{}, map[string][]client.Charge{}
+
+	pl.discounts = map[string]int64{}
+	pl.newFees = map[string][]client.Charge{}
 	if pl.canReplace, err = s.canReplace(ctx); err != nil {
 		return err
 	}
+
 	// This reads the events strongly, which the prices need too: the core takes a named price unchecked.
 	if err := pl.refuseCalledOff(ctx); err != nil {
 		return err
 	}
+
 	if pl.Request.Kind == ToOtherSeats {
 		return s.planSeats(ctx, pl)
 	}
 	return s.planTypes(ctx, pl)
 }
 
-// firstNameOf returns the first name of a valid ticket.
+// firstNameOf returns the name with which a valid ticket was sold: see ticket_identity.go.
 func (pl *Plan) firstNameOf(t Ticket) string {
 	l, o := pl.families.find(t.Name)
 	return lineage{pl.payer, pl.families.of(l)}.firstName(o, t.Name, len(o.Removed))

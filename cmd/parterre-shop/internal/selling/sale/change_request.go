@@ -41,7 +41,7 @@ type ChangeRequest struct {
 	Rights map[string]Right
 
 	// Key names the tickets of an exchange that was planned before: see [Plan.Key]. An exchange without tickets, event
-	// and key takes the first date.
+	// and key takes the tickets of the purchase's first date.
 	Key string
 	// BeganMillis is when the cart of that exchange was made; 0 = now.
 	BeganMillis int64
@@ -138,7 +138,8 @@ func (pl *Plan) Has(ticket string) bool {
 
 // Consent accepts a plan.
 type Consent struct {
-	// Digest is that of the plan that was shown. Without it no add-on follows, and the plan is not compared.
+	// Digest is the [Plan.Digest] of the plan that was shown. Without it no add-on follows, and the plan is not
+	// compared.
 	Digest string
 	// Action goes into the order's history if the change is made; nil = nothing does.
 	Action *orderhistory.Action
@@ -158,7 +159,7 @@ var ErrPlanChanged = errors.New("sale: the plan has changed")
 type Result struct {
 	Plan   *Plan
 	Done   []Ticket // have ended, changed or passed on; as they were before
-	Stayed []Ticket // against the plan; an open item names them
+	Stayed []Ticket // have not changed, although the plan had them; an open item names them
 	// Back is the money that has gone back, or that staff now have to hand out or transfer.
 	Back RefundSplit
 	// Waiting is the money of the plan that could not go back. The page Open items says what to do.

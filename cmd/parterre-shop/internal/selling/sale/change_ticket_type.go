@@ -32,6 +32,7 @@ func (s *Sale) TypesFor(ctx context.Context, p *Purchase, tickets []Ticket) (map
 	if len(tickets) == 0 {
 		return nil, nil
 	}
+
 	can, err := s.canReplace(ctx)
 	if err != nil {
 		return nil, err
@@ -39,6 +40,7 @@ func (s *Sale) TypesFor(ctx context.Context, p *Purchase, tickets []Ticket) (map
 	if !can {
 		return nil, nil
 	}
+
 	pl, err := s.beginPlan(ctx, p, ChangeRequest{Kind: ToTicketType, Tickets: namesOf(tickets)})
 	if err != nil {
 		return nil, err
@@ -56,11 +58,13 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 	if err != nil {
 		return nil, err
 	}
+
 	all := map[string][]TypeOffer{}
 	for _, t := range pl.Tickets {
 		if l := pl.soldIn(t); !l.IsSeason() && l.IsEvening(t) { // it would lose the subscription's price
 			continue
 		}
+
 		event, err := pl.events.read(ctx, t.Event)
 		if err != nil {
 			return nil, err
@@ -69,13 +73,17 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 		if err != nil {
 			return nil, err
 		}
+
 		isReduced := code != nil && pl.hasUse(t)
 		for _, other := range event.TicketTypes {
+			// A subscription's ticket gets only the types of that subscription, and a single ticket none of them. Gift
+			// cards and donations get no other type.
 			isOfItsKind := catalog.IsSeason(other.Key) == catalog.IsSeason(t.Type) &&
 				stored.Owner(other.Key) == stored.Owner(t.Type)
 			if other.Key == t.Type || !isOfItsKind || pl.events.eventKinds[t.Event] != "" {
 				continue
 			}
+
 			listed := event.Price(other.Key, category)
 			price := listed
 			if isReduced {
@@ -115,23 +123,30 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 		pl.refuseIf(ErrNothingNew, among(pl.Tickets))
 	}
 	pl.Tickets = changing
+
 	offers, err := s.offerTypes(ctx, pl)
 	if err != nil {
 		return err
 	}
+
 	for _, t := range pl.Tickets {
 		at := slices.IndexFunc(offers[t.Name], func(o TypeOffer) bool { return o.Type == pl.Request.To[t.Name] })
 		if at < 0 {
 			pl.refuse(ErrNoSuchType, t)
 			continue
 		}
+
 		offer := offers[t.Name][at]
 		if offer.Price > t.Price && pl.old != pl.payer { // the payer would owe the difference, and not the owner
 			pl.refuse(ErrDearerType, t)
 			continue
 		}
-		t.Type, t.Price, t.Category = offer.Type, offer.Price, offer.category
-		pl.Becomes[t.Name], pl.discounts[t.Name] = t, offer.discount
+
+		t.Type = offer.Type
+		t.Price = offer.Price
+		t.Category = offer.category
+		pl.Becomes[t.Name] = t
+		pl.discounts[t.Name] = offer.discount
 		if err := pl.noteNewFees(ctx, t); err != nil {
 			return err
 		}
@@ -147,10 +162,12 @@ func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
 	if next.Price == 0 || hadPrice || l.NoFee || !pl.families.paysOrderFees(l, o) {
 		return nil
 	}
+
 	event, err := pl.events.read(ctx, o.Event)
 	if err != nil {
 		return err
 	}
+
 	var fees []client.Charge
 	for _, fee := range event.Fees {
 		isCharged := slices.ContainsFunc(o.Fees, func(c client.Charge) bool { return c.Key == fee.Key })
@@ -170,9 +187,13 @@ func (families orderFamilies) paysOrderFees(l *Line, o *client.Order) bool {
 		if split < 0 {
 			continue
 		}
+
+		// The fees came along if the split left the parent empty, and the parent had them.
 		wentLater := func(gone client.RemovedPlace) bool { return gone.At.After(from.Removed[split].At) }
 		return len(from.Places) == 0 && !slices.ContainsFunc(from.Removed, wentLater) && families.paysOrderFees(l, from)
 	}
+
+	// An order that was not split off has the fees, if the line was sold with it.
 	return slices.Contains(l.Parts(), Part{o.Event, o.Order})
 }
 
@@ -183,6 +204,7 @@ type typeChange struct {
 	Replace []client.Replacement `json:"replace"`
 }
 
+// typeChanges returns the plan's changes of types, one for each order.
 func (pl *Plan) typeChanges() (all []typeChange) {
 	for _, e := range pl.endings {
 		c := typeChange{Part: e.Part, Version: e.version}
@@ -202,6 +224,7 @@ func (c typeChange) send(ctx context.Context, core *client.Client, _ *client.Ord
 	return core.ChangeOrder(ctx, c.Event, c.Hold, r)
 }
 
+// isMadeIn reports whether the first ticket has its new type. The core changes all tickets of a request or none.
 func (c typeChange) isMadeIn(o *client.Order) bool {
 	return slices.ContainsFunc(EverSold(o), func(p client.Place) bool {
 		return o.Version != c.Version && p.Ticket == c.Replace[0].Ticket && p.Type == c.Replace[0].Type
@@ -215,14 +238,18 @@ func (c typeChange) describe(o *client.Order) (all []string) {
 	return all
 }
 
-// changeTypes changes several orders. The first order decides.
+// changeTypes changes several orders. The first order decides. If a later order fails, the others are still changed,
+// and the error is errUnfinished.
 func changeTypes(ctx context.Context, core *client.Client, all []typeChange) (outcome error) {
 	for i, c := range all {
-		if _, err := c.send(ctx, core, nil); err != nil && i == 0 {
-			return err
-		} else if err != nil {
-			outcome = errUnfinished
+		_, err := c.send(ctx, core, nil)
+		if err == nil {
+			continue
 		}
+		if i == 0 {
+			return err
+		}
+		outcome = errUnfinished
 	}
 	return outcome
 }

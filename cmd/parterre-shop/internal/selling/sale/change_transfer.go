@@ -14,13 +14,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A transfer is a new purchase that costs nothing. Its step Take splits the tickets off into orders of their own, which
+// gives them new names and codes. The money stays with the giver's purchase, which the new one has as its Payer.
+
 // give begins the purchase of the new owner of a plan's tickets. Their old codes end with it.
 func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 	from := pl.old
 	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, from.Language), Payer: from.ID}
+	// Take keeps the order of the plan's endings, by which takeOver finds the order that decides.
 	for _, e := range pl.endings {
 		p.Request.Take = append(p.Request.Take, namesOf(e.tickets)...)
 	}
+
+	// A line names the giver's order until takeOver replaces it with the new order.
 	for _, l := range from.Lines {
 		for _, part := range from.PartsOf(l) {
 			if len(part.own(p.Request.Take)) > 0 {
@@ -30,12 +36,18 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 			}
 		}
 	}
+
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		// The statement only locks the giver's row, so that no refund begins at the same time: see seize.
 		isFree, err := store.Changed(tx.Exec(`update purchases set stale = stale where purchase = $1
 			and step not in `+StepsWith(Returning), from.ID))
-		if err != nil || !isFree { // its tickets are being cancelled: see seize
-			return cmp.Or(err, ErrBusy)
+		if err != nil {
+			return err
 		}
+		if !isFree { // its tickets are being cancelled
+			return ErrBusy
+		}
+
 		isNew, err := insert(tx, p, Take)
 		if err != nil {
 			return err
@@ -43,15 +55,19 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 		if !isNew {
 			return checkSameGiver(tx, p)
 		}
+
 		if !pl.Request.ByStaff {
 			if err := checkOwners(tx, p.ID); err != nil {
 				return err
 			}
 		}
+
 		if c.Action != nil {
-			err = s.History().AddAs(tx, p.transferAction(), from.ID, c.Action)
+			if err := s.History().AddAs(tx, p.transferAction(), from.ID, c.Action); err != nil {
+				return err
+			}
 		}
-		return errors.Join(err, s.writePerson(tx, p.ID, c.NewOwner))
+		return s.writePerson(tx, p.ID, c.NewOwner)
 	})
 }
 
@@ -65,26 +81,29 @@ func (s *Sale) hasGiven(ctx context.Context, giver, id string) (has bool, err er
 	return has, err
 }
 
-// takeOver makes tickets of another purchase orders of their own: one in each event. The order of the first
+// takeOver moves tickets of another purchase into orders of their own: one in each event. The order of the first
 // ticket decides. No later order overrides a check-in, since the new code would admit a second person: such
 // a ticket stays with the giver, and gets an open item.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	var taken []*Line
-	write := p.writeLines
 	lines := slices.Clone(p.Lines)
 	rank := func(l *Line) int {
 		return slices.IndexFunc(p.Request.Take, func(name string) bool { return strings.HasPrefix(name, l.Hold+"-") })
 	}
 	slices.SortStableFunc(lines, func(a, b *Line) int { return rank(a) - rank(b) })
+
+	var taken []*Line
+	write := p.writeLines
 	for _, l := range lines {
 		from := Part{l.Event, l.Hold}
 		o, err := s.takePart(ctx, p, &from, client.WithKey(p.ID+"/take/"+l.ID))
 		if err != nil {
 			return jobs.Next{}, err
 		}
-		if o == nil && len(taken) == 0 {
+		if o == nil && len(taken) == 0 { // the order that decides is refused
 			break
 		}
+
+		// A later order is refused, or a call before a crash has taken only some of its tickets.
 		if len(taken) > 0 && (o == nil || len(o.Places) < len(from.own(p.Request.Take))) {
 			var stayed []string
 			if o, stayed, err = s.takeTheRest(ctx, p, from, o); err != nil {
@@ -95,15 +114,23 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		if o == nil {
 			continue
 		}
+
+		// The copy learns that the old tickets have ended before the new owner relies on it: see ticket_copy.go.
 		if err := s.copyOrder(ctx, from); err != nil {
 			return jobs.Next{}, err
 		}
 		l.Hold = o.Order
-		taken, p.Currency = append(taken, l), o.Currency
+		taken = append(taken, l)
+		p.Currency = o.Currency
 	}
+
 	if len(taken) == 0 {
-		return jobs.Next{Step: jobs.Failed, Write: p.set(`reason = $2`, ReasonGone)}, s.History().Withdraw(p.transferAction())
+		if err := s.History().Withdraw(p.transferAction()); err != nil {
+			return jobs.Next{}, err
+		}
+		return jobs.Next{Step: jobs.Failed, Write: p.set(`reason = $2`, ReasonGone)}, nil
 	}
+
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return !slices.Contains(taken, l) })
 	p.Lines[0].IsExtra = false
 	return jobs.Next{Step: Settle, Write: write}, nil
@@ -115,6 +142,7 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 	if len(request.Tickets) == 0 { // a recovery has made their order
 		return s.Core.Order(ctx, from.Event, from.Hold)
 	}
+
 	o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, request, key)
 	if IsRefusal(err) { // another person was faster, or the call succeeded and its key has expired
 		return s.takenBefore(ctx, p, from)
@@ -122,8 +150,9 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 	return o, err
 }
 
-// takeTheRest takes what the core allows of an order that it has refused, unless a call before a crash has made the
-// order taken. It returns the new order, if there is one, and the places that have stayed.
+// takeTheRest takes what the core allows of an order that it has refused. If a call before a crash has made the new
+// order already, the caller passes it as taken. It returns the new order, if there is one, and the places that have
+// stayed.
 func (s *Sale) takeTheRest(
 	ctx context.Context, p *Purchase, from Part, taken *client.Order,
 ) (_ *client.Order, stayed []string, _ error) {
@@ -131,6 +160,8 @@ func (s *Sale) takeTheRest(
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// Each round leaves out the tickets that the last refusal has named. The loop ends when that removes none.
 	left := slices.DeleteFunc(from.own(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
 	for tried := 0; taken == nil && len(left) > 0 && len(left) != tried; {
 		tried = len(left)
@@ -145,6 +176,7 @@ func (s *Sale) takeTheRest(
 			left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(refusal.Seats, placeOf(old, name)) })
 		}
 	}
+
 	for _, name := range from.own(p.Request.Take) {
 		if taken == nil || !hasTicket(taken, taken.Order+"-"+TicketNumber(name)) {
 			stayed = append(stayed, placeOf(old, name))
@@ -162,11 +194,12 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range from.Removed {
 		if r := &from.Removed[i]; r.Order != "" && slices.Contains(p.Request.Take, r.Ticket) {
 			o, err := s.Core.Order(ctx, part.Event, r.Order)
 			if err != nil {
-				return o, err
+				return nil, err
 			}
 			if o.Buyer == p.ID {
 				return o, nil
@@ -181,10 +214,13 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 func checkSameGiver(tx *sql.Tx, p *Purchase) error {
 	var giver string
 	err := tx.QueryRow(`select payer from purchases where purchase = $1`, p.ID).Scan(&giver)
-	if err == nil && giver != p.Payer {
+	if err != nil {
+		return err
+	}
+	if giver != p.Payer {
 		return ErrNameTaken
 	}
-	return err
+	return nil
 }
 
 // ErrPassedOn says that tickets were passed on too often: each time a mail goes to an address that anybody may type.
@@ -196,14 +232,18 @@ var ErrUnpaid = errors.New("sale: the tickets are not paid")
 // maxOwners is how many people may have a ticket one after the other.
 const maxOwners = 5
 
+// checkOwners returns ErrPassedOn if a transfer gives its tickets more than maxOwners owners.
 func checkOwners(tx *sql.Tx, id string) error {
 	var owners int
 	err := tx.QueryRow(`with recursive owners (payer) as (
 		select payer from purchases where purchase = $1
 		union all select p.payer from purchases p join owners on p.purchase = owners.payer
 		) select count(*) from owners`, id).Scan(&owners)
-	if err == nil && owners > maxOwners {
-		err = ErrPassedOn
+	if err != nil {
+		return err
 	}
-	return err
+	if owners > maxOwners {
+		return ErrPassedOn
+	}
+	return nil
 }
