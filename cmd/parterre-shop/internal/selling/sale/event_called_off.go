@@ -8,8 +8,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// The core has one word for a returned ticket and for one that has ended with its performance or an unpaid
-// invoice. So a purchase notes the latter, with the add-ons that have followed.
+// The core has one word for a returned ticket, and for a ticket that has ended with its performance or with an unpaid
+// invoice. Pages must tell them apart. So a purchase notes the latter as "called off", with the add-ons that have
+// followed.
 
 // noteCalledOff returns the function that notes tickets of the purchase, each once.
 func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
@@ -23,11 +24,14 @@ func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
 // noteCancellations notes the ended tickets whose events are cancelled.
 func (p *Purchase) noteCancellations(tx *sql.Tx, ended []EndedTicket) error {
 	for _, e := range ended {
-		is, err := isCalledOff(tx, e.Event)
-		if is {
-			err = p.noteCalledOff(e.ticket)(tx)
-		}
+		isCancelled, err := isCalledOff(tx, e.Event)
 		if err != nil {
+			return err
+		}
+		if !isCancelled {
+			continue
+		}
+		if err := p.noteCalledOff(e.ticket)(tx); err != nil {
 			return err
 		}
 	}
@@ -45,5 +49,8 @@ func isCalledOff(tx *sql.Tx, event string) (is bool, _ error) {
 // CalledOff returns the names of the tickets that a purchase or its giver has noted.
 func (s *Sale) CalledOff(ctx context.Context, p *Purchase) ([]string, error) {
 	lists, err := s.Store.Texts(ctx, `select called_off from purchases where purchase in ($1, $2)`, p.ID, p.Payer)
-	return strings.Fields(strings.Join(lists, " ")), err
+	if err != nil {
+		return nil, err
+	}
+	return strings.Fields(strings.Join(lists, " ")), nil
 }

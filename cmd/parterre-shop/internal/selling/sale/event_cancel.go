@@ -15,22 +15,26 @@ import (
 // CancelEvent cancels an event in a user's name, and its orders after a delay. The refunds are scheduled first, so that
 // a crash cannot lose them.
 func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event string, delay time.Duration) error {
+	// The time is taken before the read, so that KeepOrders drops no request that another user makes meanwhile.
 	now := time.Now()
 	e, err := core.Event(ctx, event, client.Strong())
 	if err != nil {
 		return err
 	}
+
 	err = s.Store.Tx(func(tx *sql.Tx) error {
-		if e.State != stateCancelled { // an earlier cancellation was taken back
+		if e.State != stateCancelled { // an earlier cancellation may have been taken back, and its delay must not count
 			if err := KeepOrders(event, now)(tx); err != nil {
 				return err
 			}
 		}
 		return RefundEvent(event, now.Add(delay))(tx)
 	})
-	if err == nil {
-		_, err = core.PatchEvent(ctx, event, client.Settings{State: stateCancelled})
+	if err != nil {
+		return err
 	}
+
+	_, err = core.PatchEvent(ctx, event, client.Settings{State: stateCancelled})
 	return err
 }
 
@@ -39,6 +43,7 @@ func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
 	}
+
 	var o orderPerformances
 	if err := pl.events.addPerformancesOf(ctx, &o, pl.payer, pl.Request.Event, true); err != nil {
 		return err
@@ -51,8 +56,8 @@ const ownersSQL = `with recursive owners (purchase) as (
 	select purchase from purchases where purchase = $1
 	union select p.purchase from owners cross join purchases p where p.payer = owners.purchase and p.payer != '')`
 
-// addPerformancesOf adds the performances on a purchase's bill to those of a cancelled event, and then those for which
-// its tickets were exchanged, by whoever had them.
+// addPerformancesOf adds the performances on a purchase's bill to o. The cancelled event ends, and the others stay
+// unless they are cancelled, too. It then adds the performances for which the tickets were exchanged, by any owner.
 func (c *eventCache) addPerformancesOf(
 	ctx context.Context, o *orderPerformances, p *Purchase, cancelled string, mayHaveExchanges bool,
 ) error {
@@ -63,9 +68,14 @@ func (c *eventCache) addPerformancesOf(
 			}
 			if key == cancelled {
 				o.ending = append(o.ending, key)
-			} else if e, err := c.read(ctx, key); err != nil {
+				continue
+			}
+
+			e, err := c.read(ctx, key)
+			if err != nil {
 				return err
-			} else if !e.IsCancelled() {
+			}
+			if !e.IsCancelled() {
 				o.staying = append(o.staying, key)
 			}
 		}
@@ -73,27 +83,33 @@ func (c *eventCache) addPerformancesOf(
 	if !mayHaveExchanges {
 		return nil
 	}
+
 	type exchange struct {
 		purchase   string
-		isFromHere bool
+		isFromHere bool // it gave tickets for the cancelled event back
 	}
 	all, err := store.All(c.sale.Store.Rows(ctx, ownersSQL+` select x.purchase, count(*) filter (where x.event = $2) > 0
 		from owners cross join orders o cross join exchanges x
 		where o.buyer = owners.purchase and x.event = o.event and x.order_id = o.order_id and x.at > 0 group by x.purchase`,
 		p.ID, cancelled), func(x *exchange) []any { return []any{&x.purchase, &x.isFromHere} })
+	if err != nil {
+		return err
+	}
+
 	for _, x := range all {
 		if l := p.FirstLineFor(cancelled); x.isFromHere && l != nil && c.isPerformance(l) {
 			o.exchanged = append(o.exchanged, cancelled)
 		}
+
 		next, err := c.sale.Find(ctx, x.purchase)
-		if err == nil {
-			err = c.addPerformancesOf(ctx, o, next, cancelled, true)
-		}
 		if err != nil {
 			return err
 		}
+		if err := c.addPerformancesOf(ctx, o, next, cancelled, true); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // CancellationOf returns the money that goes back for a purchase if an event is cancelled, until it is settled. It
@@ -122,17 +138,20 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 		if err != nil {
 			return err
 		}
+
 		other, err := s.Plan(ctx, p, pl.Request)
 		if err != nil {
 			return err
 		}
 		other.funding.free(other.Worth+other.OwesLess, freed, &RefundSplit{})
+
 		later, err := s.laterExchanges(ctx, p)
 		if err != nil {
 			return err
 		}
 		ids = append(ids, later...)
 	}
+
 	for i := range pl.funding {
 		pl.funding[i].cost -= freed[pl.funding[i].of.ID]
 	}
@@ -146,26 +165,32 @@ const visitedSQL = `with recursive visited (purchase) as (
 	union select o.reference from visited cross join exchanges x cross join orders o
 		where x.purchase = visited.purchase and o.event = x.event and o.order_id = x.order_id)`
 
-// cancelAddOns ends the add-ons of the next purchases after one, and returns the last that it finished, if any.
-// The oldest come first, since a purchase's plan reads the bills of its later exchanges.
-// "+ 0" keeps PostgreSQL from walking all purchases in the order of their index.
+// cancelAddOns ends the add-ons of the purchases that follow the purchase after. It returns the last purchase that it
+// has finished; "" = none is left. The oldest come first, since a purchase's plan reads the bills of its later
+// exchanges.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {
+	// "+ 0" keeps PostgreSQL from walking all purchases in the order of their index.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select p.purchase from visited cross join purchases p
 		where p.purchase = visited.purchase
 		and (p.created + 0, p.purchase) > (coalesce((select created from purchases where purchase = $2), 0), $2)
 		and (p.extras like '%{%' or p.lines like '%"extra":true%' or p.lines like '%"beside":true%')
 		order by p.created + 0, p.purchase limit $3`, event, after, ordersPerStep)
+	if err != nil {
+		return "", err
+	}
+
 	for _, id := range ids {
-		err := s.cancelAddOnsOf(ctx, event, id)
-		if err != nil && last == "" {
-			return "", err
-		}
-		if err != nil { // the next step begins with this purchase
+		if err := s.cancelAddOnsOf(ctx, event, id); err != nil {
+			if last == "" {
+				return "", err
+			}
+
+			// An error would lose this step's progress. The next step begins with this purchase, and reports it.
 			break
 		}
 		last = id
 	}
-	return last, err
+	return last, nil
 }
 
 // cancelAddOnsOf ends the add-ons that follow a cancelled performance. A resting purchase ends them together with its
@@ -180,8 +205,10 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		return err
 	}
 	if p.SoldAt == 0 && Selling.Has(p.Step) { // it has its orders, and is about to pay for them
-		p.SoldAt, seen.isFree = jobs.Now(), false
+		p.SoldAt = jobs.Now() // only here, so that the plan reads those orders
+		seen.isFree = false
 	}
+
 	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToCancelDate, Event: event})
 	if IsRefusal(err) { // one purchase must not keep all others waiting
 		s.Log.Warn("the add-ons of a cancelled event could not be read", "event", event, "purchase", id, "error", err)
@@ -193,6 +220,7 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 	if len(pl.Followers) == 0 {
 		return nil
 	}
+
 	note := p.noteCalledOff(namesOf(pl.Followers)...)
 	isAllOwn := !slices.ContainsFunc(pl.Followers, func(t Ticket) bool { return p.LineOf(t.Name) == nil })
 	if seen.isFree && isAllOwn {
@@ -205,6 +233,8 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 			return err
 		}
 	}
+
+	// The purchase is busy, or has passed add-ons on. So the core is called from here, and Follow has it settled.
 	if err := s.Store.Tx(note); err != nil {
 		return err
 	}

@@ -45,6 +45,8 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 	t := &cancellationTally{
 		eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{},
 	}
+
+	// All tickets count as sold elsewhere at first. Each purchase of the shop then takes its own out of that sum.
 	held, err := t.holdingsAt(ctx, event)
 	if err != nil {
 		return nil, err
@@ -54,6 +56,7 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 		t.Tickets += h.tickets
 		t.Elsewhere += h.prices + h.ticketFees + h.orderFees
 	}
+
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select purchase from visited`, event)
 	if err != nil {
 		return nil, err
@@ -79,7 +82,9 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 	if all := t.holdings[event]; all != nil {
 		return all, nil
 	}
-	all, isCounted := map[string]holding{}, map[string]bool{}
+
+	all := map[string]holding{}
+	isCounted := map[string]bool{} // by order, whose fees come with each of its tickets
 	for scan := range t.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.fees, t.price, t.fees,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
@@ -90,6 +95,7 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 		if err := scan(&purchase, &order, &orderFees, &price, &fees, &isUsed); err != nil {
 			return nil, err
 		}
+
 		h := all[purchase]
 		h.tickets++
 		h.prices += price
@@ -102,8 +108,10 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 			h.orders++
 			h.orderFees += orderFees
 		}
-		all[purchase], isCounted[order] = h, true
+		all[purchase] = h
+		isCounted[order] = true
 	}
+
 	t.holdings[event] = all
 	return all, nil
 }
@@ -124,6 +132,7 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 	for _, m := range payments {
 		paid[m.Purchase] = append(paid[m.Purchase], m)
 	}
+
 	for scan := range s.Store.Rows(ctx, `select purchase, event, request, lines, season, extras, bill, sold_at, captured,
 		refunded, charged_back, refund_until, exists (select 1 from money_cases c where c.purchase = p.purchase),
 		exists (select 1 from orders o cross join exchanges x
@@ -138,6 +147,7 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 		if err != nil {
 			return nil, err
 		}
+
 		if len(p.Lines) == 0 {
 			p.Lines = old.lines(p.Purchase)
 		}
@@ -153,7 +163,9 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 	if err != nil {
 		return err
 	}
-	ended, handedOut := []string{t.event}, int64(0)
+
+	ended := []string{t.event}
+	handedOut := int64(0) // the cost of the add-ons that were used, which stays due
 	for _, event := range following {
 		held, err := t.holdingsAt(ctx, event)
 		if err != nil {
@@ -166,11 +178,13 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 			handedOut += h.prices + h.ticketFees - h.unusedCost
 		}
 	}
+
 	money, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
 	if err != nil {
 		return err
 	}
 	amount := max(0, p.Bill.total()-handedOut-t.costWithout(p.Purchase, ended))
+
 	tooOld := t.TooOld
 	money.free(amount, t.freed, &t.RefundSplit)
 	if t.TooOld > tooOld {
@@ -179,8 +193,8 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 	return nil
 }
 
-// free adds where an amount would go after the sums that are freed already, and adds it to those. A purchase and its
-// exchanges draw on the same payments.
+// free adds to a split where an amount would go. freed has the sums that earlier plans have taken from each purchase,
+// and gets this amount, too: a purchase and its exchanges draw on the same payments.
 func (all fundingChain) free(amount int64, freed map[string]int64, split *RefundSplit) {
 	for _, source := range all {
 		source.cost = source.of.Bill.total() - freed[source.of.ID]
@@ -194,10 +208,12 @@ func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (ev
 	if !slices.ContainsFunc(p.Lines, t.isAddOn) {
 		return nil, nil
 	}
+
 	var o orderPerformances
 	if err := t.addPerformancesOf(ctx, &o, p.Purchase, t.event, p.mayHaveExchanges); err != nil {
 		return nil, err
 	}
+
 	for _, l := range p.Lines {
 		if !t.isAddOn(l) || slices.Contains(events, l.Event) {
 			continue
@@ -220,13 +236,20 @@ func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64
 	keepsFee := func(event string) bool {
 		return isShared && slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.Event == event && l.mayBearFee() })
 	}
+
 	for _, l := range p.Bill {
-		if stays(l.Event) || l.IsFee && keepsFee(l.Event) || !l.IsFee && !slices.Contains(ended, l.Event) {
+		isKeptFee := l.IsFee && keepsFee(l.Event)
+		isUntouched := !l.IsFee && !slices.Contains(ended, l.Event)
+		if stays(l.Event) || isKeptFee || isUntouched {
 			cost += l.Quantity * l.Price
 		}
 	}
+
+	// An ended event keeps its fee per order if other lines share it, or if an add-on was handed out and so stays.
 	for _, event := range ended {
-		if h := t.holdings[event][p.ID]; keepsFee(event) || event != t.event && h.unused < h.tickets {
+		h := t.holdings[event][p.ID]
+		isHandedOut := event != t.event && h.unused < h.tickets
+		if keepsFee(event) || isHandedOut {
 			cost += h.orderFees
 		}
 	}

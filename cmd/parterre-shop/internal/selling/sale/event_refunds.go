@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// The orders of a cancelled event are cancelled by a job, a row of cancelled_events. It goes through them page by page,
+// and stores how far it has come. It moves no money: Follow has each purchase settled whose order has changed.
+
 const (
 	cancelOrders    = "cancel_orders" // the step of a cancelled event
 	giveUp          = "give_up"       // checks once more that the event is not cancelled
@@ -63,6 +66,9 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	// The job is written before the event is cancelled, and staff may take a cancellation back. So each step asks the
+	// core.
 	event, err := s.Core.Event(ctx, t.ID, client.Strong())
 	switch {
 	case client.CodeOf(err) == client.CodeUnknownEvent:
@@ -75,15 +81,21 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 		return jobs.Next{Step: giveUp}, nil
 	case event.State != stateCancelled: // it is about to be cancelled, or the cancellation was undone
 		return jobs.Next{Wait: lookAgain}, nil
-	case t.Step == giveUp:
+	case t.Step == giveUp: // it was cancelled at the last moment
 		return jobs.Next{Step: cancelOrders}, nil
 	}
-	if last == "" {
-		if lastPurchase, err = s.cancelAddOns(ctx, t.ID, lastPurchase); err != nil || lastPurchase != "" {
-			keepLast := store.Statement(`update cancelled_events set last_purchase = $2 where event = $1`, t.ID, lastPurchase)
-			return jobs.Next{Step: cancelOrders, Write: keepLast}, err
+
+	if last == "" { // no order is cancelled yet
+		if lastPurchase, err = s.cancelAddOns(ctx, t.ID, lastPurchase); err != nil {
+			return jobs.Next{}, err
+		}
+		if lastPurchase != "" {
+			keepLast := store.Statement(`update cancelled_events set last_purchase = $2 where event = $1`,
+				t.ID, lastPurchase)
+			return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
 		}
 	}
+
 	query := client.ListQuery{State: stateConfirmed, After: last, Limit: ordersPerStep}
 	page, err := s.Core.Orders(ctx, t.ID, query)
 	if err != nil {
@@ -100,12 +112,13 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 	for i := range page.Orders {
 		order := page.Orders[i].Order
 		_, err := s.Core.CancelOrder(ctx, event, order)
-		if IsRefusal(err) {
+		if IsRefusal(err) { // one order must not keep all others waiting
 			s.Log.Warn("an order of a cancelled event could not be cancelled", "event", event, "order", order, "error", err)
 		} else if err != nil {
 			return jobs.Next{}, err
 		}
 	}
+
 	if page.Next == "" {
 		return s.endCancellation(ctx, event)
 	}

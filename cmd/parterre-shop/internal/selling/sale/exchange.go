@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -30,16 +29,20 @@ func (p *Purchase) FirstLineFor(event string) *Line {
 	return nil
 }
 
+// planExchange adds what ends together with the ticked tickets, gives the plan its key, and finds its obstacles.
 func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	request := &pl.Request
 	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.isForced(pl.old.ID, request.Key))
 	if err := s.addFollowers(ctx, pl); err != nil {
 		return err
 	}
-	pl.key, pl.Evenings = s.keyOf(pl), len(where(pl.Tickets, pl.isEvening))
+
+	pl.key = s.keyOf(pl)
+	pl.Evenings = len(where(pl.Tickets, pl.isEvening))
 	if pl.isReleased {
 		pl.key = request.Key
 	}
+
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
 		return err
@@ -52,14 +55,20 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	if pl.AllowsSeason, err = s.allowsSeason(ctx, pl, places); err != nil {
 		return err
 	}
+
 	pl.refuseMixture()
 	if !pl.mayCarryPrices() && !pl.AllowsSeason {
 		pl.refuseIf(ErrNoExchange, pl.isEvening)
 	}
-	if err := cmp.Or(s.refuseDoubtful(ctx, pl), s.refuseOver(ctx, pl)); err != nil {
+	if err := s.refuseDoubtful(ctx, pl); err != nil {
 		return err
 	}
-	if request.BeganMillis > 0 { // judgeExchange gives the cart a reason for the rest
+	if err := s.refuseOver(ctx, pl); err != nil {
+		return err
+	}
+
+	// For a cart that has begun, judgeExchange checks deadlines and scans, so that its buyer learns the exact reason.
+	if request.BeganMillis > 0 {
 		return nil
 	}
 	isInTime, err := s.isInTime(ctx, pl)
@@ -84,6 +93,7 @@ func (pl *Plan) refuseMixture() {
 	pl.refuseIf(ErrNoExchange, func(t Ticket) bool {
 		return pl.events.eventKinds[t.Event] != "" || len(shown) == 0 && pl.soldIn(t).IsExtra
 	})
+
 	hasSeveral := slices.ContainsFunc(shown, func(t Ticket) bool { return t.Event != shown[0].Event })
 	if hasSeveral && slices.ContainsFunc(shown, func(t Ticket) bool { return !pl.soldIn(t).IsEvening(t) }) {
 		pl.refuse(ErrSeveralDates)
@@ -93,10 +103,13 @@ func (pl *Plan) refuseMixture() {
 // refuseDoubtful refuses an exchange whose money staff have settled by hand, or a bank may have taken back.
 func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
 	isInDoubt, err := s.mayBeTakenBack(ctx, pl.payer)
+	if err != nil {
+		return err
+	}
 	if isInDoubt || pl.payer.isSettledByHand {
 		pl.refuse(ErrNoExchange)
 	}
-	return err
+	return nil
 }
 
 // refuseOver refuses tickets that nobody has ticked, if their performance was over when the exchange began.
@@ -104,11 +117,15 @@ func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
 	if len(pl.Request.Tickets) > 0 || readKey(pl.old, pl.Request.Key).isTicked {
 		return nil
 	}
+
 	isOver, err := s.isAnyOver(ctx, pl.performances(), cmp.Or(pl.Request.BeganMillis, jobs.Now()))
+	if err != nil {
+		return err
+	}
 	if isOver {
 		pl.refuse(ErrOverNotTicked)
 	}
-	return err
+	return nil
 }
 
 // isInTime reports whether the deadlines allow an exchange. Staff have none, and neither has an add-on that follows.
@@ -116,6 +133,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	if pl.Request.ByStaff {
 		return true, nil
 	}
+
 	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
 	if err != nil {
 		return false, err
@@ -123,6 +141,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	if !may {
 		return false, nil
 	}
+
 	follows := among(pl.Followers)
 	others := where(pl.Tickets, func(t Ticket) bool { return !pl.isEvening(t) && !follows(t) })
 	return allows(ctx, s.Ticketing.MayReturn, pl.old, others)
@@ -131,6 +150,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 // deadlineCheck reports whether a buyer can still give some tickets back.
 type deadlineCheck func(context.Context, *Purchase, []Ticket) (bool, error)
 
+// allows runs a check of deadlines, unless there is no ticket to check.
 func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []Ticket) (bool, error) {
 	if len(tickets) == 0 {
 		return true, nil
@@ -140,8 +160,11 @@ func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []
 
 // MakeExchange makes a purchase that has not begun yet an exchange.
 func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
-	p.Request.Instead, p.Request.InsteadEdition, p.Request.Exchanged = old.ID, old.Edition, x.Key()
+	p.Request.Instead = old.ID
+	p.Request.InsteadEdition = old.Edition
+	p.Request.Exchanged = x.Key()
 	p.Request.HasEvenings = x.Evenings > 0
+
 	if x.Payer != old.ID || old.Request.PaidBy != "" {
 		p.Request.PaidBy = x.Payer
 	}
@@ -159,6 +182,7 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
 	if err != nil {
 		return nil, err
 	}
+
 	request := ChangeRequest{
 		Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff,
 	}
@@ -185,11 +209,15 @@ func (p *Purchase) mayBeUndone() bool { return p.SoldAt == 0 && !p.isSwapped }
 // order: only if that worth includes one. An exchange that release 0.3.0 began is paid in full, and has no key.
 func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
 	x, err := s.ExchangeOf(ctx, p)
-	if x == nil || p.Request.Exchanged == "" {
-		return true, err
+	if err != nil {
+		return false, err
 	}
+	if x == nil || p.Request.Exchanged == "" {
+		return true, nil
+	}
+
 	p.Worth = x.Worth
-	return !x.WaivesFee, err
+	return !x.WaivesFee, nil
 }
 
 // noteCredit works out how much of that worth pays for a cart. Like a gift card, it leaves the provider no sum that is
@@ -199,6 +227,7 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	if p.Worth == 0 {
 		return nil
 	}
+
 	k, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return err
@@ -206,8 +235,9 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	if slices.ContainsFunc(p.Events(), k.isGiftCard) {
 		return nil
 	}
+
 	minPayment := s.MinPayment(p.Currency)
-	if p.Request.ByStaff {
+	if p.Request.ByStaff { // a till takes any sum
 		minPayment = 0
 	}
 	p.Credit = GiftShare(p.Worth, p.Amount, minPayment)
@@ -223,16 +253,22 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	if p.Reason != "" { // it could not be undone, and must not go on either
 		return nil, p.Reason, nil
 	}
+
 	x, err := s.ExchangeOf(ctx, p)
-	switch {
-	case x == nil || err != nil || x.Worth < p.Worth:
-		return nil, ReasonNotExchanged, err
-	case (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != "" && x.old.Currency != p.Currency:
+	if err != nil {
+		return nil, "", err
+	}
+	if x == nil || x.Worth < p.Worth {
+		return nil, ReasonNotExchanged, nil
+	}
+	carriesMoney := (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != ""
+	if carriesMoney && x.old.Currency != p.Currency {
 		return nil, ReasonExchangeCurrency, nil
 	}
+
 	isInTime, err := s.isInTime(ctx, x)
 	if err != nil {
-		return nil, ReasonTooLate, err
+		return nil, "", err
 	}
 	if !isInTime {
 		return nil, ReasonTooLate, nil
@@ -240,13 +276,16 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	if why := p.judgeEvenings(x); why != "" {
 		return nil, why, nil
 	}
+
+	// The cart may have borrowed uses of its code from old tickets. It keeps them only if it still cancels those.
 	lendable := x.lendable(p)
 	if p.CodeUses > 0 && slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) {
 		return nil, ReasonCodeKept, nil
 	}
+
 	isUsed, err := s.exchangesUsed(ctx, p, x)
 	if err != nil {
-		return nil, client.CodeAlreadyInside, err
+		return nil, "", err
 	}
 	if isUsed {
 		return nil, client.CodeAlreadyInside, nil
@@ -256,20 +295,34 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 
 // exchangesUsed reports whether an exchange would give back a ticket that was scanned. Staff may exchange such a ticket
 // if its holder had left before they began.
-func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Plan) (isUsed bool, _ error) {
+func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Plan) (bool, error) {
 	if x.Request.AllTheSame {
 		return false, nil
 	}
+
 	used, err := s.usedTickets(ctx, x.old)
-	for i := 0; i < len(used) && !isUsed && err == nil; i++ {
-		t := &used[i]
-		isUsed = slices.Contains(x.Names(), t.Name)
-		if isUsed && p.Request.ByStaff {
-			order, _, _ := strings.Cut(t.Name, "-")
-			err = s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions
-				where event = $1 and order_id = $2 and ticket = $3 and (at > $4 or left_at is null))`,
-				t.Event, order, t.Name, time.UnixMilli(p.Created).UTC()).Scan(&isUsed)
+	if err != nil {
+		return false, err
+	}
+
+	for _, t := range used {
+		if !slices.Contains(x.Names(), t.Name) {
+			continue
+		}
+		if !p.Request.ByStaff {
+			return true, nil
+		}
+
+		var isUsed bool
+		err := s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions
+			where event = $1 and order_id = $2 and ticket = $3 and (at > $4 or left_at is null))`,
+			t.Event, orderIn(t.Name), t.Name, time.UnixMilli(p.Created).UTC()).Scan(&isUsed)
+		if err != nil {
+			return false, err
+		}
+		if isUsed {
+			return true, nil
 		}
 	}
-	return isUsed, err
+	return false, nil
 }

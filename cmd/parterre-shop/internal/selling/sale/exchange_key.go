@@ -28,6 +28,7 @@ func isReleasedKey(key string) bool { return !strings.HasPrefix(key, keyPrefix) 
 // Key returns the text by which a request finds the tickets of an exchange again.
 func (pl *Plan) Key() string { return pl.key }
 
+// groupOf returns the hash by which a key names an event of a line.
 func groupOf(l *Line, event string) string {
 	return fmt.Sprintf("%.3x", sha256.Sum256([]byte(l.ID+" "+event)))
 }
@@ -37,6 +38,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 	if pl.sellsAgain() {
 		return pl.old.Lines[0].ID
 	}
+
 	key := keyPrefix
 	for _, l := range pl.old.Lines {
 		for _, event := range l.Events() {
@@ -45,6 +47,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 			if len(ticked) == 0 {
 				continue
 			}
+
 			key += "," + groupOf(l, event)
 			if len(ticked) == len(where(pl.valid, isHere)) && (l.IsSeason() || len(ticked) > maxNumbers) {
 				key += "-" + strconv.Itoa(len(ticked))
@@ -55,6 +58,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 			}
 		}
 	}
+
 	if pl.Request.AllTheSame && pl.Request.ByStaff {
 		return s.forced(pl.old.ID, key)
 	}
@@ -83,10 +87,12 @@ type exchangeKey struct {
 func readKey(old *Purchase, key string) exchangeKey {
 	words := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
 	k := exchangeKey{numbers: map[string][]string{}, isTicked: len(words) > 1}
+
 	if isReleasedKey(key) {
 		k.readReleased(old, old.Line(words[0]), words[1:])
 		return k
 	}
+
 	for _, word := range words[1:] {
 		if strings.HasPrefix(word, forceMark) {
 			break
@@ -100,6 +106,7 @@ func readKey(old *Purchase, key string) exchangeKey {
 	return k
 }
 
+// readReleased reads a key of release 0.4.0 or an earlier one, which names a line and perhaps its tickets' numbers.
 func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) {
 	if slices.Equal(numbers, []string{"all"}) {
 		numbers = nil
@@ -107,6 +114,7 @@ func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) 
 	if line == nil || line.IsExtra || line.IsSeason() && len(numbers) > 0 {
 		return
 	}
+
 	k.count = len(numbers)
 	for _, l := range old.Lines {
 		for _, event := range l.Events() {
@@ -128,10 +136,13 @@ func (pl *Plan) tickKey() {
 	k := readKey(pl.old, pl.Request.Key)
 	pl.Request.OnlyTicked = true
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.old.LineOf(t.Name), t.Event, t.Name) })
+
+	hasOtherCount := k.count > 0 && k.count != len(pl.Tickets)
+	needsTickets := !pl.isReleased && !pl.sellsAgain()
 	switch {
 	case len(k.numbers) == 0:
 		pl.refuse(ErrNoExchange)
-	case k.count > 0 && k.count != len(pl.Tickets), len(pl.Tickets) == 0 && !pl.isReleased && !pl.sellsAgain():
+	case hasOtherCount, needsTickets && len(pl.Tickets) == 0:
 		pl.refuse(ErrTicketsChanged)
 	}
 }
@@ -142,7 +153,8 @@ func (pl *Plan) sellsAgain() bool {
 	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
 }
 
-// goesWith reports whether the released key of one line names another, too, as after seats were added to a cart's date.
+// goesWith reports whether a key of release 0.4.0 for one line names another line, too, as after seats were added to a
+// cart's date.
 func (l *Line) goesWith(other *Line) bool {
 	return l == other || l.Event == other.Event && !l.IsSeason() && !other.IsSeason() && !l.IsExtra && !other.IsExtra
 }

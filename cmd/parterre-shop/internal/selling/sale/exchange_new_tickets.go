@@ -26,6 +26,7 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 	if err != nil {
 		return nil, store.Optional(err)
 	}
+
 	had, err := s.oldTickets(ctx, p)
 	if err != nil {
 		return nil, err
@@ -34,8 +35,13 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 	if err != nil {
 		return nil, err
 	}
+
+	// A new ticket that is no longer valid may have been exchanged again.
 	later, err := s.laterExchanges(ctx, p)
-	all, further := map[string]NewTicket{}, map[string]NewTicket{}
+	if err != nil {
+		return nil, err
+	}
+	further := map[string]NewTicket{}
 	for _, id := range later {
 		some, err := s.NewTickets(ctx, id)
 		if err != nil {
@@ -43,6 +49,8 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 		}
 		maps.Copy(further, some)
 	}
+
+	all := map[string]NewTicket{}
 	for i := range min(len(had), len(got)) {
 		if got[i].isValid {
 			all[had[i].Name] = NewTicket{got[i].Ticket, p.ID}
@@ -50,7 +58,7 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 			all[had[i].Name] = t
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // pairedTicket is a valid or a cancelled ticket under its last name, whoever owns it.
@@ -67,13 +75,19 @@ func (s *Sale) oldTickets(ctx context.Context, p *Purchase) ([]pairedTicket, err
 	if err != nil {
 		return nil, err
 	}
+	names := strings.Fields(strings.Join(lists, " "))
+
 	payer, err := s.Find(ctx, p.CreditFrom())
 	if err != nil {
 		return nil, store.Optional(err)
 	}
-	names := strings.Fields(strings.Join(lists, " "))
 	all, err := s.ticketsToPair(ctx, payer)
-	return slices.DeleteFunc(all, func(t pairedTicket) bool { return t.isValid || !slices.Contains(names, t.Name) }), err
+	if err != nil {
+		return nil, err
+	}
+
+	isOther := func(t pairedTicket) bool { return t.isValid || !slices.Contains(names, t.Name) }
+	return slices.DeleteFunc(all, isOther), nil
 }
 
 // ticketsToPair returns the tickets for performances that a purchase was sold, in the order of pairing.
@@ -86,11 +100,13 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 	if err != nil {
 		return nil, err
 	}
+
 	for _, part := range slices.Concat(p.Parts(), given, p.lost) {
 		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event))
 		if l == nil || !k.isPerformance(l) {
 			continue
 		}
+
 		some, err := s.readToPair(ctx, p, l, part)
 		if err != nil {
 			return nil, err
@@ -100,10 +116,15 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 		}
 		all = append(all, some...)
 	}
+
 	events := p.Events()
 	slices.SortStableFunc(all, func(a, b pairedTicket) int {
-		return cmp.Or(cmp.Compare(b.eveningPrice, a.eveningPrice), slices.Index(events, a.Event)-slices.Index(events, b.Event),
-			CompareLabels(a.soldSeat, b.soldSeat), CompareLabels(TicketNumber(a.Name), TicketNumber(b.Name)))
+		return cmp.Or(
+			cmp.Compare(b.eveningPrice, a.eveningPrice),
+			slices.Index(events, a.Event)-slices.Index(events, b.Event),
+			CompareLabels(a.soldSeat, b.soldSeat),
+			CompareLabels(TicketNumber(a.Name), TicketNumber(b.Name)),
+		)
 	})
 	return all, nil
 }
@@ -120,11 +141,13 @@ func (s *Sale) readToPair(ctx context.Context, p *Purchase, l *Line, part Part) 
 		if err := scan(&t.Name, &t.Place, &t.Kind, &t.Price, &t.isValid); err != nil {
 			return nil, err
 		}
+
 		t.soldSeat = t.Place
 		for _, line := range p.Lines { // a transferred order does not name its line
 			t.soldSeat = line.soldSeat(t.Name, t.soldSeat)
 		}
-		t.Name, _, _ = strings.Cut(t.Name, "/")
+
+		t.Name, _, _ = strings.Cut(t.Name, "/") // the copy adds a suffix to an ended ticket whose seat was sold again
 		if l.IsEvening(t.Ticket) {
 			t.eveningPrice = t.Price
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"slices"
 	"strings"
 
@@ -13,32 +12,49 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// An exchange ends its old tickets after its new ones are sold and paid, in two steps. ClaimOld halts the old purchase,
+// which would otherwise refund the tickets as soon as they are cancelled. Swap cancels them, and moves their money.
+
 // maxClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
 const maxClaims = 24
 
 // claimOld judges an exchange for the last time, and halts the old purchase if it has not changed since. So no other
 // exchange and no return gets the same tickets.
 func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	// The versions are read before the exchange is judged, so that seize notices any change that comes later.
 	var halting []rowState
 	for _, id := range p.halts() {
 		seen, err := s.readState(ctx, id)
-		if err == nil && !seen.isFree && t.Tries >= maxClaims {
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if !seen.isFree && t.Tries >= maxClaims {
 			return p.undo(ReasonNotExchanged), nil
 		}
-		if err != nil || !seen.isFree {
-			return jobs.Next{}, cmp.Or(err, ErrBusy)
+		if !seen.isFree {
+			return jobs.Next{}, ErrBusy
 		}
 		halting = append(halting, seen)
 	}
-	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
-		return p.undo(client.CodeHoldExpired), err
+
+	isLost, err := s.HasLostExchange(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if isLost {
+		return p.undo(client.CodeHoldExpired), nil
+	}
+
 	x, why, err := s.judgeExchange(ctx, p)
-	if err != nil || why != "" {
-		return p.undo(why), err
+	if err != nil {
+		return jobs.Next{}, err
 	}
-	// The limit is checked again, since old tickets may have been passed on, and then still count.
-	if len(x.Tickets) == 0 {
+	if why != "" {
+		return p.undo(why), nil
+	}
+
+	// admit checks the limit for each person again, since old tickets may have been passed on, and then still count.
+	if len(x.Tickets) == 0 { // there is nothing to cancel
 		return s.admit(ctx, p, "", jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
 	}
 	return s.admit(ctx, p, "", jobs.Next{Step: Swap, Write: func(tx *sql.Tx) error {
@@ -70,6 +86,7 @@ func (p *Purchase) noteExchanged(x *Plan) func(*sql.Tx) error {
 				return err
 			}
 		}
+
 		return p.set(`cancelling = $2`, asJSON{x.Names()})(tx)
 	}
 }
@@ -90,19 +107,24 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	sold, err := s.sold(ctx, p)
-	if err == nil {
-		err = s.keepRecord(ctx, p, sold) // else a database from a backup would take the old tickets for returned
-	}
-	if err == nil {
-		err = s.recordSharedFee(ctx, p.CreditFrom())
-	}
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	// The records tell of the exchange first. Else a database from a backup would take the old tickets for returned.
+	if err := s.keepRecord(ctx, p, sold); err != nil {
+		return jobs.Next{}, err
+	}
+	if err := s.recordSharedFee(ctx, p.CreditFrom()); err != nil {
+		return jobs.Next{}, err
+	}
+
 	if p.doubted > 0 && sold.places == 0 { // a recovery could not sell the new tickets again
 		return p.undoSwap(ReasonNotExchanged), nil
 	}
+
 	terms := &acceptedPlan{First: orders[0].Part, Version: orders[0].version}
 	terms.AllTheSame = p.Request.ByStaff && s.isForced(p.Request.Instead, p.Request.Exchanged)
 	at, err := s.cancelFirst(ctx, terms, orders[0].own(p.Cancelling))
@@ -111,19 +133,28 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return p.undoSwap(client.CodeAlreadyInside), nil
 	case IsRefusal(err):
 		return p.undoSwap(ReasonNotExchanged), nil
-	}
-	for i := 1; i < len(orders) && err == nil; i++ {
-		err = s.cancelExchanged(ctx, p, orders[i].Part)
-	}
-	for i := 0; i < len(orders) && err == nil; i++ {
-		err = s.copyOrder(ctx, orders[i].Part)
-	}
-	if err != nil {
+	case err != nil:
 		return jobs.Next{}, err
 	}
+
+	// From here on there is no way back.
+	for _, o := range orders[1:] {
+		if err := s.cancelExchanged(ctx, p, o.Part); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
+	// The copy learns that the old tickets have ended before their money moves. Else a recovery could sell them again.
+	for _, o := range orders {
+		if err := s.copyOrder(ctx, o.Part); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+
 	// The old purchase is settled after this one, so that one mail can tell of both: see affectOthers.
 	return jobs.Next{Step: Settle, Write: store.InOrder(
-		p.releaseOld(exchangePatience.Milliseconds()), p.set(`credit = 0, swapped = 1`),
+		p.releaseOld(exchangePatience.Milliseconds()),
+		p.set(`credit = 0, swapped = 1`),
 		store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, at),
 		func(tx *sql.Tx) error {
 			from := p.CreditFrom()
@@ -153,8 +184,10 @@ func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) erro
 	if err != nil {
 		return err
 	}
+
 	var tickets []string
-	key, l := readKey(old, p.Request.Exchanged), old.LineOf(part.Hold+"-")
+	key := readKey(old, p.Request.Exchanged)
+	l := old.LineOf(part.Hold + "-")
 	for _, place := range o.Places {
 		if slices.Contains(p.Cancelling, place.Ticket) || l != nil && key.names(l, o.Event, place.Ticket) {
 			tickets = append(tickets, place.Ticket)
@@ -165,16 +198,21 @@ func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) erro
 
 // moveCredit books an amount from one purchase to another. The caller has locked the rows of both.
 func moveCredit(tx *sql.Tx, m Payment, from, to string) error {
-	m.Means, m.At = Credit, jobs.Now()
-	if m.Amount <= 0 { // Successors finds the pair by its time
+	if m.Amount <= 0 {
 		return nil
 	}
+	m.Means = Credit
+	m.At = jobs.Now() // both rows get the same time, by which Successors finds the pair
+
 	out := m
-	out.Purchase, out.Amount, m.Purchase = from, -m.Amount, to
-	_, err := book(tx, &out)
-	if err == nil {
-		_, err = book(tx, &m)
+	out.Purchase = from
+	out.Amount = -m.Amount
+	if _, err := book(tx, &out); err != nil {
+		return err
 	}
+
+	m.Purchase = to
+	_, err := book(tx, &m)
 	return err
 }
 
@@ -184,6 +222,7 @@ func (p *Purchase) returnCredit(tx *sql.Tx, amount int64) error {
 	if amount <= 0 {
 		return nil
 	}
+
 	source := p.CreditFrom()
 	if err := lockRow(tx, source); err != nil {
 		return err
@@ -192,8 +231,12 @@ func (p *Purchase) returnCredit(tx *sql.Tx, amount int64) error {
 	if err != nil {
 		return err
 	}
+
 	m := Payment{Source: source, Amount: min(amount, all.borrowed()), Currency: p.Currency}
-	return errors.Join(moveCredit(tx, m, p.ID, source), SettleAgain(tx, source))
+	if err := moveCredit(tx, m, p.ID, source); err != nil {
+		return err
+	}
+	return SettleAgain(tx, source)
 }
 
 // lockRow keeps other transactions from changing a purchase.
@@ -244,6 +287,7 @@ func (s *Sale) ExchangedFor(ctx context.Context, p *Purchase) (map[string]string
 			if err := scan(&exchange, &names, asJSON{&released}); err != nil {
 				return nil, err
 			}
+
 			for _, name := range part.own(strings.Fields(cmp.Or(names, strings.Join(released, " ")))) {
 				all[name] = exchange
 			}
