@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -15,6 +14,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
+
+// Settling decides which mail a buyer gets: it compares the orders with what the buyer was told last. A mail is a row
+// of the table mails, written in the same transaction, and package mailer sends it. Its name makes a repeat harmless.
 
 // The mails that a purchase leads to.
 const (
@@ -88,7 +90,7 @@ func ReadNews(column string) (*News, error) {
 
 // notifiedState is what a buyer knows of a purchase.
 type notifiedState struct {
-	Changes uint32   `json:"changes"`         // of the buyer's own orders
+	Changes uint32   `json:"changes"`         // the sum of the versions of the buyer's own orders
 	Ended   []string `json:"ended,omitempty"` // names of tickets
 	IsAll   bool     `json:"all,omitempty"`   // a recovery has only repeated changes, which are no news
 
@@ -102,6 +104,7 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 	if p.Outstanding <= 0 || p.Payment == ByInvoice || p.ChargedBack > 0 {
 		return 0, nil
 	}
+
 	var known notifiedState
 	err := s.Store.QueryRowContext(ctx, `select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
 	if err != nil {
@@ -116,18 +119,23 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 // noteRefunds writes the money that has gone back since the last settling into the history, whether or not a mail tells
 // of it. A cart that gives a gift card's share back has refunded nothing.
 func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
-	h, more := s.History(), l.money.Refunded-p.Refunded
+	h := s.History()
+	more := l.money.Refunded - p.Refunded // a refund that fails lowers this sum
 	failed := max(l.newlyFailed(), -more) // a refund may fail before the shop has seen it made
-	err := cmp.Or(h.AddRefund(tx, p.ID, orderhistory.Refunded, more+failed),
-		h.AddRefund(tx, p.ID, orderhistory.RefundFailed, failed))
-	if err != nil {
+	if err := h.AddRefund(tx, p.ID, orderhistory.Refunded, more+failed); err != nil {
 		return err
 	}
+	if err := h.AddRefund(tx, p.ID, orderhistory.RefundFailed, failed); err != nil {
+		return err
+	}
+
 	if p.SoldAt == 0 {
 		return nil
 	}
-	return cmp.Or(h.AddRefund(tx, p.ID, orderhistory.ToGiftCard, l.toGiftCard),
-		h.AddRefund(tx, p.ID, orderhistory.ToEarlier, l.toCredit))
+	if err := h.AddRefund(tx, p.ID, orderhistory.ToGiftCard, l.toGiftCard); err != nil {
+		return err
+	}
+	return h.AddRefund(tx, p.ID, orderhistory.ToEarlier, l.toCredit)
 }
 
 // notifyBuyer queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
@@ -142,6 +150,8 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		}
 		return AddMail(tx, p.ID+".refunded", p.ID, MailRefunded)
 	}
+
+	// The new state is written even if no mail follows, so that a later mail does not bring this up as news.
 	before, err := p.readNotified(tx, sold)
 	if err != nil {
 		return err
@@ -150,12 +160,14 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		_, before = p.newsSince(before, sold)
 	}
 	news, now := p.newsSince(before, sold)
+
 	if err := p.noteCancellations(tx, news.Ended); err != nil {
 		return err
 	}
 	if err := p.set(`told = $2`, asJSON{now})(tx); err != nil {
 		return err
 	}
+
 	if p.HidesCodes() { // its invoices tell of it
 		return nil
 	}
@@ -165,9 +177,15 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	if p.SoldAt == 0 {
 		return p.notifyOfTickets(tx, p.mailName(sold))
 	}
-	news.Refunded, news.ToEarlier = max(0, money.Refunded-p.Refunded), l.toCredit
-	news.Blocked, news.Undecided = l.newlyBlocked, max(0, l.undecided-p.Undecided())
-	news.ToGiftCard, news.ToGiveBack = l.toGiftCard, max(0, -l.outstanding-p.ToGiveBack()-news.Undecided)
+
+	// p still has the sums of the last settling, so the differences are the news.
+	news.Refunded = max(0, money.Refunded-p.Refunded)
+	news.ToEarlier = l.toCredit
+	news.Blocked = l.newlyBlocked
+	news.Undecided = max(0, l.undecided-p.Undecided())
+	news.ToGiftCard = l.toGiftCard
+	news.ToGiveBack = max(0, -l.outstanding-p.ToGiveBack()-news.Undecided)
+
 	joined, err := p.joinExchange(tx, news)
 	if err != nil {
 		return err
@@ -175,14 +193,18 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	if joined {
 		return nil
 	}
+
 	name := p.mailName(sold)
-	switch {
-	case len(news.Ended) > 0 || now.Changes != before.Changes:
-	case news.Refunded > 0:
+	haveOrdersChanged := len(news.Ended) > 0 || now.Changes != before.Changes
+	if !haveOrdersChanged {
+		if news.Refunded <= 0 {
+			return nil
+		}
+
+		// The mail about this state of the orders may exist already, so a later refund needs a name of its own.
 		name += fmt.Sprintf(".refund.%d", money.Refunded)
-	default:
-		return nil
 	}
+
 	if err := news.markExchanged(tx); err != nil {
 		return err
 	}
@@ -209,6 +231,7 @@ func (p *Purchase) mailName(sold *soldOrders) string {
 	for _, o := range sold.orders {
 		changes += o.Version
 	}
+
 	name := fmt.Sprintf("%s.%d", p.ID, changes)
 	if len(sold.over) > 0 { // their changes are missing from the count
 		name += fmt.Sprintf("-%d", len(sold.over))
@@ -225,16 +248,22 @@ func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedSt
 	if p.SoldAt == 0 {
 		return &notifiedState{}, nil
 	}
+
 	err = tx.QueryRow(`select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
 	if err != nil {
-		return known, err
+		return nil, err
 	}
 	if known != nil {
 		return known, nil
 	}
+
 	var last int64
 	err = tx.QueryRow(`select coalesce(max(created), 0) from mails where purchase = $1 and template in ($2, $3)`,
 		p.ID, MailTickets, MailChanged).Scan(&last)
+	if err != nil {
+		return nil, err
+	}
+
 	known = &notifiedState{}
 	for _, o := range sold.orders {
 		for i := range o.Removed {
@@ -243,35 +272,43 @@ func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedSt
 			}
 		}
 	}
-	return known, err
+	return known, nil
 }
 
-// newsSince returns what the buyer does not know yet, and all that the buyer knows afterwards. Tickets that were passed on
-// concern the buyer only when they are cancelled, since their money goes back then.
+// newsSince returns what the buyer does not know yet, and all that the buyer knows afterwards. Tickets that were passed
+// on concern the buyer only when they are cancelled, since their money goes back then.
 func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *notifiedState) {
-	news, now := &News{Purchase: p.ID}, &notifiedState{Repriced: map[string]int{}}
+	news := &News{Purchase: p.ID}
+	now := &notifiedState{Repriced: map[string]int{}}
 	now.CreditBack = p.Payments.sum(func(m *Payment) bool { return m.isLent() && m.Amount > 0 })
 	news.IsCreditBack = now.CreditBack > before.CreditBack
+
 	parts := p.Parts()
 	for _, o := range sold.orders {
 		isOwn := slices.Contains(parts, Part{o.Event, o.Order})
 		if isOwn {
 			now.Changes += o.Version
 		}
+
 		for i := range o.Repriced {
 			now.Repriced[o.Order]++
 			if i >= before.Repriced[o.Order] {
 				news.Repriced = append(news.Repriced, o.Repriced[i].Ticket)
 			}
 		}
+
 		if p.IsReissued(o.Event, o.Order) { // a version of this order and one of the old order are no news
 			now.Changes -= 2
 		}
+
 		for i := range o.Removed {
 			r := &o.Removed[i]
-			if !isOwn && (r.Why != WhyCancelled || p.Payer != "") || p.IsReissued(o.Event, r.Order) {
+			isRefundedHere := r.Why == WhyCancelled && p.Payer == ""
+			hasOnlyNewCode := p.IsReissued(o.Event, r.Order)
+			if !isOwn && !isRefundedHere || hasOnlyNewCode {
 				continue
 			}
+
 			now.Ended = append(now.Ended, r.Ticket)
 			hasComeBack := r.Why == WhyChanged && strings.Contains(r.Ticket, "/") // so writeOrders has renamed it
 			if !slices.Contains(before.Ended, r.Ticket) && !hasComeBack {
@@ -279,6 +316,7 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			}
 		}
 	}
+
 	if len(sold.over) > 0 { // the changes of a forgotten event are missing from the count
 		now.Changes = before.Changes
 	}
@@ -306,6 +344,8 @@ func (p *Purchase) notifyOfTickets(tx *sql.Tx, name string) error {
 	if len(p.Cancelling) == 0 {
 		return nil
 	}
+
+	// The mail of an exchange waits for joinExchange, but only if both purchases have the same address.
 	_, err := tx.Exec(`update mails set waits_for = $2, due = $3 where mail = $1 and due is not null and exists (
 		select 1 from purchases old join people was on was.purchase = old.purchase
 		join people buys on buys.mail_hash = was.mail_hash
@@ -332,15 +372,26 @@ func (p *Purchase) notifyOfChange(tx *sql.Tx, name string, news *News) error {
 		_, err := addNews(tx, name, p.ID, MailChanged, news)
 		return err
 	}
+
+	// One mail tells of the cancellation, whether this one or the announcement of package notices comes first.
 	first := cancellationMail(p.ID, event)
-	if isFirst, err := addNews(tx, first, p.ID, MailCalledOff, news); isFirst || err != nil {
+	isFirst, err := addNews(tx, first, p.ID, MailCalledOff, news)
+	if err != nil {
 		return err
 	}
-	var said string
-	err = tx.QueryRow(`select template from mails where mail = $1`, first).Scan(&said)
-	if err == nil && news.Refunded > 0 && said != mailCancellationWithRefund {
-		_, err = addNews(tx, name, p.ID, MailRefund, news)
+	if isFirst {
+		return nil
 	}
+
+	// A second mail is only about the money, unless the announcement has promised it already.
+	var said string
+	if err := tx.QueryRow(`select template from mails where mail = $1`, first).Scan(&said); err != nil {
+		return err
+	}
+	if news.Refunded <= 0 || said == mailCancellationWithRefund {
+		return nil
+	}
+	_, err = addNews(tx, name, p.ID, MailRefund, news)
 	return err
 }
 
@@ -354,12 +405,18 @@ func (n *News) cancelledEvent(tx *sql.Tx, p *Purchase) (event string, err error)
 	if len(ended) == 0 {
 		ended = n.Ended
 	}
+
 	isOther := func(e EndedTicket) bool { return e.Why != WhyCancelled || e.Event != ended[0].Event }
 	if len(ended) == 0 || slices.ContainsFunc(ended, isOther) {
 		return "", nil
 	}
-	if is, err := isCalledOff(tx, ended[0].Event); !is {
+
+	isCancelled, err := isCalledOff(tx, ended[0].Event)
+	if err != nil {
 		return "", err
+	}
+	if !isCancelled {
+		return "", nil
 	}
 	return ended[0].Event, nil
 }
@@ -370,13 +427,15 @@ func cancellationMail(purchase, event string) string {
 	return fmt.Sprintf("%s.off.%x", purchase, hash[:6])
 }
 
-// AnnounceCancellation notes that another mail tells a buyer of a cancelled event, and whether it says that the money is on
-// its way. It reports false if a mail about the purchase has told that since a time in milliseconds.
+// AnnounceCancellation notes that another mail tells a buyer of a cancelled event, and whether it says that the money
+// is on its way. It reports false if a mail about the purchase has told that since a time in milliseconds.
 func (s *Sale) AnnounceCancellation(purchase, event string, withRefund bool, since int64) (isFirst bool, err error) {
 	template := mailCancellation
 	if withRefund {
 		template = mailCancellationWithRefund
 	}
+
+	// The row is finished from the start, so nothing is sent for it. It only takes the name: see notifyOfChange.
 	return s.Store.ChangeTx(`insert into mails (mail, step, created, purchase, template)
 		values ($1, $2, $3, $4, $5) on conflict (mail) do update set template = excluded.template
 		where mails.due is null and (mails.template != $6 or mails.created < $7)`,
@@ -389,6 +448,7 @@ func AddMail(tx *sql.Tx, mail, purchase, template string) error {
 	return err
 }
 
+// addNews queues a mail with its news, and reports false if a mail has that name already.
 func addNews(tx *sql.Tx, mail, purchase, template string, news *News) (isNew bool, err error) {
 	return store.Insert(tx, `insert into mails (mail, step, due, created, purchase, template, news)
 		values ($1, 'send', $2, $2, $3, $4, $5)`, mail, jobs.Now(), purchase, template, asJSON{news})

@@ -11,6 +11,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
+// A mail fails when the sender gives it up. This file finds the failed mails that are worth another try.
+
 // CloseMail notes that a failed mail is not worth another try: it is outdated, or has no mailbox.
 func CloseMail(mail string) func(*sql.Tx) error {
 	return store.Statement(`update mails set closed = 1 where mail = $1`, mail)
@@ -26,10 +28,13 @@ func (s *Sale) CloseMailsWithoutAddress(ctx context.Context) error {
 		if err := scan(&mail, &purchase, &hash); err != nil {
 			return err
 		}
-		if hash == nil || bytes.Equal(hash, s.Store.HashMail(purchase)) { // as writePerson stores it
+
+		// For a buyer without an address, writePerson stores the hash of the purchase's ID.
+		if hash == nil || bytes.Equal(hash, s.Store.HashMail(purchase)) {
 			mails = append(mails, mail)
 		}
 	}
+
 	return store.WriteEach(s.Store, mails, CloseMail)
 }
 
@@ -52,6 +57,7 @@ func (s *Sale) UnsentMails(ctx context.Context, isComing func(event string) bool
 		if err := scan(&mail, &isOfDebt, &dates); err != nil {
 			return nil, err
 		}
+
 		if isOfDebt || slices.ContainsFunc(strings.Fields(dates), isComing) {
 			mails = append(mails, mail)
 		}

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -16,7 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// People forward an order's link, so naming the account for its refund also takes a key, which only a mail to the buyer
+// People forward an order's link. So naming the account for its refund also takes a key, which only a mail to the buyer
 // has. The buyer gets a mail about the account, only staff can remove it, and it ends with the order's link.
 
 // RefundAccount is the bank account to which staff transfer a refund that the provider does not make.
@@ -36,8 +35,8 @@ const sealedAccount = "refund account"
 // ErrNoAccountWanted says that a purchase has no refund to transfer, or has an account already.
 var ErrNoAccountWanted = errors.New("sale: the purchase takes no bank account")
 
-// NeedsAccount reports whether the buyer names an account for a case. A failed or refused refund does not count: its card
-// may be stolen, or the provider may make it at the next try.
+// NeedsAccount reports whether the buyer names an account for a case. A failed or refused refund does not count: its
+// card may be stolen, or the provider may make it at the next try.
 func (c *Case) NeedsAccount() bool { return c.Kind == CaseTooOld }
 
 // AwaitsTransfer reports whether a purchase has such a case, and a buyer with whom an account can be stored.
@@ -45,8 +44,12 @@ func (s *Sale) AwaitsTransfer(ctx context.Context, p *Purchase) (bool, error) {
 	if p.Owed == 0 || p.sealed.mail == nil {
 		return false, nil
 	}
+
 	cases, err := s.CasesOf(ctx, p.ID)
-	return slices.ContainsFunc(cases, func(c Case) bool { return c.NeedsAccount() }), err
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(cases, func(c Case) bool { return c.NeedsAccount() }), nil
 }
 
 // AccountKey returns the secret that allows naming a purchase's account.
@@ -64,6 +67,8 @@ func (s *Sale) MailAccountKey(ctx context.Context, p *Purchase) error {
 	if !awaits {
 		return nil
 	}
+
+	// The name has the hour, and a name is queued only once.
 	name := fmt.Sprint(p.ID, ".account", p.Edition, ".", jobs.Now()/time.Hour.Milliseconds())
 	return s.Store.Tx(func(tx *sql.Tx) error { return AddMail(tx, name, p.ID, MailAccount) })
 }
@@ -81,27 +86,39 @@ func (s *Sale) RefundAccountOf(ctx context.Context, id string) (*RefundAccount, 
 	if err != nil {
 		return nil, store.Optional(err)
 	}
+
 	account := &RefundAccount{}
 	return account, s.Store.UnsealJSON(sealed, sealedAccount, id, account)
 }
 
 // NameRefundAccount stores the account for a purchase's refund, and tells its buyer by mail.
 func (s *Sale) NameRefundAccount(ctx context.Context, p *Purchase, account RefundAccount) error {
-	if awaits, err := s.AwaitsTransfer(ctx, p); err != nil || !awaits {
-		return cmp.Or(err, ErrNoAccountWanted)
+	awaits, err := s.AwaitsTransfer(ctx, p)
+	if err != nil {
+		return err
 	}
+	if !awaits {
+		return ErrNoAccountWanted
+	}
+
 	sealed, err := s.Store.SealJSON(account, sealedAccount, p.ID)
 	if err != nil {
 		return err
 	}
+
 	return s.Store.Tx(func(tx *sql.Tx) error {
+		// The statement writes nothing if the buyer was erased, or the link has ended meanwhile. It replaces only an
+		// account that was named with an earlier link.
 		isNew, err := store.Changed(tx.Exec(`insert into refund_accounts (purchase, edition, account, created)
 			select purchase, edition, $3, $4 from people join purchases using (purchase) where purchase = $1 and edition = $2
 			on conflict (purchase) do update
 			set edition = excluded.edition, account = excluded.account, created = excluded.created
 			where refund_accounts.edition != excluded.edition`, p.ID, p.Edition, sealed, jobs.Now()))
-		if err != nil || !isNew {
-			return cmp.Or(err, ErrNoAccountWanted)
+		if err != nil {
+			return err
+		}
+		if !isNew {
+			return ErrNoAccountWanted
 		}
 		return notifyOfAccount(tx, p.ID)
 	})
@@ -111,9 +128,16 @@ func (s *Sale) NameRefundAccount(ctx context.Context, p *Purchase, account Refun
 func (s *Sale) RemoveRefundAccount(id string, a *orderhistory.Action) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isRemoved, err := store.Changed(tx.Exec(`delete from refund_accounts where purchase = $1`, id))
-		if err != nil || !isRemoved {
-			return cmp.Or(err, ErrCaseChanged)
+		if err != nil {
+			return err
 		}
-		return errors.Join(s.History().Add(tx, id, a), notifyOfAccount(tx, id))
+		if !isRemoved {
+			return ErrCaseChanged
+		}
+
+		if err := s.History().Add(tx, id, a); err != nil {
+			return err
+		}
+		return notifyOfAccount(tx, id)
 	})
 }

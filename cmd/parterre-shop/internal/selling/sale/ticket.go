@@ -30,19 +30,25 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 	if p.SoldAt == 0 { // it owns nothing, so a cart's page needs no query
 		return nil, nil
 	}
+
 	const query = `select o.buyer, o.reference, t.ticket, t.place, t.kind, t.category, t.ticket_type, t.price,
 		t.cancelled_at is null,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
 		where o.event = $1 and o.order_id = $2 order by length(t.ticket), t.ticket`
-	used := map[[3]string]bool{} // a ticket may have been scanned under an earlier name
+
+	// A ticket may have been scanned under an earlier name. So ended tickets are read, too, and scans are noted by
+	// line, event and first number.
+	used := map[[3]string]bool{}
 	for _, part := range p.Parts() {
 		l := p.LineOf(part.Hold + "-")
 		identity := func(t Ticket) [3]string { return [3]string{l.ID, t.Event, l.firstNumber(t.Name)} }
+
 		first := len(tickets)
 		order := &client.Order{Event: part.Event, Order: part.Hold}
 		for scan := range s.Store.Rows(s.Store.Brief(ctx), query, part.Event, part.Hold) {
-			t, isValid := Ticket{Event: part.Event}, false
+			t := Ticket{Event: part.Event}
+			var isValid bool
 			err := scan(&order.Buyer, &order.Reference,
 				&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)
 			if err != nil {
@@ -55,9 +61,12 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 				tickets = append(tickets, t)
 			}
 		}
+
 		for i := first; i < len(tickets); i++ {
 			tickets[i].IsUsed = used[identity(tickets[i])]
 		}
+
+		// A line may name an order that is not this purchase's. The rows name its buyer, so this check comes last.
 		if !p.Owns(order) {
 			tickets = tickets[:first]
 		}
@@ -74,6 +83,7 @@ func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Orde
 	if err != nil {
 		return o, store.Optional(err)
 	}
+
 	o.Removed, err = s.removedFrom(ctx, p, part)
 	return o, err
 }
@@ -81,7 +91,9 @@ func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Orde
 // removedFrom returns the places that an order of a purchase has lost. It leaves out the tickets that only got new
 // codes.
 func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]client.RemovedPlace, error) {
-	parts, isReissued := p.PartsOf(p.LineOf(part.Hold+"-")), map[string]bool{}
+	// A ticket with a new code has the same number in a later order of its line.
+	parts := p.PartsOf(p.LineOf(part.Hold + "-"))
+	isReissued := map[string]bool{}
 	for _, later := range parts[slices.Index(parts, part)+1:] {
 		if later.Event != part.Event {
 			continue
@@ -95,10 +107,14 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]clien
 			isReissued[TicketNumber(name)] = true
 		}
 	}
+
 	removed, err := s.endedInCopy(ctx, part)
+	if err != nil {
+		return nil, err
+	}
 	return slices.DeleteFunc(removed, func(r client.RemovedPlace) bool {
 		return r.Why == WhyPassedOn && isReissued[TicketNumber(r.Ticket)]
-	}), err
+	}), nil
 }
 
 // endedInCopy returns the tickets of an order that have ended in the shop's copy.
@@ -109,10 +125,11 @@ func (s *Sale) endedInCopy(ctx context.Context, part Part) (removed []client.Rem
 		var r client.RemovedPlace
 		var at string
 		err := scan(&r.Ticket, &r.Seat, &r.Area, &r.Why, &at)
-		if err == nil {
-			r.At, err = time.Parse(time.DateTime, at)
-		}
 		if err != nil {
+			return nil, err
+		}
+
+		if r.At, err = time.Parse(time.DateTime, at); err != nil {
 			return nil, err
 		}
 		r.Why = cmp.Or(r.Why, WhyCancelled)
@@ -124,18 +141,23 @@ func (s *Sale) endedInCopy(ctx context.Context, part Part) (removed []client.Rem
 // ErrTicketUsed says that a buyer cannot return a ticket, since it was scanned.
 var ErrTicketUsed = errors.New("sale: the ticket was used")
 
-// usedTickets returns the valid tickets of a purchase that were ever scanned. The core forgets a ticket that was checked
-// out, and would cancel it. Only the copy of its changes knows, so usedTickets waits for the copy.
+// usedTickets returns the valid tickets of a purchase that were ever scanned. The core forgets a ticket that was
+// checked out, and would cancel it. Only the copy of its changes knows, so usedTickets waits for the copy.
 func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
 	ctx, cancel := context.WithTimeout(ctx, busyLimit)
 	defer cancel()
+
 	for _, event := range p.Events() {
 		if err := s.Copier.Await(ctx, event); err != nil {
 			return nil, err
 		}
 	}
+
 	tickets, err := s.Tickets(ctx, p)
-	return slices.DeleteFunc(tickets, func(t Ticket) bool { return !t.IsUsed }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(tickets, func(t Ticket) bool { return !t.IsUsed }), nil
 }
 
 // CompareLabels orders labels as people count: A-1-9, A-1-10, A-2-1, and row Z before row AA.
@@ -153,6 +175,7 @@ func (s *Sale) PurchasesOfMail(ctx context.Context, hash []byte) (purchases []*P
 	if err != nil {
 		return nil, err
 	}
+
 	for _, id := range ids {
 		p, err := s.Find(ctx, id)
 		if err != nil {
@@ -185,10 +208,12 @@ func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
 	if p.sealed.name == nil {
 		return who, nil
 	}
+
 	who.Customer = p.sealed.customer.String
-	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err == nil {
-		who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
+	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err != nil {
+		return who, err
 	}
+	who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
 	return who, err
 }
 
@@ -198,7 +223,7 @@ func (s *Sale) ScanTimes(ctx context.Context, p *Purchase, tickets []Ticket) (ma
 	all := map[string]time.Time{}
 	for _, part := range p.Parts() {
 		l := p.LineOf(part.Hold + "-")
-		names := map[string]string{}
+		names := map[string]string{} // the present names, by first number
 		for _, t := range tickets {
 			if t.Event == part.Event && p.LineOf(t.Name) == l {
 				names[l.firstNumber(t.Name)] = t.Name
@@ -207,16 +232,23 @@ func (s *Sale) ScanTimes(ctx context.Context, p *Purchase, tickets []Ticket) (ma
 		if len(names) == 0 {
 			continue
 		}
+
 		for scan := range s.Store.Rows(ctx, `select ticket, substr(cast(at as text), 1, 19) from admissions
 			where event = $1 and order_id = $2 order by at`, part.Event, part.Hold) {
 			var scanned, at string
-			err := scan(&scanned, &at)
-			if name, has := names[l.firstNumber(scanned)]; has && err == nil {
-				all[name], err = time.Parse(time.DateTime, at)
+			if err := scan(&scanned, &at); err != nil {
+				return nil, err
 			}
+			name, has := names[l.firstNumber(scanned)]
+			if !has {
+				continue
+			}
+
+			when, err := time.Parse(time.DateTime, at)
 			if err != nil {
 				return nil, err
 			}
+			all[name] = when
 		}
 	}
 	return all, nil

@@ -1,14 +1,11 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
@@ -16,6 +13,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
+
+// Buyers answer the questions of a show, such as the name of a ticket's holder. Answers are stored by the ticket's
+// name, which changes with a move, a new code or an exchange. This file stores them, and makes them follow.
 
 // AnswerSubject names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
 type AnswerSubject struct{ Purchase, Event, Ticket string }
@@ -55,6 +55,7 @@ func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, 
 		if err := scan(&about.Purchase, &about.Event, &about.Ticket, &sealed); err != nil {
 			return nil, err
 		}
+
 		answers := question.Answers{}
 		if err := s.unsealJSON(sealed, "answers", about.row(), &answers); err != nil {
 			return nil, err
@@ -71,14 +72,15 @@ func deleteAnswers(tx *sql.Tx, a AnswerSubject) error {
 }
 
 func (s *Sale) writeAnswers(tx *sql.Tx, a AnswerSubject, answers question.Answers) error {
-	err := deleteAnswers(tx, a)
-	if err == nil {
-		_, err = tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
-			a.Purchase, a.Event, a.Ticket, s.sealJSON(answers, "answers", a.row()))
+	if err := deleteAnswers(tx, a); err != nil {
+		return err
 	}
+	_, err := tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
+		a.Purchase, a.Event, a.Ticket, s.sealJSON(answers, "answers", a.row()))
 	if err != nil {
 		return err
 	}
+
 	return nameindex.AddHolder(tx, s.Store.Keys, a.Purchase, a.Event, a.Ticket, answers[question.Name])
 }
 
@@ -92,19 +94,25 @@ func (s *Sale) Answer(
 		var step string
 		err := tx.QueryRow(`update purchases set stale = stale where purchase = $1 returning step, reissued`, p.ID).
 			Scan(&step, asJSON{&p.Reissued}) // locks the row, as settling does
-		if err != nil || step == Reissue { // then it is unknown which tickets the purchase has
-			return cmp.Or(err, ErrBusy)
+		if err != nil {
+			return err
 		}
+		if step == Reissue { // then it is unknown which tickets the purchase has
+			return ErrBusy
+		}
+
 		all, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 		if err != nil {
 			return err
 		}
 		wasComplete := isComplete(all)
+
 		for about, changed := range changes {
 			now := question.Answers{}
 			maps.Copy(now, all[about])
 			maps.Copy(now, changed)
 			maps.DeleteFunc(now, func(_, answer string) bool { return answer == "" })
+
 			if earlier, has := all[about]; !has || !maps.Equal(now, earlier) {
 				if err := s.writeAnswers(tx, about, now); err != nil {
 					return err
@@ -112,15 +120,18 @@ func (s *Sale) Answer(
 			}
 			all[about] = now
 		}
+
 		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}
-		if step != Settle { // only settling knows where tickets have just moved
-			err = s.followTickets(ctx, tx, p) // a ticket may have ended since the form was read
+
+		// A ticket may have ended since the form was read. But only settling knows where tickets have just moved.
+		if step != Settle {
+			if err := s.followTickets(ctx, tx, p); err != nil {
+				return err
+			}
 		}
-		if err != nil {
-			return err
-		}
+
 		if wasComplete || !isComplete(all) || p.HidesCodes() {
 			return nil
 		}
@@ -128,7 +139,7 @@ func (s *Sale) Answer(
 	})
 }
 
-// mailTicketsAgain queues the mail with the tickets, unless such a mail has yet to be written.
+// mailTicketsAgain queues the mail with the tickets, unless such a mail still waits, and will have the new answers.
 func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
 	var waits bool
 	err := tx.QueryRow(`select exists (select 1 from mails
@@ -147,22 +158,25 @@ func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
 type answeredTicket struct {
 	AnswerSubject
 	place, ticketType string
-	void              string // why it has ended; "" = it is valid
+	endedWhy          string // "" = it is valid
 }
 
-// seatsOf returns all tickets that some orders of a purchase ever had, in the order of their places.
-func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (seats []answeredTicket, err error) {
+// answeredTickets returns all tickets that some orders of a purchase ever had, in the order of their places.
+func answeredTickets(
+	ctx context.Context, tx *sql.Tx, purchase string, orders []Part,
+) (seats []answeredTicket, _ error) {
 	const query = `select ticket, place, ticket_type, case when cancelled_at is null then '' when cancelled_why = ''
 		then 'cancelled' else cancelled_why end from tickets where event = $1 and order_id = $2 order by ticket`
 	for _, order := range orders {
 		for scan := range store.RowsIn(ctx, tx, query, order.Event, order.Hold) {
 			one := answeredTicket{AnswerSubject: AnswerSubject{Purchase: purchase, Event: order.Event}}
-			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.void); err != nil {
+			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.endedWhy); err != nil {
 				return nil, err
 			}
 			seats = append(seats, one)
 		}
 	}
+
 	slices.SortStableFunc(seats, func(a, b answeredTicket) int { return CompareLabels(a.place, b.place) })
 	return seats, nil
 }
@@ -179,10 +193,12 @@ func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []answeredTicke
 			if i < 0 || done[from.AnswerSubject] {
 				continue
 			}
+
 			if err := s.writeAnswers(tx, heirs[i].AnswerSubject, answers[from.AnswerSubject]); err != nil {
 				return err
 			}
-			done[from.AnswerSubject], heirs = true, slices.Delete(heirs, i, i+1)
+			done[from.AnswerSubject] = true
+			heirs = slices.Delete(heirs, i, i+1)
 		}
 	}
 	return nil
@@ -198,42 +214,56 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	if len(answers) == 0 {
 		return nil
 	}
-	seats, err := seatsOf(ctx, tx, p.ID, p.Parts())
+
+	seats, err := answeredTickets(ctx, tx, p.ID, p.Parts())
 	if err != nil {
 		return err
 	}
-	var old, heirs []answeredTicket
-	stays, moved := map[AnswerSubject]bool{}, map[[2]string]question.Answers{}
+
+	// A ticket with a new code has the same number in another order.
+	moved := map[[2]string]question.Answers{}
 	for _, one := range seats {
-		if given, has := answers[one.AnswerSubject]; has && one.void == WhyPassedOn {
+		if given, has := answers[one.AnswerSubject]; has && one.endedWhy == WhyPassedOn {
 			moved[[2]string{one.Event, TicketNumber(one.Ticket)}] = given
 		}
 	}
+
+	var old, heirs []answeredTicket // changed tickets with answers, and valid tickets without
+	stays := map[AnswerSubject]bool{}
 	for _, one := range seats {
+		isValid := one.endedWhy == ""
 		_, has := answers[one.AnswerSubject]
-		if given, is := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; is && !has && one.void == "" {
-			has, err = true, s.writeAnswers(tx, one.AnswerSubject, given)
-			if err != nil {
+		if given, isMoved := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; isMoved && !has && isValid {
+			if err := s.writeAnswers(tx, one.AnswerSubject, given); err != nil {
 				return err
 			}
+			has = true
 		}
+
 		switch {
-		case one.void == "":
-			stays[one.AnswerSubject], stays[AnswerSubject{p.ID, one.Event, ""}] = true, true
+		case isValid:
+			stays[one.AnswerSubject] = true
+			stays[AnswerSubject{p.ID, one.Event, ""}] = true
 			if !has {
 				heirs = append(heirs, one)
 			}
-		case has && one.void == WhyChanged:
+		case has && one.endedWhy == WhyChanged:
 			old = append(old, one)
 		}
 	}
-	err = s.handDown(tx, answers, old, heirs)
+	if err := s.handDown(tx, answers, old, heirs); err != nil {
+		return err
+	}
+
 	for about := range answers {
-		if err == nil && !stays[about] {
-			err = deleteAnswers(tx, about)
+		if stays[about] {
+			continue
+		}
+		if err := deleteAnswers(tx, about); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // settleAnswers runs in the transaction that writes a purchase's tickets. A new purchase takes over the answers of the
@@ -245,6 +275,8 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	if p.Request.Instead == "" {
 		return nil
 	}
+
+	// Answers are personal data, so they follow only if both purchases have the same address.
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1 and (select mail_hash from people where purchase = $1)
 		= (select mail_hash from people where purchase = $2)`, p.Request.Instead, p.ID)
 	if err != nil {
@@ -253,24 +285,35 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	if len(answers) == 0 {
 		return nil
 	}
+
+	// Answers for a whole event are copied as they are. The others name the old orders.
 	var orders []Part
 	for about := range answers {
-		order, _, _ := strings.Cut(about.Ticket, "-")
+		order := orderIn(about.Ticket)
 		if order == "" {
-			err = errors.Join(err, s.writeAnswers(tx, AnswerSubject{p.ID, about.Event, ""}, answers[about]))
+			if err := s.writeAnswers(tx, AnswerSubject{p.ID, about.Event, ""}, answers[about]); err != nil {
+				return err
+			}
 		} else if !slices.Contains(orders, Part{about.Event, order}) {
 			orders = append(orders, Part{about.Event, order})
 		}
 	}
-	old, oldErr := seatsOf(ctx, tx, p.Request.Instead, orders)
-	heirs, heirsErr := seatsOf(ctx, tx, p.ID, p.Parts())
-	if err := errors.Join(err, oldErr, heirsErr); err != nil {
+
+	old, err := answeredTickets(ctx, tx, p.Request.Instead, orders)
+	if err != nil {
 		return err
 	}
-	hasEnded := func(one answeredTicket) bool { return one.void != "" }
+	heirs, err := answeredTickets(ctx, tx, p.ID, p.Parts())
+	if err != nil {
+		return err
+	}
+
+	hasEnded := func(one answeredTicket) bool { return one.endedWhy != "" }
 	stays := func(one answeredTicket) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
 	if err := s.handDown(tx, answers, slices.DeleteFunc(old, stays), slices.DeleteFunc(heirs, hasEnded)); err != nil {
 		return err
 	}
+
+	// This deletes the copied answers for events at which the new purchase has no ticket.
 	return s.followTickets(ctx, tx, p)
 }

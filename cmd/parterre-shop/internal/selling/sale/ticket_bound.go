@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -17,8 +16,13 @@ func (s *Sale) checkUnbound(ctx context.Context, p *Purchase, tickets []string) 
 		if len(part.own(tickets)) == 0 {
 			continue
 		}
-		if show, err := (shows.Tables{Store: s.Store}).ShowOf(ctx, part.Event); err != nil || show.IsBound {
-			return cmp.Or(err, ErrBound)
+
+		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, part.Event)
+		if err != nil {
+			return err
+		}
+		if show.IsBound {
+			return ErrBound
 		}
 	}
 	return nil

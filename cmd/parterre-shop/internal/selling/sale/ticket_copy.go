@@ -17,18 +17,19 @@ import (
 // writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
 func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
 	for _, o := range orders {
-		err := salesdb.WriteOrder(ctx, tx, o)
-		if err == nil && p.hasOtherNames { // the copier may have written the core's name
-			err = salesdb.WriteBuyer(ctx, tx, o)
-		}
-		if err != nil {
+		if err := salesdb.WriteOrder(ctx, tx, o); err != nil {
 			return err
+		}
+		if p.hasOtherNames { // the copier may have written the core's name
+			if err := salesdb.WriteBuyer(ctx, tx, o); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// copyEnded writes the orders of a purchase into the copy, if any of their tickets or fares has ended.
+// copyEnded writes the orders of a purchase into the copy, if any of their tickets has ended or has another price.
 func (s *Sale) copyEnded(ctx context.Context, p *Purchase, orders []*client.Order) error {
 	hasEnded := slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 })
 	if !hasEnded {
@@ -53,6 +54,7 @@ func (s *Sale) copyOrder(ctx context.Context, part Part) error {
 	if err != nil {
 		return err
 	}
+
 	ctx = context.WithoutCancel(ctx) // others may share the transaction
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		for _, o := range cloneOrders(orders) {
@@ -64,7 +66,8 @@ func (s *Sale) copyOrder(ctx context.Context, part Part) error {
 	})
 }
 
-// cloneOrders returns orders for salesdb.WriteOrder, which renames the ended tickets whose places have come back.
+// cloneOrders returns copies of orders for salesdb.WriteOrder, which changes its argument: it renames the ended tickets
+// whose places have come back.
 func cloneOrders(orders []*client.Order) []*client.Order {
 	clones := make([]*client.Order, len(orders))
 	for i, o := range orders {
@@ -83,6 +86,7 @@ func (s *Sale) readWithSplits(ctx context.Context, first Part) ([]*client.Order,
 			return nil, err
 		}
 		orders = append(orders, o)
+
 		for _, gone := range o.Removed {
 			if gone.Order != "" && !slices.Contains(ids, gone.Order) {
 				ids = append(ids, gone.Order)

@@ -60,11 +60,14 @@ func (g lineage) hasOrderOf(ticket string) bool {
 // such place. Without a note it follows the order's history, as for a move that another program has made. For its new
 // owner, a ticket begins with its transfer.
 func (g lineage) firstName(o *client.Order, ticket string, n int) string {
+	// A name's note is about the last ticket with that name. A note that names a foreign order is from an earlier
+	// owner.
 	isReused := n < len(o.Removed) && (hasTicket(o, ticket) || endOf(o, ticket, n+1) >= 0)
 	noted := o.TicketMetadata[ticket][record.FirstName]
 	if !isReused && noted != "" && (g.hasOrderOf(noted) || g.HasLost(Part{o.Event, orderIn(noted)})) {
 		return noted
 	}
+
 	for _, gone := range slices.Backward(o.Removed[:n]) {
 		switch ticket {
 		case gone.ReplacedBy:
@@ -73,6 +76,8 @@ func (g lineage) firstName(o *client.Order, ticket string, n int) string {
 			return ticket
 		}
 	}
+
+	// The ticket may have come from another order, in which its history goes on.
 	for _, parent := range g.orders {
 		for i, gone := range parent.Removed {
 			if gone.Order == o.Order && TicketNumber(gone.Ticket) == TicketNumber(ticket) {
@@ -109,15 +114,18 @@ func (g lineage) trace(known []MovedTicket) []MovedTicket {
 	for _, m := range known { // the cluster may have lost their first orders
 		seats[m.First] = m.SoldSeat
 	}
+
 	var valid, ended []MovedTicket
 	for _, o := range g.orders {
 		for _, place := range EverSold(o) {
 			seats[place.Ticket] = labelOf(&place)
 		}
+
 		for _, place := range o.Places {
 			first := g.firstName(o, place.Ticket, len(o.Removed))
 			valid = append(valid, MovedTicket{place.Ticket, first, seats[first], true})
 		}
+
 		for i, gone := range slices.Backward(o.Removed) {
 			if gone.ReplacedBy == "" && !hasTicket(o, gone.Ticket) {
 				first := g.firstName(o, gone.Ticket, i)
@@ -125,10 +133,14 @@ func (g lineage) trace(known []MovedTicket) []MovedTicket {
 			}
 		}
 	}
-	all, isSeen := append(valid, ended...), map[string]bool{}
-	for i := range all { // a seat that was added again shares its name with the ticket that has left it
+
+	// A seat that was added again shares its name with the ticket that has left it. Only the newest is the last.
+	all := append(valid, ended...)
+	isSeen := map[string]bool{}
+	for i := range all {
 		if t := &all[i]; t.IsLast {
-			t.IsLast, isSeen[t.First] = !isSeen[t.First], true
+			t.IsLast = !isSeen[t.First]
+			isSeen[t.First] = true
 		}
 	}
 	return all
@@ -144,10 +156,13 @@ type renaming struct {
 // writes both, and passes the result to renameAnswers.
 func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 	for _, l := range p.Lines {
-		g, known := lineage{p, sold.of[l]}, l.Moved
+		g := lineage{p, sold.of[l]}
+		known := l.Moved
 		if len(known) == 0 && !slices.ContainsFunc(g.orders, mayHaveMoved) {
 			continue
 		}
+
+		// Entries stay for the orders that the core no longer has. All others are worked out anew.
 		l.Moved = slices.DeleteFunc(slices.Clone(known), func(m MovedTicket) bool { return g.hasOrderOf(m.Name) })
 		for _, t := range g.trace(known) {
 			if TicketNumber(t.Name) != TicketNumber(t.First) {
@@ -158,6 +173,7 @@ func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 			}
 		}
 	}
+
 	for i, use := range p.codeTickets {
 		if at := slices.IndexFunc(all, func(r renaming) bool { return r.line.useOf(r.from) == use }); at >= 0 {
 			p.codeTickets[i] = all[at].line.useOf(all[at].to)
@@ -187,6 +203,8 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 	if err != nil {
 		return err
 	}
+
+	// All old rows are deleted before any new row is written, since two tickets may have swapped names.
 	renamed := Answered{}
 	for about, given := range answers {
 		at := slices.IndexFunc(moves, func(r renaming) bool {
@@ -196,11 +214,13 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 		if at < 0 {
 			continue
 		}
+
 		renamed[AnswerSubject{p.ID, about.Event, moves[at].to}] = given
 		if err := deleteAnswers(tx, about); err != nil {
 			return err
 		}
 	}
+
 	for about, given := range renamed {
 		if err := s.writeAnswers(tx, about, given); err != nil {
 			return err
@@ -216,10 +236,14 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 	if err != nil {
 		return "", err
 	}
+
+	// The name may have ended several times. The ticket in question is the first that ended after the scan, or the
+	// last.
 	at := endOf(o, ticket, 0)
 	for at >= 0 && endOf(o, ticket, at+1) >= 0 && (scanned == nil || o.Removed[at].At.Before(*scanned)) {
 		at = endOf(o, ticket, at+1)
 	}
+
 	for ; at >= 0; at = endOf(o, ticket, at+1) {
 		switch gone := o.Removed[at]; {
 		case gone.ReplacedBy != "":

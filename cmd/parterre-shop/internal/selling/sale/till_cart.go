@@ -15,8 +15,8 @@ import (
 )
 
 // A till fills the same cart as a buyer does. Staff hold places with their own key, so the rules for the shop's key do
-// not apply. These calls are no steps: after a crash the cart may name a released hold, which CheckHolds finds,
-// and lack a new hold, which the next tap for that date releases.
+// not apply. These calls are no steps, so nothing repeats them after a crash. The cart may then name a released hold,
+// which CheckHolds finds. It may also lack a new hold, which the next choice for that date releases.
 
 // tillPatience is how long a till waits for a cart that another request changes.
 const tillPatience = 5 * time.Second
@@ -25,13 +25,16 @@ const tillPatience = 5 * time.Second
 // released first, so that the best seats can be these and their neighbours. If the line is refused, the old places are
 // held again. The line's ID comes with the form, and makes the calls idempotent.
 func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
-	ctx = context.WithoutCancel(ctx)
+	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it between release and hold
 	if err := s.checkAddition(ctx, p, old, l); err != nil {
 		return err
 	}
+
+	// After any other error the form comes again, and needs its hold.
 	err := s.rechoose(ctx, staff, p, old, l)
-	if err == nil || isHopeless(err) || errors.Is(err, ErrNoCart) || errors.Is(err, ErrCartFull) {
-		s.releaseStrays(ctx, staff, p.ID, l.Event) // after another error the form comes again, and needs its hold
+	isFinal := err == nil || isHopeless(err) || errors.Is(err, ErrNoCart) || errors.Is(err, ErrCartFull)
+	if isFinal {
+		s.releaseStrays(ctx, staff, p.ID, l.Event)
 	}
 	return err
 }
@@ -40,7 +43,8 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 	var gone []string
 	var had []client.Place
 	for _, o := range old {
-		gone, had = append(gone, o.ID), append(had, o.Places...)
+		gone = append(gone, o.ID)
+		had = append(had, o.Places...)
 		if o.IsSeason() {
 			continue
 		}
@@ -48,25 +52,41 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 			return err
 		}
 	}
+
 	refusal := s.holdAtTill(ctx, staff, p, gone, l)
 	if len(old) == 0 || !isHopeless(refusal) {
 		return refusal
 	}
+
+	// The old places are held again. Their line needs another ID, since the first is the key of the refused hold.
 	err := s.holdAtTill(ctx, staff, p, gone, old[0].Naming(l.ID+"B", had))
-	if isHopeless(err) { // another buyer was faster
-		return cmp.Or(s.ChangeCart(ctx, p.ID, CartChange{Remove: gone}), err)
+	if isHopeless(err) { // another buyer was faster, so the cart loses the old lines
+		if err := s.ChangeCart(ctx, p.ID, CartChange{Remove: gone}); err != nil {
+			return err
+		}
 	}
-	return cmp.Or(err, refusal)
+	if err != nil {
+		return err
+	}
+	return refusal
 }
 
 // releaseStrays releases the holds of an event that were made for a cart and have not reached it. After an error they
 // expire by themselves.
 func (s *Sale) releaseStrays(ctx context.Context, staff *client.Client, id, event string) {
+	// The cart is read after the holds, so that a hold which reaches the cart meanwhile is not released.
 	held, err := staff.Holds(ctx, event, client.ListQuery{Buyer: id}, client.Strong())
-	p, unread := s.Find(ctx, id)
-	if err != nil || unread != nil || p.Busy { // a worker may be holding a season
+	if err != nil {
 		return
 	}
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return
+	}
+	if p.Busy { // a worker may be holding a season
+		return
+	}
+
 	for i := range held.Holds {
 		if hold := held.Holds[i].Hold; !slices.Contains(p.Parts(), Part{event, hold}) {
 			_ = staff.Release(ctx, event, hold)
@@ -77,11 +97,14 @@ func (s *Sale) releaseStrays(ctx context.Context, staff *client.Client, id, even
 // Naming returns a new line like this one, which asks for the given places.
 func (l *Line) Naming(id string, places []client.Place) *Line {
 	n := &Line{ID: id, Event: l.Event, Choice: l.Choice}
-	n.Selection, n.BestAvailable, n.TypedSeats = client.Selection{}, nil, nil
+	n.Selection = client.Selection{}
+	n.BestAvailable = nil
+	n.TypedSeats = nil
 	if r := l.Choice.Season; r != nil {
 		n.Choice.Season = new(*r)
 		n.Choice.Season.Seats = nil
 	}
+
 	for _, p := range merged(places) {
 		n.AskFor(&p)
 	}
@@ -92,22 +115,28 @@ func (l *Line) Naming(id string, places []client.Place) *Line {
 func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase, gone []string, l *Line) (err error) {
 	if l.Choice.Season == nil {
 		r := l.HoldRequest
-		r.Buyer, r.Tickets, r.Override = p.ID, l.TypedSeats, true
+		r.Buyer = p.ID
+		r.Tickets = l.TypedSeats
+		r.Override = true
 		h, err := staff.Hold(ctx, l.Event, r, client.WithKey(p.ID+"/"+l.ID))
 		if err != nil {
 			return err
 		}
 		l.Hold = h.Hold
 	}
+
 	if p.Step == Cart {
 		err = s.ChangeCart(ctx, p.ID, CartChange{Remove: gone, Add: []*Line{l}})
 	} else {
-		p.Event, p.Lines, p.Request.ByStaff = l.Event, []*Line{l}, true
+		p.Event = l.Event
+		p.Lines = []*Line{l}
+		p.Request.ByStaff = true
 		err = s.Start(ctx, p)
 	}
 	if err != nil {
 		return err
 	}
+
 	if err := s.awaitCart(ctx, p); err != nil {
 		return err
 	}
@@ -128,6 +157,7 @@ func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
 		return err
 	}
 	*p = *now
+
 	switch {
 	case p.Reason != "":
 		return &client.Problem{Status: http.StatusConflict, Code: p.Reason}
@@ -144,11 +174,16 @@ func (s *Sale) changeAndRefill(ctx context.Context, id string, change func(*sql.
 		if err != nil {
 			return err
 		}
-		return errors.Join(change(tx, p), p.set(`request = $2, refused = ''`, asJSON{&p.Request})(tx))
+
+		if err := change(tx, p); err != nil {
+			return err
+		}
+		return p.set(`request = $2, refused = ''`, asJSON{&p.Request})(tx)
 	})
 }
 
-// ExchangeInCart makes a cart that has begun an exchange, and reads it into p. A cart that is one already stays as it is.
+// ExchangeInCart turns an existing cart into an exchange, and reads it into p. A cart that is an exchange already stays
+// as it is.
 func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) error {
 	err := s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
 		if now.Request.Instead != "" {
@@ -160,7 +195,10 @@ func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) er
 		now.MakeExchange(old, x)
 		return now.inheritCode(tx)
 	})
-	return cmp.Or(err, s.awaitCart(ctx, p))
+
+	// The cart is read after a failure, too, so that the till shows it as it is.
+	readErr := s.awaitCart(ctx, p)
+	return cmp.Or(err, readErr)
 }
 
 // GiveAway sets all prices of a cart without a code to 0, and reads it into p. If a line fails, the cart shows which
@@ -173,7 +211,11 @@ func (s *Sale) GiveAway(ctx context.Context, staff *client.Client, p *Purchase) 
 			break
 		}
 	}
-	return cmp.Or(err, s.ReadCartAgain(ctx, p.ID), s.awaitCart(ctx, p))
+
+	// Both run after a failure, too, since the earlier lines have changed.
+	refillErr := s.ReadCartAgain(ctx, p.ID)
+	readErr := s.awaitCart(ctx, p)
+	return cmp.Or(err, refillErr, readErr)
 }
 
 // CheckHolds reports whether all places of a cart are still held. If not, the cart loses those lines. Places that
@@ -181,11 +223,14 @@ func (s *Sale) GiveAway(ctx context.Context, staff *client.Client, p *Purchase) 
 func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err error) {
 	for _, part := range p.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if IsRefusal(err) || err == nil && h.State != "held" && h.State != "confirmed" {
+		if IsRefusal(err) {
 			return s.readAfterLoss(ctx, p)
 		}
 		if err != nil {
 			return false, err
+		}
+		if h.State != "held" && h.State != "confirmed" {
+			return s.readAfterLoss(ctx, p)
 		}
 	}
 	return true, nil
@@ -200,6 +245,7 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 	if !p.IsReserved() {
 		return false, nil
 	}
+
 	now, err := s.Await(ctx, p.ID, tillPatience)
 	if err != nil {
 		return false, err
@@ -211,8 +257,8 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 	return true, nil
 }
 
-// FitGiftCards makes the gift cards that have paid for a cart follow its total. The card without gets all its money
-// back; "" = there is none such.
+// FitGiftCards makes the gift cards that have paid for a cart follow its total. The card with the ID without gets all
+// its money back; "" = no card does.
 func (s *Sale) FitGiftCards(id, without, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isCart, err := store.Changed(tx.Exec(`update purchases set version = version + 1
@@ -223,26 +269,40 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 		if !isCart {
 			return nil
 		}
+
 		all, err := paymentsOf(tx, id)
-		for _, share := range all.GiftShares() {
-			share.Amount, share.Who = -share.Amount, who
-			if err == nil && share.GiftCard == without {
-				_, err = book(tx, &share)
+		if err != nil {
+			return err
+		}
+		shares := all.GiftShares()
+
+		// The removed card goes first, so that the others can pay its share.
+		for _, share := range shares {
+			if share.GiftCard != without {
+				continue
+			}
+			share.Amount = -share.Amount
+			share.Who = who
+			if _, err := book(tx, &share); err != nil {
+				return err
 			}
 		}
-		for _, share := range all.GiftShares() {
-			if err == nil && share.GiftCard != without {
-				err = payWith(tx, id, share.GiftCard, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
+		for _, share := range shares {
+			if share.GiftCard == without {
+				continue
 			}
-			if errors.Is(err, ErrCardEmpty) {
-				err = nil
+			err := payWith(tx, id, share.GiftCard, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
+			if err != nil && !errors.Is(err, ErrCardEmpty) {
+				return err
 			}
 		}
+
+		// If the cart has become cheaper, left is below 0, and the cards get that much back.
 		var left int64
-		if err == nil {
-			err = tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
+		if err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left); err != nil {
+			return err
 		}
-		return cmp.Or(err, returnToGiftCards(tx, id, -left))
+		return returnToGiftCards(tx, id, -left)
 	})
 }
 
@@ -252,6 +312,7 @@ func (s *Sale) WaiveFee(ctx context.Context, id string, waives bool, who string)
 	if !waives {
 		a.What = "Booking fee charged"
 	}
+
 	return s.changeAndRefill(ctx, id, func(tx *sql.Tx, p *Purchase) error {
 		if p.Request.WaivesFee == waives {
 			return nil

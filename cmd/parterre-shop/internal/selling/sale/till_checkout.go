@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -31,6 +30,7 @@ func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency str
 	if before <= 0 || s.IsOnline() && before >= s.MinPayment(currency) {
 		return nil
 	}
+
 	var left int64
 	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
 	if err != nil {
@@ -51,6 +51,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 	if paid != nil {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
 	}
+
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
 		return err
@@ -59,6 +60,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 		return ErrEventOver
 	}
 	p.PayUntil = min(p.PayUntil, last.atMillis)
+
 	return s.checkOutFor(ctx, p, who, "", a, func(tx *sql.Tx) error {
 		if p.ToPay() <= 0 {
 			return nil
@@ -91,25 +93,37 @@ func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *re
 	if err != nil {
 		return err
 	}
-	if can, err := s.canTransferArrive(ctx, p); !can && p.Step == Cart {
-		return cmp.Or(err, ErrNoTransfer)
+
+	// A form that comes twice finds no cart, and must not be refused for lack of time.
+	if p.Step == Cart {
+		can, err := s.canTransferArrive(ctx, p)
+		if err != nil {
+			return err
+		}
+		if !can {
+			return ErrNoTransfer
+		}
 	}
+
 	return s.checkOut(ctx, id, who, to)
 }
 
+// payByBank gives a buyer's checkout an invoice, if its code allows bank transfers and counts for each of its places.
 func (s *Sale) payByBank(tx *sql.Tx, id string, to *remittance.Address) error {
 	p, _, err := readRow(context.Background(), tx, id)
 	if err != nil {
 		return err
 	}
+
 	isAllowed, err := store.Changed(tx.Exec(`update purchases set payment = $2 where purchase = $1
 		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1)`, id, ByInvoice))
-	if err == nil && (!isAllowed || p.CodeUses < int64(p.PlaceCount())) {
-		err = ErrNoTransfer
-	}
 	if err != nil {
 		return err
 	}
+	if !isAllowed || p.CodeUses < int64(p.PlaceCount()) {
+		return ErrNoTransfer
+	}
+
 	return s.beginBilling(tx, id, Withheld, to)
 }
 
@@ -119,8 +133,12 @@ func (s *Sale) MayPayFor(ctx context.Context, c *Case, cart *Purchase) (bool, er
 	if c.Kind != CaseGiveBack || c.Currency != cart.Currency {
 		return false, nil
 	}
+
 	earlier, err := s.Find(ctx, c.Purchase)
-	return err == nil && c.Amount-earlier.Undecided() >= cart.ToPay(), err
+	if err != nil {
+		return false, err
+	}
+	return c.Amount-earlier.Undecided() >= cart.ToPay(), nil
 }
 
 // CheckoutWithCredit pays a cart with money that staff would have to give back for an earlier purchase, as after a bank
@@ -130,17 +148,29 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 	if err != nil {
 		return err
 	}
-	if mayPay, err := s.MayPayFor(ctx, c, p); err != nil || !mayPay {
-		return cmp.Or(err, ErrSumChanged)
+	mayPay, err := s.MayPayFor(ctx, c, p)
+	if err != nil {
+		return err
 	}
+	if !mayPay {
+		return ErrSumChanged
+	}
+
 	return whenFree(ctx, func() error {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error {
+			// Removing the case makes sure that its money is spent only once. If some is left, the earlier purchase's
+			// next settling opens a new case.
 			if err := s.resume(tx, c.Purchase, nil); err != nil {
 				return err
 			}
-			if isOpen, err := store.Changed(c.remove(tx)); err != nil || !isOpen {
-				return cmp.Or(err, ErrSumChanged)
+			isOpen, err := store.Changed(c.remove(tx))
+			if err != nil {
+				return err
 			}
+			if !isOpen {
+				return ErrSumChanged
+			}
+
 			moved := Payment{Purchase: c.Purchase, Means: Credit, Amount: -p.ToPay(), Currency: p.Currency, Who: a.Who}
 			if _, err := book(tx, &moved); err != nil {
 				return err
@@ -148,6 +178,7 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 			if err := p.payRest(tx, Payment{Means: Credit, Amount: p.ToPay()}, a.Who); err != nil {
 				return err
 			}
+
 			if len(earlier) == 0 {
 				return nil
 			}
@@ -166,14 +197,19 @@ func (s *Sale) checkOutFor(
 	if payment == "" {
 		next = Open
 	}
+
 	return s.advance(ctx, p.ID, Cart, next, func(tx *sql.Tx) error {
 		now, _, err := readRow(context.Background(), tx, p.ID)
-		if err != nil || now.Version() != p.Version() {
-			return cmp.Or(err, ErrSumChanged)
+		if err != nil {
+			return err
+		}
+		if now.Version() != p.Version() {
+			return ErrSumChanged
 		}
 		if next == Open && now.ReservedUntil > 0 { // an unpaid link would end it within a day
 			return ErrReserved
 		}
+
 		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}
@@ -182,14 +218,20 @@ func (s *Sale) checkOutFor(
 				return err
 			}
 		}
+
+		// A new edition ends the link that the other mailbox has got.
 		if s.WasMailedToOther(p, who.Mail) {
 			p.Edition = rand.Text()
 		}
-		err = errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
-			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx))
+		if err := s.writePerson(tx, p.ID, who); err != nil {
+			return err
+		}
+		err = p.set(`payment = $2, language = $3, pay_until = $4,
+			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx)
 		if err != nil {
 			return err
 		}
+
 		return pay(tx)
 	})
 }
@@ -198,14 +240,20 @@ func (s *Sale) checkOutFor(
 func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
 	var left int64
 	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, p.ID).Scan(&left)
-	switch {
-	case err != nil:
-	case left != m.Amount:
-		err = ErrSumChanged
-	case left > 0:
-		m.Purchase, m.Currency, m.Who = p.ID, p.Currency, who
-		_, err = book(tx, &m)
+	if err != nil {
+		return err
 	}
+	if left != m.Amount {
+		return ErrSumChanged
+	}
+	if left <= 0 {
+		return nil
+	}
+
+	m.Purchase = p.ID
+	m.Currency = p.Currency
+	m.Who = who
+	_, err = book(tx, &m)
 	return err
 }
 

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -11,6 +10,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
+// A drawer has no table of its own. It is the rows of payments that name a till. A closing is such a row, too: it books
+// the difference from the counted cash, and the rows that it has closed name it.
+
 // Drawer is what a till has taken in one currency between two closings.
 type Drawer struct {
 	Till, Currency string
@@ -19,6 +21,7 @@ type Drawer struct {
 	Closing        *Payment // nil = it is still open
 }
 
+// cash sums up the cash that has come in (sign 1) or gone out (sign -1): that of buyers, or else that of staff.
 func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
 	return sign * slices.DeleteFunc(d.Payments.Valid(), func(m Payment) bool {
 		return (m.Purchase != "") != ofBuyers || m.Amount*sign < 0
@@ -30,7 +33,8 @@ func (all Payments) Valid() Payments {
 	wrong := map[string]bool{}
 	for i := range all {
 		if id := all[i].Corrects; id != "" {
-			wrong[id], wrong[id+undoing] = true, true
+			wrong[id] = true
+			wrong[id+undoing] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(m Payment) bool { return wrong[m.ID] })
@@ -66,25 +70,32 @@ const sumOfCash = `select cast(coalesce(sum(amount + rounding), 0) as bigint) fr
 
 // OpenDrawer returns what a till has taken since its last closing.
 func (s *Sale) OpenDrawer(ctx context.Context, till, currency string) (*Drawer, error) {
+	// An open drawer has the rows of a closing without an ID, which comes after all others.
 	return s.drawer(ctx, &Drawer{Till: till, Currency: currency}, &Payment{At: 1 << 62})
 }
 
 // ClosedDrawer returns a closing; sql.ErrNoRows = there is none.
 func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
 	found, err := readPayments(ctx, s.Store, `payment = $1 and means = $2`, id, Closing)
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return nil, errors.Join(err, sql.ErrNoRows)
 	}
+	if len(found) == 0 {
+		return nil, sql.ErrNoRows
+	}
+
 	c := &found[0]
 	return s.drawer(ctx, &Drawer{Till: c.Till, Currency: c.Currency, Closing: c}, c)
 }
 
+// drawer reads the rows of a closing into d, and the cash that the earlier closings have left.
 func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Drawer, err error) {
 	err = s.Store.QueryRowContext(ctx, sumOfCash+` and closing in (select payment from payments where `+ofTill+`
 		and means = 'closing' and at < $3)`, d.Till, d.Currency, closing.At).Scan(&d.Start)
 	if err != nil {
 		return nil, err
 	}
+
 	d.Payments, err = readPayments(ctx, s.Store, ofTill+` and means != 'closing' and closing = $3 order by at, payment`,
 		d.Till, d.Currency, closing.ID)
 	return d, err
@@ -108,25 +119,38 @@ var ErrNotInDrawer = errors.New("sale: the drawer has less cash")
 
 // MoveCash books change that is put into a drawer, or cash that is taken out. Its ID comes with the form.
 func (s *Sale) MoveCash(m Payment, note string) error {
-	m.Means, m.Purchase, m.sealedNote = Cash, "", s.Store.Seal(note, "payment", m.ID)
+	m.Means = Cash
+	m.Purchase = ""
+	m.sealedNote = s.Store.Seal(note, "payment", m.ID)
+
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		if err := takeTurn(tx); err != nil {
+		if err := lockDrawers(tx); err != nil {
 			return err
 		}
-		if isNew, err := book(tx, &m); err != nil || !isNew || m.Amount > 0 {
+
+		isNew, err := book(tx, &m)
+		if err != nil {
 			return err
 		}
+		if !isNew || m.Amount > 0 { // the form has come twice, or nothing is taken out
+			return nil
+		}
+
+		// The sum includes the new row, which the error takes back.
 		var left int64
-		err := tx.QueryRow(sumOfCash, m.Till, m.Currency).Scan(&left)
-		if err == nil && left < 0 {
-			err = ErrNotInDrawer
+		if err := tx.QueryRow(sumOfCash, m.Till, m.Currency).Scan(&left); err != nil {
+			return err
 		}
-		return err
+		if left < 0 {
+			return ErrNotInDrawer
+		}
+		return nil
 	})
 }
 
-// takeTurn waits for the other transactions that depend on the cash in a drawer.
-func takeTurn(tx *sql.Tx) error {
+// lockDrawers waits for the other transactions that depend on the cash in a drawer. A drawer has no row, so it locks
+// the only row of the table shop.
+func lockDrawers(tx *sql.Tx) error {
 	_, err := tx.Exec(`update shop set name = name`)
 	return err
 }
@@ -135,29 +159,44 @@ func takeTurn(tx *sql.Tx) error {
 // rows so far. The closing's ID comes with the form. If the expected cash is not what staff saw, the error is
 // ErrSumChanged.
 func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
-	closing.Means, closing.Closing, closing.Amount = Closing, closing.ID, counted-expected
+	closing.Means = Closing
+	closing.Closing = closing.ID
+	closing.Amount = counted - expected
+
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		if err := takeTurn(tx); err != nil {
+		if err := lockDrawers(tx); err != nil {
 			return err
 		}
-		c, inDrawer := closing, int64(0)
+
+		c := closing
 		err := tx.QueryRow(`select coalesce(max(at), 0) from payments where `+ofTill+` and means = 'closing'`,
 			c.Till, c.Currency).Scan(&c.At)
 		if err != nil {
 			return err
 		}
 		c.At = max(c.At+1, jobs.Now()) // their times order the closings, also if the shops' clocks differ
-		if isNew, err := book(tx, &c); err != nil || !isNew {
+
+		isNew, err := book(tx, &c)
+		if err != nil {
 			return err
 		}
+		if !isNew { // the form has come twice
+			return nil
+		}
+
+		// Sales do not wait for the lock. So the rows are closed first, and exactly those are compared with the count.
 		_, err = tx.Exec(`update payments set closing = $3 where `+ofTill+` and closing = ''`, c.Till, c.Currency, c.ID)
 		if err != nil {
 			return err
 		}
-		err = tx.QueryRow(sumOfCash+` and closing != ''`, c.Till, c.Currency).Scan(&inDrawer)
-		if err != nil || inDrawer != counted {
-			return cmp.Or(err, ErrSumChanged)
+		var inDrawer int64
+		if err := tx.QueryRow(sumOfCash+` and closing != ''`, c.Till, c.Currency).Scan(&inDrawer); err != nil {
+			return err
 		}
+		if inDrawer != counted {
+			return ErrSumChanged
+		}
+
 		_, err = tx.Exec(`insert into till_counts (till, currency, counted) values ($1, $2, $3)
 			on conflict (till, currency) do update set counted = excluded.counted`, c.Till, c.Currency, counted)
 		return err
@@ -176,24 +215,45 @@ const (
 // SwapMeans puts right a buyer's payment that was booked as cash and came by card, or the reverse. It adds two rows.
 func (s *Sale) SwapMeans(id, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
+		// The statement only locks the payment, so that no closing takes it meanwhile.
 		isOpen, err := store.Changed(tx.Exec(`update payments set closing = '' where payment = $1 and closing = ''
 			and purchase != '' and means in ('cash', 'terminal') and payment != corrects || $2`, id, undoing))
-		if err != nil || !isOpen {
-			return cmp.Or(err, ErrClosed)
+		if err != nil {
+			return err
 		}
+		if !isOpen {
+			return ErrClosed
+		}
+
 		found, err := readPayments(context.Background(), tx, `payment = $1`, id)
 		if err != nil {
 			return err
 		}
-		wrong := found[0]
-		wrong.At, wrong.Who, wrong.Corrects, wrong.sealedNote = 0, who, id, nil
-		right := wrong
-		wrong.ID, wrong.Amount, wrong.Rounding, right.Rounding = id+undoing, -wrong.Amount, -wrong.Rounding, 0
-		right.ID, right.Means = id+redoing, map[string]string{Cash: Terminal, Terminal: Cash}[wrong.Means]
-		if _, err = book(tx, &wrong); err == nil {
-			_, err = book(tx, &right)
+
+		// The new rows are named after the payment, so a form that comes twice books nothing more.
+		base := found[0]
+		base.At = 0
+		base.Who = who
+		base.Corrects = id
+		base.sealedNote = nil
+
+		wrong := base
+		wrong.ID = id + undoing
+		wrong.Amount = -base.Amount
+		wrong.Rounding = -base.Rounding
+		if _, err := book(tx, &wrong); err != nil {
+			return err
 		}
-		return cmp.Or(err, SettleAgain(tx, wrong.Purchase)) // its record has the means
+
+		right := base
+		right.ID = id + redoing
+		right.Means = map[string]string{Cash: Terminal, Terminal: Cash}[base.Means]
+		right.Rounding = 0
+		if _, err := book(tx, &right); err != nil {
+			return err
+		}
+
+		return SettleAgain(tx, base.Purchase) // its record has the means
 	})
 }
 

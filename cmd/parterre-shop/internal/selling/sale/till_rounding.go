@@ -27,13 +27,13 @@ func (all Payments) Rounding() int64 { return all.Handed(Cash) - all.By(Cash) }
 // RoundedIn returns how much more cash the buyer has paid than the payments' amounts say.
 func (all Payments) RoundedIn() int64 { return all.Rounding() + all.roundedBack() }
 
-// HandedIn is [Purchase.Taken] for people to read: with cash as it was rounded.
+// HandedIn returns [Purchase.Taken] for people to read: with cash as it was rounded.
 func (p *Purchase) HandedIn() int64 { return p.Taken() + p.Payments.RoundedIn() }
 
-// HandedBack is [Purchase.GivenBack] with cash as it was rounded.
+// HandedBack returns [Purchase.GivenBack] with cash as it was rounded.
 func (p *Purchase) HandedBack() int64 { return p.GivenBack() + p.Payments.roundedBack() }
 
-// HandedBackByStaff is [Purchase.ByHand] with cash as it was rounded, and without [Purchase.ThroughBank].
+// HandedBackByStaff returns [Purchase.ByHand] with cash as it was rounded, and without [Purchase.ThroughBank].
 func (p *Purchase) HandedBackByStaff() int64 {
 	return p.ByHand() - p.ThroughBank() + p.Payments.roundedBack()
 }
@@ -59,14 +59,16 @@ func (c cashSoFar) inCoins(amount, coin int64) int64 {
 	if amount < 0 {
 		sign = -1
 	}
+
 	due := max(0, sign*(amount-c.rounding))
 	cash := sign * ((due + coin/2) / coin * coin)
 	switch {
-	case c.amount+amount == 0:
+	case c.amount+amount == 0: // the last return
 		return sign * due
 	case amount%coin == 0:
 		cash = amount
 	}
+
 	if amount < 0 && c.amount+amount > 0 { // a part is never more than the whole, also if the coin has changed
 		cash = max(cash, min(0, -c.amount-c.rounding))
 	}
@@ -78,6 +80,7 @@ type rowReader interface {
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }
 
+// inCash works like [Sale.InCash], also in a transaction.
 func inCash(ctx context.Context, db rowReader, purchase, currency string, amount int64) (int64, error) {
 	var before cashSoFar
 	var coin int64
@@ -101,7 +104,11 @@ func (m *Payment) round(tx *sql.Tx) error {
 	if m.Means != Cash || m.Purchase == "" || m.ID == m.Corrects+undoing {
 		return nil
 	}
+
 	cash, err := inCash(context.Background(), tx, m.Purchase, m.Currency, m.Amount)
+	if err != nil {
+		return err
+	}
 	m.Rounding = cash - m.Amount
-	return err
+	return nil
 }
