@@ -116,7 +116,11 @@ func (s *Ballots) Named(ctx context.Context, name string) (*Ballot, error) {
 	if err != nil {
 		return nil, store.Optional(err)
 	}
+
 	dates, err := s.dates(ctx, name)
+	if err != nil {
+		return nil, err
+	}
 	for _, d := range dates {
 		if d.isCancelled {
 			b.Cancelled = append(b.Cancelled, d.event)
@@ -124,7 +128,7 @@ func (s *Ballots) Named(ctx context.Context, name string) (*Ballot, error) {
 			b.Dates = append(b.Dates, d.event)
 		}
 	}
-	return b, err
+	return b, nil
 }
 
 // Of returns the ballot of an event, or nil.

@@ -29,7 +29,12 @@ func (s *Ballots) dates(ctx context.Context, name string) ([]date, error) {
 // the entries have expired, and whether more mails are to be queued.
 func (s *Ballots) followDates(ctx context.Context, b *Ballot) (isOver, hasMore bool, err error) {
 	dates, err := s.dates(ctx, b.Name)
-	began, isOver := time.Now(), true
+	if err != nil {
+		return false, false, err
+	}
+
+	began := time.Now()
+	isOver = true
 	for _, was := range dates {
 		d := was
 		e, err := s.Post.Tickets.Catalog.Core.Event(ctx, d.event, client.Strong())
@@ -37,28 +42,34 @@ func (s *Ballots) followDates(ctx context.Context, b *Ballot) (isOver, hasMore b
 		if err != nil && !isDeleted {
 			return false, false, err
 		}
+
 		d.isCancelled = isDeleted || e.State == "cancelled"
 		if !isDeleted && e.StartsAt != nil {
 			d.begins = e.StartsAt.UnixMilli()
 		}
 		isPostponed := !d.isCancelled && e.StartsAt == nil
 		isOver = isOver && !isPostponed && s.now().Sub(time.UnixMilli(d.begins)) > personaldata.Briefly
-		err = nil
+
 		if d != was {
-			err = s.Post.Store.ExecTx(`update ballot_dates set begins = $2, cancelled = $3, told = told * $3
+			err := s.Post.Store.ExecTx(`update ballot_dates set begins = $2, cancelled = $3, told = told * $3
 				where event = $1`, d.event, d.begins, store.Bit(d.isCancelled))
+			if err != nil {
+				return false, false, err
+			}
 		}
+
 		isRetired := isDeleted && d.begins < s.now().UnixMilli()
-		for err == nil && d.isCancelled && !isRetired && d.told < b.Count && !hasMore {
+		for d.isCancelled && !isRetired && d.told < b.Count && !hasMore {
 			upTo := min(d.told+store.Portion, b.Count)
-			err = s.Post.Store.Background(ctx, func(tx *sql.Tx) error { return s.tellCancelled(ctx, tx, b, d, upTo) })
-			d.told, hasMore = upTo, time.Since(began) > lookTime
-		}
-		if err != nil {
-			return false, false, err
+			err := s.Post.Store.Background(ctx, func(tx *sql.Tx) error { return s.tellCancelled(ctx, tx, b, d, upTo) })
+			if err != nil {
+				return false, false, err
+			}
+			d.told = upTo
+			hasMore = time.Since(began) > lookTime
 		}
 	}
-	return isOver, hasMore, err
+	return isOver, hasMore, nil
 }
 
 // tellCancelled queues a mail for the next entries that want a cancelled date, up to a number.

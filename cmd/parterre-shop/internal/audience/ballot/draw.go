@@ -91,10 +91,14 @@ func (s *Ballots) Record(ctx context.Context, b *Ballot) (*beacon.Record, error)
 	if b.IsClosed() {
 		r.Count = b.Count
 	}
+
 	rows := s.Post.Store.Rows(ctx, `select number from set_aside where ballot = $1 order by number`, b.Name)
 	numbers, err := store.All(rows, func(n *uint64) []any { return []any{n} })
+	if err != nil {
+		return nil, err
+	}
 	r.SetAside = append([]uint64{}, numbers...)
-	return r, err
+	return r, nil
 }
 
 // Ranks returns the ranks of a ballot that is drawn.

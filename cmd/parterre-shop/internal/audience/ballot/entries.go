@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"encoding/base64"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -71,6 +72,7 @@ func (s *Ballots) Enter(ctx context.Context, b *Ballot, r *Request) error {
 	if err := b.takesEntries(); err != nil {
 		return err
 	}
+
 	choices, err := s.Choices(ctx, b)
 	if err != nil {
 		return err
@@ -83,9 +85,14 @@ func (s *Ballots) Enter(ctx context.Context, b *Ballot, r *Request) error {
 	if len(faults) > 0 {
 		return faults
 	}
+
 	return s.Post.Store.Tx(func(tx *sql.Tx) error {
-		if may, err := s.Post.Tickets.Sale.AdmitsForm(tx, "ballot", r.Origin, "", s.now()); !may {
-			return cmp.Or[error](err, ErrTooMany)
+		may, err := s.Post.Tickets.Sale.AdmitsForm(tx, "ballot", r.Origin, "", s.now())
+		if err != nil {
+			return err
+		}
+		if !may {
+			return ErrTooMany
 		}
 		return s.insert(tx, b, &own, dates)
 	})
@@ -165,18 +172,25 @@ func (s *Ballots) Numbered(ctx context.Context, b *Ballot, number uint64) (*Entr
 
 // ByID returns an entry, or nil. Its wish has no cancelled date.
 func (s *Ballots) ByID(ctx context.Context, id string) (*Entry, error) {
-	db, e := s.Post.Store, &Entry{ID: id}
+	db := s.Post.Store
+	e := &Entry{ID: id}
 	var ballot, dates string
 	var name, address []byte
 	err := db.QueryRowContext(ctx, `select ballot, number, state, dates, quantity, category, language, offer,
 		name, address from entries where entry = $1`, id).Scan(&ballot, &e.Number, &e.State, &dates, &e.Quantity,
 		&e.Category, &e.Language, &e.Offer, &name, &address)
-	if err == nil {
-		e.Ballot, err = s.Named(ctx, ballot)
-	}
-	if err != nil || e.Ballot == nil {
+	if err != nil {
 		return nil, store.Optional(err)
 	}
+
+	e.Ballot, err = s.Named(ctx, ballot)
+	if err != nil {
+		return nil, err
+	}
+	if e.Ballot == nil {
+		return nil, nil
+	}
+
 	e.Dates = slices.DeleteFunc(strings.Fields(dates), func(d string) bool { return !slices.Contains(e.Ballot.Dates, d) })
 	if e.Ballot.Phase == Drawn && e.Number > 0 && e.Number <= e.Ballot.Count {
 		ranks, err := s.Ranks(e.Ballot)
@@ -185,10 +199,14 @@ func (s *Ballots) ByID(ctx context.Context, id string) (*Entry, error) {
 		}
 		e.Rank = ranks.Of(e.Number)
 	}
-	if e.Name, err = db.Unseal(name, "name", id); err == nil {
-		e.Address, err = db.Unseal(address, "address", id)
+
+	if e.Name, err = db.Unseal(name, "name", id); err != nil {
+		return nil, err
 	}
-	return e, err
+	if e.Address, err = db.Unseal(address, "address", id); err != nil {
+		return nil, err
+	}
+	return e, nil
 }
 
 // Confirm gives an entry the next number. An entry that was withdrawn comes back with its own number. Membership is
@@ -235,11 +253,20 @@ func (s *Ballots) Change(ctx context.Context, e *Entry, w Wish) error {
 	if len(faults) > 0 {
 		return faults
 	}
+
 	return s.Post.Store.Tx(func(tx *sql.Tx) error {
-		if b, err := s.lock(tx, e.Ballot.Name); err != nil || b.Phase != Open && b.Phase != Planned {
-			return cmp.Or[error](store.Optional(err), ErrNotOpen)
+		b, err := s.lock(tx, e.Ballot.Name)
+		if errors.Is(err, sql.ErrNoRows) {
+			return ErrNotOpen
 		}
-		_, err := tx.Exec(`update entries set dates = $2, quantity = $3, category = $4, name = $5, name_hash = $6
+		if err != nil {
+			return err
+		}
+		if b.Phase != Open && b.Phase != Planned {
+			return ErrNotOpen
+		}
+
+		_, err = tx.Exec(`update entries set dates = $2, quantity = $3, category = $4, name = $5, name_hash = $6
 			where entry = $1`, e.ID, dates, w.Quantity, w.Category, s.Post.Store.Seal(w.Name, "name", e.ID),
 			s.hash(plainName(w.Name)))
 		return err
@@ -252,8 +279,11 @@ func (s *Ballots) Withdraw(_ context.Context, e *Entry) error {
 	return s.Post.Store.Tx(store.InOrder(drop, func(tx *sql.Tx) error {
 		hasLeft, err := store.Changed(tx.Exec(`update entries set state = 'left'
 			where entry = $1 and state in ('in', 'aside', 'offered')`, e.ID))
-		if !hasLeft || s.Left == nil {
+		if err != nil {
 			return err
+		}
+		if !hasLeft || s.Left == nil {
+			return nil
 		}
 		return s.Left(tx, e.ID)
 	}))

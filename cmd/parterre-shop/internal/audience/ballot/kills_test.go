@@ -89,9 +89,12 @@ func (w *world) survive(c *crash, do func(context.Context, *Ballots) error) {
 }
 
 func TestABallotKilledAtEveryCall(t *testing.T) {
-	w, later, calls := newWorld(t), usual, ""
+	w := newWorld(t)
+	calls := ""
+	later := usual
 	later.Draws = draws.Add(time.Minute)
 	look := func(ctx context.Context, s *Ballots) error { return s.Look(ctx, w.name) }
+
 	for run := 2; !t.Failed(); run++ {
 		c := &crash{isAnswered: run%2 == 1}
 		c.n.Store(int64(run / 2))
@@ -99,6 +102,7 @@ func TestABallotKilledAtEveryCall(t *testing.T) {
 		w.enter(1, "buyer.example")
 		w.ok(w.Confirm(w.ctx, w.ask(w.request("b@buyer.example"))))
 		w.clock.Store(usual.Closes.UnixMilli())
+
 		w.survive(c, look)
 		w.survive(c, func(ctx context.Context, s *Ballots) error { return s.Save(ctx, w.event(w.name+"-fri"), later, nil) })
 		got(w.core.PatchEvent(w.ctx, w.name+"-sat", client.Settings{State: "cancelled"}))
@@ -109,18 +113,23 @@ func TestABallotKilledAtEveryCall(t *testing.T) {
 			Ballot: w.name, Count: 2, Round: 1020, EarlierRounds: []uint64{1000}, Signature: w.fake.Sign(1020),
 		})
 		_, at, err := w.readMarks(w.ctx, w.ballot().allDates())
-		w.is(c.at, []any{slices.Collect(maps.Values(at)), err}, "[[[{2 1020}] [{2 1020}]] <nil>]")
+		w.ok(err)
+		w.is(c.at, slices.Collect(maps.Values(at)), "[[{2 1020}] [{2 1020}]]")
+
 		mails := map[string]bool{}
 		for _, m := range w.box.Mails()[w.seen:] {
-			mails[m.ID], w.seen = true, w.seen+1
+			mails[m.ID] = true
+			w.seen++
 		}
 		w.is(c.at+": different mails", len(mails), 3)
+
 		calls += c.at
 		if c.at == "" {
 			t.Log(run-2, "kills")
 			break
 		}
 	}
+
 	for _, call := range []string{"PUT", "DELETE", "mail", beacon.QuicknetHash} {
 		w.is("killed at "+call, strings.Contains(calls, call), true)
 	}

@@ -45,9 +45,14 @@ func (s *Ballots) RestoreGroup(ctx context.Context, b *Ballot, group string) err
 
 // Restore lets one entry count again.
 func (s *Ballots) Restore(ctx context.Context, b *Ballot, number uint64) error {
-	if e, err := s.Numbered(ctx, b, number); err != nil || e == nil || e.State != Aside {
-		return cmp.Or(err, i18n.NewText("No entry with the number %s is set aside.", number).At("number"))
+	e, err := s.Numbered(ctx, b, number)
+	if err != nil {
+		return err
 	}
+	if e == nil || e.State != Aside {
+		return i18n.NewText("No entry with the number %s is set aside.", number).At("number")
+	}
+
 	return s.review(ctx, b, []uint64{number}, In, "", "")
 }
 

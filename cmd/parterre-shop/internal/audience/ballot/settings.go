@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -177,7 +178,7 @@ func (s *Ballots) checkChange(b *Ballot, to *Settings) error {
 
 // write stores a ballot with its dates, and takes it from its worker.
 func (s *Ballots) write(tx *sql.Tx, planned *Ballot, to *Settings, dates []*catalog.Event) error {
-	name, round := planned.Name, s.chain().RoundAt(to.Draws)
+	name := planned.Name
 	for n := 2; planned.Phase == ""; n++ { // an earlier ballot keeps its name
 		isNew, err := store.Insert(tx, `insert into ballots (ballot, step, created, opens, closes, draws, offer_hours,
 			members_only, beacon_round) values ($1, 'open', $2, 0, $3, 0, 0, 0, 0)`, name, jobs.Now(), to.Closes.UnixMilli())
@@ -189,23 +190,36 @@ func (s *Ballots) write(tx *sql.Tx, planned *Ballot, to *Settings, dates []*cata
 		}
 		name = fmt.Sprint(planned.Name, "-", n)
 	}
+
 	b, err := s.lock(tx, name)
-	if err != nil || b.IsClosed() != planned.IsClosed() {
-		return cmp.Or(store.Optional(err), errChanged)
+	if errors.Is(err, sql.ErrNoRows) {
+		return errChanged
+	}
+	if err != nil {
+		return err
+	}
+	if b.IsClosed() != planned.IsClosed() {
+		return errChanged
 	}
 	if err := s.checkChange(b, to); err != nil {
 		return err
 	}
+
 	for _, d := range dates {
 		if slices.Contains(planned.allDates(), d.Key()) {
 			continue
 		}
 		isNew, err := store.Insert(tx, `insert into ballot_dates (event, ballot, begins) values ($1, $2, $3)`,
 			d.Key(), name, d.StartsAt.UnixMilli())
+		if err != nil {
+			return err
+		}
 		if !isNew {
-			return cmp.Or(err, errChanged)
+			return errChanged
 		}
 	}
+
+	round := s.chain().RoundAt(to.Draws)
 	_, err = tx.Exec(`update ballots set opens = $2, closes = $3, draws = $4, offer_hours = $5, members_only = $6,
 		beacon_round = $7, earlier_rounds = $8, due = $9, busy = 0, version = version + 1 where ballot = $1`,
 		name, to.Opens.UnixMilli(), to.Closes.UnixMilli(), to.Draws.UnixMilli(), to.OfferHours,
@@ -217,9 +231,13 @@ func (s *Ballots) write(tx *sql.Tx, planned *Ballot, to *Settings, dates []*cata
 func (s *Ballots) Remove(ctx context.Context, b *Ballot) error {
 	return s.change(ctx, b.allDates(), func(tx *sql.Tx) error {
 		isEmpty, err := store.Changed(tx.Exec(`delete from ballots where ballot = $1 and count = 0`, b.Name))
-		if !isEmpty {
-			return cmp.Or(err, i18n.NewText("People have entered, so the ballot cannot be removed.").At(""))
+		if err != nil {
+			return err
 		}
+		if !isEmpty {
+			return i18n.NewText("People have entered, so the ballot cannot be removed.").At("")
+		}
+
 		return store.InOrder(store.Statement(`delete from entries where ballot = $1`, b.Name),
 			store.Statement(`delete from ballot_dates where ballot = $1`, b.Name))(tx)
 	})

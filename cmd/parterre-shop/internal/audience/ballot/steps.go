@@ -44,7 +44,7 @@ func (s *Ballots) Look(ctx context.Context, name string) error {
 		store.Statement(`update ballots set due = 0 where ballot = $1 and due is not null`, name))
 }
 
-func (s *Ballots) step(ctx context.Context, t *jobs.Task) (next jobs.Next, err error) {
+func (s *Ballots) step(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	b, err := s.Named(ctx, t.ID)
 	if err != nil {
 		return jobs.Next{Step: jobs.Done}, err
@@ -52,31 +52,43 @@ func (s *Ballots) step(ctx context.Context, t *jobs.Task) (next jobs.Next, err e
 	if b == nil {
 		return jobs.Next{Step: jobs.Done}, nil
 	}
+
 	isOver, hasMore, err := s.followDates(ctx, b)
-	next.Wait = lookPause
-	switch {
-	case err != nil:
-	case isOver:
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if isOver {
 		return s.forget(ctx, b)
+	}
+
+	next := jobs.Next{Wait: lookPause}
+	switch {
 	case b.Phase != Drawn:
 		next, err = s.advance(ctx, t.Step, b)
 	case s.Offer != nil:
 		next.Wait, err = s.Offer(ctx, b)
 	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+
 	next.Wait = min(next.Wait, lookPause)
 	if hasMore {
 		next.Wait = min(next.Wait, time.Millisecond)
 	}
-	return next, err
+	return next, nil
 }
 
 // advance makes the next step towards the draw.
 func (s *Ballots) advance(ctx context.Context, step string, b *Ballot) (jobs.Next, error) {
 	marked, at, err := s.readMarks(ctx, b.allDates())
-	now, own := s.now(), mark{b.Count, b.Round}
-	switch {
-	case err != nil:
+	if err != nil {
 		return jobs.Next{}, err
+	}
+
+	now := s.now()
+	own := mark{b.Count, b.Round}
+	switch {
 	case marked.round > b.Round, marked.round > 0 && !b.IsClosed():
 		return s.publish(b, marked), nil
 	case step == stepOpen && b.Phase != Closing:
@@ -85,11 +97,19 @@ func (s *Ballots) advance(ctx context.Context, step string, b *Ballot) (jobs.Nex
 		return jobs.Next{Step: stepClose}, nil
 	case step == stepClose:
 		own.round = max(own.round, s.chain().RoundAt(now.Add(sealTime)))
-		return s.publish(b, own), s.writeMark(ctx, own, at)
+		next := s.publish(b, own)
+		if err := s.writeMark(ctx, own, at); err != nil {
+			return jobs.Next{}, err
+		}
+		return next, nil
 	}
-	switch err := s.writeMark(ctx, own, at); {
-	case err != nil, b.Phase == Review:
-		return jobs.Next{Wait: b.Seals.Sub(now)}, err
+
+	if err := s.writeMark(ctx, own, at); err != nil {
+		return jobs.Next{}, err
+	}
+	switch {
+	case b.Phase == Review:
+		return jobs.Next{Wait: b.Seals.Sub(now)}, nil
 	case step == stepReview:
 		return jobs.Next{Step: stepSealed}, nil
 	case now.Before(s.chain().TimeOf(b.Round)):
@@ -97,11 +117,15 @@ func (s *Ballots) advance(ctx context.Context, step string, b *Ballot) (jobs.Nex
 	case s.URL == "":
 		return jobs.Next{Wait: lookPause}, nil
 	}
+
 	signature, err := s.fetch(ctx, b.Round)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	return jobs.Next{Step: stepSealed}, s.draw(b, signature)
+	if err := s.draw(b, signature); err != nil {
+		return jobs.Next{}, err
+	}
+	return jobs.Next{Step: stepSealed}, nil
 }
 
 // publish returns the step that makes a mark the ballot's record.
@@ -132,8 +156,12 @@ func (s *Ballots) forget(ctx context.Context, b *Ballot) (jobs.Next, error) {
 		return store.Changed(tx.Exec(`delete from entries
 			where entry in (select entry from entries where ballot = $1 limit $2)`, b.Name, store.Portion))
 	})
-	if hasMore {
-		return jobs.Next{Wait: time.Millisecond}, err
+	if err != nil {
+		return jobs.Next{}, err
 	}
-	return jobs.Next{Step: jobs.Done, Write: store.Statement(`delete from ballot_dates where ballot = $1`, b.Name)}, err
+	if hasMore {
+		return jobs.Next{Wait: time.Millisecond}, nil
+	}
+
+	return jobs.Next{Step: jobs.Done, Write: store.Statement(`delete from ballot_dates where ballot = $1`, b.Name)}, nil
 }

@@ -36,25 +36,34 @@ func (r *Records) All(ctx context.Context) iter.Seq2[Entry, error] {
 func (r *Records) entryOf(ctx context.Context, d Details) (Entry, error) {
 	e := Entry{Details: d}
 	consent, err := mailer.ReadConsent(ctx, r.Store, r.Store.HashMail(d.Mail))
+	if err != nil {
+		return e, err
+	}
+
 	if consent.IsGiven() {
 		e.Consented = consent.Given
 	} else if consent.IsEnded() {
 		e.Refused = consent.Ended
 	}
-	return e, err
+	return e, nil
 }
 
 func (r *Records) someRecords(ctx context.Context, after string) (some []Details, last string, err error) {
 	records, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer > $1 order by customer limit $2`,
 		after, store.Portion))
+	if err != nil {
+		return nil, "", err
+	}
+
 	for _, c := range records {
 		d, err := r.Exported(ctx, c)
 		if err != nil {
 			return nil, "", err
 		}
-		some, last = append(some, d), c.ID
+		some = append(some, d)
+		last = c.ID
 	}
-	return some, last, err
+	return some, last, nil
 }
 
 // Exported returns a record's details for a file. If one of its orders has another email, only a number can join the
@@ -74,9 +83,13 @@ func (r *Records) Exported(ctx context.Context, c *Record) (Details, error) {
 // matchEntry works like match, but also knows this shop's own stand-in numbers, and removes them from the entry.
 func (r *Records) matchEntry(ctx context.Context, e *Entry) (*Record, error) {
 	if len(e.Number) == idLetters {
-		if c, err := r.Find(ctx, e.Number); err != nil || c != nil {
+		c, err := r.Find(ctx, e.Number)
+		if err != nil {
+			return nil, err
+		}
+		if c != nil {
 			e.Number = ""
-			return c, err
+			return c, nil
 		}
 	}
 	return r.match(ctx, &e.Details)
@@ -123,8 +136,13 @@ func (r *Records) someMembers(ctx context.Context, after string) (some []Details
 		and not exists (select 1 from customers c where c.mail_hash = own.mail_hash)
 		and not exists (select 1 from people p where p.mail_hash = own.mail_hash)
 		and code > $1 order by code limit $2`, after, store.Portion)
-	for _, m := range members {
-		some, last = append(some, Details{Mail: m.Text}), m.Row
+	if err != nil {
+		return nil, "", err
 	}
-	return some, last, err
+
+	for _, m := range members {
+		some = append(some, Details{Mail: m.Text})
+		last = m.Row
+	}
+	return some, last, nil
 }

@@ -85,10 +85,12 @@ func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, wr
 	if err := e.Check(); err != nil {
 		return o, nil, err
 	}
+
 	c, err := r.matchEntry(ctx, &e)
 	if err != nil {
 		return o, nil, err
 	}
+
 	o.ID = c.ID
 	if c.Version == 0 {
 		c.imported = name
@@ -98,11 +100,15 @@ func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, wr
 	if o.State == New || o.State == Completed {
 		writes = append(writes, func(tx *sql.Tx) error { return r.write(tx, c) })
 	}
+
 	if e.Mail == "" || e.Consented == 0 && e.Refused == 0 {
 		return o, writes, nil
 	}
 	mailHash := r.Store.HashMail(e.Mail)
 	consent, err := mailer.ReadConsent(ctx, r.Store, mailHash)
+	if err != nil {
+		return o, nil, err
+	}
 	switch {
 	case e.Refused != 0:
 		writes = append(writes, mailer.ImportRefusal(name, mailHash, e.Refused))
@@ -111,7 +117,7 @@ func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, wr
 	case !consent.IsGiven() && strings.EqualFold(c.Mail, e.Mail):
 		writes = append(writes, mailer.ImportConsent(name, mailHash, e.Consented))
 	}
-	return o, writes, err
+	return o, writes, nil
 }
 
 // complete fills a record's empty fields from a file, unless another field differs. It leaves a record alone that staff
@@ -156,9 +162,14 @@ func (r *Records) TakeSomeBack(ctx context.Context, importName, after string) (l
 			return "", 0, 0, err
 		}
 	}
+
 	some, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer in (select customer from customer_words
 		where word = $1 and customer > $2 order by customer limit $3) order by customer`,
 		r.word(importer, importName), after, store.Portion))
+	if err != nil {
+		return "", 0, 0, err
+	}
+
 	for _, c := range some {
 		isOwn := c.imported == importName
 		isRemoved, err := r.takeBack(ctx, importName, c)
@@ -172,7 +183,7 @@ func (r *Records) TakeSomeBack(ctx context.Context, importName, after string) (l
 		}
 		last = c.ID
 	}
-	return last, removed, kept, err
+	return last, removed, kept, nil
 }
 
 // takeBack undoes what an import did to one record.

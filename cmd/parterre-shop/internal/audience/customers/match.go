@@ -26,35 +26,56 @@ func (d *Details) Key() string {
 // match returns the stored record of a customer, or else a new one. A new record's ID follows from its details, so two
 // requests cannot both add it, and a file finds it again after staff have changed it.
 func (r *Records) match(ctx context.Context, d *Details) (*Record, error) {
-	if c, err := r.WithNumber(ctx, d.Number); err != nil || c != nil {
-		return c, err
+	c, err := r.WithNumber(ctx, d.Number)
+	if err != nil {
+		return nil, err
 	}
+	if c != nil {
+		return c, nil
+	}
+
 	id := base32.StdEncoding.EncodeToString(r.Store.HashName("customer " + d.Key()))[:idLetters]
-	if c, err := r.Find(ctx, id); err != nil || c != nil {
-		return c, err
+	c, err = r.Find(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if c != nil {
+		return c, nil
+	}
+
+	namesakes, err := r.withWord(ctx, wholeName, plainName(d.Name))
+	if err != nil {
+		return nil, err
 	}
 	var household []*Record
-	namesakes, err := r.withWord(ctx, wholeName, plainName(d.Name))
-	if err == nil && d.Mail != "" {
+	if d.Mail != "" {
 		household, err = r.WithMail(ctx, r.Store.HashMail(d.Mail))
-	}
-	for _, c := range slices.Concat(household, namesakes) {
-		if c.isSameAs(d) {
-			return c, err
+		if err != nil {
+			return nil, err
 		}
 	}
-	return &Record{ID: id, Details: *d}, err
+
+	for _, c := range slices.Concat(household, namesakes) {
+		if c.isSameAs(d) {
+			return c, nil
+		}
+	}
+	return &Record{ID: id, Details: *d}, nil
 }
 
 // WithNumber returns the record with a customer's number, or nil.
 func (r *Records) WithNumber(ctx context.Context, number string) (*Record, error) {
 	found, err := r.withWord(ctx, oldNumber, plainNumber(number))
+	if err != nil {
+		return nil, err
+	}
+
 	for _, c := range found {
 		if plainNumber(c.Number) == plainNumber(number) {
 			return c, nil
 		}
 	}
-	return nil, err
+	return nil, nil
 }
 
 // isSameAs reports whether two sets of details tell of one customer, although they share no number.

@@ -114,13 +114,22 @@ func (r *Records) withWord(ctx context.Context, kind, text string) ([]*Record, e
 
 // Of returns the record that a purchase names, or else one with its buyer's email. It returns nil if there is none.
 func (r *Records) Of(ctx context.Context, who sale.Person) (*Record, error) {
-	if c, err := r.Find(ctx, who.Customer); err != nil || c != nil || who.Mail == "" {
-		return c, err
-	}
-	household, err := r.WithMail(ctx, r.Store.HashMail(who.Mail))
-	if len(household) == 0 {
+	c, err := r.Find(ctx, who.Customer)
+	if err != nil {
 		return nil, err
 	}
+	if c != nil || who.Mail == "" {
+		return c, nil
+	}
+
+	household, err := r.WithMail(ctx, r.Store.HashMail(who.Mail))
+	if err != nil {
+		return nil, err
+	}
+	if len(household) == 0 {
+		return nil, nil
+	}
+
 	for _, c := range household {
 		if plainName(c.Name) == plainName(who.Name) {
 			return c, nil
@@ -196,6 +205,7 @@ func (r *Records) write(tx *sql.Tx, c *Record) error {
 	if err != nil {
 		return err
 	}
+
 	var note, mailHash any
 	if c.Note != "" {
 		note = r.Store.Seal(c.Note, noteColumn, c.ID)
@@ -203,6 +213,7 @@ func (r *Records) write(tx *sql.Tx, c *Record) error {
 	if c.Mail != "" {
 		mailHash = r.Store.HashMail(c.Mail)
 	}
+
 	row := []any{c.ID, details, note, mailHash, c.imported, jobs.Now()}
 	var isWritten bool
 	if c.Version == 0 {
@@ -212,9 +223,13 @@ func (r *Records) write(tx *sql.Tx, c *Record) error {
 		isWritten, err = store.Changed(tx.Exec(`update customers set details = $2, note = $3, mail_hash = $4, imported = $5,
 			edited = $6, version = version + 1 where customer = $1 and version = $7`, append(row, c.Version)...))
 	}
-	if err != nil || !isWritten {
-		return cmp.Or(err, ErrChanged)
+	if err != nil {
+		return err
 	}
+	if !isWritten {
+		return ErrChanged
+	}
+
 	return r.index(tx, c)
 }
 
@@ -244,10 +259,13 @@ func (r *Records) Remember(ctx context.Context, chosen string, d Details) (*Reco
 // NameForErasing returns a record's email if no other record has it, and else its ID.
 func (r *Records) NameForErasing(ctx context.Context, c *Record) (string, error) {
 	household, err := r.WithMail(ctx, r.Store.HashMail(c.Mail))
-	if len(household) == 1 {
-		return c.Mail, err
+	if err != nil {
+		return "", err
 	}
-	return c.ID, err
+	if len(household) == 1 {
+		return c.Mail, nil
+	}
+	return c.ID, nil
 }
 
 // Delete removes a record. Its orders keep their own name and email, and a refusal of newsletters stays.

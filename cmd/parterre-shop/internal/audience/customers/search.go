@@ -68,23 +68,30 @@ func (s *search) add(c *Record) {
 
 func (s *search) byNumber(ctx context.Context, text string) error {
 	c, err := s.WithNumber(ctx, text)
+	if err != nil {
+		return err
+	}
 	if c != nil {
 		s.add(c)
 	}
-	return err
+	return nil
 }
 
 func (s *search) byPhone(ctx context.Context, text string) error {
 	if strings.ContainsFunc(text, unicode.IsLetter) {
 		return nil
 	}
+
 	found, err := s.withWord(ctx, phoneEnd, lastDigits(text))
+	if err != nil {
+		return err
+	}
 	for _, c := range found {
 		if c.hasPhone(text) {
 			s.add(c)
 		}
 	}
-	return err
+	return nil
 }
 
 func (s *search) byWholeWords(ctx context.Context, text string) error {
@@ -124,22 +131,27 @@ func (s *search) longestBeginning(word string) int64 {
 // byKeys adds the candidates for some keys that have all wanted words in their names.
 func (s *search) byKeys(ctx context.Context, words []wordKeys, wanted []nameindex.Word) error {
 	ids, err := s.candidates(ctx, recordsWithBoth, words)
+	if err != nil {
+		return err
+	}
 	s.IsCut = s.IsCut || len(ids) == maxCompared
+
 	for batch := range store.Batches(ids) {
 		records, err := s.collect(s.Store.Rows(ctx, selectRecords+`where customer`+store.InBatch, batch...))
+		if err != nil {
+			return err
+		}
+
 		for _, c := range records {
 			if nameindex.FitOfName(c.Name, wanted) != nameindex.FitsNot {
 				s.add(c)
 			}
 		}
-		if err != nil {
-			return err
-		}
 		if s.isFull() {
 			return nil
 		}
 	}
-	return err
+	return nil
 }
 
 // buyersByName adds the buyers whose orders name no record.
@@ -153,21 +165,26 @@ func (s *search) buyersByName(ctx context.Context, text string) error {
 	for _, w := range asked {
 		words = append(words, nameindex.KeysOf(s.Store.Keys, w))
 	}
+
 	ids, err := s.candidates(ctx, buyersWithBoth, words)
+	if err != nil {
+		return err
+	}
 	s.IsCut = s.IsCut || len(ids) == maxCompared
+
 	for batch := range store.Batches(ids) {
 		addresses, err := s.addressesOf(ctx, batch, wanted)
-		if err == nil {
-			err = s.addAddresses(ctx, addresses)
-		}
 		if err != nil {
+			return err
+		}
+		if err := s.addAddresses(ctx, addresses); err != nil {
 			return err
 		}
 		if s.isFull() {
 			return nil
 		}
 	}
-	return err
+	return nil
 }
 
 // addressesOf returns the emails of those buyers in a batch of purchases who have all wanted words in their names.
@@ -221,11 +238,15 @@ func (s *search) addBuyer(ctx context.Context, address string) error {
 	if err != nil {
 		return store.Optional(err)
 	}
+
 	c, err := s.Find(ctx, named)
+	if err != nil {
+		return err
+	}
 	if c != nil {
 		s.add(c)
 	} else {
 		s.Hits = append(s.Hits, Hit{Record: &Record{Details: d}, Purchase: purchase})
 	}
-	return err
+	return nil
 }

@@ -77,11 +77,17 @@ func (r *Records) wordsOf(c *Record) (words []int64) {
 
 // index replaces the keys of a record.
 func (r *Records) index(tx *sql.Tx, c *Record) error {
-	words := r.wordsOf(c)
-	if _, err := tx.Exec(`delete from customer_words where customer = $1`, c.ID); err != nil || len(words) == 0 {
+	if _, err := tx.Exec(`delete from customer_words where customer = $1`, c.ID); err != nil {
 		return err
 	}
-	insert, values := `insert into customer_words (word, customer) values ($2, $1)`, []any{c.ID, words[0]}
+
+	words := r.wordsOf(c)
+	if len(words) == 0 {
+		return nil
+	}
+
+	insert := `insert into customer_words (word, customer) values ($2, $1)`
+	values := []any{c.ID, words[0]}
 	for _, word := range words[1:] {
 		values = append(values, word)
 		insert += fmt.Sprintf(", ($%d, $1)", len(values))

@@ -23,6 +23,7 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var i *ticket.Invoice
 	if at := slices.IndexFunc(all, func(i *ticket.Invoice) bool { return i.Number == news.Invoice }); at >= 0 {
 		i = all[at]
@@ -31,6 +32,7 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	} else {
 		return nil, errOutdated
 	}
+
 	m := NewMail(o.Words, o.T("mail_invoice", i.Title(), o.Title()))
 	m.Headline = i.Title()
 	switch {
@@ -43,6 +45,7 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	default:
 		m.Say(o.T("mail_invoice_attached", i.Title(), o.Money(max(i.Total(), -i.Total()), i.Currency)))
 	}
+
 	if i == all[len(all)-1] && i.ToPay > 0 && o.PayUntil > 0 && o.PayUntil != i.PayUntil { // the day has moved since
 		m.Say(i.Reminder(o.Purchase).Request())
 	} else {
@@ -56,10 +59,14 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	}
 	m.Button("", o.T("mail_invoice_button"), o.Link)
 	m.NameOrder(o.Purchase)
+
 	file, err := p.Tickets.InvoicePDF(ctx, i)
+	if err != nil {
+		return nil, err
+	}
 	m.Attach(File{Name: i.FileName(), Type: PDFType, Content: file})
 	if xml := i.XML(); xml != nil {
 		m.Attach(File{Name: i.XMLName(), Type: einvoice.MediaType, Content: xml})
 	}
-	return m, err
+	return m, nil
 }

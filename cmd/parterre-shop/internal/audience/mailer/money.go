@@ -1,7 +1,6 @@
 package mailer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -29,9 +28,13 @@ func (p *Post) writeAboutMoney(_ context.Context, q *queued) (*Mail, error) {
 func (p *Post) writeAboutDebt(ctx context.Context, q *queued) (*Mail, error) {
 	bought := q.bought
 	isFirst, err := sale.ClaimFact(p.Store, debtOf(bought), q.id, q.purchase, 0)
-	if err != nil || !isFirst || bought.Owed == 0 {
-		return nil, cmp.Or(err, errOutdated)
+	if err != nil {
+		return nil, err
 	}
+	if !isFirst || bought.Owed == 0 {
+		return nil, errOutdated
+	}
+
 	account, err := p.Tickets.Sale.RefundAccountOf(ctx, bought.ID)
 	if err != nil {
 		return nil, err
@@ -41,6 +44,7 @@ func (p *Post) writeAboutDebt(ctx context.Context, q *queued) (*Mail, error) {
 			return m, err
 		}
 	}
+
 	o := &ticket.Order{Purchase: bought, Words: p.Tickets.Words(bought.Language)}
 	m := NewMail(o.Words, o.T("mail_owed"))
 	m.Say(o.MoneyBack())
@@ -53,9 +57,14 @@ func (p *Post) writeAboutDebt(ctx context.Context, q *queued) (*Mail, error) {
 
 // askForAccount makes the only mail whose link allows naming an account. It returns errOutdated if no transfer is due.
 func (p *Post) askForAccount(ctx context.Context, bought *sale.Purchase) (*Mail, error) {
-	if awaits, err := p.Tickets.Sale.AwaitsTransfer(ctx, bought); err != nil || !awaits {
-		return nil, cmp.Or(err, errOutdated)
+	awaits, err := p.Tickets.Sale.AwaitsTransfer(ctx, bought)
+	if err != nil {
+		return nil, err
 	}
+	if !awaits {
+		return nil, errOutdated
+	}
+
 	o := &ticket.Order{Purchase: bought, Words: p.Tickets.Words(bought.Language)}
 	link := p.Tickets.URL + p.Tickets.PathOf(bought) + "/account?key=" + p.Tickets.Sale.AccountKey(bought)
 	m := NewMail(o.Words, o.T("mail_too_old"))

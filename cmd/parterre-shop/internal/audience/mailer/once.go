@@ -24,6 +24,7 @@ func (p *Post) claimDebt(ctx context.Context, q *queued, r *report) error {
 	if r.paid.Owed == 0 || r.template != sale.MailRefunded && r.money() == "" {
 		return nil
 	}
+
 	err := p.Store.QueryRowContext(ctx, `select exists (select 1 from mails
 		where purchase = $1 and template = $2 and due is not null)`, r.paid.ID, sale.MailOwed).Scan(&r.isDebtTold)
 	if err != nil {
@@ -32,9 +33,13 @@ func (p *Post) claimDebt(ctx context.Context, q *queued, r *report) error {
 	if r.isDebtTold {
 		return nil
 	}
+
 	isFirst, err := sale.ClaimFact(p.Store, debtOf(r.paid), q.id, r.paid.ID, 0)
+	if err != nil {
+		return err
+	}
 	r.isDebtTold = !isFirst
-	return err
+	return nil
 }
 
 // moveOf names the fact that a buyer was told of an event's hall together with new seats.

@@ -97,28 +97,19 @@ func skipped(id string) jobs.Next {
 
 // send sends a mail. It is the queue's only step.
 func (p *Post) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
-	q := &queued{id: t.ID}
-	err := p.Store.QueryRowContext(ctx, `select purchase, template, news from mails where mail = $1`, t.ID).
-		Scan(&q.purchase, &q.template, &q.news)
-	if err == nil {
-		telemetry.Purchase(ctx, q.purchase)
-		q.bought, err = p.Tickets.Sale.Find(ctx, q.purchase)
+	q, err := p.readQueued(ctx, t.ID)
+	isLost := errors.Is(err, sql.ErrNoRows)
+	if err != nil && !isLost {
+		return jobs.Next{}, err
 	}
-	if err == nil {
-		var who sale.Person
-		who, err = p.Tickets.Sale.BuyerOf(q.bought)
-		q.address = who.Mail
-	}
-	if errors.Is(err, sql.ErrNoRows) || err == nil && q.address == "" { // erased, lost, or never told at the till
-		if err != nil || !q.bought.Request.ByStaff {
+	if isLost || q.address == "" { // erased, lost, or never told at the till
+		if isLost || !q.bought.Request.ByStaff {
 			p.Log.Warn("a mail has no recipient", "mail", t.ID)
 			return jobs.Next{Step: jobs.Failed, Write: sale.CloseMail(t.ID)}, nil
 		}
 		return skipped(t.ID), nil
 	}
-	if err != nil {
-		return jobs.Next{}, err
-	}
+
 	next, err := p.Deliver(ctx, t, t.ID, q.address, func(ctx context.Context) (*mail.Msg, error) {
 		m, err := p.describe(ctx, q)
 		if err != nil {
@@ -129,10 +120,37 @@ func (p *Post) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	if errors.Is(err, errOutdated) {
 		return skipped(t.ID), nil
 	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+
 	if f, failed := t.Found.(*Failure); failed && f.Kind == Refused {
 		next.Write = store.InOrder(next.Write, sale.CloseMail(t.ID))
 	}
-	return next, err
+	return next, nil
+}
+
+// readQueued returns a mail of the queue with its purchase and its buyer's address, or sql.ErrNoRows.
+func (p *Post) readQueued(ctx context.Context, id string) (*queued, error) {
+	q := &queued{id: id}
+	err := p.Store.QueryRowContext(ctx, `select purchase, template, news from mails where mail = $1`, id).
+		Scan(&q.purchase, &q.template, &q.news)
+	if err != nil {
+		return nil, err
+	}
+
+	telemetry.Purchase(ctx, q.purchase)
+	q.bought, err = p.Tickets.Sale.Find(ctx, q.purchase)
+	if err != nil {
+		return nil, err
+	}
+
+	who, err := p.Tickets.Sale.BuyerOf(q.bought)
+	if err != nil {
+		return nil, err
+	}
+	q.address = who.Mail
+	return q, nil
 }
 
 // writeOrders makes a mail with a link to all orders of an address. It needs no event: the newest order's event may

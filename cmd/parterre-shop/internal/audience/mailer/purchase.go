@@ -192,7 +192,7 @@ func (r *report) event() *catalog.Event {
 }
 
 // tell writes which event the mail is about, what has happened, and where the money goes.
-func (p *Post) tell(ctx context.Context, m *Mail, r *report) (err error) {
+func (p *Post) tell(ctx context.Context, m *Mail, r *report) error {
 	if e := r.event(); e != nil {
 		m.Event(e)
 	} else if r.HasSeveral() && len(r.news.Ended) == 0 && len(r.Tickets) > 0 {
@@ -200,20 +200,27 @@ func (p *Post) tell(ctx context.Context, m *Mail, r *report) (err error) {
 	} else {
 		m.Facts(r.title())
 	}
+
 	if r.template == sale.MailCalledOff {
 		m.Say(r.T("news_cancelled_text"))
-		err = p.SayReason(ctx, m, r.event(), true)
+		if err := p.SayReason(ctx, m, r.event(), true); err != nil {
+			return err
+		}
 	}
 	if r.isMove {
 		m.Say(r.T("news_hall_text"))
 	}
 	m.Say(r.changes()...)
-	due, dueErr := p.Tickets.TellDue(ctx, r.Order)
+
+	due, err := p.Tickets.TellDue(ctx, r.Order)
+	if err != nil {
+		return err
+	}
 	m.Say(ticket.Join(" ", r.money(), due))
 	if len(r.WithPast())+len(r.news.Ended) == 0 && r.news.Refunded == 0 {
 		m.Say(r.T("mail_none"))
 	}
-	return errors.Join(err, dueErr)
+	return nil
 }
 
 // tellDates writes the times and the place of each date that has tickets, and the name of each season.

@@ -43,7 +43,11 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 	if !o.HasAllCodes() {
 		return nil
 	}
+
 	who, err := p.Tickets.Sale.BuyerOf(o.Purchase)
+	if err != nil {
+		return err
+	}
 	m.Headline = o.T("tickets")
 	if o.Event.StartsAt != nil && !o.HasDates() {
 		m.Headline = o.T("mail_see_you", o.DayAndMonth(o.Event.StartsAt))
@@ -51,13 +55,14 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 		m.Headline = o.T("gift_mail")
 	}
 	m.Headline = ticket.Join(", ", m.Headline, shown(who.Name))
+
 	if len(o.Tickets) <= maxCards {
 		m.Preview = o.T("mail_preview")
 	}
 	if o.T("mail_hello") == i18n.In(o.Lang, nil).T("mail_hello") { // an organiser's own greeting stays
 		m.blocks = nil
 	}
-	return err
+	return nil
 }
 
 // handOver adds the tickets that a buyer has now, with their link, their sum and their files.

@@ -103,8 +103,12 @@ func (l *List) IsMember(ctx context.Context, link string) (bool, error) {
 	if !valid {
 		return false, nil
 	}
+
 	m, err := find(ctx, l.Post.Store, name)
-	return m != nil && m.Holds(), err
+	if err != nil {
+		return false, err
+	}
+	return m != nil && m.Holds(), nil
 }
 
 // Find returns the current or former member with an address, or nil.
@@ -151,10 +155,14 @@ func (l *List) Refused(ctx context.Context) (addresses []string, err error) {
 // unseal returns the addresses that a query for members and their mail finds.
 func (l *List) unseal(ctx context.Context, query string, args ...any) (addresses []string, err error) {
 	members, err := l.Post.Store.UnsealAll(ctx, addressColumn, query, args...)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, m := range members {
 		addresses = append(addresses, m.Text)
 	}
-	return addresses, err
+	return addresses, nil
 }
 
 // Queue returns the queue of the mails with the link. They are sent slowly, because a whole club may join at once.

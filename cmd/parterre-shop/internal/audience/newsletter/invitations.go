@@ -1,7 +1,6 @@
 package newsletter
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"encoding/base64"
@@ -116,16 +115,24 @@ func (l *Letters) RoomInvitation(ctx context.Context, event, guest string) (*cli
 // its # on. It returns "" if the room needs no invitation any more.
 func (l *Letters) GuestFragment(ctx context.Context, event, link string) (string, error) {
 	room, err := l.roomOf(ctx, event)
-	if room == nil {
-		return "", cmp.Or(err, ErrNotInvited)
+	if err != nil {
+		return "", err
 	}
+	if room == nil {
+		return "", ErrNotInvited
+	}
+
 	guest, valid := l.Post.Store.ReadLink(guestPurpose(event, room.Round), link)
 	if !valid {
 		return "", ErrNotInvited
 	}
+
 	i, err := l.RoomInvitation(ctx, event, guest)
-	if i == nil {
+	if err != nil {
 		return "", err
+	}
+	if i == nil {
+		return "", nil
 	}
 	if i.Round != room.Round { // the room was replaced meanwhile
 		return "", ErrNotInvited
@@ -136,9 +143,13 @@ func (l *Letters) GuestFragment(ctx context.Context, event, link string) (string
 // Invited returns the progress of the invitations to an event's present room.
 func (l *Letters) Invited(ctx context.Context, event string) (s Sent, err error) {
 	room, err := l.roomOf(ctx, event)
-	if room == nil {
+	if err != nil {
 		return s, err
 	}
+	if room == nil {
+		return s, nil
+	}
+
 	err = l.Post.Store.QueryRowContext(ctx, `select count(*), count(case step when 'done' then 1 end),
 		count(case step when 'failed' then 1 end) from room_invitations where event = $1 and room_round = $2`,
 		event, room.Round).Scan(&s.Readers, &s.Done, &s.Left)
@@ -154,27 +165,38 @@ func (l *Letters) Invitations() *jobs.Queue {
 }
 
 func (l *Letters) sendInvitation(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
-	if isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store); isPaused || err != nil {
-		return jobs.Next{Wait: whilePaused}, err
+	isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store)
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if isPaused {
+		return jobs.Next{Wait: whilePaused}, nil
+	}
+
 	var event, language string
 	var sealed []byte
 	var created int64
 	var round int
-	err := l.Post.Store.QueryRowContext(ctx, `select i.event, i.language, i.mail, i.created, i.room_round
+	err = l.Post.Store.QueryRowContext(ctx, `select i.event, i.language, i.mail, i.created, i.room_round
 		from room_invitations i
 		left join consents c on c.mail_hash = i.mail_hash where i.guest = $1 and coalesce(c.given >= c.ended, true)`, t.ID).
 		Scan(&event, &language, &sealed, &created, &round)
 	if err != nil { // without a row, the guest has opted out or was erased
 		return jobs.Next{Step: jobs.Failed}, store.Optional(err)
 	}
+
 	address, err := l.Post.Store.Unseal(sealed, guestColumn, t.ID)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if refusal, err := l.Post.Refusal(ctx, address); err != nil || refusal.IsOfAddress() {
-		return jobs.Next{Step: jobs.Failed}, err
+	refusal, err := l.Post.Refusal(ctx, address)
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if refusal.IsOfAddress() {
+		return jobs.Next{Step: jobs.Failed}, nil
+	}
+
 	room, err := l.roomOf(ctx, event)
 	switch {
 	case err != nil:
@@ -185,6 +207,7 @@ func (l *Letters) sendInvitation(ctx context.Context, t *jobs.Task) (jobs.Next, 
 	case room.Round < round:
 		return jobs.Next{}, errors.New("the node does not know the invitation's waiting room yet")
 	}
+
 	return l.Post.Deliver(ctx, t, fmt.Sprint(t.ID, ".", created), address, func(ctx context.Context) (*mail.Msg, error) {
 		return l.writeInvitation(ctx, room, t.ID, address, language)
 	})

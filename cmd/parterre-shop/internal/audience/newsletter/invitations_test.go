@@ -196,10 +196,13 @@ func TestAGuestOfAnEarlierVersionIsNotInvitedAgain(t *testing.T) {
 	staff := w.shop(&crash{})
 	invites := func(want int, addresses ...string) {
 		t.Helper()
-		if got, err := staff.Invite(shoptest.Event, 0, addresses, "en"); got != want || err != nil {
-			t.Errorf("%q: %d invitations, want %d: %v", addresses, got, want, err)
+		got, err := staff.Invite(shoptest.Event, 0, addresses, "en")
+		w.must(err)
+		if got != want {
+			t.Errorf("%q: %d invitations, want %d", addresses, got, want)
 		}
 	}
+
 	invites(1, "tom.k@pm.me", "tomk@proton.me")
 	earlier := w.store.HashCode("guest " + shoptest.Event + " tom.k@pm.me")
 	w.must(w.store.ExecTx(`update room_invitations set guest = $1`, base64.RawURLEncoding.EncodeToString(earlier[:18])))

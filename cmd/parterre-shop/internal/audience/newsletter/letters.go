@@ -142,6 +142,7 @@ func (l *Letters) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	if isPaused {
 		return jobs.Next{Wait: whilePaused}, nil
 	}
+
 	letter, address, language, err := l.read(ctx, t.ID)
 	if errors.Is(err, sql.ErrNoRows) { // they said no, were erased, or never gave an address
 		return jobs.Next{Step: jobs.Failed}, nil
@@ -149,10 +150,16 @@ func (l *Letters) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	// Providers block senders who keep writing to addresses that do not exist.
-	if refusal, err := l.Post.Refusal(ctx, address); err != nil || refusal.IsOfAddress() {
-		return jobs.Next{Step: jobs.Failed}, err
+	refusal, err := l.Post.Refusal(ctx, address)
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if refusal.IsOfAddress() {
+		return jobs.Next{Step: jobs.Failed}, nil
+	}
+
 	path := ""
 	if _, purchase, _ := strings.Cut(t.ID, "."); letter.To == Visitors && purchase != "" {
 		if path, err = l.pathFor(ctx, address, purchase); err != nil {
@@ -190,10 +197,15 @@ func (l *Letters) read(ctx context.Context, id string) (letter *Letter, address,
 		left join consents c on c.mail_hash = m.mail_hash
 		where m.mail = $1 and (c.given > c.ended or l.readers != 'allowing' and coalesce(c.given >= c.ended, true))`, id).
 		Scan(&letter.To, &letter.Subject, &letter.Body, &letter.Language, &mailHash)
-	if err == nil {
-		address, language, err = l.find(ctx, mailHash)
+	if err != nil {
+		return nil, "", "", err
 	}
-	return letter, address, cmp.Or(language, letter.Language), err
+
+	address, language, err = l.find(ctx, mailHash)
+	if err != nil {
+		return nil, "", "", err
+	}
+	return letter, address, cmp.Or(language, letter.Language), nil
 }
 
 // find returns the address of a member, buyer or record by its hash, or sql.ErrNoRows. A record has no language.
@@ -205,25 +217,33 @@ func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language 
 	if member != nil {
 		return member.Address, member.Language, nil
 	}
+
 	var purchase string
 	err = l.Post.Store.QueryRowContext(ctx, `select p.purchase, p.language from people
 		join purchases p on p.purchase = people.purchase where mail_hash = $1 order by p.created desc limit 1`, mailHash).
 		Scan(&purchase, &language)
 	if errors.Is(err, sql.ErrNoRows) {
 		records, err := (&customers.Records{Store: l.Post.Store}).WithMail(ctx, mailHash)
+		if err != nil {
+			return "", "", err
+		}
 		if len(records) == 0 {
-			return "", "", cmp.Or(err, sql.ErrNoRows)
+			return "", "", sql.ErrNoRows
 		}
 		return records[0].Mail, "", nil
 	}
 	if err != nil {
 		return "", "", err
 	}
+
 	who, err := l.Post.Tickets.Sale.Buyer(ctx, purchase)
-	if err == nil && who.Mail == "" {
-		err = sql.ErrNoRows
+	if err != nil {
+		return "", "", err
 	}
-	return who.Mail, language, err
+	if who.Mail == "" {
+		return "", "", sql.ErrNoRows
+	}
+	return who.Mail, language, nil
 }
 
 // write makes a letter's mail, with a link to the path of a purchase unless that is "".

@@ -15,19 +15,25 @@ func TestALetterLeadsOnlyTheBuyerToAnOrder(t *testing.T) {
 	db := storetest.Open(t, storetest.Database(t))
 	_, err := db.Exec(`insert into purchases (purchase, step, created, event, request, edition)
 		values ('p1', 'done', 0, 'gala', '', 'second')`)
-	if err == nil {
-		_, err = db.Exec(`insert into people (purchase, name, mail, mail_hash) values ('p1', $1, $2, $3)`,
-			db.Seal("Anna", "name", "p1"), db.Seal("Anna@buyer.test", "mail", "p1"), db.HashMail("anna@buyer.test"))
-	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, err = db.Exec(`insert into people (purchase, name, mail, mail_hash) values ('p1', $1, $2, $3)`,
+		db.Seal("Anna", "name", "p1"), db.Seal("Anna@buyer.test", "mail", "p1"), db.HashMail("anna@buyer.test"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	shop := salestub.Complete(&sale.Sale{Store: db})
 	l := &Letters{Post: &mailer.Post{Store: db, Tickets: &ticket.Maker{Sale: shop}}}
 	paths := map[string]string{"anna@buyer.test": "/o/" + shop.Link("p1", "second"), "wrong@buyer.test": ""}
 	for address, want := range paths {
-		if path, err := l.pathFor(t.Context(), address, "p1"); path != want || err != nil {
-			t.Errorf("%s gets %q, want %q: %v", address, path, want, err)
+		path, err := l.pathFor(t.Context(), address, "p1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if path != want {
+			t.Errorf("%s gets %q, want %q", address, path, want)
 		}
 	}
 }

@@ -70,20 +70,30 @@ func (l *look) keepForBallot(ctx context.Context) error {
 func (n *Notify) keepUntilReopening(ctx context.Context, e *catalog.Event) (bool, error) {
 	undrawn, err := n.Post.Store.Texts(ctx, `select b.ballot from ballot_dates d join ballots b on b.ballot = d.ballot
 		where d.event = $1 and b.signature = ''`, e.Key())
-	if len(undrawn) == 0 {
+	if err != nil {
 		return false, err
 	}
-	err = n.allot(ctx, e, nil)
-	return err == nil, err
+	if len(undrawn) == 0 {
+		return false, nil
+	}
+
+	if err := n.allot(ctx, e, nil); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // CheckOpening refuses to open the places of a waiting list while a ballot needs them.
 func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 	kept, err := n.Post.Store.Texts(ctx, `select event from watched_events where event = $1 and ballot = $2`,
 		event, ballotKeeps)
-	if len(kept) == 0 {
+	if err != nil {
 		return err
 	}
+	if len(kept) == 0 {
+		return nil
+	}
+
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
 	if err != nil {
 		return err
@@ -99,6 +109,7 @@ func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 	if len(b.Dates) == 0 {
 		return maxPause, nil
 	}
+
 	p, err := n.Ballots.ProgressAt(ctx, b.Dates[0])
 	if err != nil {
 		return maxPause, err
@@ -106,6 +117,7 @@ func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 	if p.Told >= b.Count {
 		return maxPause, nil
 	}
+
 	if !p.IsLined {
 		err = n.Ballots.LineUp(ctx, b, n.join)
 		for _, event := range b.Dates {
@@ -113,13 +125,17 @@ func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 		}
 		return time.Millisecond, err
 	}
+
 	for i := 0; i < len(b.Dates) && p.Told == 0 && !p.IsLate; i++ {
 		var isEarly bool
 		err := n.Post.Store.QueryRowContext(ctx, `select `+anEntryWaits+`
 			and exists (select 1 from watched_events where event = $1 and ballot = $2)
 			or exists (select 1`+withOffer+` and p.step = 'cart' and not `+isMailed+`)`, b.Dates[i], ballotKeeps).Scan(&isEarly)
-		if err != nil || isEarly {
+		if err != nil {
 			return n.minPause(), err
+		}
+		if isEarly {
+			return n.minPause(), nil
 		}
 	}
 	return time.Millisecond, n.Ballots.TellRanks(ctx, b)

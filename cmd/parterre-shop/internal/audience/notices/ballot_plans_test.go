@@ -19,12 +19,14 @@ func TestALookFindsEntriesWithoutReadingTheirLine(t *testing.T) {
 			confirmed, quantity, category, rank, entry) select i, 'ballot', 'gala', 'en', i, '', '', 1, 1 + i % 3, '1', i, i
 			from generate_series(1, 20000) i`), w.store.ExecTx(`analyze subscribers`))
 	}
+
 	values := strings.NewReplacer("$1", "'gala'", "$2", "'1'", "$3", "3", "$4", "19990", "$5", "20000")
 	if query := values.Replace(entriesWant); isPostgres {
 		if plan := fmt.Sprint(w.list(`explain ` + query)); !strings.Contains(plan, "Index Scan using subscribers_wish") {
 			t.Errorf("%s\nhas the plan %s", query, plan)
 		}
 	}
+
 	manyPages := regexp.MustCompile(`(hit|read)=([3-9]\d|\d{3})`)
 	for query, search := range map[string]string{
 		nextWish:                 "subscribers_wish (event=? AND category=? AND quantity>?)",
@@ -43,10 +45,12 @@ func TestALookFindsEntriesWithoutReadingTheirLine(t *testing.T) {
 			}
 			continue
 		}
+
 		rows := w.store.Rows(t.Context(), `explain query plan `+query)
 		steps, err := store.All(rows, func(step *string) []any { return []any{new(int), new(int), new(int), step} })
-		if plan := fmt.Sprint(steps); err != nil || !strings.Contains(plan, search) || strings.Contains(plan, "TEMP B-TREE") {
-			t.Errorf("%s\nhas the plan %s, want %s: %v", query, plan, search, err)
+		w.must(err)
+		if plan := fmt.Sprint(steps); !strings.Contains(plan, search) || strings.Contains(plan, "TEMP B-TREE") {
+			t.Errorf("%s\nhas the plan %s, want %s", query, plan, search)
 		}
 	}
 }

@@ -57,35 +57,57 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 	var isComingBack bool // asked after the places were read, since some of them may be that entry's
 	err = l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+withOffer+` and s.entry != ''
 		and p.step in `+sale.StepsWith(sale.Releasing)+` and `+staysFirst+`)`, l.event.Key()).Scan(&isComingBack)
-	if err != nil || isComingBack {
+	if err != nil {
 		l.next = l.minPause()
 		return false, err
 	}
+	if isComingBack {
+		l.next = l.minPause()
+		return false, nil
+	}
+
 	progress, err := l.Ballots.ProgressAt(ctx, l.event.Key())
-	wishes, failed := l.enteredWishes(ctx)
+	if err != nil {
+		return false, err
+	}
+	wishes, err := l.enteredWishes(ctx)
+	if err != nil {
+		return false, err
+	}
+
 	firsts := make([]waiter, len(wishes))
 	for i := range wishes {
 		firsts[i].Wish = wishes[i]
 	}
-	for err = errors.Join(err, failed); err == nil && len(firsts) > 0 && r.free.Count() > 0; {
+	for len(firsts) > 0 && r.free.Count() > 0 {
 		slices.SortFunc(firsts, func(a, b waiter) int { return cmp.Compare(a.rank, b.rank) })
 		w := &firsts[0]
 		if w.rank > 0 {
-			if goesOn, err := l.serve(ctx, r, w); !goesOn {
+			goesOn, err := l.serve(ctx, r, w)
+			if err != nil {
 				return false, err
 			}
+			if !goesOn {
+				return false, nil
+			}
 		}
-		err = l.Post.Store.QueryRowContext(ctx, nextEntry, l.event.Key(), w.Category, w.Quantity, w.rank, progress.Lined).
-			Scan(&w.id, &w.language, &w.entry, &w.rank)
-		if errors.Is(err, sql.ErrNoRows) || r.failures[w.Wish] >= maxTries {
-			firsts, err = firsts[1:], store.Optional(err)
+
+		row := l.Post.Store.QueryRowContext(ctx, nextEntry,
+			l.event.Key(), w.Category, w.Quantity, w.rank, progress.Lined)
+		err := row.Scan(&w.id, &w.language, &w.entry, &w.rank)
+		wasLast := errors.Is(err, sql.ErrNoRows)
+		if err != nil && !wasLast {
+			return false, err
+		}
+		if wasLast || r.failures[w.Wish] >= maxTries {
+			firsts = firsts[1:]
 		}
 	}
-	isDone = err == nil && progress.IsLined
-	if isDone {
+
+	if progress.IsLined {
 		l.setStage(ballotServed)
 	}
-	return isDone, err
+	return progress.IsLined, nil
 }
 
 // tidyEntries ends the offers of entries that have left or bought, and tells entries how their offers have ended. An
@@ -105,6 +127,10 @@ func (l *look) tidyEntries(ctx context.Context, event string) error {
 	all, err := store.All(rows, func(e *ended) []any {
 		return []any{&e.id, &e.entry, &e.offer, &e.isOver, &e.isRefused, &e.to}
 	})
+	if err != nil {
+		return err
+	}
+
 	for some := range slices.Chunk(all, store.Portion) {
 		var writes []func(*sql.Tx) error
 		for _, e := range some {
@@ -137,22 +163,27 @@ func EndEntry(tx *sql.Tx, entry, purchase string) error {
 }
 
 // finish returns the last step for an event that is past or deleted. First it deletes a ballot's line, in portions.
-func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) error) (_ jobs.Next, err error) {
-	hasMore := l.stage != noBallot
+func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) error) (jobs.Next, error) {
 	l.event = nil
-	if hasMore { // without an event all offers are over, and their entries wait at their other dates
-		err = l.tidyEntries(ctx, event)
-	}
-	if hasMore && err == nil {
-		hasMore, err = l.Post.Store.InPortions(ctx, offerTime, func(tx *sql.Tx) (bool, error) {
+	if l.stage != noBallot {
+		// Without an event all offers are over, and their entries wait at their other dates.
+		if err := l.tidyEntries(ctx, event); err != nil {
+			return jobs.Next{}, err
+		}
+
+		hasMore, err := l.Post.Store.InPortions(ctx, offerTime, func(tx *sql.Tx) (bool, error) {
 			return store.Changed(tx.Exec(`delete from subscribers
 				where subscriber in (select s.subscriber`+entered+` order by s.created limit $2)`, event, store.Portion))
 		})
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if hasMore {
+			return jobs.Next{Wait: time.Millisecond}, nil
+		}
 	}
-	if hasMore {
-		return jobs.Next{Wait: time.Millisecond}, err
-	}
-	return jobs.Next{Step: jobs.Done, Write: forget}, err
+
+	return jobs.Next{Step: jobs.Done, Write: forget}, nil
 }
 
 // Entrant returns the only person who can buy the offer of a ballot, or nobody if the entry was erased.

@@ -70,32 +70,9 @@ func (l *look) runList(ctx context.Context) error {
 	if !l.list.keeps && l.list.kept == "" && l.list.soldOutAt == 0 && l.stage == noBallot {
 		return nil
 	}
-	err := l.tidyLine(ctx)
-	switch {
-	case err != nil:
-	case l.stage != noBallot && !l.event.HasBallot: // it was removed
-		l.setStage(noBallot)
-		l.list, l.next, err = list{}, l.minPause(), l.openAllotment(ctx, l.event, catalog.Waiting)
-	case l.stage == ballotKeeps && mayReopen(l.event):
-		if kept := keptFor(l.event); l.list.kept != kept { // once, so that staff can open the places
-			var isKept bool
-			isKept, err = l.keepUntilReopening(ctx, l.event)
-			if isKept {
-				l.list.kept = kept
-			}
-		}
-	case !l.list.keeps:
-		err = l.endList(ctx)
-	default:
-		keep := l.keepPlaces
-		if l.stage != noBallot {
-			keep = l.keepForBallot
-		}
-		if err = keep(ctx); err == nil && l.list.kept != "" {
-			err = errors.Join(l.serveLine(ctx), l.openUnwanted(ctx))
-		}
-	}
-	l.announceOffers()
+
+	err := l.advanceList(ctx)
+	l.announceOffers() // also after an error, since some offers may have been made
 	if code := client.CodeOf(err); code == client.CodeNotAllowed || code == client.CodeUpgradePending {
 		l.Log.Error("the waiting list cannot keep places: the shop needs feature level 5, and the key of "+catalog.MakeKey,
 			"event", l.event.Key(), "error", err)
@@ -103,6 +80,50 @@ func (l *look) runList(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+// advanceList tidies a waiting list, and then does what its event and its ballot's stage call for.
+func (l *look) advanceList(ctx context.Context) error {
+	if err := l.tidyLine(ctx); err != nil {
+		return err
+	}
+
+	switch {
+	case l.stage != noBallot && !l.event.HasBallot: // it was removed
+		l.setStage(noBallot)
+		l.list = list{}
+		l.next = l.minPause()
+		return l.openAllotment(ctx, l.event, catalog.Waiting)
+	case l.stage == ballotKeeps && mayReopen(l.event):
+		kept := keptFor(l.event)
+		if l.list.kept == kept { // the places are kept only once, so that staff can open them
+			return nil
+		}
+		isKept, err := l.keepUntilReopening(ctx, l.event)
+		if err != nil {
+			return err
+		}
+		if isKept {
+			l.list.kept = kept
+		}
+		return nil
+	case !l.list.keeps:
+		return l.endList(ctx)
+	}
+
+	keep := l.keepPlaces
+	if l.stage != noBallot {
+		keep = l.keepForBallot
+	}
+	if err := keep(ctx); err != nil {
+		return err
+	}
+	if l.list.kept == "" {
+		return nil
+	}
+
+	err := l.serveLine(ctx)
+	return errors.Join(err, l.openUnwanted(ctx))
 }
 
 // keepPlaces puts all open places into the allotment once the event has been sold out for a cart's time, and again

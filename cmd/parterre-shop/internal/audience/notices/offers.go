@@ -1,7 +1,6 @@
 package notices
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -80,17 +79,25 @@ func (l *look) tidyLine(ctx context.Context) error {
 // it let the core choose.
 func (n *Notify) isUnasked(ctx context.Context, offer string) (bool, error) {
 	p, err := n.Post.Tickets.Sale.Find(ctx, offer)
-	if err != nil || len(p.Request.TypedSeats) > 0 {
+	if err != nil {
 		return false, store.Optional(err)
 	}
+	if len(p.Request.TypedSeats) > 0 {
+		return false, nil
+	}
+
 	e, err := n.Post.Tickets.Catalog.Event(ctx, p.Event)
 	if err != nil {
 		return false, err
 	}
+
 	var w Wish
 	err = n.Post.Store.QueryRowContext(ctx, `select `+wishColumns+` from subscribers s
 		where s.event = $1 and s.offer != '' and s.offer = $2`, p.Event, offer).Scan(w.fields()...)
-	return err == nil && !w.at(e).allows(e.TraitsOf(p.Lines[0].Places)), store.Optional(err)
+	if err != nil {
+		return false, store.Optional(err)
+	}
+	return !w.at(e).allows(e.TraitsOf(p.Lines[0].Places)), nil
 }
 
 // DeclineText returns the key of the text that says what follows from a no to an offer.
@@ -121,36 +128,52 @@ func (l *look) serveLine(ctx context.Context) error {
 	err := l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`), `+underWay+`,
 		exists (select 1`+withOffer+` and p.step in `+sale.StepsWith(sale.Decided)+`)`,
 		l.event.Key(), jobs.Now(), sale.OutageAfter.Milliseconds()).Scan(&waits, &isUnderWay, &isEnding)
-	if isUnderWay || isEnding {
-		l.next = l.minPause()
-	}
 	if err != nil {
 		return err
+	}
+	if isUnderWay || isEnding {
+		l.next = l.minPause()
 	}
 	if !waits && l.stage == noBallot || isUnderWay {
 		return nil
 	}
+
 	l.until(l.now.Add(listPause))
 	if !l.event.OnSale() || l.event.OpensAt() != nil {
 		return nil
 	}
+
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(offeredFrom...))
 	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
-		l.list, l.next = list{keeps: true}, l.minPause()
+		l.list = list{keeps: true}
+		l.next = l.minPause()
 		return nil
 	}
-	if err == nil { // an offer may have ended since, and its places are among the free ones
-		err = l.Post.Store.QueryRowContext(ctx, `select `+underWay, l.event.Key(), jobs.Now(),
-			sale.OutageAfter.Milliseconds()).Scan(&isUnderWay)
-	}
-	if err != nil || isUnderWay {
+	if err != nil {
 		l.next = l.minPause()
 		return err
 	}
+
+	// An offer may have ended since, and its places are among the free ones.
+	err = l.Post.Store.QueryRowContext(ctx, `select `+underWay, l.event.Key(), jobs.Now(),
+		sale.OutageAfter.Milliseconds()).Scan(&isUnderWay)
+	if err != nil {
+		l.next = l.minPause()
+		return err
+	}
+	if isUnderWay {
+		l.next = l.minPause()
+		return nil
+	}
+
 	r := &round{free, map[Wish]int{}, time.Now()}
 	if l.stage != noBallot {
-		if isDone, err := l.offerByRank(ctx, r); !isDone {
+		isDone, err := l.offerByRank(ctx, r)
+		if err != nil {
 			return err
+		}
+		if !isDone {
+			return nil
 		}
 	}
 	return l.offerInOrder(ctx, r)
@@ -192,9 +215,14 @@ func (l *look) offerInOrder(ctx context.Context, r *round) error {
 		if len(people) == 0 {
 			return nil
 		}
+
 		for _, last = range people {
-			if goesOn, err := l.serve(ctx, r, &last); !goesOn {
+			goesOn, err := l.serve(ctx, r, &last)
+			if err != nil {
 				return err
+			}
+			if !goesOn {
+				return nil
 			}
 		}
 	}
@@ -209,14 +237,21 @@ func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ 
 			r.failures[to.Wish] = maxTries
 			break
 		}
+
 		p, err := l.offer(ctx, to, places)
 		if errors.Is(err, sql.ErrNoRows) { // the person has just left the line, or has another purchase
 			break
 		}
-		if err != nil || p.Step != jobs.Failed && p.Hold == "" || time.Since(r.began) > offerTime {
-			l.next = l.minPause() // if the core has not answered, the places may be anybody's
+		if err != nil {
+			l.next = l.minPause()
 			return false, err
 		}
+		isUnanswered := p.Step != jobs.Failed && p.Hold == "" // so the places may be anybody's
+		if isUnanswered || time.Since(r.began) > offerTime {
+			l.next = l.minPause()
+			return false, nil
+		}
+
 		take(r.free, places)
 		if p.Step != jobs.Failed {
 			break
@@ -230,22 +265,34 @@ func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ 
 
 // offer begins the purchase that keeps some places for a person.
 func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (_ *sale.Purchase, err error) {
-	shop, p := l.Post.Tickets.Sale, &sale.Purchase{ID: rand.Text(), Event: l.event.Key(), Language: to.language}
-	p.Request.TypedSeats, p.Request.Areas = places.Tickets, places.Areas
-	p.Request.Allotments, p.Request.Override = offeredFrom, true // nobody in line has a pass for a waiting room
+	shop := l.Post.Tickets.Sale
+	p := &sale.Purchase{ID: rand.Text(), Event: l.event.Key(), Language: to.language}
+	p.Request.TypedSeats = places.Tickets
+	p.Request.Areas = places.Areas
+	p.Request.Allotments = offeredFrom
+	p.Request.Override = true // nobody in line has a pass for a waiting room
 	p.Request.KeepUntil = offerEnds(time.Now().In(l.Post.Tickets.Words("").At(l.event.Zone).Zone()), l.event).UnixMilli()
 	p.Request.Entry = to.entry
+
 	err = shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
 		if to.entry != "" {
-			if waits, err := ballot.BeginOffer(tx, to.entry, p.ID); !waits {
+			waits, err := ballot.BeginOffer(tx, to.entry, p.ID)
+			if err != nil {
 				return false, err
+			}
+			if !waits {
+				return false, nil
 			}
 		}
 		return store.Changed(tx.Exec(`update subscribers set offer = $2 where subscriber = $1 and offer = ''`, to.id, p.ID))
 	})
-	if err != nil || !p.IsNew {
-		return nil, cmp.Or(err, sql.ErrNoRows)
+	if err != nil {
+		return nil, err
 	}
+	if !p.IsNew {
+		return nil, sql.ErrNoRows
+	}
+
 	l.reached = max(l.reached, to.rank)
 	return shop.Find(ctx, p.ID)
 }
@@ -318,6 +365,10 @@ func (n *Notify) mailOffer(x *notice) (*mail.Msg, error) {
 // first in line, so pause the sale first.
 func (n *Notify) EndOffers(ctx context.Context, event string) error {
 	open, err := n.Post.Store.Texts(ctx, `select s.offer`+withOffer, event)
+	if err != nil {
+		return err
+	}
+
 	for _, id := range open {
 		err = errors.Join(err, n.Post.Tickets.Sale.EndOffer(ctx, id))
 	}

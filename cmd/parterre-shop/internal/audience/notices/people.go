@@ -48,13 +48,24 @@ func (n *Notify) ReadWaiters(ctx context.Context, event string, f Filter) (page 
 	page, err = store.All(rows, func(w *Waiter) []any {
 		return append([]any{&w.ID, &w.address, &w.Joined, &w.IsConfirmed, &w.Position, &w.Step, &w.Until}, w.fields()...)
 	})
-	hasMore, page = len(page) > WaitersPerPage, page[:min(len(page), WaitersPerPage)]
-	for i := 0; f.Addresses && err == nil && i < len(page); i++ {
+	if err != nil {
+		return nil, false, err
+	}
+
+	hasMore = len(page) > WaitersPerPage
+	page = page[:min(len(page), WaitersPerPage)]
+	if !f.Addresses {
+		return page, hasMore, nil
+	}
+
+	for i := range page {
 		var to address
-		err = n.unseal(page[i].ID, page[i].address, &to)
+		if err := n.unseal(page[i].ID, page[i].address, &to); err != nil {
+			return nil, false, err
+		}
 		page[i].Mail = to.Mail
 	}
-	return page, hasMore, err
+	return page, hasMore, nil
 }
 
 // unseal reads the address of a subscriber.

@@ -16,8 +16,10 @@ func TestABallotsLineTakesAThirdOfWhatItWants(t *testing.T) {
 	}{{0, "1", 4}, {1, "1", 3}, {0, "2", 0}} {
 		e, err := l.Post.Tickets.Catalog.Event(t.Context(), l.dates[c.date], client.Strong())
 		l.must(err)
-		if got, err := l.LineTakes(t.Context(), e, c.category, 8); got != c.want || err != nil {
-			t.Errorf("%+v: %d, %v", c, got, err)
+		got, err := l.LineTakes(t.Context(), e, c.category, 8)
+		l.must(err)
+		if got != c.want {
+			t.Errorf("%+v: %d", c, got)
 		}
 	}
 }

@@ -188,15 +188,20 @@ func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err 
 	if x.order, err = n.Post.Tickets.Order(ctx, x.purchase, lang); err != nil {
 		return err
 	}
+
 	if x.subscriber == "" { // the address comes from the same read as the link, since a correction changes both
 		who, err := n.Post.Tickets.Sale.BuyerOf(x.order.Purchase)
+		if err != nil {
+			return err
+		}
 		x.to.Mail = who.Mail
-		if err != nil || who.Mail == "" {
-			return cmp.Or(err, errNeedless)
+		if who.Mail == "" {
+			return errNeedless
 		}
 	} else if x.to.Edition != x.order.Edition {
 		return errNeedless
 	}
+
 	x.words = x.order.Words
 	for i := range x.order.Tickets {
 		if x.order.Tickets[i].Event == x.event {
@@ -205,17 +210,19 @@ func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err 
 	}
 	if len(x.tickets) == 0 {
 		if x.template != newsCancelled {
-			err = errNeedless
+			return errNeedless
 		}
-		return err
+		return nil
 	}
+
 	if x.template == newsReminder && x.tickets[0].IsEarly && time.Since(time.UnixMilli(x.created)) < time.Minute {
 		return errStale // or this shop's clock is behind: the mail must bring the codes
 	}
+
 	// An event that was deleted may be made again under its name. The old event's tickets are still in our tables.
 	order, _, _ := strings.Cut(x.tickets[0].Name, "-")
 	if _, err = n.Post.Tickets.Sale.Core.Order(ctx, x.event, order); client.CodeOf(err) == client.CodeUnknownOrder {
-		err = errNeedless
+		return errNeedless
 	}
 	return err
 }

@@ -91,16 +91,23 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, at turn) error {
 	if err != nil {
 		return err
 	}
-	keys, hash := n.Post.Store.Keys, n.hash(&s.to)
+	keys := n.Post.Store.Keys
+	hash := n.hash(&s.to)
 	id := base64.RawURLEncoding.EncodeToString(keys.HashMail(strings.Join(
 		[]string{"subscriber", s.topic(), cmp.Or(s.Purchase, s.Event), string(hash)}, "\n")))
+
 	var device string
 	if s.Mail == "" { // its pages repeat the subscription
 		device = id
 	}
-	if may, err := n.Post.Tickets.Sale.AdmitsForm(tx, "subscribe", s.Origin, device, time.Now()); !may {
-		return cmp.Or(err, ErrTooMany)
+	may, err := n.Post.Tickets.Sale.AdmitsForm(tx, "subscribe", s.Origin, device, time.Now())
+	if err != nil {
+		return err
 	}
+	if !may {
+		return ErrTooMany
+	}
+
 	_, err = tx.Exec(`delete from subscribers as s
 		where subscriber = $1 and topic = 'seats' and offer = '' and `+hasBought, id)
 	if err != nil {
@@ -120,6 +127,7 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, at turn) error {
 	if err != nil {
 		return err
 	}
+
 	if s.Mail != "" {
 		return askToConfirm(tx, id)
 	}
