@@ -133,9 +133,14 @@ func bestBackup(ctx context.Context, dir string) localBackup {
 	if len(all) == 0 {
 		return localBackup{}
 	}
+
 	slices.SortStableFunc(all, func(a, b localBackup) int { return b.at.Compare(a.at) })
 	for _, backup := range all {
-		if has, err := store.HasPurchases(ctx, backup.file); has || err != nil { // stage reports the error
+		has, err := store.HasPurchases(ctx, backup.file)
+		if err != nil {
+			return backup // stage reports the error
+		}
+		if has {
 			return backup
 		}
 	}

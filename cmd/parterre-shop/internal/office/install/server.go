@@ -16,13 +16,17 @@ func checkUnused(root string, n server.Settings) error {
 	hasData := false
 	for _, dir := range []string{n.Data(), server.ShopData} {
 		hasFiles, err := server.HasFiles(filepath.Join(root, dir))
+		if err != nil {
+			wrong = append(wrong, err)
+			continue
+		}
 		if hasFiles {
 			hasData = true
-			err = fmt.Errorf("%s has data already. To keep it, %s. If nothing was sold, stop its service, and move the "+
-				"directory away", dir, byHand)
+			wrong = append(wrong, fmt.Errorf("%s has data already. To keep it, %s. If nothing was sold, "+
+				"stop its service, and move the directory away", dir, byHand))
 		}
-		wrong = append(wrong, err)
 	}
+
 	if !hasData && server.Exists(filepath.Join(root, server.Backups, "shop/latest")) {
 		wrong = append(wrong, fmt.Errorf("%s has backups of a shop, which a new shop's backups would replace: "+
 			"restore them, or move them away", server.Backups))

@@ -111,13 +111,16 @@ func (s *Setup) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	addresses, err := network.Check(ctx, s.Host)
 	if !server.Exists(Unfinished) { // else the data is that of the interrupted setup
 		err = errors.Join(err, checkUnused("/", s.node))
 	}
-	if _, missing := osuser.Find(server.ShopUser); err != nil || missing != nil {
-		return errors.Join(err, missing)
+	_, missing := osuser.Find(server.ShopUser)
+	if err := errors.Join(err, missing); err != nil {
+		return err
 	}
+
 	fmt.Fprintf(s.Out, "%s leads to this server, and ports 80 and 443 are free.\n", s.Host)
 	if !slices.ContainsFunc(addresses, func(a netip.Addr) bool { return a.IsGlobalUnicast() && !a.IsPrivate() }) {
 		fmt.Fprintf(s.Out, "Here the name has only private addresses, such as %s: its public records were not checked.\n",

@@ -132,15 +132,24 @@ func (r *reader) pastMillis(column int) int64 {
 	const firstYear = 1980
 	text := r.cell(column)
 	m, err := r.moment(text)
-	at := r.inZone(m)
 	switch {
 	case errors.Is(err, errDayOrder):
 		r.refuse(column, err)
-	case strings.HasPrefix(text, "0000-00-00"), err == nil && at.Year() < firstYear:
-	case err != nil, m.HasRemark, at.After(r.now.AddDate(0, 0, 1)):
+		return 0
+	case strings.HasPrefix(text, "0000-00-00"):
+		return 0
+	case err != nil:
 		r.refuse(column, errConsent)
-	default:
-		return min(at.UnixMilli(), r.now.UnixMilli())
+		return 0
 	}
-	return 0
+
+	at := r.inZone(m)
+	if at.Year() < firstYear {
+		return 0
+	}
+	if m.HasRemark || at.After(r.now.AddDate(0, 0, 1)) {
+		r.refuse(column, errConsent)
+		return 0
+	}
+	return min(at.UnixMilli(), r.now.UnixMilli())
 }

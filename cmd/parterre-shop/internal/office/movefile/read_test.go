@@ -31,14 +31,18 @@ func read(kind Kind, file string) string {
 }
 
 func describe(r *Row, l *Layout) string {
-	if r.Err == nil && r.Price != "" {
-		var amount int64
-		amount, r.Err = l.Amount(r.Price, "USD")
-		r.Price = fmt.Sprint(r.Quantity, "×", amount, r.Currency)
-	}
 	if r.Err != nil {
 		return fmt.Sprint(r.Line, ": ", r.Err)
 	}
+	if r.Price != "" {
+		amount, err := l.Amount(r.Price, "USD")
+		if err != nil {
+			r.Err = err
+			return fmt.Sprint(r.Line, ": ", err)
+		}
+		r.Price = fmt.Sprint(r.Quantity, "×", amount, r.Currency)
+	}
+
 	when := func(what string, at time.Time) string {
 		switch {
 		case at.UnixMilli() <= 0:

@@ -87,9 +87,13 @@ var cardColumns = []movefile.Meaning{movefile.Code, movefile.Balance, movefile.C
 func (f *Files) sendCards(ctx context.Context, send send) error {
 	for after := ""; ; {
 		cards, err := codes.CardsWithBalance(ctx, f.Sale.Store, after, portion)
-		if len(cards) == 0 {
+		if err != nil {
 			return err
 		}
+		if len(cards) == 0 {
+			return nil
+		}
+
 		for _, card := range cards {
 			status, err := f.statusOfCard(ctx, card)
 			if err != nil {

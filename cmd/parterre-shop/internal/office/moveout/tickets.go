@@ -49,11 +49,16 @@ func (f *Files) sendTickets(ctx context.Context, send send) error {
 			return err
 		}
 	}
+
 	for after := ""; ; {
 		ids, err := f.Sale.ReservationIDs(ctx, "", after, portion)
-		if len(ids) == 0 {
+		if err != nil {
 			return err
 		}
+		if len(ids) == 0 {
+			return nil
+		}
+
 		for _, id := range ids {
 			if err := f.sendReservation(ctx, id, events, send); err != nil {
 				return err
@@ -75,13 +80,18 @@ func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error
 	if err != nil {
 		return err
 	}
+
 	var owner order
 	var used map[string]bool
 	for last := (&sold{}); ; {
 		some, err := f.soldAfter(ctx, e.Key(), last)
-		if len(some) == 0 {
+		if err != nil {
 			return err
 		}
+		if len(some) == 0 {
+			return nil
+		}
+
 		for _, t := range some {
 			if t.of.Order != last.of.Order {
 				if owner, err = f.ownerOf(ctx, t); err != nil {
@@ -96,6 +106,7 @@ func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error
 			if t.IsUsed && e.StartsAt == nil { // it would never be past, and count again after an import
 				continue
 			}
+
 			row := &ticketRow{order: owner, Ticket: t.Ticket}
 			row.barcodes = append([]string{ticket.Code(f.Sale.Store.TicketSigner, t.Event, t.Name)}, earlier[t.Name]...)
 			if owner.purchase != nil {
@@ -114,11 +125,15 @@ func (f *Files) usedTickets(ctx context.Context, p *sale.Purchase) (map[string]b
 	if p == nil {
 		return used, nil
 	}
+
 	tickets, err := f.Sale.Tickets(ctx, p)
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range tickets {
 		used[t.Event+" "+t.Name] = t.IsUsed
 	}
-	return used, err
+	return used, nil
 }
 
 // soldAfter returns the next portion of an event's tickets.
@@ -167,12 +182,19 @@ func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
 		return order{}, err
 	}
 	o := order{number: p.ID, purchase: p, buyer: customers.Details{Name: who.Name, Mail: who.Mail}}
+
 	record, err := f.Customers.Of(ctx, who)
+	if err != nil {
+		return order{}, err
+	}
 	if record != nil && (record.ID == who.Customer || strings.EqualFold(record.Name, who.Name)) {
 		o.buyer, err = f.Customers.Exported(ctx, record)
+		if err != nil {
+			return order{}, err
+		}
 		o.buyer.Mail = cmp.Or(who.Mail, record.Mail)
 	}
-	return o, err
+	return o, nil
 }
 
 func (f *Files) sendReservation(ctx context.Context, id string, events map[string]*catalog.Event, send send) error {

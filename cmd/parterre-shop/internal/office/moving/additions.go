@@ -23,14 +23,18 @@ type addition struct {
 // noteAddition stores which details a purchase is about to get from the import.
 func (p *portion) noteAddition(ctx context.Context, purchase string, who sale.Person) error {
 	has, err := p.Sale.Buyer(ctx, purchase)
-	adds := func(old, given string) int { return store.Bit(old == "" && given != "") }
-	name, mail, record := adds(has.Name, who.Name), adds(has.Mail, who.Mail), adds(has.Customer, who.Customer)
 	if err != nil {
 		return err
 	}
+
+	adds := func(old, given string) int { return store.Bit(old == "" && given != "") }
+	name := adds(has.Name, who.Name)
+	mail := adds(has.Mail, who.Mail)
+	record := adds(has.Customer, who.Customer)
 	if name+mail+record == 0 {
 		return nil
 	}
+
 	return p.Sale.Store.ExecTx(`insert into move_additions (added_by, purchase, has_name, has_mail, has_record)
 		values ($1, $2, $3, $4, $5) on conflict do nothing`, p.ID, purchase, name, mail, record)
 }
@@ -43,6 +47,10 @@ func (p *portion) takeAdditionsBack(ctx context.Context) (kept []*item, last str
 	rows := p.Sale.Store.Rows(ctx, `select purchase, has_name = 1, has_mail = 1, has_record = 1 from move_additions
 		where added_by = $1 and purchase > $2 order by purchase limit $3`, p.ID, p.After, partItems)
 	some, err := store.All(rows, func(a *addition) []any { return []any{&a.purchase, &a.Name, &a.Mail, &a.Record} })
+	if err != nil {
+		return nil, "", err
+	}
+
 	for _, a := range some {
 		stays, err := p.takeAdditionBack(ctx, a)
 		if err != nil {
@@ -55,7 +63,7 @@ func (p *portion) takeAdditionsBack(ctx context.Context) (kept []*item, last str
 			kept = append(kept, it)
 		}
 	}
-	return kept, last, err
+	return kept, last, nil
 }
 
 // takeAdditionBack removes added details, and reports whether some stay for staff to check. An email that was used
@@ -65,11 +73,14 @@ func (p *portion) takeAdditionBack(ctx context.Context, a addition) (stays bool,
 	switch {
 	case errors.Is(err, sale.ErrNotFound):
 		return false, nil
-	case err != nil || purchase.Import == "":
+	case err != nil:
 		return false, err
+	case purchase.Import == "":
+		return false, nil
 	case !purchase.IsPaidBefore(): // staff may have given the reservation to somebody else
 		return true, nil
 	}
+
 	var isUsed, isCorrectedByLink bool
 	err = p.Sale.Store.QueryRowContext(ctx, `select exists (select 1 from mails where purchase = $1)
 		or exists (select 1 from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
@@ -78,10 +89,17 @@ func (p *portion) takeAdditionBack(ctx context.Context, a addition) (stays bool,
 	if err != nil {
 		return false, err
 	}
+
 	isUncorrected := a.Mail && !purchase.IsCorrected()
 	isDoubtful := a.Mail && isCorrectedByLink // the owner of a wrong email may have sent the order elsewhere
-	stays, a.Mail = isUncorrected && isUsed, isUncorrected && !isUsed
-	return stays || isDoubtful, p.Sale.Store.Tx(store.InOrder(p.Sale.RemoveFromBuyer(purchase, a.BuyerDetails), store.Statement(
+	stays = isUncorrected && isUsed
+	a.Mail = isUncorrected && !isUsed
+
+	err = p.Sale.Store.Tx(store.InOrder(p.Sale.RemoveFromBuyer(purchase, a.BuyerDetails), store.Statement(
 		`update move_additions set has_name = 0, has_mail = $3, has_record = 0 where added_by = $1 and purchase = $2`,
 		p.ID, a.purchase, store.Bit(stays))))
+	if err != nil {
+		return false, err
+	}
+	return stays || isDoubtful, nil
 }

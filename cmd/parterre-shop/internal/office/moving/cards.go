@@ -54,9 +54,12 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 func (p *portion) checkCard(ctx context.Context, it *item) error {
 	it.ID = codes.IDOf(p.Sale.Store.Keys, it.Card.Text)
 	stored, err := codes.FindPresent(ctx, p.Sale.Store, it.ID)
+	if err != nil {
+		return err
+	}
 	switch {
 	case stored == nil || it.State == Failed:
-		return err
+		return nil
 	case it.State == LeftOut:
 		if stored.Import != "" && stored.Balance > 0 && !stored.HasEnded() {
 			why := i18n.NewText("The file says that this gift card is spent or has expired. Here it still has a balance.")
@@ -64,21 +67,29 @@ func (p *portion) checkCard(ctx context.Context, it *item) error {
 		}
 		return nil
 	}
+
 	match, err := codes.CompareOld(ctx, p.Sale.Store, it.Card)
+	if err != nil {
+		return err
+	}
 	if match == codes.CardIsHere {
 		it.State = Here
 	}
 	p.noteCard(it, match)
-	return err
+	return nil
 }
 
 func (p *portion) bringCard(ctx context.Context, it *item) error {
 	if it.State != New {
 		return nil
 	}
+
 	match, err := codes.ImportCard(ctx, p.Sale.Store, it.Card)
+	if err != nil {
+		return err
+	}
 	p.noteCard(it, match)
-	return err
+	return nil
 }
 
 func (p *portion) noteCard(it *item, match codes.CardMatch) {

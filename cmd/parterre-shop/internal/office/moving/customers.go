@@ -92,16 +92,18 @@ func (p *portion) checkCustomer(ctx context.Context, it *item) error {
 			return nil
 		}
 	}
+
 	outcome, err := p.Customers.Preview(ctx, entry)
-	if it.State == New {
-		p.noteCustomer(it, outcome)
-	}
 	if err != nil {
 		return err
+	}
+	if it.State == New {
+		p.noteCustomer(it, outcome)
 	}
 	if outcome.State == customers.New {
 		return nil
 	}
+
 	it.ID = outcome.ID
 	const query = `select name from move_imports where kind = $2 and name = (select imported from customers where customer = $1)`
 	return store.Optional(p.Sale.Store.QueryRowContext(ctx, query, it.ID, string(p.Kind)).Scan(&it.Import))
@@ -127,7 +129,11 @@ func (p *portion) bringCustomer(ctx context.Context, it *item) (customers.Outcom
 	if !p.ProvesConsents {
 		entry.Consented = 0
 	}
+
 	outcome, err := p.Customers.Bring(ctx, p.ID, entry)
+	if err != nil {
+		return customers.Outcome{}, err
+	}
 	it.StaysUnsubscribed = outcome.StaysUnsubscribed
-	return outcome, err
+	return outcome, nil
 }

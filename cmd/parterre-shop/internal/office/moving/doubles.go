@@ -68,13 +68,17 @@ func (m *Mover) checkStillTrue(ctx context.Context, d *Draft) error {
 // stopOthers returns the write that stops the unfinished imports of tickets when another begins, which may bring their
 // remaining orders.
 func (m *Mover) stopOthers(ctx context.Context, d *Draft) (func(*sql.Tx) error, error) {
-	var writes []func(*sql.Tx) error
 	drafts, err := m.readAllDrafts(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+
+	var writes []func(*sql.Tx) error
 	for _, other := range drafts {
 		if d.Kind == movefile.Tickets && other.Kind == d.Kind && other.Phase == Importing && !other.IsStopped {
 			other.IsStopped = true
 			writes = append(writes, m.updateDraft(other))
 		}
 	}
-	return store.InOrder(writes...), err
+	return store.InOrder(writes...), nil
 }

@@ -11,10 +11,12 @@ import (
 // findKey returns the key of a row's order. An earlier file may have had other placeholders, so an order of the same
 // person that was imported with or without them keeps its key.
 func (g *grouping) findKey(ctx context.Context, s *sale.Sale, row *movefile.Row, r *reading) (string, error) {
-	key, c := g.orderKey(row, r), &row.Customer.Details
+	key := g.orderKey(row, r)
+	c := &row.Customer.Details
 	if sale.KeyOfOldNumber(row.Order) != "" || r.leftOut == isPast {
 		return key, nil
 	}
+
 	var forms []customers.Details
 	if written, isChanged := g.shared.written[row.Line]; isChanged {
 		forms = append(forms, written, customers.Details{Number: c.Number, Mail: written.Mail})
@@ -22,12 +24,15 @@ func (g *grouping) findKey(ctx context.Context, s *sale.Sale, row *movefile.Row,
 	if g.keepsMail(c.Mail) {
 		forms = append(forms, customers.Details{})
 	}
+
 	for _, form := range forms {
 		earlier := *row
-		earlier.Customer.Number, earlier.Customer.Mail = form.Number, form.Mail
+		earlier.Customer.Number = form.Number
+		earlier.Customer.Mail = form.Mail
 		if nameOf(&earlier.Customer) == "" {
 			break
 		}
+
 		earlierKey := g.orderKey(&earlier, r)
 		buyer, err := g.earlierBuyer(ctx, s, earlierKey)
 		if err != nil {
@@ -36,8 +41,13 @@ func (g *grouping) findKey(ctx context.Context, s *sale.Sale, row *movefile.Row,
 		if buyer == nil || !isSamePerson(buyer, c) {
 			continue
 		}
-		if isHere, err := s.HasImport(ctx, key); err != nil || isHere {
-			return key, err
+
+		isHere, err := s.HasImport(ctx, key)
+		if err != nil {
+			return "", err
+		}
+		if isHere {
+			return key, nil
 		}
 		return earlierKey, nil
 	}
@@ -49,12 +59,20 @@ func (g *grouping) earlierBuyer(ctx context.Context, s *sale.Sale, key string) (
 	if buyer, isKnown := g.earlierBuyers[key]; isKnown {
 		return buyer, nil
 	}
+
 	g.earlierBuyers[key] = nil
 	found, err := s.FindImported(ctx, &sale.OldOrder{Key: key})
-	if err == nil && found != nil {
-		var who sale.Person
-		who, err = s.Buyer(ctx, found.ID)
-		g.earlierBuyers[key] = &customers.Details{Name: who.Name, Mail: who.Mail}
+	if err != nil {
+		return nil, err
 	}
-	return g.earlierBuyers[key], err
+	if found == nil {
+		return nil, nil
+	}
+
+	who, err := s.Buyer(ctx, found.ID)
+	if err != nil {
+		return nil, err
+	}
+	g.earlierBuyers[key] = &customers.Details{Name: who.Name, Mail: who.Mail}
+	return g.earlierBuyers[key], nil
 }

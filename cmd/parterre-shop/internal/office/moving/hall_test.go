@@ -17,6 +17,7 @@ func TestASeatIsFoundOnlyIfItHasOneMeaning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := hallOf(d)
 	for cells, want := range map[string]string{
 		"||P-1-5": "P-1-5", "Stalls||P-1-5": "P-1-5", "PARKETT|Reihe 01|Platz 05": "P-1-5", "|3|5": "P-3-5",
@@ -28,8 +29,12 @@ func TestASeatIsFoundOnlyIfItHasOneMeaning(t *testing.T) {
 		"||Rang 3, Platz 5": "", "||Seat 3, Row 1": "", "Stalls|3|10": "", "Stalls|3|5-6": "",
 	} {
 		parts := strings.Split(cells, "|")
-		if got, err := h.find(parts[0], parts[1], parts[2]); got.label() != want || (err == nil) != (want != "") {
-			t.Errorf("%s is %q, want %q: %v", cells, got.label(), want, err)
+		got, err := h.find(parts[0], parts[1], parts[2])
+		if (err == nil) != (want != "") {
+			t.Errorf("%s: want %q: %v", cells, want, err)
+		}
+		if got.label() != want {
+			t.Errorf("%s is %q, want %q", cells, got.label(), want)
 		}
 	}
 }

@@ -72,16 +72,22 @@ func (p *portion) listSomeMissing(ctx context.Context) (err error) {
 
 func (p *portion) missingOrders(ctx context.Context) (missing []*item, _ error) {
 	ids, err := p.Sale.ImportedIDs(ctx, "", p.After, comparedAtOnce)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, id := range ids {
 		p.After = id
 		if p.listed.ids[id] && !p.listed.partial[id] {
 			continue
 		}
+
 		purchase, events, err := p.validAt(ctx, id)
 		if err != nil {
 			return nil, err
 		}
 		p.MayRepeat = p.MayRepeat || p.sharesArea(purchase, events)
+
 		isSubscription := slices.ContainsFunc(purchase.Lines, (*sale.Line).IsSeason)
 		isExpected := func(event string) bool {
 			return p.listed.imports[purchase.Import] || p.listed.sorts[ticketSort{event, isSubscription}]
@@ -92,7 +98,7 @@ func (p *portion) missingOrders(ctx context.Context) (missing []*item, _ error) 
 			missing = append(missing, it)
 		}
 	}
-	return missing, err
+	return missing, nil
 }
 
 // validAt returns a purchase, and the coming events at which it has tickets or reserved places.
@@ -122,6 +128,10 @@ func (p *portion) validAt(ctx context.Context, id string) (_ *sale.Purchase, eve
 
 func (p *portion) missingCards(ctx context.Context) (missing []*item, _ error) {
 	cards, err := codes.ImportedCards(ctx, p.Sale.Store, "", p.After, comparedAtOnce)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, c := range cards {
 		p.After = c.ID
 		if !p.listed.ids[c.FirstID()] && c.Balance > 0 && !c.HasEnded() {
@@ -130,7 +140,7 @@ func (p *portion) missingCards(ctx context.Context) (missing []*item, _ error) {
 			missing = append(missing, it)
 		}
 	}
-	return missing, err
+	return missing, nil
 }
 
 // missingCustomers returns the next records that the file lacks, although it has other records of their import.
@@ -138,11 +148,16 @@ func (p *portion) missingCustomers(ctx context.Context) (missing []*item, _ erro
 	rows := p.Sale.Store.Rows(ctx, `select customer, imported from customers where customer > $1 order by customer limit $2`,
 		p.After, comparedAtOnce)
 	some, err := store.All(rows, func(it *item) []any { return []any{&it.ID, &it.Import} })
+	if err != nil {
+		return nil, err
+	}
+
 	for _, stored := range some {
 		p.After = stored.ID
 		if stored.Import == "" || p.listed.ids[stored.ID] || !p.listed.imports[stored.Import] {
 			continue
 		}
+
 		record, err := p.Customers.Find(ctx, stored.ID)
 		if err != nil {
 			return nil, err
@@ -153,5 +168,5 @@ func (p *portion) missingCustomers(ctx context.Context) (missing []*item, _ erro
 			missing = append(missing, it)
 		}
 	}
-	return missing, err
+	return missing, nil
 }

@@ -87,17 +87,19 @@ func refusalOf(err error, field string) error {
 // currencies returns the currencies of the coming events, or else the currency of the shop's country.
 func (m *Mover) currencies(ctx context.Context) (all []string, _ error) {
 	events, err := m.Catalog.NotPast(ctx, m.Catalog.Core)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, e := range events {
 		if e.Currency != "" && !slices.Contains(all, e.Currency) {
 			all = append(all, e.Currency)
 		}
 	}
-	if err != nil {
-		return all, err
-	}
 	if len(all) > 0 {
 		return all, nil
 	}
+
 	seller, err := m.Sale.Seller(ctx)
 	if err != nil {
 		return nil, err
@@ -161,6 +163,7 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 	if err != nil {
 		return nil, err
 	}
+
 	refused := &unsubscribed{mails: map[string]bool{}, times: map[string]int64{}}
 	rows := func(yield func(*movefile.Row) bool) {
 		for row := range all {
@@ -175,6 +178,7 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 			}
 		}
 	}
+
 	switch d.Kind {
 	case movefile.Customers:
 		items = d.customersOf(rows)
@@ -183,9 +187,14 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 	default:
 		items, err = m.ordersOf(ctx, d, rows, shared)
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	refused.addMailsOf(items)
-	d.Consents, d.Refusals = settleConsents(refused.mails, items), len(refused.times)
-	return append(items, refused.items...), err
+	d.Consents = settleConsents(refused.mails, items)
+	d.Refusals = len(refused.times)
+	return append(items, refused.items...), nil
 }
 
 // Assurances has what staff confirm below a preview.

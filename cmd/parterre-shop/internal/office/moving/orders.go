@@ -66,11 +66,14 @@ func (p *portion) checkOrder(ctx context.Context, it *item) error {
 // checkVoidOrder lists an order that is refunded in the file, unless staff have ended it here, too.
 func (p *portion) checkVoidOrder(ctx context.Context, it *item) error {
 	_, events, err := p.validAt(ctx, it.ID)
+	if err != nil {
+		return err
+	}
 	if len(events) > 0 {
 		why := i18n.NewText("The file says that this order is refunded or not valid. Here it is still valid.")
 		p.note(it, Different, it.Row, why).Purchase = it.ID
 	}
-	return err
+	return nil
 }
 
 func (p *portion) checkNewOrder(ctx context.Context, it *item) error {
@@ -102,21 +105,30 @@ func (p *portion) checkBuyer(ctx context.Context, it *item) error {
 	c := it.Customer
 	if c.Name+c.Mail == "" {
 		record, err := p.Customers.WithNumber(ctx, c.Number)
-		if record == nil {
-			p.fail(it, it.Row, i18n.NewText("No customer has the number “%s”. Import the customers first.", shorten(c.Number)))
+		if err != nil {
 			return err
 		}
-		c.Name, c.Mail = record.Name, record.Mail
+		if record == nil {
+			p.fail(it, it.Row, i18n.NewText("No customer has the number “%s”. Import the customers first.", shorten(c.Number)))
+			return nil
+		}
+
+		c.Name = record.Name
+		c.Mail = record.Mail
 		if err := c.Check(); err != nil {
 			p.fail(it, it.Row, err)
 		}
 	}
+
 	if c.Consented == 0 || it.State == Failed {
 		return nil
 	}
 	outcome, err := p.Customers.Preview(ctx, *c)
+	if err != nil {
+		return err
+	}
 	it.StaysUnsubscribed = outcome.StaysUnsubscribed
-	return err
+	return nil
 }
 
 // barcodesOf returns the tickets of an order that have barcodes, and their rows. names is nil before the import.
@@ -135,8 +147,11 @@ func barcodesOf(o *order, names [][]string) (tickets []barcodes.Ticket, rows []i
 func (p *portion) checkBarcodes(ctx context.Context, it *item) error {
 	tickets, rows := barcodesOf(it.Order, nil)
 	matches, err := p.barcodes.CompareOrder(ctx, it.ID, tickets...)
+	if err != nil {
+		return err
+	}
 	p.noteBarcodes(it, matches, rows)
-	return err
+	return nil
 }
 
 func (p *portion) noteBarcodes(it *item, matches []barcodes.Match, rows []int) {
@@ -195,9 +210,13 @@ func (p *portion) bringBarcodes(ctx context.Context, it *item, imported *sale.Im
 			tickets[i].AddedBy = p.ID
 		}
 	}
+
 	matches, err := p.barcodes.Bring(ctx, tickets...)
+	if err != nil {
+		return err
+	}
 	p.noteBarcodes(it, matches, rows)
-	return err
+	return nil
 }
 
 // bringBuyer imports the customer of an order. The record adds the name or the email that the order's rows lack.
@@ -205,6 +224,7 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 	if it.Customer == nil {
 		return sale.Person{}, nil
 	}
+
 	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail}
 	isNeedless, err := p.wouldDoubleRecord(ctx, it)
 	if err != nil {
@@ -213,19 +233,25 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 	if isNeedless {
 		return who, nil
 	}
+
 	outcome, err := p.bringCustomer(ctx, it)
-	who.Customer = outcome.ID
 	if err != nil {
 		return who, err
 	}
+	who.Customer = outcome.ID
 	if who.Name != "" && who.Mail != "" {
 		return who, nil
 	}
+
 	record, err := p.Customers.Find(ctx, outcome.ID)
-	if record != nil && (!slices.Contains(outcome.Differs, "name") || nameindex.Agree(record.Name, who.Name)) {
-		who.Name, who.Mail = cmp.Or(who.Name, record.Name), cmp.Or(who.Mail, record.Mail)
+	if err != nil {
+		return who, err
 	}
-	return who, err
+	if record != nil && (!slices.Contains(outcome.Differs, "name") || nameindex.Agree(record.Name, who.Name)) {
+		who.Name = cmp.Or(who.Name, record.Name)
+		who.Mail = cmp.Or(who.Mail, record.Mail)
+	}
+	return who, nil
 }
 
 // wouldDoubleRecord reports whether an order names a record here, and its customer would get another without need.
@@ -234,6 +260,7 @@ func (p *portion) wouldDoubleRecord(ctx context.Context, it *item) (bool, error)
 	if it.State != Here || p.ProvesConsents && it.Customer.Consented != 0 {
 		return false, nil
 	}
+
 	here, err := p.Sale.Buyer(ctx, it.ID)
 	if err != nil {
 		return false, err
@@ -241,8 +268,12 @@ func (p *portion) wouldDoubleRecord(ctx context.Context, it *item) (bool, error)
 	if here.Customer == "" {
 		return false, nil
 	}
+
 	outcome, err := p.Customers.Preview(ctx, *it.Customer)
-	return outcome.State == customers.New, err
+	if err != nil {
+		return false, err
+	}
+	return outcome.State == customers.New, nil
 }
 
 var refusals = map[string]i18n.Label{

@@ -103,7 +103,9 @@ func (d *Draft) propose(l movefile.Layout) {
 func (d *Draft) ask(file *movefile.Table, rows iter.Seq[*movefile.Row]) (isAnswered bool, err error) {
 	d.Round++
 	d.enter(Choosing)
+
 	statuses, hasQuantities := d.Choices.survey(rows)
+	// Partial result: a new draft is stored in spite of too many statuses, and needs the other questions.
 	d.Questions, err = d.askAboutStatuses(statuses)
 	add := func(key string, text i18n.Label, options []Option) {
 		d.Questions = append(d.Questions, Question{Key: key, Text: d.say(text), Options: options})
@@ -120,10 +122,12 @@ func (d *Draft) ask(file *movefile.Table, rows iter.Seq[*movefile.Row]) (isAnswe
 	if file.HasDates(*d.Choices.layout()) {
 		add(askDays, "A date such as 01/02/2027 is", dayOptions)
 	}
+
 	isAnswered = true
 	for _, q := range d.Questions {
 		if d.Choices.Answers[q.Key] == "" {
-			d.Choices.Answers[q.Key], isAnswered = q.proposed, false
+			d.Choices.Answers[q.Key] = q.proposed
+			isAnswered = false
 		}
 	}
 	return isAnswered, err

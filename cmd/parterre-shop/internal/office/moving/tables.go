@@ -1,7 +1,6 @@
 package moving
 
 import (
-	"cmp"
 	"compress/gzip"
 	"context"
 	"database/sql"
@@ -42,21 +41,31 @@ func (m *Mover) Drafts(ctx context.Context, who string) ([]*Draft, error) {
 // Find returns a draft of a user, or ErrNoDraft.
 func (m *Mover) Find(ctx context.Context, who, id string) (*Draft, error) {
 	found, err := m.readDrafts(ctx, who, id)
+	if err != nil {
+		return nil, err
+	}
 	if len(found) == 0 || id == "" {
-		return nil, cmp.Or(err, ErrNoDraft)
+		return nil, ErrNoDraft
 	}
 	return found[0], nil
 }
 
 func (m *Mover) readDrafts(ctx context.Context, who, id string) ([]*Draft, error) {
 	all, err := m.readAllDrafts(ctx, id)
-	return only(all, func(d *Draft) bool { return d.Who == who }), err
+	if err != nil {
+		return nil, err
+	}
+	return only(all, func(d *Draft) bool { return d.Who == who }), nil
 }
 
 // readAllDrafts returns the drafts of all users, or only the draft with an ID.
 func (m *Mover) readAllDrafts(ctx context.Context, id string) (all []*Draft, _ error) {
 	rows, err := m.Sale.Store.UnsealAll(ctx, sealedDraft, `select draft, state from move_drafts
 		where $1 in ('', draft) and at >= $2 and format = $3 order by at desc`, id, oldestMillis(), formatVersion)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, row := range rows {
 		d := &Draft{}
 		if err := json.Unmarshal([]byte(row.Text), d); err != nil {
@@ -64,7 +73,7 @@ func (m *Mover) readAllDrafts(ctx context.Context, id string) (all []*Draft, _ e
 		}
 		all = append(all, d)
 	}
-	return all, err
+	return all, nil
 }
 
 // Drop deletes a draft with its file. The orders, cards and records that it has imported stay.
@@ -113,11 +122,15 @@ func (m *Mover) writeDraft(d *Draft, statement string) func(*sql.Tx) error {
 		if err != nil {
 			return err
 		}
+
 		isStored, err := store.Changed(tx.Exec(statement, d.ID, d.AtMillis, formatVersion, sealed))
-		if !isStored {
-			return cmp.Or(err, ErrNoDraft)
+		if err != nil {
+			return err
 		}
-		return err
+		if !isStored {
+			return ErrNoDraft
+		}
+		return nil
 	}
 }
 
@@ -135,9 +148,13 @@ func (m *Mover) writePart(d *Draft, part int, content []byte) func(*sql.Tx) erro
 func (m *Mover) readPart(ctx context.Context, d *Draft, part int) ([]byte, error) {
 	rows, err := m.Sale.Store.UnsealAll(ctx, sealedPart,
 		`select draft, content from move_parts where draft = $1 and part = $2`, d.ID, part)
-	if err != nil || len(rows) == 0 {
-		return nil, cmp.Or(err, ErrNoDraft)
+	if err != nil {
+		return nil, err
 	}
+	if len(rows) == 0 {
+		return nil, ErrNoDraft
+	}
+
 	unpacker, err := gzip.NewReader(strings.NewReader(rows[0].Text))
 	if err != nil {
 		return nil, err

@@ -140,20 +140,27 @@ func (p *portion) takeCardsBack(ctx context.Context) (items []*item, last string
 	if err != nil {
 		return nil, "", err
 	}
+
 	for _, c := range cards {
 		items = append(items, &item{State: Removed, ID: c.ID, Name: c.Name})
 		last = c.ID
 	}
-	return items, last, forEach(ctx, items, workers, func(_ context.Context, it *item) error {
+
+	err = forEach(ctx, items, workers, func(_ context.Context, it *item) error {
 		isGone, err := codes.TakeCardBack(p.Sale.Store, it.ID)
+		if err != nil {
+			return err
+		}
 		if !isGone {
 			p.note(it, Kept, 0, i18n.NewText("This gift card was used, blocked or replaced since.")).Card = it.ID
 		}
-		return err
+		return nil
 	})
+	return items, last, err
 }
 
 func (p *portion) takeRecordsBack(ctx context.Context) (_ []*item, last string, _ error) {
+	// Partial result: the records before a failure are taken back, and count in the progress that the page shows.
 	last, removed, kept, err := p.Customers.TakeSomeBack(ctx, p.ID, p.After)
 	p.RemovedRecords += removed
 	p.KeptRecords += kept

@@ -128,11 +128,15 @@ func (p *portion) bring(ctx context.Context, it *item) error {
 	case it.Card != nil:
 		return p.bringCard(ctx, it)
 	}
+
 	outcome, err := p.bringCustomer(ctx, it) // a different record stays, but its customer's no counts
+	if err != nil {
+		return err
+	}
 	if outcome.State == customers.Different {
 		p.noteCustomer(it, outcome)
 	}
-	return err
+	return nil
 }
 
 // forEach calls a function for some items at once. After an error it begins no further call, but ends none.

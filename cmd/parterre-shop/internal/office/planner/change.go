@@ -48,6 +48,10 @@ func (d *Date) isPrepared() bool { return d.WasOnSale || d.Types != nil }
 // ChangeOf returns the change that an event is part of; nil = there is none.
 func (p *Planner) ChangeOf(ctx context.Context, event string) (*Change, error) {
 	plans, err := p.Store.Texts(ctx, `select plan from hall_changes`)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, plan := range plans {
 		c := &Change{}
 		if err := json.Unmarshal([]byte(plan), c); err != nil {
@@ -58,7 +62,7 @@ func (p *Planner) ChangeOf(ctx context.Context, event string) (*Change, error) {
 			return c, nil
 		}
 	}
-	return nil, err
+	return nil, nil
 }
 
 // Begin blocks seats where that is enough, and stores the change before any date is paused. The first forecast is that

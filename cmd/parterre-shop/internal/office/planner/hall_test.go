@@ -214,12 +214,14 @@ func TestAChangeThatAReleaseStoredIsFinished(t *testing.T) {
 }
 
 func TestDatesAreCopiedOnceWithTheirKeptPlaces(t *testing.T) {
-	h, ctx := newHouse(t), t.Context()
+	h := newHouse(t)
+	ctx := t.Context()
 	begins := *h.event("gig").StartsAt
 	h.must(h.KeepPlaces(ctx, h.event("gig"), "press", client.AllotmentRequest{
 		Add:        &client.AllottedPlaces{Selection: client.Selection{Seats: []string{"A-1-1", "A-1-2"}}},
 		ReleasesAt: &client.Moment{Time: begins.Add(-time.Hour)},
 	}))
+
 	day := begins.AddDate(0, 0, 7)
 	var dates []*NewDate
 	for _, isNew := range []bool{true, false} {
@@ -233,6 +235,7 @@ func TestDatesAreCopiedOnceWithTheirKeptPlaces(t *testing.T) {
 			t.Fatalf("%+v: %v", d, err)
 		}
 	}
+
 	made := h.event(dates[0].There.Key())
 	kept, err := h.allotmentsToCopy(ctx, made)
 	h.must(err)
@@ -245,8 +248,11 @@ func TestDatesAreCopiedOnceWithTheirKeptPlaces(t *testing.T) {
 
 	stranger := h.asKeyFor("gig")
 	key, err := stranger.CopyShow(ctx, h.event("gig"), "Jam", "jam", &day)
-	if key != "" || err == nil || !strings.Contains(err.Error(), "is not for the event jam-") {
-		t.Errorf("a key for one event has made %q: %v", key, err)
+	if err == nil || !strings.Contains(err.Error(), "is not for the event jam-") {
+		t.Errorf("a key for one event was not refused: %v", err)
+	}
+	if key != "" {
+		t.Errorf("a key for one event has made %q", key)
 	}
 }
 
@@ -256,12 +262,15 @@ func TestANewEventNeverGetsTheKeyOfADeletedOne(t *testing.T) {
 		values ('gala', 9, '', '', '', 'deleted'), ('gala-2099-05-01', 9, '', '', '', 'deleted')`))
 	// The copy has missed this deletion.
 	h.must(h.Store.ExecTx(`insert into retired_events (event, time_zone, chart, drawing) values ('gala-2', '', '', '')`))
+
 	day := time.Date(2099, 5, 1, 20, 0, 0, 0, time.UTC)
 	for want, begins := range map[string]*time.Time{"gala-3": nil, "gala-2-2099-05-01": &day} {
 		for range 2 { // a form may be sent twice
 			settings := &client.Settings{Chart: "club", Currency: "CHF", StartsAt: begins}
-			if key, err := h.PutEvent(t.Context(), "gala", time.UTC, settings); key != want || err != nil {
-				t.Errorf("got %s, %v, want %s", key, err, want)
+			key, err := h.PutEvent(t.Context(), "gala", time.UTC, settings)
+			h.must(err)
+			if key != want {
+				t.Errorf("got %s, want %s", key, want)
 			}
 		}
 	}

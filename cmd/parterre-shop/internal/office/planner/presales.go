@@ -32,6 +32,7 @@ func (p *Planner) ReadPresales(ctx context.Context, event string) (found Presale
 	if err != nil {
 		return found, err
 	}
+
 	var hasQueue bool
 	taken := []string{"open", Blocked}
 	for i := range rooms {
@@ -46,7 +47,11 @@ func (p *Planner) ReadPresales(ctx context.Context, event string) (found Presale
 	if !hasQueue {
 		return found, nil
 	}
+
 	early, err := p.earlyAllotments(ctx, event)
+	if err != nil {
+		return found, err
+	}
 	for _, name := range early {
 		switch {
 		case slices.Contains(taken, name):
@@ -56,7 +61,7 @@ func (p *Planner) ReadPresales(ctx context.Context, event string) (found Presale
 			found.Stopped = append(found.Stopped, name)
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // readRooms returns all rooms of an event. The room of the general sale has no name.

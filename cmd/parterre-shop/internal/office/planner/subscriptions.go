@@ -62,7 +62,14 @@ func (p *Planner) SaveSubscription(
 // is sent again may finish its own subscription.
 func (p *Planner) CheckNewSubscription(ctx context.Context, s *shows.Subscription) error {
 	all, err := shows.Tables{Store: p.Store}.ReadSubscriptions(ctx)
-	coming, listErr := p.Catalog.NotPast(ctx, p.Cluster)
+	if err != nil {
+		return err
+	}
+	coming, err := p.Catalog.NotPast(ctx, p.Cluster)
+	if err != nil {
+		return err
+	}
+
 	was := all.WithID(s.ID())
 	isTaken := was != nil && (was.Name != s.Name || !slices.Equal(was.Events, s.Events) ||
 		was.Percent != s.Percent && was.Percent != shows.UnknownPercent)
@@ -71,10 +78,10 @@ func (p *Planner) CheckNewSubscription(ctx context.Context, s *shows.Subscriptio
 		wouldOwn := func(t client.TicketType) bool { return all.Owner(t.Key) == s }
 		isTaken = isTaken || p.Catalog.IsOwn(e.Key()) && slices.ContainsFunc(e.TicketTypes, wouldOwn)
 	}
-	if err = cmp.Or(err, listErr); err == nil && isTaken {
+	if isTaken {
 		return i18n.NewText("Another subscription or ticket type has this name. Choose another one.").At("name")
 	}
-	return err
+	return nil
 }
 
 // reducedPrice returns what the percentage of a subscription makes of a date's price.

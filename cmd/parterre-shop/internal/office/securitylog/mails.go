@@ -39,9 +39,13 @@ func (l *Log) Queue() *jobs.Queue {
 // send sends a mail. It is the queue's only step.
 func (l *Log) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	found, err := l.notices(ctx, `select mail, content from audit_mails where mail = $1`, t.ID)
-	if len(found) == 0 {
-		return jobs.Next{Step: jobs.Done}, err
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if len(found) == 0 {
+		return jobs.Next{Step: jobs.Done}, nil
+	}
+
 	n := found[0]
 	return l.Post.Deliver(ctx, t, n.ID, n.To, func(context.Context) (*mail.Msg, error) { return l.write(n) })
 }

@@ -135,7 +135,9 @@ func (s *Sessions) user(ctx context.Context, session string) (*User, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	core := s.Cluster.As(token.ID)
+	// Partial result: a key that is refused here comes with its identity, and [Sessions.User] returns its user, too.
 	me, err := s.identify(ctx, core)
 	if me == nil {
 		return nil, err
@@ -273,7 +275,10 @@ func (s *Sessions) renew(ctx context.Context, session string) (*oidc.Token, erro
 
 func (s *Sessions) seal(session string, c *content) ([]byte, error) {
 	text, err := json.Marshal(c)
-	return s.Store.Seal(string(text), "token", session), err
+	if err != nil {
+		return nil, err
+	}
+	return s.Store.Seal(string(text), "token", session), nil
 }
 
 // insert writes a new session, together with further writes.

@@ -64,7 +64,7 @@ func (o *office) user(secret string) *User {
 
 func (o *office) isNobody(secret, why string) {
 	o.t.Helper()
-	if user, err := o.User(o.t.Context(), secret); user != nil || !errors.Is(err, ErrNobody) {
+	if user, err := o.User(o.t.Context(), secret); !errors.Is(err, ErrNobody) || user != nil {
 		o.t.Errorf("%s, and the user is %+v: %v", why, user, err)
 	}
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -43,9 +42,13 @@ func (s *Sessions) NewCode(ctx context.Context, manager *User, event string) (co
 // Code returns the row of a valid code. A code ends when its manager may no longer make one.
 func (s *Sessions) Code(ctx context.Context, code string) (*Steward, error) {
 	codes, err := s.stewards(ctx, `is_code = 1 and secret = $2`, hashOf(code))
-	if len(codes) == 0 {
-		return nil, cmp.Or(err, ErrNoCode)
+	if err != nil {
+		return nil, err
 	}
+	if len(codes) == 0 {
+		return nil, ErrNoCode
+	}
+
 	_, err = s.managerOf(ctx, &codes[0], "gate", "planner")
 	if errors.Is(err, ErrNobody) {
 		return nil, ErrNoCode
@@ -99,14 +102,19 @@ func (s *Sessions) EndPhone(event, id string) error {
 func (s *Sessions) steward(ctx context.Context, id string) (*User, error) {
 	const gate = "gate"
 	phones, err := s.stewards(ctx, `is_code = 0 and secret = $2`, id)
-	if len(phones) == 0 {
-		return nil, cmp.Or(err, ErrNobody)
+	if err != nil {
+		return nil, err
 	}
+	if len(phones) == 0 {
+		return nil, ErrNobody
+	}
+
 	phone := phones[0]
 	manager, err := s.managerOf(ctx, &phone, gate)
 	if err != nil {
 		return nil, err
 	}
+
 	rights := client.KeySettings{Roles: []string{gate}, Events: []string{phone.Event}}
 	return &User{Me: &client.Key{Key: phone.Name, KeySettings: rights}, Core: manager.Core, session: id}, nil
 }

@@ -14,6 +14,10 @@ import (
 // leaves the server.
 func (h *House) BackupWarnings(ctx context.Context) (warnings []*i18n.Text, _ error) {
 	isOverdue, err := h.Post.Store.IsBackupOverdue(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	if isOverdue {
 		warnings = append(warnings,
 			i18n.NewText("The nightly backup has failed or stopped. Tell the person who runs your server."))
@@ -25,7 +29,7 @@ func (h *House) BackupWarnings(ctx context.Context) (warnings []*i18n.Text, _ er
 	if warning := h.copyWarning(); warning != nil {
 		warnings = append(warnings, warning)
 	}
-	return warnings, err
+	return warnings, nil
 }
 
 // ExpectsCopies reports whether this shop knows when a copy leaves its server.

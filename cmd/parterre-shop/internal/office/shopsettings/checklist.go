@@ -58,8 +58,12 @@ func (h *House) Checklist(ctx context.Context) ([]Step, error) {
 	if !h.IsClosed {
 		return steps, nil
 	}
+
 	event, err := h.eventStep(ctx)
-	return append(steps, event), err
+	if err != nil {
+		return nil, err
+	}
+	return append(steps, event), nil
 }
 
 // Open opens a closed shop, if all steps are done.
@@ -194,9 +198,14 @@ func (h *House) eventStep(ctx context.Context) (Step, error) {
 		Name: "Your first event", Path: "/staff/new-event", Button: "Create an event",
 		Text: i18n.NewText("It needs a name, a date, a number of places and a price"),
 	}
+
 	events, err := h.comingEvents(ctx)
+	if err != nil {
+		return step, err
+	}
 	for _, e := range slices.DeleteFunc(events, (*catalog.Event).IsCancelled) {
-		step.Path, step.Button = "/staff/events/"+e.Key(), "Open the event"
+		step.Path = "/staff/events/" + e.Key()
+		step.Button = "Open the event"
 		switch {
 		case e.OnSale():
 			return step.doneIf(true, i18n.NewText("%s goes on sale with the shop", e.Title())), nil
@@ -206,5 +215,5 @@ func (h *House) eventStep(ctx context.Context) (Step, error) {
 			step.Text = i18n.NewText("%s is not on sale yet", e.Title())
 		}
 	}
-	return step, err
+	return step, nil
 }

@@ -75,13 +75,17 @@ func (h *House) Connect(ctx context.Context, c *securitylog.Change, s *Saved, ke
 func (h *House) shopToCheck(ctx context.Context) (pay.Shop, error) {
 	shop := pay.Shop{URL: h.Post.Tickets.URL}
 	events, err := h.comingEvents(ctx)
+	if err != nil {
+		return shop, err
+	}
+
 	for _, e := range catalog.SortByDate(events) {
 		if e.Currency != "" && !e.IsCancelled() {
 			shop.Currencies = []string{e.Currency}
 			break
 		}
 	}
-	return shop, err
+	return shop, nil
 }
 
 // TurnPaymentsOff saves that the shop takes no money online. Stripe's key stays.
@@ -132,5 +136,8 @@ func keysOf(events []*catalog.Event) (keys []string) {
 // comingEvents returns the events that are not past, without add-ons, donations and gift cards.
 func (h *House) comingEvents(ctx context.Context) ([]*catalog.Event, error) {
 	events, err := h.Post.Tickets.Catalog.NotPast(ctx, h.Post.Tickets.Sale.Core)
-	return slices.DeleteFunc(events, func(e *catalog.Event) bool { return e.Kind.IsNoEvent() }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(events, func(e *catalog.Event) bool { return e.Kind.IsNoEvent() }), nil
 }

@@ -98,9 +98,14 @@ func (s *People) inviteWithNewKey(ctx context.Context, c *securitylog.Change, p 
 
 // findOrAdd returns the person with an address. A new person has no key yet.
 func (s *People) findOrAdd(ctx context.Context, d Details) (*Person, error) {
-	if p, err := s.byMail(ctx, d.Mail); p != nil || err != nil {
-		return p, err
+	known, err := s.byMail(ctx, d.Mail)
+	if err != nil {
+		return nil, err
 	}
+	if known != nil {
+		return known, nil
+	}
+
 	// The cluster's logs cannot be erased, so the key's name tells of nobody.
 	p := &Person{ID: "staff-" + strings.ToLower(rand.Text()[:16]), Name: d.Name, Mail: d.Mail}
 	return p, s.Store.Tx(s.insert(p))

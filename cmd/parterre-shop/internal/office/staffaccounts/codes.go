@@ -1,7 +1,6 @@
 package staffaccounts
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
@@ -36,16 +35,26 @@ func (s *People) AskForMail(ctx context.Context, address, to, language string, f
 	if err := s.admitRequest(from); err != nil {
 		return err
 	}
+
 	defer answerLate(ctx, time.Now())
 	p, err := s.byMail(ctx, address)
-	if p == nil || !s.HasMail() {
+	if err != nil {
 		return err
 	}
-	const recent = `select count(*) from staff_links where person = $1 and kind = 'sign-in' and created > $2`
-	sent, since := 0, jobs.Now()-signInTime.Milliseconds()
-	if err := s.Store.QueryRowContext(ctx, recent, p.ID, since).Scan(&sent); err != nil || sent >= maxMails {
-		return err // a flood causes no writes
+	if p == nil || !s.HasMail() {
+		return nil
 	}
+
+	const recent = `select count(*) from staff_links where person = $1 and kind = 'sign-in' and created > $2`
+	since := jobs.Now() - signInTime.Milliseconds()
+	var sent int
+	if err := s.Store.QueryRowContext(ctx, recent, p.ID, since).Scan(&sent); err != nil {
+		return err
+	}
+	if sent >= maxMails {
+		return nil // a flood causes no writes
+	}
+
 	code, err := rand.Int(rand.Reader, big.NewInt(1e8))
 	if err != nil {
 		return err
@@ -76,22 +85,35 @@ func (s *People) UseCode(ctx context.Context, address, code string) (string, err
 	if !eightDigits.MatchString(code) {
 		return "", i18n.NewText("Type the 8 digits from the email.").At("code")
 	}
+
 	defer answerLate(ctx, time.Now())
 	p, err := s.byMail(ctx, address)
+	if err != nil {
+		return "", err
+	}
 	if p == nil {
-		return "", cmp.Or(err, errWrongCode)
+		return "", errWrongCode
 	}
+
 	l, err := s.guess(ctx, p, code)
+	if err != nil {
+		return "", err
+	}
 	if l == nil {
-		return "", cmp.Or(err, errWrongCode)
+		return "", errWrongCode
 	}
+
 	hasExpired, err := s.hasExpired(ctx, p)
-	if err != nil || hasExpired {
-		return "", cmp.Or(err, errWrongCode)
+	if err != nil {
+		return "", err
 	}
+	if hasExpired {
+		return "", errWrongCode
+	}
+
 	secret, err := s.begin(ctx, p, session.ByCode, "", l.spend())
 	if errors.Is(err, ErrGone) {
-		err = errWrongCode
+		return "", errWrongCode
 	}
 	return secret, err
 }
@@ -108,7 +130,12 @@ func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, erro
 	if wrong >= maxDailyGuesses {
 		return nil, nil
 	}
+
 	links, err := s.links(ctx, `kind = 'sign-in' and person = $2`, p.ID)
+	if err != nil {
+		return nil, err
+	}
+
 	daily := 1 // the try counts once towards the daily limit, however many mails are open
 	for _, l := range links {
 		isCounted, err := s.Store.ChangeTx(`update staff_links set guesses = guesses + 1, daily_guesses = daily_guesses + $3
@@ -124,5 +151,5 @@ func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, erro
 			return l, nil
 		}
 	}
-	return nil, err
+	return nil, nil
 }

@@ -1,7 +1,6 @@
 package staffaccounts
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -39,8 +38,11 @@ func endLinksFrom(sender string) func(*sql.Tx) error {
 // InvitationOf returns the link of a person's open invitation, if this admin has made it; "" = there is none.
 func (s *People) InvitationOf(ctx context.Context, admin *session.User, p *Person) (string, error) {
 	l, err := s.openInvitation(ctx, p)
-	if l == nil || l.sender != admin.Me.Key || p.Key == nil {
+	if err != nil {
 		return "", err
+	}
+	if l == nil || l.sender != admin.Me.Key || p.Key == nil {
+		return "", nil
 	}
 	return l.address(s.Post.Tickets.URL), nil
 }
@@ -48,9 +50,13 @@ func (s *People) InvitationOf(ctx context.Context, admin *session.User, p *Perso
 // openInvitation returns a person's unused invitation, if its sender is still an admin; nil = there is none.
 func (s *People) openInvitation(ctx context.Context, p *Person) (*Link, error) {
 	l, err := first(s.links(ctx, `kind = 'invitation' and person = $2`, p.ID))
-	if l == nil {
+	if err != nil {
 		return nil, err
 	}
+	if l == nil {
+		return nil, nil
+	}
+
 	err = s.checkSender(ctx, l)
 	if session.IsRefused(err) {
 		return nil, nil
@@ -66,8 +72,12 @@ func (s *People) hasExpired(ctx context.Context, p *Person) (bool, error) {
 	if p.Seen != 0 {
 		return false, nil
 	}
+
 	l, err := s.openInvitation(ctx, p)
-	return l == nil, err
+	if err != nil {
+		return false, err
+	}
+	return l == nil, nil
 }
 
 // checkInvitation returns session.ErrNobody for a link that rests on an ended invitation. That includes the sign-in
@@ -105,11 +115,15 @@ func (s *People) checkSenderByName(ctx context.Context, sender string) error {
 	}
 	if admin == nil {
 		p, err := s.byID(ctx, sender)
+		if err != nil {
+			return err
+		}
 		if p != nil {
 			return session.ErrNobody
 		}
-		return err
+		return nil
 	}
+
 	keys, err := s.Sessions.Cluster.As(admin.secret).Keys(ctx)
 	if err != nil {
 		return err
@@ -133,17 +147,25 @@ func (s *People) MayInviteAgain(ctx context.Context, p *Person) (bool, error) {
 	if p.Seen == 0 || s.IsMailDown(ctx) {
 		return true, nil
 	}
+
 	refusal, err := s.Post.Refusal(ctx, p.Mail)
-	return refusal != nil, err
+	if err != nil {
+		return false, err
+	}
+	return refusal != nil, nil
 }
 
 // InviteAgain replaces a person's invitation.
 func (s *People) InviteAgain(ctx context.Context, c *securitylog.Change, id string) error {
 	return s.change(ctx, c.User, id, func(ctx context.Context, p *Person) error {
 		may, err := s.MayInviteAgain(ctx, p)
-		if !may {
-			return cmp.Or(err, errNoInvitation)
+		if err != nil {
+			return err
 		}
+		if !may {
+			return errNoInvitation
+		}
+
 		invite := s.invite(newInvitation(c, p))
 		if p.Seen == 0 {
 			return s.Store.Tx(store.InOrder(invite, record(c, p, describeInvitation(p, p.Key.Roles)...)))

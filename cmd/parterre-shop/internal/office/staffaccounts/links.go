@@ -1,7 +1,6 @@
 package staffaccounts
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -105,17 +104,25 @@ func (s *People) Open(ctx context.Context, token string) (*Link, error) {
 
 func (s *People) open(ctx context.Context, id string) (*Link, error) {
 	l, err := first(s.links(ctx, `link = $2`, id))
-	if l == nil {
-		return nil, cmp.Or(err, ErrGone)
+	if err != nil {
+		return nil, err
 	}
+	if l == nil {
+		return nil, ErrGone
+	}
+
 	secret := l.Secret
 	if l.Kind != FirstRun {
 		l.Person, err = s.byID(ctx, l.person)
+		if err != nil {
+			return nil, err
+		}
 		if l.Person == nil {
-			return nil, cmp.Or(err, ErrGone)
+			return nil, ErrGone
 		}
 		secret = l.Person.secret
 	}
+
 	if _, err = s.Sessions.UserOf(ctx, secret); err == nil {
 		err = s.checkInvitation(ctx, l)
 	}

@@ -32,6 +32,10 @@ func (s *People) BeginChange(
 // Managers returns the people who get a mail about each change: see [session.Sessions.IsManager].
 func (s *People) Managers(ctx context.Context) (managers []*Person, err error) {
 	all, err := s.withManagersKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, p := range all {
 		hasExpired, err := s.hasExpired(ctx, p)
 		if err != nil {
@@ -41,13 +45,17 @@ func (s *People) Managers(ctx context.Context) (managers []*Person, err error) {
 			managers = append(managers, p)
 		}
 	}
-	return managers, err
+	return managers, nil
 }
 
 // withManagersKey works like Managers, but includes people whose invitation has ended. It asks the cluster with each
 // person's own key, since only an admin may list keys.
 func (s *People) withManagersKey(ctx context.Context) (found []*Person, err error) {
 	all, err := s.read(ctx, `true`)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, p := range all {
 		user, err := s.Sessions.UserOf(ctx, p.secret)
 		switch {
@@ -58,7 +66,7 @@ func (s *People) withManagersKey(ctx context.Context) (found []*Person, err erro
 			found = append(found, p)
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // record returns the write that records a change of a person's access.

@@ -64,9 +64,13 @@ func (o *owner) WebAuthnCredentials() (all []webauthn.Credential) {
 
 func (s *People) owner(ctx context.Context, person string) (*owner, error) {
 	p, err := s.byID(ctx, person)
-	if p == nil {
-		return nil, cmp.Or[error](err, errNoPerson)
+	if err != nil {
+		return nil, err
 	}
+	if p == nil {
+		return nil, errNoPerson
+	}
+
 	passkeys, err := s.Passkeys(ctx, person)
 	return &owner{p, passkeys}, err
 }
@@ -108,7 +112,10 @@ func (s *People) party() (*webauthn.WebAuthn, error) {
 // challenge seals the state of a challenge for a person; "" = it is for signing in.
 func (s *People) challenge(person string, options any, state *webauthn.SessionData) (*Challenge, error) {
 	sealed, err := s.Store.SealJSON(state, "challenge", person)
-	return &Challenge{options, base64.RawURLEncoding.EncodeToString(sealed)}, err
+	if err != nil {
+		return nil, err
+	}
+	return &Challenge{options, base64.RawURLEncoding.EncodeToString(sealed)}, nil
 }
 
 // resume reads the state that challenge has sealed.
@@ -248,12 +255,17 @@ func (s *People) UsePasskey(ctx context.Context, sealed, answer string) (string,
 	if err != nil {
 		return "", err
 	}
+
 	allowSyncing(&passkey.Credential, parsed.Response.AuthenticatorData.Flags)
 	credential, err := party.ValidateDiscoverableLogin(func(_, _ []byte) (webauthn.User, error) { return o, nil },
 		state, parsed)
-	if err != nil || credential.Authenticator.CloneWarning {
-		return "", s.refusePasskey(o.ID, cmp.Or(err, errCloned))
+	if err != nil {
+		return "", s.refusePasskey(o.ID, err)
 	}
+	if credential.Authenticator.CloneWarning {
+		return "", s.refusePasskey(o.ID, errCloned)
+	}
+
 	content, err := s.Store.SealJSON(&passkeyContent{passkey.Name, *credential}, "passkey", passkey.ID)
 	if err != nil {
 		return "", err
@@ -262,7 +274,7 @@ func (s *People) UsePasskey(ctx context.Context, sealed, answer string) (string,
 		passkey.ID, content, state.Expires.Add(-challengeTime).UnixMilli())
 	secret, err := s.begin(ctx, o.Person, session.ByPasskey, "", spend)
 	if errors.Is(err, ErrGone) {
-		err = errPasskey
+		return "", errPasskey
 	}
 	return secret, err
 }

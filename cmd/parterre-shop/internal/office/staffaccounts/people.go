@@ -116,8 +116,11 @@ func (s *People) Count(ctx context.Context) (count int, err error) {
 // NameOf returns the name of a key's person, also of a removed one. It returns the key's name if it has no person.
 func (s *People) NameOf(ctx context.Context, key string) (string, error) {
 	names, err := s.Store.UnsealAll(ctx, "staff name", `select person, name from staff_people where person = $1`, key)
-	if len(names) == 0 {
+	if err != nil {
 		return key, err
+	}
+	if len(names) == 0 {
+		return key, nil
 	}
 	return names[0].Text, nil
 }
@@ -134,7 +137,11 @@ func (s *People) List(ctx context.Context, admin *session.User) (all []*Person, 
 			return nil, nil, err
 		}
 	}
+
 	keys, err := admin.Core.Keys(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
 	for i := range keys {
 		if p := byKey[keys[i].Key]; p != nil {
 			p.take(&keys[i])
@@ -142,18 +149,23 @@ func (s *People) List(ctx context.Context, admin *session.User) (all []*Person, 
 			others = append(others, keys[i])
 		}
 	}
+
 	slices.SortFunc(all, func(a, b *Person) int {
 		return cmp.Or(cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.ID, b.ID))
 	})
-	return all, others, err
+	return all, others, nil
 }
 
 // Read returns a person with the key.
 func (s *People) Read(ctx context.Context, admin *session.User, id string) (*Person, error) {
 	p, err := s.byID(ctx, id)
-	if p == nil {
-		return nil, cmp.Or[error](err, errNoPerson)
+	if err != nil {
+		return nil, err
 	}
+	if p == nil {
+		return nil, errNoPerson
+	}
+
 	key, err := admin.Core.Key(ctx, id)
 	if err == nil {
 		p.take(key)
@@ -191,15 +203,23 @@ func (s *People) read(ctx context.Context, condition string, values ...any) (all
 		from staff_people where removed = 0 and `+condition, values...) {
 		p := &Person{}
 		var name, mail, secret []byte
-		err = scan(&p.ID, &name, &mail, &secret, &p.Invited, &p.Seen, &p.SeenBy)
-		unseal := func(sealed []byte, as string) (text string) {
-			if err == nil && len(sealed) > 0 {
-				text, err = s.Store.Unseal(sealed, as, p.ID)
-			}
-			return text
+		if err := scan(&p.ID, &name, &mail, &secret, &p.Invited, &p.Seen, &p.SeenBy); err != nil {
+			return nil, err
 		}
-		p.Name, p.Mail, p.secret = unseal(name, "staff name"), unseal(mail, "staff mail"), unseal(secret, "staff secret")
-		if err != nil {
+
+		unseal := func(sealed []byte, as string) (string, error) {
+			if len(sealed) == 0 {
+				return "", nil
+			}
+			return s.Store.Unseal(sealed, as, p.ID)
+		}
+		if p.Name, err = unseal(name, "staff name"); err != nil {
+			return nil, err
+		}
+		if p.Mail, err = unseal(mail, "staff mail"); err != nil {
+			return nil, err
+		}
+		if p.secret, err = unseal(secret, "staff secret"); err != nil {
 			return nil, err
 		}
 		all = append(all, p)

@@ -36,9 +36,16 @@ func (s *People) CheckProof(ctx context.Context, user *session.User) error {
 // hasPasskey reports whether a user could sign in with a passkey. That includes a user who has pasted a person's key.
 func (s *People) hasPasskey(ctx context.Context, user *session.User) (bool, error) {
 	p, err := s.byID(ctx, user.Me.Key)
-	if p == nil || p.secret != user.Credential || !s.HasPasskeys() {
+	if err != nil {
 		return false, err
 	}
+	if p == nil || p.secret != user.Credential || !s.HasPasskeys() {
+		return false, nil
+	}
+
 	passkeys, err := s.Passkeys(ctx, p.ID)
-	return len(passkeys) > 0, err
+	if err != nil {
+		return false, err
+	}
+	return len(passkeys) > 0, nil
 }
