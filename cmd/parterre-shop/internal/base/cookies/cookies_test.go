@@ -14,18 +14,26 @@ var setsCookie = regexp.MustCompile(
 		`document\.cookie|cookieStore`)
 
 func TestEveryCookieIsOnTheList(t *testing.T) {
-	shop, read := os.DirFS("../../.."), 0
+	shop := os.DirFS("../../..")
+	read := 0
 	err := fs.WalkDir(shop, ".", func(path string, entry fs.DirEntry, err error) error {
-		isCode := strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".js")
-		if err != nil || !isCode || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "base/cookies/") {
+		if err != nil {
 			return err
 		}
+		isCode := strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".js")
+		if !isCode || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "base/cookies/") {
+			return nil
+		}
+
 		code, err := fs.ReadFile(shop, path)
+		if err != nil {
+			return err
+		}
 		read++
 		if setsCookie.Match(code) {
 			t.Errorf("%s makes a cookie of its own with %s: add it to package cookies", path, setsCookie.Find(code))
 		}
-		return err
+		return nil
 	})
 	if err != nil || read < 100 {
 		t.Errorf("%d files were read: %v", read, err)

@@ -43,8 +43,12 @@ func TestTheNameOfATicketTypeMayHaveAPercentSign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	texts, err := i18n.Load(dir)
-	if got := texts.In("de", time.UTC).Type("half"); err != nil || got != "50% seats, 100%s" {
-		t.Error(got, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := texts.In("de", time.UTC).Type("half"); got != "50% seats, 100%s" {
+		t.Error(got)
 	}
 }

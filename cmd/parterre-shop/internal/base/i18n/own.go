@@ -23,12 +23,17 @@ var advice = []string{"access", "directions"}
 // the file pay.txt has the text "pay"; "" = there are none. A text that exists in only one language is used for all
 // languages.
 func Load(dir string) (Texts, error) {
-	own, found := builtIn.texts(), 0
+	own := builtIn.texts()
+	found := 0
 	for lang, texts := range own {
 		if dir == "" {
 			break
 		}
+
 		files, err := filepath.Glob(filepath.Join(dir, lang, "[^.~]*.txt")) // not ._terms.txt, which macOS adds
+		if err != nil {
+			return nil, err
+		}
 		for _, file := range files {
 			err = errors.Join(err, load(texts, file))
 		}
@@ -40,6 +45,7 @@ func Load(dir string) (Texts, error) {
 	if dir != "" && found == 0 {
 		return nil, fmt.Errorf("--texts: %s has no texts, such as %s", dir, filepath.Join(dir, "de", "terms.txt"))
 	}
+
 	spread(own)
 	return own, nil
 }

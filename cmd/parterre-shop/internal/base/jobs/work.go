@@ -189,15 +189,18 @@ func (q *Queue) failed(t *Task, err error) Next {
 }
 
 func (q *Queue) write(t *Task, next *Next, more bool) error {
-	busy, due := 0, new(int64)
+	busy := 0
+	due := new(int64)
 	switch {
 	case more:
-		busy, *due = 1, Now()+lease.Milliseconds()
+		busy = 1
+		*due = Now() + lease.Milliseconds()
 	case t.Step == Done || t.Step == Failed:
 		due = nil
 	default:
 		*due = Now() + next.Wait.Milliseconds()
 	}
+
 	update := next.Update
 	if update == nil {
 		update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
@@ -205,20 +208,26 @@ func (q *Queue) write(t *Task, next *Next, more bool) error {
 				step...)
 		}
 	}
+
 	err := q.Store.Tx(func(tx *sql.Tx) error {
 		mine, err := store.Changed(update(tx, t.ID, t.Step, due, busy, t.Tries, t.Round, t.version))
-		if err != nil || !mine {
-			return cmp.Or(err, errLost)
+		if err != nil {
+			return err
+		}
+		if !mine {
+			return errLost
 		}
 		if next.Write != nil {
-			err = next.Write(tx)
+			return next.Write(tx)
 		}
-		return err
+		return nil
 	})
-	if err == nil {
-		t.version++
+	if err != nil {
+		return err
 	}
-	return err
+
+	t.version++
+	return nil
 }
 
 // Sweep works on every row that is due, until ctx ends: rows that have waited long enough, and rows left behind by a

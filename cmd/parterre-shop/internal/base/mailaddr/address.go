@@ -46,6 +46,7 @@ func Read(text string) (string, error) {
 	if len(text) > maxText {
 		return "", ErrTooLong
 	}
+
 	_, bare := split(clean(text))
 	local, domain, found := strings.Cut(bare, "@")
 	if len(local) > 2 && local[0] == '"' && local[len(local)-1] == '"' {
@@ -54,6 +55,7 @@ func Read(text string) (string, error) {
 	if !found || !localPart.MatchString(local) || strings.ContainsAny(domain, "@ ") {
 		return "", ErrForm
 	}
+
 	ascii, err := domains.ToASCII(domain)
 	if err != nil || !asciiDomain.MatchString(ascii) {
 		return "", ErrDomain
@@ -64,11 +66,15 @@ func Read(text string) (string, error) {
 	if len(local)+len("@")+len(ascii) > maxAddress {
 		return "", ErrTooLong
 	}
+
 	if isASCII(domain) {
 		return local + "@" + ascii, nil
 	}
 	domain, err = domains.ToUnicode(ascii)
-	return local + "@" + domain, err
+	if err != nil {
+		return "", err
+	}
+	return local + "@" + domain, nil
 }
 
 // allowsOddDots reports whether a domain may have addresses such as a..b@ and ab.@, which Japan's mobile networks gave

@@ -31,7 +31,7 @@ func TestAddressesAreReadAsPeoplePasteThem(t *testing.T) {
 		"ab.@ezweb.ne.jp":                {"ab.@ezweb.ne.jp"},
 	} {
 		for _, text := range texts {
-			if got, err := Read(text); got != want || err != nil {
+			if got, err := Read(text); err != nil || got != want {
 				t.Errorf("%q: %q, %v; want %q", text, got, err, want)
 			}
 		}
@@ -68,7 +68,7 @@ func TestAnAddressThatWasReadStaysAndFitsAHeader(t *testing.T) {
 		if err != nil {
 			return
 		}
-		if again, err := Read(read); again != read {
+		if again, err := Read(read); err != nil || again != read {
 			t.Fatalf("%q is read as %q, %v", read, again, err)
 		}
 		sent := ForSending(read)

@@ -81,6 +81,10 @@ func keepBody(r *http.Request) (body func() io.ReadCloser, repeatable bool, err 
 	if r.Body == nil || !harmless || r.ContentLength < 0 || r.ContentLength > maxRepeatedBytes {
 		return func() io.ReadCloser { return r.Body }, harmless && r.Body == nil, nil
 	}
+
 	kept, err := io.ReadAll(r.Body)
-	return func() io.ReadCloser { return io.NopCloser(bytes.NewReader(kept)) }, true, err
+	if err != nil {
+		return nil, false, err
+	}
+	return func() io.ReadCloser { return io.NopCloser(bytes.NewReader(kept)) }, true, nil
 }

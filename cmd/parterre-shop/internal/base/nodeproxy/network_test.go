@@ -57,7 +57,7 @@ func ask(t *testing.T, shop *httptest.Server, method, path, key, body string) (i
 func TestAWriteWithAKeyGoesOnFromAFrozenNode(t *testing.T) {
 	t.Parallel()
 	shop, _ := frozenAndSound(t)
-	if _, got, err := ask(t, shop, "POST", "/holds?a=1", "k", "{}"); got != "/holds?a=1 k {}" {
+	if _, got, err := ask(t, shop, "POST", "/holds?a=1", "k", "{}"); err != nil || got != "/holds?a=1 k {}" {
 		t.Fatal(got, err)
 	}
 }
@@ -80,7 +80,7 @@ func TestLiveUpdatesOfAFrozenNodeEndAndBeginAtAnother(t *testing.T) {
 	if _, _, err := ask(t, shop, "GET", "/live", "", ""); err != io.ErrUnexpectedEOF {
 		t.Fatal(err)
 	}
-	if _, got, err := ask(t, shop, "GET", "/live", "", ""); got != "/live  " {
+	if _, got, err := ask(t, shop, "GET", "/live", "", ""); err != nil || got != "/live  " {
 		t.Fatal(got, err)
 	}
 }

@@ -16,6 +16,7 @@ func TestEraseDeletesTheSubscriptionsOfAnAddressAndOfItsDevices(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for purchase, mail := range map[string]string{"ann1": "ann", "ann2": "ann", "bob1": "bob"} {
 		exec(`insert into purchases (purchase, step, created, event, request) values ($1, '', 1, 'gala', '')`, purchase)
 		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $3, $4)`,
@@ -35,14 +36,19 @@ func TestEraseDeletesTheSubscriptionsOfAnAddressAndOfItsDevices(t *testing.T) {
 			confirmed) values ($1, $2, 'gala', $3, 'en', 1, $4, $4, 1)`,
 			s.address+"/"+s.purchase, s.topic, s.purchase, db.HashMail(s.address))
 	}
+
 	for mail, want := range map[string]error{"ann": nil, "no buyer": nil, "unknown": ErrUnknown} {
 		if _, err := Erase(t.Context(), db, mail, nil); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", mail, err, want)
 		}
 	}
+
 	left, err := db.Texts(t.Context(), `select subscriber from subscribers`)
+	if err != nil {
+		t.Fatal(err)
+	}
 	slices.Sort(left)
-	if err != nil || !slices.Equal(left, []string{"bob's phone/bob1", "bob/"}) {
-		t.Errorf("the subscriptions %q are left: %v", left, err)
+	if !slices.Equal(left, []string{"bob's phone/bob1", "bob/"}) {
+		t.Errorf("the subscriptions %q are left", left)
 	}
 }

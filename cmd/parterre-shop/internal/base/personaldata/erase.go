@@ -1,7 +1,6 @@
 package personaldata
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -82,43 +81,67 @@ func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, 
 }
 
 // erase removes a person's rows and some texts, and counts the purchases and invoices.
-func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) (err error) {
+func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) error {
 	isKnown := false
-	change := func(statement string, values ...any) {
-		if err == nil {
-			var changed bool
-			changed, err = store.Changed(tx.Exec(statement, values...))
-			isKnown = isKnown || changed
+	change := func(statement string, values ...any) error {
+		changed, err := store.Changed(tx.Exec(statement, values...))
+		if err != nil {
+			return err
+		}
+		isKnown = isKnown || changed
+		return nil
+	}
+
+	for _, order := range p.orders { // the order leaves its address, and gets the hash of a buyer without one
+		err := change(`update people set mail_hash = $2 where purchase = $1`, order, keys.HashMail(order))
+		if err != nil {
+			return err
 		}
 	}
-	for _, order := range p.orders { // the order leaves its address, and gets the hash of a buyer without one
-		change(`update people set mail_hash = $2 where purchase = $1`, order, keys.HashMail(order))
-	}
 	for _, id := range p.records { // so does a record
-		change(`update customers set mail_hash = $2 where customer = $1`, id, keys.HashMail(id))
+		err := change(`update customers set mail_hash = $2 where customer = $1`, id, keys.HashMail(id))
+		if err != nil {
+			return err
+		}
 	}
-	erased.Purchases, erased.Invoices = 0, 0 // the transaction may be repeated
+
+	// The transaction may be repeated.
+	erased.Purchases = 0
+	erased.Invoices = 0
 	for _, address := range slices.Concat(p.addresses, p.orders, p.records) {
 		var purchases, invoices int64
 		hash := keys.HashMail(address)
-		err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
-			from people where `+byMail, hash).Scan(&purchases, &invoices))
-		erased.Purchases, erased.Invoices = erased.Purchases+purchases, erased.Invoices+invoices
+		err := tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
+			from people where `+byMail, hash).Scan(&purchases, &invoices)
+		if err != nil {
+			return err
+		}
+		erased.Purchases += purchases
+		erased.Invoices += invoices
+
 		for _, d := range removable {
+			if d.whose == never {
+				continue
+			}
+			owner := hash
 			if d.whose == byMailbox {
-				change(d.remove+` where `+d.whose, keys.HashMail(mailaddr.NarrowMailbox(address)))
-			} else if d.whose != never {
-				change(d.remove+` where `+d.whose, hash)
+				owner = keys.HashMail(mailaddr.NarrowMailbox(address))
+			}
+			if err := change(d.remove+` where `+d.whose, owner); err != nil {
+				return err
 			}
 		}
 	}
+
 	for _, t := range texts {
-		change(t.of.remove+` where `+t.of.key+` = $1`, t.key)
+		if err := change(t.of.remove+` where `+t.of.key+` = $1`, t.key); err != nil {
+			return err
+		}
 	}
-	if err == nil && !isKnown {
+	if !isKnown {
 		return ErrUnknown
 	}
-	return err
+	return nil
 }
 
 // find reads the addresses and names of a person.
@@ -129,15 +152,22 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 	err := db.QueryRowContext(ctx, `select purchase, name, mail from people where purchase in ($1, $2)`,
 		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail)
 	if err == nil {
-		buyer, nameErr := db.Unseal(name, "name", id)
+		buyer, err := db.Unseal(name, "name", id)
+		if err != nil {
+			return nil, err
+		}
 		address, err := db.Unseal(mail, "mail", id)
+		if err != nil {
+			return nil, err
+		}
 		p = &person{orders: []string{id}, names: []string{buyer}}
 		p.addOtherAddress(address)
-		return p, cmp.Or(nameErr, err)
+		return p, nil
 	}
 	if !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
+
 	if err := p.addRecords(ctx, db, strings.ToUpper(strings.TrimSpace(who)), nil); err != nil {
 		return nil, err
 	}

@@ -33,9 +33,12 @@ func (b books) exec(statement string, values ...any) {
 func (b books) has(query, want string) {
 	b.t.Helper()
 	got, err := b.Texts(b.t.Context(), query)
+	if err != nil {
+		b.t.Fatalf("%s: %v", query, err)
+	}
 	slices.Sort(got)
-	if err != nil || strings.Join(got, " ") != want {
-		b.t.Errorf("%s: %v %v, want %s", query, got, err, want)
+	if strings.Join(got, " ") != want {
+		b.t.Errorf("%s: %v, want %s", query, got, want)
 	}
 }
 
@@ -119,6 +122,7 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 	b.has(`select given from consents`, "2")
 	b.has(`select sighting from sightings where words is not null`, "other")
 	b.has(`select report from bank_reports`, "")
+
 	const texts = `select 'note-' || action from staff_actions where length(why) > 0
 		union all select 'transfer-' || transfer from transfers where about is not null
 		union all select id from money_cases where note is not null
@@ -131,9 +135,15 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 		}
 	}
 	b.has(texts, "note-other payment-other transfer-other")
-	if open, err := (bankimport.Import{Sale: &sale.Sale{Store: b.Store}}).Listed(t.Context(), 0, 10); len(open) != 3 {
-		t.Errorf("the money of the transfers must stay: %v %v", open, err)
+
+	open, err := bankimport.Import{Sale: &sale.Sale{Store: b.Store}}.Listed(t.Context(), 0, 10)
+	if err != nil {
+		t.Fatal(err)
 	}
+	if len(open) != 3 {
+		t.Errorf("the money of the transfers must stay: %v", open)
+	}
+
 	for _, who := range []string{"Anna@buyer.test", "GIFT", "transfers/name", "Anna Meier", ""} {
 		if _, err := personaldata.Erase(t.Context(), b.Store, who, nameindex.HasName); !errors.Is(err, personaldata.ErrUnknown) {
 			t.Errorf("%q: %v", who, err)

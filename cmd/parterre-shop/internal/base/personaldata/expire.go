@@ -39,8 +39,14 @@ func (d *data) expire(ctx context.Context, db *store.Store, before int64) error 
 
 // ExpireAnswers deletes the answers and the imported barcodes of the events that isOver names.
 func ExpireAnswers(ctx context.Context, db *store.Store, isOver func(event string) (bool, error)) error {
-	events, failed := db.Texts(ctx, `select event from answers union select event from brought_codes`)
+	events, err := db.Texts(ctx, `select event from answers union select event from brought_codes`)
+	if err != nil {
+		return err
+	}
+
+	var failed error
 	for _, event := range events {
+		// Partial result: a deleted event is over, and comes with the error that the cluster does not know it.
 		is, err := isOver(event)
 		if is {
 			err = db.Background(ctx, store.InOrder(

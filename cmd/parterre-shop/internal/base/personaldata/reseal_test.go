@@ -21,6 +21,10 @@ const notSealed = "codes.mail_hash consents.mail_hash letter_mails.mail_hash peo
 func TestEverySealedColumnIsListed(t *testing.T) {
 	columns, err := storetest.Open(t, storetest.File(t)).Texts(t.Context(), `select m.name || '.' || c.name
 		from sqlite_master m, pragma_table_info(m.name) c where m.type = 'table' and lower(c.type) = 'bytea'`)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	listed := strings.Fields(notSealed)
 	for _, c := range store.SealedColumns {
 		listed = append(listed, c.Table+"."+c.Column)
@@ -30,8 +34,8 @@ func TestEverySealedColumnIsListed(t *testing.T) {
 			t.Errorf("%s is new: add it to store.SealedColumns, or else to notSealed", column)
 		}
 	}
-	if err != nil || len(listed) != len(columns) {
-		t.Errorf("%d columns are listed, and %d exist: %v", len(listed), len(columns), err)
+	if len(listed) != len(columns) {
+		t.Errorf("%d columns are listed, and %d exist", len(listed), len(columns))
 	}
 }
 
@@ -63,9 +67,14 @@ func TestResealingGoesOnAfterADamagedValue(t *testing.T) {
 	if err := db.ExecTx(`update greetings set words = $1 where greeting = '007'`, []byte{0, 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []int{rows - 1, 0} {
-		if count, err := Reseal(t.Context(), db); count != want || err == nil || !strings.Contains(err.Error(), `"007"`) {
-			t.Errorf("%d were resealed, want %d: %v", count, want, err)
+		count, err := Reseal(t.Context(), db)
+		if err == nil || !strings.Contains(err.Error(), `"007"`) {
+			t.Errorf("the damaged value is not reported: %v", err)
+		}
+		if count != want {
+			t.Errorf("%d were resealed, want %d", count, want)
 		}
 	}
 }

@@ -21,14 +21,21 @@ func CheckNotEmptied(ctx context.Context, from Source, backups []string) error {
 	if len(backups) == 0 {
 		return nil
 	}
+
 	db, err := from.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	if has, err := hasPurchases(ctx, db); has || err != nil {
+
+	has, err := hasPurchases(ctx, db)
+	if err != nil {
 		return err
 	}
+	if has {
+		return nil
+	}
+
 	for _, file := range backups {
 		if info, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) || err == nil && info.IsDir() {
 			continue

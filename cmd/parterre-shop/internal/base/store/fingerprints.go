@@ -34,6 +34,10 @@ func readOwner(ctx context.Context, db *sql.DB, onPostgres bool) (o *owner, err 
 	}
 	o = &owner{db: db}
 	o.columns, err = All(RowsIn(ctx, db, query), func(column *string) []any { return []any{column} })
+	if err != nil {
+		return nil, err
+	}
+
 	switch {
 	case slices.Contains(o.columns, "shop.fingerprints"):
 		err = db.QueryRowContext(ctx, `select name, fingerprints from shop`).Scan(&o.name, &o.fingerprints)

@@ -38,5 +38,8 @@ func (s *Store) BackupAge(ctx context.Context) (time.Duration, error) {
 // IsBackupOverdue reports whether a nightly backup is missing.
 func (s *Store) IsBackupOverdue(ctx context.Context) (bool, error) {
 	age, err := s.BackupAge(ctx)
-	return age > nightlyPatience, err
+	if err != nil {
+		return false, err
+	}
+	return age > nightlyPatience, nil
 }

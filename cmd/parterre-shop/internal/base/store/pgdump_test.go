@@ -16,9 +16,12 @@ func TestPgDumpGetsTheShopsConnection(t *testing.T) {
 			`options='-c a=\'b\'' default_query_exec_mode=cache_statement`,
 	} {
 		got, err := libpqVariables(database)
+		if err != nil {
+			t.Fatalf("%s: %v", database, err)
+		}
 		slices.Sort(got)
-		if err != nil || !slices.Equal(got, want) {
-			t.Errorf("%s gives %q: %v", database, got, err)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s gives %q", database, got)
 		}
 	}
 }

@@ -65,7 +65,10 @@ func SealedAs(table, column string) string {
 // SealJSON works like [Keys.Seal] for a value that JSON can hold.
 func (k *Keys) SealJSON(value any, as, row string) ([]byte, error) {
 	text, err := json.Marshal(value)
-	return k.Seal(string(text), as, row), err
+	if err != nil {
+		return nil, err
+	}
+	return k.Seal(string(text), as, row), nil
 }
 
 // UnsealJSON reads a value that [Keys.SealJSON] has sealed.

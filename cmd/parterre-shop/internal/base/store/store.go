@@ -295,7 +295,10 @@ func Changed(result sql.Result, err error) (bool, error) {
 		return false, err
 	}
 	rows, err := result.RowsAffected()
-	return rows > 0, err
+	if err != nil {
+		return false, err
+	}
+	return rows > 0, nil
 }
 
 // Contains returns SQL that reports whether a text has a part. Unlike like, it knows no wildcards, and tells capitals

@@ -30,9 +30,13 @@ type Entry struct {
 // Listed returns a page of the transfers that nobody has booked, the newest first.
 func (im Import) Listed(ctx context.Context, skip, limit int) (list []Entry, err error) {
 	all, err := im.openTransfers(ctx, `order by at desc, transfer limit $1 offset $2`, limit, skip)
-	if len(all) == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if len(all) == 0 {
+		return nil, nil
+	}
+
 	proposer, err := im.newProposer(ctx)
 	if err != nil {
 		return nil, err
@@ -62,7 +66,10 @@ func (t *transfer) needsCare() bool {
 // NeedsCare reports whether a transfer is listed, and one click must not book it. A later file can make it so.
 func (im Import) NeedsCare(ctx context.Context, id string) (bool, error) {
 	open, err := im.openTransfers(ctx, `and transfer = $1`, id)
-	return slices.ContainsFunc(open, (*transfer).needsCare), err
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(open, (*transfer).needsCare), nil
 }
 
 // ErrNoInvoice says that staff have named an invoice that does not exist, or has another currency than the transfer.
@@ -113,7 +120,11 @@ func amountIn(amount int64, own, currency string) (int64, bool) {
 // TypedPurchases returns the purchases of the invoices that staff have typed. There is at least one.
 func (im Import) TypedPurchases(ctx context.Context, typed string) (purchases []*sale.Purchase, err error) {
 	named, hasOthers, err := im.invoicesIn(ctx, typed)
-	if len(named) == 0 && !hasOthers && err == nil {
+	if err != nil {
+		return nil, err
+	}
+
+	if len(named) == 0 && !hasOthers {
 		for number := range strings.FieldsFuncSeq(typed, func(r rune) bool {
 			return unicode.IsSpace(r) || strings.ContainsRune(",;+&#", r)
 		}) {
@@ -127,15 +138,21 @@ func (im Import) TypedPurchases(ctx context.Context, typed string) (purchases []
 			named = append(named, invoice{number: key})
 		}
 	}
-	for i := 0; i < len(named) && err == nil; i++ {
-		var p *sale.Purchase
-		p, err = im.Sale.FindByInvoice(ctx, named[i].number)
+
+	for _, i := range named {
+		p, err := im.Sale.FindByInvoice(ctx, i.number)
+		if errors.Is(err, sale.ErrNotFound) {
+			return nil, ErrNoInvoice
+		}
+		if err != nil {
+			return nil, err
+		}
 		purchases = append(purchases, p)
 	}
-	if errors.Is(err, sale.ErrNotFound) || err == nil && (hasOthers || len(named) == 0) {
-		err = ErrNoInvoice
+	if hasOthers || len(named) == 0 {
+		return nil, ErrNoInvoice
 	}
-	return purchases, err
+	return purchases, nil
 }
 
 // SetAside takes transfers off the list that are for no invoice, and forgets their payers.

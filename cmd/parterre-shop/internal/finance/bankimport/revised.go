@@ -38,11 +38,15 @@ func (r *reading) doubtReread(ctx context.Context, one *row) error {
 	if one.isCopy || s.Cells == "" || s.Size < 0 {
 		return nil
 	}
+
 	booked, err := r.bookedFor(ctx, s.For[0])
+	if err != nil {
+		return err
+	}
 	if slices.ContainsFunc(booked, func(m marks) bool { return m.Cells == s.Cells && m.Print != s.Print }) {
 		one.reason = maybeTwice
 	}
-	return err
+	return nil
 }
 
 // bookedFor returns how earlier files have written the booked credits that name a purchase, on any day.
@@ -50,13 +54,20 @@ func (r *reading) bookedFor(ctx context.Context, purchase string) ([]marks, erro
 	if all, has := r.booked[purchase]; has {
 		return all, nil
 	}
+
 	texts, err := r.Sale.Store.Texts(ctx, `select marks from transfer_purchases n cross join transfers t
 		cross join sightings s where n.purchase = $1 and t.transfer = n.transfer and state = 'booked' and amount > 0
 		and s.transfer = t.transfer`, purchase)
+	if err != nil {
+		return nil, err
+	}
+
 	all := make([]marks, len(texts))
-	for i := 0; i < len(texts) && err == nil; i++ {
-		err = json.Unmarshal([]byte(texts[i]), &all[i])
+	for i, text := range texts {
+		if err := json.Unmarshal([]byte(text), &all[i]); err != nil {
+			return nil, err
+		}
 	}
 	r.booked[purchase] = all
-	return all, err
+	return all, nil
 }

@@ -1,7 +1,6 @@
 package bankimport
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -125,10 +124,15 @@ func (t *transfer) decide(tx *sql.Tx, state string, why reason) error {
 	wasOpen, err := store.Changed(tx.Exec(`update transfers set state = $2, reason = $3, amount = $4, currency = $5,
 		about = case when $2 = 'open' then about end where transfer = $1 and state = 'open'`,
 		t.id, state, string(why), t.amount, t.currency))
-	if err != nil || !wasOpen {
-		return cmp.Or(err, ErrGone)
+	if err != nil {
+		return err
 	}
-	t.state, t.reason = state, why
+	if !wasOpen {
+		return ErrGone
+	}
+
+	t.state = state
+	t.reason = why
 	if state != stateOpen && t.amount < 0 {
 		for _, purchase := range t.purchases {
 			err = errors.Join(err, sale.SettleAgain(tx, purchase)) // its tickets may have waited for this

@@ -167,22 +167,30 @@ func (c *comparing) readOrders(ctx context.Context) error {
 			err = c.readCore(ctx, e.Event)
 		}
 		if err == nil {
-			isListed[e.Event], err = true, c.readBooks(ctx, e.Event)
+			isListed[e.Event] = true
+			err = c.readBooks(ctx, e.Event)
 		}
 		if err != nil && client.CodeOf(err) != client.CodeUnknownEvent { // else it was deleted a moment ago
 			return err
 		}
 	}
+
 	old, err := c.Store.Texts(ctx, `select event from events e where (state = 'deleted' or starts_at < $2)
 		and (select 1 from orders o where o.event = e.event and o.confirmed_at >= $1 limit 1) = 1`,
 		c.since.UTC(), time.Now().AddDate(0, 0, -catalog.KeptDays).UTC())
+	if err != nil {
+		return err
+	}
 	for _, event := range old {
-		if err == nil && !isListed[event] {
-			c.deleted[event] = true
-			err = c.readBooks(ctx, event)
+		if isListed[event] {
+			continue
+		}
+		c.deleted[event] = true
+		if err := c.readBooks(ctx, event); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // readBooks reads an event's orders from the books.

@@ -18,9 +18,14 @@ import (
 // inBooks returns a query for the same days, as the books have them. Each report from the journal begins with it.
 func (b *Books) inBooks(ctx context.Context, q *Query) (*Query, error) {
 	days, err := journal.ReadCalendar(ctx, b.Store, b.Zone)
+	if err != nil {
+		return nil, err
+	}
+
 	own := *q
-	own.From, own.Until, own.days = days.Bound(q.From), days.Bound(q.Until), days
-	return &own, err
+	own.From, own.Until = days.Bound(q.From), days.Bound(q.Until)
+	own.days = days
+	return &own, nil
 }
 
 // dayOf returns the day on which a time in milliseconds counts in the books.
@@ -213,8 +218,12 @@ func (b *Books) LastClosedDay(ctx context.Context) (string, error) {
 	if until == 0 {
 		return "", nil
 	}
+
 	days, err := journal.ReadCalendar(ctx, b.Store, b.Zone)
-	return Day(days.Day(until - 1)).String(), err
+	if err != nil {
+		return "", err
+	}
+	return Day(days.Day(until - 1)).String(), nil
 }
 
 // NameEvents replaces a table's keys of events by their names, for a page. Closed days keep the keys, since an event
@@ -223,13 +232,17 @@ func (b *Books) NameEvents(ctx context.Context, t *Table) error {
 	if t.eventKeys == 0 {
 		return nil
 	}
+
 	closed, err := b.LastClosedDay(ctx)
+	if err != nil {
+		return err
+	}
 	for _, row := range t.Rows {
 		if key, isKey := row.Cells[t.eventKeys].(string); isKey && row.Text(row.Cells[0]) > closed {
 			row.Cells[t.eventKeys] = b.Names.Event(key)
 		}
 	}
-	return err
+	return nil
 }
 
 // AccountNumbers returns the house's numbers for accounts as staff have typed them.

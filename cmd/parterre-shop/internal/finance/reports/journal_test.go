@@ -227,8 +227,13 @@ func TestFaultyAccountNumbersAreRefusedWithTheirLine(t *testing.T) {
 			t.Errorf("%q: %v", line, refusal)
 		}
 	}
-	if text, err := h.AccountNumbers(t.Context()); text != "" || err != nil {
-		t.Errorf("%q was saved: %v", text, err)
+
+	text, err := h.AccountNumbers(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text != "" {
+		t.Errorf("%q was saved", text)
 	}
 }
 

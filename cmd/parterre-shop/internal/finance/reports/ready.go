@@ -26,16 +26,24 @@ func (b *Books) takings(ctx context.Context, q *Query, by ...*Dimension) (all []
 	lines, err := b.sum(ctx, q, []string{
 		"tickets_sold", "prices", "fees", "tickets_returned", "prices_returned", "fees_returned",
 	}, by...)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, l := range lines {
 		s := l.sums
 		all = append(all, takings{l.cells, l.currency, s[0], s[1], s[2], s[3], s[4], s[5]})
 	}
-	return all, err
+	return all, nil
 }
 
 // Sales returns the takings of each day. A refund counts on the day when it is made, so a closed day never changes.
 func (b *Books) Sales(ctx context.Context, q *Query) (*Table, error) {
 	lines, err := b.takings(ctx, q, dimension("day"))
+	if err != nil {
+		return nil, err
+	}
+
 	t := &Table{
 		Columns: labels("Day", "Takings", "Tickets sold", "Prices", "Fees", "Tickets returned", "Given back"), Drawn: 1,
 	}
@@ -45,7 +53,8 @@ func (b *Books) Sales(ctx context.Context, q *Query) (*Table, error) {
 			s.cells[0], s.total(), s.sold, Money(s.prices), Money(s.fees), s.returned, s.givenBack(),
 		}})
 	}
-	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteImported(ctx, q, t))
+
+	return t, errors.Join(b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteImported(ctx, q, t))
 }
 
 // noteImported adds to a table's note how much of its takings the old system has taken.
@@ -72,6 +81,7 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 	if q.single() {
 		by = []*Dimension{dimension("category"), dimension("type")}
 	}
+
 	t := &Table{}
 	t.note("Fees are what customers paid besides the prices. They stay with the shop.")
 	for _, d := range by {
@@ -79,13 +89,18 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 	}
 	t.Columns = append(t.Columns,
 		labels("Tickets", "Prices", "Fees", "Given back", "Takings", "Owed to the organiser")...)
+
 	lines, err := b.takings(ctx, q, by...)
+	if err != nil {
+		return nil, err
+	}
 	for i := range lines {
 		s := &lines[i]
 		t.Rows = append(t.Rows, Row{s.currency, append(s.cells, s.sold-s.returned, Money(s.prices), Money(s.fees),
 			s.givenBack(), s.total(), Money(s.prices-s.pricesReturned))})
 	}
-	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteChargedBack(ctx, q, t),
+
+	return t, errors.Join(b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteChargedBack(ctx, q, t),
 		b.noteImported(ctx, q, t))
 }
 
@@ -93,6 +108,7 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 	t := &Table{Columns: labels("Event", "Tickets sold", "Returned", "Share", "Prices given back", "Fees given back")}
 	t.note("Tickets that were exchanged or transferred are not among those returned.")
+
 	all := *q
 	all.withGiftCards = true
 	exchanged, err := b.exchanged(ctx, q)
@@ -100,10 +116,16 @@ func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 		return nil, err
 	}
 	lines, err := b.takings(ctx, &all, &Dimension{column: "event", cell: func(key string) any { return key }})
+	if err != nil {
+		return nil, err
+	}
+
 	for i := range lines {
-		s, event := &lines[i], fmt.Sprint(lines[i].cells[0])
+		s := &lines[i]
+		event := fmt.Sprint(s.cells[0])
 		x := exchanged[event]
-		s.returned, s.pricesReturned = s.returned-x.returned, s.pricesReturned-x.pricesReturned
+		s.returned -= x.returned
+		s.pricesReturned -= x.pricesReturned
 		s.feesReturned -= x.feesReturned
 		if s.returned > 0 {
 			t.Rows = append(t.Rows, Row{s.currency, []any{
@@ -112,7 +134,8 @@ func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 			}})
 		}
 	}
-	return t, errors.Join(err, b.noteOwed(ctx, q, t))
+
+	return t, b.noteOwed(ctx, q, t)
 }
 
 // exchanged returns what exchanges have cancelled in the period, by event. The cluster counts that as returned.

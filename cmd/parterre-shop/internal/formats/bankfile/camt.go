@@ -114,11 +114,14 @@ func (c *camtStatement) check(s *Statement) {
 	var openings, closings []int64
 	for _, b := range c.balances {
 		amount, err := b.Amount.minor()
+		if err != nil {
+			continue
+		}
 		if strings.TrimSpace(b.Direction) == "DBIT" {
 			amount = -amount
 		}
 		switch kind := strings.TrimSpace(b.Kind); {
-		case err != nil || terms.Either(c.currency, b.Amount.Currency) == terms.Unclear:
+		case terms.Either(c.currency, b.Amount.Currency) == terms.Unclear:
 		case kind == "OPBD" || kind == "PRCD":
 			openings = append(openings, amount)
 		case kind == "CLBD":
@@ -128,6 +131,7 @@ func (c *camtStatement) check(s *Statement) {
 	if c.isPage || c.currency == terms.Unclear || closings == nil {
 		return
 	}
+
 	explained := closings[len(closings)-1] - c.sum
 	isFiltered := func(opening int64) bool { return opening > explained && !c.hasDebits }
 	if slices.Contains(openings, explained) {

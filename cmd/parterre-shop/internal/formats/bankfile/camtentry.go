@@ -89,23 +89,29 @@ func (e *entry) row() (r Row, err error) {
 	if direction != "CRDT" && direction != "DBIT" {
 		return r, errNoDirection
 	}
+
 	r = Row{Currency: e.Amount.Currency, IsDebit: direction == "DBIT", Names: names(e.Name), Text: joined(e.Text)}
 	r.IsReversal = isTrue(e.Reversal) || strings.TrimSpace(e.Kind) == returned || terms.ReversalText.MatchString(r.Text)
 	if r.Amount, err = e.Amount.minor(); err != nil {
 		return r, err
 	}
+
 	r.ValueDay, _ = camtDay(cmp.Or(e.ValueDay, e.ValueTime))
 	r.Day, err = camtDay(cmp.Or(e.Day, e.Moment))
+	if err != nil {
+		return r, err
+	}
 	if r.Day.IsZero() && e.state() == "BOOK" {
 		r.Day = r.ValueDay // the standard lets a bank leave out the day of the booking
 	}
+
 	switch state := e.state(); {
 	case state == "BOOK" && !r.Day.IsZero():
 		r.State = Booked
 	case state == "BOOK", state == "PDNG", state == "FUTR":
 		r.State = Pending
 	}
-	return r, err
+	return r, nil
 }
 
 func (e *entry) state() string { return strings.TrimSpace(e.State.Plain + e.State.Code) }

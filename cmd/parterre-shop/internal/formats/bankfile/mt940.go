@@ -92,15 +92,21 @@ func (f *File) readFields(text string) (fields []*field, err error) {
 
 func (f *File) readMT940(text string, s *Statement) error {
 	fields, err := f.readFields(text)
-	for len(fields) > 0 && err == nil {
+	if err != nil {
+		return err
+	}
+
+	for len(fields) > 0 {
 		end := 1 + slices.IndexFunc(fields[1:], func(next *field) bool { return next.tag == "20" })
 		if end == 0 {
 			end = len(fields)
 		}
-		err = f.readMessage(fields[:end], s)
+		if err := f.readMessage(fields[:end], s); err != nil {
+			return err
+		}
 		fields = fields[end:]
 	}
-	return err
+	return nil
 }
 
 // message is a statement (MT940), or a report of entries that are not booked yet (MT942).
@@ -158,21 +164,25 @@ func (m *message) read(f *field, s *Statement) error {
 		}
 		m.account = accountOf(text)
 	case "34":
-		m.isReport, m.currency = len(m.balances) == 0, cmp.Or(m.currency, text[:min(len(text), len("CHF"))])
+		m.isReport = len(m.balances) == 0
+		m.currency = cmp.Or(m.currency, text[:min(len(text), len("CHF"))])
 	case "60", "62":
 		parts := swiftBalance.FindStringSubmatch(text)
 		if parts == nil || m.isReport || (f.tag[:2] == "62") != isOpen ||
 			terms.Either(m.currency, parts[2]) == terms.Unclear {
 			return errField
 		}
+
 		m.currency = terms.Either(m.currency, parts[2])
 		balance, err := fixedAmount(parts[3], ",", m.currency)
+		if err != nil {
+			return err
+		}
 		if parts[1] == "D" {
 			balance = -balance
 		}
 		m.balances = append(m.balances, balance)
 		s.ignore(f.line, isBalance)
-		return err
 	case "64", "65", "90":
 		s.ignore(f.line, isBalance)
 	case "61":

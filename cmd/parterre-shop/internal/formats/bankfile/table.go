@@ -119,13 +119,17 @@ func (f *File) readRecords(t *table, text string, start int) error {
 	t.width = len(t.heading.Cells)
 	for s := (&splitter{rest: text, separator: t.separator}); ; {
 		r, err := s.next()
+		if err != nil {
+			return err
+		}
 		if r == nil {
 			t.closeGaps()
-			return err
+			return nil
 		}
 		if r.Line < start {
 			continue
 		}
+
 		const cellsOfPiece = 2
 		if err := f.count(1, len(r.Cells)/cellsOfPiece); err != nil {
 			return err
@@ -134,6 +138,7 @@ func (f *File) readRecords(t *table, text string, start int) error {
 		if !r.hasDay() {
 			continue
 		}
+
 		t.narrowest = min(cmp.Or(t.narrowest, r.Width), r.Width)
 		t.dated = append(t.dated, r)
 		if t.heading.Line == 0 {

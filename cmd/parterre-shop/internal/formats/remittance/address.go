@@ -63,10 +63,14 @@ func (a Address) With(form url.Values) *Address {
 // countryOf returns the code of ISO 3166 for two letters, as GB for UK; "" = they name no country.
 func countryOf(letters string) string {
 	region, err := language.ParseRegion(letters)
+	if err != nil {
+		return ""
+	}
+
 	region = region.Canonicalize()
 	isReserved := region.M49() == 0 // as UN
 	isSplit := slices.Contains([]string{"AN", "CS", "NT", "SU", "YU"}, region.String())
-	if err != nil || len(letters) != 2 || !region.IsCountry() || isReserved || isSplit {
+	if len(letters) != 2 || !region.IsCountry() || isReserved || isSplit {
 		return ""
 	}
 	return region.String()

@@ -149,19 +149,28 @@ func (e *Event) IsAnnounced() bool { return e.State != draft && len(e.Prices) > 
 // OnSale returns the events on sale, the next one first.
 func (c *Catalog) OnSale(ctx context.Context) ([]*Event, error) {
 	all, err := c.listed(ctx)
-	return all.onSale, err
+	if err != nil {
+		return nil, err
+	}
+	return all.onSale, nil
 }
 
 // Announced returns the events that the public may know of, the next one first, until they are past.
 func (c *Catalog) Announced(ctx context.Context) ([]*Event, error) {
 	all, err := c.listed(ctx)
-	return all.announced, err
+	if err != nil {
+		return nil, err
+	}
+	return all.announced, nil
 }
 
 // Coming returns all events, drafts as well, the next one first, until they are past.
 func (c *Catalog) Coming(ctx context.Context) ([]*Event, error) {
 	all, err := c.listed(ctx)
-	return all.coming, err
+	if err != nil {
+		return nil, err
+	}
+	return all.coming, nil
 }
 
 // listed are events without their charts, the next one first.
@@ -208,11 +217,15 @@ func (c *Catalog) addSubscriptions(ctx context.Context, events []*Event) error {
 	if len(events) == 0 || c.Store == nil {
 		return nil
 	}
+
 	all, err := shows.Tables{Store: c.Store}.ReadSubscriptions(ctx)
+	if err != nil {
+		return err
+	}
 	for _, e := range events {
 		e.Subscriptions = all
 	}
-	return err
+	return nil
 }
 
 // All reads the events that a client may see, without their charts, in the order of their keys.
@@ -240,7 +253,10 @@ func (c *Catalog) All(ctx context.Context, core *client.Client, options ...clien
 // NotPast works like All, without the events that are past.
 func (c *Catalog) NotPast(ctx context.Context, core *client.Client) ([]*Event, error) {
 	events, err := c.Since(ctx, core, time.Now())
-	return slices.DeleteFunc(events, (*Event).IsPast), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(events, (*Event).IsPast), nil
 }
 
 // Since works like All, without most events that were past at a time. Only the shop knows how long events last, so it

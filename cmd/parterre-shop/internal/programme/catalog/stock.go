@@ -125,10 +125,13 @@ const Waiting = "waiting"
 // Allotment returns an allotment of an event, or nil if it does not exist or the shop's key may not use it.
 func (c *Catalog) Allotment(ctx context.Context, event, name string) (*client.Allotment, error) {
 	all, err := c.Allotments(ctx, event)
+	if err != nil {
+		return nil, err
+	}
 	if at := slices.IndexFunc(all, func(a client.Allotment) bool { return a.Allotment == name }); at >= 0 {
 		return &all[at], nil
 	}
-	return nil, err
+	return nil, nil
 }
 
 // Reach is where a buyer may take places.

@@ -47,13 +47,17 @@ func (e *Event) localStart() time.Time { return e.StartsAt.In(cmp.Or(e.Zone, e.s
 func (c *Catalog) ConvertLengths(ctx context.Context) error {
 	return shows.ConvertLengths(ctx, c.Store, func() (map[string]time.Time, error) {
 		events, err := c.All(ctx, c.Core)
+		if err != nil {
+			return nil, err
+		}
+
 		beginnings := map[string]time.Time{}
 		for _, e := range events {
 			if e.StartsAt != nil {
 				beginnings[e.Key()] = e.localStart()
 			}
 		}
-		return beginnings, err
+		return beginnings, nil
 	})
 }
 

@@ -33,6 +33,7 @@ func TestTheLastGoodValueIsGivenMeanwhile(t *testing.T) {
 	if _, err := read(0, fails); err == nil {
 		t.Error("the first reading has failed, and there is no error")
 	}
+
 	stuck := make(chan struct{})
 	defer close(stuck)
 	for _, c := range []struct {
@@ -45,7 +46,7 @@ func TestTheLastGoodValueIsGivenMeanwhile(t *testing.T) {
 		{time.Hour, fails, "second"},
 		{0, func() (string, error) { <-stuck; return "third", nil }, "second"},
 	} {
-		if got, err := read(c.patience, c.from); got != c.want || err != nil {
+		if got, err := read(c.patience, c.from); err != nil || got != c.want {
 			t.Errorf("%q, want %q: %v", got, c.want, err)
 		}
 	}

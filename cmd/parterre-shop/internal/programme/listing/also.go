@@ -55,12 +55,17 @@ func (a *Also) Recommend(ctx context.Context, from catalog.Public, booked []stri
 	const patience = 500 * time.Millisecond // after which no further read begins
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+
 	bookable, err := from.Bookable(ctx)
+	if err != nil {
+		return nil
+	}
 	isBooked := func(show *catalog.Production) bool { return slices.Contains(booked, show.ShowScope()) }
 	found := slices.DeleteFunc(slices.Clone(bookable), isBooked)
-	if err != nil || len(found) < 2 {
+	if len(found) < 2 {
 		return found
 	}
+
 	sums := map[*catalog.Production]int{}
 	for _, show := range slices.Compact(slices.Sorted(slices.Values(booked))) {
 		buyers := a.inCommon(ctx, show)
@@ -70,6 +75,7 @@ func (a *Also) Recommend(ctx context.Context, from catalog.Public, booked []stri
 			}
 		}
 	}
+
 	slices.SortStableFunc(found, func(one, other *catalog.Production) int { return sums[other] - sums[one] })
 	return found[:min(len(found), maxNamed)]
 }

@@ -86,14 +86,19 @@ func TestEventbrite(t *testing.T) {
 		"POST " + list: `{"id": "3", "status": "draft"}`,
 	})
 	site := &Eventbrite{address, "t0", "81"}
+
 	found, err := site.Events(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
 	want := []Found{
 		{"1", "Ball", at(17, 0), "EUR", map[string]int64{"Stalls": 2500, "Box": 9000, "Guest": 0}},
 		{"2", "Talk", at(18, 0), "EUR", map[string]int64{}},
 	}
-	if diff := cmp.Diff(want, found); diff != "" || err != nil {
-		t.Fatal(err, diff)
+	if diff := cmp.Diff(want, found); diff != "" {
+		t.Fatal(diff)
 	}
+
 	where, err := site.List(t.Context(), newOurs(t))
 	if err != nil || where != "https://www.eventbrite.com/myevent?eid=3" {
 		t.Error(where, err)
@@ -107,6 +112,7 @@ func TestEventbrite(t *testing.T) {
 	if diff := cmp.Diff(sent, p.sent); diff != "" {
 		t.Error(diff)
 	}
+
 	again := newOurs(t)
 	again.Name, again.StartsAt = "Talk", *at(18, 0)
 	if where, err := site.List(t.Context(), again); err != nil || !strings.HasSuffix(where, "=2") {
@@ -128,14 +134,19 @@ func TestTicketmaster(t *testing.T) {
 		"POST /publish/v2/events?apikey=k0": `{"id": "ZkzyMmSie9", "status": "Success"}`,
 	})
 	site := &Ticketmaster{address, "k0", "KovZ1"}
+
 	found, err := site.Events(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
 	want := []Found{
 		{"vvG1", "Ball", at(17, 0), "CHF", map[string]int64{"standard": 9950}},
 		{"vvG2", "Talk", nil, "", map[string]int64{}},
 	}
-	if diff := cmp.Diff(want, found); diff != "" || err != nil {
-		t.Fatal(err, diff)
+	if diff := cmp.Diff(want, found); diff != "" {
+		t.Fatal(diff)
 	}
+
 	where, err := site.List(t.Context(), newOurs(t))
 	if err != nil || !strings.Contains(where, "ZkzyMmSie9") {
 		t.Error(where, err)
@@ -172,8 +183,11 @@ func TestTheAddressOfASite(t *testing.T) {
 		"":                        nil, "eventbrite://81": nil, "https://K0@KovZ1": nil,
 	} {
 		got, err := Parse(address)
-		if diff := cmp.Diff(want, got); diff != "" || (err == nil) != (want != nil) {
-			t.Errorf("%s: %v %s", address, err, diff)
+		if (err == nil) != (want != nil) {
+			t.Errorf("%s: %v", address, err)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s: %s", address, diff)
 		}
 		if err != nil && strings.Contains(err.Error(), "K0") {
 			t.Error("the error tells the key")

@@ -212,6 +212,7 @@ func (t *table) addressesOf(r row, columns []int) ([]string, error) {
 	if columns == nil || len(r.cells) == 1 || t.isShifted(r) {
 		return addressesIn(r.cells, areColumns)
 	}
+
 	var meant, others []string
 	for column, cell := range r.cells {
 		if slices.Contains(columns, column) {
@@ -220,15 +221,19 @@ func (t *table) addressesOf(r row, columns []int) ([]string, error) {
 			others = append(others, cell)
 		}
 	}
+
 	found, err := addressesIn(meant, areColumns && len(meant) > 1)
-	if len(found) == 0 && err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if len(found) == 0 {
 		t.doubtAbout(r, ErrColumns)
 		return addressesIn(others, areColumns)
 	}
 	for _, cell := range others {
 		t.leaveOut(cell)
 	}
-	return found, err
+	return found, nil
 }
 
 // addressesIn returns the addresses of some cells. Texts without an @ are names, or whatever else a spreadsheet has.

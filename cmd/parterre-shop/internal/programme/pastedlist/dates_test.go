@@ -67,7 +67,7 @@ func TestDatesAreReadAsPeoplePasteThem(t *testing.T) {
 		"5.12.40 19:30": {"1. 5.12.2040", "5 decembre 2040", "5 déc. 2040"},
 	} {
 		for _, text := range texts {
-			if got, err := readDates(t, text); got != want {
+			if got, err := readDates(t, text); err != nil || got != want {
 				t.Errorf("%q is %q: %v", text, got, err)
 			}
 		}

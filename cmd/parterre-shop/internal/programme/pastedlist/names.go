@@ -109,6 +109,7 @@ func Names(text string, tickets int) (*List[string], error) {
 	if err != nil {
 		return nil, err
 	}
+
 	end := len(t.rows) // a last line such as "Group leader" announces nothing
 	for end > 0 && t.rows[end-1].isTitle() && !strings.HasSuffix(t.rows[end-1].filled()[0], ":") {
 		end--
@@ -119,12 +120,17 @@ func Names(text string, tickets int) (*List[string], error) {
 		}
 		return r.isTitle()
 	}), t.rows[end:]...)
+
 	var names []string
 	if t.labels != nil {
 		names, err = t.namesByHeading()
 	} else {
 		names, err = t.namesByLook(tickets)
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	if len(names) == len(t.rows) {
 		t.doubtSeveral(names)
 		t.doubtStrays(names)
@@ -133,7 +139,7 @@ func Names(text string, tickets int) (*List[string], error) {
 	for len(names) > 0 && names[len(names)-1] == "" {
 		names = names[:len(names)-1]
 	}
-	return listOf(t, names), err
+	return listOf(t, names), nil
 }
 
 // namesNames reports whether a heading has a label such as "Name", which cannot stand for a person.

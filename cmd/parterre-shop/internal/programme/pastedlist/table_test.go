@@ -44,7 +44,7 @@ func TestTheLargestListsAreReadAndLargerOnesRefused(t *testing.T) {
 		}
 		tenfold := strings.Repeat(text.String(), 10)
 		costtest.AtMost(t, 128, reader, func() {
-			if got, err := readers[reader](text.String()); got != c.limit {
+			if got, err := readers[reader](text.String()); err != nil || got != c.limit {
 				t.Errorf("%d %s: %v", got, reader, err)
 			}
 			if got, err := readers[reader](tenfold); !errors.Is(err, ErrTooLong) {

@@ -28,6 +28,7 @@ type Catalog struct {
 // Cut returns the catalogue for a key, which core sends.
 func Cut(ctx context.Context, whole *catalog.Catalog, key *client.Key, core *client.Client) *Catalog {
 	c := &Catalog{Events: key.Events, Charts: key.Charts, whole: whole, core: core}
+
 	c.shopEvents = sync.OnceValues(func() (Names, error) {
 		shop, err := whole.Core.Me(ctx)
 		if client.CodeOf(err) == client.CodeKeyRequired { // the shop has no key
@@ -37,15 +38,21 @@ func Cut(ctx context.Context, whole *catalog.Catalog, key *client.Key, core *cli
 		}
 		return shop.Events, nil
 	})
+
 	c.shared = sync.OnceValues(func() (map[string]bool, error) {
 		events, err := whole.Coming(ctx)
+		if err != nil {
+			return nil, err
+		}
+
 		shared := map[string]bool{}
 		for _, e := range events {
 			if !c.Events.Has(e.Key()) {
-				shared[e.ShowScope()], shared[shows.Group(e.Key())] = true, true
+				shared[e.ShowScope()] = true
+				shared[shows.Group(e.Key())] = true
 			}
 		}
-		return shared, err
+		return shared, nil
 	})
 	return c
 }
@@ -114,14 +121,18 @@ func (c *Catalog) All(ctx context.Context) ([]*catalog.Event, error) {
 	return c.cut(c.whole.All(ctx, c.core))
 }
 
-// AllAndDeleted returns the events of All, and then the deleted events.
+// AllAndDeleted returns the events of All, and then the deleted events. If only the deleted events cannot be read, it
+// returns the others with the error.
 func (c *Catalog) AllAndDeleted(ctx context.Context) ([]*catalog.Event, error) {
 	all, err := c.All(ctx)
 	if err != nil {
 		return nil, err
 	}
 	deleted, err := c.cut(c.whole.Deleted(ctx))
-	return append(all, deleted...), err
+	if err != nil {
+		return all, err
+	}
+	return append(all, deleted...), nil
 }
 
 // Since works like All, without most events that were past at a time.
@@ -142,7 +153,11 @@ func (c *Catalog) Coming(ctx context.Context) ([]*catalog.Event, error) {
 // Seasons returns the seasons on sale of which the key has all events.
 func (c *Catalog) Seasons(ctx context.Context) ([]*season.Season, error) {
 	events, err := c.whole.OnSale(ctx)
-	return slices.DeleteFunc(season.Find(events), func(s *season.Season) bool { return !c.Events.Covers(s.Keys()) }), err
+	if err != nil {
+		return nil, err
+	}
+	lacksEvent := func(s *season.Season) bool { return !c.Events.Covers(s.Keys()) }
+	return slices.DeleteFunc(season.Find(events), lacksEvent), nil
 }
 
 // Extras returns what can be bought together with an event.
@@ -162,9 +177,13 @@ func (c *Catalog) IsExtra(ctx context.Context, e *catalog.Event) (bool, error) {
 // Stocks returns the stocks of the events on sale by their keys.
 func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*catalog.Stock, error) {
 	all, err := c.whole.Stocks(ctx, allotment)
+	if err != nil {
+		return nil, err
+	}
+
 	all = maps.Clone(all)
 	maps.DeleteFunc(all, func(event string, _ *catalog.Stock) bool { return !c.Events.Has(event) })
-	return all, err
+	return all, nil
 }
 
 // cut returns a copy of a list without other keys' events.

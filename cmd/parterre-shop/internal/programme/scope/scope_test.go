@@ -92,8 +92,10 @@ func TestACatalogueHasOnlyWhatItsKeyIsFor(t *testing.T) {
 		{"cats", "/cats", false},
 		{"cats*", "/cats", true},
 	} {
-		if got, err := cut(c.events).Covers(c.scope); got != c.want || err != nil {
-			t.Errorf("want %+v: %v", c, err)
+		got, err := cut(c.events).Covers(c.scope)
+		check(nil, err)
+		if got != c.want {
+			t.Errorf("want %+v", c)
 		}
 	}
 
@@ -115,12 +117,18 @@ func TestACatalogueHasOnlyWhatItsKeyIsFor(t *testing.T) {
 			t.Errorf("%s: %d events, %v", name, len(events), err)
 		}
 	}
-	if stocks, err := c.Stocks(ctx, ""); len(stocks) != 1 {
-		t.Error(stocks, err)
+
+	stocks, err := c.Stocks(ctx, "")
+	check(nil, err)
+	if len(stocks) != 1 {
+		t.Error(stocks)
 	}
-	if extras, err := cut("").Extras(ctx, own); len(extras) != 1 {
-		t.Errorf("a key for all events has %d extras: %v", len(extras), err)
+	extras, err := cut("").Extras(ctx, own)
+	check(nil, err)
+	if len(extras) != 1 {
+		t.Errorf("a key for all events has %d extras", len(extras))
 	}
+
 	_, ofEvent := c.Event(ctx, shoptest.Parking)
 	_, ofAllotments := c.Allotments(ctx, shoptest.Parking)
 	_, ofChart := c.WithChart(ctx, &catalog.Event{Event: client.Event{Chart: "garage"}})

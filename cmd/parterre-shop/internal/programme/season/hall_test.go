@@ -53,7 +53,7 @@ func TestTheBestSeatsAreNeighboursNextToTheStage(t *testing.T) {
 	} {
 		c.Among = 1
 		got, err := choose(newPlan(t, c.companion), &client.SeatMap{States: c.states}, c.Choice)
-		if !slices.Equal(got, c.want) || err != nil {
+		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v: %v", name, got, c.want, err)
 		}
 	}

@@ -22,6 +22,7 @@ const (
 // ReadLogo encodes the picture of an uploaded file anew, so that nothing else of the file reaches a browser.
 // Transparent parts stay transparent. Its errors are written for the staff.
 func ReadLogo(file []byte) ([]byte, error) {
+	// Partial result: a picture beyond the general limits comes with its size, so staff learn a logo's lower limits.
 	size, format, err := checkPicture(file)
 	switch {
 	case len(file) > MaxLogoBytes:
@@ -32,6 +33,7 @@ func ReadLogo(file []byte) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	}
+
 	logo, err := decodePicture(file, logoSide)
 	if err != nil {
 		return nil, err
@@ -41,6 +43,7 @@ func ReadLogo(file []byte) ([]byte, error) {
 		err = jpeg.Encode(&out, logo, &jpeg.Options{Quality: 90})
 		return out.Bytes(), err
 	}
+
 	picture, err := unpack(file, format)
 	if err != nil {
 		return nil, err

@@ -97,7 +97,10 @@ func asJSON[T any](name Column, is traits, field func(*Show) *T, or func(own, wi
 func minutes(name Column, is traits, field func(*Show) *time.Duration) column {
 	read := func(stored string) (time.Duration, error) {
 		n, err := decode[time.Duration](stored)
-		return n * time.Minute, err
+		if err != nil {
+			return 0, err
+		}
+		return n * time.Minute, nil
 	}
 	return coded(name, is, field, read, func(d time.Duration) any { return int64(d / time.Minute) }, orElse)
 }

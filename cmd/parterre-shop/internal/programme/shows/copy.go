@@ -76,13 +76,19 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 		if scope != "" {
 			return
 		}
+
 		scope = st.freeScope(wanted, event)
 		var stored string
-		var texts Texts
 		st.read(&stored, `select texts from shows where scope = $1`, event)
-		if st.err == nil {
-			texts, st.err = decode[Texts](stored)
+		if st.err != nil {
+			return
 		}
+		texts, err := decode[Texts](stored)
+		if err != nil {
+			st.err = err
+			return
+		}
+
 		notes, rest := texts.Split()
 		st.copy(event, scope, columnsWith(shared))
 		st.save(&Show{Texts: rest}, scope, []Column{TextsColumn})

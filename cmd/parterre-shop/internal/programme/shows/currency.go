@@ -17,7 +17,10 @@ var newInEuro = map[string]bool{"HR": true, "BG": true}
 // HomeCurrency returns the currency that a shop's first event proposes.
 func HomeCurrency(country string, zone *time.Location) string {
 	region, err := language.ParseRegion(cmp.Or(country, zoneCountries[zone.String()]))
-	if unit, isKnown := currency.FromRegion(region); err == nil && isKnown && !newInEuro[country] {
+	if err != nil {
+		return "EUR"
+	}
+	if unit, isKnown := currency.FromRegion(region); isKnown && !newInEuro[country] {
 		return unit.String()
 	}
 	return "EUR"

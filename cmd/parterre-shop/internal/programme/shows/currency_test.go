@@ -16,8 +16,9 @@ func TestTheFirstEventProposesTheHomeCurrency(t *testing.T) {
 		{"", "", "EUR"},
 	} {
 		zone, err := ParseZone(shop.town)
-		if got := HomeCurrency(shop.country, zone); err != nil || got != shop.want {
-			t.Errorf("%+v: %s, %v", shop, got, err)
+		must(t, err)
+		if got := HomeCurrency(shop.country, zone); got != shop.want {
+			t.Errorf("%+v: %s", shop, got)
 		}
 	}
 }

@@ -32,17 +32,22 @@ func TestTheNearestSettingHolds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	l, err := Tables{s}.LayoutOf(t.Context(), "tour:zurich")
-	if diff := cmp.Diff(&Layout{Colour: "#333333", Terms: "tour", Sponsor: "all"}, l); diff != "" || err != nil {
-		t.Error(diff, err)
+	must(t, err)
+	if diff := cmp.Diff(&Layout{Colour: "#333333", Terms: "tour", Sponsor: "all"}, l); diff != "" {
+		t.Error(diff)
 	}
+
 	rates, err := RatesOf(t.Context(), s, "tour:zurich")
-	if diff := cmp.Diff(Rates{"": 370, "F": 260, "T": 0}, rates); diff != "" || err != nil {
-		t.Error(diff, err)
+	must(t, err)
+	if diff := cmp.Diff(Rates{"": 370, "F": 260, "T": 0}, rates); diff != "" {
+		t.Error(diff)
 	}
 	if rates.Of("1") != 370 || rates.Of("T") != 0 {
 		t.Error(rates)
 	}
+
 	if err := (&Layout{Colour: "red"}).Check(); err == nil {
 		t.Error("a colour that is none is taken")
 	}

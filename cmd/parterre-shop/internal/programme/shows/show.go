@@ -159,7 +159,10 @@ func (t Tables) ShowOf(ctx context.Context, event string) (Show, error) {
 // ReadShow reads the settings of exactly this scope.
 func (t Tables) ReadShow(ctx context.Context, scope string) (Show, error) {
 	all, err := readShows(ctx, t.Store, isScope, scope)
-	return all[scope], err
+	if err != nil {
+		return Show{}, err
+	}
+	return all[scope], nil
 }
 
 func readShows(ctx context.Context, s *store.Store, which string, values ...any) (Shows, error) {

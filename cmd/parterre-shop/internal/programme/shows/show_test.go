@@ -113,11 +113,15 @@ func TestAShowTakesOverItsFirstDateAndCanBeCopied(t *testing.T) {
 	must(t, first.Save(s, "cats-1", KindColumn, AgeColumn, TextsColumn))
 	must(t, Tables{s}.SaveLayout(&Layout{Terms: "No dogs"}, "cats-1", Rates{"": 260}))
 	must(t, Tables{s}.ChangePictures("cats-1", nil, "", upload(t, 2, 2)))
+
 	for _, c := range [][2]string{{"cats-1", "/cats"}, {"cats-1", "/cats"}, {"cats-revived", "/cats-revived"}} {
-		if scope, err := MakeShow(s, c[0], "cats"); scope != c[1] || err != nil {
-			t.Fatalf("the show of %s is %q: %v", c[0], scope, err)
+		scope, err := MakeShow(s, c[0], "cats")
+		must(t, err)
+		if scope != c[1] {
+			t.Fatalf("the show of %s is %q", c[0], scope)
 		}
 	}
+
 	must(t, CopyDate(s, "cats-1", "cats-2"))
 	must(t, CopyShow(s, "/cats", "dogs"))
 	for event, note := range map[string]string{"cats-1": "First night", "cats-2": "", "dogs": ""} {

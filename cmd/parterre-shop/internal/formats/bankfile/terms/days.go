@@ -28,6 +28,7 @@ func ReadDay(text, order string) (day time.Time, ok bool) {
 	if text == "" || len(text) > maxBytes {
 		return day, false
 	}
+
 	m := DayInDigits.FindStringSubmatch(text)
 	if m == nil {
 		m = dayRunOn.FindStringSubmatch(text)
@@ -37,8 +38,12 @@ func ReadDay(text, order string) (day time.Time, ok bool) {
 			return day, false
 		}
 		at, err := typed.Time(text, time.UTC)
-		return time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, time.UTC), err == nil
+		if err != nil {
+			return day, false
+		}
+		return time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, time.UTC), true
 	}
+
 	year, month, date := m[4], m[3], m[1]
 	switch {
 	case len(m[1]) > 2, order == YearFirst && len(m[4]) <= 2:
