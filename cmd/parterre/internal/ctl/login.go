@@ -38,7 +38,7 @@ func newLogin(std cli.Streams) *cobra.Command {
 		Short: "Sign in with the provider that the nodes were given by --oidc-issuer",
 		Long: "Sign in with the provider that the nodes were given by --oidc-issuer. Commands that ask nodes then do so in your\n" +
 			"name, unless they have an API key. Flags that you omit keep their values from the last login.\n" +
-			"The client secret is kept only for the same issuer and client.",
+			"Scopes and acr are kept only for the same issuer, and the client secret only for the same client there.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return l.run(cmd) },
 	}
@@ -85,6 +85,11 @@ func (l *login) keepOmitted(f *pflag.FlagSet, last *session) {
 	if !f.Changed("client") {
 		l.Client = last.Client
 	}
+
+	// Another provider may refuse the scopes and the acr of the former one.
+	if l.Issuer != last.Issuer {
+		return
+	}
 	if !f.Changed("scopes") {
 		l.Scopes = last.Scopes
 	}
@@ -92,9 +97,8 @@ func (l *login) keepOmitted(f *pflag.FlagSet, last *session) {
 		l.ACR = last.ACR
 	}
 
-	// A secret belongs to one client of one provider, and must not be sent to another provider.
-	isSameClient := l.Issuer == last.Issuer && l.Client == last.Client
-	if !f.Changed("client-secret") && isSameClient {
+	// A secret belongs to one client of one provider, and must not be sent in another's name.
+	if !f.Changed("client-secret") && l.Client == last.Client {
 		l.ClientSecret = last.ClientSecret
 	}
 }

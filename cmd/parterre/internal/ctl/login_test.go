@@ -122,6 +122,8 @@ func TestALoginKeepsTheValuesOfOmittedFlags(t *testing.T) {
 		{[]string{"--issuer", other.URL}, func(s *session) {
 			s.Issuer = other.URL
 			s.ClientSecret = ""
+			s.Scopes = []string{"email"}
+			s.ACR = ""
 		}},
 	} {
 		t.Run(strings.Join(c.flags, " "), func(t *testing.T) {
