@@ -221,7 +221,7 @@ func (f *frameReader) next() ([]byte, error) {
 func (f *frameReader) fill(n int) error {
 	for len(f.chunk)-f.start < n {
 		f.makeRoom(n)
-		// A Read may bring bytes together with an error, and the next Read reports that error again.
+		// Partial result: a Read may bring bytes together with an error, and the next Read reports that error again.
 		read, err := f.r.Read(f.chunk[len(f.chunk):cap(f.chunk)])
 		f.chunk = f.chunk[:len(f.chunk)+read]
 		if read > 0 {

@@ -349,8 +349,8 @@ func (s *session) write(lost <-chan struct{}) error {
 	}
 }
 
-// takeAnswers returns the queued answers, and reuses the slice used as the new queue. If there are none, the next answer
-// wakes the writer.
+// takeAnswers returns the queued answers, and reuses the slice used as the new queue. If there are none, the next
+// answer wakes the writer.
 func (s *session) takeAnswers(used []outgoing) []outgoing {
 	clear(used)
 	s.mu.Lock()

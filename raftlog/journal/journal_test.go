@@ -177,7 +177,7 @@ func TestReadingBeginsNearThePosition(t *testing.T) {
 				first = e.Index
 				return false
 			})
-			if first != after+1 || next != first || err != nil {
+			if err != nil || first != after+1 || next != first {
 				t.Errorf("after %d comes %d, next %d: %v", after, first, next, err)
 			}
 			f, _ := j.partAfter(after) // the last file may be short: how much goes into one depends on the writer's pace

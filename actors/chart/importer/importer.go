@@ -90,6 +90,7 @@ func Read(file []byte, format Format, focal *chart.Point) (d *chart.Document, no
 }
 
 func readPretix(text []byte, focal *chart.Point) (*chart.Document, []string, error) {
+	// Partial result: the notes are passed on beside an error, too.
 	d, notes, err := pretix.Read(text, pretix.Options{Focal: focal})
 	texts := make([]string, len(notes))
 	for i, n := range notes {

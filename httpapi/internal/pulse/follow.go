@@ -112,6 +112,8 @@ func readOnce(j *journal.Journal, events []*tracked) (end uint64, err error) {
 	var reader actors.ChangeReader
 	var stopped error
 	last, bytes := j.Last(), 0
+
+	// Partial result: the entries before a failure are counted, so the followers must not read them again.
 	end, err = j.Read(from, func(e journal.Entry) bool {
 		var t *tracked
 		wanted := func(key string) bool {

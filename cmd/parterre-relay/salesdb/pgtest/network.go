@@ -106,6 +106,7 @@ func (n *Network) connect(client net.Conn) {
 func (n *Network) pass(from, to net.Conn, age int) {
 	buffer := make([]byte, 32<<10)
 	for {
+		// Partial result: the last bytes may come together with the error.
 		length, err := from.Read(buffer)
 		passes := false
 		n.change(func() {

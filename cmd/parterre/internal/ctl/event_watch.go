@@ -98,7 +98,6 @@ func (w *saleWatch) read(ctx context.Context) (pulse *salePulse, err error) {
 	return pulse, nil
 }
 
-// rotateEndpoints moves the first endpoint to the end.
 func (w *saleWatch) rotateEndpoints() {
 	if len(w.endpoints) > 1 {
 		w.endpoints = append(w.endpoints[1:], w.endpoints[0])

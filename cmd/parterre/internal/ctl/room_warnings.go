@@ -48,8 +48,8 @@ func opensBeforeItsSale(r *client.Room) bool {
 	return r.Phase == "sale_not_open"
 }
 
-// visibleKeys returns the cluster's keys, or none if the caller may not list them. It asks for the caller's roles first,
-// since a refused request would count towards the alert on unauthorized requests.
+// visibleKeys returns the cluster's keys, or none if the caller may not list them. It asks for the caller's roles
+// first, since a refused request would count towards the alert on unauthorized requests.
 func (c *AskConfig) visibleKeys(ctx context.Context, api *client.Client) ([]client.Key, error) {
 	if c.askedSocket() != "" { // the node's owner needs no key
 		return api.Keys(ctx)

@@ -164,7 +164,7 @@ func printPartitions(w io.Writer, s *client.ClusterStatus) error {
 		leader := cmp.Or(p.Leader, "NONE")
 
 		for _, r := range p.Replicas {
-			lag := newest - min(newest, r.Applied) // never below 0
+			lag := newest - min(newest, r.Applied)
 			fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%d\t%d\t%d\t%s\t%s\n", p.Partition, leader, p.Term, r.Node,
 				r.Applied, lag, r.HashIndex, r.StateHash, r.Halted)
 		}

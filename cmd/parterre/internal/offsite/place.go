@@ -135,7 +135,7 @@ func (p Place) IsReplaced(ctx context.Context, key *age.X25519Recipient, cluster
 	name, proof := replacedNote(key, cluster, node)
 	text, err := p.readNote(ctx, name)
 	if err != nil {
-		return text == proof, err
+		return text == proof, err // a mark that has arrived whole counts, even if the read fails afterwards
 	}
 	if text == proof || node == "" {
 		return text == proof, nil

@@ -99,7 +99,6 @@ func newSetup(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// readAddress reads the value of --address.
 func (s *settingUp) readAddress(text string) error {
 	if text == "" {
 		return nil
