@@ -78,7 +78,7 @@ func (s *Sale) OpenDrawer(ctx context.Context, till, currency string) (*Drawer, 
 func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
 	found, err := readPayments(ctx, s.Store, `payment = $1 and means = $2`, id, Closing)
 	if err != nil {
-		return nil, errors.Join(err, sql.ErrNoRows)
+		return nil, err
 	}
 	if len(found) == 0 {
 		return nil, sql.ErrNoRows

@@ -1,6 +1,7 @@
 package sale_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -37,5 +38,19 @@ func TestNoMoreCashIsTakenOutThanTheDrawerHas(t *testing.T) {
 	}
 	if err := move(d.Payments[0].ID, "Foyer", -3000); err != nil {
 		t.Errorf("a form that was done comes again: %v", err)
+	}
+}
+
+func TestAClosingThatCannotBeReadIsNotCalledUnknown(t *testing.T) {
+	t.Parallel()
+	shop := salestub.Complete(&sale.Sale{Store: storetest.Open(t, storetest.Database(t))})
+	if _, err := shop.ClosedDrawer(t.Context(), "closing"); !errors.Is(err, sale.ErrNotFound) {
+		t.Errorf("an unknown closing gets %v", err)
+	}
+
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := shop.ClosedDrawer(ended, "closing"); err == nil || errors.Is(err, sale.ErrNotFound) {
+		t.Errorf("a failed read gets %v", err)
 	}
 }
