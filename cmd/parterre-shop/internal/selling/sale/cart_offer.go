@@ -11,7 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place in line.
+// An offer is a purchase that the shop begins for a person on a waiting list. If an outage kept the person from paying,
+// the offer ends with ReasonOfferEnded, and not as unpaid.
+
+// ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place on the waiting list.
 const ReasonOfferEnded = "offer_ended"
 
 // OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
@@ -28,37 +31,45 @@ func (p *Purchase) IsHalfOver() bool {
 // hasEndedInOutage reports whether the time of an unsold offer has run out while its step failed or no shop ran.
 func (p *Purchase) hasEndedInOutage(t *jobs.Task) bool {
 	late := time.Since(time.UnixMilli(p.PayUntil))
-	return p.IsOffer() && BeforeConfirm.Has(t.Step) && p.PayUntil > 0 &&
-		(late >= 0 && t.Tries > 0 || late > OutageAfter)
+	hasFailedAtEnd := late >= 0 && t.Tries > 0
+	return p.IsOffer() && BeforeConfirm.Has(t.Step) && p.PayUntil > 0 && (hasFailedAtEnd || late > OutageAfter)
 }
 
-// checkCluster returns an error if a purchase is an offer, and the cluster does not answer for it.
-func (s *Sale) checkCluster(ctx context.Context, p *Purchase) error {
-	if !p.IsOffer() {
-		return nil
+// undoUnpaid returns the step that gives the places back, since the buyer has not paid in time.
+func (s *Sale) undoUnpaid(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	// An offer counts as unpaid only if the cluster answers for it. Otherwise this try fails, and the next one finds
+	// that the offer has ended in an outage.
+	if p.IsOffer() {
+		if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); err != nil && !IsRefusal(err) {
+			return jobs.Next{}, err
+		}
 	}
-	if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); !IsRefusal(err) {
-		return err
-	}
-	return nil
+	return p.undo(ReasonNotPaid), nil
 }
 
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
 // the transaction that begins it, and reports whether the person still waits. It sets IsNew.
 func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		p.IsNew = false // the transaction may run more than once
+
 		waits, err := claim(tx)
-		p.IsNew = false
-		if err == nil && waits {
-			p.IsNew, err = insert(tx, p, Hold)
+		if err != nil {
+			return err
 		}
+		if !waits {
+			return nil
+		}
+
+		p.IsNew, err = insert(tx, p, Hold)
 		return err
 	})
 }
 
 // keepLonger extends the new hold of an offer. Other holds are returned as they are.
 func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
-	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds())) // 9:00 must not read 8:59
+	// The time is rounded up, so that an offer until 9:00 is not shown as ending at 8:59.
+	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds()))
 	if !p.IsOffer() || seconds < 1 || !isHeld(h, p.ID) {
 		return h, nil
 	}

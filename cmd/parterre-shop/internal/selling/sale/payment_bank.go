@@ -10,7 +10,10 @@ import (
 	"time"
 )
 
-// fromFile begins the names of the payments that come from a bank's file.
+// Staff import the files in which their bank lists the account's transfers (package bankimport). This file books such
+// a transfer for its purchases, and tells which purchases are named by a transfer that staff have yet to decide about.
+
+// fromFile begins the IDs of the payments that come from a bank's file.
 const fromFile = "bank/"
 
 // IsBankByHand reports whether it is a bank transfer that staff have booked without a bank's file.
@@ -34,8 +37,10 @@ func (p *Purchase) ThroughBank() int64 {
 func (s *Sale) BookTransfer(
 	ctx context.Context, m Payment, payer string, ids []string, accept func(*sql.Tx, []Purchase) error,
 ) error {
+	// A bank gives only the day. The payment is booked at noon of that day in the shop's zone.
 	year, month, day := time.UnixMilli(m.At).UTC().Date()
 	m.At = time.Date(year, month, day, 12, 0, 0, 0, s.local(m.At).Location()).UnixMilli()
+
 	write := func(tx *sql.Tx) error {
 		purchases := make([]Purchase, len(ids))
 		for i, id := range ids {
@@ -46,19 +51,27 @@ func (s *Sale) BookTransfer(
 		if err := accept(tx, purchases); err != nil {
 			return err
 		}
+
 		left := m.Amount
 		for i := range purchases {
 			share := m
-			share.ID, share.Purchase, share.Means, share.Amount = fmt.Sprint(fromFile, m.ID, "/", i), ids[i], Bank, left
-			if i < len(ids)-1 && m.Amount > 0 {
+			share.ID = fmt.Sprint(fromFile, m.ID, "/", i) // the same for a repeat, which then books nothing twice
+			share.Purchase = ids[i]
+			share.Means = Bank
+
+			switch {
+			case i == len(ids)-1:
+				share.Amount = left
+			case m.Amount > 0:
 				share.Amount = max(0, min(left, purchases[i].Outstanding))
-			} else if i < len(ids)-1 {
+			default:
 				share.Amount = min(0, max(left, -purchases[i].Payments.By(Bank)))
 			}
 			left -= share.Amount
 			if share.Amount == 0 {
 				continue
 			}
+
 			share.sealedNote = s.Store.Seal(payer, "payment", share.ID)
 			if err := bookForInvoice(tx, &share); err != nil {
 				return err
@@ -90,24 +103,33 @@ func (s *Sale) mayBeTakenBack(ctx context.Context, p *Purchase) (bool, error) {
 	if !slices.ContainsFunc(p.Payments, func(m Payment) bool { return strings.HasPrefix(m.ID, fromFile) }) {
 		return false, nil
 	}
+
 	_, debits, err := s.listedTransfers(ctx, p)
-	return debits > 0, err
+	if err != nil {
+		return false, err
+	}
+	return debits > 0, nil
 }
 
-// mayBePaid reports whether a credit waits for staff that names a purchase, or one that was exchanged for it, also by
-// way of other exchanges.
+// mayBePaid reports whether a bank's file has money for a purchase about which staff have not decided yet. For an
+// exchange, money for the earlier purchases counts, too.
 func (s *Sale) mayBePaid(ctx context.Context, p *Purchase) (bool, error) {
 	credits, _, err := s.listedTransfers(ctx, p)
 	if err != nil {
-		return credits > 0, err
+		return false, err
 	}
-	if credits > 0 || p.Request.Instead == "" {
-		return credits > 0, nil
+	if credits > 0 {
+		return true, nil
 	}
+	if p.Request.Instead == "" {
+		return false, nil
+	}
+
 	earlier, err := s.Find(ctx, p.CreditFrom())
 	if errors.Is(err, ErrNotFound) {
 		return false, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return false, err
 	}
 	return s.mayBePaid(ctx, earlier)

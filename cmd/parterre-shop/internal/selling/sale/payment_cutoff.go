@@ -31,11 +31,12 @@ func (c cutoff) hasPassed() bool { return c.atMillis <= jobs.Now() }
 // cutoffOf returns when the first performance of a purchase is over, as the events are now. Add-ons do not count,
 // since a car park may open hours before its performance.
 func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
-	first := cutoff{atMillis: math.MaxInt64}
 	var options []client.Option
-	if p.Request.ByStaff { // the carts of a rush share a cached event
+	if p.Request.ByStaff { // other carts use the cached event, so that a rush costs the cluster no strong reads
 		options = append(options, client.Strong())
 	}
+
+	first := cutoff{atMillis: math.MaxInt64}
 	for _, l := range p.Chosen() {
 		for _, key := range l.Events() {
 			event, err := s.Catalog.Event(ctx, key, options...)
@@ -64,14 +65,19 @@ func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Pay
 	if p.doubted > 0 {
 		return true, nil
 	}
+
 	_, err := s.Core.Order(ctx, p.Lines[0].Event, p.Lines[0].Hold, client.Strong())
 	if IsRefusal(err) {
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
-// awaitLink schedules the next look at an unpaid link. The link ends sooner if a performance was moved or cancelled.
+// awaitLink schedules the next poll of a link for paying, which staff have sent to a buyer. The link ends sooner if a
+// performance was moved or cancelled.
 func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
@@ -80,6 +86,7 @@ func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if last.hasPassed() {
 		return p.undoFor(last.line, last.reason), nil
 	}
+
 	p.PayUntil = min(p.PayUntil, last.atMillis)
 	next := s.lookAgain(p, Pay)
 	next.Update = withStep(`pay_until = $8`, p.PayUntil)
@@ -92,6 +99,7 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 	if p.Step != Pay || !p.Request.ByStaff {
 		return p, nil
 	}
+
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
 		return p, err
@@ -99,6 +107,8 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 	if last.atMillis >= p.PayUntil && !last.hasPassed() {
 		return p, nil
 	}
+
+	// The step Pay shortens or ends the link: see awaitLink.
 	if err := s.LookAtPayment(ctx, p.ID); err != nil {
 		return nil, err
 	}
@@ -114,6 +124,7 @@ func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket, atMillis int64) 
 			continue
 		}
 		isRead[key] = true
+
 		event, err := s.Catalog.Event(ctx, key, client.Strong())
 		if err != nil {
 			return false, err

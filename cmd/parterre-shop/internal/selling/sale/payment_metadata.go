@@ -36,12 +36,14 @@ func (p *Purchase) paymentMetadata(shop string) pay.About {
 		word, _ := json.Marshal(metadata) // it has no spaces
 		lines = append(lines, string(word))
 	}
+
 	return pay.About{
 		Shop: shop, Purchase: p.ID, Event: parts[0], Hold: parts[1], Extras: strings.Join(parts[2:], " "),
 		Lines: strings.Join(lines, " "), Gifts: p.writeGiftShares(), Entry: p.Request.Entry,
 	}
 }
 
+// readParts parses a text of the form "event hold event hold".
 func readParts(text string) (parts []Part) {
 	for part := range slices.Chunk(strings.Fields(text), 2) {
 		parts = append(parts, Part{part[0], part[len(part)-1]})
@@ -54,6 +56,7 @@ func readParts(text string) (parts []Part) {
 func linesOf(a *pay.About) (lines []*Line) {
 	group, others, _ := strings.Cut(a.Season, " ")
 	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
+
 	for words := strings.Fields(a.Lines); len(parts) > 0; {
 		metadata := lineMetadata{IsExtra: true}
 		if i := len(lines); i < len(words) {
@@ -62,6 +65,7 @@ func linesOf(a *pay.About) (lines []*Line) {
 		} else if i == 0 {
 			metadata = lineMetadata{Others: len(readParts(others)), Group: group}
 		}
+
 		end := min(1+max(metadata.Others, 0), len(parts))
 		lines = append(lines, &Line{
 			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: metadata.IsExtra,

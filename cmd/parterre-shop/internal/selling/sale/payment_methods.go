@@ -31,6 +31,7 @@ func (p *Purchase) MethodName() string {
 	return pay.NameOf(p.Method)
 }
 
+// isTooOld reports whether a deadline for refunds has passed; 0 = there is none.
 func isTooOld(refundUntilMillis int64) bool {
 	return refundUntilMillis > 0 && refundUntilMillis <= jobs.Now()
 }
@@ -47,9 +48,14 @@ func (s *Sale) payersOf(ctx context.Context, p *Purchase) (pay.Payers, error) {
 	if len(limits) == 0 {
 		return pay.AnyPayers, nil
 	}
+
 	for _, l := range limits {
-		if show, err := (shows.Tables{Store: s.Store}).ShowOf(ctx, l.event); err != nil || show.NeedsKnownPayers {
+		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, l.event)
+		if err != nil {
 			return pay.KnownPayers, err
+		}
+		if show.NeedsKnownPayers {
+			return pay.KnownPayers, nil
 		}
 	}
 	return pay.UnhiddenCards, nil
@@ -61,6 +67,7 @@ func (s *Sale) evadesLimit(ctx context.Context, p *Purchase, money *pay.Payment)
 	if money.Card != "" {
 		return false, nil
 	}
+
 	payers, err := s.payersOf(ctx, p)
 	if err != nil {
 		return false, err
@@ -68,11 +75,16 @@ func (s *Sale) evadesLimit(ctx context.Context, p *Purchase, money *pay.Payment)
 	if payers.Admits(money) {
 		return false, nil
 	}
+
 	isSold, err := s.mayBeSoldAlready(ctx, p, money)
-	return !isSold, err
+	if err != nil {
+		return false, err
+	}
+	return !isSold, nil
 }
 
-// lacksMethod is the condition for the payments at the provider $1 that earlier releases have settled.
+// lacksMethod is the SQL condition for the payments at the provider $1 that earlier releases have settled without
+// storing their method.
 const lacksMethod = `provider = $1 and method = '' and captured > 0`
 
 // learnMethods stores the methods of those payments. It reads the provider's list, which takes fewer calls than
@@ -85,6 +97,7 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 	if err != nil {
 		return store.Optional(err)
 	}
+
 	var writes []func(*sql.Tx) error
 	since := time.UnixMilli(oldest).Add(-reconcileBack) // a row that was brought back is younger than its payment
 	for money, err := range provider.List(ctx, since) {
@@ -101,16 +114,23 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 			writes = nil
 		}
 	}
-	err = s.Store.Background(ctx, store.InOrder(writes...))
-	for hasMore := true; hasMore && err == nil; {
-		err = s.Store.Background(ctx, func(tx *sql.Tx) (err error) {
+	if err := s.Store.Background(ctx, store.InOrder(writes...)); err != nil {
+		return err
+	}
+
+	// Only after the whole list was read are the remaining payments marked, so that they are not looked for again.
+	for hasMore := true; hasMore; {
+		err := s.Store.Background(ctx, func(tx *sql.Tx) (err error) {
 			hasMore, err = store.Changed(tx.Exec(`update purchases set method = $2 where method = '' and purchase in
 				(select purchase from purchases where `+lacksMethod+` and created <= $3 limit $4)`,
 				provider.Name(), unknownMethod, began, store.Portion))
 			return err
 		})
+		if err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // noteMethod returns the function that stores a payment's method. It adds the payer, for limits, while the purchase

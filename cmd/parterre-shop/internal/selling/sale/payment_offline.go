@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -41,7 +40,7 @@ type Payment struct {
 	Corrects     string // the payment that was booked with the wrong means
 	Source       string // of an exchange's credit: the purchase whose money it is
 	Closing      string // that has counted it; "" = none yet
-	sealedNote   []byte // sealed
+	sealedNote   []byte // such as the payer's name from a bank's file
 	isBlocked    bool   // it went back to a gift card that was blocked for fraud by then
 	cardState    string // of its gift card, as it was when the row was read
 	cardFirstID  string // "" = that card was never replaced
@@ -79,6 +78,7 @@ func (all Payments) By(means string) int64 {
 // ToPay returns what a cart costs beyond its payments and its credit. The provider or the till is asked for that.
 func (p *Purchase) ToPay() int64 { return p.leftOf(p.Amount) }
 
+// leftOf returns what remains of a total after the purchase's payments and its credit.
 func (p *Purchase) leftOf(total int64) int64 { return total - p.Payments.Sum() - p.Credit }
 
 // Taken returns all that was paid for a purchase, by any means.
@@ -88,8 +88,10 @@ func (p *Purchase) Taken() int64 {
 
 // ByHand returns what staff have given back: at a till, or by a bank transfer.
 func (p *Purchase) ByHand() int64 {
-	isByHand := func(m *Payment) bool { return m.Amount < 0 && m.Corrects == "" && m.Means != Gift && m.Source == "" }
-	return -p.Payments.sum(func(m *Payment) bool { return isByHand(m) && m.Means != Opening })
+	return -p.Payments.sum(func(m *Payment) bool {
+		isRefund := m.Amount < 0 && m.Corrects == "" && m.Source == ""
+		return isRefund && m.Means != Gift && m.Means != Opening
+	})
 }
 
 // ToGiftCard returns what has gone back to gift cards, unless they were blocked for fraud by then.
@@ -139,7 +141,8 @@ func paymentsOf(db store.Querier, purchase string) (Payments, error) {
 // the purchase's row in the same transaction, so that no worker goes on with an older list. A payment without an ID is
 // named after its purchase and its position there.
 func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
-	id, at := m.ID, cmp.Or(m.At, jobs.Now())
+	at := cmp.Or(m.At, jobs.Now())
+	id := m.ID
 	if id == "" {
 		var before int
 		if err := tx.QueryRow(`select count(*) from payments where purchase = $1`, m.Purchase).Scan(&before); err != nil {
@@ -147,6 +150,7 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		}
 		id = fmt.Sprintf("%s/%03d", m.Purchase, before)
 	}
+
 	if m.Means == Gift { // the provider's note of a payment may name a code that was replaced since
 		if m.GiftCard, err = codes.PresentID(tx, m.GiftCard); err != nil {
 			return false, err
@@ -155,21 +159,29 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 	if err := m.round(tx); err != nil {
 		return false, err
 	}
+
 	isNew, err = store.Insert(tx, `insert into payments
 		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, blocked, booked)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14,
 			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
 		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.tillColumn(), m.Who, m.Corrects, m.Closing,
-		m.sealedNote, m.Rounding,
-		m.Source, store.Bit(m.isBlocked))
-	if !isNew || m.Means != Gift {
-		return isNew, err
+		m.sealedNote, m.Rounding, m.Source, store.Bit(m.isBlocked))
+	if err != nil {
+		return false, err
 	}
-	unsettled, err := codes.Charge(tx, m.GiftCard, m.Amount)
-	if err == nil && unsettled != "" {
-		err = settleAgain(context.Background(), tx, unsettled, unsettled)
+	if !isNew || m.Means != Gift { // a payment that is booked again must not change a balance again
+		return isNew, nil
 	}
-	return true, err
+
+	// If the card has ended meanwhile, the money may belong to the buyer of the card, whose purchase must settle again.
+	cardsPurchase, err := codes.Charge(tx, m.GiftCard, m.Amount)
+	if err != nil {
+		return true, err
+	}
+	if cardsPurchase == "" {
+		return true, nil
+	}
+	return true, settleAgain(context.Background(), tx, cardsPurchase, cardsPurchase)
 }
 
 // GiftShares returns what each gift card has paid of a purchase and not got back.
@@ -181,6 +193,7 @@ func (all Payments) GiftShares() (shares Payments) {
 			continue
 		}
 		seen[card] = true
+
 		if left := all.sum(func(m *Payment) bool { return m.Means == Gift && m.GiftCard == card }); left > 0 {
 			shares = append(shares, Payment{
 				Purchase: all[i].Purchase, Means: Gift, Amount: left, Currency: all[i].Currency, GiftCard: card,
@@ -202,6 +215,7 @@ func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) er
 	if amount <= 0 {
 		return nil
 	}
+
 	all, err := paymentsOf(tx, purchase)
 	if err != nil {
 		return err
@@ -210,6 +224,7 @@ func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) er
 	slices.SortStableFunc(shares, func(a, b Payment) int {
 		return cmp.Compare(store.Bit(a.cardState != state), store.Bit(b.cardState != state))
 	})
+
 	for _, share := range shares {
 		share.Amount = -min(share.Amount, amount)
 		share.isBlocked = share.cardState == codes.Fraud
@@ -232,11 +247,19 @@ func (p *Purchase) giveUp(tx *sql.Tx) error {
 			return err
 		}
 	}
-	if p.isSettledByHand && p.HasProvider() { // the ledger holds the gift cards' shares
-		return p.keepUses(tx, 0)
+
+	if err := p.keepUses(tx, 0); err != nil {
+		return err
 	}
-	return errors.Join(p.keepUses(tx, 0), returnToGiftCards(tx, p.ID, p.Payments.By(Gift)),
-		p.returnCredit(tx, p.Payments.borrowed()))
+
+	// The shop moves no money that staff have settled by hand. The ledger holds the gift cards' shares back.
+	if p.isSettledByHand && p.HasProvider() {
+		return nil
+	}
+	if err := returnToGiftCards(tx, p.ID, p.Payments.By(Gift)); err != nil {
+		return err
+	}
+	return p.returnCredit(tx, p.Payments.borrowed())
 }
 
 // writeGiftShares returns the gift cards' shares as "card amount", one after the other. It names each card by its
@@ -251,10 +274,16 @@ func (p *Purchase) writeGiftShares() string {
 
 // readGiftShares parses what writeGiftShares wrote.
 func readGiftShares(text, purchase, currency string) (shares Payments) {
-	for _, pair := range readParts(text) {
-		if amount, err := strconv.ParseInt(pair.Hold, 10, 64); err == nil && amount > 0 {
+	for _, pair := range readParts(text) { // the text has pairs of words, as that of parts has
+		cardID := pair.Event
+		amount, err := strconv.ParseInt(pair.Hold, 10, 64)
+		if err != nil {
+			continue // staff can edit the text at the provider
+		}
+
+		if amount > 0 {
 			shares = append(shares, Payment{
-				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, GiftCard: pair.Event,
+				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, GiftCard: cardID,
 			})
 		}
 	}

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,28 +24,42 @@ func (s *Sale) MinPayment(currency string) int64 {
 }
 
 // LivePayment returns a provider's payment that is under way, or has money for one of some events; "" = there is none.
-// The payments whose names begin with ofTests do not count. A stuck payment is not under way: it may be of a former
+// The payments whose IDs begin with testPrefix do not count. A stuck payment is not under way: it may be of a former
 // account.
-func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events []string) (string, error) {
+func (s *Sale) LivePayment(ctx context.Context, provider, testPrefix string, events []string) (string, error) {
 	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
 		and payment not like $4 and `
-	args := []any{provider, AtTill, ByInvoice, ofTests + "%"}
+	args := []any{provider, AtTill, ByInvoice, testPrefix + "%"}
+
 	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded)
 		and not exists (select 1 from money_cases c where c.purchase = purchases.purchase and c.kind = $5) limit 1`,
 		append(args, CaseStuck)...)
-	for i := 0; i < len(events) && len(found) == 0 && err == nil; i++ {
-		err = s.Copier.Await(ctx, events[i])
-		if err == nil {
-			found, err = s.Store.Texts(ctx, live+`captured > refunded
-				and purchase in (select buyer from orders where event = $5) limit 1`, append(args, events[i])...)
+	if err != nil {
+		return "", err
+	}
+	if len(found) > 0 {
+		return found[0], nil
+	}
+
+	for _, event := range events {
+		if err := s.Copier.Await(ctx, event); err != nil { // the table orders is a copy, and may lag
+			return "", err
+		}
+		found, err := s.Store.Texts(ctx, live+`captured > refunded
+			and purchase in (select buyer from orders where event = $5) limit 1`, append(args, event)...)
+		if err != nil {
+			return "", err
+		}
+		if len(found) > 0 {
+			return found[0], nil
 		}
 	}
-	return cmp.Or(found...), err
+	return "", nil
 }
 
-// PaidInTests returns the purchases that have valid tickets for some events, from a payment whose name begins with
-// ofTests.
-func (s *Sale) PaidInTests(ctx context.Context, ofTests string, events []string) (all []string, _ error) {
+// PaidInTests returns the purchases that have valid tickets for some events, from a payment whose ID begins with
+// testPrefix.
+func (s *Sale) PaidInTests(ctx context.Context, testPrefix string, events []string) (all []string, _ error) {
 	for _, event := range events {
 		if err := s.Copier.Await(ctx, event); err != nil {
 			return nil, err
@@ -56,12 +69,13 @@ func (s *Sale) PaidInTests(ctx context.Context, ofTests string, events []string)
 			and exists (select 1 from purchases paid
 				where paid.purchase in (p.purchase, p.payer) and paid.payment like $2)
 			and exists (select 1 from tickets t
-				where t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null)`, event, ofTests+"%")
+				where t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null)`, event, testPrefix+"%")
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, found...)
 	}
+
 	slices.Sort(all)
 	return slices.Compact(all), nil
 }
@@ -71,10 +85,14 @@ func (s *Sale) CheckKeys(ctx context.Context) error {
 	if len(s.Providers()) > 0 {
 		return nil
 	}
+
 	names, err := s.Store.Texts(ctx, `select provider from purchases where payment not in ('', $1, $2) limit 1`,
 		AtTill, ByInvoice)
+	if err != nil {
+		return err
+	}
 	if len(names) > 0 {
 		return fmt.Errorf("%s has payments of this shop, and %w", names[0], pay.ErrNoKeys)
 	}
-	return err
+	return nil
 }

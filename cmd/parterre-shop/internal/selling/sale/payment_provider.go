@@ -14,14 +14,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// The shop learns of a payment by reading it at the provider, which is called a look. A webhook is only a hint that
+// a look is due. The shop also looks without a hint, since a webhook may be lost.
+
 const (
 	// maxLook is the longest pause between two looks at a payment.
 	maxLook = time.Hour
-	// hintedLook is the shortest one while webhooks come.
+	// hintedLook is the shortest pause while webhooks come.
 	hintedLook = 2 * time.Minute
 	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the places.
 	lastLook = 10 * time.Second
-	// atOnce is a time for due that comes before all others, such as the refunds of a cancelled event.
+	// atOnce is a value of the column due that puts a row before all others, such as the refunds of a cancelled event.
 	atOnce = 1
 )
 
@@ -48,12 +51,15 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 // pay looks at the payment, in the steps Pay and Arriving, and in Back after an outage.
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	money, err := s.readPayment(ctx, p)
-	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) { // the buyer may have paid in time
+	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) {
+		// The buyer may have paid in time, so the places stay held until the payment can be read.
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	// The first case that fits decides. A payment that has come is accepted even after the deadline.
 	switch {
 	case money.State == pay.Arriving: // the hold may end meanwhile, and is not released: confirm can take it again
 		return s.lookAgain(p, Arriving), nil
@@ -70,7 +76,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 	case money.State == pay.Authorised || money.State == pay.Paid:
 		return s.paid(ctx, p, money)
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
-		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
+		return s.undoUnpaid(ctx, p)
 	case p.Request.ByStaff:
 		return s.awaitLink(ctx, p)
 	}
@@ -84,7 +90,11 @@ func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 	if time.Since(time.UnixMilli(s.lastWebhook.Load())) < hintedLook {
 		minWait = max(minWait, hintedLook)
 	}
-	wait, left := min(max(minWait, age), maxLook), time.Until(time.UnixMilli(holdEnds))
+
+	wait := min(max(minWait, age), maxLook)
+
+	// Two looks are never skipped: just before the hold ends, and when the grace for a late payment ends.
+	left := time.Until(time.UnixMilli(holdEnds))
 	for _, moment := range []time.Duration{left - lastLook, left + s.Grace} {
 		if moment > 0 {
 			return min(wait, moment)
@@ -104,18 +114,25 @@ func (p *Purchase) hurryIfStale() func(*sql.Tx) error {
 	return store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`, p.ID, atOnce)
 }
 
-// paid goes on to the core, unless a performance is over, the card looks stolen or a limit is exceeded: then the money
-// is not taken.
+// paid returns the step Confirm for a payment that has come. If a performance is over, the card looks stolen or a
+// limit is exceeded, it returns the step Undo, and the shop keeps no money.
 func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.Next, error) {
+	// Partial result: a buyer who has paid in time need not wait for an event that cannot be read, since the step Open
+	// has checked the dates minutes ago. last then covers the events that were read before the error.
 	last, err := s.cutoffOf(ctx, p)
-	if err != nil && (p.Request.ByStaff || !p.IsHeld()) { // else the step Open has checked the dates minutes ago
+	if err != nil && (p.Request.ByStaff || !p.IsHeld()) {
 		return jobs.Next{}, err
 	}
 	if last.hasPassed() {
-		if isSold, err := s.mayBeSoldAlready(ctx, p, money); err != nil || !isSold {
-			return p.undoFor(last.line, last.reason), err
+		isSold, err := s.mayBeSoldAlready(ctx, p, money)
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if !isSold {
+			return p.undoFor(last.line, last.reason), nil
 		}
 	}
+
 	risk, err := s.assessCard(ctx, money)
 	if err != nil {
 		return jobs.Next{}, err
@@ -123,10 +140,16 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.
 	if risk.Decision == Refuse {
 		return p.refuse(risk), nil
 	}
-	if evades, err := s.evadesLimit(ctx, p, money); err != nil || evades {
-		return p.undo(ReasonUnknownPayer), err
+
+	evades, err := s.evadesLimit(ctx, p, money)
+	if err != nil {
+		return jobs.Next{}, err
 	}
-	p.justPaid = money
+	if evades {
+		return p.undo(ReasonUnknownPayer), nil
+	}
+
+	p.justPaid = money // for paymentFor
 	return s.admit(ctx, p, money.Card, jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)})
 }
 
@@ -145,7 +168,8 @@ func (s *Sale) LookAtPayment(ctx context.Context, id string) error {
 	return s.change(ctx, id, hurry(id))
 }
 
-// hurry makes a payment the next to be checked. A check that is running is repeated.
+// hurry makes a payment the next to be checked. A check that is running is repeated, since it may have read the payment
+// just before it changed.
 func hurry(id string) func(*sql.Tx) error {
 	return store.Statement(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
 		where purchase = $1 and step in `+StepsWith(Polled), id, atOnce)
@@ -155,18 +179,25 @@ func hurry(id string) func(*sql.Tx) error {
 // the buyer waiting until its webhook is answered.
 func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 	s.lastWebhook.Store(jobs.Now())
+
+	// A hint may have only the provider's own name for the payment.
 	if from := s.Providers().Named(h.Provider); from != nil && h.Purchase == "" && h.Reference != "" {
-		if h.Purchase, err = from.PurchaseOf(ctx, h.Reference); errors.Is(err, pay.ErrUnknown) {
+		h.Purchase, err = from.PurchaseOf(ctx, h.Reference)
+		if errors.Is(err, pay.ErrUnknown) {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
 	}
-	switch {
-	case err != nil || h.Purchase == "":
-	case h.Mark == "":
-		err = s.Store.Tx(hurry(h.Purchase))
-	default:
-		_, err = s.notice(ctx, h)
+	if h.Purchase == "" {
+		return nil
 	}
+
+	if h.Mark == "" { // it is about paying, and not about a refund or a dispute
+		return s.Store.Tx(hurry(h.Purchase))
+	}
+	_, err = s.notice(ctx, h)
 	return err
 }
 
@@ -175,10 +206,20 @@ func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 func (s *Sale) notice(ctx context.Context, h pay.Hint) (isNews bool, err error) {
 	var marks string
 	err = s.Store.QueryRowContext(ctx, `select marks from purchases where purchase = $1`, h.Purchase).Scan(&marks)
-	if err != nil || slices.Contains(strings.Fields(marks), h.Mark) {
-		return false, store.Optional(err) // others may use the same account
+	if errors.Is(err, sql.ErrNoRows) { // other shops may use the same account
+		return false, nil
 	}
-	return true, s.reopen(h.Purchase)
+	if err != nil {
+		return false, err
+	}
+	if slices.Contains(strings.Fields(marks), h.Mark) {
+		return false, nil
+	}
+
+	if err := s.reopen(h.Purchase); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // unreadMark stands in the column marks for a refund or dispute that was reported before the first settling.

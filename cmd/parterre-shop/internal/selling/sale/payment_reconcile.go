@@ -28,13 +28,15 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 		found, err := s.Reconcile(ctx, time.Now().Add(-reconcileBack))
 		if err != nil && ctx.Err() == nil {
 			s.Log.Warn("comparing with the payment provider failed; trying again", "error", err)
-			pause, retry = retry, min(2*retry, reconcileEvery)
+			pause = retry
+			retry = min(2*retry, reconcileEvery)
 		} else {
 			retry = reconcileRetry
 			if found > 0 { // some may only have changed while the list was read
 				s.Log.Warn("payments differ from the books, and are settled again", "payments", found)
 			}
 		}
+
 		_ = jobs.Sleep(ctx, pause)
 	}
 }
@@ -44,16 +46,28 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 // are compared however old their payments are.
 func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err error) {
 	for _, provider := range s.Providers() { // a provider that fails does not hold up the others
-		differing, failed := s.comparePayments(ctx, provider, since, s.compare)
-		found, err = found+differing, errors.Join(err, failed, s.learnMethods(ctx, provider))
+		// Partial result: the purchases that were found before an error are scheduled, and so they count.
+		differing, compareErr := s.comparePayments(ctx, provider, since, s.compare)
+		found += differing
+
+		learnErr := s.learnMethods(ctx, provider)
+		err = errors.Join(err, compareErr, learnErr)
 	}
-	unclear, failed := s.cases(ctx, `settled_at = 0 and kind = $1`, CaseUnclear) // the provider never answered a refund
+
+	// The provider never answered a refund of these purchases. Settling them again finds out what has become of it.
+	unclear, readErr := s.cases(ctx, `settled_at = 0 and kind = $1`, CaseUnclear)
+	if readErr != nil {
+		return found, errors.Join(err, readErr)
+	}
 	for i := range unclear {
-		err = errors.Join(err, s.reopen(unclear[i].Purchase))
+		reopenErr := s.reopen(unclear[i].Purchase)
+		err = errors.Join(err, reopenErr)
 	}
-	return found, errors.Join(err, failed)
+	return found, err
 }
 
+// comparePayments calls compare for each of this shop's payments since a time, and then compares refunds and disputes.
+// It returns how many differed, also after an error.
 func (s *Sale) comparePayments(
 	ctx context.Context, provider pay.Provider, since time.Time,
 	compare func(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error),
@@ -65,6 +79,7 @@ func (s *Sale) comparePayments(
 		if money.Purchase == "" || money.Shop != s.Store.Shop() || money.State == pay.Cancelled {
 			continue
 		}
+
 		differed, err := compare(ctx, provider.Name(), money)
 		if err != nil {
 			return found, err
@@ -73,6 +88,8 @@ func (s *Sale) comparePayments(
 			found++
 		}
 	}
+
+	// Partial result: the purchases that were found before an error are scheduled, and so they count.
 	changed, err := s.compareChanges(ctx, provider)
 	return found + changed, err
 }
@@ -80,10 +97,11 @@ func (s *Sale) comparePayments(
 // compareChanges schedules purchases for settling if their refunds or disputes have changed without a webhook.
 func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found int, err error) {
 	for hint, err := range provider.Changes(ctx, time.Now().Add(-changesBack)) {
-		isNews := false
-		if err == nil {
-			isNews, err = s.notice(ctx, hint)
+		if err != nil {
+			return found, err
 		}
+
+		isNews, err := s.notice(ctx, hint)
 		if err != nil {
 			return found, err
 		}
@@ -94,13 +112,14 @@ func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found
 	return found, nil
 }
 
+// compare compares a payment with its purchase's row, and reports whether it has scheduled the purchase for a step.
 func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error) {
-	var step, booked, payment string
+	var step, bookedProvider, bookedPayment string
 	var captured, refunded int64
 	const query = `select step, provider, payment, captured, refunded from purchases where purchase = $1`
-	err = s.Store.QueryRowContext(ctx, query, money.Purchase).Scan(&step, &booked, &payment, &captured, &refunded)
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
+	err = s.Store.QueryRowContext(ctx, query, money.Purchase).
+		Scan(&step, &bookedProvider, &bookedPayment, &captured, &refunded)
+	if errors.Is(err, sql.ErrNoRows) { // as after a restore from a backup
 		known, err := s.isKnown(ctx, money)
 		if err != nil {
 			return false, err
@@ -109,13 +128,22 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 			return false, s.unknown(money)
 		}
 		return s.bringBack(provider, money)
-	case err != nil || !Finished.Has(step): // it is under way
+	}
+	if err != nil {
 		return false, err
-	case booked != provider || payment != money.ID: // Open was done despite an error, or the row comes from a backup
+	}
+
+	switch {
+	case !Finished.Has(step): // its own steps will read the payment
+		return false, nil
+	case bookedProvider != provider || bookedPayment != money.ID:
+		// The provider has opened this payment in a call that seemed to fail, or the row comes from a backup.
 		return false, s.unknown(money)
 	case captured == money.Captured && refunded == money.Refunded && money.State == pay.Paid:
 		return false, nil
 	}
+
+	// The purchase moves only if it is still in the step that was read.
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
 		differed, err = moveOn(tx, money.Purchase, step, Settle)
 		return err
@@ -144,14 +172,16 @@ func (s *Sale) unknown(money *pay.Payment) error {
 	if money.State != pay.Paid && money.State != pay.Authorised {
 		return nil
 	}
+
 	c := &Case{
 		ID: money.ID, Kind: CaseUnknown, Purchase: money.Purchase, Event: money.Event, Payment: money.Reference,
 		Amount: money.Kept(), Currency: money.Currency,
 	}
 	if money.State == pay.Authorised {
-		c.Amount, c.Detail = money.Amount, string(i18n.Label(
-			"The amount is only reserved. Cancel it at the provider, and settle this item."))
+		c.Amount = money.Amount
+		c.Detail = string(i18n.Label("The amount is only reserved. Cancel it at the provider, and settle this item."))
 	}
+
 	if c.Amount <= 0 {
 		return s.Store.Tx(c.drop)
 	}
@@ -163,6 +193,7 @@ func (s *Sale) unknown(money *pay.Payment) error {
 func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
 	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
+		// drop deletes only an open case. So a case that is still there afterwards was settled by staff.
 		if err := (&Case{ID: money.ID}).drop(tx); err != nil {
 			return err
 		}
@@ -174,16 +205,28 @@ func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err e
 		if isSettled {
 			return nil
 		}
+
+		// The purchase begins in the step Pay, which reads the payment and goes on as for any other purchase.
 		isNew, err = store.Insert(tx, `insert into purchases
 			(purchase, step, due, created, event, request, hold, lines, payment, amount, currency, provider)
 			values ($1, $2, $3, $3, $4, $11, $5, $6, $7, $8, $9, $10)`,
 			money.Purchase, Pay, jobs.Now(), money.Event, money.Hold,
 			asJSON{linesOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
 			money.Currency, provider, asJSON{&Request{Entry: money.Entry}})
-		for i := 0; i < len(gifts) && isNew && err == nil; i++ { // the backup has the cards as they were before
-			_, err = book(tx, &gifts[i])
+		if err != nil {
+			return err
 		}
-		return err
+		if !isNew {
+			return nil
+		}
+
+		// The backup has the gift cards' balances from before this purchase, so their shares are booked again.
+		for i := range gifts {
+			if _, err := book(tx, &gifts[i]); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 	return isNew, err
 }

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// maxLine bounds the wait for a payment page.
-	maxLine = time.Hour
+	// maxQueueWait bounds the wait for a payment page.
+	maxQueueWait = time.Hour
 	// crowdedPause is the pause of a purchase whose turn has come, after the provider refused it as one too many.
 	crowdedPause = time.Second
 	// maxPauses is how often a purchase's places are kept for longer in one step.
@@ -20,20 +20,23 @@ const (
 	keptForRead = time.Minute
 )
 
-// paymentThrottle gives purchases their turns for a payment page while the provider refuses calls as too many. A turn
-// is stored as the time at which the row is due, so nobody loses it in a crash.
+// paymentThrottle queues purchases for a payment page while the provider refuses calls as too many. The queue is no
+// list: each purchase gets a time, its turn. That is stored as the time at which its row is due, so no crash loses it.
 type paymentThrottle struct {
 	mu   sync.Mutex
-	last time.Time // the last turn; in the past = there is no line
+	last time.Time // the last turn; in the past = there is no queue
 	rate pay.Rate
 }
 
-// Replace makes a new Sale go on with the line of a former one, and with its knowledge that webhooks come.
+// Replace makes a new Sale go on with the queue of a former one, and with its knowledge that webhooks come. The shop
+// builds a new Sale whenever staff save its settings.
 func (s *Sale) Replace(former *Sale) {
 	s.lastWebhook.Store(former.lastWebhook.Load())
+
 	former.throttle.mu.Lock()
 	defer former.throttle.mu.Unlock()
-	s.throttle.last, s.throttle.rate = former.throttle.last, former.throttle.rate
+	s.throttle.last = former.throttle.last
+	s.throttle.rate = former.throttle.rate
 }
 
 // count notes that the provider has opened a page.
@@ -43,18 +46,20 @@ func (t *paymentThrottle) count(now time.Time) {
 	t.rate.Count(now)
 }
 
-// join returns the time until the next free turn. If there is no line, it begins one for a purchase that the provider
+// join returns the time until the next free turn. If there is no queue, it begins one for a purchase that the provider
 // has refused, and returns 0 for any other purchase.
 func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if wasRefused {
 		t.rate.Refused(now)
 	}
+
 	wait := t.last.Sub(now)
 	switch {
 	case wait > 0:
-		wait = min(wait+t.rate.Gap(), maxLine)
+		wait = min(wait+t.rate.Gap(), maxQueueWait)
 	case wasRefused:
 		wait = crowdedPause
 	default:
@@ -67,7 +72,7 @@ func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 // putOff repeats a step after a wait that the provider's limit causes. The places stay held during the wait, and for
 // some time after it.
 func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
-	t.Tries++
+	t.Tries++ // it counts the pauses, and tells the step Open that the purchase has its turn
 	if t.Tries <= maxPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
 		if err := s.KeepFor(ctx, p, wait+after); err != nil {
 			return jobs.Next{}, err

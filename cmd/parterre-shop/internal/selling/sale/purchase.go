@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Reasons why a purchase did not come to tickets, besides the codes of the core.
+// Reasons why a purchase has ended without tickets, besides the codes of the core.
 const (
 	ReasonGone          = "gone"            // another person has taken the tickets that were passed on
 	ReasonNotPaid       = "not_paid"        // in time
@@ -57,7 +57,7 @@ type Request struct {
 	Old *record.Old `json:"old,omitempty"`
 }
 
-// Purchase is a row of purchases.
+// Purchase is a row of the table purchases. Its amounts are in minor units of its Currency.
 type Purchase struct {
 	ID, Step, Event, Language string
 	Busy                      bool // the step is being made now
@@ -144,13 +144,24 @@ type Purchase struct {
 // Find reads a purchase; sql.ErrNoRows = there is none.
 func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	p, hasPayments, err := readRow(s.Store.Brief(ctx), s.Store, id)
-	if err == nil && hasPayments {
-		p.Payments, err = paymentsOf(s.Store, id)
+	if err != nil {
+		return p, err
 	}
-	for i := 0; i < len(p.Lines) && err == nil && p.SoldAt > 0; i++ {
-		err = s.findSoldSeats(ctx, p, p.Lines[i])
+
+	if hasPayments { // most purchases have none, and save the query
+		if p.Payments, err = paymentsOf(s.Store, id); err != nil {
+			return p, err
+		}
 	}
-	return p, err
+
+	if p.SoldAt > 0 {
+		for _, l := range p.Lines {
+			if err := s.findSoldSeats(ctx, p, l); err != nil {
+				return p, err
+			}
+		}
+	}
+	return p, nil
 }
 
 // readRow reads a purchase without its payments.
@@ -180,7 +191,8 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 			&p.isSettledByHand,
 			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
 			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
-	if len(p.Lines) == 0 {
+
+	if len(p.Lines) == 0 { // the row is from release 0.3.0 or earlier
 		p.Lines = old.lines(p)
 	}
 	p.arrange()
@@ -205,7 +217,8 @@ func (p *Purchase) IsHeld() bool { return jobs.Now() < p.PayUntil }
 
 // IsHeldUp reports whether a change of an order may take long, while the codes of its other tickets stay valid.
 func (p *Purchase) IsHeldUp() bool {
-	return p.SoldAt > 0 && (p.Step == Halted || p.isRetried && (p.Step == Cancel || p.Step == Settle && p.Busy))
+	isBeingRetried := p.isRetried && (p.Step == Cancel || p.Step == Settle && p.Busy)
+	return p.SoldAt > 0 && (p.Step == Halted || isBeingRetried)
 }
 
 // Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
@@ -218,6 +231,8 @@ func (s *Sale) Await(ctx context.Context, id string, maxWait time.Duration) (*Pu
 	if !p.Busy || maxWait <= 0 {
 		return p, nil
 	}
+
+	// If the links have ended meanwhile, the purchase is still returned, with its new edition.
 	if _, err := s.AwaitProgress(ctx, p, maxWait); store.Optional(err) != nil {
 		return nil, err
 	}
@@ -242,13 +257,14 @@ func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, maxWait time.Dura
 		if !isBusy || time.Now().After(end) {
 			return now, nil
 		}
+
 		if err := jobs.Sleep(ctx, pause); err != nil {
 			return now, err
 		}
 	}
 }
 
-// asJSON is a column whose text is JSON, or empty.
+// asJSON reads and writes a value as a column of JSON text. An empty column leaves the value as it is.
 type asJSON struct{ of any }
 
 // Scan implements sql.Scanner.
@@ -274,7 +290,8 @@ func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
 	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
 }
 
-// withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8.
+// withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8, after
+// those of [jobs.StepColumns] and [jobs.IfClaimed].
 func withStep(columns string, values ...any) func(*sql.Tx, ...any) (sql.Result, error) {
 	return func(tx *sql.Tx, step ...any) (sql.Result, error) {
 		return tx.Exec(`update purchases set `+jobs.StepColumns+`, `+columns+` where purchase = $1 and `+jobs.IfClaimed,
@@ -287,7 +304,8 @@ func (p *Purchase) undo(reason string) jobs.Next {
 	return jobs.Next{Step: Undo, Write: p.set(`reason = $2`, reason)}
 }
 
-// key returns an idempotency key for the provider.
+// key returns an idempotency key for the provider. A step that is repeated after a crash gets the same key, and so
+// moves no money twice.
 func (p *Purchase) key(t *jobs.Task, call any) string {
 	return fmt.Sprintf("%s/%v/%d", p.ID, call, t.Round)
 }

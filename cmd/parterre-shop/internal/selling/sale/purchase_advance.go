@@ -8,11 +8,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// change writes something about a purchase, and then works on it. A buyer who leaves does not end that.
+// change writes something about a purchase, and then runs its steps until it has to wait. The steps go on even if the
+// buyer's request ends. Only the error of the write is returned: the queue repeats a step that fails.
 func (s *Sale) change(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	return s.Queue().After(context.WithoutCancel(ctx), id, write)
 }
 
+// moveOnSQL moves a purchase from the step $2 to the step $3. It leaves a row alone that a worker has claimed, since
+// that worker may be in the middle of a call.
 const moveOnSQL = `update purchases set step = $3, due = $4, tries = 0, version = version + 1
 	where purchase = $1 and step = $2 and busy = 0`
 

@@ -20,7 +20,7 @@ const (
 	busyPause = 100 * time.Millisecond
 )
 
-// whenFree makes a change as soon as the order is not busy.
+// whenFree calls change, and calls it again while it returns ErrBusy, for at most busyLimit.
 func whenFree(ctx context.Context, change func() error) (err error) {
 	for end := time.Now().Add(busyLimit); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(busyPause) {
 		if err = change(); !errors.Is(err, ErrBusy) {
@@ -38,16 +38,19 @@ func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx
 // ChangeOrder runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
 // crashes in between, Follow schedules the settling.
 func (s *Sale) ChangeOrder(ctx context.Context, p *Purchase, a *orderhistory.Action, call func() error) error {
+	// The history is written first, so that no crash leaves a change without the name of its author.
 	action := rand.Text()
 	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.History().AddAs(tx, action, p.ID, a) }); err != nil {
 		return err
 	}
+
 	if err := call(); err != nil {
-		if isDenied(err) { // nothing was done
+		if isDenied(err) { // nothing was done; after any other error the change may have happened
 			err = errors.Join(err, s.History().Withdraw(action))
 		}
 		return err
 	}
+
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		return settleAgain(context.WithoutCancel(ctx), tx, cmp.Or(p.Payer, p.ID), p.ID)
 	})

@@ -36,6 +36,7 @@ func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
 	return s.writePerson(tx, id, who)
 }
 
+// writePerson stores the buyer of a purchase, sealed, with the hashes by which limits and searches find the buyer.
 func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	address := cmp.Or(who.Mail, id) // buyers without an address must not share a hash
 	counted := s.mailboxOf(address)
@@ -43,6 +44,7 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
 		counted.mailbox, counted.wide, who.Customer,
 	}
+
 	isNew, err := store.Insert(tx,
 		`insert into people (purchase, name, mail, mail_hash, mailbox, wide_mailbox, indexed, customer)
 		values ($1, $2, $3, $4, $5, $6, 1, (select customer from customers where customer = $7))`, row...)
@@ -52,6 +54,8 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	if isNew {
 		return nameindex.AddBuyer(tx, s.Store.Keys, id, who.Name)
 	}
+
+	// The purchase has a buyer already, as after an earlier checkout.
 	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, wide_mailbox = $6, indexed = 1,
 		customer = case when $7 = '' then customer else (select c.customer from customers c where c.customer = $7) end
 		where purchase = $1`, row...)
@@ -79,6 +83,7 @@ func (s *Sale) IndexNames(ctx context.Context) {
 		if err == nil {
 			err = s.Store.Tx(func(tx *sql.Tx) error { return s.indexNames(tx, ids) })
 		}
+
 		wait := pause
 		if err != nil && ctx.Err() == nil {
 			s.Log.Warn("names were not indexed; trying again in a minute", "error", err)
@@ -90,8 +95,10 @@ func (s *Sale) IndexNames(ctx context.Context) {
 	}
 }
 
+// indexNames writes name_words and mailboxes for the buyers of some purchases.
 func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
 	for _, id := range slices.Sorted(slices.Values(ids)) { // sorted, so that two shops lock the rows in the same order
+		// The update changes nothing. It locks the row, so that no correction comes between this read and the writes.
 		var sealed, mail []byte
 		var isIndexed bool
 		err := tx.QueryRow(`update people set indexed = indexed where purchase = $1 returning name, mail, indexed = 1`, id).
@@ -102,16 +109,20 @@ func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
 		if err != nil {
 			return err
 		}
+
 		name, _ := s.Store.Unseal(sealed, "name", id) // a damaged row counts as empty, and must not stop all others
 		address, _ := s.Store.Unseal(mail, "mail", id)
 		counted := s.mailboxOf(cmp.Or(address, id))
 		_, err = tx.Exec(`update people set indexed = 1, mailbox = $2, wide_mailbox = $3 where purchase = $1`,
 			id, counted.mailbox, counted.wide)
-		if err == nil && !isIndexed {
-			err = nameindex.ReplaceBuyer(tx, s.Store.Keys, id, name)
-		}
 		if err != nil {
 			return err
+		}
+
+		if !isIndexed {
+			if err := nameindex.ReplaceBuyer(tx, s.Store.Keys, id, name); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -176,6 +176,9 @@ func (p *Purchase) Version() string {
 func (p *Purchase) arrange() {
 	rank := map[bool]int{true: 1}
 	slices.SortStableFunc(p.Lines, func(a, b *Line) int { return rank[a.IsExtra] - rank[b.IsExtra] })
+
 	first := p.Lines[0]
-	p.Event, p.Hold, p.Request.Choice = first.Event, first.Hold, first.Choice
+	p.Event = first.Event
+	p.Hold = first.Hold
+	p.Request.Choice = first.Choice
 }

@@ -20,36 +20,45 @@ func (s *Sale) Link(id, edition string) string { return s.Store.Link("order"+edi
 
 // FindByLink returns the purchase that a link or a short link names, or sql.ErrNoRows if the link is wrong or has
 // ended. It waits for a busy purchase as [Sale.Await] does.
-func (s *Sale) FindByLink(ctx context.Context, link string, patience time.Duration) (p *Purchase, err error) {
+func (s *Sale) FindByLink(ctx context.Context, link string, maxWait time.Duration) (p *Purchase, err error) {
 	id, _, isLong := strings.Cut(link, ".")
 	if !isLong {
 		link = strings.ToUpper(link)
-		id, err = s.ReadShortLink(ctx, link)
+		if id, err = s.ReadShortLink(ctx, link); err != nil {
+			return nil, err
+		}
 	}
-	if err != nil {
+
+	// The signature is checked after the read, since it depends on the purchase's present edition.
+	if p, err = s.FindNamed(ctx, id, maxWait); err != nil {
 		return nil, err
 	}
-	if p, err = s.FindNamed(ctx, id, patience); err != nil {
-		return nil, err
+	linkOf := s.ShortLink
+	if isLong {
+		linkOf = s.Link
 	}
-	if isLong && !isSame(link, s.Link(id, p.Edition)) || !isLong && !isSame(link, s.ShortLink(id, p.Edition)) {
+	if !isSame(link, linkOf(id, p.Edition)) {
 		return nil, sql.ErrNoRows
 	}
 	return p, nil
 }
 
 // FindNamed works like [Sale.Await], for an id in a link whose signature cannot be checked without the purchase.
-func (s *Sale) FindNamed(ctx context.Context, id string, patience time.Duration) (*Purchase, error) {
+func (s *Sale) FindNamed(ctx context.Context, id string, maxWait time.Duration) (*Purchase, error) {
 	if id == "" || !utf8.ValidString(id) || strings.ContainsRune(id, 0) { // PostgreSQL would refuse such a text
 		return nil, sql.ErrNoRows
 	}
-	return s.Await(ctx, id, patience)
+	return s.Await(ctx, id, maxWait)
 }
 
+// isSame compares two secrets in a time that does not reveal how much of a guess was right.
 func isSame(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
 // A short link has the beginning of a purchase's ID, and 80 bits of a signature.
-const idLetters, signatureBytes = 8, 10
+const (
+	idLetters      = 8
+	signatureBytes = 10
+)
 
 var (
 	randomID  = regexp.MustCompile(`^[A-Z2-7]{26}$`)
@@ -71,6 +80,8 @@ func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err e
 	if !shortLink.MatchString(link) {
 		return "", nil
 	}
+
+	// Several IDs may begin with the same letters. The signature tells them apart.
 	const rest = 26 - idLetters
 	for scan := range s.Store.Rows(ctx, `select purchase, edition from purchases where purchase between $1 and $2`,
 		link[:idLetters], link[:idLetters]+strings.Repeat("Z", rest)) {

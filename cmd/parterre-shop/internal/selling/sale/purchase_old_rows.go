@@ -17,8 +17,8 @@ type oldRow struct {
 	}
 }
 
-// lines returns the lines of such a row. Their IDs and keys repeat the calls that may be under way, and each line keeps
-// its fees.
+// lines returns the lines of such a row. They get the IDs and idempotency keys that the old release used, so that a
+// call which was under way at the upgrade is repeated, and not made twice. Each line keeps its fees.
 func (old *oldRow) lines(p *Purchase) []*Line {
 	first := &Line{
 		ID: FirstLine, Event: p.Event, Hold: p.Hold, Choice: p.Request.Choice, Key: fmt.Sprintf("%s/hold/%d", p.ID, p.round),
@@ -28,19 +28,29 @@ func (old *oldRow) lines(p *Purchase) []*Line {
 	if !first.IsNew {
 		first.Until = p.PayUntil
 	}
+
 	lines := []*Line{first}
 	for i, e := range old.extras {
-		if e.Hold == "" && (e.Quantity == 0 || !Holding.Has(p.Step)) {
+		if e.Hold == "" && (e.Quantity == 0 || !Holding.Has(p.Step)) { // it has no hold, and will get none
 			continue
 		}
+
 		l := e.line(p)
-		l.ID, l.Key, l.Hold, l.Total, first.Total = strconv.Itoa(i+1), e.Key, e.Hold, e.Total, first.Total-e.Total
+		l.ID = strconv.Itoa(i + 1)
+		l.Key = e.Key
+		l.Hold = e.Hold
+		l.Total = e.Total
+		first.Total -= e.Total // the purchase's Amount includes the extras
+
 		if e.Price > 0 { // its key may have been sent with this request
-			l.Override, l.Areas[0].Price = true, &e.Price
+			l.Override = true
+			l.Areas[0].Price = &e.Price
 		}
+
 		l.IsNew = e.Hold == ""
 		if !l.IsNew {
-			l.Places, l.Until = []client.Place{{Area: e.Area, Quantity: e.Quantity}}, p.PayUntil
+			l.Places = []client.Place{{Area: e.Area, Quantity: e.Quantity}}
+			l.Until = p.PayUntil
 		}
 		l.IsLeaving = e.Quantity == 0 && e.Area != "" // tickets that were passed on or recovered have no area
 		lines = append(lines, l)

@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file tells whether the shop still needs an event, before the event is deleted from the cluster. It also tells a
+// deleted event from a new event with the same key.
+
 // OpenEvents returns the events that a purchase, a case or a mail still needs, each with one reason.
 func (s *Sale) OpenEvents(ctx context.Context) (map[string]string, error) {
 	type matter struct{ purchase, event, why string }
@@ -23,6 +26,7 @@ func (s *Sale) OpenEvents(ctx context.Context) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	open := map[string]string{}
 	for _, m := range matters {
 		events, err := s.eventsAround(ctx, m.purchase)
@@ -37,18 +41,26 @@ func (s *Sale) OpenEvents(ctx context.Context) (map[string]string, error) {
 }
 
 // eventsAround returns the events of a purchase, and of the purchase whose tickets it takes in exchange.
-func (s *Sale) eventsAround(ctx context.Context, id string) (events []string, err error) {
+func (s *Sale) eventsAround(ctx context.Context, id string) ([]string, error) {
 	p, err := s.Find(ctx, id)
-	if err == nil && p.Request.Instead != "" {
-		events = p.Events()
-		p, err = s.Find(ctx, p.Request.Instead)
-	}
 	if errors.Is(err, ErrNotFound) { // a case may be about an unknown payment
-		return events, nil
-	} else if err != nil {
+		return nil, nil
+	}
+	if err != nil {
 		return nil, err
 	}
-	return append(events, p.Events()...), nil
+	if p.Request.Instead == "" {
+		return p.Events(), nil
+	}
+
+	old, err := s.Find(ctx, p.Request.Instead)
+	if errors.Is(err, ErrNotFound) {
+		return p.Events(), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return append(p.Events(), old.Events()...), nil
 }
 
 // WhyUnsettled returns why the money of an event's orders is not final; "" = it is. Once the event is deleted, settle
@@ -68,11 +80,16 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 		if err := scan(&order, &purchase, asJSON{&bill}, &isSold, &isFinished, &unbilled); err != nil {
 			return "", err
 		}
+
+		// unbilled begins as the price of the valid tickets. Nothing is left of it if the bill has the same places.
 		for i := range bill {
-			if l := &bill[i]; isSold && l.Event == event && l.Category != "" && l.Category != restoredSum && !l.Kept {
+			l := &bill[i]
+			isPlace := l.Category != "" && l.Category != restoredSum && !l.Kept
+			if isSold && l.Event == event && isPlace {
 				unbilled -= l.Quantity * l.Price
 			}
 		}
+
 		switch {
 		case purchase == "":
 			return fmt.Sprintf("order %s was not sold by this shop, so its money is unknown", order), nil
@@ -92,17 +109,26 @@ func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.O
 		p.justSold = nil // the caller may change it
 		return o, nil
 	}
-	const keptAfterHold = 24 * time.Hour // so the failed purchases of a rush cost no query
-	created := time.UnixMilli(p.Created)
+
 	o, err := s.Core.Order(ctx, part.Event, part.Hold)
-	if client.CodeOf(err) != client.CodeUnknownOrder || p.SoldAt == 0 && time.Since(created) < keptAfterHold {
+	if client.CodeOf(err) != client.CodeUnknownOrder {
 		return o, err
 	}
-	var wasDeleted bool
-	failure := s.Store.QueryRowContext(ctx, `select exists (select 1 from changes
-		where event = $1 and type = 'event.deleted' and at > $2)`, part.Event, created.UTC()).Scan(&wasDeleted)
-	if wasDeleted {
-		err = &client.Problem{Code: client.CodeUnknownEvent}
+
+	const keptAfterHold = 24 * time.Hour // so the failed purchases of a rush cost no query
+	created := time.UnixMilli(p.Created)
+	if p.SoldAt == 0 && time.Since(created) < keptAfterHold {
+		return o, err
 	}
-	return nil, cmp.Or(failure, err)
+
+	var wasDeleted bool
+	queryErr := s.Store.QueryRowContext(ctx, `select exists (select 1 from changes
+		where event = $1 and type = 'event.deleted' and at > $2)`, part.Event, created.UTC()).Scan(&wasDeleted)
+	if queryErr != nil {
+		return nil, queryErr
+	}
+	if wasDeleted {
+		return nil, &client.Problem{Code: client.CodeUnknownEvent}
+	}
+	return nil, err
 }

@@ -7,7 +7,8 @@ import (
 )
 
 // A line that names an order proves nothing: a browser can send any id as its hold, and a transfer begins with the
-// giver's orders. Such lines stay in the row when the purchase fails. Only the core's word on the order counts.
+// giver's orders. Such lines stay in the row when the purchase fails. Only the buyer and the reference that the core
+// has for the order count.
 
 // Owns reports whether the tickets of an order belong to the purchase. A purchase that was not sold owns none.
 // [Sale.Tickets] applies this rule for all that shows or sends tickets.

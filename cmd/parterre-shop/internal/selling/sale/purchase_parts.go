@@ -42,6 +42,7 @@ func (p *Purchase) PartsOf(l *Line) []Part {
 	parts := l.Parts()
 	for _, o := range p.Reissued {
 		hasEvent := func(l *Line) bool { return slices.Contains(l.Events(), o.Event) }
+		// Release 0.3.0 named no line, and meant the first line of the order's event.
 		if o.Line == l.ID || o.Line == "" && slices.IndexFunc(p.Lines, hasEvent) == slices.Index(p.Lines, l) {
 			parts = append(parts, o.Part)
 		}
@@ -88,6 +89,7 @@ func (p *Purchase) Events() (keys []string) {
 	for i := range p.Bill {
 		keys = append(keys, p.Bill[i].Event)
 	}
+
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }
@@ -104,10 +106,12 @@ func (l *Line) holdUnits() (all []holdUnit) {
 	if l.IsNew {
 		return nil
 	}
+
 	if l.Season.Hold != "" {
 		group, _, _ := strings.Cut(l.Event, ":")
-		return []holdUnit{{l.ID, group, l.Season.Hold, l.Parts()}}
+		return []holdUnit{{name: l.ID, group: group, hold: l.Season.Hold, parts: l.Parts()}}
 	}
+
 	for i, part := range l.Parts() {
 		all = append(all, holdUnit{name: l.ID, parts: []Part{part}})
 		if i > 0 {
@@ -122,10 +126,13 @@ func (l *Line) holdUnits() (all []holdUnit) {
 func (r *holdUnit) extend(
 	ctx context.Context, core *client.Client, seconds int, isOverriding bool, options ...client.Option,
 ) (*time.Time, error) {
-	extendGroup, extendOne := core.ExtendGroup, core.Extend
+	extendGroup := core.ExtendGroup
+	extendOne := core.Extend
 	if isOverriding {
-		extendGroup, extendOne = core.ExtendGroupOverriding, core.ExtendOverriding
+		extendGroup = core.ExtendGroupOverriding
+		extendOne = core.ExtendOverriding
 	}
+
 	if r.group != "" {
 		h, err := extendGroup(ctx, r.group, r.hold, seconds, options...)
 		if err != nil {
@@ -133,6 +140,7 @@ func (r *holdUnit) extend(
 		}
 		return h.ExpiresAt, nil
 	}
+
 	h, err := extendOne(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...)
 	if err != nil {
 		return nil, err
@@ -140,25 +148,28 @@ func (r *holdUnit) extend(
 	return h.ExpiresAt, nil
 }
 
-// confirm sells the places of a line of a purchase, with its record unless that is nil.
-func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, kept client.Metadata) (err error) {
+// confirm sells the places of a line of a purchase. metadata has the purchase's record, or is nil.
+func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, metadata client.Metadata) (err error) {
 	var refusal error
 	for _, r := range l.holdUnits() {
-		name := fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name)
+		key := fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name)
 		request := client.ConfirmRequest{Hold: r.hold, Reference: p.ID, IfExpired: "retake"}
-		if kept != nil { // a key belongs to one body
-			name, request.Metadata = fmt.Sprintf("%s/%.8x", name, sha256.Sum256([]byte(record.Text(kept)))), &kept
+		if metadata != nil {
+			// An idempotency key belongs to one body, and the record may change between two tries.
+			key = fmt.Sprintf("%s/%.8x", key, sha256.Sum256([]byte(record.Text(metadata))))
+			request.Metadata = &metadata
 		}
 		if l.NoFee {
 			request.OrderFees = new(false)
 		}
+
 		if r.group != "" {
-			_, err = core.ConfirmGroup(ctx, r.group, request, client.WithKey(name))
+			_, err = core.ConfirmGroup(ctx, r.group, request, client.WithKey(key))
 		} else {
 			request.Hold = r.parts[0].Hold
-			err = p.confirmOwn(ctx, core, r.parts[0], request, name)
+			err = p.confirmOwn(ctx, core, r.parts[0], request, key)
 		}
-		if IsRefusal(err) && p.mayHaveTickets() { // it may keep its other dates
+		if IsRefusal(err) && p.mayHaveTickets() { // after a recovery, the line may keep its other dates
 			refusal = err
 		} else if err != nil {
 			return err
@@ -194,44 +205,52 @@ func (p *Purchase) confirmPart(
 ) error {
 	var answer client.Meta
 	order, err := core.Confirm(ctx, part.Event, request, key, client.WithMeta(&answer))
+	if err != nil {
+		return err
+	}
+
+	// A replayed answer shows the order as it was at the first try, and the order may have changed since.
 	isWholeSale := len(p.Parts()) == 1 && len(p.Lines[0].Season.Dropped) == 0
-	if err == nil && isWholeSale && !answer.Replayed && !p.mayHaveTickets() {
+	if isWholeSale && !answer.Replayed && !p.mayHaveTickets() {
 		p.justSold = order
 	}
-	return err
+	return nil
 }
 
 // giveBack gives the places of a line back for good, and reports whether some had been sold.
 func (l *Line) giveBack(ctx context.Context, core *client.Client) (wasSold bool, _ error) {
 	for _, r := range l.holdUnits() {
 		was, err := r.giveBack(ctx, core)
-		wasSold = wasSold || was
 		if err != nil {
 			return false, err
 		}
+		wasSold = wasSold || was
 	}
 	return wasSold, nil
 }
 
 // giveBack gives the places back for good, and reports whether they had been sold.
 func (r *holdUnit) giveBack(ctx context.Context, core *client.Client) (wasSold bool, err error) {
+	// The release comes first. Once it has succeeded, no confirm that is still on its way can sell the places.
 	if r.group != "" {
 		err = core.ReleaseGroup(ctx, r.group, r.hold)
 	} else {
 		err = core.Release(ctx, r.parts[0].Event, r.parts[0].Hold)
 	}
+
 	switch client.CodeOf(err) {
-	case client.CodeHoldConfirmed:
-	case client.CodeUnknownHold: // the core forgets after a day which events a hold had
+	case client.CodeHoldConfirmed: // its orders are cancelled below
+	case client.CodeUnknownHold: // the core forgets after a day which events a group's hold had, so it may be sold
 		if r.group == "" {
 			return false, nil
 		}
 	default:
-		if IsRefusal(err) { // it has ended
-			err = nil
+		if IsRefusal(err) { // the hold has ended already
+			return false, nil
 		}
 		return false, err
 	}
+
 	for _, p := range r.parts {
 		if _, err := core.CancelOrder(ctx, p.Event, p.Hold); err != nil && !IsRefusal(err) {
 			return false, err

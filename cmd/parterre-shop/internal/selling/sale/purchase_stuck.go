@@ -24,27 +24,36 @@ func (s *Sale) stuck(ctx context.Context, p *Purchase, why string) (jobs.Next, e
 	}
 	c := p.newCase(CaseStuck, cost, p.Amount, why)
 	s.logCase(c)
+
 	dropOthers := store.Statement(`delete from money_cases
 		where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`, p.ID, CaseStuck, c.ID)
 	next := jobs.Next{Wait: stuckPause, Write: store.InOrder(c.open, dropOthers, p.postStuck)}
 	if !p.isSettledByHand || p.SoldAt == 0 || p.settling == nil {
 		return next, nil
 	}
+
+	// The shop moves no money of an order that staff have settled by hand. So a refund that has become due since then
+	// needs a case of its own. The read must also work if the step has used up its time.
 	known, err := s.cases(context.WithoutCancel(ctx), `purchase = $1`, p.ID)
+	if err != nil {
+		return jobs.Next{}, err
+	}
 	if held := p.heldRefund(known); held.Amount > 0 {
 		next.Write = store.InOrder(next.Write, held.open)
 	} else {
 		next.Write = store.InOrder(next.Write, held.drop)
 	}
-	return next, err
+	return next, nil
 }
 
-// heldRefund returns the case by which staff say how they have paid a refund, by the money as it was last seen. It does
-// not wait for the provider, which may never answer again.
+// heldRefund returns the case by which staff say how they have paid a refund. Its amount follows from the money as it
+// was last seen, since the provider may never answer again.
 func (p *Purchase) heldRefund(known []Case) *Case {
 	last := &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}
 	l := &ledger{p: p, money: last, known: known}
 	back := l.funds().beyond(p.settling.total)
+
+	// Money that another open case already owes the buyer must not be paid twice.
 	for i := range known {
 		if c := &known[i]; c.SettledAt == 0 && c.IsOwed() && c.Kind != CaseHeld {
 			back.refund -= c.Amount
@@ -53,17 +62,19 @@ func (p *Purchase) heldRefund(known []Case) *Case {
 	return l.newCase(CaseHeld, l.serial(CaseHeld), max(0, back.refund)+back.toGiftCard+back.toCredit, "")
 }
 
-// postStuck books what is known of a stuck purchase. Of one that was sold that is its cost now, beside its money as it
-// was last seen. Of one that was not, it is the money that the provider has taken.
+// postStuck writes what is known of a stuck purchase into the journal. For a sold purchase it posts the present bill,
+// beside the money as it was last seen. For any other purchase it posts the money that the provider has taken.
 func (p *Purchase) postStuck(tx *sql.Tx) error {
 	sold := p.settling
 	if sold == nil || p.SoldAt == 0 && sold.money == nil {
 		return nil
 	}
+
 	stored, err := readPurchaseTotals(tx, `purchase = $1`, p.ID)
 	if err != nil {
 		return err
 	}
+
 	now := &stored[0]
 	if p.SoldAt > 0 {
 		now.bill = sold.bill

@@ -15,36 +15,47 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// do makes the call that a purchase's step names.
+// The worker runs the steps of a purchase. Package jobs writes a step's name before the step begins, and runs it again
+// after a crash or an error. So each call to the core or the provider must be safe to repeat. A step returns its writes
+// in a [jobs.Next], and they are committed together with the name of the next step.
+
+// do runs the step of a purchase, and decides which of its errors are worth another try.
 func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	p, err := s.findFor(ctx, t)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	isOverdue := p.isOverdue()
+
+	isOverdue := p.isOverdue() // read first, since the step may move the deadline
 	next, err := s.step(ctx, p, t)
 	t.Found = nil
-	if next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
-		t.Found = p
-	}
+
 	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
-	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= maxRefusals {
-		t.Round++ // the refusal is stuck to the key
+	switch {
+	case err == nil:
+		// Confirm and Settle follow at once, and can use what was just read from the provider and the core.
+		if next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
+			t.Found = p
+		}
+	case isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= maxRefusals:
+		t.Round++ // under the same idempotency key, the provider would repeat its refusal
 		return s.stuck(ctx, p, pay.Reason(err))
-	}
-	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t) {
+	case errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t):
 		return jobs.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
-	}
-	if t.Step == Hold && isHopeless(err) && !p.IsReserved() {
-		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
-	} else if err != nil && isOverdue {
+	case t.Step == Hold && isHopeless(err) && !p.IsReserved():
+		next = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid))
+	case isOverdue:
 		s.Log.Warn("a cart is given up, since its time has passed", "purchase", p.ID, "step", t.Step, "error", err)
-		next, err = p.cannotHold(client.CodeHoldExpired), nil
+		next = p.cannotHold(client.CodeHoldExpired)
+	default:
+		return jobs.Next{}, err
 	}
+
+	// A failed purchase is not due again. So this transaction gives back its code's uses, gift cards' money and credit.
 	if next.Step == jobs.Failed {
 		next.Write = store.InOrder(next.Write, p.giveUp, s.forgetFailedImport(p))
 	}
-	return next, err
+	return next, nil
 }
 
 // findFor reads the purchase for a step. The step Confirm needs only its holds, which the step before it has read.
@@ -53,17 +64,24 @@ func (s *Sale) findFor(ctx context.Context, t *jobs.Task) (*Purchase, error) {
 	if before != nil && t.Step == Confirm {
 		return before, nil
 	}
+
 	p, err := s.Find(ctx, t.ID)
-	if before != nil {
-		p.justPaid, p.justSold = before.justPaid, before.justSold
+	if err != nil {
+		return nil, err
 	}
-	return p, err
+
+	if before != nil {
+		p.justPaid = before.justPaid
+		p.justSold = before.justSold
+	}
+	return p, nil
 }
 
 // maxRefusals is how often the provider may refuse a step before a person is asked. A single refusal often only means
 // that the payment changed after it was read.
 const maxRefusals = 8
 
+// step calls the function of the task's step.
 func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	if p.hasEndedInOutage(t) {
 		if PageOpen.Has(t.Step) { // the buyer may have paid in time
@@ -71,6 +89,7 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		}
 		return p.undo(ReasonOfferEnded), nil
 	}
+
 	switch t.Step {
 	case Hold:
 		return s.hold(ctx, p, t)
@@ -80,11 +99,11 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return s.price(ctx, p)
 	case Take:
 		return s.takeOver(ctx, p)
-	case Cart:
+	case Cart: // a cart is due at its deadline, and a reservation also for its next check
 		if p.IsReserved() {
 			return p.checkAgain(), nil
 		}
-		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p) // the buyer has not checked out in time
+		return s.undoUnpaid(ctx, p)
 	case Split:
 		return s.split(ctx, p)
 	case Edit:
@@ -117,7 +136,8 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	return jobs.Next{}, fmt.Errorf("no step %q", t.Step)
 }
 
-// open asks the provider for what gift cards have not paid. A purchase may need no payment.
+// open asks the provider for a payment of what gift cards and credit have not paid. A purchase that needs no online
+// payment goes straight to the step Confirm.
 func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
@@ -126,12 +146,20 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if last.hasPassed() {
 		return p.undoFor(last.line, last.reason), nil
 	}
+
 	if p.ToPay() <= 0 {
 		return s.admit(ctx, p, "", jobs.Next{Step: Confirm})
 	}
-	if _, why, err := s.judgeExchange(ctx, p); err != nil || why != "" { // some ways of paying take the money at once
-		return p.undo(why), err
+
+	// Some payment methods take the money at once, so an exchange is checked before the provider is asked.
+	_, why, err := s.judgeExchange(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
 	}
+	if why != "" {
+		return p.undo(why), nil
+	}
+
 	risk, err := s.assess(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -139,40 +167,51 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if risk.Decision == Refuse {
 		return p.refuse(risk), nil
 	}
-	if p.Payment == ByInvoice {
+
+	if p.Payment == ByInvoice { // the places are sold first, and the bank transfer comes later
 		return s.admit(ctx, p, "", jobs.Next{Step: Confirm, Write: risk.write(p)})
 	}
-	if s.Pay == nil && jobs.Now() < p.PayUntil { // another process may have the keys already
-		return jobs.Next{}, ErrOffline
-	} else if s.Pay == nil {
+	if s.Pay == nil {
+		if jobs.Now() < p.PayUntil { // another process may have the keys already, and gets the next try
+			return jobs.Next{}, ErrOffline
+		}
 		return p.undo(ReasonNotPayable), nil
 	}
+
+	// An event may have been cancelled since its places were held, as while the buyer waited for a turn.
 	events := map[*Line]*client.Event{}
 	for _, l := range p.Chosen() {
 		if events[l], err = s.Core.Event(ctx, l.Event); err != nil {
 			return jobs.Next{}, err
 		}
-		if isOff, err := s.isCalledOff(ctx, l, events[l]); err != nil {
+		isOff, err := s.isCalledOff(ctx, l, events[l])
+		if err != nil {
 			return jobs.Next{}, err
-		} else if isOff { // perhaps while its buyer was in line
+		}
+		if isOff {
 			return p.undoFor(l, client.CodeNotOnSale), nil
 		}
 	}
+
 	event := events[p.Lines[0]]
 	title := cmp.Or(event.Name, p.Event)
 	if others := len(p.Dates()) - 1; others > 0 {
 		title = fmt.Sprintf("%s + %d", title, others)
 	}
-	toPay := time.Duration(event.HoldTTLSeconds) * time.Second
-	if t.Tries == 0 { // else its turn has come
+
+	// While the provider gets too many calls, a purchase queues for its turn. On a later try, that turn has come.
+	timeToPay := time.Duration(event.HoldTTLSeconds) * time.Second
+	if t.Tries == 0 {
 		if wait := s.throttle.join(time.Now(), false); wait > 0 {
-			return s.putOff(ctx, p, t, wait, toPay)
+			return s.putOff(ctx, p, t, wait, timeToPay)
 		}
 	}
+
 	if err := s.extendForPaying(ctx, p, events); err != nil {
 		return jobs.Next{}, err
 	}
 	p.PayUntil = min(p.PayUntil, last.atMillis)
+
 	payers, err := s.payersOf(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -187,7 +226,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
 			wait = crowdedPause
 		}
-		return s.putOff(ctx, p, t, wait, toPay)
+		return s.putOff(ctx, p, t, wait, timeToPay)
 	}
 	if errors.Is(err, pay.ErrRefused) {
 		s.Log.Error("nobody can pay for this order: look at the prices, and run parterre-shop check",
@@ -197,6 +236,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	s.throttle.count(time.Now())
 	return jobs.Next{
 		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
@@ -212,50 +252,78 @@ const ReasonLateOverLimit = "late_over_limit"
 // confirm sells all lines or none, the line with the earliest deadline first. Where a hold has expired meanwhile, its
 // places are taken again if they are still free, and the core allows that.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
-		return p.undo(client.CodeHoldExpired), err
+	// The old order's address was corrected, so a stranger may have begun this exchange.
+	isLost, err := s.HasLostExchange(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
 	}
-	if p.Request.Entry != "" {
-		if isOnly, err := s.Audience.ClaimEntry(p.Request.Entry, p.ID); err != nil || !isOnly {
-			return p.undo(client.CodeBuyerLimit), err
+	if isLost {
+		return p.undo(client.CodeHoldExpired), nil
+	}
+
+	if p.Request.Entry != "" { // a ballot's entry buys only one purchase
+		isOnly, err := s.Audience.ClaimEntry(p.Request.Entry, p.ID)
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if !isOnly {
+			return p.undo(client.CodeBuyerLimit), nil
 		}
 	}
+
 	for _, part := range p.Parts() {
 		if err := s.Audience.BeforeSale(ctx, part.Event); err != nil {
 			return jobs.Next{}, err
 		}
 	}
+
 	lines := slices.Clone(p.Lines)
 	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Until, b.Until) })
-	kept, err := s.recordOf(ctx, p, nil)
+
+	// Each order gets the purchase's record in the call that sells it, so that a recovery can write a lost row again.
+	record, err := s.recordOf(ctx, p, nil)
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	next := jobs.Next{Step: Settle}
 	for _, l := range lines {
-		kept.Own = slices.Index(p.Lines, l)
-		isSent, err := s.sendRecord(kept, func(m client.Metadata) error { return l.confirm(ctx, s.Core, p, m) })
-		if !isSent {
+		record.Own = slices.Index(p.Lines, l)
+		isSent, err := s.sendRecord(record, func(m client.Metadata) error { return l.confirm(ctx, s.Core, p, m) })
+		if err == nil && !isSent { // a record that the cluster cannot keep must stop no sale
 			err = l.confirm(ctx, s.Core, p, nil)
 		}
-		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
-			why := client.CodeOf(err)
-			if why == client.CodeBuyerLimit { // only an expired hold meets it here
-				why = ReasonLateOverLimit
-			}
-			undo := p.undoFor(l, why)
-			if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter { // its line has stopped waiting
-				undo = p.undo(ReasonOfferEnded)
-			}
-			if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || !keeps {
-				return undo, err
-			}
-			next.Write, err = undo.Write, nil
+		if err == nil {
+			continue
 		}
+
+		// An unknown event counts as a refusal: it had the hold, so it was deleted. After any other error the line may
+		// be sold or not, and the next try finds that out with the same idempotency keys.
+		why := client.CodeOf(err)
+		if !client.Refused(err) && why != client.CodeUnknownEvent {
+			return jobs.Next{}, err
+		}
+
+		if why == client.CodeBuyerLimit { // only an expired hold meets it here
+			why = ReasonLateOverLimit
+		}
+		undo := p.undoFor(l, why)
+		if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter { // its waiting list has moved on
+			undo = p.undo(ReasonOfferEnded)
+		}
+
+		// After a recovery the buyer may have paid, and have the other lines' tickets. Then only the reason is written.
+		keeps, err := s.keepsWhatIsLeft(ctx, p)
 		if err != nil {
 			return jobs.Next{}, err
 		}
+		if !keeps {
+			return undo, nil
+		}
+		next.Write = undo.Write
 	}
+
+	// Places that the buyer has dropped from a season were sold with it. They must end before Settle takes the money.
 	for _, l := range lines {
 		if err := s.cancelDropped(ctx, l); err != nil {
 			return jobs.Next{}, err
@@ -272,10 +340,13 @@ func (p *Purchase) undoFor(l *Line, why string) jobs.Next {
 // undo gives the places back for good. A confirm that is still on its way finds a released hold, or gets the order's
 // state.
 func (s *Sale) undo(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	next := jobs.Next{Step: Settle} // which finds out what the buyer has
+	// Settle finds out what the buyer has, and gives money back. Without a payment it is needed only after a sale.
+	next := jobs.Next{Step: Settle}
 	if p.Payment == "" {
 		next.Step = jobs.Failed
 	}
+
+	// After a recovery, a missing hold must not cancel other tickets that the buyer has paid for.
 	if p.Reason == client.CodeHoldExpired {
 		keeps, err := s.keepsWhatIsLeft(ctx, p)
 		if err != nil {
@@ -285,6 +356,7 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return next, nil
 		}
 	}
+
 	for _, l := range p.Lines {
 		wasSold, err := l.giveBack(ctx, s.Core)
 		if err != nil {

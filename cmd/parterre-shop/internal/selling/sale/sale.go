@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Sale sells places.
+// Sale sells places, and gives money back. Its methods write a purchase's row, and its [Sale.Queue] runs the steps.
 type Sale struct {
 	Store *store.Store
 	Core  *client.Client
@@ -28,7 +28,7 @@ type Sale struct {
 	IsOffline bool
 	// Grace is how long after a hold's end a payment may still come: its places are taken again if they are free.
 	Grace time.Duration
-	// Look is after how long a payment is first looked at if no webhook tells of it. The pauses double from there.
+	// Look is how long the shop waits for a webhook before it first polls a payment. The pauses double from there.
 	Look  time.Duration
 	Rules FraudRules
 	// Zone is where the days of invoices end; nil = UTC.
@@ -44,7 +44,7 @@ type Sale struct {
 	throttle    paymentThrottle
 	lastWebhook atomic.Int64 // when the last webhook came
 
-	noRecordsUntil  atomic.Int64
+	noRecordsUntil  atomic.Int64 // until then no record is sent, since the cluster's upgrade is pending
 	hasReplaceLevel atomic.Bool
 }
 
@@ -62,7 +62,8 @@ func (s *Sale) Queue() *jobs.Queue {
 // History returns the histories of the purchases.
 func (s *Sale) History() orderhistory.History { return orderhistory.History{Store: s.Store} }
 
-// IsRefusal reports whether the core has decided against a request. A key that was revoked, say, is no decision.
+// IsRefusal reports whether the core has decided against a request. Other errors, such as that of a revoked key, say
+// nothing about the places or the order.
 func IsRefusal(err error) bool {
 	p, found := errors.AsType[*client.Problem](err)
 	decisions := []int{http.StatusNotFound, http.StatusConflict, http.StatusGone, http.StatusUnprocessableEntity}
