@@ -29,17 +29,27 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 	if err := s.shareFee(ctx, p, held); err != nil {
 		return jobs.Next{}, err
 	}
-	wrong, why, err := s.judge(ctx, p, p.addUp(held))
+
+	places := p.addUp(held)
+	wrong, why, err := s.judge(ctx, p, places)
 	if err != nil {
 		return jobs.Next{}, err
 	}
 	if wrong != nil {
 		return p.turnDown(wrong, why), nil
 	}
-	choices := p.newChoices()
-	if err = cmp.Or(s.addVAT(ctx, p.Bill, nil), s.noteCredit(ctx, p), s.shareDeadline(ctx, p, held)); err != nil {
+
+	choices := p.newChoices() // counted now, since shareDeadline makes the new lines look like the others
+	if err := s.addVAT(ctx, p.Bill, nil); err != nil {
 		return jobs.Next{}, err
 	}
+	if err := s.noteCredit(ctx, p); err != nil {
+		return jobs.Next{}, err
+	}
+	if err := s.shareDeadline(ctx, p, held); err != nil {
+		return jobs.Next{}, err
+	}
+
 	next := jobs.Next{
 		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
 		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
@@ -56,29 +66,41 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 // addUp works out the bill and the sums of a cart, and returns the places of each hold.
 func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 	got := map[Part][]client.Place{}
-	p.Bill, p.Amount, p.Discount = nil, 0, 0
+	p.Bill = nil
+	p.Amount = 0
+	p.Discount = 0
+
 	for _, l := range p.Lines {
-		l.Total, l.Discount = 0, l.Price()-worth(placesOf(held[l]))
+		l.Total = 0
+		l.Discount = l.Price() - worth(placesOf(held[l])) // the line has the list prices, and its holds the code's
+
 		for i := range held[l] {
 			h := &held[l][i]
 			fees := h.Fees
 			l.Total += h.Total
-			if l.NoFee {
-				fees, l.Total = slices.DeleteFunc(slices.Clone(fees), isPerOrder), l.Total-orderFees(h)
+			if l.NoFee { // the hold still has its fees per order: only the sale leaves them out
+				fees = slices.DeleteFunc(slices.Clone(fees), isPerOrder)
+				l.Total -= orderFees(h)
 			}
+
 			p.Bill.addPlaces(h.Event, h.Places)
 			p.Bill.addFees(h.Event, fees)
 			got[Part{h.Event, h.Hold}] = h.Places
 		}
-		p.Amount, p.Discount = p.Amount+l.Total, p.Discount+l.Discount
+
+		p.Amount += l.Total
+		p.Discount += l.Discount
 	}
 	return got
 }
 
-// misfit returns a line that goes beyond the limits of a cart, and why. Of several such lines, the newest goes.
+// misfit returns a line that goes beyond the limits of a cart, and why. Of several such lines, it returns the newest.
 func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line, why string, err error) {
-	lines, counts := slices.Clone(p.Lines), map[string]int{}
+	// New lines, whose Until is 0, are counted last. So a new line cannot push an older one out of the cart.
+	lines := slices.Clone(p.Lines)
 	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(min(b.Until, 1), min(a.Until, 1)) })
+
+	counts := map[string]int{}
 	for _, l := range lines {
 		for i := range held[l] {
 			event := held[l][i].Event
@@ -88,15 +110,22 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			if l.IsExtra {
 				continue
 			}
+
 			counts[event] += l.Count()
 			if counts[event] == l.Count() { // the core has checked a single hold
 				continue
 			}
-			if limit, err := s.maxPlaces(ctx, p, l, event); err != nil || counts[event] > limit {
-				return l, ReasonTooMany, err
+			limit, err := s.maxPlaces(ctx, p, l, event)
+			if err != nil {
+				return nil, "", err
+			}
+			if counts[event] > limit {
+				return l, ReasonTooMany, nil
 			}
 		}
 	}
+
+	// All holds must fit into the payment's metadata, from which a lost row is written again.
 	if about := p.paymentMetadata(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxMetadataBytes {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
@@ -108,6 +137,7 @@ func (s *Sale) maxPlaces(ctx context.Context, p *Purchase, l *Line, event string
 	if p.Request.ByStaff {
 		return maxStaffPlaces, nil
 	}
+
 	e, err := s.Core.Event(ctx, event)
 	if err != nil {
 		return 0, err
@@ -135,20 +165,23 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 	if err != nil {
 		return err
 	}
+
 	fees := map[*Line]int64{}
 	var bearer *Line
 	for _, l := range p.Lines {
 		for i := range held[l] {
 			fees[l] += orderFees(&held[l][i])
 		}
-		if hasFee && fees[l] > 0 && (bearer == nil || !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])) {
+		comesFirst := bearer == nil || !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])
+		if hasFee && fees[l] > 0 && comesFirst {
 			bearer = l
 		}
 	}
+
 	for _, l := range p.Lines {
 		isWaived := fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason())
 		l.NoFee = isWaived || l.IsSplitOff
-		if l.NoFee {
+		if l.NoFee { // if the shop may not waive a fee, the cart must show it, since the core will charge it
 			if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
 				return err
 			}

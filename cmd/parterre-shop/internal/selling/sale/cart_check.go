@@ -19,6 +19,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 	if !slices.ContainsFunc(p.Bill, func(l BillLine) bool { return l.Quantity > 0 }) {
 		return nil, "", nil // the row was lost and found, so only its payment says what was bought
 	}
+
 	c, err := s.claimOf(ctx, p)
 	if err != nil {
 		return nil, "", err
@@ -26,6 +27,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 	if l, why := c.lack(p); l != nil {
 		return l, why, nil
 	}
+
 	for _, l := range p.Lines {
 		cart, _, _ := c.priced(p, l)
 		for _, part := range l.Parts() {
@@ -34,22 +36,30 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 			}
 		}
 	}
+
 	_, why, err = s.judgeExchange(ctx, p)
-	if why == "" {
+	if err != nil {
 		return nil, "", err
 	}
-	return p.Lines[0], why, err
+	if why != "" { // the fault is the whole cart's, and the first line stands for it
+		return p.Lines[0], why, nil
+	}
+	return nil, "", nil
 }
 
 // fits reports whether the places of a hold or order of a line are those of the cart, at the prices of its bill.
 func (l *Line) fits(bill Bill, event string, places, cart []client.Place) bool {
 	isWrong := func(place client.Place) bool {
-		return !bill.charges(event, &place) || catalog.IsSeason(place.Type) && !l.IsSeason() ||
-			l.IsExtra && !l.mayAdd(place.Type)
+		isSeasonPriceAlone := catalog.IsSeason(place.Type) && !l.IsSeason()
+		isBarredExtra := l.IsExtra && !l.mayAdd(place.Type)
+		return !bill.charges(event, &place) || isSeasonPriceAlone || isBarredExtra
 	}
+	if slices.ContainsFunc(places, isWrong) || !samePlaces(labels(places), labels(cart)) {
+		return false
+	}
+
 	hasOwnPrices := !l.IsExtra && !l.IsSeason() // the cart has only the sums of the other prices
-	return !slices.ContainsFunc(places, isWrong) && samePlaces(labels(places), labels(cart)) &&
-		(!hasOwnPrices || samePlaces(merged(places), cart))
+	return !hasOwnPrices || samePlaces(merged(places), cart)
 }
 
 // asSold returns the places that each part had when it was sold. It leaves out an order to which the box office has
@@ -60,12 +70,16 @@ func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 		isChanged := len(o.Repriced) > 0 ||
 			slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Why == WhyChanged })
 		part := Part{o.Event, o.Order}
-		if !isChanged && slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) { // it was not sold itself
-			got[part] = EverSold(o)
-			for _, l := range p.Lines {
-				if slices.Contains(l.Parts(), part) {
-					got[part] = slices.DeleteFunc(got[part], l.Season.matchDropped())
-				}
+		wasSoldItself := slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) // it was not split off
+		if isChanged || !wasSoldItself {
+			continue
+		}
+
+		// A place that was dropped from a season is sold with the others, but is not in the cart.
+		got[part] = EverSold(o)
+		for _, l := range p.Lines {
+			if slices.Contains(l.Parts(), part) {
+				got[part] = slices.DeleteFunc(got[part], l.Season.matchDropped())
 			}
 		}
 	}
@@ -85,21 +99,26 @@ func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []clie
 	if !isOnMap && !p.Request.ByStaff && len(l.Places) > 0 && !isAmong(places, l.Places) {
 		return &client.Problem{Status: http.StatusConflict, Code: ReasonPriceChanged}
 	}
+
 	if l.IsSeason() || p.Request.ByStaff && !l.IsExtra && !p.hasCodePrices() { // no browser can change these holds
 		l.Places = places
 		return nil
 	}
+
 	listed := l.atListPrices(places)
 	isUnchanged := samePlaces(listed, l.Places) && (p.hasCodePrices() || samePlaces(places, listed))
 	if !wasNamed || p.Request.ByStaff || l.IsExtra || isUnchanged {
 		l.Places = listed
 		return nil
 	}
-	read, err := s.Core.Event(ctx, l.Event, client.Strong())
-	if err == nil {
-		l.Places = p.pricesFromMap(l, places, &catalog.Event{Event: *read})
+
+	// A browser has changed the hold. The event is read strongly, so that no stale price is charged.
+	event, err := s.Core.Event(ctx, l.Event, client.Strong())
+	if err != nil {
+		return err
 	}
-	return err
+	l.Places = p.pricesFromMap(l, places, &catalog.Event{Event: *event})
+	return nil
 }
 
 // pricesFromMap returns the places of a hold that a seat map may have changed, with their prices before any code.
@@ -107,6 +126,7 @@ func (p *Purchase) pricesFromMap(l *Line, places []client.Place, e *catalog.Even
 	if e.LivePrices && !p.hasCodePrices() {
 		return merged(places)
 	}
+
 	return l.withKnownPrices(places, func(place client.Place) int64 {
 		at := l.findKind(place)
 		mayBeReduced := place.Area != "" && at >= 0 // a hold does not say which places of an area are the new ones

@@ -20,32 +20,38 @@ func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 // checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
 func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *remittance.Address) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
+		// All of this is one transaction. After an error the purchase is still a cart, and its gift card is not
+		// charged.
 		var hasCode, isReserved bool
 		var giftCard, currency string
 		var left int64
 		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, reserved_until > 0, gift_card, currency, `+leftToPay,
 			id, Cart, Open, jobs.Now()).Scan(&hasCode, &isReserved, &giftCard, &currency, &left)
-		if errors.Is(err, sql.ErrNoRows) {
+		if errors.Is(err, sql.ErrNoRows) { // it is no cart any more, as when the form is sent again
 			return s.correctPerson(tx, id, who)
-		}
-		if isReserved { // an unpaid or failed payment would end it before its deadline
-			return ErrReserved
-		}
-		if err == nil {
-			err = s.writePerson(tx, id, who)
 		}
 		if err != nil {
 			return err
 		}
+		if isReserved { // an unpaid or failed payment would end it before its deadline
+			return ErrReserved
+		}
+
+		if err := s.writePerson(tx, id, who); err != nil {
+			return err
+		}
+
+		// A code's limit for each buyer can be checked only now that the buyer is known.
 		if hasCode {
 			isLimited, err := limitBuyer(tx, id)
 			if err != nil {
 				return err
 			}
-			if isLimited {
+			if isLimited { // the cart is priced again, and the buyer must see that before paying
 				return nil
 			}
 		}
+
 		if err := chargeGiftCard(tx, id, giftCard, s.MinPayment(currency)); err != nil {
 			return err
 		}

@@ -12,7 +12,8 @@ import (
 // maxHold is the longest extension that the core allows.
 const maxHold = 24 * time.Hour
 
-// maxCart is how long after a cart's beginning a new line may still keep the other lines held.
+// maxCart is how long after a cart's beginning a new line may still keep the other lines held. Otherwise a buyer could
+// hold places for ever, by adding lines.
 const maxCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
@@ -21,7 +22,8 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 	var wanted int64
 	isNew := map[*Line]bool{}
 	for _, l := range p.Lines {
-		isNew[l], l.Until = l.Until == 0, math.MaxInt64
+		isNew[l] = l.Until == 0
+		l.Until = math.MaxInt64
 		for i := range held[l] {
 			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
 		}
@@ -29,9 +31,11 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 			wanted = max(wanted, min(l.Until, p.Created+maxCart.Milliseconds()))
 		}
 	}
+
 	if p.IsReserved() {
 		return s.extendReserved(ctx, p)
 	}
+
 	for _, l := range p.Lines {
 		until := wanted
 		if isNew[l] && l.IsExtra {
@@ -43,6 +47,7 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 			return err
 		}
 	}
+
 	p.PayUntil = p.deadline()
 	return nil
 }
@@ -53,16 +58,23 @@ func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 	if until-l.Until < time.Second.Milliseconds() || l.Pass != "" {
 		return nil
 	}
+
 	for _, event := range l.Events() {
-		if _, err := s.Core.Room(ctx, event); !IsRefusal(err) {
+		_, err := s.Core.Room(ctx, event)
+		if err == nil {
+			return nil
+		}
+		if !IsRefusal(err) { // a refusal says that the event has no room
 			return err
 		}
 	}
+
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(until)).Seconds()))
-	if err := l.extend(ctx, s.Core, seconds, true, ""); client.CodeOf(err) != client.CodeNotAllowed {
-		return err
+	err := l.extend(ctx, s.Core, seconds, true, "")
+	if client.CodeOf(err) == client.CodeNotAllowed { // the shop's key lacks the role box_office
+		return nil
 	}
-	return nil // the shop's key lacks the role box_office
+	return err
 }
 
 // deadline returns when the earliest hold ends. An extra does not shorten an offer or a link for paying: it is taken
@@ -87,24 +99,28 @@ func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Lin
 		} else {
 			l.Until = max(l.Until, p.PayUntil) // staff keep places for longer, and so does a wait in line
 		}
+
 		if time.Until(time.UnixMilli(l.Until)) > time.Duration(event.HoldTTLSeconds)*time.Second {
 			continue
 		}
+		// With its idempotency key, a repeated step uses up no further extension.
 		if err := l.extend(ctx, s.Core, event.HoldTTLSeconds, false, fmt.Sprintf("%s/extend/", p.ID)); err != nil {
 			return err
 		}
 	}
+
 	p.PayUntil = max(p.PayUntil, p.deadline())
 	return nil
 }
 
 // KeepFor keeps a purchase's places for a time from now, and notes that in PayUntil. A key without the role box_office
 // needs one of the extensions that the event allows.
-func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) error {
+func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration) error {
 	if p.IsReserved() {
 		return ErrReserved
 	}
-	seconds := int(math.Ceil(min(long, maxHold).Seconds()))
+
+	seconds := int(math.Ceil(min(duration, maxHold).Seconds()))
 	for _, l := range p.Lines {
 		err := l.extend(ctx, s.Core, seconds, true, "")
 		if client.CodeOf(err) == client.CodeNotAllowed {
@@ -114,30 +130,38 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) err
 			return err
 		}
 	}
+
 	p.PayUntil = max(p.PayUntil, p.deadline())
 	return nil
 }
 
 // extend keeps the places of a line for a time from now, and notes that in Until. Unless it is overriding, it uses up
-// one of the extensions that the event allows. keys begins the idempotency keys; "" = the call needs none.
-func (l *Line) extend(ctx context.Context, core *client.Client, seconds int, isOverriding bool, keys string) error {
-	until := int64(math.MaxInt64)
+// one of the extensions that the event allows. keyPrefix begins the idempotency keys; "" = the call needs none.
+func (l *Line) extend(
+	ctx context.Context, core *client.Client, seconds int, isOverriding bool, keyPrefix string,
+) error {
+	until := int64(math.MaxInt64) // the end of the earliest hold; 0 = one hold was not extended
 	for _, r := range l.holdUnits() {
 		options := l.showPass()
-		if keys != "" { // the key names the hold, since a line that is chosen again has its old ID
-			options = append(options, client.WithKey(keys+r.parts[0].Hold))
+		if keyPrefix != "" { // the key names the hold, since a line that is chosen again has its old ID
+			options = append(options, client.WithKey(keyPrefix+r.parts[0].Hold))
 		}
+
 		ends, err := r.extend(ctx, core, seconds, isOverriding, options...)
 		switch {
-		case IsRefusal(err) || lacksPass(err) || err == nil && ends == nil: // it may have had its extensions, or be over
+		case IsRefusal(err) || lacksPass(err): // it may have had all its extensions, or have expired
 			until = 0
 		case err != nil:
 			return err
+		case ends == nil:
+			until = 0
 		default:
 			until = min(until, ends.UnixMilli())
 		}
 	}
-	if until > l.Until || until > 0 && keys == "" { // a repeated key gets the first answer
+
+	// A repeated key gets its first answer, which may be stale. So with keys the deadline only moves later.
+	if until > l.Until || until > 0 && keyPrefix == "" {
 		l.Until = until
 	}
 	return nil

@@ -23,7 +23,7 @@ type CartEdit struct {
 // EditCart removes places from a cart, or gives its seats other ticket types. A change that the core refuses leaves the
 // cart as it was. A season can only lose one place.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
-	edit.Key = rand.Text()
+	edit.Key = rand.Text() // it is stored with the edit, so that a repeated step removes no second place
 	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}))
 }
 
@@ -34,16 +34,20 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	switch l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID)); {
 	case l == nil || l.IsExtra: // another tab has removed it
 	case l.IsSeason():
 		l.dropFromSeason(&edit.Remove)
 	default:
-		err = s.editHold(ctx, l, &edit)
+		if err := s.editHold(ctx, l, &edit); err != nil {
+			return jobs.Next{}, err
+		}
 	}
-	return jobs.Next{Step: Hold, Write: p.set(`edit = '', lines = $2`, asJSON{p.Lines})}, err
+	return jobs.Next{Step: Hold, Write: p.set(`edit = '', lines = $2`, asJSON{p.Lines})}, nil
 }
 
+// editHold makes an edit in the core, and notes the list prices of the new ticket types in the line.
 func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
 	change := client.ChangeRequest{Allotments: l.Allotments, MaxPlacesPerHold: l.MaxPlacesPerHold}
 	if r := &edit.Remove; len(r.Seats)+len(r.Areas)+len(r.Tables) > 0 {
@@ -52,12 +56,15 @@ func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
 	if len(edit.Types) > 0 {
 		change.Add = &client.Selection{Tickets: edit.Types}
 	}
+
 	h, err := s.Core.Change(ctx, l.Event, l.Hold, change, append(l.showPass(), client.WithKey(edit.Key))...)
-	if isHopeless(err) {
+	if isHopeless(err) { // the cart stays as it was
 		return nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
+
 	for _, place := range h.Places { // the core has given the new types their prices, without any code
 		at := slices.IndexFunc(l.Places, func(o client.Place) bool { return o.Seat == place.Seat })
 		wasAsked := slices.Contains(edit.Types, client.SeatTicket{Seat: place.Seat, Type: place.Type})
@@ -79,6 +86,7 @@ func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
 	if p.Step != Pay {
 		return s.ReadCartAgain(ctx, p.ID)
 	}
+
 	at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.Hold == hold })
 	if at < 0 {
 		return nil
@@ -91,6 +99,7 @@ func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
 	if err != nil {
 		return err
 	}
+
 	hasOtherPrice := func(place client.Place) bool { return !p.Bill.charges(l.Event, &place) }
 	if samePlaces(l.atListPrices(h.Places), l.Places) && !slices.ContainsFunc(h.Places, hasOtherPrice) {
 		return nil
@@ -104,7 +113,8 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if money.State != pay.Open && money.State != pay.Cancelled {
+
+	if money.State != pay.Open && money.State != pay.Cancelled { // the buyer has paid meanwhile
 		return jobs.Next{Step: Pay}, nil
 	}
 	if money.State == pay.Open {
@@ -112,6 +122,7 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 			return jobs.Next{}, err
 		}
 	}
+
 	t.Round++ // the next payment needs another key
 	next := jobs.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}
 	if p.ReservedUntil > 0 { // staff have taken its link to a till

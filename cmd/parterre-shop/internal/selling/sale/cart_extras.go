@@ -22,7 +22,8 @@ type Extra struct {
 // line returns a new line of a purchase that asks for the extra.
 func (e *Extra) line(p *Purchase) *Line {
 	l := &Line{ID: rand.Text(), Event: e.Event, IsExtra: true, With: e.With}
-	l.IsMember, l.Amount = p.Request.IsMember, e.Price
+	l.IsMember = p.Request.IsMember
+	l.Amount = e.Price
 	l.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity}}
 	return l
 }
@@ -31,7 +32,8 @@ func (e *Extra) line(p *Purchase) *Line {
 func (l *Line) extra() Extra {
 	e := Extra{Event: l.Event, Total: l.Total, Price: l.Amount, With: l.With}
 	for _, at := range l.Areas {
-		e.Area, e.Quantity = at.Area, at.Quantity
+		e.Area = at.Area
+		e.Quantity = at.Quantity
 	}
 	return e
 }
@@ -49,7 +51,8 @@ func (p *Purchase) Extras() (extras []Extra) {
 // AddExtra adds an extra to a purchase that has not begun yet, as the line with an ID.
 func (p *Purchase) AddExtra(id string, e Extra) {
 	l := e.line(p)
-	l.ID, p.Lines = id, append(p.Lines, l)
+	l.ID = id
+	p.Lines = append(p.Lines, l)
 }
 
 // QuantityOf returns how many places of an area the purchase has as an extra.
@@ -76,6 +79,7 @@ func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
 			}
 			c.Remove = append(c.Remove, l.ID)
 		}
+
 		if e.Quantity > 0 {
 			c.Add = []*Line{e.line(p)}
 		}

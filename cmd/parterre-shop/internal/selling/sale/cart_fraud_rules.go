@@ -31,16 +31,23 @@ func (s *Sale) AdmitsForm(tx *sql.Tx, form, origin, device string, now time.Time
 	if origin == "" || s.Rules.RefuseAddress == 0 {
 		return true, nil
 	}
+
+	// One statement counts the client's forms and adds this one. A form without a device gets a random name, and so
+	// counts each time.
 	sender := form + " " + origin
 	id := fmt.Sprintf("%x", s.Store.HashMail(sender+" "+cmp.Or(device, rand.Text())))
 	isAdmitted, err := store.Changed(tx.Exec(`insert into sent_forms (form, origin, created) select $1, $2, $3
 		where (select count(*) from sent_forms where origin = $2 and created >= $4) < $5
 		on conflict (form) do update set created = excluded.created`,
 		id, sender, now.UnixMilli(), now.Add(-s.Rules.Window).UnixMilli(), s.Rules.RefuseAddress))
-	if err == nil && !isAdmitted {
+	if err != nil {
+		return false, err
+	}
+
+	if !isAdmitted {
 		s.Audience.AddressRefused(origin)
 	}
-	return isAdmitted, err
+	return isAdmitted, nil
 }
 
 // Decision is what follows from the rules.
@@ -81,6 +88,7 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 	if at < 0 {
 		return next, nil
 	}
+
 	r, err := s.assess(ctx, p)
 	if err != nil {
 		return next, err
@@ -88,8 +96,9 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 	if r.Decision != Refuse {
 		return next, nil
 	}
+
 	next = p.cannotHold(ReasonRefusedByRule)
-	if p.PayUntil > 0 {
+	if p.PayUntil > 0 { // it has been a cart before
 		next = p.turnDown(p.Lines[at], ReasonRefusedByRule)
 	}
 	next.Write = store.InOrder(next.Write, r.write(p))
@@ -101,11 +110,12 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 // Each line counts when it is held, and a cart that has got its lines is not refused for them later.
 func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 	since := time.Now().Add(-s.Rules.Window).UnixMilli()
-	var ofBuyer, ofConnection, choices int
 	until := p.Created
 	if p.Step == Hold && p.PayUntil > 0 { // a line joins the cart now
 		since, until = min(since, p.Created), math.MaxInt64
 	}
+
+	var ofBuyer, ofConnection, choices int
 	// The partial index purchases_origin is used only if the query states its condition for same.
 	err := s.Store.QueryRowContext(ctx, `select
 		(select count(*) from people one join people other on other.mail_hash = one.mail_hash
@@ -115,16 +125,20 @@ func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 		from purchases own join purchases same on same.origin = own.origin
 		where own.purchase = $1 and same.origin != '' and same.created >= $2 and same.created <= $3`,
 		p.ID, since, until).Scan(&ofBuyer, &ofConnection, &choices)
-	if p.Step == Hold && p.Origin != "" {
+	if err != nil {
+		return nil, err
+	}
+	if p.Step == Hold && p.Origin != "" { // before a hold, each line counts, and not only each purchase
 		ofConnection = choices + p.newChoices()
 	}
+
 	r := &risk{Decision: GoOn}
 	r.apply(&s.Rules, "same_buyer", ofBuyer, s.Rules.Refuse)
 	r.apply(&s.Rules, "same_connection", ofConnection, s.Rules.RefuseAddress)
 	if r.Decision == Refuse && r.rule == "same_connection" {
 		s.Audience.AddressRefused(p.Origin)
 	}
-	return r, err
+	return r, nil
 }
 
 // assessCard applies the rules to the card, once the buyer has paid with it.
@@ -132,15 +146,22 @@ func (s *Sale) assessCard(ctx context.Context, money *pay.Payment) (*risk, error
 	if money.Risky {
 		return &risk{Refuse, "provider", "it advises against the payment"}, nil
 	}
+
 	r := &risk{Decision: GoOn}
 	if money.Card == "" {
 		return r, nil
 	}
-	since, count := time.Now().Add(-s.Rules.Window).UnixMilli(), 0
+
+	since := time.Now().Add(-s.Rules.Window).UnixMilli()
+	var count int
 	err := s.Store.QueryRowContext(ctx, `select count(*) from purchases where card = $1 and card != '' and created >= $2`,
 		money.Card, since).Scan(&count)
-	r.apply(&s.Rules, "same_card", count+1, s.Rules.Refuse)
-	return r, err
+	if err != nil {
+		return nil, err
+	}
+
+	r.apply(&s.Rules, "same_card", count+1, s.Rules.Refuse) // this purchase's row does not have its card yet
+	return r, nil
 }
 
 // refuse gives the places back, and records the reason.

@@ -30,56 +30,86 @@ func (l *Line) refusal(why string) Refusal {
 // holds has the holds of each line: one, or one for each event of a season.
 type holds map[*Line][]client.Hold
 
-// triesForAddition is how often the hold of a line that joins a cart may fail, since the whole cart waits meanwhile.
-const triesForAddition = 3
+// maxJoinTries is how often the hold of a line that joins a cart may fail, since the whole cart waits meanwhile.
+const maxJoinTries = 3
 
 // hold releases the lines that leave a purchase, holds its new lines, and reads the holds of all others again.
 func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	if err := s.releaseLeaving(ctx, p); err != nil {
 		return jobs.Next{}, err
 	}
+
 	if p.IsReserved() {
-		if next, err := s.keepReserved(ctx, p); err != nil || next.Step != "" {
-			return next, err
-		}
-	}
-	if next, err := s.assessLines(ctx, p); err != nil || next.Step != "" {
-		return next, err
-	}
-	held := holds{}
-	for _, l := range p.Lines {
-		wasNamed := l.Hold != ""
-		var err error
-		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
-			if err = s.chooseSeats(ctx, l); err == nil {
-				return jobs.Next{Step: Hold, Write: p.writeLines}, nil
-			}
-		} else if held[l], err = s.holdLine(ctx, p, l); err == nil {
-			err = s.notePlaces(ctx, p, l, held[l], wasNamed)
-		}
-		switch why := cmp.Or(client.CodeOf(err), client.CodeInvalid); {
-		case why == client.CodeLimitReached: // the cart keeps only the code, and the error has the remedy
-			s.Log.Error("an event has reached a limit", "event", l.Event, "error", err)
-			return p.turnDown(l, why), nil
-		case lacksPass(err):
-			return p.turnDown(l, client.CodePassRequired), nil
-		case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < maxTries:
-			return s.chooseAgain(ctx, p, l)
-		case isHopeless(err), err != nil && l.Until == 0 && p.PayUntil > 0 && t.Tries >= triesForAddition:
-			return p.turnDown(l, why), nil
-		case err != nil:
+		next, err := s.keepReserved(ctx, p)
+		if err != nil {
 			return jobs.Next{}, err
 		}
+		if next.Step != "" {
+			return next, nil
+		}
 	}
-	switch wrong, why, err := s.misfit(ctx, p, held); {
-	case err != nil:
+
+	// The fraud rules come before the holds, so that a refused buyer takes no places from others.
+	next, err := s.assessLines(ctx, p)
+	if err != nil {
 		return jobs.Next{}, err
-	case wrong != nil: // before it takes uses from other lines
+	}
+	if next.Step != "" {
+		return next, nil
+	}
+
+	held := holds{}
+	for _, l := range p.Lines {
+		// The best seats of a season are stored before they are held. After a crash, the same idempotency key must ask
+		// for the same seats.
+		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
+			if err := s.chooseSeats(ctx, l); err != nil {
+				return s.afterFailedHold(ctx, p, t, l, err)
+			}
+			return jobs.Next{Step: Hold, Write: p.writeLines}, nil
+		}
+
+		wasNamed := l.Hold != ""
+		if held[l], err = s.holdLine(ctx, p, l); err != nil {
+			return s.afterFailedHold(ctx, p, t, l, err)
+		}
+		if err := s.notePlaces(ctx, p, l, held[l], wasNamed); err != nil {
+			return s.afterFailedHold(ctx, p, t, l, err)
+		}
+	}
+
+	// A line that does not fit leaves now, before it can take the code's uses from other lines.
+	wrong, why, err := s.misfit(ctx, p, held)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if wrong != nil {
 		return p.turnDown(wrong, why), nil
-	case p.hasCodePrices() || slices.ContainsFunc(p.Lines, p.needsCode):
+	}
+
+	if p.hasCodePrices() || slices.ContainsFunc(p.Lines, p.needsCode) {
 		return s.takeUses(ctx, p)
 	}
 	return s.fillCart(ctx, p, held)
+}
+
+// afterFailedHold returns the step that follows when a line could not be held. If another try may help, it returns err.
+func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l *Line, err error) (jobs.Next, error) {
+	why := cmp.Or(client.CodeOf(err), client.CodeInvalid)
+	isJoining := l.Until == 0 && p.PayUntil > 0
+
+	switch {
+	case why == client.CodeLimitReached: // the cart keeps only the code, and the error has the remedy
+		s.Log.Error("an event has reached a limit", "event", l.Event, "error", err)
+		return p.turnDown(l, why), nil
+	case lacksPass(err):
+		return p.turnDown(l, client.CodePassRequired), nil
+	case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < maxChoiceTries:
+		return s.chooseAgain(ctx, p, l)
+	case isHopeless(err), isJoining && t.Tries >= maxJoinTries:
+		return p.turnDown(l, why), nil
+	}
+	return jobs.Next{}, err
 }
 
 // releaseLeaving gives back the lines that leave, with the extras that went with them.
@@ -93,6 +123,7 @@ func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
 			}
 		}
 	}
+
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return l.IsLeaving })
 	p.arrange()
 	return nil
@@ -113,18 +144,23 @@ func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []clien
 	if err != nil {
 		return nil, err
 	}
+
+	// A hold that a browser has named may be another buyer's. A repeated key may return a hold that has ended since.
 	for i := range held {
-		if !isHeld(&held[i], l.BuyerIn(p)) { // a key that comes again may find that it is over
+		if !isHeld(&held[i], l.BuyerIn(p)) {
 			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
 		}
 	}
-	l.Hold, l.IsNew = held[0].Hold, false
+
+	l.Hold = held[0].Hold
+	l.IsNew = false
 	if l == p.Lines[0] {
 		p.Currency = cmp.Or(p.Currency, held[0].Currency)
 	}
 	return held, nil
 }
 
+// readHolds reads the holds that a line names.
 func (s *Sale) readHolds(ctx context.Context, l *Line) (held []client.Hold, err error) {
 	for _, part := range l.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
@@ -137,19 +173,28 @@ func (s *Sale) readHolds(ctx context.Context, l *Line) (held []client.Hold, err 
 	return held, nil
 }
 
+// newHold holds the places of a line at one event. The line's key is stored, so a repeated step gets the same hold.
 func (s *Sale) newHold(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
 	request := l.HoldRequest
-	request.Buyer, request.Tickets = p.ID, l.TypedSeats
+	request.Buyer = p.ID
+	request.Tickets = l.TypedSeats
 	h, err := s.Core.Hold(ctx, l.Event, request, append(l.showPass(), client.WithKey(l.Key))...)
-	if err == nil {
-		h, err = s.keepLonger(ctx, p, h)
-	}
-	if err == nil && l.Amount > 0 && isHeld(h, p.ID) { // only now: a price overrides the waiting room and all limits
-		l.Hold, l.IsNew = h.Hold, false // so that it is released if the price is refused
-		h, err = s.Core.Change(ctx, l.Event, h.Hold, atPrice(h.Places, l.Amount))
-	}
 	if err != nil {
 		return nil, err
+	}
+
+	if h, err = s.keepLonger(ctx, p, h); err != nil {
+		return nil, err
+	}
+
+	// The buyer's own amount is set by a second call, since a request with a price overrides the waiting room and all
+	// limits. The line takes the hold first, so that the hold is released if the price is refused.
+	if l.Amount > 0 && isHeld(h, p.ID) {
+		l.Hold = h.Hold
+		l.IsNew = false
+		if h, err = s.Core.Change(ctx, l.Event, h.Hold, atPrice(h.Places, l.Amount)); err != nil {
+			return nil, err
+		}
 	}
 	return []client.Hold{*h}, nil
 }
@@ -161,28 +206,35 @@ func isHeld(h *client.Hold, buyer string) bool {
 // cartTime is how long places are usually held.
 const cartTime = 8 * time.Minute
 
-// isOverdue reports whether a purchase that nobody can have paid yet is a cart's time late. Its step is then not tried
-// again, so that such rows cannot occupy the workers for good. A reservation ends only by its own deadline.
+// isOverdue reports whether a purchase that nobody can have paid yet is late by more than cartTime. Its step is then
+// not tried again, so that such rows cannot occupy the workers for good. A reservation ends only by its own deadline.
 func (p *Purchase) isOverdue() bool {
 	return Preparing.Has(p.Step) && !p.IsReserved() && time.Since(time.UnixMilli(max(p.Created, p.PayUntil))) > cartTime
 }
 
-// isHopeless reports whether a request for places would be refused again. A key can be mended, and a rate limit passes.
+// isHopeless reports whether a request for places would be refused again. A refused API key or a rate limit is not
+// hopeless: the key can be mended, and the limit passes.
 func isHopeless(err error) bool {
 	p, isProblem := errors.AsType[*client.Problem](err)
-	passing := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
-	return isProblem && (p.Status/100 == 4 && !slices.Contains(passing, p.Status) ||
-		p.Code == client.CodeTooManyHolds || lacksPass(err))
+	if !isProblem {
+		return false
+	}
+
+	temporary := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
+	isFinal := p.Status/100 == 4 && !slices.Contains(temporary, p.Status)
+	return isFinal || p.Code == client.CodeTooManyHolds || lacksPass(err)
 }
 
 // turnDown returns the step that takes a line out of a cart. The purchase ends with its last chosen line.
 func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 	p.Refused = append(p.Refused, l.refusal(why))
+
 	next := jobs.Next{Step: Hold}
 	l.IsLeaving = l.IsExtra || len(p.Chosen()) > 1
 	if !l.IsLeaving {
 		next = p.cannotHold(why)
 	}
+
 	next.Write = store.InOrder(next.Write, p.writeLines, p.reportLoss(l, why))
 	return next
 }
@@ -190,7 +242,7 @@ func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 // cannotHold ends a purchase whose places are not available.
 func (p *Purchase) cannotHold(why string) jobs.Next {
 	next := p.undo(why)
-	if !slices.ContainsFunc(p.Lines, func(l *Line) bool { return !l.IsNew }) {
+	if !slices.ContainsFunc(p.Lines, func(l *Line) bool { return !l.IsNew }) { // it has no hold to give back
 		next.Step = jobs.Failed
 	}
 	return next

@@ -45,12 +45,14 @@ func (s *Sale) ChangeCart(ctx context.Context, id string, c CartChange) error {
 		if err != nil {
 			return err
 		}
-		if p.Step == Pay && !p.isDoneBy(&c) {
+
+		if p.Step == Pay {
+			if p.isDoneBy(&c) { // a form that is sent again must not close the payment page
+				return nil
+			}
 			if err := s.BackToCart(ctx, id); err != nil {
 				return err
 			}
-		} else if p.Step == Pay {
-			return nil
 		}
 		return s.changeLines(ctx, id, func(*Purchase) CartChange { return c }, ErrNoCart)
 	})
@@ -76,34 +78,41 @@ func (p *Purchase) IsCart() bool {
 // notNow, or ErrBusy in its place if the purchase may soon do so.
 func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) CartChange, notNow error) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
+		// The row is locked before it is read, so that two tabs which change the cart at once lose no line.
 		if err := lockRow(tx, id); err != nil {
 			return err
 		}
 		p, _, err := readRow(context.Background(), tx, id)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case p.Step == Cart && !p.Busy:
-		case notNow != nil && (p.IsCart() || p.Step == Open && p.Busy):
-			return ErrBusy
-		default:
+		}
+
+		if p.Step != Cart || p.Busy {
+			maySoonWait := p.IsCart() || p.Step == Open && p.Busy
+			if notNow != nil && maySoonWait {
+				return ErrBusy
+			}
 			return notNow
 		}
+
 		c := plan(p)
 		if p.isDoneBy(&c) {
 			return nil
 		}
 		next, err := p.apply(tx, &c)
-		if err == nil {
-			_, err = moveOn(tx, id, Cart, next)
+		if err != nil {
+			return err
 		}
+		_, err = moveOn(tx, id, Cart, next)
 		return err
 	})
 }
 
 // apply writes a change into a cart, and returns the step that carries it out.
 func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
-	at, staying := len(p.Lines), 0
+	// Lines that leave are only marked. They stay in the row until the step Hold has released their places.
+	at := len(p.Lines) // where the next new line goes
+	staying := 0
 	for i, l := range p.Lines {
 		l.IsLeaving = slices.Contains(c.Remove, l.ID)
 		if l.IsLeaving {
@@ -112,9 +121,12 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 			staying++
 		}
 	}
+
 	if c.Code != "" && p.CodeUses == 0 {
-		p.Code, p.CodeLimit = c.Code, noLimit
+		p.Code = c.Code
+		p.CodeLimit = noLimit
 	}
+
 	for _, asked := range c.Add {
 		l := asked.begin()
 		switch {
@@ -127,11 +139,15 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		case l.Hold != "" && c.Name != p.ID:
 			l.Buyer = c.Name
 		}
-		p.Lines, at, staying = slices.Insert(p.Lines, at, l), at+1, staying+1
+		p.Lines = slices.Insert(p.Lines, at, l)
+		at++
+		staying++
 	}
+
 	if len(p.Chosen()) == 0 {
 		return Undo, nil
 	}
+
 	if err := p.takeName(tx, c.Name); err != nil {
 		return "", err
 	}
@@ -162,11 +178,15 @@ func (p *Purchase) takeName(tx *sql.Tx, name string) error {
 	if name == "" || name == p.ID {
 		return nil
 	}
-	isTaken, err := store.Changed(tx.Exec(`insert into purchases (purchase, step, created, event, request, joined)
+
+	isOwn, err := store.Changed(tx.Exec(`insert into purchases (purchase, step, created, event, request, joined)
 		values ($1, $2, $3, $4, '', $5) on conflict (purchase) do update set joined = $5
 		where purchases.joined = $5 or `+isNameFree, name, jobs.Failed, jobs.Now(), p.Event, p.ID))
-	if err == nil && !isTaken {
-		err = ErrNameTaken
+	if err != nil {
+		return err
 	}
-	return err
+	if !isOwn {
+		return ErrNameTaken
+	}
+	return nil
 }

@@ -22,9 +22,10 @@ var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each p
 
 // personLimit is how many places of an event a person may have.
 type personLimit struct {
-	line            *Line // the first that has the event
-	event           string
-	maxPlaces, back int64 // back are the places that an exchange gives back
+	line      *Line // the first that has the event
+	event     string
+	maxPlaces int64
+	returned  int64 // the places that an exchange gives back
 }
 
 // identity is a mailbox or a card.
@@ -47,9 +48,11 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 	for _, l := range p.Lines {
 		for _, event := range l.Events() {
 			isKnown := slices.ContainsFunc(limits, func(known personLimit) bool { return known.event == event })
-			if isKnown || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
+			isExempt := p.Payer != "" || p.Request.ByStaff && !l.IsExtra // a transfer counts for its payer
+			if isKnown || isExempt {
 				continue
 			}
+
 			maxPlaces, err := s.Catalog.LimitOf(ctx, event)
 			if err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
 				return nil, err
@@ -62,13 +65,20 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 	if len(limits) == 0 || !p.isSwapDue() {
 		return limits, nil
 	}
+
 	x, err := s.ExchangeOf(ctx, p)
-	for i := 0; x != nil && i < len(x.Tickets); i++ {
+	if err != nil {
+		return nil, err
+	}
+	if x == nil {
+		return limits, nil
+	}
+	for i := range x.Tickets {
 		if at := slices.IndexFunc(limits, func(l personLimit) bool { return l.event == x.Tickets[i].Event }); at >= 0 {
-			limits[at].back++
+			limits[at].returned++
 		}
 	}
-	return limits, err
+	return limits, nil
 }
 
 // CheckLimit returns ErrOverLimit if a purchase would take a mailbox beyond a limit. It saves the buyer a payment in
@@ -92,33 +102,43 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 	if len(limits) == 0 {
 		return next, nil
 	}
+
 	known, err := p.identities(ctx, s.Store, card)
-	if err == nil {
-		err = p.checkLimits(ctx, s.Store, limits, known)
+	if err != nil {
+		return next, err
 	}
+	err = p.checkLimits(ctx, s.Store, limits, known)
 	if over, is := errors.AsType[*excess](err); is {
 		next = p.undoFor(over.line, client.CodeBuyerLimit)
 		next.Write = store.InOrder(next.Write, over.write(p))
 		return next, nil
 	}
-	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	if err != nil {
+		return next, err
+	}
+
+	ctx = context.WithoutCancel(ctx) // the step's context has ended when this is written
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
 		all, err := p.identities(ctx, tx, card) // the buyer may have corrected the address meanwhile
-		for i := 0; i < len(all) && err == nil; i++ {
-			if err = s.Store.LockIn(tx, all[i].lockName()); err == nil {
-				err = p.countAs(tx, all[i])
-			}
-		}
 		if err != nil {
 			return err
 		}
+
+		for _, who := range all {
+			if err := s.Store.LockIn(tx, who.lockName()); err != nil {
+				return err
+			}
+			if err := p.countAs(tx, who); err != nil {
+				return err
+			}
+		}
 		return p.checkLimits(ctx, tx, limits, all)
 	})
-	return next, err
+	return next, nil
 }
 
-// identities returns the mailboxes and cards of a purchase, sorted for locking. An exchange also has those of its old
-// purchase, whose money pays for it.
+// identities returns the mailboxes and cards of a purchase. They are sorted, so that all transactions lock them in the
+// same order. An exchange also has the identities of its old purchase, whose money pays for it.
 func (p *Purchase) identities(ctx context.Context, db store.Querier, card string) ([]identity, error) {
 	return store.All(store.RowsIn(ctx, db, `select mailbox, card, coalesce(wide_mailbox, mailbox)
 			from counted_as where purchase in ($1, $2)
@@ -158,9 +178,11 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 			union select purchase from purchases where card = $3 and card != '')
 		and purchase != $1 and payer = '' and ` + store.Contains(`bill`, `$4`) + `
 		and (sold_at > 0 or reason = '' and step in ` + StepsWith(Selling) + `)`
+
 	for _, l := range limits {
 		for _, who := range all {
-			had, gain, rule := int64(0), p.Bill.placesAt(l.event), "limit_mailbox"
+			var had int64                    // in the identity's other purchases
+			gain := p.Bill.placesAt(l.event) // by this purchase
 			for scan := range store.RowsIn(ctx, db, query, p.ID, who.mailbox, who.card, l.event, who.wide) {
 				var other Purchase
 				if err := scan(&other.ID, asJSON{&other.Bill}); err != nil {
@@ -169,9 +191,11 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 				has := other.Bill.placesAt(l.event)
 				had += has
 				if other.ID == p.Request.Instead {
-					gain -= min(has, l.back)
+					gain -= min(has, l.returned)
 				}
 			}
+
+			rule := "limit_mailbox"
 			if who.card != "" {
 				rule = "limit_card"
 			}
@@ -198,16 +222,19 @@ func (b Bill) placesAt(event string) (places int64) {
 // mailbox that would have too many places. It is nil if there is nothing to do.
 func (s *Sale) limitCorrection(ctx context.Context, p *Purchase, from, to string) (func(*sql.Tx) error, error) {
 	limits, err := s.limitsOf(ctx, p)
-	old, now := s.mailboxOf(from), s.mailboxOf(to)
 	if err != nil {
 		return nil, err
 	}
+	old, now := s.mailboxOf(from), s.mailboxOf(to)
 	if len(limits) == 0 || slices.Equal(old.wide, now.wide) {
 		return nil, nil
 	}
+
+	// An order above the limit, as from before it was set, can still go to a mailbox without other places.
 	for i := range limits {
 		limits[i].maxPlaces = max(limits[i].maxPlaces, p.Bill.placesAt(limits[i].event))
 	}
+
 	return store.InOrder(
 		func(tx *sql.Tx) error { return s.Store.LockIn(tx, now.lockName()) },
 		func(tx *sql.Tx) error { return p.checkLimits(context.WithoutCancel(ctx), tx, limits, []identity{now}) },

@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A code changes the prices in a hold, and the core does not remember the earlier ones. So a line keeps its places at
+// their list prices. The functions here match the places of a hold or an order with those of its line.
+
 // findKind returns the index of a place in the line, or else of a place with its category and ticket type, or -1.
 func (l *Line) findKind(place client.Place) int {
 	sameKind := func(o client.Place) bool { return o.Category == place.Category && o.Type == place.Type }
@@ -33,6 +36,7 @@ func (l *Line) atListPrices(places []client.Place) []client.Place {
 func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Place) int64) (listed []client.Place) {
 	known := singles(l.Places)
 	slices.SortStableFunc(known, func(a, b client.Place) int { return cmp.Compare(a.Price, b.Price) })
+
 	for _, place := range singles(places) {
 		isSame := func(o client.Place) bool {
 			return o.Seat == place.Seat && o.Table == place.Table && o.Area == place.Area &&
@@ -42,11 +46,12 @@ func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Pla
 		if at < 0 {
 			at = slices.IndexFunc(known, isSame)
 		}
+
 		if at < 0 {
 			place.Price = priceOfNew(place)
 		} else {
 			place.Price = known[at].Price
-			known = slices.Delete(known, at, at+1)
+			known = slices.Delete(known, at, at+1) // each known price is used once
 		}
 		listed = AddPlace(listed, place)
 	}
@@ -88,12 +93,14 @@ func AddPlace(places []client.Place, place client.Place) []client.Place {
 			return places
 		}
 	}
+
 	if place.Area != "" {
 		place.Quantity = max(1, place.Quantity)
 	}
 	return append(places, place)
 }
 
+// worth returns the sum of the prices of places.
 func worth(places []client.Place) (sum int64) {
 	for i := range places {
 		sum += places[i].Price * int64(max(1, places[i].Quantity))
@@ -101,6 +108,7 @@ func worth(places []client.Place) (sum int64) {
 	return sum
 }
 
+// samePlaces reports whether two lists have the same entries, in any order. Both must be merged.
 func samePlaces(a, b []client.Place) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(place client.Place) bool { return !slices.Contains(b, place) })
 }

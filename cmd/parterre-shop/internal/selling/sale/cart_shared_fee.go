@@ -2,9 +2,10 @@ package sale
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -29,6 +30,7 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 	if !p.sharesFee(s.kinds, hasTickets) {
 		return nil
 	}
+
 	for _, l := range p.Lines {
 		if !l.mayBearFee() || hasTickets(l) || slices.Contains(s.over, l.Event) {
 			continue
@@ -59,6 +61,7 @@ func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 			fees = append(fees, l)
 		}
 	}
+
 	for _, o := range family {
 		for _, fee := range o.Fees {
 			if isPerOrder(fee) && fee.Each > 0 && !wasPassedOn(o) && b.chargesOrderFee(o, fee.Each) {
@@ -71,13 +74,14 @@ func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 
 // chargesOrderFee reports whether the bill has a fee per order. A fee per ticket of the same amount shares its line.
 func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
+	// count becomes the number of fees of this amount, less those that the tickets' own fees explain.
 	var count int64
 	for _, l := range b {
 		switch {
 		case l.Event != o.Event:
-		case l.IsFee:
+		case l.IsFee: // it is marked as a fee per order that stays due
 			return true
-		case l.Category != "":
+		case l.Category != "": // places
 			for _, fee := range o.Fees {
 				if !isPerOrder(fee) && fee.Each == amount && (l.Price > 0 || !fee.PaidOnly) {
 					count -= l.Quantity
@@ -96,20 +100,30 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 	if fee == nil {
 		return false, nil
 	}
+
 	for _, part := range p.partsIf(func(l *Line) bool { return l.mayBearFee() && l.Event == fee[0].Event }) {
 		var r Request
 		var version uint32
 		err := s.Store.QueryRowContext(ctx, `select p.request, x.version from exchanges x
 			join purchases p on p.purchase = x.purchase where x.event = $1 and x.order_id = $2 and x.at > 0 and x.fees >= $3
 			order by x.version desc limit 1`, part.Event, part.Hold, fee.total()).Scan(asJSON{&r}, &version)
-		if store.Optional(err) != nil {
-			return false, err
-		}
-		if err != nil || !isReleasedKey(r.Exchanged) || p.HasLost(part) {
+		if errors.Is(err, sql.ErrNoRows) {
 			continue
 		}
-		if o, err := s.Core.Order(ctx, part.Event, part.Hold); err != nil || o.Version <= version+1 {
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if !isReleasedKey(r.Exchanged) || p.HasLost(part) {
+			continue
+		}
+
+		// The exchange has raised the order's version by one. If it is no higher, that was the last change.
+		o, err := s.Core.Order(ctx, part.Event, part.Hold)
+		if err != nil {
+			return false, err
+		}
+		if o.Version <= version+1 {
+			return true, nil
 		}
 	}
 	return false, nil
@@ -119,8 +133,12 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 func (s *Sale) addSharedFee(ctx context.Context, p *Purchase, all *soldOrders) error {
 	fee := all.sharedFee(p)
 	isCredited, err := s.wasFeeCredited(ctx, p, fee)
+	if err != nil {
+		return err
+	}
+
 	if !isCredited {
 		all.keep(fee)
 	}
-	return err
+	return nil
 }

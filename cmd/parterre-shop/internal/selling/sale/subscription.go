@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A subscription, which the code calls a season, is one line with the same places at several events. If the events are
+// in one group, the core holds and sells them in one call. Otherwise the shop does that date by date.
+
 // SeasonRequest asks for the same places at each event of a season: Seats, or whatever else the request names.
 type SeasonRequest struct {
 	ID     string              `json:"id,omitempty"` // of a stored subscription
@@ -63,17 +66,19 @@ func (p *Purchase) IsSeason() bool {
 	return len(chosen) == 1 && chosen[0].IsSeason()
 }
 
-// maxTries bounds how often seats are chosen again because other buyers were faster.
-const maxTries = 8
+// maxChoiceTries bounds how often seats are chosen again because other buyers were faster.
+const maxChoiceTries = 8
 
 // chooseSeats chooses the best seats that are free at all events. They are written down before they are held. The more
 // often others were faster, the more seats it considers, since all buyers want the same seats.
 func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
-	r, best, quantity := l.Choice.Season, l.BestAvailable, 0
+	best := l.BestAvailable
+	quantity := 0
 	for _, n := range best.Types {
 		quantity += n
 	}
-	seats, err := s.halls.Best(ctx, s.Core, r.keys(), season.Choice{
+
+	seats, err := s.halls.Best(ctx, s.Core, l.Choice.Season.keys(), season.Choice{
 		Quantity: quantity, Category: strings.Join(best.Categories, ""), Among: 1 << l.Season.Tries,
 	})
 	if err != nil {
@@ -82,6 +87,7 @@ func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
 	if len(seats) == 0 {
 		return &client.Problem{Status: http.StatusConflict, Code: client.CodeNotEnoughSeats}
 	}
+
 	for _, ticketType := range slices.Sorted(maps.Keys(best.Types)) {
 		for range best.Types[ticketType] {
 			l.Season.Chosen = append(l.Season.Chosen, client.SeatTicket{Seat: seats[0], Type: ticketType})
@@ -96,7 +102,10 @@ func (s *Sale) chooseAgain(ctx context.Context, p *Purchase, l *Line) (jobs.Next
 	if _, err := l.giveBack(ctx, s.Core); err != nil { // the dates before the refusal
 		return jobs.Next{}, err
 	}
-	l.Hold, l.IsNew, l.Season = "", true, Season{Tries: l.Season.Tries + 1}
+
+	l.Hold = ""
+	l.IsNew = true
+	l.Season = Season{Tries: l.Season.Tries + 1} // Tries is part of the idempotency keys, so the next hold is a new one
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
 
@@ -123,7 +132,8 @@ func (p *Purchase) seasonBuyer() string { return p.ID + "/season" }
 // addHold gives a line the hold for its next date.
 func (l *Line) addHold(h *client.Hold) {
 	if l.Hold == "" {
-		l.Hold, l.IsNew = h.Hold, false
+		l.Hold = h.Hold
+		l.IsNew = false
 	} else {
 		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
 	}
@@ -131,11 +141,13 @@ func (l *Line) addHold(h *client.Hold) {
 
 // newSeason holds the same places at all events, or at none. The line's own event comes first.
 func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
-	r, part := l.Choice.Season, client.GroupPart{Selection: l.Selection, Allotments: l.Allotments}
+	r := l.Choice.Season
+	part := client.GroupPart{Selection: l.Selection, Allotments: l.Allotments}
 	part.Tickets = append(r.Seats, l.Season.Chosen...)
 	if r.Group == "" {
 		return s.holdDates(ctx, p, l, part)
 	}
+
 	request := client.GroupHoldRequest{Buyer: p.ID, Events: map[string]client.GroupPart{}}
 	for _, name := range r.Events {
 		request.Events[name] = part
@@ -145,9 +157,12 @@ func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Ho
 	if err != nil {
 		return nil, err
 	}
-	l.Season.Hold, l.Season.Others = held.Hold, nil
-	place := func(h *client.Hold) int { return slices.Index(r.Events, h.Event[len(r.Group)+1:]) }
-	slices.SortFunc(held.Holds, func(a, b client.Hold) int { return place(&a) - place(&b) })
+
+	position := func(h *client.Hold) int { return slices.Index(r.Events, h.Event[len(r.Group)+1:]) }
+	slices.SortFunc(held.Holds, func(a, b client.Hold) int { return position(&a) - position(&b) })
+
+	l.Season.Hold = held.Hold
+	l.Season.Others = nil
 	for i := range held.Holds[1:] {
 		h := &held.Holds[i+1]
 		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
@@ -160,6 +175,7 @@ func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_
 	if l.Season.Hold != "" {
 		return false, nil
 	}
+
 	e := first
 	for i := 0; e.State != stateCancelled && i < len(l.Season.Others); i++ {
 		if e, err = s.Core.Event(ctx, l.Season.Others[i].Event); err != nil {
@@ -174,7 +190,9 @@ func (p *Purchase) leaveOut(never []Part) {
 	for _, l := range p.Lines {
 		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(never, part) })
 		if len(left) > 0 {
-			l.Event, l.Hold, l.Season.Others = left[0].Event, left[0].Hold, left[1:]
+			l.Event = left[0].Event
+			l.Hold = left[0].Hold
+			l.Season.Others = left[1:]
 		}
 	}
 	p.arrange()

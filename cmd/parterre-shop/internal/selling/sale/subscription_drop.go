@@ -40,7 +40,9 @@ func (s *Season) matchDropped() func(client.Place) bool {
 func (s *Season) leaveOutDropped(h *client.Hold) {
 	if len(s.Dropped) > 0 {
 		left := without(&client.Order{Places: singles(h.Places), Fees: h.Fees}, s.matchDropped())
-		h.Places, h.Fees, h.Total = merged(left.Places), left.Fees, left.Total
+		h.Places = merged(left.Places)
+		h.Fees = left.Fees
+		h.Total = left.Total
 	}
 }
 
@@ -49,6 +51,7 @@ func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
 	if len(l.Season.Dropped) == 0 {
 		return nil
 	}
+
 	for _, part := range l.Parts() {
 		o, err := s.Core.Order(ctx, part.Event, part.Hold)
 		if IsRefusal(err) { // the event was cancelled before the sale
@@ -57,19 +60,25 @@ func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
 		if err != nil {
 			return err
 		}
-		var tickets []string
+
+		// The tickets that an earlier try has cancelled are matched first. Otherwise a repeat would cancel a second
+		// one of several equal standing places.
 		isDropped := l.Season.matchDropped()
 		for i := range o.Removed {
 			isDropped(o.Removed[i].Place)
 		}
+		var tickets []string
 		for _, place := range o.Places {
 			if isDropped(place) {
 				tickets = append(tickets, place.Ticket)
 			}
 		}
-		if len(tickets) > 0 { // after a refusal the next try reads the order again
-			_, err = s.Core.CancelTickets(ctx, part.Event, part.Hold, tickets)
+		if len(tickets) == 0 {
+			continue
 		}
+
+		// After a refusal the next try reads the order again. A retry is useless only if the guest is inside.
+		_, err = s.Core.CancelTickets(ctx, part.Event, part.Hold, tickets)
 		if err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
 			return err
 		}

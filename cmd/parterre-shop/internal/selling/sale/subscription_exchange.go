@@ -11,10 +11,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An evening of a subscription keeps its price in an exchange. If the new seat's full price is higher than the old
-// seat's, the difference is added. The step Hold works that out, and the step Price sets it in the core.
+// An evening is a subscription's ticket for one performance. It keeps its price in an exchange. If the new seat's full
+// price is higher than the old seat's, the difference is added. The step Hold works that out, and the step Price sets
+// it in the core.
 
-// Reasons why the exchange of a subscription's tickets came to nothing.
+// Reasons why the exchange of a subscription's tickets was refused.
 const (
 	ReasonOneForOne    = "one_for_one"    // online, each old ticket needs one new ticket
 	ReasonPartOfSeason = "part_of_season" // another subscription needs all coming evenings
@@ -73,6 +74,7 @@ func (s *Sale) WaiveSurcharge(ctx context.Context, id string, waives bool, who s
 	if !waives {
 		a.What = "Surcharge charged"
 	}
+
 	return s.changeAndRefill(ctx, id, func(tx *sql.Tx, p *Purchase) error {
 		if p.Request.WaivesSurcharge == waives {
 			return nil
@@ -110,6 +112,7 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 	if x == nil || x.Evenings == 0 || p.hasSeason() {
 		return nil
 	}
+
 	var had, gets []valuedPlace
 	for _, t := range where(x.Tickets, x.isEvening) {
 		place, err := x.events.value(ctx, t.Event, client.Place{Category: t.Category, Price: t.Price}, nil)
@@ -130,6 +133,7 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 			gets = append(gets, place)
 		}
 	}
+
 	dearestFirst := func(a, b valuedPlace) int { return cmp.Or(cmp.Compare(b.full, a.full), cmp.Compare(b.Price, a.Price)) }
 	slices.SortStableFunc(had, dearestFirst)
 	slices.SortStableFunc(gets, dearestFirst)
@@ -162,12 +166,14 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 	if x.Evenings == 0 {
 		return ""
 	}
+
 	if p.hasSeason() {
 		if !x.AllowsSeason {
 			return ReasonPartOfSeason
 		}
 		return ""
 	}
+
 	carried, count := 0, 0
 	for _, l := range p.Lines {
 		carried += len(l.Evenings)
@@ -175,6 +181,7 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 			count += l.Count()
 		}
 	}
+
 	switch {
 	case carried > x.Evenings, !x.mayCarryPrices():
 		return ReasonNotExchanged
@@ -189,12 +196,14 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace) (bool, error) {
 	for _, place := range places {
 		left := slices.DeleteFunc(slices.Clone(place.Tickets), among(pl.Tickets))
-		if len(left) == len(place.Tickets) {
+		if len(left) == len(place.Tickets) { // the exchange has no ticket of this place
 			continue
 		}
 		if !pl.Request.ByStaff && (place.IsBroken || len(left) > 0) {
 			return false, nil
 		}
+
+		// Staff may leave out the evenings that were used or have begun.
 		for _, t := range left {
 			e, err := pl.events.read(ctx, t.Event, client.Strong())
 			if err != nil {
@@ -205,6 +214,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 			}
 		}
 	}
+
 	switch {
 	case pl.Request.ByStaff || pl.Evenings == 0:
 		return true, nil

@@ -30,25 +30,30 @@ func (s *Sale) seasonPlaces(
 		if !l.IsSeason() {
 			continue
 		}
+
 		broken, hasMoved, err := s.lossesOf(ctx, p, l, read)
 		if err != nil {
 			return nil, err
 		}
+
 		tickets := where(valid, func(t Ticket) bool { return p.LineOf(t.Name) == l })
 		seats := slices.Clone(broken)
 		for _, t := range tickets {
 			seats = append(seats, l.soldSeat(t.Name, t.Place))
 		}
 		if hasMoved && slices.ContainsFunc(seats, func(seat string) bool { return !l.wasSoldWith(seat) }) {
-			// A move has left no note, so nothing tells the places apart.
+			// A ticket has another seat, and Line.Moved does not say which it had. So all tickets count as one place.
 			all = append(all, SeasonPlace{tickets, len(broken) > 0})
 			continue
 		}
-		index, count := map[string]int{}, map[[2]string]int{}
+
+		// The standing places of an area share a label. The nth such ticket of each event belongs to the nth place.
+		index := map[string]int{}    // into all
+		count := map[[2]string]int{} // by event and label
 		for _, t := range tickets {
 			seat := l.soldSeat(t.Name, t.Place)
 			at := [2]string{t.Event, seat}
-			count[at]++ // standing places have one label
+			count[at]++
 			name := fmt.Sprint(seat, "/", count[at])
 			if _, isKnown := index[name]; !isKnown {
 				index[name] = len(all)
@@ -71,6 +76,7 @@ func (s *Sale) lossesOf(
 			parts = append(parts, part)
 		}
 	}
+
 	for _, part := range parts {
 		removed, err := s.removedOf(ctx, p, part, read)
 		if err != nil {
@@ -79,12 +85,14 @@ func (s *Sale) lossesOf(
 		if len(removed) == 0 {
 			continue
 		}
+
 		rows, err := s.Store.Texts(ctx, `select evenings from exchanges where event = $1 and order_id = $2`,
 			part.Event, part.Hold)
 		if err != nil {
 			return nil, false, err
 		}
 		exchanged := strings.Fields(strings.Join(rows, " "))
+
 		for _, r := range removed {
 			hasMoved = hasMoved || r.Why == WhyChanged && !p.HasLost(part)
 			isPassedOn := r.Why == WhyPassedOn && !p.IsReissued(part.Event, r.Order) && !p.HasLost(part)
@@ -112,6 +120,10 @@ func (s *Sale) removedOf(
 // keepPlacesWhole adds to a buyer's return the other evenings of each subscription's place.
 func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
+	if err != nil {
+		return err
+	}
+
 	for _, place := range places {
 		ticked := where(place.Tickets, func(t Ticket) bool { return pl.Has(t.Name) && pl.rightTo(t) == ReturnWithPlace })
 		switch {
@@ -122,5 +134,5 @@ func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 			pl.include(namesOf(where(place.Tickets, func(t Ticket) bool { return pl.rightTo(t) != NoReturn })))
 		}
 	}
-	return err
+	return nil
 }

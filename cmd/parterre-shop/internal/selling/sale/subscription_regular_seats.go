@@ -12,7 +12,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A subscription's regular seats are those that were sold, until staff name others. subscription_renewal.go says which of them renew.
+// A subscription's regular seats are the seats that its buyer can renew for the next season. They are the seats that
+// were sold, until staff name others. subscription_renewal.go says which of them still renew.
 
 // The obstacles of new regular seats.
 var (
@@ -26,6 +27,7 @@ func (l *Line) regularSeats() []record.Seat {
 	if l.Regular != nil || !l.IsSeason() {
 		return slices.Clone(l.Regular)
 	}
+
 	var seats []record.Seat
 	for _, place := range l.Places {
 		if place.Seat != "" {
@@ -46,6 +48,7 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	if l.Regular != nil || !l.IsSeason() || p.Payer != "" {
 		return nil
 	}
+
 	var isRestored bool
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions where purchase = $1 and what = $2)`,
 		p.ID, string(actionRestored)).Scan(&isRestored)
@@ -55,6 +58,8 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	if !isRestored && len(l.Places) > 0 {
 		return nil
 	}
+
+	// Only the seats and the reasons of their removal matter, so valid tickets are listed among the removed ones, too.
 	var orders []*client.Order
 	for _, part := range l.Parts() {
 		places, err := store.All(s.Store.Rows(ctx, `select place, cancelled_why from tickets
@@ -68,6 +73,7 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 		}
 		orders = append(orders, &client.Order{Removed: places})
 	}
+
 	if seats := l.soldSeatsIn(orders); len(seats) >= len(l.regularSeats()) { // an order that was sold again may have fewer
 		l.Regular = seats
 	}
@@ -76,21 +82,26 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 
 // soldSeatsIn returns the seats that most orders of a subscription ever had. Among equals, the line's own come first.
 func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
-	times, count := map[string]int{}, 0
+	times := map[string]int{} // how many orders had each seat
+	count := 0                // the most seats that an order was sold with
 	for _, o := range orders {
-		sold, isCounted := 0, map[string]bool{}
+		sold := 0
+		isCounted := map[string]bool{}
 		for i, place := range EverSold(o) {
 			if place.Seat == "" {
 				continue
 			}
 			times[place.Seat] += store.Bit(!isCounted[place.Seat])
 			isCounted[place.Seat] = true
+
+			// EverSold lists the removed places last. A seat that was changed for another one must not count twice.
 			if i < len(o.Places) || o.Removed[i-len(o.Places)].Why != WhyChanged {
 				sold++
 			}
 		}
 		count = max(count, sold)
 	}
+
 	labels := slices.SortedFunc(maps.Keys(times), func(a, b string) int {
 		return cmp.Or(times[b]-times[a], store.Bit(l.wasSoldWith(b))-store.Bit(l.wasSoldWith(a)), CompareLabels(a, b))
 	})
@@ -119,6 +130,7 @@ func (p *Purchase) adoptRegular(orders []*client.Order) {
 			return
 		}
 	}
+
 	for _, w := range wanted {
 		l := p.Line(w.Line)
 		l.Regular = l.regularSeats()
@@ -145,9 +157,13 @@ func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 			pl.refuse(ErrNoSubscription, t)
 			continue
 		}
+
 		seat := record.Seat{Sold: seats[at].Sold, Regular: pl.Becomes[t.Name].Place}
-		pl.regular, tickets = append(pl.regular, wantedSeat{Part{t.Event, orderIn(t.Name)}, seat, l.ID}), append(tickets, t)
+		pl.regular = append(pl.regular, wantedSeat{Part{t.Event, orderIn(t.Name)}, seat, l.ID})
+		tickets = append(tickets, t)
 	}
+
+	// The seats are checked only when all are known, since one may be free because the same plan gives it up.
 	for i, w := range pl.regular {
 		isTaken, err := s.isOthersSeat(ctx, pl, w)
 		switch {
@@ -162,6 +178,7 @@ func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
+// contradicts reports whether one seat of a subscription would get two regular seats, or two seats the same one.
 func (w wantedSeat) contradicts(other wantedSeat) bool {
 	return w.Line == other.Line && (w.Sold == other.Sold) != (w.Regular == other.Regular)
 }
@@ -170,8 +187,12 @@ func (w wantedSeat) contradicts(other wantedSeat) bool {
 // give it up in the same plan.
 func (s *Sale) isOthersSeat(ctx context.Context, pl *Plan, w wantedSeat) (bool, error) {
 	all, err := s.renewalsAt(ctx, pl.payer.Line(w.Line).Events(), w.Regular)
+	if err != nil {
+		return false, err
+	}
+
 	return slices.ContainsFunc(all, func(r renewal) bool {
 		isGivenUp := func(own wantedSeat) bool { return r.purchase == pl.Payer && r.line == own.Line && r.sold == own.Sold }
 		return r.seat == w.Regular && !slices.ContainsFunc(pl.regular, isGivenUp)
-	}), err
+	}), nil
 }

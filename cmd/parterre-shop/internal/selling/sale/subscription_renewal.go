@@ -30,6 +30,7 @@ type seasonTicket struct {
 	isGivenUp        bool // for another subscription
 }
 
+// keepsRight reports whether the ticket keeps the right to renew its seat.
 func (t seasonTicket) keepsRight() bool { return t.isValid || t.isExchanged }
 
 func (s *subscribedSeat) has(ticket string) bool {
@@ -41,8 +42,8 @@ func (s *subscribedSeat) renews() bool {
 	return slices.ContainsFunc(s.tickets, seasonTicket.keepsRight) && !slices.ContainsFunc(s.tickets, isGivenUp)
 }
 
-// label returns the regular seat. Releases up to 0.4.0 had no box, and another chart may rename a seat: if all tickets
-// have gone to one seat without a note, that seat is meant.
+// label returns the regular seat. If all tickets have gone to one other seat, and the line has no note of that, it
+// returns that seat: in releases up to 0.4.0 staff could not name a regular seat, and another chart may rename a seat.
 func (s *subscribedSeat) label() string {
 	seat := s.tickets[0].soldSeat
 	if slices.ContainsFunc(s.tickets, func(t seasonTicket) bool { return t.soldSeat != seat }) {
@@ -52,15 +53,15 @@ func (s *subscribedSeat) label() string {
 }
 
 // ticketType returns the type that most of the seat's tickets have.
-func (s *subscribedSeat) ticketType() (most string) {
+func (s *subscribedSeat) ticketType() (commonest string) {
 	counts := map[string]int{}
 	for _, t := range s.tickets {
 		counts[t.ticketType]++
-		if counts[t.ticketType] > counts[most] {
-			most = t.ticketType
+		if counts[t.ticketType] > counts[commonest] {
+			commonest = t.ticketType
 		}
 	}
-	return most
+	return commonest
 }
 
 // RegularSeats returns the seats that a line of a purchase can renew.
@@ -71,6 +72,10 @@ func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client
 // RegularSeatsAfter works like [Sale.RegularSeats], without the tickets that a plan refunds.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
 	seats, err := s.subscribedSeats(ctx, pl.old, l)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, seat := range seats {
 		for i := range seat.tickets {
 			if t := &seat.tickets[i]; pl.Request.Kind == ToRefund && pl.Has(t.name) {
@@ -81,7 +86,7 @@ func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regula
 			regular = append(regular, client.SeatTicket{Seat: seat.label(), Type: seat.ticketType()})
 		}
 	}
-	return regular, err
+	return regular, nil
 }
 
 // subscribedSeats returns the seats of a sold subscription.
@@ -93,22 +98,26 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 		return nil, nil
 	}
 	slices.SortFunc(seats, func(a, b *subscribedSeat) int { return CompareLabels(a.Sold, b.Sold) })
+
+	// A ticket that was passed on to a friend still keeps the subscriber's right, so the friends' orders count, too.
 	given, err := s.givenParts(ctx, p.ID)
 	if err != nil {
 		return nil, err
 	}
 	parts := slices.Concat(p.PartsOf(l), given, p.lost)
+
 	for _, event := range l.Events() {
 		var tickets []seasonTicket
 		for _, part := range parts {
 			if part.Event != event {
 				continue
 			}
+
 			some, err := s.seasonTickets(ctx, l, part)
-			if err == nil {
-				err = s.markExchanged(ctx, part, some, !slices.Contains(given, part))
-			}
 			if err != nil {
+				return nil, err
+			}
+			if err := s.markExchanged(ctx, part, some, !slices.Contains(given, part)); err != nil {
 				return nil, err
 			}
 			tickets = append(tickets, some...)
@@ -121,6 +130,10 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 // givenParts returns the orders of all purchases to which tickets of a purchase have been passed on.
 func (s *Sale) givenParts(ctx context.Context, giver string) (parts []Part, _ error) {
 	ids, err := s.Store.Texts(ctx, `select purchase from purchases where payer = $1 and payer != '' and sold_at > 0`, giver)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, id := range ids {
 		p, err := s.Find(ctx, id)
 		if err != nil {
@@ -132,7 +145,7 @@ func (s *Sale) givenParts(ctx context.Context, giver string) (parts []Part, _ er
 		}
 		parts = slices.Concat(parts, p.Parts(), further)
 	}
-	return parts, err
+	return parts, nil
 }
 
 // seasonTickets returns the valid and the cancelled tickets of an order, the valid ones first.
@@ -144,6 +157,7 @@ func (s *Sale) seasonTickets(ctx context.Context, l *Line, part Part) (tickets [
 		if err := scan(&t.name, &t.ticketType, &t.soldSeat, &t.isValid); err != nil {
 			return nil, err
 		}
+
 		t.soldSeat = l.soldSeat(t.name, t.soldSeat)
 		t.name, _, _ = strings.Cut(t.name, "/")
 		tickets = append(tickets, t)
@@ -156,11 +170,16 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 	if !slices.ContainsFunc(tickets, func(t seasonTicket) bool { return !t.isValid }) {
 		return nil
 	}
+
 	type exchange struct{ purchase, names, evenings string }
 	const query = `select purchase, names, evenings from exchanges where event = $1 and order_id = $2 and at > 0`
 	all, err := store.All(s.Store.Rows(ctx, query, part.Event, part.Hold), func(x *exchange) []any {
 		return []any{&x.purchase, &x.names, &x.evenings}
 	})
+	if err != nil {
+		return err
+	}
+
 	for _, x := range all {
 		kept, err := s.NewTickets(ctx, x.purchase)
 		if err != nil {
@@ -168,7 +187,7 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 		}
 		for i := range tickets {
 			switch t := &tickets[i]; {
-			case t.isValid || !slices.Contains(strings.Fields(x.names), t.name):
+			case t.isValid || !slices.Contains(strings.Fields(x.names), t.name): // this exchange did not cancel it
 			case slices.Contains(strings.Fields(x.evenings), t.name) || !isSubscribers:
 				_, t.isExchanged = kept[t.name]
 			default:
@@ -176,7 +195,7 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // laterExchanges returns the purchases for which tickets that a purchase has paid for were exchanged.
@@ -185,6 +204,7 @@ func (s *Sale) laterExchanges(ctx context.Context, p *Purchase) (all []string, _
 	if err != nil {
 		return nil, err
 	}
+
 	const query = `select purchase from exchanges where event = $1 and order_id = $2 and at > 0`
 	for _, part := range slices.Concat(p.Parts(), given) {
 		some, err := s.Store.Texts(ctx, query, part.Event, part.Hold)
@@ -193,6 +213,7 @@ func (s *Sale) laterExchanges(ctx context.Context, p *Purchase) (all []string, _
 		}
 		all = append(all, some...)
 	}
+
 	slices.Sort(all)
 	return slices.Compact(all), nil
 }
@@ -210,6 +231,7 @@ func assignTickets(seats []*subscribedSeat, tickets []seasonTicket) {
 		seat.tickets = append(seat.tickets, tickets[at])
 		tickets = slices.Delete(tickets, at, at+1)
 	}
+
 	for i, seat := range remaining[:min(len(remaining), len(tickets))] {
 		seat.tickets = append(seat.tickets, tickets[i])
 	}
@@ -221,6 +243,8 @@ type renewal struct{ purchase, line, sold, seat, ticketType string }
 // renewalsAt returns the rights of the subscriptions for any of some events. With a seat, it reads only the
 // subscriptions that ever had a ticket for it.
 func (s *Sale) renewalsAt(ctx context.Context, events []string, seat string) ([]renewal, error) {
+	// The shop's own subscriptions are worked out from their purchases. Of other sellers', only the valid tickets are
+	// known.
 	purchases, others := map[string]bool{}, map[renewal]bool{}
 	for _, event := range events {
 		for scan := range s.Store.Rows(ctx, `select coalesce(p.purchase, ''), t.place, t.ticket_type
@@ -239,6 +263,7 @@ func (s *Sale) renewalsAt(ctx context.Context, events []string, seat string) ([]
 			}
 		}
 	}
+
 	all := slices.Collect(maps.Keys(others))
 	for id := range purchases {
 		own, err := s.renewalsOf(ctx, id, events)
@@ -256,10 +281,12 @@ func (s *Sale) renewalsOf(ctx context.Context, id string, events []string) (all 
 	if err != nil {
 		return nil, err
 	}
+
 	for _, l := range p.Lines {
 		if !slices.ContainsFunc(l.Events(), func(event string) bool { return slices.Contains(events, event) }) {
 			continue
 		}
+
 		seats, err := s.subscribedSeats(ctx, p, l)
 		if err != nil {
 			return nil, err
@@ -279,6 +306,10 @@ func (s *Sale) SeatsToKeep(
 	ctx context.Context, events []string, counts func(ticketType string) bool,
 ) (seats, shared []string, _ error) {
 	all, err := s.renewalsAt(ctx, events, "")
+	if err != nil {
+		return nil, nil, err
+	}
+
 	owners := map[string]string{}
 	for _, r := range all {
 		if !counts(r.ticketType) {
@@ -289,8 +320,9 @@ func (s *Sale) SeatsToKeep(
 		}
 		owners[r.seat] = r.purchase
 	}
+
 	slices.SortFunc(shared, CompareLabels)
-	return slices.SortedFunc(maps.Keys(owners), CompareLabels), slices.Compact(shared), err
+	return slices.SortedFunc(maps.Keys(owners), CompareLabels), slices.Compact(shared), nil
 }
 
 // SubscribersAt returns the regular seats of the subscriptions for some events whose ticket types count, by their
@@ -299,11 +331,15 @@ func (s *Sale) SubscribersAt(
 	ctx context.Context, events []string, seat string, counts func(ticketType string) bool,
 ) (map[string][]string, error) {
 	all, err := s.renewalsAt(ctx, events, seat)
+	if err != nil {
+		return nil, err
+	}
+
 	seats := map[string][]string{}
 	for _, r := range all {
 		if counts(r.ticketType) {
 			seats[r.purchase] = append(seats[r.purchase], r.seat)
 		}
 	}
-	return seats, err
+	return seats, nil
 }
