@@ -14,10 +14,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A promo code reduces prices, or opens places and ticket types. Each place that it counts for takes one of its uses.
+//
 // A cart with a code takes two steps. Hold writes the list prices and takes the uses, in one transaction. Price then
 // sets the prices of all places in the core, which it can repeat.
 
-// Reasons why a cart with a code, or without the code that it needs, came to nothing.
+// Reasons why a cart with a code, or without the code that it needs, was not sold.
 const (
 	ReasonCodeNeeded   = "code_needed"
 	ReasonCodeUsedUp   = "code_used_up"
@@ -37,6 +39,7 @@ func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
 		if code != now.Code && slices.ContainsFunc(now.Lines, now.needsCode) {
 			return ErrCodeNeeded
 		}
+
 		if err := now.keepUses(tx, 0); err != nil {
 			return err
 		}
@@ -75,17 +78,25 @@ func (c *Choice) mayTake(ticketType string) bool {
 type promoClaim struct {
 	code *codes.Code // nil = it has none
 	// places has an entry for each single place at its list price. The first places get the uses.
-	places         []claimedPlace
-	needed, wanted int64
-	barred         *Line  // the code does not open all its places; nil = there is no such line
-	why            string // it is barred
+	places []claimedPlace
+	needed int64  // places that the buyer may have only with a use
+	wanted int64  // those, and the places that would gain by a use
+	barred *Line  // the code does not open all its places; nil = there is no such line
+	why    string // it is barred
 }
+
+// The ranks of a place. Places of a higher rank get their uses first.
+const (
+	wantsNoUse = iota
+	wantsUse
+	needsUse
+)
 
 // claimedPlace is a place of a line.
 type claimedPlace struct {
 	client.Place
 	line *Line
-	rank int // 2 = it needs a use, 1 = it wants a use
+	rank int
 
 	isEvening bool // it has a subscription's price, which no code reduces
 }
@@ -103,23 +114,27 @@ func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*promoClaim, error) {
 func (p *Purchase) claim(code *codes.Code) *promoClaim {
 	c := &promoClaim{code: code}
 	for _, l := range p.Lines {
-		counts := code != nil && l.IsCoded
+		hasCode := code != nil && l.IsCoded
 		for _, place := range l.carried() {
-			rank := 0
 			switch {
 			case !p.needsCodeIn(l)(place.Place):
-				if counts && (code.Bank || code.Reduces() && place.Price > 0 && !place.isEvening) {
-					c.wanted, rank = c.wanted+1, 1
+				// A code that allows a bank transfer needs a use for each place, even if it reduces none.
+				if hasCode && (code.Bank || code.Reduces() && place.Price > 0 && !place.isEvening) {
+					place.rank = wantsUse
+					c.wanted++
 				}
-			case !counts || !p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type):
-				c.barred, c.why = l, ReasonCodeNeeded
+			case !hasCode || !p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type):
+				c.barred = l
+				c.why = ReasonCodeNeeded
 			default:
-				c.needed, c.wanted, rank = c.needed+1, c.wanted+1, 2
+				place.rank = needsUse
+				c.needed++
+				c.wanted++
 			}
-			place.rank = rank
 			c.places = append(c.places, place)
 		}
 	}
+
 	c.sort()
 	if code != nil && code.PerOrder > 0 {
 		c.keepToLimit(p)
@@ -127,6 +142,7 @@ func (p *Purchase) claim(code *codes.Code) *promoClaim {
 	return c
 }
 
+// sort puts the places in the order in which they get uses: by their rank, and then the dearest first.
 func (c *promoClaim) sort() {
 	slices.SortStableFunc(c.places, func(a, b claimedPlace) int {
 		return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price))
@@ -141,33 +157,46 @@ func (c *promoClaim) keepToLimit(p *Purchase) {
 		place := &c.places[i]
 		event := place.line.Event
 		counts[event]++
+
 		switch {
 		case counts[event] <= c.code.PerOrder:
-		case place.rank == 1:
-			place.rank, c.wanted = 0, c.wanted-1
-		case place.rank == 2 && c.barred == nil:
-			c.barred, c.why = p.newest(func(l *Line) bool { return l.Event == event && p.needsCode(l) }), ReasonTooMany
+		case place.rank == wantsUse:
+			place.rank = wantsNoUse
+			c.wanted--
+		case place.rank == needsUse && c.barred == nil:
+			c.barred = p.newest(func(l *Line) bool { return l.Event == event && p.needsCode(l) })
+			c.why = ReasonTooMany
 		}
 	}
 	c.sort()
 }
 
-// cover notes for which lines the cart's code counts, and returns the code. A line keeps a code that the cart uses.
-func (s *Sale) cover(ctx context.Context, p *Purchase) (*codes.Code, error) {
+// markCoded notes for which lines the cart's code counts, and returns the code. A line keeps a code that the cart uses.
+func (s *Sale) markCoded(ctx context.Context, p *Purchase) (*codes.Code, error) {
 	code, err := codes.Find(ctx, s.Store, p.Code)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, l := range p.Lines {
-		if err != nil || l.IsCoded && p.CodeUses > 0 {
+		if l.IsCoded && p.CodeUses > 0 {
 			continue
 		}
-		l.IsCoded = code != nil && code.Kind == codes.Plain && !l.IsExtra && l.Choice.Season == nil &&
-			(!l.IsBeside || code.Scope == l.Event)
-		if l.IsCoded {
-			var show shows.Show
-			show, err = shows.Tables{Store: s.Store}.ShowOf(ctx, l.Event)
-			l.IsCoded = code.Covers(l.Event, &show, p.Currency)
+
+		isPromo := code != nil && code.Kind == codes.Plain
+		isSingleDate := !l.IsExtra && l.Choice.Season == nil
+		l.IsCoded = isPromo && isSingleDate && (!l.IsBeside || code.Scope == l.Event)
+		if !l.IsCoded {
+			continue
 		}
+
+		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, l.Event)
+		if err != nil {
+			return nil, err
+		}
+		l.IsCoded = code.Covers(l.Event, &show, p.Currency)
 	}
-	return code, err
+	return code, nil
 }
 
 // hasCodePrices reports whether the holds of a cart have the prices of a code or a subscription, or are to get them.
@@ -177,7 +206,7 @@ func (p *Purchase) hasCodePrices() bool {
 
 // takeUses ends the step Hold of a cart that has a code, had one or needs one, or that exchanges evenings.
 func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	code, err := s.cover(ctx, p)
+	code, err := s.markCoded(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -188,6 +217,7 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err := p.carryPrices(ctx, x); err != nil {
 		return jobs.Next{}, err
 	}
+
 	c := p.claim(code)
 	if c.barred != nil {
 		return p.turnDown(c.barred, c.why), nil
@@ -195,12 +225,15 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	wanted := c.wanted
 	switch {
 	case wanted == 0:
-	case p.CodeLimit != noLimit:
+	case p.CodeLimit != noLimit: // a checkout has counted what the buyer has left
 		wanted = min(wanted, p.CodeLimit)
 	case c.code.PerBuyer > 0:
 		wanted = min(wanted, c.code.PerBuyer)
 	}
 	own := max(0, p.CodeUses-int64(len(p.borrowed))) // the cart keeps these uses, even if the code has ended
+
+	// The uses are taken in the transaction that writes the step, so a crash neither loses them nor takes them twice.
+	// The cart may get fewer than it wants. The step Price then turns down a line that lacks a use which it needs.
 	return jobs.Next{Step: Price, Write: func(tx *sql.Tx) error {
 		borrowed, err := p.borrow(tx, x.lendable(p), wanted)
 		if err != nil {
@@ -221,39 +254,54 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	held := holds{}
 	for _, l := range p.Lines {
 		if l.IsNew || l.IsLeaving { // an extra of release 0.3.0
 			return jobs.Next{Step: Hold}, nil
 		}
+
 		priced, uses, reductions := c.priced(p, l)
-		held[l], err = s.holdLine(ctx, p, l)
-		if err == nil && !l.IsExtra && !l.IsSeason() {
+		if held[l], err = s.holdLine(ctx, p, l); err != nil {
+			return s.afterFailedPrice(p, l, err)
+		}
+
+		if !l.IsExtra && !l.IsSeason() {
 			h := &held[l][0]
 			if !samePlaces(l.atListPrices(h.Places), l.Places) { // the seat map has changed the hold meanwhile
 				return jobs.Next{Step: Hold}, nil
 			}
-			if !samePlaces(priced, h.Places) {
-				if h, err = s.Core.Change(ctx, l.Event, l.Hold, repricing(priced)); err == nil {
-					held[l][0] = *h
+			if !samePlaces(priced, h.Places) { // a repeated step finds the prices set, and makes no call
+				changed, err := s.Core.Change(ctx, l.Event, l.Hold, repricing(priced))
+				if err != nil {
+					return s.afterFailedPrice(p, l, err)
 				}
+				*h = *changed
 			}
 		}
-		switch {
-		case client.CodeOf(err) == client.CodeNotAllowed:
-			s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
-			fallthrough
-		case IsRefusal(err):
-			return p.turnDown(l, client.CodeOf(err)), nil
-		case err != nil:
-			return jobs.Next{}, err
-		}
-		l.Uses, l.Reductions = uses, reductions
+
+		l.Uses = uses
+		l.Reductions = reductions
 	}
+
 	return s.fillCart(ctx, p, held)
 }
 
-// newest returns the line that has joined the cart last among some lines, or nil.
+// afterFailedPrice returns the step that follows when a line could not be priced. If another try may help, it returns
+// err.
+func (s *Sale) afterFailedPrice(p *Purchase, l *Line, err error) (jobs.Next, error) {
+	why := client.CodeOf(err)
+	switch {
+	case why == client.CodeNotAllowed:
+		s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
+		return p.turnDown(l, why), nil
+	case IsRefusal(err):
+		return p.turnDown(l, why), nil
+	}
+	return jobs.Next{}, err
+}
+
+// newest returns the newest of some lines, or nil: the last line that is just joining the cart, or else the last line.
 func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	for _, l := range p.Lines {
 		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
@@ -263,12 +311,13 @@ func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	return newest
 }
 
-// lack returns a line that the buyer may not have for want of the code or its uses, and why; nil = there is none. Of
-// several lines, the newest goes.
+// lack returns a line that the buyer may not have without the code or more of its uses, and why; nil = there is none.
+// Of several lines, it returns the newest.
 func (c *promoClaim) lack(p *Purchase) (lacking *Line, why string) {
 	if c.barred != nil || c.needed <= p.CodeUses {
 		return c.barred, c.why
 	}
+
 	lacking = p.newest(p.needsCode)
 	switch {
 	case p.CodeUses == 0 && !c.code.IsValid():
@@ -286,13 +335,15 @@ func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses i
 		if place.line != l {
 			continue
 		}
+
 		listed := place.Place
-		if int64(i) < p.CodeUses && place.rank > 0 {
+		if int64(i) < p.CodeUses && place.rank != wantsNoUse { // the first places have the uses
 			uses++
 			if !place.isEvening {
 				place.Price = c.code.Reduce(place.Price, p.Currency)
 			}
 		}
+
 		if l.IsCoded && !place.isEvening && l.hasSeveralPrices(listed) {
 			reductions = append(reductions, reduction{place.Area, place.Type, place.Price, listed.Price - place.Price})
 		}
@@ -329,6 +380,9 @@ func repricing(places []client.Place) client.ChangeRequest {
 			standing = AddPlace(standing, place)
 		}
 	}
+
+	// Standing places have no names by which to give them a price. So the same change removes them, and adds them
+	// again.
 	for _, place := range standing {
 		r.Remove = cmp.Or(r.Remove, &client.Selection{})
 		r.Remove.Areas = append(r.Remove.Areas,
@@ -345,12 +399,19 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 	err = tx.QueryRow(`select p.code, p.code_uses, p.lender, p.borrowed, c.per_buyer
 		from purchases p join codes c on c.code = p.code where p.purchase = $1 and p.code_uses > 0 and c.per_buyer > 0`, id).
 		Scan(&p.Code, &p.CodeUses, &p.Request.Instead, asJSON{&p.borrowed}, &perBuyer)
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sql.ErrNoRows) { // the code has no limit for each buyer
 		return false, nil
 	}
-	if err = cmp.Or(err, codes.Lock(tx, p.Code)); err != nil {
+	if err != nil {
 		return false, err
 	}
+
+	// The lock comes before the count, so that two checkouts of one buyer cannot both find the uses free.
+	if err := codes.Lock(tx, p.Code); err != nil {
+		return false, err
+	}
+
+	// The uses that an exchange has borrowed from its old purchase count only once.
 	err = tx.QueryRow(`select cast(coalesce(sum(case when p.purchase != $3 then p.code_uses
 			when p.code_uses > $4 then p.code_uses - $4 else 0 end), 0) as bigint) from people one
 		join people other on other.mail_hash = one.mail_hash join purchases p on p.purchase = other.purchase
@@ -362,7 +423,11 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 	if p.CodeUses+others <= perBuyer {
 		return false, nil
 	}
-	return true, p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx)
+
+	if err := p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use, and
@@ -371,6 +436,7 @@ func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
 	if p.CodeUses < int64(p.PlaceCount()) {
 		return false, nil
 	}
+
 	code, err := codes.Find(ctx, s.Store, p.Code)
 	if err != nil {
 		return false, err
@@ -378,5 +444,6 @@ func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
 	if code == nil || !code.Bank {
 		return false, nil
 	}
+
 	return s.canTransferArrive(ctx, p)
 }

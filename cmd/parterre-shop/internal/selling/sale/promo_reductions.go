@@ -30,6 +30,7 @@ func (l *Line) assignReductions(orders []*client.Order) {
 	if len(l.Reductions) == 0 {
 		return
 	}
+
 	left := slices.Clone(l.Reductions)
 	discounts := map[string]int64{}
 	for _, o := range orders {
@@ -44,6 +45,8 @@ func (l *Line) assignReductions(orders []*client.Order) {
 			}
 		}
 	}
-	maps.Copy(discounts, l.Discounts)
-	l.Discounts, l.Reductions = discounts, nil
+
+	maps.Copy(discounts, l.Discounts) // a discount that is noted already stays
+	l.Discounts = discounts
+	l.Reductions = nil
 }

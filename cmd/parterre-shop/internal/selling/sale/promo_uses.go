@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -41,10 +40,12 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 			}
 		}
 	}
+
 	had := p.codeTickets
-	if had == nil {
+	if had == nil { // at the first settling. A ticket that is cancelled by then takes its use along
 		had = p.assignUses(l, slices.Concat(valid, cancelled))
 	}
+
 	for _, number := range had {
 		at := slices.IndexFunc(valid, func(t client.Place) bool { return l.useOf(t.Ticket) == number })
 		if old := ended[number]; at < 0 && old != nil && old.Why == WhyChanged {
@@ -73,6 +74,7 @@ func (p *Purchase) assignUses(l *Line, tickets []client.Place) (numbers []string
 		return 2
 	}
 	slices.SortStableFunc(tickets, func(a, b client.Place) int { return cmp.Compare(rank(a), rank(b)) })
+
 	for _, t := range tickets[:min(len(tickets), int(l.Uses))] {
 		numbers = append(numbers, l.useOf(t.Ticket))
 	}
@@ -84,26 +86,34 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	if p.CodeUses == 0 && p.Request.HasEvenings { // a subscription's price is no discount on a receipt
 		return p.set(`discount = 0`)(tx)
 	}
-	if p.CodeUses == 0 || len(sold.orders) == 0 || p.codeTickets == nil && p.SoldAt > 0 && sold.of[p.Lines[0]] == nil {
-		return nil // the tickets of a deleted event keep their uses
+
+	// The tickets of a deleted event cannot be read, and keep their uses.
+	cannotAssign := p.codeTickets == nil && p.SoldAt > 0 && sold.of[p.Lines[0]] == nil
+	if p.CodeUses == 0 || len(sold.orders) == 0 || cannotAssign {
+		return nil
 	}
+
 	var numbers []string
 	var discount int64
 	for _, l := range p.Chosen() {
-		if sold.of[l] == nil { // so do these
-			isOther := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
-			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOther)...)
+		if sold.of[l] == nil { // its event is deleted, so it keeps the names that are stored for it
+			isOfOtherLine := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
+			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOfOtherLine)...)
 		} else if l.IsCoded {
 			l.assignReductions(sold.of[l])
-			numbers, l.Discount = append(numbers, p.codedTickets(l, sold.of[l])...), 0
+			numbers = append(numbers, p.codedTickets(l, sold.of[l])...)
+			l.Discount = 0
 			for _, o := range sold.of[l] {
 				l.Discount += l.discountOf(o.Places...)
 			}
 		}
 		discount += max(0, l.Discount)
 	}
-	return errors.Join(p.keepUses(tx, int64(len(numbers))),
-		p.set(`discount = $2, code_tickets = $3, lines = $4`, discount, asJSON{numbers}, asJSON{p.Lines})(tx))
+
+	if err := p.keepUses(tx, int64(len(numbers))); err != nil {
+		return err
+	}
+	return p.set(`discount = $2, code_tickets = $3, lines = $4`, discount, asJSON{numbers}, asJSON{p.Lines})(tx)
 }
 
 // discountOf returns what the code takes off tickets of the line.
@@ -124,6 +134,7 @@ func discountKey(firstNumber string, price int64) string { return fmt.Sprint(fir
 
 // keepUses gives back the uses that a purchase has beyond a number.
 func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
+	// The row is read again, since p may be stale. So a repeat gives nothing back twice.
 	var code string
 	var had int64
 	err := tx.QueryRow(`select code, code_uses from purchases where purchase = $1`, p.ID).Scan(&code, &had)
@@ -133,8 +144,11 @@ func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 	if had <= maxUses {
 		return nil
 	}
-	_, err = codes.Take(tx, code, had, maxUses, maxUses)
-	return errors.Join(err, p.set(`code_uses = $2`, maxUses)(tx))
+
+	if _, err := codes.Take(tx, code, had, maxUses, maxUses); err != nil {
+		return err
+	}
+	return p.set(`code_uses = $2`, maxUses)(tx)
 }
 
 // lendable returns the names of the tickets with a use of a cart's code that its exchange would cancel. x may be nil.
@@ -142,6 +156,7 @@ func (x *Plan) lendable(p *Purchase) (numbers []string) {
 	if x == nil || x.old.Code != p.Code || x.old.CodeUses == 0 {
 		return nil
 	}
+
 	for _, name := range x.Names() {
 		if l := x.old.LineOf(name); l.IsCoded && slices.Contains(x.old.codedTickets(l, x.families.of(l)), l.useOf(name)) {
 			numbers = append(numbers, l.useOf(name))
@@ -156,6 +171,8 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 	if p.Request.Instead == "" {
 		return 0, nil
 	}
+
+	// The lock keeps two exchanges of one purchase from borrowing the same use.
 	if err := codes.Lock(tx, p.Code); err != nil {
 		return 0, err
 	}
@@ -163,6 +180,7 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 	if err != nil {
 		return 0, err
 	}
+
 	lendable = slices.DeleteFunc(slices.Clone(lendable), func(n string) bool { return lent[n] != "" && lent[n] != p.ID })
 	uses = min(wanted, int64(len(lendable)))
 	return uses, p.set(`borrowed = $2, lender = $3`, asJSON{lendable[:uses]}, p.Request.Instead)(tx)
