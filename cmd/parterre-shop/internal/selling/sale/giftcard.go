@@ -15,6 +15,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A gift card is a row of the table codes with a balance. When it pays for a cart, its share is a [Payment] with the
+// means Gift, and the same transaction takes that share off the balance. Online, the buyer names a card, and the
+// checkout charges it. At a till, the card is charged at once.
+
 // Errors about gift cards.
 var (
 	ErrCardEmpty   = errors.New("sale: the gift card has no money in this currency, or has ended")
@@ -27,162 +31,214 @@ var (
 
 // UseGiftCard names the gift card that is to pay for a cart at its checkout. "" removes the card. An earlier card gets
 // its money back if the buyer has come back from the payment page.
-func (s *Sale) UseGiftCard(id, card string) error {
+func (s *Sale) UseGiftCard(purchase, cardID string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		isOther, err := store.Changed(tx.Exec(`update purchases set gift_card = $2, version = version + 1
-			where purchase = $1 and step = $3 and busy = 0 and gift_card != $2`, id, card, Cart))
+		isChanged, err := store.Changed(tx.Exec(`update purchases set gift_card = $2, version = version + 1
+			where purchase = $1 and step = $3 and busy = 0 and gift_card != $2`, purchase, cardID, Cart))
 		if err != nil {
 			return err
 		}
-		if !isOther {
+		if !isChanged { // the cart has this card already, or is not waiting for its buyer
 			return nil
 		}
-		return returnToGiftCards(tx, id, math.MaxInt64)
+
+		return returnToGiftCards(tx, purchase, math.MaxInt64)
 	})
 }
 
 // GiftShare returns how much a gift card pays of an amount at a checkout. It leaves the provider either nothing, or at
 // least the smallest amount that the provider takes.
 func GiftShare(balance, toPay, minPayment int64) int64 {
-	if balance < toPay {
-		toPay -= minPayment
+	maxShare := toPay
+	if balance < toPay { // the provider will be asked for the rest
+		maxShare -= minPayment
 	}
-	return max(0, min(balance, toPay))
+	return max(0, min(balance, maxShare))
 }
 
-// chargeGiftCard books the share of a cart's gift card. The caller has moved the cart on in this transaction.
-func chargeGiftCard(tx *sql.Tx, id, card string, minPayment int64) error {
-	if card == "" {
+// chargeGiftCard charges the gift card that a cart names, at its checkout. The caller has moved the cart out of the
+// step Cart in this transaction, so a form that is sent twice charges the card once.
+func chargeGiftCard(tx *sql.Tx, purchase, cardID string, minPayment int64) error {
+	if cardID == "" {
 		return nil
 	}
+
 	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, minPayment) }
-	if err := payWith(tx, id, card, "", share); !errors.Is(err, ErrCardEmpty) && !errors.Is(err, ErrCardForCard) {
-		return err
+	err := payWith(tx, purchase, cardID, "", share)
+	if errors.Is(err, ErrCardEmpty) || errors.Is(err, ErrCardForCard) {
+		return nil // the checkout goes on without the card, and the provider is asked for all
 	}
-	return nil // the provider is asked for all
+	return err
 }
 
-// PayByGiftCard books as much of a cart as a typed gift card can pay, at once: staff take the rest. The money goes back
-// to the card if the cart comes to nothing. Repeating it changes nothing.
-func (s *Sale) PayByGiftCard(id, typed, who string) error {
-	card := codes.IDOf(s.Store.Keys, typed)
+// PayByGiftCard charges a gift card at a till, with as much of the cart as the card can pay. Staff take the rest. The
+// money goes back to the card if the cart is never sold. Repeating the call changes nothing.
+func (s *Sale) PayByGiftCard(purchase, typedCode, staff string) error {
+	cardID := codes.IDOf(s.Store.Keys, typedCode)
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		var hasPaid bool
+		// The update locks the cart. For a payment by gift card, the column till has the card's ID.
+		var hasPaidBefore bool
 		err := tx.QueryRow(`update purchases set version = version + 1 where purchase = $1 and step = $2 and busy = 0
-			returning exists (select 1 from payments m where m.purchase = $1 and m.till = $3)`, id, Cart, card).Scan(&hasPaid)
+			returning exists (select 1 from payments m where m.purchase = $1 and m.till = $3)`, purchase, Cart, cardID).
+			Scan(&hasPaidBefore)
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrBusy
 		}
-		if err == nil {
-			err = payWith(tx, id, card, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
+		if err != nil {
+			return err
 		}
-		if hasPaid && errors.Is(err, ErrCardEmpty) {
+
+		err = payWith(tx, purchase, cardID, staff, func(balance, toPay int64) int64 { return min(balance, toPay) })
+		if hasPaidBefore && errors.Is(err, ErrCardEmpty) { // this is a repeat, and the first call has emptied the card
 			return nil
 		}
 		return err
 	})
 }
 
-func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) int64) error {
-	m := &Payment{Purchase: id, Means: Gift, GiftCard: card, Who: who}
+// payWith books a payment from a gift card to a cart whose row the caller has locked. share decides the amount, from
+// the card's balance and from what the cart has left to pay. staff is "" at a buyer's own checkout.
+func payWith(tx *sql.Tx, purchase, cardID, staff string, share func(balance, toPay int64) int64) error {
+	var currency string
 	var toPay int64
 	var bill Bill
-	err := tx.QueryRow(`select currency, `+leftToPay+`, bill from purchases where purchase = $1`, id).
-		Scan(&m.Currency, &toPay, asJSON{&bill})
+	err := tx.QueryRow(`select currency, `+leftToPay+`, bill from purchases where purchase = $1`, purchase).
+		Scan(&currency, &toPay, asJSON{&bill})
 	if err != nil {
 		return err
 	}
-	if has, err := bill.hasGiftCard(tx); err != nil || has {
-		return cmp.Or(err, ErrCardForCard)
+
+	buysCard, err := bill.hasGiftCard(tx)
+	if err != nil {
+		return err
 	}
-	balance, err := codes.Available(tx, card, m.Currency)
-	m.Amount = share(balance, toPay)
-	switch {
-	case err != nil:
-	case balance == 0:
-		err = ErrCardEmpty
-	case m.Amount > 0:
-		_, err = book(tx, m)
+	if buysCard {
+		return ErrCardForCard
 	}
+
+	// Available locks the card, so two carts cannot spend the same balance.
+	balance, err := codes.Available(tx, cardID, currency)
+	if err != nil {
+		return err
+	}
+	if balance == 0 {
+		return ErrCardEmpty
+	}
+
+	amount := share(balance, toPay)
+	if amount <= 0 {
+		return nil
+	}
+	_, err = book(tx, &Payment{
+		Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, GiftCard: cardID, Who: staff,
+	})
 	return err
 }
 
 // BuysGiftCard reports whether a cart has a gift card among its places or extras. No gift card pays for such a cart.
 func (s *Sale) BuysGiftCard(p *Purchase) (bool, error) { return p.Bill.hasGiftCard(s.Store) }
 
-func (b Bill) hasGiftCard(db store.Querier) (has bool, err error) {
-	k, err := readEventKinds(context.Background(), db)
-	return slices.ContainsFunc(b, func(l BillLine) bool { return k.isGiftCard(l.Event) }), err
+// hasGiftCard reports whether a bill has a line of an event that sells gift cards.
+func (b Bill) hasGiftCard(db store.Querier) (bool, error) {
+	kinds, err := readEventKinds(context.Background(), db)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(b, func(l BillLine) bool { return kinds.isGiftCard(l.Event) }), nil
 }
 
-// refuseCardForCard gives a gift card its share back if the buyer has come back to the cart, and added a gift card.
+// refuseCardForCard gives gift cards their shares back if the cart now buys a gift card. That happens when a buyer
+// comes back from the payment page, with a card already charged, and adds a new card to the cart.
 func (p *Purchase) refuseCardForCard(tx *sql.Tx) error {
 	if p.Payments.By(Gift) == 0 {
 		return nil
 	}
-	has, err := p.Bill.hasGiftCard(tx)
+
+	buysCard, err := p.Bill.hasGiftCard(tx)
 	if err != nil {
 		return err
 	}
-	if !has {
+	if !buysCard {
 		return nil
 	}
 	return returnToGiftCards(tx, p.ID, math.MaxInt64)
 }
 
 // PaidByCard returns the payments of a gift card, the oldest first.
-func (s *Sale) PaidByCard(ctx context.Context, card string) (Payments, error) {
-	return readPayments(ctx, s.Store, `till = $1 and till != '' and means = $2 order by at, payment`, card, Gift)
+func (s *Sale) PaidByCard(ctx context.Context, cardID string) (Payments, error) {
+	// The column till has the card's ID. Its partial index is used only if the query says till != ''.
+	return readPayments(ctx, s.Store, `till = $1 and till != '' and means = $2 order by at, payment`, cardID, Gift)
 }
 
-// noteGiftCards adds an order's gift cards to what is sold, and ends the cards of cancelled tickets. The buyer still
-// pays for the part of such a card that was spent. The family's first order names all cards, whoever has their tickets.
-func (s *Sale) noteGiftCards(p *Purchase, all *soldOrders, family []*client.Order) error {
-	name := func(o *client.Order, ticket string) string {
+// The shop sells a gift card as a ticket of a special event, and the ticket's price is the card's value. The step
+// Settle issues a card for each valid ticket, and ends the card of each cancelled ticket. The buyer still pays for the
+// part of an ended card that was spent.
+
+// noteGiftCards adds the gift cards of valid tickets to what is sold, and ends the cards of cancelled tickets. family
+// has an order, and then the orders that were split off from it.
+func (s *Sale) noteGiftCards(p *Purchase, sold *soldOrders, family []*client.Order) error {
+	// A ticket's name begins with its order, and so changes with a split. Its card keeps the name in the first order.
+	firstName := func(o *client.Order, ticket string) string {
 		return family[0].Order + strings.TrimPrefix(ticket, o.Order)
 	}
-	var ended []string
+
+	var cancelled []string
 	for _, o := range family {
 		for _, place := range o.Places {
-			all.cards = append(all.cards, codes.Code{Ticket: name(o, place.Ticket), Amount: place.Price, Currency: o.Currency})
+			card := codes.Code{Ticket: firstName(o, place.Ticket), Amount: place.Price, Currency: o.Currency}
+			sold.cards = append(sold.cards, card)
 		}
 		for i := range o.Removed {
-			if r := &o.Removed[i]; r.Order == "" {
-				ended = append(ended, name(o, r.Ticket))
+			if removed := &o.Removed[i]; removed.Order == "" { // otherwise it has only moved to that order
+				cancelled = append(cancelled, firstName(o, removed.Ticket))
 			}
 		}
 	}
-	return s.endCards(p, all, family[0].Event, ended)
+
+	return s.endCards(p, sold, family[0].Event, cancelled)
 }
 
 // endCards ends the gift cards of cancelled tickets, and adds what was spent of them to what is sold.
-func (s *Sale) endCards(p *Purchase, all *soldOrders, event string, tickets []string) error {
+func (s *Sale) endCards(p *Purchase, sold *soldOrders, event string, tickets []string) error {
 	spent, err := s.voidCards(p, event, tickets)
-	for i := range spent {
-		all.bill.add(&spent[i])
-		all.total += spent[i].Price
+	if err != nil {
+		return err
 	}
-	return err
+
+	for i := range spent {
+		sold.bill.add(&spent[i])
+		sold.total += spent[i].Price
+	}
+	return nil
 }
 
 // voidCards ends the gift cards of cancelled tickets, and returns a line for each card of which something was spent.
+// It commits at once, and not with the step: a card must be unable to pay before its balance is refunded. Ending a card
+// again is harmless.
 func (s *Sale) voidCards(p *Purchase, event string, tickets []string) (lines Bill, err error) {
 	if len(tickets) == 0 {
 		return nil, nil
 	}
-	cancelled, err := s.cancellationTimes(p, event)
+
+	cancelledAt, err := s.cancellationTimes(p, event)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, ticket := range tickets {
+		// Void needs the time to tell whether the card was blocked before. A cancellation that is not copied yet
+		// counts as later than any block.
+		at := cmp.Or(cancelledAt[TicketNumber(ticket)], math.MaxInt64)
+
 		var spent int64
 		err := s.Store.Tx(func(tx *sql.Tx) (err error) {
-			spent, err = codes.Void(tx, p.ID, ticket, cmp.Or(cancelled[TicketNumber(ticket)], math.MaxInt64))
+			spent, err = codes.Void(tx, p.ID, ticket, at)
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
+
 		if spent > 0 {
 			lines = append(lines, BillLine{Event: event, Quantity: 1, Price: spent, Kept: true})
 		}
@@ -191,7 +247,7 @@ func (s *Sale) voidCards(p *Purchase, event string, tickets []string) (lines Bil
 }
 
 // cancellationTimes returns when a purchase's tickets for an event were cancelled, in milliseconds, by their numbers.
-// It reads the shop's copy, which may lack the newest.
+// It reads the shop's copy of the cluster's orders, which may lack the newest cancellations.
 func (s *Sale) cancellationTimes(p *Purchase, event string) (map[string]int64, error) {
 	times := map[string]int64{}
 	for scan := range s.Store.Rows(context.Background(), `select t.ticket, t.cancelled_at from orders o cross join tickets t
@@ -202,16 +258,19 @@ func (s *Sale) cancellationTimes(p *Purchase, event string) (map[string]int64, e
 		if err := scan(&ticket, &at); err != nil {
 			return nil, err
 		}
-		times[TicketNumber(ticket)] = max(times[TicketNumber(ticket)], at.UnixMilli())
+
+		number := TicketNumber(ticket)
+		times[number] = max(times[number], at.UnixMilli())
 	}
 	return times, nil
 }
 
-// issueGiftCards stores the gift cards that a purchase has bought.
-func (s *Sale) issueGiftCards(tx *sql.Tx, p *Purchase, all *soldOrders) error {
-	for i := range all.cards {
-		c := &all.cards[i]
-		if err := codes.Issue(tx, s.Store.Keys, p.ID, c.Ticket, c.Amount, c.Currency); err != nil {
+// issueGiftCards stores the gift cards that a purchase has bought. A ticket that has its card gets no second one, so
+// each settling can call it.
+func (s *Sale) issueGiftCards(tx *sql.Tx, p *Purchase, sold *soldOrders) error {
+	for i := range sold.cards {
+		card := &sold.cards[i]
+		if err := codes.Issue(tx, s.Store.Keys, p.ID, card.Ticket, card.Amount, card.Currency); err != nil {
 			return err
 		}
 	}

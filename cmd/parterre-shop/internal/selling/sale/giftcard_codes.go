@@ -48,7 +48,7 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 		return false, nil
 	}
 
-	if card.FirstID() != card.ID {
+	if card.FirstID() != card.ID { // it was replaced
 		history, err := codes.List{Store: s.Store}.History(ctx, card)
 		if err != nil {
 			return false, err
@@ -64,7 +64,7 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 	switch {
 	case card.Created <= since || card.Import != "":
 		return false, nil
-	case card.Purchase == "":
+	case card.Purchase == "": // it was given away
 		return card.Who == key, nil
 	}
 
@@ -92,7 +92,10 @@ func (s *Sale) HasCheckedOut(ctx context.Context, key string, p *Purchase) (bool
 	last, err := s.Store.Texts(ctx, `select a.who from staff_actions a join purchases p using (purchase)
 		where a.purchase = $1 and a.what in ($2, $3) and (p.sold_at = 0 or a.at <= p.sold_at) order by a.at desc limit 1`,
 		p.ID, string(ActionChosen), string(ActionExchanged))
-	return slices.Contains(last, key), err
+	if err != nil {
+		return false, err
+	}
+	return slices.Contains(last, key), nil
 }
 
 // CardsOfOthers returns the valid gift cards of a purchase whose codes a member of staff has not just made.

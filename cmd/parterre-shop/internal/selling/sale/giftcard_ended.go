@@ -3,7 +3,6 @@ package sale
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +10,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
+
+// A gift card ends when staff block it, or when the ticket that bought it is cancelled. The reason decides where a
+// refund of its earlier payments goes. So each change of a card makes the purchases that wait for it settle again.
 
 // The states of a gift card that has paid, besides codes.Fraud and codes.Returned. A card that a restored database
 // lacks counts as returned.
@@ -62,6 +64,7 @@ func (s *Sale) BlockCard(ctx context.Context, card *codes.Code, why string, by A
 	if card.IsBlocked() && (why == "" || why == card.EndedWhy) {
 		return nil
 	}
+
 	what := codes.Blocked
 	if why == codes.Fraud {
 		what = codes.BlockedForFraud
@@ -72,15 +75,18 @@ func (s *Sale) BlockCard(ctx context.Context, card *codes.Code, why string, by A
 // ReplaceLostCard gives a gift card a new code, and mails that to its buyer. A card that was blocked without a reason
 // becomes valid again. It returns [codes.ErrChanged] for a card that has ended for a reason.
 func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author) (successor *codes.Code, _ error) {
-	if card.HasEnded() && card.Purchase != "" { // earlier versions did not note that a card was returned, and sold does
+	// Releases up to 0.4.0 did not note that a card was returned, so it looks blocked, and would become valid again.
+	// s.sold is called for its side effect: it notes the return when it finds the cancelled ticket.
+	if card.HasEnded() && card.Purchase != "" {
 		p, err := s.Find(ctx, card.Purchase)
-		if err == nil {
-			_, err = s.sold(ctx, p)
-		}
 		if err != nil {
 			return nil, err
 		}
+		if _, err := s.sold(ctx, p); err != nil {
+			return nil, err
+		}
 	}
+
 	err := s.changeCard(ctx, card, by, codes.Replaced, func(tx *sql.Tx) (err error) {
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
@@ -89,27 +95,33 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 		if err != nil {
 			return err
 		}
-		if card.Purchase == "" {
+
+		if card.Purchase == "" { // it has no buyer
 			return nil
 		}
-		return AddMail(tx, fmt.Sprint(card.Purchase, ".card.", card.Ticket, ".", successor.Losses), card.Purchase, MailNewCard)
+		mailID := fmt.Sprint(card.Purchase, ".card.", card.Ticket, ".", successor.Losses)
+		return AddMail(tx, mailID, card.Purchase, MailNewCard)
 	})
 	return successor, err
 }
 
 // changeCard changes a gift card, records who did it, and schedules purchases for settling: those whose refunds wait
-// for it, and the purchase that has bought it, whose record tells of it.
+// for it, and the purchase that has bought it, whose record in the cluster must show the change.
 func (s *Sale) changeCard(
 	ctx context.Context, card *codes.Code, by Author, what codes.ActionKind, write func(*sql.Tx) error,
 ) error {
 	change := func(tx *sql.Tx) error {
+		// The purchases are locked before the card, in the same order as at a checkout.
 		waiting, err := lockPaidBy(tx, card.ID)
-		for i := 0; i < len(waiting) && err == nil; i++ {
-			err = settleAgain(context.Background(), tx, waiting[i], waiting[i])
-		}
 		if err != nil {
 			return err
 		}
+		for _, id := range waiting {
+			if err := settleAgain(context.Background(), tx, id, id); err != nil {
+				return err
+			}
+		}
+
 		if err := write(tx); err != nil {
 			return err
 		}
@@ -121,10 +133,15 @@ func (s *Sale) changeCard(
 
 	text := (&codes.Action{What: what, Name: card.Name}).Text()
 	a := &orderhistory.Action{Who: by.Key, What: text.Key, Values: text.Values}
-	return s.change(ctx, card.Purchase, store.InOrder(func(tx *sql.Tx) error {
-		return errors.Join(settleAgain(context.Background(), tx, card.Purchase, card.Purchase),
-			s.History().Add(tx, card.Purchase, a))
-	}, change))
+	return s.change(ctx, card.Purchase, func(tx *sql.Tx) error {
+		if err := settleAgain(context.Background(), tx, card.Purchase, card.Purchase); err != nil {
+			return err
+		}
+		if err := s.History().Add(tx, card.Purchase, a); err != nil {
+			return err
+		}
+		return change(tx)
+	})
 }
 
 // lockPaidBy locks the purchases that a gift card has paid for. It returns those that have money to give back, or are
@@ -134,7 +151,10 @@ func lockPaidBy(tx *sql.Tx, card string) (waiting []string, err error) {
 		where purchase in (select purchase from payments where till = $1 and till != '')
 		returning case when outstanding < 0 or busy = 1 then purchase else '' end`, card),
 		func(id *string) []any { return []any{id} })
-	return slices.DeleteFunc(waiting, func(id string) bool { return id == "" }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(waiting, func(id string) bool { return id == "" }), nil
 }
 
 // replaceCard returns a gift card with another code, as [codes.Code.Replace] makes it. Its payments follow it, so that
@@ -147,6 +167,7 @@ func (s *Sale) replaceCard(tx *sql.Tx, card codes.Code, edition string) (*codes.
 	if err := card.Replace(tx, s.Store.Keys, edition); err != nil {
 		return nil, err
 	}
+
 	_, err := tx.Exec(`update payments set till = $2 where till = $1 and till != '' and means = 'gift'`, old, card.ID)
 	return &card, err
 }

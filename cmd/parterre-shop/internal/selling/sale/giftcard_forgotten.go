@@ -7,6 +7,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
+// The buyer of a cancelled gift card still pays for what was spent of it. That sum falls if a ticket that the card has
+// paid for is refunded. This can happen after the core has deleted the cards' event, so that its orders cannot be read.
+// The bill is then worked out from the shop's own tables.
+
 // forgottenCards are a purchase's gift cards of an event that the core has deleted, as the shop's own tables have them.
 type forgottenCards struct {
 	valid        int64    // how many the buyer has to pay for in full
@@ -24,6 +28,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 	if err != nil {
 		return f, err
 	}
+
 	isHeld := func(ticket string) bool {
 		return slices.ContainsFunc(holds, func(part Part) bool { return part.own([]string{ticket}) != nil })
 	}
@@ -31,6 +36,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 	if err != nil {
 		return f, err
 	}
+
 	for _, c := range cards {
 		// A card keeps the first name of a ticket that was split off. The line of another buyer's order is unknown, so its
 		// ticket counts for each line. If that ends a valid card, the bill does not add up and is in doubt.
@@ -42,10 +48,13 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 		case isCancelled && c.Until > 0:
 			f.ended = append(f.ended, c.Ticket)
 		case isHeld(c.Ticket):
-			f.valid, f.hasUnsettled = f.valid+1, f.hasUnsettled || isCancelled
+			f.valid++
+			f.hasUnsettled = f.hasUnsettled || isCancelled
 		}
 	}
 	slices.Sort(f.ended)
+
+	// The core gives the fee back when an order's last ticket is cancelled, but not when that ticket is passed on.
 	err = s.Store.QueryRowContext(ctx, `select cast(coalesce(sum(o.fees), 0) as bigint) from orders o
 		where o.event = $1 and o.reference = $2 and o.state = 'cancelled' and $3 != (select t.cancelled_why from tickets t
 			where t.event = o.event and t.order_id = o.order_id order by t.cancelled_at desc limit 1)`,
@@ -57,6 +66,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 // since. The core has deleted their event. If the shop's own tables do not explain the bill, it stays as it is, and is
 // in doubt.
 func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
+	// rest is the bill without its lines for money that was spent of ended cards. Those are worked out again below.
 	var rest Bill
 	var billed, spentBefore int64
 	var hasFee bool
@@ -73,6 +83,7 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 		}
 		rest = append(rest, l)
 	}
+
 	holds := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
 	f, err := s.readForgottenCards(ctx, p, holds)
 	if err != nil {
@@ -81,18 +92,26 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 	if len(f.ended) == 0 && spentBefore == 0 {
 		return p.Bill, false, nil
 	}
-	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee // earlier versions wrote it down like money that was spent
+
+	// Earlier versions wrote a fee that stays due like money that was spent, so rest lacks it.
+	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee
 	if billed != f.valid || hasHiddenFee && (f.hasUnsettled || len(holds) > 1) {
 		return p.Bill, true, nil
 	}
 	if hasHiddenFee {
 		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: f.fee, Kept: true, IsFee: true})
 	}
+
 	spent, err := s.voidCards(p, event, f.ended)
+	if err != nil {
+		return p.Bill, false, err
+	}
 	bill := append(rest, spent...)
+
+	// An ended card pays for nothing more. So a sum that has risen means that the tables do not explain the bill.
 	_, before := p.Bill.kept()
 	if _, now := bill.kept(); now > before {
-		return p.Bill, true, err
+		return p.Bill, true, nil
 	}
-	return bill, false, err
+	return bill, false, nil
 }
