@@ -14,71 +14,103 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// This file checks whether a Stripe account is ready for the shop. A check goes on after a fault, so that the operator
+// learns of all faults at once.
+
+// findings is the outcome of a check that has reached Stripe.
+type findings struct {
+	summary string  // says how buyers can pay
+	faults  []error // each names one thing that the operator must mend
+}
+
 // Check tries the key with the calls of a purchase, and looks at the webhook and the payment methods. The text says
 // what was found, and the error what is missing, a line for each thing.
 func (s *Client) Check(ctx context.Context, shop pay.Shop) (found string, err error) {
-	found, err = s.checkAccount(ctx, shop)
-	if found == "" { // Stripe cannot be asked
+	account, err := s.checkAccount(ctx, shop)
+	if err != nil {
 		return "", err
 	}
-	err = errors.Join(s.checkWebhook(ctx, shop.Webhook()), err)
-	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
-		err = errors.Join(err, errors.New(WebhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
-	}
-	return found, err
+
+	webhookFault := s.checkWebhook(ctx, shop.Webhook())
+	secretFault := s.checkWebhookSecret()
+	return account.summary, errors.Join(webhookFault, errors.Join(account.faults...), secretFault)
 }
 
-// CheckNewKey works like Check, for a key with which the shop has yet to make its webhook.
+// CheckNewKey works like Check, for a key with which the shop has yet to make its webhook. So it tries whether the key
+// may change webhooks, and does not look for one.
 func (s *Client) CheckNewKey(ctx context.Context, shop pay.Shop) error {
-	_, err := s.checkAccount(ctx, shop, s.webhookTrial())
-	return err
+	account, err := s.checkAccount(ctx, shop, s.webhookTrial())
+	if err != nil {
+		return err
+	}
+	return errors.Join(account.faults...)
 }
 
-// checkAccount tries what a purchase needs, and further calls. Its text is empty if Stripe cannot be asked.
-func (s *Client) checkAccount(ctx context.Context, shop pay.Shop, further ...trial) (found string, err error) {
+// checkAccount reads the account and its payment methods, and tries the calls of a purchase and the further calls.
+// It returns an error only if Stripe cannot be asked at all. Any other fault is among the findings.
+func (s *Client) checkAccount(ctx context.Context, shop pay.Shop, further ...trial) (*findings, error) {
 	if s.Secret == "" {
-		return "", pay.ErrNoKeys
+		return nil, pay.ErrNoKeys
 	}
+	isTestKey := strings.Contains(s.Secret, "_test_")
+
+	var faults []error
 	var account struct {
-		Charges  bool   `json:"charges_enabled"`
-		Currency string `json:"default_currency"`
+		TakesPayments bool   `json:"charges_enabled"`
+		Currency      string `json:"default_currency"`
 	}
-	err = s.call(ctx, http.MethodGet, "/v1/account", "", nil, &account)
-	isTest := strings.Contains(s.Secret, "_test_")
+	err := s.call(ctx, http.MethodGet, "/v1/account", "", nil, &account)
 	switch {
 	case statusOf(err) == http.StatusUnauthorized:
-		return "", errors.New("the secret key is not valid: copy it again from Stripe's page API keys")
-	case err != nil && statusOf(err) != http.StatusForbidden:
-		return "", err
+		return nil, errors.New("the secret key is not valid: copy it again from Stripe's page API keys")
+	case statusOf(err) == http.StatusForbidden: // the key is valid but restricted, so its other rights can be tried
+		faults = append(faults, cannot("check the account", "read Accounts", err))
 	case err != nil:
-		err = cannot("check the account", "read Accounts", err)
-	case !account.Charges && !isTest:
-		err = errors.New("the account cannot take payments yet: complete it in Stripe's dashboard")
+		return nil, err
+	case !account.TakesPayments && !isTestKey:
+		faults = append(faults, errors.New("the account cannot take payments yet: complete it in Stripe's dashboard"))
 	}
+
+	// The trial of a payment page needs a currency, even if the shop names none.
 	if len(shop.Currencies) == 0 {
 		shop.Currencies = []string{strings.ToUpper(cmp.Or(account.Currency, "usd"))}
 	}
-	err = errors.Join(err, runTrials(ctx, slices.Concat(s.pageTrials(shop), s.paymentTrials(), further)))
-	methods, lacking := s.checkMethods(ctx)
-	found = "buyers can pay by " + strings.Join(methods, ", ")
-	if isTest {
-		found += "; the key is for tests, so no money moves"
+	trials := slices.Concat(s.pageTrials(shop), s.paymentTrials(), further)
+	if err := runTrials(ctx, trials); err != nil {
+		faults = append(faults, err)
 	}
-	return found, errors.Join(err, lacking)
+
+	methods, err := s.checkMethods(ctx)
+	if err != nil {
+		faults = append(faults, err)
+	}
+
+	summary := "buyers can pay by " + strings.Join(methods, ", ")
+	if isTestKey {
+		summary += "; the key is for tests, so no money moves"
+	}
+	return &findings{summary: summary, faults: faults}, nil
 }
 
-// Ping reads the list of reports. A small account may make only 10,000 reads a month, but reads of reports do not count
-// (docs.stripe.com/rate-limits). If that read fails, a read of payments decides, since the shop sells without reports.
+// Ping checks that Stripe answers and knows the key. It reads the list of reports: a small account may make only 10,000
+// reads a month, but reads of reports do not count (docs.stripe.com/rate-limits). If that read fails, a read of
+// payments decides, since the shop sells without reports.
 func (s *Client) Ping(ctx context.Context) (err error) {
 	for _, kind := range []string{"reporting/report_runs", "checkout/sessions"} {
 		err = s.callOnce(ctx, http.MethodGet, "/v1/"+kind+"?limit=1", "", nil, new(json.RawMessage))
-		if err == nil || statusOf(err) == http.StatusForbidden || isOneTooMany(err) { // a restricted key is valid
+		if err == nil {
+			return nil
+		}
+
+		// Stripe knows a key that only lacks a right, or that has exceeded a rate limit.
+		if statusOf(err) == http.StatusForbidden || isOneTooMany(err) {
 			return nil
 		}
 	}
 	return err
 }
 
+// checkWebhook returns an error unless Stripe sends all events that the shop needs to an address.
 func (s *Client) checkWebhook(ctx context.Context, address string) error {
 	endpoints, err := s.endpointsAt(ctx, address)
 	if err != nil {
@@ -87,25 +119,54 @@ func (s *Client) checkWebhook(ctx context.Context, address string) error {
 	if len(endpoints) == 0 {
 		return fmt.Errorf("no webhook leads to %s: make one with the events %s", address, strings.Join(WebhookEvents, ", "))
 	}
+
 	endpoints = slices.DeleteFunc(endpoints, func(e endpoint) bool { return e.Status != "enabled" })
 	if len(endpoints) == 0 {
 		return fmt.Errorf("the webhook to %s is disabled: enable it in Stripe's dashboard", address)
 	}
-	missing := slices.DeleteFunc(slices.Clone(WebhookEvents), func(event string) bool {
+
+	isSent := func(event string) bool {
 		return slices.ContainsFunc(endpoints, func(e endpoint) bool {
 			return slices.Contains(e.Events, event) || slices.Contains(e.Events, "*")
 		})
-	})
+	}
+	missing := slices.DeleteFunc(slices.Clone(WebhookEvents), isSent)
 	if len(missing) > 0 {
 		return fmt.Errorf("the webhook to %s lacks events: add %s", address, strings.Join(missing, ", "))
 	}
 	return nil
 }
 
-// methodSettings is a payment method configuration: it has a field for each method, beside some others.
+// checkWebhookSecret returns an error if a secret is set that does not look like a webhook's signing secret.
+func (s *Client) checkWebhookSecret() error {
+	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
+		return errors.New(WebhookVariable + " does not begin with whsec_: copy the webhook's signing secret")
+	}
+	return nil
+}
+
+// methodSettings is what Stripe calls a payment method configuration. It has a field for each payment method, and some
+// other fields. The values are raw JSON, so a string still has its quotes.
 type methodSettings map[string]json.RawMessage
 
 func (m methodSettings) name() string { return strings.Trim(string(m["id"]), `"`) }
+
+// isOwnDefault reports whether Stripe's payment page uses these settings. It uses the account's own default, and not
+// the default of a platform, which names its application.
+func (m methodSettings) isOwnDefault() bool {
+	isDefault := string(m["is_default"]) == "true"
+	isOfPlatform := strings.HasPrefix(string(m["application"]), `"`)
+	return isDefault && !isOfPlatform
+}
+
+// isSwitchedOn reports whether a field is a payment method that is available.
+func (m methodSettings) isSwitchedOn(field string) bool {
+	var method struct{ Available bool }
+	if err := json.Unmarshal(m[field], &method); err != nil {
+		return false // the field is no payment method
+	}
+	return method.Available
+}
 
 // checkMethods returns the methods that are switched on, and that the shop offers.
 func (s *Client) checkMethods(ctx context.Context) (methods []string, err error) {
@@ -113,16 +174,17 @@ func (s *Client) checkMethods(ctx context.Context) (methods []string, err error)
 		if err != nil {
 			return nil, cannot("check the payment methods", "read Payment Method Configurations", err)
 		}
-		if string(settings["is_default"]) != "true" || strings.HasPrefix(string(settings["application"]), `"`) {
-			continue // Checkout uses the account's own default, and not that of a platform
+		if !settings.isOwnDefault() {
+			continue
 		}
+
 		for _, name := range slices.Sorted(maps.Keys(settings)) {
-			var method struct{ Available bool }
-			if json.Unmarshal(settings[name], &method) == nil && method.Available && !slices.Contains(tooSlow, name) {
+			if settings.isSwitchedOn(name) && !slices.Contains(tooSlow, name) {
 				methods = append(methods, name)
 			}
 		}
 	}
+
 	if len(methods) == 0 {
 		return nil, errors.New("no payment method is on that pays within minutes: switch cards on in Stripe's dashboard")
 	}
