@@ -155,12 +155,16 @@ func TestSalesThatServicesRefuseAreGivenUp(t *testing.T) {
 
 func TestTheAddressesOfServices(t *testing.T) {
 	got, err := Parse("ga4://s0@G-1 mixpanel://t0@api-eu.mixpanel.com")
+	if err != nil {
+		t.Fatal(err)
+	}
 	want := []Service{
 		&GA4{"https://www.google-analytics.com", "G-1", "s0"}, &Mixpanel{"https://api-eu.mixpanel.com", "t0"},
 	}
-	if diff := cmp.Diff(want, got); diff != "" || err != nil {
-		t.Error(err, diff)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
+
 	for _, address := range []string{"ga4://G-1", "https://s0@G-1", "ga4"} {
 		if _, err := Parse(address); err == nil || strings.Contains(err.Error(), "s0") {
 			t.Errorf("%s: %v", address, err)

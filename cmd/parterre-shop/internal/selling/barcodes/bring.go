@@ -137,13 +137,17 @@ func (t Table) Bring(ctx context.Context, tickets ...Ticket) ([]Match, error) {
 }
 
 func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, error) {
+	match, missing, err := t.compare(ctx, tx, "", ticket)
+	if err != nil {
+		return 0, err
+	}
+
 	// The condition protects a row that another process has written since the comparison.
 	const insert = `insert into brought_codes (hash, event, order_id, ticket, code, added_by)
 		values ($1, $2, $3, $4, $5, nullif($6, ''))
 		on conflict (hash, event) do update set order_id = $3, ticket = $4, code = $5, added_by = nullif($6, '')
 		where brought_codes.ticket = $4 or not exists (select 1 from tickets t where t.event = $2
 			and t.order_id = brought_codes.order_id and t.ticket = brought_codes.ticket)`
-	match, missing, err := t.compare(ctx, tx, "", ticket)
 	for _, code := range missing {
 		sealed := t.Store.Seal(code, sealedAs, ticket.Event+" "+ticket.Name)
 		isStored, err := store.Changed(tx.Exec(insert,
@@ -155,7 +159,7 @@ func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, err
 			return Taken, nil
 		}
 	}
-	return match, err
+	return match, nil
 }
 
 // Forget deletes the barcodes of a purchase whose import was taken back.

@@ -49,18 +49,21 @@ func (t Table) Find(ctx context.Context, texts ...string) (all []Found, _ error)
 }
 
 // FindScanned works like Find for a text from a scanner. If no ticket has the text as it has arrived, it tries what
-// the scanner may have meant on another keyboard.
+// the scanner may have meant on another keyboard. If only the last look-up fails, which is for doubtful tickets, it
+// returns the other tickets beside the error.
 func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error) {
 	if len(arrived) < MinLength || len(arrived) > 2*MaxLength {
 		return nil, nil
 	}
+
 	found, err := t.Find(ctx, arrived)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
 	if len(found) > 0 {
 		return found, nil
 	}
+
 	var likely, neighbours []string
 	for _, text := range scancode.Originals(arrived) {
 		if areNeighbours(Key(arrived), Key(text)) {
@@ -72,11 +75,15 @@ func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error)
 	if found, err = t.Find(ctx, likely...); err != nil {
 		return nil, err
 	}
+
 	doubtful, err := t.Find(ctx, neighbours...)
+	if err != nil {
+		return found, err
+	}
 	for i := range doubtful {
 		doubtful[i].IsDoubtful = true
 	}
-	return append(found, doubtful...), err
+	return append(found, doubtful...), nil
 }
 
 // At returns the barcodes of an event by their tickets' names, as the files had them. It leaves out a barcode

@@ -48,24 +48,31 @@ func TestEveryKindOfBarcodeNamesItsTicket(t *testing.T) {
 		ticket.Code(h.Store.TicketSigner, shoptest.Event, earlierName),
 	}
 	h.brings(barcodes.New, name, codes...)
+
 	h.answers(codes[0], Good)
 	h.answers(ticket.Code(h.Store.TicketSigner, shoptest.Event, name), client.CodeAlreadyInside)
 	for _, code := range append(codes, "ABO/ZY-17", "abo-yzß17", "qbo!wy)&è", "]C0abo/zy-17", "123456 789012", "qÀb´´") {
 		h.answers(code, client.CodeAlreadyInside)
-		if found, err := ordersearch.Search(t.Context(), h.Sale, code); !slices.Equal(found, []string{"anna"}) {
+		found, err := ordersearch.Search(t.Context(), h.Sale, code)
+		if err != nil || !slices.Equal(found, []string{"anna"}) {
 			t.Errorf("%q finds %q, %v", code, found, err)
 		}
 	}
+
 	h.answers("0123456789013", client.CodeUnknownTicket)
 	if got := h.scan(shoptest.Parking, Scan{Code: codes[0]}).Result; got != OtherEvent {
 		t.Errorf("at another event it is %q", got)
 	}
-	if found, err := ordersearch.Search(t.Context(), h.Sale, codes[0], shoptest.Parking); found != nil || err != nil {
+	if found, err := ordersearch.Search(t.Context(), h.Sale, codes[0], shoptest.Parking); err != nil || found != nil {
 		t.Errorf("a key for another event finds %q, %v", found, err)
 	}
+
 	exported, err := h.barcodes().At(t.Context(), shoptest.Event)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if !slices.Equal(exported[name], slices.Sorted(slices.Values(codes))) {
-		t.Errorf("the export has %q, %v", exported, err)
+		t.Errorf("the export has %q", exported)
 	}
 }
 

@@ -125,8 +125,13 @@ func (g *Gates) findElsewhere(ctx context.Context, event string, s *Scan) error 
 	events, err := g.Store.Texts(ctx, `select o.event from orders o
 		join tickets t on t.event = o.event and t.order_id = o.order_id
 		where o.order_id = $1 and t.ticket = $2 and o.event != $3`, order, s.Ticket.Ticket, event)
-	if len(events) > 0 {
-		s.Result, s.Marks = OtherEvent, []string{ticket.Mark(events[0])}
+	if err != nil {
+		return err
 	}
-	return err
+
+	if len(events) > 0 {
+		s.Result = OtherEvent
+		s.Marks = []string{ticket.Mark(events[0])}
+	}
+	return nil
 }

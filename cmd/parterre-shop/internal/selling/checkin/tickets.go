@@ -76,13 +76,17 @@ func (g *Gates) tickets(ctx context.Context, event string) (all []Entry, err err
 // found returns the tickets that a query finds.
 func (g *Gates) found(ctx context.Context, q *ordersearch.Query, all []Entry) ([]Entry, error) {
 	hits, err := ordersearch.LookUp(ctx, g.Sale, q)
+	if err != nil {
+		return nil, err
+	}
+
 	isFound := map[string]bool{}
 	for _, hit := range hits {
 		isFound[cmp.Or(hit.Ticket, hit.Order, hit.Owner)] = true
 	}
 	return slices.DeleteFunc(all, func(t Entry) bool {
 		return !isFound[t.Ticket] && !isFound[t.order] && !isFound[t.Owner]
-	}), err
+	}), nil
 }
 
 // Buyers returns the names of an event's buyers by their purchases: only the name for an order, unless order is "".
@@ -94,19 +98,27 @@ func (g *Gates) Buyers(ctx context.Context, event, order string) (names map[stri
 	} else {
 		buyers, err = g.Store.UnsealAll(ctx, "name", query+` and order_id = $2)`, event, order)
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	names = map[string]string{}
 	for _, buyer := range buyers {
 		names[buyer.Row] = buyer.Text
 	}
-	return names, err
+	return names, nil
 }
 
 func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) error {
 	names, err := g.Buyers(ctx, event, "")
+	if err != nil {
+		return err
+	}
+
 	for i := range tickets {
 		tickets[i].Buyer = names[tickets[i].Owner]
 	}
-	return err
+	return nil
 }
 
 // Asked returns the purchases at an event that can have answers: only that of an order, unless order is "". Orders of
@@ -137,11 +149,16 @@ func (g *Gates) Attendance(ctx context.Context, event string) (a Attendance, err
 	if err := g.Store.QueryRowContext(ctx, valid, event).Scan(&a.Tickets); err != nil {
 		return a, err
 	}
+
 	const byGate = `select gate, count(*) from admissions where event = $1 and left_at is null
 		group by gate order by gate`
 	a.Gates, err = store.All(g.Store.Rows(ctx, byGate, event), func(c *Count) []any { return []any{&c.Gate, &c.In} })
+	if err != nil {
+		return a, err
+	}
+
 	for _, c := range a.Gates {
 		a.In += c.In
 	}
-	return a, err
+	return a, nil
 }

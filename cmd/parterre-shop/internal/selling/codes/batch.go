@@ -51,15 +51,23 @@ type List struct{ Store *store.Store }
 // Make stores a code that buyers type as its Name says. Repeating it with the same Batch changes nothing.
 func (l List) Make(c *Code) error {
 	return l.Store.Tx(func(tx *sql.Tx) error {
-		if isNew, err := c.insert(tx, l.Store.Keys, c.Name); isNew || err != nil {
+		isNew, err := c.insert(tx, l.Store.Keys, c.Name)
+		if err != nil {
 			return err
 		}
-		var batch string
-		err := tx.QueryRow(`select batch from codes where code = $1`, IDOf(l.Store.Keys, c.Name)).Scan(&batch)
-		if err == nil && batch != c.Batch {
-			err = ErrTaken
+		if isNew {
+			return nil
 		}
-		return err
+
+		var batch string
+		err = tx.QueryRow(`select batch from codes where code = $1`, IDOf(l.Store.Keys, c.Name)).Scan(&batch)
+		if err != nil {
+			return err
+		}
+		if batch != c.Batch {
+			return ErrTaken
+		}
+		return nil
 	})
 }
 
@@ -96,10 +104,13 @@ func (l List) OfBatch(ctx context.Context, batch string) ([]*Code, error) {
 // FirstOf returns one code of a batch, or nil if there is no such batch.
 func (l List) FirstOf(ctx context.Context, batch string) (*Code, error) {
 	all, err := read(ctx, l.Store, `batch = $1 and batch != '' limit 1`, batch)
-	if len(all) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	return all[0], err
+	if len(all) == 0 {
+		return nil, nil
+	}
+	return all[0], nil
 }
 
 // EndBatch ends the codes of a batch now. Carts that have them keep them.

@@ -77,11 +77,15 @@ func Find(ctx context.Context, s *store.Store, id string) (*Code, error) {
 	if id == "" {
 		return nil, nil
 	}
+
 	all, err := read(ctx, s, `code = $1 and kind != 'member'`, id)
-	if len(all) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	return all[0], err
+	if len(all) == 0 {
+		return nil, nil
+	}
+	return all[0], nil
 }
 
 const typedColumn = "code" // for which texts are sealed
@@ -126,13 +130,18 @@ func writeList(list []string) string {
 
 // insert writes a code under a text, and reports whether no other code has that text.
 func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, err error) {
-	id, bank := IDOf(keys, text), store.Bit(c.Bank)
-	name, balance, alike := c.Name, int64(0), ""
+	id := IDOf(keys, text)
+	bank := store.Bit(c.Bank)
+	name := c.Name
+	var balance int64
+	var alike string
 	if c.Kind == GiftCard {
-		name, balance = CardName(text), c.Amount
+		name = CardName(text)
+		balance = c.Amount
 	} else if text == name {
 		alike = spellingsOf(text).key()
 	}
+
 	isNew, err = store.Insert(tx, `insert into codes (code, created, kind, name, typed, batch, who, scope, types,
 		allotments, percent, amount, balance, currency, uses, per_buyer, bank, purchase, ticket, since, until, alike,
 		per_order, ended_why, successor, imported, for_till)
@@ -141,6 +150,10 @@ func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, er
 		id, jobs.Now(), c.Kind, name, keys.Seal(text, typedColumn, id), c.Batch, c.Who, c.Scope, writeList(c.Types),
 		writeList(c.Allotments), c.Percent, c.Amount, balance, c.Currency, c.Uses, c.PerBuyer, bank, c.Purchase, c.Ticket,
 		c.Since, c.Until, alike, c.PerOrder, c.EndedWhy, c.Successor, c.Import, store.Bit(c.IsForTill))
+	if err != nil {
+		return false, err
+	}
+
 	if isNew && c.Purchase == "" {
 		made := *c
 		made.ID = id

@@ -78,22 +78,30 @@ func Unblock(tx *sql.Tx, id string) error {
 func (c *Code) Replace(tx *sql.Tx, keys *store.Keys, edition string) error {
 	next := *c
 	next.IsForTill = false
-	next.firstID, next.Text = c.FirstID(), textOf(keys, c.Ticket, edition)
+	next.firstID = c.FirstID()
+	next.Text = textOf(keys, c.Ticket, edition)
 	if edition == "" || c.Losses > 0 {
 		next.Losses++
 		next.Text = generate(keys, fmt.Sprint("loss ", next.Losses, " of ", cmp.Or(c.Ticket, next.firstID)), cardGroups)
 	}
-	next.ID, next.Name = IDOf(keys, next.Text), CardName(next.Text)
+	next.ID = IDOf(keys, next.Text)
+	next.Name = CardName(next.Text)
+
 	isSame, err := store.Changed(tx.Exec(`update codes set code = $2, name = $3, typed = $4, first_code = $5,
 		losses = $6, for_till = 0 where code = $1 and ended_why != $7`,
 		c.ID, next.ID, next.Name, keys.Seal(next.Text, typedColumn, next.ID), next.firstID, next.Losses, Lost))
-	if err != nil || !isSame {
-		return cmp.Or(err, ErrChanged)
+	if err != nil {
+		return err
 	}
+	if !isSame {
+		return ErrChanged
+	}
+
 	_, err = tx.Exec(`update codes set successor = $2 where successor = $1 and successor != ''`, c.ID, next.ID)
 	if err != nil {
 		return err
 	}
+
 	old := &Code{Kind: GiftCard, Currency: c.Currency, Until: jobs.Now(), EndedWhy: Lost, Successor: next.ID}
 	old.IsForTill = c.IsForTill
 	_, err = old.insert(tx, keys, c.Text)

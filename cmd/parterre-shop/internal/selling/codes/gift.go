@@ -14,7 +14,9 @@ import (
 // Issue stores the gift card that a ticket stands for, unless the ticket has one. The ticket's name and the shop's key
 // make its code, so that a card is the same again after a restore. It then starts with its payments taken off.
 func Issue(tx *sql.Tx, keys *store.Keys, purchase, ticket string, worth int64, currency string) error {
-	id, exists, spent := IDOfTicket(keys, ticket, ""), false, int64(0)
+	id := IDOfTicket(keys, ticket, "")
+	var exists bool
+	var spent int64
 	err := tx.QueryRow(`select exists (select 1 from codes where purchase = $1 and purchase != '' and ticket = $2),
 		(select cast(coalesce(sum(amount), 0) as bigint) from payments where till = $3 and till != '')`,
 		purchase, ticket, id).Scan(&exists, &spent)
@@ -24,8 +26,12 @@ func Issue(tx *sql.Tx, keys *store.Keys, purchase, ticket string, worth int64, c
 	if exists {
 		return nil
 	}
+
 	c := &Code{Kind: GiftCard, Purchase: purchase, Ticket: ticket, Amount: worth, Currency: currency}
 	isNew, err := c.insert(tx, keys, textOf(keys, ticket, ""))
+	if err != nil {
+		return err
+	}
 	if isNew && spent != 0 {
 		_, err = Charge(tx, id, spent)
 	}
@@ -114,8 +120,11 @@ func Charge(tx *sql.Tx, id string, amount int64) (unsettled string, err error) {
 	c := &Code{}
 	err = tx.QueryRow(`update codes set balance = balance - $2 where code = $1 returning `+posted, id, amount).
 		Scan(postedFields(c)...)
-	if err != nil || c.Until == 0 {
+	if err != nil {
 		return "", store.Optional(err) // a restore may have lost it
+	}
+	if c.Until == 0 {
+		return "", nil
 	}
 	return c.Purchase, c.post(tx, jobs.Now(), true)
 }

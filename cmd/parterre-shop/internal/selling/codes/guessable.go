@@ -41,9 +41,13 @@ func importedCodes(ctx context.Context, s *store.Store) (all []string, _ error) 
 	const portion = 1000
 	for after := ""; ; {
 		cards, err := ImportedCards(ctx, s, "", after, portion)
-		if len(cards) == 0 {
-			return all, err
+		if err != nil {
+			return nil, err
 		}
+		if len(cards) == 0 {
+			return all, nil
+		}
+
 		for _, c := range cards {
 			all = append(all, Plainest(c.Text))
 			after = c.ID

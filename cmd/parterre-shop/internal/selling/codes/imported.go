@@ -52,18 +52,25 @@ const (
 // FindPresent works like [Find], but follows a code that was replaced to its gift card.
 func FindPresent(ctx context.Context, s *store.Store, id string) (*Code, error) {
 	c, err := Find(ctx, s, id)
+	if err != nil {
+		return nil, err
+	}
 	if c != nil && c.Successor != "" {
 		return Find(ctx, s, c.Successor)
 	}
-	return c, err
+	return c, nil
 }
 
 // CompareOld returns what the shop has under the code of an old card. It writes nothing.
 func CompareOld(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, error) {
 	c, err := FindPresent(ctx, s, IDOf(s.Keys, old.Text))
+	if err != nil {
+		return CardIsNew, err
+	}
+
 	switch {
 	case c == nil:
-		return CardIsNew, err
+		return CardIsNew, nil
 	case c.Import == "":
 		return CardIsTaken, nil
 	case c.Amount != old.Balance || c.Currency != old.Currency:

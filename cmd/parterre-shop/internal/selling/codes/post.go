@@ -52,9 +52,15 @@ const isVoid = `exists (select 1 from orders o cross join tickets t
 func OpenBooks(ctx context.Context, tx *sql.Tx, after string, limit int) (last string, unsettled []string, err error) {
 	some, err := store.All(store.RowsIn(ctx, tx, `select `+posted+` from codes where code > $1 order by code limit $2`,
 		after, limit), postedFields)
-	for i := 0; i < len(some) && err == nil; i++ {
-		c, hasNoTicket, differs := &some[i], false, false
+	if err != nil {
+		return "", nil, err
+	}
+
+	for i := range some {
+		c := &some[i]
 		last = c.ID
+
+		var hasNoTicket, differs bool
 		switch {
 		case c.Purchase == "":
 			err = c.post(tx, c.Created, false)
@@ -65,12 +71,18 @@ func OpenBooks(ctx context.Context, tx *sql.Tx, after string, limit int) (last s
 				(select coalesce(sum(amount), 0) from postings where subject = $2 and credit = $3)`,
 				c.ID, c.Purchase, journal.GiftCards).Scan(&hasNoTicket, &differs)
 		}
+		if err != nil {
+			return "", nil, err
+		}
+
 		if differs {
 			unsettled = append(unsettled, c.Purchase)
 		}
-		if err == nil && c.Until > 0 && !hasNoTicket {
-			err = c.post(tx, c.Until, true)
+		if c.Until > 0 && !hasNoTicket {
+			if err := c.post(tx, c.Until, true); err != nil {
+				return "", nil, err
+			}
 		}
 	}
-	return last, unsettled, err
+	return last, unsettled, nil
 }

@@ -16,12 +16,15 @@ type cents int64
 var twoDecimals = regexp.MustCompile(`^-?\d+(\.\d\d?)?$`)
 
 func (c *cents) UnmarshalText(text []byte) error {
-	number, err := strconv.ParseFloat(string(text), 64)
-	*c = cents(math.Round(number * 100))
 	if !twoDecimals.Match(text) {
 		return strconv.ErrSyntax
 	}
-	return err
+	number, err := strconv.ParseFloat(string(text), 64)
+	if err != nil {
+		return err
+	}
+	*c = cents(math.Round(number * 100))
+	return nil
 }
 
 type tax struct {

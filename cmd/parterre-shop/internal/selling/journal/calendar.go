@@ -73,8 +73,12 @@ func (c *Calendar) EventDay(l *Line) (day int64, hasDay bool) {
 	if start, err := time.Parse(time.DateTime, l.eventDate); err == nil {
 		return dayOf(start.In(c.zone)), true
 	}
+
 	kept, err := time.Parse(time.DateOnly, l.eventDate)
-	return dayOf(kept), err == nil
+	if err != nil {
+		return 0, false
+	}
+	return dayOf(kept), true
 }
 
 // date writes a day as 2027-03-01.

@@ -56,18 +56,24 @@ func NumbersText(rows []Numbering) (string, error) {
 		if n.Number == "" {
 			continue
 		}
+
+		row := fmt.Sprint("#", i)
+		if !accountNumber.MatchString(n.Number) {
+			return "", i18n.NewText("An account’s number has at most 20 digits or letters, and no spaces.").At("number" + row)
+		}
+		if placeOf(n.Key) < 0 {
+			return "", i18n.NewText("Choose the account that gets this number.").At("account" + row)
+		}
+
 		line := strings.Join(strings.Fields(n.Key+" "+n.Part), " ") + " = " + n.Number
 		parsed, err := parseNumbers(line)
+		if err != nil {
+			return "", i18n.NewText("Enter a rate of VAT, such as 2.6.").At("part" + row)
+		}
+
 		maps.Copy(seen, parsed)
 		lines = append(lines, line)
-		switch row := fmt.Sprint("#", i); {
-		case !accountNumber.MatchString(n.Number):
-			return "", i18n.NewText("An account’s number has at most 20 digits or letters, and no spaces.").At("number" + row)
-		case placeOf(n.Key) < 0:
-			return "", i18n.NewText("Choose the account that gets this number.").At("account" + row)
-		case err != nil:
-			return "", i18n.NewText("Enter a rate of VAT, such as 2.6.").At("part" + row)
-		case len(seen) < len(lines):
+		if len(seen) < len(lines) {
 			return "", i18n.NewText("This account has a number already. Name another rate or till.").At("part" + row)
 		}
 	}

@@ -105,6 +105,7 @@ func (h History) Of(ctx context.Context, purchase string) (all []Action, err err
 	if soldAt > 0 {
 		all = append(all, Action{At: soldAt, What: "Tickets made"})
 	}
+
 	for scan := range h.Store.Rows(ctx, `select at, decision, rule, facts from risk_checks
 		where purchase = $1 and decision != 'go_on'`, purchase) {
 		a := Action{What: "Rules against fraud: %s"}
@@ -115,6 +116,10 @@ func (h History) Of(ctx context.Context, purchase string) (all []Action, err err
 		a.Values = []any{decision + ", " + rule + ", " + facts}
 		all = append(all, a)
 	}
+
 	byStaff, err := h.actions(ctx, purchase)
-	return append(all, byStaff...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(all, byStaff...), nil
 }

@@ -28,7 +28,11 @@ func TestAHistoryKeepsKeysAndValuesApart(t *testing.T) {
 	if err := shop.ChangeOrder(t.Context(), w.Purchase(t, "P1"), a, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
+
 	history, err := shop.History().Of(t.Context(), "P1")
+	if err != nil {
+		t.Fatal(err)
+	}
 	var got []string
 	for _, a := range history {
 		got = append(got, i18n.Translate(a.Text(), func(english string) string { return "<" + english + ">" })+a.Why)
@@ -37,8 +41,8 @@ func TestAHistoryKeepsKeysAndValuesApart(t *testing.T) {
 		"<Places chosen>", "<Tickets made>", "<Exchange>", "<Money to give back, CHF 5: it is settled>",
 		"<Refund: Floor: left, Total>", "<<Floor>, Floor: %s>Total",
 	}
-	if err != nil || !slices.Equal(got, want) {
-		t.Fatalf("%q: %v", got, err)
+	if !slices.Equal(got, want) {
+		t.Fatalf("%q", got)
 	}
 	if released := history[4]; released.What != "Refund: %s" || fmt.Sprint(released.Values) != "[Floor: left, Total]" {
 		t.Errorf("%+v", released)

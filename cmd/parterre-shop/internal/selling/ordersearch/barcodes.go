@@ -17,11 +17,16 @@ func byBarcode(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, _ error
 	if !isInUse {
 		return nil, nil
 	}
+
 	found, err := table.FindScanned(ctx, q.Text)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, f := range found {
 		if f.Owner != "" && q.Events.Has(f.Event) && (q.Event == nil || q.Event.Key() == f.Event) {
 			hits = append(hits, Hit{Owner: f.Owner, Order: f.Order, Ticket: f.Ticket})
 		}
 	}
-	return hits, err
+	return hits, nil
 }

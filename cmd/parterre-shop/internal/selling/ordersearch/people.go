@@ -82,20 +82,26 @@ func byHolder(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, err erro
 	if len(wanted) == 0 {
 		return nil, nil
 	}
+
 	var all sale.Answered
 	if q.Event != nil {
 		all, err = s.AnswersAt(ctx, q.Event.Key(), "")
 	} else {
 		all, err = s.AnswersByHolder(ctx, wanted)
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	for about, answers := range all {
 		if nameindex.FitOfName(answers[question.Name], wanted) != nameindex.FitsNot && q.Events.Has(about.Event) {
 			hits = append(hits, Hit{Owner: about.Purchase, Ticket: about.Ticket})
 		}
 	}
+
 	slices.SortFunc(hits, func(a, b Hit) int { return strings.Compare(b.Ticket, a.Ticket) }) // the newest first
 	if q.Event == nil {
 		hits = hits[:min(len(hits), MaxFound)]
 	}
-	return hits, err
+	return hits, nil
 }

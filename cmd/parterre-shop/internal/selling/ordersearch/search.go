@@ -41,7 +41,10 @@ type Hit struct {
 // Search returns the purchases that a text finds in some events, or else in all.
 func Search(ctx context.Context, s *sale.Sale, text string, events ...string) (ids []string, err error) {
 	hits, err := LookUp(ctx, s, &Query{Text: text, Events: events, People: true})
-	return OwnersOf(hits), err
+	if err != nil {
+		return nil, err
+	}
+	return OwnersOf(hits), nil
 }
 
 // OwnersOf returns the owners of the hits, each once.
@@ -66,40 +69,54 @@ func LookUp(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 		return nil, err
 	}
 	hits, err := byOwnData(ctx, s, q) // a short barcode may also be a seat, or the number of an invoice
-	return slices.Concat(imported, numbered, hits), err
+	if err != nil {
+		return nil, err
+	}
+
+	return slices.Concat(imported, numbered, hits), nil
 }
 
 // byOwnData finds by all that a query may have, except for the barcodes and order numbers of other systems.
 func byOwnData(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	hits, err := byNumber(ctx, s, q.Text)
 	if err != nil {
-		return hits, err
+		return nil, err
 	}
 	if len(hits) > 0 {
 		return hits, nil
 	}
+
 	if strings.Contains(q.Text, "@") {
 		return byMail(ctx, s, q)
 	}
+
 	var places map[nameindex.Fit][]Hit
 	if q.Event != nil {
 		places, err = byPlace(ctx, s, q)
 		if err != nil {
-			return places[nameindex.FitsWholly], err
+			return nil, err
 		}
 		if len(places[nameindex.FitsWholly]) > 0 {
 			return places[nameindex.FitsWholly], nil
 		}
 	}
+
 	var invoiced []Hit
 	if q.People {
-		if invoiced, err = byInvoice(ctx, s, q); err == nil {
-			hits, err = byName(ctx, s, q)
+		if invoiced, err = byInvoice(ctx, s, q); err != nil {
+			return nil, err
+		}
+		if hits, err = byName(ctx, s, q); err != nil {
+			return nil, err
 		}
 	}
+
 	var holders []Hit
-	if err == nil && (q.People || q.Holders) {
-		holders, err = byHolder(ctx, s, q)
+	if q.People || q.Holders {
+		if holders, err = byHolder(ctx, s, q); err != nil {
+			return nil, err
+		}
 	}
-	return slices.Concat(invoiced, hits, holders, places[nameindex.FitsPartly]), err
+
+	return slices.Concat(invoiced, hits, holders, places[nameindex.FitsPartly]), nil
 }

@@ -27,6 +27,10 @@ func Subscribers(
 	ctx context.Context, s *sale.Sale, events []string, seat string, counts func(ticketType string) bool,
 ) (all []*Subscriber, _ error) {
 	found, err := s.SubscribersAt(ctx, events, seat, counts)
+	if err != nil {
+		return nil, err
+	}
+
 	delete(found, "")
 	for purchase, seats := range found {
 		buyer, err := s.Buyer(ctx, purchase)
@@ -36,10 +40,11 @@ func Subscribers(
 		slices.SortFunc(seats, sale.CompareLabels)
 		all = append(all, &Subscriber{Purchase: purchase, Buyer: buyer, Seats: seats})
 	}
+
 	slices.SortFunc(all, func(a, b *Subscriber) int {
 		return cmp.Or(sale.CompareLabels(a.Seats[0], b.Seats[0]), strings.Compare(a.Purchase, b.Purchase))
 	})
-	return all, err
+	return all, nil
 }
 
 func subscribersOf(ctx context.Context, s *sale.Sale, of *season.Season, seat string) ([]*Subscriber, error) {
@@ -62,27 +67,34 @@ func (s *Subscriber) renews(earlier *Subscriber) bool {
 // Compare notes for each subscriber what has become of the regular seats in the next season.
 func Compare(ctx context.Context, s *sale.Sale, ending []*Subscriber, next *season.Season) error {
 	later, err := subscribersOf(ctx, s, next, "")
-	bySeat, isRenewal := map[string]*Subscriber{}, map[*Subscriber]bool{}
+	if err != nil {
+		return err
+	}
+	bySeat := map[string]*Subscriber{}
 	for _, l := range later {
 		for _, seat := range l.Seats {
 			bySeat[seat] = l
 		}
 	}
+
+	isRenewal := map[*Subscriber]bool{}
 	for _, e := range ending {
 		for _, seat := range e.Seats {
 			switch l := bySeat[seat]; {
 			case l == nil:
 				e.Open = append(e.Open, seat)
 			case l.renews(e):
-				e.Renewed, e.NextPurchase = append(e.Renewed, seat), l.Purchase
+				e.Renewed = append(e.Renewed, seat)
+				e.NextPurchase = l.Purchase
 				isRenewal[l] = true
 			default:
 				e.Taken = append(e.Taken, seat)
 			}
 		}
 	}
+
 	noteOtherSeats(ending, slices.DeleteFunc(later, func(l *Subscriber) bool { return isRenewal[l] }))
-	return err
+	return nil
 }
 
 // noteOtherSeats finds the subscribers who have renewed no seat among the next season's other orders.
@@ -103,6 +115,10 @@ func noteOtherSeats(ending, later []*Subscriber) {
 // OpenOffers works like [Finder.Offers], without the seats that a subscription of the next season has already.
 func (f *Finder) OpenOffers(ctx context.Context, p *sale.Purchase) ([]*Offer, error) {
 	all, err := f.Offers(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, o := range all {
 		seats := o.Seats
 		o.Seats = nil
@@ -116,5 +132,6 @@ func (f *Finder) OpenOffers(ctx context.Context, p *sale.Purchase) ([]*Offer, er
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(o *Offer) bool { return len(o.Seats) == 0 }), err
+
+	return slices.DeleteFunc(all, func(o *Offer) bool { return len(o.Seats) == 0 }), nil
 }

@@ -141,9 +141,10 @@ func (r *Retirer) retire(ctx context.Context, key string, open map[string]string
 // Run retires events now and several times a day, until ctx ends. With 0 days it does nothing.
 func (r *Retirer) Run(ctx context.Context, log *slog.Logger) {
 	for r.Days > 0 && ctx.Err() == nil {
+		left := 0
 		plan, err := r.Plan(ctx)
-		left := len(plan)
 		if err == nil {
+			left = len(plan)
 			err = r.CarryOut(ctx, plan, func(v Verdict) {
 				if v.Stays == "" {
 					left--
@@ -151,11 +152,13 @@ func (r *Retirer) Run(ctx context.Context, log *slog.Logger) {
 				}
 			})
 		}
+
 		if err != nil && ctx.Err() == nil {
 			log.Warn("old events were not retired; trying again", "error", err, "pause", runEvery)
 		} else if left > 0 {
 			log.Info("old events stay for now; `parterre-shop retire` says why", "events", left)
 		}
+
 		_ = jobs.Sleep(ctx, runEvery)
 	}
 }

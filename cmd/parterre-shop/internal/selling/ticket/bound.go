@@ -27,16 +27,23 @@ func (m *Maker) bind(o *Order) error {
 	if !o.HasBound() {
 		return nil
 	}
+
 	who, err := m.Sale.BuyerOf(o.Purchase)
+	if err != nil {
+		return err
+	}
+
 	for i := range o.Tickets {
 		if t := &o.Tickets[i]; t.Of.IsBound {
-			t.Holder, t.IsEarly = who.Name, t.Of.StartsAt == nil || time.Until(*t.Of.StartsAt) > CodesBefore
+			t.Holder = who.Name
+			t.IsEarly = t.Of.StartsAt == nil || time.Until(*t.Of.StartsAt) > CodesBefore
 			if t.IsEarly {
-				t.keptCode, t.Code = cmp.Or(t.Code, t.keptCode), ""
+				t.keptCode = cmp.Or(t.Code, t.keptCode)
+				t.Code = ""
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // HasBound reports whether an order has a bound ticket.
@@ -99,9 +106,14 @@ func (m *Maker) CheckLine(ctx context.Context, o *Order, names []string) error {
 			return ErrShortLine
 		}
 	}
+
 	for of, count := range counts {
-		if takes, err := m.LineTakes(ctx, o.events[of[0]], of[1], count); err != nil || takes < count {
-			return cmp.Or(err, ErrShortLine)
+		takes, err := m.LineTakes(ctx, o.events[of[0]], of[1], count)
+		if err != nil {
+			return err
+		}
+		if takes < count {
+			return ErrShortLine
 		}
 	}
 	return nil

@@ -31,17 +31,21 @@ func (m *Maker) Accept(ctx context.Context, o *Order, request sale.ChangeRequest
 			return nil, err
 		}
 		defer unlock()
+
 		valid, err := m.Sale.Tickets(ctx, o.Purchase)
+		if err != nil {
+			return nil, err
+		}
 		isFirstTime := slices.ContainsFunc(valid, func(t sale.Ticket) bool {
 			return slices.Contains(request.Tickets, t.Name)
 		})
 		if isFirstTime {
-			err = m.CheckLine(ctx, o, request.Tickets)
-		}
-		if err != nil {
-			return nil, err
+			if err := m.CheckLine(ctx, o, request.Tickets); err != nil {
+				return nil, err
+			}
 		}
 	}
+
 	return m.Sale.Accept(ctx, o.Purchase, request, sale.Consent{Digest: digest})
 }
 
@@ -62,6 +66,10 @@ func (m *Maker) Choices(ctx context.Context, o *Order) (c Choices, _ error) {
 		valid = append(valid, o.Tickets[i].Ticket)
 	}
 	places, err := m.Sale.SeasonPlaces(ctx, o.Purchase, valid)
+	if err != nil {
+		return c, err
+	}
+
 	rights := o.ChangeRequest(sale.ToRefund, nil).Rights
 	isBroken := map[string]bool{}
 	for _, place := range places {
@@ -78,7 +86,9 @@ func (m *Maker) Choices(ctx context.Context, o *Order) (c Choices, _ error) {
 			isHidden = true // the first ticket stands for the place
 		}
 	}
+
 	c.Return = o.ticketsIf(func(t Ticket) bool { return rights[t.Name] != sale.NoReturn })
+
 	mayExchange := func(t Ticket) bool {
 		return t.CanExchange() && !t.IsUsed && !t.Of.Kind.IsUntaxed() && !o.LineOf(t.Name).IsExtra
 	}
@@ -87,6 +97,7 @@ func (m *Maker) Choices(ctx context.Context, o *Order) (c Choices, _ error) {
 			c.Exchange = append(c.Exchange, open)
 		}
 	}
+
 	isBarred := func(t Ticket) bool { return !mayExchange(t) || !t.CanReturn() || isBroken[t.Name] }
 	for _, l := range o.Lines {
 		all := o.ticketsIf(func(t Ticket) bool { return l.IsSeason() && o.LineOf(t.Name) == l })
@@ -94,7 +105,7 @@ func (m *Maker) Choices(ctx context.Context, o *Order) (c Choices, _ error) {
 			c.Seasons = append(c.Seasons, all)
 		}
 	}
-	return c, err
+	return c, nil
 }
 
 func (o *Order) ticketsIf(counts func(Ticket) bool) []Ticket {

@@ -1,7 +1,6 @@
 package ticket
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -24,21 +23,31 @@ func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {
 	if !slices.ContainsFunc(o.Tickets, isGift) {
 		return nil
 	}
+
 	cards, err := codes.BoughtBy(ctx, m.Sale.Store, o.ID)
-	if now, err := m.Sale.Find(ctx, o.ID); err != nil || now.Edition != o.Edition { // the cards may have new codes
-		return cmp.Or(err, sale.ErrBusy)
+	if err != nil {
+		return err
 	}
+	now, err := m.Sale.Find(ctx, o.ID)
+	if err != nil {
+		return err
+	}
+	if now.Edition != o.Edition { // the cards may have new codes
+		return sale.ErrBusy
+	}
+
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		if at := slices.IndexFunc(cards, func(c *codes.Code) bool { return c.Ticket == t.Name }); at >= 0 && t.Code != "" {
-			t.Gift, t.Code = cards[at], cards[at].Text
+			t.Gift = cards[at]
+			t.Code = cards[at].Text
 			t.Named.Parts = []catalog.PlacePart{{Label: o.T("gift_code"), Value: t.Code}}
 			if t.Gift.IsBlocked() {
 				t.ReturnUntil = nil
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // BuysGiftCard reports whether an order has a gift card, had one, or is to get one.

@@ -25,11 +25,15 @@ func ReadLogo(file []byte) (*Logo, error) {
 	picture, err := shows.ReadPicture(file)
 	if err == nil {
 		size, err := jpeg.DecodeConfig(bytes.NewReader(picture))
-		return &Logo{picture: picture, ratio: float64(size.Width) / float64(size.Height)}, err
+		if err != nil {
+			return nil, err
+		}
+		return &Logo{picture: picture, ratio: float64(size.Width) / float64(size.Height)}, nil
 	}
 	if !IsSVG(file) {
 		return nil, err
 	}
+
 	drawing, err := pdf.ReadSVG(typed.Decode(file))
 	if err != nil {
 		return nil, err

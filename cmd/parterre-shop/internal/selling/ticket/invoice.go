@@ -64,6 +64,10 @@ type Invoice struct {
 // Invoices returns an order's invoices and credit notes, the oldest first.
 func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err error) {
 	invoices, err := m.Sale.InvoicesOf(ctx, o.Purchase)
+	if err != nil {
+		return nil, err
+	}
+
 	var credited int64
 	for k := range invoices {
 		i := &Invoice{Invoice: &invoices[k], Words: o.Words, Payable: invoices.Payable(invoices[k].Number)}
@@ -76,16 +80,19 @@ func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err err
 			zone, _ := time.LoadLocation(i.Facts.Zone) // nil = this machine does not know it
 			i.Words = m.Texts.In(o.Lang, cmp.Or(zone, m.Zone))
 		}
+
 		for _, earlier := range all {
 			if i.Facts != nil && slices.Contains(i.Facts.Corrects, earlier.Number) {
 				i.Corrected = append(i.Corrected, earlier.Invoice)
 			}
 		}
+
 		if k > 0 {
 			before := all[k-1]
 			i.unpaidBefore = before.ToPay
 			if i.To != before.To {
-				before.replacedBy, before.unpaidBefore = i.Invoice, i.ToPay
+				before.replacedBy = i.Invoice
+				before.unpaidBefore = i.ToPay
 			} else {
 				i.credited = credited
 			}
@@ -96,9 +103,10 @@ func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err err
 				credited += i.Facts.Owed
 			}
 		}
+
 		all = append(all, i)
 	}
-	return all, err
+	return all, nil
 }
 
 // printed is an invoice's number in a text. Texts take it as %d, also those that a house has reworded.
@@ -110,12 +118,16 @@ func (p printed) Format(out fmt.State, _ rune) { fmt.Fprint(out, string(p)) }
 // Invoice returns one of a purchase's invoices, in the language in which it was written, or sql.ErrNoRows.
 func (m *Maker) Invoice(ctx context.Context, p *sale.Purchase, number int64) (*Invoice, error) {
 	all, err := m.Invoices(ctx, &Order{Purchase: p, Words: m.Words(p.Language)})
+	if err != nil {
+		return nil, err
+	}
+
 	for _, i := range all {
 		if i.Number == number {
 			return i, nil
 		}
 	}
-	return nil, cmp.Or(err, sql.ErrNoRows)
+	return nil, sql.ErrNoRows
 }
 
 // Reminder returns a request for what is outstanding now, in the form of an invoice without lines.

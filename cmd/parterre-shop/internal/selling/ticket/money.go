@@ -35,7 +35,10 @@ func (o *Order) MoneyBack() string {
 // TellDue returns a text that says what is still to pay after a change of ticket types, or "".
 func (m *Maker) TellDue(ctx context.Context, o *Order) (string, error) {
 	due, err := m.Sale.DueForTypes(ctx, o.Purchase)
-	return o.tell([]sum{{"money_due", due}}), err
+	if err != nil {
+		return "", err
+	}
+	return o.tell([]sum{{"money_due", due}}), nil
 }
 
 // TextOfCreditBack returns the key of the sentence about credit that an exchange has given back.

@@ -135,7 +135,11 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 	if err := m.readEvents(ctx, o); err != nil {
 		return nil, err
 	}
+
 	tickets, err := m.Sale.Tickets(ctx, p)
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range tickets {
 		full := Ticket{Ticket: t, Of: o.events[t.Event], Code: Code(m.Sale.Store.TicketSigner, t.Event, t.Name)}
 		full.ReturnUntil = m.deadline(o, p.LineOf(t.Name), full.Of)
@@ -144,6 +148,7 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 		if p.HidesCodes() || full.Of.IsForgotten() {
 			full.Code = ""
 		}
+
 		switch isDonation := full.Of.Kind == shows.Donation && t.Event != o.Event.Key(); {
 		case isDonation && full.Of.IsForgotten(): // the bill has it
 		case isDonation:
@@ -154,11 +159,22 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 			o.Tickets = append(o.Tickets, full)
 		}
 	}
-	o.Tickets, o.Past = o.sort(o.Tickets), o.sort(o.Past)
-	if err = cmp.Or(err, m.addGiftCards(ctx, o), m.addGreetings(ctx, o)); err != nil {
+	o.Tickets = o.sort(o.Tickets)
+	o.Past = o.sort(o.Past)
+
+	if err := m.addGiftCards(ctx, o); err != nil {
 		return nil, err
 	}
-	return o, cmp.Or(m.ask(ctx, o), m.bind(o))
+	if err := m.addGreetings(ctx, o); err != nil {
+		return nil, err
+	}
+	if err := m.ask(ctx, o); err != nil {
+		return nil, err
+	}
+	if err := m.bind(o); err != nil {
+		return nil, err
+	}
+	return o, nil
 }
 
 // WithPast returns the tickets of an order, also those of deleted events.

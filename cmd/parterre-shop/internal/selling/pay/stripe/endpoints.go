@@ -29,7 +29,10 @@ type endpoint struct {
 
 func (s *Client) endpointsAt(ctx context.Context, address string) ([]endpoint, error) {
 	all, err := collect(list[endpoint](ctx, s, "webhook_endpoints", ""))
-	return slices.DeleteFunc(all, func(e endpoint) bool { return e.URL != address }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(e endpoint) bool { return e.URL != address }), nil
 }
 
 // AddWebhook makes Stripe send [WebhookEvents] to an address, and returns the secret that signs them.
@@ -44,6 +47,10 @@ func (s *Client) AddWebhook(ctx context.Context, address string) (id, secret str
 // RemoveWebhooks deletes all webhooks to an address but one.
 func (s *Client) RemoveWebhooks(ctx context.Context, address, keep string) error {
 	all, err := s.endpointsAt(ctx, address)
+	if err != nil {
+		return err
+	}
+
 	for _, e := range all {
 		if e.ID != keep {
 			err = errors.Join(err, s.removeWebhook(ctx, e.ID))

@@ -93,7 +93,9 @@ func unitsOf(currency string) int64 {
 
 // payment returns a session's payment, and reads the refunds and disputes that did not come with it.
 func (s *Client) payment(ctx context.Context, from *session) (*pay.Payment, error) {
-	m, i, units := from.Metadata, &from.Intent.object, unitsOf(from.Currency)
+	m := from.Metadata
+	i := &from.Intent.object
+	units := unitsOf(from.Currency)
 	c := &i.Charge.object
 	p := &pay.Payment{
 		ID: from.ID, URL: from.URL, State: from.state(), Currency: strings.ToUpper(from.Currency),
@@ -109,28 +111,36 @@ func (s *Client) payment(ctx context.Context, from *session) (*pay.Payment, erro
 	if p.Captured == 0 { // a reservation that has ended may look like a refund
 		return p, nil
 	}
-	refunds, ofIntent := c.Refunds.Data, "&payment_intent="+url.QueryEscape(i.ID)
+
+	refunds := c.Refunds.Data
+	ofIntent := "&payment_intent=" + url.QueryEscape(i.ID)
 	if c.Refunds.More || c.Refunded > 0 && len(refunds) == 0 {
 		var err error
 		if refunds, err = collect(list[refund](ctx, s, "refunds", ofIntent)); err != nil {
 			return nil, err
 		}
 	}
+
 	slices.Reverse(refunds)
 	if len(refunds) > 0 && from.isRelease(&refunds[0]) {
-		p.Marks, refunds = []string{refunds[0].mark()}, refunds[1:]
+		p.Marks = []string{refunds[0].mark()}
+		refunds = refunds[1:]
 	}
 	for k := range refunds {
 		addRefund(p, &refunds[k])
 	}
+
 	if !c.Disputed {
 		return p, nil
 	}
 	disputes, err := collect(list[dispute](ctx, s, "disputes", ofIntent))
+	if err != nil {
+		return nil, err
+	}
 	for k := range disputes {
 		addDispute(p, &disputes[k])
 	}
-	return p, err
+	return p, nil
 }
 
 // isRelease reports whether a session's first refund only stands for the part that was never captured. Stripe made such

@@ -185,8 +185,11 @@ func TestTheCheckOfFormsFindsNestedFaults(t *testing.T) {
 	} {
 		words := strings.Fields(request)
 		form, err := url.ParseQuery(words[2])
-		if got := strings.Join(d.faults(words[0], words[1], form), ", "); err != nil || got != want {
-			t.Errorf("%s: %q, %v", request, got, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(d.faults(words[0], words[1], form), ", "); got != want {
+			t.Errorf("%s: %q", request, got)
 		}
 	}
 }

@@ -66,7 +66,7 @@ func fullOrder(language string) *pay.Order {
 func neededDocument(t *testing.T) *document {
 	t.Helper()
 	d, err := stripesDocument()
-	if d == nil || err != nil {
+	if err != nil || d == nil {
 		t.Fatalf("STRIPE_OPENAPI must name Stripe's openapi/spec3.json, as in make test-stripe: %v", err)
 	}
 	return d
