@@ -43,18 +43,23 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 		"(ctx, v.Cluster, e.Event.Chart)", // of an event that the user has read
 	}
 	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify|Planner)\.(Catalog|Core))\b|\bs\.Catalog\b`)
+
 	err := fs.WalkDir(os.DirFS("."), ".", func(file string, _ fs.DirEntry, err error) error {
 		if kind := path.Ext(file); err != nil || kind != ".go" && kind != ".html" || strings.HasSuffix(file, "_test.go") {
 			return err
 		}
+
 		source, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
 		for line := range strings.Lines(string(source)) {
 			isAllowed := slices.ContainsFunc(allowed, func(use string) bool { return strings.Contains(line, use) })
 			if shopsKey.MatchString(line) && !isAllowed {
 				t.Errorf("%s: %s", file, line)
 			}
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -50,24 +50,41 @@ func (*ballotPage) Bars(g *ballot.Group) (heights []int64) {
 // show since the ballot was saved, so the user's key is checked against the ballot's own dates.
 func readBallot(v *frame.Visit) (*ballot.Ballot, error) {
 	b, err := v.Ballots.Of(v.R.Context(), v.About.Key())
-	if b == nil && err == nil {
-		b, err = openBallotOfShow(v)
+	if err != nil {
+		return nil, err
 	}
-	if b != nil && !v.Catalog.Events.Covers(slices.Concat(b.Dates, b.Cancelled)) {
+	if b == nil {
+		if b, err = openBallotOfShow(v); err != nil {
+			return nil, err
+		}
+	}
+
+	if b == nil {
+		return &ballot.Ballot{Settings: ballot.Settings{OfferHours: 24}}, nil
+	}
+	if !v.Catalog.Events.Covers(slices.Concat(b.Dates, b.Cancelled)) {
 		return nil, frame.ErrOtherEvents
 	}
-	return cmp.Or(b, &ballot.Ballot{Settings: ballot.Settings{OfferHours: 24}}), err
+	return b, nil
 }
 
 // openBallotOfShow returns a ballot that another date of the show has and that has not closed, or nil.
 func openBallotOfShow(v *frame.Visit) (*ballot.Ballot, error) {
 	all, err := v.ComingEvents(false)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, e := range catalog.DatesOf(v.About, all) {
-		if b, err := v.Ballots.Of(v.R.Context(), e.Key()); err != nil || b != nil && !b.IsClosed() {
-			return b, err
+		b, err := v.Ballots.Of(v.R.Context(), e.Key())
+		if err != nil {
+			return nil, err
+		}
+		if b != nil && !b.IsClosed() {
+			return b, nil
 		}
 	}
-	return nil, err
+	return nil, nil
 }
 
 var ballotVersion = frame.VersionWith(readBallot, func(_ *frame.Visit, b *ballot.Ballot) (string, error) {

@@ -52,8 +52,10 @@ func keyCommand(v *frame.Visit) (string, error) {
 	switch {
 	case client.CodeOf(err) == client.CodeKeyRequired: // the cluster needs no keys
 		return "", nil
-	case err != nil || catalog.MayOverride(key):
+	case err != nil:
 		return "", err
+	case catalog.MayOverride(key):
+		return "", nil
 	}
 	return catalog.MakeKey, nil
 }
@@ -214,10 +216,18 @@ func readDiscount(v *frame.Visit, c *codes.Code, currency string) (err error) {
 }
 
 func readUses(v *frame.Visit, c *codes.Code) error {
-	uses, usesErr := v.WholeField("uses", "“Tickets for each code”")
-	perBuyer, perBuyerErr := v.WholeField("per_buyer", "“Tickets for each customer”")
-	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
-	return cmp.Or(usesErr, perBuyerErr)
+	uses, err := v.WholeField("uses", "“Tickets for each code”")
+	if err != nil {
+		return err
+	}
+	perBuyer, err := v.WholeField("per_buyer", "“Tickets for each customer”")
+	if err != nil {
+		return err
+	}
+
+	c.Uses = int64(uses)
+	c.PerBuyer = int64(perBuyer)
+	return nil
 }
 
 // readLimit reads how many tickets an order with the code may have.
@@ -225,18 +235,23 @@ func readLimit(v *frame.Visit, c *codes.Code) error {
 	if v.Field("per_order") == "" {
 		return nil
 	}
+
 	limit, err := v.LimitField(seatmap.MaxPlacesPerHold)
-	c.PerOrder = int64(limit)
 	if err != nil {
 		return err
 	}
+	c.PerOrder = int64(limit)
+
 	// Both came with one feature level, and a code needs the role box_office anyway.
 	isKnown, err := v.Cluster.MayWaiveOrderFees(v.R.Context())
-	if err == nil && !isKnown {
-		err = frame.InvalidAt("per_order", "A code’s own limit needs the cluster’s upgrade to be finished. "+
+	if err != nil {
+		return err
+	}
+	if !isKnown {
+		return frame.InvalidAt("per_order", "A code’s own limit needs the cluster’s upgrade to be finished. "+
 			"Ask whoever runs the shop.")
 	}
-	return err
+	return nil
 }
 
 // readPeriod reads the fields “From” and “Until”.

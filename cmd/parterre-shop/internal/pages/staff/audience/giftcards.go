@@ -1,7 +1,6 @@
 package audience
 
 import (
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"net/http"
@@ -25,12 +24,16 @@ type giftCardsPage struct {
 // comingCurrencies returns the currencies of the coming events.
 func comingCurrencies(v *frame.Visit) (all []string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+
 	for _, e := range events {
 		if !slices.Contains(all, e.Currency) {
 			all = append(all, e.Currency)
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 func showGiftCards(v *frame.Visit, currencies []string) (err error) {
@@ -153,11 +156,15 @@ func endGiftCard(v *frame.Visit, c *codes.Code) (err error) {
 func replaceGiftCard(v *frame.Visit, c *codes.Code) error {
 	if c.Successor != "" { // the form has come twice
 		successor, err := v.Sale.FindCode(v.R.Context(), c.Successor)
-		if err != nil || successor == nil {
-			return cmp.Or(err, codes.ErrChanged)
+		if err != nil {
+			return err
+		}
+		if successor == nil {
+			return codes.ErrChanged
 		}
 		return showNewCode(v, successor, v.T("The gift card has a new code."))
 	}
+
 	if !v.IsSure() {
 		effects := []string{
 			v.T("The old code stops working. A new code gets its %s, and all later refunds.", v.Money(c.Balance, c.Currency)),

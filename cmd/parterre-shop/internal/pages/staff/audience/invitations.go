@@ -55,11 +55,15 @@ func invite(v *frame.Visit, e *catalog.Event) error {
 // readGuests returns the addresses that a form names, and words that describe them.
 func readGuests(v *frame.Visit) (addresses, understood []string, err error) {
 	if v.Field("to") == newsletter.Members {
-		if err = v.CheckShop(); err == nil {
-			addresses, err = v.Members.Addresses(v.R.Context())
+		if err := v.CheckShop(); err != nil {
+			return nil, nil, err
 		}
-		return addresses, []string{v.Count(len(addresses), "member")}, err
+		if addresses, err = v.Members.Addresses(v.R.Context()); err != nil {
+			return nil, nil, err
+		}
+		return addresses, []string{v.Count(len(addresses), "member")}, nil
 	}
+
 	list, err := readAddresses(v, "addresses")
 	if err != nil {
 		return nil, nil, err

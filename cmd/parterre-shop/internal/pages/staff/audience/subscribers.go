@@ -1,7 +1,6 @@
 package audience
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
@@ -77,7 +76,13 @@ func (p *subscribersPage) compare(v *frame.Visit, all []*renewal.Subscriber, nex
 	if next.Group == p.Group || next.ID == p.Group {
 		return frame.InvalidAt("next", "Choose a season whose tickets were sold, and another one that is on sale.")
 	}
+
 	kept, err := v.Allotment(v.R.Context(), next.Events[0], next.KeptFor(p.Group))
-	p.NextPath, p.IsKept = next.Path(), kept != nil && !kept.Released
-	return cmp.Or(err, renewal.Compare(v.R.Context(), v.Sale, all, next))
+	if err != nil {
+		return err
+	}
+	p.NextPath = next.Path()
+	p.IsKept = kept != nil && !kept.Released
+
+	return renewal.Compare(v.R.Context(), v.Sale, all, next)
 }

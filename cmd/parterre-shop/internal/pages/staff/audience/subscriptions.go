@@ -57,7 +57,10 @@ func (p *subscriptionsPage) Percent() string {
 // ownSubscriptions returns the stored subscriptions of which the user's key has all events.
 func ownSubscriptions(v *frame.Visit) (shows.Subscriptions, error) {
 	all, err := v.Settings.ReadSubscriptions(v.R.Context())
-	return slices.DeleteFunc(all, func(s *shows.Subscription) bool { return !v.Catalog.Events.Covers(s.Events) }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(s *shows.Subscription) bool { return !v.Catalog.Events.Covers(s.Events) }), nil
 }
 
 func readSubscriptions(v *frame.Visit) (p *subscriptionsPage, err error) {
@@ -76,7 +79,11 @@ func readSubscriptions(v *frame.Visit) (p *subscriptionsPage, err error) {
 // subscriptionDates returns the dates that a subscription can have, the next one first.
 func subscriptionDates(v *frame.Visit) ([]*catalog.Event, error) {
 	dates, err := v.Catalog.NotPast(v.R.Context())
-	return catalog.SortByDate(slices.DeleteFunc(dates, func(e *catalog.Event) bool { return !planner.MayJoinSubscription(e) })), err
+	if err != nil {
+		return nil, err
+	}
+	dates = slices.DeleteFunc(dates, func(e *catalog.Event) bool { return !planner.MayJoinSubscription(e) })
+	return catalog.SortByDate(dates), nil
 }
 
 func showSubscriptions(v *frame.Visit, p *subscriptionsPage) error {

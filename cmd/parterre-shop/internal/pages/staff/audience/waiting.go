@@ -54,7 +54,10 @@ func showWaiting(v *frame.Visit, e *catalog.Event) (err error) {
 
 func readWaitingVersion(v *frame.Visit, e *catalog.Event) (string, error) {
 	show, err := v.Settings.ReadShow(v.R.Context(), e.ShowScope())
-	return frame.Digest(e.Keep, show.Keep), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(e.Keep, show.Keep), nil
 }
 
 func setWaiting(v *frame.Visit, e *catalog.Event) error {

@@ -36,11 +36,15 @@ func showAllotments(v *frame.Visit, e *catalog.Event) error {
 // presaleWarnings returns a warning for each allotment that looks like a presale, but waits for the waiting room.
 func presaleWarnings(v *frame.Visit, e *catalog.Event) (warnings []string, _ error) {
 	names, err := v.Planner.StuckAllotments(v.R.Context(), e)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, name := range names {
 		warnings = append(warnings, v.T("“%s” cannot be bought before the waiting room opens. "+
 			"For a presale, set “Sale begins” to the time at which the room opens.", name))
 	}
-	return warnings, err
+	return warnings, nil
 }
 
 // allotmentName matches the names that the cluster takes.

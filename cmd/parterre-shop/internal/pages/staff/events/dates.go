@@ -129,10 +129,13 @@ func copyShow(v *frame.Visit, model *catalog.Event) error {
 	if begins == nil && model.StartsAt != nil {
 		return frame.InvalidAt("starts_at", "Say when the copy begins.")
 	}
+
+	// Partial result: the copy exists even if its allotments could not be copied. The error is then a remark.
 	key, err := v.Planner.CopyShow(v.R.Context(), model, name, keyOf(name), begins)
 	if key == "" {
 		return err
 	}
+
 	remark := ""
 	if err != nil {
 		remark = " " + v.Describe(err).Text

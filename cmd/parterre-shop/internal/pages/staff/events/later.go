@@ -16,9 +16,12 @@ func isForLater(v *frame.Visit) bool { return v.R.FormValue("later") != "" }
 // laterDates returns the dates of an event's show that do not begin before it, and that the user can change.
 func laterDates(v *frame.Visit, e *catalog.Event) ([]*catalog.Event, error) {
 	all, err := v.AllEvents()
+	if err != nil {
+		return nil, err
+	}
 	return slices.DeleteFunc(catalog.DatesOf(e, all), func(date *catalog.Event) bool {
 		return date.Key() == e.Key() || date.IsCancelled() || date.StartsAt == nil || catalog.CompareDates(date, e) < 0
-	}), err
+	}), nil
 }
 
 // changeLike changes a date of a show. The model is the form's event as it is now.

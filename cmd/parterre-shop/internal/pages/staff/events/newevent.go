@@ -110,13 +110,14 @@ func makeEvent(v *frame.Visit) error {
 // clashOf returns a sentence about another event in the hall at the time of a new event, or "".
 func clashOf(v *frame.Visit, key string) (string, error) {
 	all, err := v.AllEvents()
-	at := slices.IndexFunc(all, func(e *catalog.Event) bool { return e.Key() == key })
 	if err != nil {
 		return "", err
 	}
+	at := slices.IndexFunc(all, func(e *catalog.Event) bool { return e.Key() == key })
 	if at < 0 || all[at].StartsAt == nil {
 		return "", nil
 	}
+
 	e := all[at]
 	other := planner.Plan(e, []time.Time{*e.StartsAt}, all)[0].Clash
 	if other == nil {
@@ -150,12 +151,16 @@ func readKind(v *frame.Visit, settings *client.Settings, sent *upload) (shows.Ki
 // placeOf returns the place of the last event in a hall, so that its address is typed once.
 func placeOf(v *frame.Visit, hall string) (place shows.Place, err error) {
 	events, err := v.AllEvents()
+	if err != nil {
+		return place, err
+	}
+
 	for _, e := range catalog.SortByDate(events) {
 		if e.Event.Chart == hall {
 			place = cmp.Or(e.Place, place)
 		}
 	}
-	return place, err
+	return place, nil
 }
 
 func newSettings(v *frame.Visit) (settings *client.Settings, price int64, err error) {
@@ -181,9 +186,13 @@ func newSettings(v *frame.Visit) (settings *client.Settings, price int64, err er
 // readBeginning reads when a new event begins; nil = that is not known.
 func readBeginning(v *frame.Visit) (*time.Time, error) {
 	begins, err := v.TimeField("starts_at", "“Begins”")
-	switch {
-	case err != nil || begins.IsZero():
+	if err != nil {
 		return nil, err
+	}
+
+	switch {
+	case begins.IsZero():
+		return nil, nil
 	case begins.Before(time.Now()):
 		return nil, frame.InvalidAt("starts_at",
 			"“Begins” is in the past. Tickets cannot be sold for an event that has begun.")

@@ -45,10 +45,15 @@ func readDeadline(v *frame.Visit, e *catalog.Event) (millis int64, err error) {
 	if !v.R.Form.Has("returns_until") || v.Field("returns_until") == ownDeadline(v, e.ReturnsUntil) {
 		return e.ReturnsUntil, nil
 	}
+
 	at, err := v.TimeField("returns_until", "“Returns until”")
-	switch {
-	case err != nil || at.IsZero():
+	if err != nil {
 		return 0, err
+	}
+
+	switch {
+	case at.IsZero():
+		return 0, nil
 	case at.Before(time.Now()):
 		return 0, frame.InvalidAt("returns_until", "“Returns until” must be in the future.")
 	}

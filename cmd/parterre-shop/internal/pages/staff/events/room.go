@@ -113,10 +113,11 @@ func setRoom(v *frame.Visit, e *catalog.Event) error {
 func roomSettings(v *frame.Visit, is *client.Room) (*client.RoomSettings, error) {
 	s := &client.RoomSettings{Mode: v.R.FormValue("mode"), Join: cmp.Or(v.Field("join"), is.Join)}
 	perAddress, err := typed.Whole(cmp.Or(v.Field("max_per_address"), strconv.Itoa(is.MaxPerAddress)))
-	s.MaxPerAddress = int(perAddress)
 	if err != nil || perAddress < 0 || perAddress > waitroom.MaxPerAddress {
 		return nil, frame.InvalidAt("max_per_address", "“Places in line for one network” must be from 0 to 1,000,000.")
 	}
+	s.MaxPerAddress = int(perAddress)
+
 	opens, err := v.TimeField("opens_at", "“Opens”")
 	if err != nil {
 		return nil, err
@@ -124,6 +125,7 @@ func roomSettings(v *frame.Visit, is *client.Room) (*client.RoomSettings, error)
 	if !opens.IsZero() {
 		s.OpensAt = opens
 	}
+
 	for field, into := range map[string]*int{"max_inside": &s.MaxInside, "admit_per_minute": &s.AdmitPerMinute} {
 		n, err := typed.Whole(v.Field(field))
 		if err != nil {

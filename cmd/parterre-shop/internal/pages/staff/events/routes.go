@@ -87,9 +87,13 @@ var (
 			return "", err
 		}
 		room, err := readRoom(v, e)
+		if err != nil {
+			return "", err
+		}
+
 		room = cmp.Or(room, &client.Room{})
 		return frame.Digest(share, room.Mode, room.OpensAt, room.MaxInside, room.AdmitPerMinute, room.Join,
-			room.MaxPerAddress), err
+			room.MaxPerAddress), nil
 	})
 	placesVersion = frame.VersionWithEvent(func(v *frame.Visit, e *catalog.Event) (string, error) {
 		kept, err := v.Core.Allotments(v.R.Context(), e.Key(), client.Strong())
@@ -105,7 +109,10 @@ var (
 	})
 	draftsVersion = frame.VersionWithEvent(func(v *frame.Visit, e *catalog.Event) (string, error) {
 		dates, err := frame.ReadDatesOf(v, e)
-		return frame.Digest(planner.Drafts(dates)), err
+		if err != nil {
+			return "", err
+		}
+		return frame.Digest(planner.Drafts(dates)), nil
 	})
 )
 

@@ -36,11 +36,14 @@ type postponedPage struct {
 // setTimes sets an event's name and times. Where people have tickets for another date, it asks the user to confirm
 // first.
 func setTimes(v *frame.Visit, e *catalog.Event) error {
-	name, was, began := v.Field("name"), v.Date(e.StartsAt), v.Planner.Begins(e)
+	name := v.Field("name")
+	was := v.Date(e.StartsAt)
+	began := v.Planner.Begins(e)
 	version, err := v.SeenVersion()
 	if err != nil {
 		return err
 	}
+
 	keepsDoors := v.Field("doors_open_at") == v.Local(e.DoorsOpenAt)
 	keepsClose := v.Field("sale_closes_at") == v.Local(e.SaleClosesAt)
 	times, err := readZoneAndEnd(v, e)
@@ -55,6 +58,7 @@ func setTimes(v *frame.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
+
 	isNewDate := settings.StartsAt != nil && v.R.FormValue("sure") == ""
 	if isNewDate {
 		if keepsDoors {
@@ -64,22 +68,29 @@ func setTimes(v *frame.Visit, e *catalog.Event) error {
 			settings.SaleClosesAt = planner.MovedAlong(e.SaleClosesAt, began, settings.StartsAt)
 		}
 	}
+
 	if err := checkOpenings(&settings, &e.Event); err != nil {
 		return err
 	}
 	if err := v.Ballots.CheckStart(v.R.Context(), e.Key(), settings.StartsAt); err != nil {
 		return err
 	}
+
 	if isNewDate {
 		page := &postponedPage{Event: e, Was: was, To: settings, NewZone: times.ZoneName(), IsForLater: isForLater(v)}
 		page.Deadline = ownDeadline(v, returnsUntil)
 		if times.Lasts > 0 && !settings.StartsAt.IsZero() {
 			page.Ends = v.Local(new(shows.AddByClock(settings.StartsAt.In(v.Zone()), times.Lasts)))
 		}
-		if isAsked, err := askAboutBuyers(v, page); err != nil || isAsked {
+		isAsked, err := askAboutBuyers(v, page)
+		if err != nil {
 			return err
 		}
+		if isAsked {
+			return nil
+		}
 	}
+
 	if times.ZoneName() != e.TimeZone {
 		settings.TimeZone = new(times.ZoneName())
 	}
@@ -96,6 +107,7 @@ func setTimes(v *frame.Visit, e *catalog.Event) error {
 	if err := cmp.Or(saveTimes(v, e, times), v.Planner.FreePresales(v.R.Context(), e.Key())); err != nil {
 		return err
 	}
+
 	note := v.T("The name and the times are saved.")
 	return doneWithLater(v, e, v.EventPath("/times"), note, func(model, date *catalog.Event) error {
 		var to client.Settings

@@ -49,7 +49,7 @@ func saveLimits(v *frame.Visit, e *catalog.Event) error {
 // readLimits reads how many places a person and an order may have. It sets only what has changed, so later dates keep
 // their own limits. A form may lack either field.
 func readLimits(v *frame.Visit, e *catalog.Event, to *client.Settings) (err error) {
-	perPerson, perOrder := e.MaxPlacesPerBuyer, e.MaxPlacesPerHold
+	perPerson := e.MaxPlacesPerBuyer
 	if v.R.PostForm.Has("per_person") {
 		if perPerson, err = v.WholeField("per_person", "“Places for each person”"); err != nil {
 			return err
@@ -58,17 +58,23 @@ func readLimits(v *frame.Visit, e *catalog.Event, to *client.Settings) (err erro
 	if perPerson < 0 || perPerson > seatmap.MaxPlacesPerBuyer {
 		return frame.InvalidAt("per_person", "“Places for each person” must be empty, or 1 to %d.", seatmap.MaxPlacesPerBuyer)
 	}
+
+	perOrder := e.MaxPlacesPerHold
 	limit := min(cmp.Or(perPerson, seatmap.MaxPlacesPerHold), seatmap.MaxPlacesPerHold)
 	if v.R.PostForm.Has("per_order") {
-		perOrder, err = v.LimitField(max(limit, perOrder))
+		if perOrder, err = v.LimitField(max(limit, perOrder)); err != nil {
+			return err
+		}
 	}
+
 	if perPerson != e.MaxPlacesPerBuyer {
-		to.MaxPlacesPerBuyer, perOrder = &perPerson, min(perOrder, limit)
+		to.MaxPlacesPerBuyer = &perPerson
+		perOrder = min(perOrder, limit)
 	}
 	if perOrder != e.MaxPlacesPerHold {
 		to.MaxPlacesPerHold = &perOrder
 	}
-	return err
+	return nil
 }
 
 // CanBind reports whether the page has the box for bound tickets. Without a date, their codes would never come.
@@ -81,21 +87,32 @@ func readBound(v *frame.Visit, e *catalog.Event) (isBound bool, _ error) {
 	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&toutsPage{Event: e}).CanBind() {
 		return e.IsBound, nil
 	}
+
 	if err := frame.CheckShow(v, e); err != nil {
 		return false, err
 	}
 	if !isBound {
 		return false, nil
 	}
+
 	all, err := v.AllEvents()
+	if err != nil {
+		return false, err
+	}
 	for _, date := range catalog.DatesOf(e, all) {
 		sold, err := v.Gates.Attendance(v.R.Context(), date.Key())
-		b, unread := v.Ballots.Of(v.R.Context(), date.Key())
-		if err = cmp.Or(err, unread); err != nil || sold.Tickets > 0 || b != nil && b.Count > 0 {
-			return false, cmp.Or(err, frame.InvalidAt("bound", "Tickets can be bound only until the first sale or entry."))
+		if err != nil {
+			return false, err
+		}
+		b, err := v.Ballots.Of(v.R.Context(), date.Key())
+		if err != nil {
+			return false, err
+		}
+		if sold.Tickets > 0 || b != nil && b.Count > 0 {
+			return false, frame.InvalidAt("bound", "Tickets can be bound only until the first sale or entry.")
 		}
 	}
-	return true, err
+	return true, nil
 }
 
 // readKnownPayers reads whether the limits of a show leave out the payment methods that name no payer. As in readBound,

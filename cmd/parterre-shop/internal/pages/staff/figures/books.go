@@ -124,7 +124,10 @@ func saveNumbers(v *frame.Visit) error {
 
 func numbersVersion(v *frame.Visit) (string, error) {
 	numbers, err := v.Books.AccountNumbers(v.R.Context())
-	return frame.Digest(numbers), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(numbers), nil
 }
 
 func journalTable(ctx context.Context, v *frame.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {

@@ -201,9 +201,13 @@ func ownEvents(v *frame.Visit) *reports.Query { return &reports.Query{Allowed: v
 
 func salesOfDays(v *frame.Visit, days int) (sales recentSales, err error) {
 	sums, err := v.Books.SumsSince(v.R.Context(), &reports.Query{Allowed: v.Me.Events, From: midnight(v, days-1)})
+	if err != nil {
+		return sales, err
+	}
+
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		sales.Places += sums[currency].Places
 		sales.Money = append(sales.Money, v.Money(sums[currency].Money, currency))
 	}
-	return sales, err
+	return sales, nil
 }

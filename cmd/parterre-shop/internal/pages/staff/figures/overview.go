@@ -67,15 +67,20 @@ func showSale(v *frame.Visit, e *catalog.Event) error {
 // readShow reads the other dates of the event's show, and what needs the staff.
 func (p *salePage) readShow(v *frame.Visit) error {
 	dates, err := frame.ReadDatesOf(v, p.Event)
-	if err == nil && len(dates) > 1 {
-		p.Dates, err = rowsOf(v, dates)
-	}
 	if err != nil {
 		return err
 	}
-	p.Tasks, err = eventTasks(v, dates)
+	if len(dates) > 1 {
+		if p.Dates, err = rowsOf(v, dates); err != nil {
+			return err
+		}
+	}
+
+	if p.Tasks, err = eventTasks(v, dates); err != nil {
+		return err
+	}
 	p.Tasks = slices.DeleteFunc(p.Tasks, func(t task) bool { return t.Path == v.R.URL.Path }) // this page says it
-	return err
+	return nil
 }
 
 // readSales reads what was sold, and draws it.
@@ -110,10 +115,14 @@ func (p *salePage) compare(v *frame.Visit, near time.Duration) (_ *course, err e
 	if chosen < 0 {
 		return nil, nil
 	}
+
 	p.Then = &pastEvent{PastEvent: p.Past[chosen]}
 	sold, err := v.Books.Sold(v.R.Context(), p.Then.Key)
+	if err != nil {
+		return nil, err
+	}
 	p.Then.Sales = sumUp(sold, p.Then.StartsAt.Add(-near))
-	return &course{Class: "then", Sold: sold, Begins: *p.Then.StartsAt, Until: *p.Then.StartsAt}, err
+	return &course{Class: "then", Sold: sold, Begins: *p.Then.StartsAt, Until: *p.Then.StartsAt}, nil
 }
 
 // addTables puts side by side what is free, what was sold, and what had been sold of the earlier event.

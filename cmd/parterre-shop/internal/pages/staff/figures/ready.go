@@ -67,11 +67,15 @@ func setupTasks(v *frame.Visit) (tasks []task, _ error) {
 	case v.House.IsClosed:
 		return []task{{Text: v.T("Your shop is closed"), Path: "/staff/", Button: v.T("Get ready to sell")}}, nil
 	}
+
 	steps, err := v.House.Checklist(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
 	for _, s := range steps {
 		if !s.IsDone && v.Has(s.Role()) {
 			tasks = append(tasks, task{v.Translate(s.Name), v.Translate(s.Text), s.Path, v.Translate(s.Button)})
 		}
 	}
-	return tasks, err
+	return tasks, nil
 }

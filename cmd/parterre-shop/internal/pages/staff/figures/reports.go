@@ -128,21 +128,28 @@ const defaultDays = 28
 // With 0 days it reads only the last day.
 func readQuery(v *frame.Visit, days int) (q *reports.Query, err error) {
 	q = &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
-	q.From, q.Until = midnight(v, days-1), midnight(v, 0)
+	q.From = midnight(v, days-1)
+	q.Until = midnight(v, 0)
+
 	if v.R.FormValue("from") != "" {
-		q.From, err = v.DayField("from", "“From”")
+		if q.From, err = v.DayField("from", "“From”"); err != nil {
+			return nil, err
+		}
 	}
-	if v.R.FormValue("until") != "" && err == nil {
-		q.Until, err = v.DayField("until", "“Until”")
+	if v.R.FormValue("until") != "" {
+		if q.Until, err = v.DayField("until", "“Until”"); err != nil {
+			return nil, err
+		}
 	}
+
 	if days == 0 {
 		q.From = q.Until
 	}
-	if err == nil && q.Until.Before(q.From) {
-		err = frame.InvalidAt("until", "“Until” is before “From”.")
+	if q.Until.Before(q.From) {
+		return nil, frame.InvalidAt("until", "“Until” is before “From”.")
 	}
 	q.Until = journal.EndOf(q.Until, v.Tickets.Zone)
-	return q, err
+	return q, nil
 }
 
 // reportPage is a report with the form that asks for it.
@@ -206,26 +213,31 @@ func showReport(v *frame.Visit, r *report) error {
 	if err := cmp.Or(r.check(v), err); err != nil {
 		return err
 	}
+
 	as := v.R.FormValue("as")
 	if r.Key == "journal" && (as == "csv" || as == "ledger") {
 		return streamJournal(v, q, as == "ledger")
 	}
+
 	ctx, cancel := context.WithTimeout(v.R.Context(), maxReportTime)
 	defer cancel()
 	events, err := offeredEvents(v)
 	if err != nil {
 		return err
 	}
-	named, names := v.Books, frame.NewEventNames(v, events...)
+
+	named := v.Books
+	names := frame.NewEventNames(v, events...)
 	named.Names = names
 	table, err := r.make(ctx, v, &named, q)
-	p := &reportPage{report: r, Table: table, Query: q, Choice: readChoice(v)}
+	p := &reportPage{report: r, Query: q, Choice: readChoice(v)}
 	p.Known = eventChoices(v, events, q.Events)
 	switch err = cmp.Or(err, names.Err); {
 	case errors.Is(err, reports.ErrTooMuch):
 		why, _ := errors.AsType[*i18n.Text](err)
 		why = cmp.Or(why, i18n.NewText("That would be too long. Choose fewer events or days, or another sum."))
-		p.Table, p.IsRefused = &reports.Table{Notes: []*i18n.Text{why}}, true
+		p.Table = &reports.Table{Notes: []*i18n.Text{why}}
+		p.IsRefused = true
 		return v.ShowWithStatus(http.StatusUnprocessableEntity, "report", v.T(r.Name), p)
 	case errors.Is(err, reports.ErrNoChoice):
 		return frame.Invalid("There is no such sum.")
@@ -236,9 +248,11 @@ func showReport(v *frame.Visit, r *report) error {
 	case as == "xlsx":
 		return frame.SendXLSX(v, r.Key, table)
 	}
+
 	if err := named.NameEvents(ctx, table); err != nil {
 		return err
 	}
+	p.Table = table
 	p.Charts = drawReport(v, table)
 	return v.Show("report", r.Name, p)
 }

@@ -17,14 +17,20 @@ func TestAReportEndsTodayWhereTheClocksSkipMidnight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		v := &frame.Visit{R: httptest.NewRequest(http.MethodGet, "/", http.NoBody)}
-		v.Server, v.Me = &frame.Server{Tickets: &ticket.Maker{Zone: zone}}, &client.Key{}
+		v.Server = &frame.Server{Tickets: &ticket.Maker{Zone: zone}}
+		v.Me = &client.Key{}
+
 		for day := 8; day <= 10; day++ { // 9 March began at 01:00
 			time.Sleep(time.Until(time.Date(2025, time.March, day, 12, 0, 0, 0, zone)))
 			q, err := readQuery(v, 1)
-			if last := (&reportPage{Query: q}).LastDay(); err != nil || q.From.Day() != day || last.Day() != day {
-				t.Errorf("on %d March, today is from %s to the day of %s: %v", day, q.From, last, err)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if last := (&reportPage{Query: q}).LastDay(); q.From.Day() != day || last.Day() != day {
+				t.Errorf("on %d March, today is from %s to the day of %s", day, q.From, last)
 			}
 		}
 	})

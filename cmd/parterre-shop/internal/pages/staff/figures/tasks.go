@@ -32,6 +32,7 @@ func shopTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err error
 		}
 		tasks = slices.Concat(tasks, ofServer, mails)
 	}
+
 	ofEvents, err := eventTasks(v, events)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,11 @@ func shopTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err error
 		return nil, err
 	}
 	ofSetup, err := setupTasks(v)
-	return slices.Concat(warnings, tasks, ofEvents, ofSetup), err
+	if err != nil {
+		return nil, err
+	}
+
+	return slices.Concat(warnings, tasks, ofEvents, ofSetup), nil
 }
 
 // warningTasks returns the warnings about proxies, guarded settings and backups.
@@ -51,7 +56,10 @@ func warningTasks(v *frame.Visit) ([]task, error) {
 		return nil, err
 	}
 	ofBackup, err := backupTasks(v)
-	return slices.Concat(addressTasks(v), ofChanges, ofBackup), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(addressTasks(v), ofChanges, ofBackup), nil
 }
 
 // showWarnings shows the first page of an admin who may see no events. Without warnings it leads to the page People.
@@ -71,11 +79,15 @@ func backupTasks(v *frame.Visit) (tasks []task, _ error) {
 	if !setsUp(v) {
 		return nil, nil
 	}
+
 	warnings, err := v.House.BackupWarnings(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
 	for _, warning := range warnings {
 		tasks = append(tasks, task{Text: v.Translate(warning)})
 	}
-	return tasks, err
+	return tasks, nil
 }
 
 // changeTasks points a manager to the recent changes of others. A user of an API key or a provider gets no mail.
@@ -83,10 +95,15 @@ func changeTasks(v *frame.Visit) ([]task, error) {
 	if !v.Has(frame.Manager) {
 		return nil, nil
 	}
+
 	hasNews, err := v.People.Audit.HasNewsFor(v.R.Context(), v.Me.Key, time.Now().AddDate(0, 0, -7))
-	if !hasNews {
+	if err != nil {
 		return nil, err
 	}
+	if !hasNews {
+		return nil, nil
+	}
+
 	text := v.T("Somebody else has changed bank account, payments or email in the last 7 days.")
 	return []task{{Text: text, Path: securitylog.Path, Button: v.T("See the security log")}}, nil
 }
@@ -100,8 +117,13 @@ func lostMails(v *frame.Visit, events []*catalog.Event) (tasks []task, err error
 			coming[e.Key()] = e
 		}
 	}
+
 	isComing := func(event string) bool { return coming[event] != nil }
 	ids, err := v.Books.LostMails(v.R.Context(), isComing)
+	if err != nil {
+		return nil, err
+	}
+
 	for i := 0; i < len(ids) && len(tasks) < maxTasks; i++ {
 		p, err := v.Sale.Find(v.R.Context(), ids[i])
 		if err != nil {
@@ -114,7 +136,7 @@ func lostMails(v *frame.Visit, events []*catalog.Event) (tasks []task, err error
 			})
 		}
 	}
-	return tasks, err
+	return tasks, nil
 }
 
 // eventTasks returns what a planner has to do for some events.
@@ -151,13 +173,17 @@ func eventTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, err erro
 // ballotTasks returns a task for each ballot of some events that should have been drawn.
 func ballotTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, _ error) {
 	overdue, err := v.Ballots.Overdue(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+
 	for _, e := range events {
 		if slices.Contains(overdue, e.Key()) {
 			text := v.T("The ballot is not drawn, because the random number has not come.")
 			tasks = append(tasks, task{e.Title(), text, "/staff/events/" + e.Key() + "/ballot", v.T("Draw by hand")})
 		}
 	}
-	return tasks, err
+	return tasks, nil
 }
 
 // taskOf returns an event's most urgent task, whose path is below the event's. A task without a text is none.
@@ -171,9 +197,13 @@ func taskOf(v *frame.Visit, e *catalog.Event, stock *catalog.Stock) (task, error
 			Button: v.T("Open the event"),
 		}, nil
 	case e.State == "paused":
-		if change, err := v.Planner.ChangeOf(v.R.Context(), e.Key()); err != nil || change != nil {
+		change, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
+		if err != nil {
+			return task{}, err
+		}
+		if change != nil {
 			text := v.T("The sale is paused for a change of the seating plan.")
-			return task{Text: text, Path: "/hall", Button: v.T("Finish it")}, err
+			return task{Text: text, Path: "/hall", Button: v.T("Finish it")}, nil
 		}
 		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil
 	case stock.IsSoldOut() && !e.HasBallot:

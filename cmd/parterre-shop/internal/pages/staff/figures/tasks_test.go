@@ -26,6 +26,7 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for at, r := range []struct {
 		mail    string
 		forGood int
@@ -63,6 +64,7 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 		select 'old-' || cast(n as text), '', 1, 'past', '', 1 from numbers`)
 	exec(`insert into people (purchase, name, mail, mail_hash) select purchase, mail_hash, mail_hash, mail_hash
 		from purchases, refused_addresses where purchase like 'old-%' and address = 'regular'`)
+
 	var events []*catalog.Event
 	for _, key := range []string{"past", "gala", "tour:a", "tour:b"} {
 		events = append(events, &catalog.Event{Event: client.Event{Event: key}})
@@ -78,13 +80,17 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 		}
 		v.Me = &client.Key{KeySettings: client.KeySettings{Events: strings.Fields(allowed)}}
 		v.Catalog = &scope.Catalog{Events: v.Me.Events}
+
 		tasks, err := lostMails(v, events)
+		if err != nil {
+			t.Fatal(err)
+		}
 		var orders []string
 		for _, task := range tasks {
 			orders = append(orders, path.Base(task.Path))
 		}
-		if got := strings.Join(orders, " "); err != nil || got != want {
-			t.Errorf("a user of the events %q sees the orders %q, want %q: %v", allowed, got, want, err)
+		if got := strings.Join(orders, " "); got != want {
+			t.Errorf("a user of the events %q sees the orders %q, want %q", allowed, got, want)
 		}
 	}
 }

@@ -48,24 +48,31 @@ func mailTasks(v *frame.Visit, events []*catalog.Event) (tasks []task, _ error) 
 }
 
 func unsentMails(v *frame.Visit, events []*catalog.Event) (p *unsentPage, err error) {
-	p, ctx, byKey := &unsentPage{}, v.R.Context(), map[string]*catalog.Event{}
+	ctx := v.R.Context()
+	byKey := map[string]*catalog.Event{}
 	for _, e := range events {
 		byKey[e.Key()] = e
 	}
 	isComing := func(event string) bool { return byKey[event] != nil && !byKey[event].IsPast() }
+
+	p = &unsentPage{}
 	if p.ofOrders, err = v.Sale.UnsentMails(ctx, isComing); err != nil {
 		return nil, err
 	}
 	if p.others, err = v.Letters.Post.Unsent(ctx, isComing); err != nil {
 		return nil, err
 	}
+
 	winners, err := v.Ballots.UntoldWinners(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, w := range winners {
 		if isComing(w.Event) {
 			p.Winners = append(p.Winners, v.EventName(byKey[w.Event])+": "+w.Address)
 		}
 	}
-	return p, err
+	return p, nil
 }
 
 func readUnsent(v *frame.Visit) (*unsentPage, error) {

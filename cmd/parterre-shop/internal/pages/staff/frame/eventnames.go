@@ -50,13 +50,17 @@ func (n *EventNames) find(ctx context.Context, key string) *catalog.Event {
 	if e, isKnown := n.known[key]; isKnown || key == "" || n.Err != nil {
 		return e
 	}
+
 	n.reads++
 	if n.reads == maxSingleReads {
 		var all []*catalog.Event
-		all, n.Err = n.Catalog.AllAndDeleted(ctx)
+		if all, n.Err = n.Catalog.AllAndDeleted(ctx); n.Err != nil {
+			return nil
+		}
 		n.add(all)
 		return n.find(ctx, key)
 	}
+
 	e, err := n.Catalog.EventOrDeleted(ctx, key)
 	if code := client.CodeOf(err); code != client.CodeUnknownEvent && code != client.CodeNotAllowed {
 		n.Err = err

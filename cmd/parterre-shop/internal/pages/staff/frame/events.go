@@ -114,11 +114,17 @@ func ReadDatesOf(v *Visit, e *catalog.Event) ([]*catalog.Event, error) {
 	if e.DateOf == "" {
 		return []*catalog.Event{e}, nil
 	}
+
 	all, err := v.RecentEvents()
-	if err == nil && !slices.ContainsFunc(all, func(other *catalog.Event) bool { return other.Key() == e.Key() }) {
-		all, err = v.AllEvents()
+	if err != nil {
+		return nil, err
 	}
-	return catalog.DatesOf(e, all), err
+	if !slices.ContainsFunc(all, func(other *catalog.Event) bool { return other.Key() == e.Key() }) {
+		if all, err = v.AllEvents(); err != nil {
+			return nil, err
+		}
+	}
+	return catalog.DatesOf(e, all), nil
 }
 
 // HallNames are the names in an event's chart, for the fields in which staff type them.

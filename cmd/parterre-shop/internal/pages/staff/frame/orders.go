@@ -33,13 +33,17 @@ func ReadOrder(v *Visit, id string) (*ticket.Order, error) {
 	case !v.Catalog.Events.Covers(o.Purchase.Events()):
 		return nil, ErrNoOrder
 	}
+
 	o.Tickets = append(o.Tickets, o.Donations...) // staff can refund them
-	return o, hideGiftCodes(v, o)
+	if err := hideGiftCodes(v, o); err != nil {
+		return nil, err
+	}
+	return o, nil
 }
 
 // hideGiftCodes removes the codes of an order's gift cards, and its link. The user who has made a link for paying
 // keeps it until it is paid, to hand it over.
-func hideGiftCodes(v *Visit, o *ticket.Order) (err error) {
+func hideGiftCodes(v *Visit, o *ticket.Order) error {
 	if !o.BuysGiftCard() {
 		return nil
 	}
@@ -48,15 +52,19 @@ func hideGiftCodes(v *Visit, o *ticket.Order) (err error) {
 		o.Tickets[i].HideGiftCode()
 	}
 
-	keepsLink := false
 	if o.Step == sale.Pay {
-		keepsLink, err = v.Sale.HasCheckedOut(v.R.Context(), v.Me.Key, o.Purchase)
-	}
-	if !keepsLink {
-		o.Path, o.Link = "", ""
+		keepsLink, err := v.Sale.HasCheckedOut(v.R.Context(), v.Me.Key, o.Purchase)
+		if err != nil {
+			return err
+		}
+		if keepsLink {
+			return nil
+		}
 	}
 
-	return err
+	o.Path = ""
+	o.Link = ""
+	return nil
 }
 
 // ReadAction returns the record of what the user does for a buyer, with the form's reason.
@@ -174,6 +182,10 @@ func ReadInvoiceForm(v *Visit, p *sale.Purchase) (f InvoiceForm, err error) {
 	if account == nil {
 		return f, nil
 	}
+
 	isExempt, err := v.Sale.IsExempt(v.R.Context(), p)
-	return InvoiceForm{&remittance.Address{Country: account.Country}, isExempt && account.Exemption == ""}, err
+	if err != nil {
+		return f, err
+	}
+	return InvoiceForm{&remittance.Address{Country: account.Country}, isExempt && account.Exemption == ""}, nil
 }

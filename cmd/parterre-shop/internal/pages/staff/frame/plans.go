@@ -89,14 +89,21 @@ func NameTickets(o *ticket.Order, tickets []ticket.Ticket) string {
 // and is named only to a user who may see that order.
 func NamePayer(v *Visit, o *ticket.Order, payer string) (string, error) {
 	p, err := v.Sale.Find(v.R.Context(), payer)
-	if err != nil || !v.Catalog.Events.Covers(p.Events()) {
-		return sale.ShortNumber(payer), err
+	if err != nil {
+		return "", err
 	}
+	if !v.Catalog.Events.Covers(p.Events()) {
+		return sale.ShortNumber(payer), nil
+	}
+
 	who, err := v.Sale.BuyerOf(p)
-	if payer == o.ID {
-		return who.Name, err
+	if err != nil {
+		return "", err
 	}
-	return ticket.Join(", ", who.Name, p.Number()), err
+	if payer == o.ID {
+		return who.Name, nil
+	}
+	return ticket.Join(", ", who.Name, p.Number()), nil
 }
 
 // NamePayees names the payees who get a share, each with the sum if they are several. It returns "" if nobody but the

@@ -26,8 +26,11 @@ func (v *Visit) Renewals(p *sale.Purchase) ([]*renewal.Offer, error) {
 // Allotment returns an event's allotment, or nil.
 func (v *Visit) Allotment(ctx context.Context, e *catalog.Event, name string) (*client.Allotment, error) {
 	all, err := v.Catalog.Allotments(ctx, e.Key())
+	if err != nil {
+		return nil, err
+	}
 	if at := slices.IndexFunc(all, func(a client.Allotment) bool { return a.Allotment == name }); at >= 0 {
 		return &all[at], nil
 	}
-	return nil, err
+	return nil, nil
 }

@@ -1,7 +1,6 @@
 package frame
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"regexp"
@@ -111,9 +110,13 @@ func ReadInvoiceOwner(v *Visit) (number int64, p *sale.Purchase, err error) {
 // ReadBatch returns one of the codes that the path names.
 func ReadBatch(v *Visit) (*codes.Code, error) {
 	c, err := v.Codes.FirstOf(v.R.Context(), v.R.PathValue("batch"))
+	if err != nil {
+		return nil, err
+	}
+
 	none := Refuse(http.StatusNotFound, "There is no such code.")
-	if err != nil || c == nil || c.Kind != codes.Plain {
-		return nil, cmp.Or(err, none)
+	if c == nil || c.Kind != codes.Plain {
+		return nil, none
 	}
 	return c, v.CheckCovers(c.Scope, none)
 }

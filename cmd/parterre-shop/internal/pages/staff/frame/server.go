@@ -174,9 +174,12 @@ func (v *Visit) identify() error {
 	if err != nil {
 		return session.ErrNobody
 	}
+
+	// Partial result: a user whose key this shop does not admit comes beside the refusal.
 	user, err := v.Sessions.User(v.R.Context(), cookie.Value)
 	if user != nil {
-		v.User, v.Planner = *user, v.Server.Planner.As(user.Core, user.Me)
+		v.User = *user
+		v.Planner = v.Server.Planner.As(user.Core, user.Me)
 		v.Catalog = scope.Cut(v.R.Context(), v.Server.Catalog, user.Me, user.Core)
 	}
 	return err

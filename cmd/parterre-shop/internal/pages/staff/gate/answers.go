@@ -25,47 +25,62 @@ type answerBook struct {
 }
 
 // answersAt reads the answers of an order's owner, or of all if order is "". It leaves out the questions that are not
-// for the gate, unless all is true.
+// for the gate, unless all is true. After an error the book is not nil, but has no order.
 func answersAt(v *frame.Visit, e *catalog.Event, order string, all bool) (b *answerBook, err error) {
 	b = &answerBook{v: v, event: e.Key(), isAsked: map[string]bool{}}
 	list, err := asked.Read(e.Questions)
-	b.required = slices.DeleteFunc(slices.Clone(list), func(q asked.Question) bool { return !q.Required })
-	b.questions = slices.DeleteFunc(list, func(q asked.Question) bool { return !all && !q.Gate })
-	if e.IsBound && err == nil { // at the gate, the buyer's name takes the place of a name that the buyer can change
-		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return !all && q.Kind == asked.Name })
-		b.buyers, err = v.Gates.Buyers(v.R.Context(), e.Key(), order)
-	}
 	if err != nil {
 		return b, err
+	}
+	b.required = slices.DeleteFunc(slices.Clone(list), func(q asked.Question) bool { return !q.Required })
+	b.questions = slices.DeleteFunc(list, func(q asked.Question) bool { return !all && !q.Gate })
+
+	if e.IsBound { // at the gate, the buyer's name takes the place of a name that the buyer can change
+		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return !all && q.Kind == asked.Name })
+		if b.buyers, err = v.Gates.Buyers(v.R.Context(), e.Key(), order); err != nil {
+			return b, err
+		}
 	}
 	if len(b.questions)+len(b.required)+len(b.buyers) == 0 {
 		return b, nil
 	}
+
 	if b.answered, err = v.Sale.AnswersAt(v.R.Context(), e.Key(), order); err != nil {
 		return b, err
 	}
+
 	purchases, err := v.Gates.Asked(v.R.Context(), e.Key(), order)
+	if err != nil {
+		return b, err
+	}
 	for _, id := range purchases {
 		b.isAsked[id] = true
 	}
-	return b, err
+	return b, nil
 }
 
 // addAnswers adds the answers to the valid tickets of a list, and returns their questions in words.
 func addAnswers(v *frame.Visit, e *catalog.Event, tickets []gateTicket, all bool) (labels []string, err error) {
 	b, err := answersAt(v, e, "", all)
+	if err != nil {
+		return nil, err
+	}
+
 	for i := range b.questions {
 		labels = append(labels, b.questions[i].Label(v.Words))
 	}
+
 	for i := range tickets {
 		t := &tickets[i]
 		t.Buyer = cmp.Or(t.Buyer, b.buyers[t.Owner])
 		t.Answers = make([]string, len(labels))
 		if t.Void == "" {
-			t.Answers, t.Holder, t.Missing = b.of(t.Owner, t.Ticket), b.line(t.Owner, t.Ticket), b.missing(t.Owner, t.Ticket)
+			t.Answers = b.of(t.Owner, t.Ticket)
+			t.Holder = b.line(t.Owner, t.Ticket)
+			t.Missing = b.missing(t.Owner, t.Ticket)
 		}
 	}
-	return labels, err
+	return labels, nil
 }
 
 // answer returns the answer to a question that counts for a purchase's ticket.

@@ -176,11 +176,16 @@ func decideScans(v *frame.Visit, e *catalog.Event, scans []checkin.Scan) (answer
 // eventsByMark returns title and date of the user's events by the marks that their codes have.
 func eventsByMark(v *frame.Visit) (map[string]string, error) {
 	events, err := v.Catalog.Coming(v.R.Context())
-	names, inShop := map[string]string{}, v.At(nil)
+	if err != nil {
+		return nil, err
+	}
+
+	names := map[string]string{}
+	inShop := v.At(nil)
 	for _, e := range events {
 		names[ticket.Mark(e.Key())] = strings.TrimSuffix(e.Title()+", "+inShop.Date(e.StartsAt), ", ")
 	}
-	return names, err
+	return names, nil
 }
 
 // unnamedEvent returns what stands for an event that eventsByMark lacks. For a key of all events, that event is over.

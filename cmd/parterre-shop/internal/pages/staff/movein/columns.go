@@ -78,10 +78,16 @@ func readLastDay(v *frame.Visit) (time.Time, error) {
 	if v.Field("until") == "" {
 		return time.Time{}, nil
 	}
+
+	refusal := frame.InvalidAt("until", "Reservations need a last day that has not passed.")
 	day, err := typed.Time(v.Field("until"), v.Zone())
+	if err != nil {
+		return time.Time{}, refusal
+	}
+
 	end := day.AddDate(0, 0, 1).Add(-time.Minute)
-	if err != nil || !day.IsDay || end.Before(time.Now()) {
-		return end, frame.InvalidAt("until", "Reservations need a last day that has not passed.")
+	if !day.IsDay || end.Before(time.Now()) {
+		return time.Time{}, refusal
 	}
 	return end, nil
 }

@@ -82,16 +82,21 @@ func upload(v *frame.Visit) error {
 
 func takeBack(v *frame.Visit) error {
 	all, err := v.Mover.Imports(v.R.Context())
-	at := slices.IndexFunc(all, func(i moving.Import) bool { return i.Name == v.Field("import") })
-	if err != nil || at < 0 {
-		return cmp.Or(err, frame.Invalid("This import is taken back already."))
+	if err != nil {
+		return err
 	}
+	at := slices.IndexFunc(all, func(i moving.Import) bool { return i.Name == v.Field("import") })
+	if at < 0 {
+		return frame.Invalid("This import is taken back already.")
+	}
+
 	if err := v.NeedRole(frame.BoxOffice); err != nil {
 		return err
 	}
 	if i := all[at]; !v.IsSure() {
 		return askToTakeBack(v, i)
 	}
+
 	d, err := v.Mover.BeginTakingBack(v.R.Context(), v.Me.Key, v.Lang, all[at], v.Change)
 	if err != nil {
 		return err

@@ -117,5 +117,8 @@ func readLogo(v *frame.Visit, a *remittance.Account) error {
 
 func accountVersion(v *frame.Visit) (string, error) {
 	account, err := readAccount(v)
-	return frame.Digest(account), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(account), nil
 }

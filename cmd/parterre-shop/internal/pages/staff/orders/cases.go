@@ -57,8 +57,13 @@ func (c *moneyCase) readSeats(v *frame.Visit) error {
 	if err != nil {
 		return err
 	}
+
 	ended, err := v.Tickets.EndedOf(v.R.Context(), o, nil)
+	if err != nil {
+		return err
+	}
 	slices.SortStableFunc(ended, func(a, b ticket.Ended) int { return b.At.Compare(a.At) })
+
 	var seats []string
 	for i := range ended {
 		if t := &ended[i]; t.Why == sale.WhyCancelled {
@@ -68,11 +73,12 @@ func (c *moneyCase) readSeats(v *frame.Visit) error {
 	if len(seats) > maxSeats {
 		seats = append(seats[:maxSeats], "…")
 	}
+
 	c.Seats = strings.Join(seats, ", ")
 	if o.HasDates() && c.Seats != "" { // the case knows only the first date, and each seat names its own
 		c.Title = ""
 	}
-	return err
+	return nil
 }
 
 func showMoney(v *frame.Visit) error {

@@ -12,11 +12,13 @@ type inCash struct {
 }
 
 func readInCash(v *frame.Visit, purchase, currency string, amount int64) (c inCash, err error) {
-	c.Cash, err = v.Sale.InCash(v.R.Context(), purchase, currency, amount)
+	if c.Cash, err = v.Sale.InCash(v.R.Context(), purchase, currency, amount); err != nil {
+		return c, err
+	}
 	if c.Cash != amount {
 		c.Rounded = v.Money(max(c.Cash, -c.Cash), currency)
 	}
-	return c, err
+	return c, nil
 }
 
 // readInvoicePayment sets the amount of a payment that staff have typed, and returns the sum that changes hands. All
@@ -24,19 +26,27 @@ func readInCash(v *frame.Visit, purchase, currency string, amount int64) (c inCa
 func readInvoicePayment(v *frame.Visit, m *sale.Payment, outstanding int64) (handed int64, err error) {
 	m.Amount, err = readPaid(v, m.Currency)
 	if err != nil {
-		return m.Amount, err
+		return 0, err
 	}
 	if m.Means != sale.Cash {
 		return m.Amount, nil
 	}
+
 	all, err := frame.HandedBy(v, m.Means, m.Purchase, m.Currency, outstanding)
-	if m.Amount == outstanding || m.Amount == all || err != nil {
-		m.Amount = outstanding
-		return all, err
+	if err != nil {
+		return 0, err
 	}
-	if handed, err = v.Sale.InCash(v.R.Context(), m.Purchase, m.Currency, m.Amount); err == nil && handed != m.Amount {
-		err = frame.InvalidAt("amount", "Cash is rounded to the smallest coin. Take %s, and type that amount.",
+	if m.Amount == outstanding || m.Amount == all {
+		m.Amount = outstanding
+		return all, nil
+	}
+
+	if handed, err = v.Sale.InCash(v.R.Context(), m.Purchase, m.Currency, m.Amount); err != nil {
+		return 0, err
+	}
+	if handed != m.Amount {
+		return 0, frame.InvalidAt("amount", "Cash is rounded to the smallest coin. Take %s, and type that amount.",
 			v.Money(handed, m.Currency))
 	}
-	return handed, err
+	return handed, nil
 }

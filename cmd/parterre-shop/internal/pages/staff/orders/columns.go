@@ -274,7 +274,10 @@ func columnsVersion(v *frame.Visit) (string, error) {
 		return "", err
 	}
 	d, err := v.Bank.Draft(v.R.Context(), v.Field("draft"))
-	return frame.Digest(saved, d), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(saved, d), nil
 }
 
 func forgetColumns(v *frame.Visit) error {

@@ -103,15 +103,19 @@ func (p *customerPage) readMailbox(v *frame.Visit) (err error) {
 func (p *customerPage) findPurchases(v *frame.Visit) (ids []string, err error) {
 	switch {
 	case p.Version > 0:
-		ids, err = v.Customers.Purchases(v.R.Context(), p.Record, maxOrders)
+		if ids, err = v.Customers.Purchases(v.R.Context(), p.Record, maxOrders); err != nil {
+			return nil, err
+		}
 		p.IsCut = len(ids) == maxOrders
 	case p.Mail != "":
-		ids, err = ordersearch.Search(v.R.Context(), v.Sale, p.Mail, v.Catalog.Events...)
+		if ids, err = ordersearch.Search(v.R.Context(), v.Sale, p.Mail, v.Catalog.Events...); err != nil {
+			return nil, err
+		}
 		p.IsCut = len(ids) == ordersearch.MaxFound
 	case p.Purchase != "":
 		ids = []string{p.Purchase}
 	}
-	return ids, err
+	return ids, nil
 }
 
 func (p *customerPage) readOrders(v *frame.Visit) error {

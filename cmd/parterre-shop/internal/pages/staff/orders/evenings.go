@@ -102,13 +102,18 @@ func addScanTimes(v *frame.Visit, o *ticket.Order, evenings []*evening) error {
 			used = append(used, row.Ticket.Ticket)
 		}
 	}
+
 	times, err := v.Sale.ScanTimes(v.R.Context(), o.Purchase, used)
+	if err != nil {
+		return err
+	}
+
 	for _, row := range rowsOf(evenings) {
 		if at, has := times[row.Name]; has {
 			row.CameIn = new(row.Of.InZone(at.UnixMilli()))
 		}
 	}
-	return err
+	return nil
 }
 
 // addNewSeats names the seats for which tickets were exchanged, as far as the user may see their events.

@@ -59,15 +59,20 @@ func mailTrouble(v *frame.Visit, address string) (string, error) {
 	if address == "" {
 		return "", nil
 	}
+
 	refusal, err := v.Letters.Post.Refusal(v.R.Context(), address)
-	if refusal != nil {
-		return explainRefusal(v, refusal), err
+	if err != nil {
+		return "", err
 	}
+	if refusal != nil {
+		return explainRefusal(v, refusal), nil
+	}
+
 	if why := v.Letters.Post.Server.Trouble(); why != nil {
 		return v.T("No emails go out at the moment (%s). They wait until the mail server takes emails again. "+
-			"Some may then need another half hour. If this lasts, tell the shop’s operator.", why), err
+			"Some may then need another half hour. If this lasts, tell the shop’s operator.", why), nil
 	}
-	return "", err
+	return "", nil
 }
 
 func explainRefusal(v *frame.Visit, r *mailer.Refusal) string {

@@ -1,7 +1,6 @@
 package orders
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -63,29 +62,40 @@ func makeInvoice(v *frame.Visit, o *ticket.Order) error {
 
 func showRecipient(v *frame.Visit, o *ticket.Order) error {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
-	if err != nil || len(all) == 0 {
-		return cmp.Or[error](err, frame.Refuse(http.StatusNotFound, "There is no such invoice."))
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return frame.Refuse(http.StatusNotFound, "There is no such invoice.")
 	}
 	return v.Show("readdress", "Correct the invoice’s address", all.Last().To)
 }
 
 var recipientVersion = frame.VersionWith(readOrder, func(v *frame.Visit, o *ticket.Order) (string, error) {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
-	if len(all) == 0 {
+	if err != nil {
 		return "", err
 	}
-	return frame.Digest(all.Last().To), err
+	if len(all) == 0 {
+		return "", nil
+	}
+	return frame.Digest(all.Last().To), nil
 })
 
 func readdress(v *frame.Visit, o *ticket.Order) error {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
-	if err != nil || len(all) == 0 {
-		return cmp.Or(err, frame.InvoiceError(sale.ErrNoInvoice))
+	if err != nil {
+		return err
 	}
+	if len(all) == 0 {
+		return frame.InvoiceError(sale.ErrNoInvoice)
+	}
+
 	to, err := frame.PostalAddress(v, &all.Last().To)
 	if err != nil {
 		return err
 	}
+
 	action := &orderhistory.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
 	if err := v.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
 		return frame.InvoiceError(err)

@@ -112,5 +112,8 @@ func withChosen(v *frame.Visit, events []*catalog.Event, key string) ([]*catalog
 		return events, nil
 	}
 	e, err := v.Catalog.EventOrDeleted(v.R.Context(), key)
-	return append(events, e), err
+	if err != nil {
+		return nil, err
+	}
+	return append(events, e), nil
 }

@@ -21,11 +21,14 @@ func describePlan(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanV
 	if err != nil {
 		return nil, err
 	}
+
 	switch pl.Request.Kind {
 	case sale.ToExchange:
 		view.AddSum(v.T("Pays for the new ones"), "", pl.Worth, pl.Currency)
-		var payees string
-		payees, err = frame.NamePayees(v, o, pl.Payees(), sale.RefundSplit.Total)
+		payees, err := frame.NamePayees(v, o, pl.Payees(), sale.RefundSplit.Total)
+		if err != nil {
+			return nil, err
+		}
 		if payees != "" {
 			view.Say(v.T("A surplus goes back to the person who paid: %s.", payees))
 		}
@@ -36,9 +39,11 @@ func describePlan(v *frame.Visit, o *ticket.Order, pl *sale.Plan) (*ticket.PlanV
 		view.AddSum(v.T("To take"), name, pl.ToPay, pl.Currency)
 		return view, describeMoney(v, o, view, pl, payer)
 	default:
-		err = describeMoney(v, o, view, pl, payer)
+		if err := describeMoney(v, o, view, pl, payer); err != nil {
+			return nil, err
+		}
 	}
-	return view, cmp.Or(err, describeRenewal(v, o, view, pl))
+	return view, describeRenewal(v, o, view, pl)
 }
 
 // describeMoney adds who gets what back, and in which way.
@@ -56,6 +61,7 @@ func describeMoney(v *frame.Visit, o *ticket.Order, view *ticket.PlanView, pl *s
 		view.AddSum(v.T("Back at the till"), name, payee.AtTill, pl.Currency)
 		view.AddSum(v.T("Back by bank transfer"), name, payee.ByBank+payee.TooOld, pl.Currency)
 	}
+
 	if view.Sums == nil && pl.Err() == nil {
 		view.Say(v.T("No money goes back."))
 	}
@@ -65,14 +71,18 @@ func describeMoney(v *frame.Visit, o *ticket.Order, view *ticket.PlanView, pl *s
 	if pl.IsHeld {
 		view.Say(v.T("The money does not go back by itself. It will wait on the page Open items."))
 	}
+
 	if pl.Back.AtTill == 0 || frame.UsualMeans(payer) != sale.Cash {
 		return nil
 	}
 	cash, err := readInCash(v, payer.ID, pl.Currency, -pl.ToGiveBack)
+	if err != nil {
+		return err
+	}
 	if cash.Cash != 0 && cash.Rounded != "" {
 		view.Say(v.T("In cash, rounded: %s", cash.Rounded))
 	}
-	return err
+	return nil
 }
 
 // describeRenewal adds the seats that the order's subscriptions can still renew afterwards.
@@ -138,12 +148,18 @@ func tellResult(v *frame.Visit, o *ticket.Order, r *sale.Result) (string, error)
 	} else {
 		tell("Changed: %s.", r.Done)
 	}
+
 	said = append(said, tellUnfinished(v, o, r))
 	if r.IsUnderWay {
 		return ticket.Join(" ", said...), nil
 	}
+
 	money, err := tellMoved(v, r)
+	if err != nil {
+		return "", err
+	}
 	said = append(said, cmp.Or(money, v.T("No money goes back.")))
+
 	if r.Payer.ID == o.ID && r.Back.AtTill+r.Back.ByBank > r.Payer.ToGiveBack() {
 		said = append(said, frame.TellSum(v, "Of that, %s are booked on the earlier order.",
 			r.Payer.ToEarlier()-o.ToEarlier()+r.Plan.EarlierWorth, o.Currency))
@@ -151,13 +167,14 @@ func tellResult(v *frame.Visit, o *ticket.Order, r *sale.Result) (string, error)
 	if money != "" && r.Payer.ID != o.ID {
 		said = append(said, v.T("That is booked on order %s, which paid for the tickets.", r.Payer.Number()))
 	}
+
 	for _, payee := range r.Plan.Payees()[1:] {
 		if payee.Total() > 0 && len(r.Stayed) == 0 {
 			said = append(said, v.T("Of that, %s go to the person who paid order %s.",
 				v.Money(payee.Total(), o.Currency), sale.ShortNumber(payee.Purchase)))
 		}
 	}
-	return ticket.Join(" ", said...), err
+	return ticket.Join(" ", said...), nil
 }
 
 // tellUnfinished returns what a change has not done, or not yet; "" = it is complete.
@@ -175,10 +192,15 @@ func tellUnfinished(v *frame.Visit, o *ticket.Order, r *sale.Result) string {
 
 // tellMoved returns where the money of a change has gone, and what staff have to do about it.
 func tellMoved(v *frame.Visit, r *sale.Result) (_ string, err error) {
-	currency, atTill := r.Plan.Currency, r.Back.AtTill
+	currency := r.Plan.Currency
+	atTill := r.Back.AtTill
 	if atTill > 0 && r.Payer.ToGiveBack() >= atTill {
 		atTill, err = frame.HandedBy(v, frame.UsualMeans(r.Payer), r.Payer.ID, currency, -r.Payer.ToGiveBack())
+		if err != nil {
+			return "", err
+		}
 	}
+
 	say := func(text string, amount int64) string { return frame.TellSum(v, text, amount, currency) }
 	return ticket.Join(" ",
 		say("%s are refunded to the customer’s payment method.", r.Back.ByProvider),
@@ -190,5 +212,5 @@ func tellMoved(v *frame.Visit, r *sale.Result) (_ string, err error) {
 		say("The customer has to pay %s more.", r.Plan.ToPay),
 		frame.TellTooOld(v, r.Back, currency),
 		frame.TellBlocked(v, r.Back, currency),
-	), err
+	), nil
 }

@@ -1,7 +1,6 @@
 package orders
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"regexp"
@@ -47,8 +46,11 @@ func showNewRecord(v *frame.Visit) error {
 // readRecord reads the record that the path names.
 func readRecord(v *frame.Visit) (*customerPage, error) {
 	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
-	if err != nil || c == nil {
-		return nil, cmp.Or(err, errNoRecord)
+	if err != nil {
+		return nil, err
+	}
+	if c == nil {
+		return nil, errNoRecord
 	}
 	return &customerPage{Record: c}, nil
 }
@@ -84,10 +86,13 @@ func saveRecord(v *frame.Visit) error {
 
 func recordVersion(v *frame.Visit) (string, error) {
 	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
-	if c == nil {
-		return "0", err
+	if err != nil {
+		return "", err
 	}
-	return strconv.FormatInt(c.Version, 10), err
+	if c == nil {
+		return "0", nil
+	}
+	return strconv.FormatInt(c.Version, 10), nil
 }
 
 func deleteRecord(v *frame.Visit, p *customerPage) error {

@@ -38,13 +38,14 @@ func warnAbout(v *frame.Visit, t *sale.RefundTransfer) string {
 // warnAboutOrder works like warnAbout, for the transfer that a purchase may await.
 func warnAboutOrder(v *frame.Visit, id string) (string, error) {
 	cases, err := v.Sale.CasesOf(v.R.Context(), id)
-	i := slices.IndexFunc(cases, func(c sale.Case) bool { return c.NeedsAccount() })
 	if err != nil {
 		return "", err
 	}
+	i := slices.IndexFunc(cases, func(c sale.Case) bool { return c.NeedsAccount() })
 	if i < 0 {
 		return "", nil
 	}
+
 	t, err := v.Sale.RefundTransferOf(v.R.Context(), &cases[i])
 	if err != nil {
 		return "", err

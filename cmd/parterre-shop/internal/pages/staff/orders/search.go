@@ -86,10 +86,14 @@ func findPurchases(v *frame.Visit, text, event string) (ids []string, err error)
 		if err != nil {
 			return nil, err
 		}
+
 		hits, err := ordersearch.LookUp(v.R.Context(), v.Sale, &ordersearch.Query{Text: text, Event: e, People: true})
+		if err != nil {
+			return nil, err
+		}
 		ids = ordersearch.OwnersOf(hits)
-		if err != nil || len(ids) > 0 {
-			return ids[:min(len(ids), ordersearch.MaxFound)], err
+		if len(ids) > 0 {
+			return ids[:min(len(ids), ordersearch.MaxFound)], nil
 		}
 	}
 	return ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)

@@ -64,15 +64,19 @@ func readSites(v *frame.Visit, _ *housePage) (string, error) {
 }
 
 func readLogo(v *frame.Visit, p *housePage) (string, error) {
-	switch file, err := v.FileField(shopsettings.Logo); {
-	case err != nil || file == nil && v.Field("no_logo") != "":
+	file, err := v.FileField(shopsettings.Logo)
+	if err != nil {
 		return "", err
-	case file == nil:
-		return p.Value(shopsettings.Logo), nil
-	default:
-		if file, err = shows.ReadLogo(file); err != nil {
-			return "", frame.InvalidAt(shopsettings.Logo, "The picture cannot be used: %s.", err)
-		}
-		return base64.StdEncoding.EncodeToString(file), nil
 	}
+	if file == nil {
+		if v.Field("no_logo") != "" {
+			return "", nil
+		}
+		return p.Value(shopsettings.Logo), nil
+	}
+
+	if file, err = shows.ReadLogo(file); err != nil {
+		return "", frame.InvalidAt(shopsettings.Logo, "The picture cannot be used: %s.", err)
+	}
+	return base64.StdEncoding.EncodeToString(file), nil
 }

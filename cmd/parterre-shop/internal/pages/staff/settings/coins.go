@@ -25,12 +25,16 @@ func readCoinFields(v *frame.Visit) (fields []coinField, err error) {
 		return nil, err
 	}
 	currencies, err := v.Sale.TillCurrencies(v.R.Context(), "")
+	if err != nil {
+		return nil, err
+	}
+
 	currencies = slices.AppendSeq(currencies, maps.Keys(coins))
 	slices.Sort(currencies)
 	for _, code := range slices.Compact(currencies) {
 		fields = append(fields, coinField{code, shows.CoinSizes, coins[code]})
 	}
-	return fields, err
+	return fields, nil
 }
 
 func showCoins(v *frame.Visit, fields []coinField) error {
@@ -58,5 +62,8 @@ func saveCoins(v *frame.Visit, fields []coinField) error {
 
 func coinsVersion(v *frame.Visit) (string, error) {
 	coins, err := v.Settings.ReadCoins(v.R.Context())
-	return frame.Digest(coins), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(coins), nil
 }

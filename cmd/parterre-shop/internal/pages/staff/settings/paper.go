@@ -190,5 +190,8 @@ func paperVersion(v *frame.Visit) (string, error) {
 		return "", err
 	}
 	rates, err := v.Settings.ReadRates(v.R.Context(), v.R.FormValue(frame.ChoiceField))
-	return frame.Digest(layout, rates), err
+	if err != nil {
+		return "", err
+	}
+	return frame.Digest(layout, rates), nil
 }

@@ -127,6 +127,7 @@ func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 		}
 		return text
 	}
+
 	for _, lang := range i18n.Languages {
 		for _, f := range textLimits {
 			sh.Texts.Set(lang, f.Field, read(string(f.Field)+":"+lang, f.maxLength))
@@ -139,18 +140,23 @@ func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if sh.Age, err = v.WholeField("age", "The age"); err != nil {
 		return nil, err
 	}
+	if sh.Age > maxAge {
+		return nil, frame.InvalidAt("age", "The age must be at most %s.", maxAge)
+	}
+
 	minutes, err := v.WholeField("minutes", "The length")
-	switch {
-	case sh.Age > maxAge:
-		err = frame.InvalidAt("age", "The age must be at most %s.", maxAge)
-	case minutes > int(shows.MaxEvent/time.Minute):
-		err = frame.InvalidAt("minutes", "An event can last at most 60 days.")
+	if err != nil {
+		return nil, err
+	}
+	if minutes > int(shows.MaxEvent/time.Minute) {
+		return nil, frame.InvalidAt("minutes", "An event can last at most 60 days.")
 	}
 	sh.Lasts = time.Duration(minutes) * time.Minute
-	return sh, err
+	return sh, nil
 }
 
 var (

@@ -183,12 +183,21 @@ func creditFor(v *frame.Visit, p *sale.Purchase) (*sale.Case, error) {
 	if p.Request.Instead == "" || p.ToPay() <= 0 {
 		return nil, nil
 	}
+
 	c, err := refundOf(v, p.Request.Instead)
-	if c == nil {
+	if err != nil {
 		return nil, err
 	}
-	if mayPay, err := v.Sale.MayPayFor(v.R.Context(), c, p); !mayPay {
+	if c == nil {
+		return nil, nil
+	}
+
+	mayPay, err := v.Sale.MayPayFor(v.R.Context(), c, p)
+	if err != nil {
 		return nil, err
+	}
+	if !mayPay {
+		return nil, nil
 	}
 	return c, nil
 }

@@ -260,9 +260,13 @@ func (v *visit) pick() error {
 		return err
 	}
 	places, err := readPlaces(v.Visit, o)
-	if err != nil || len(places) == 0 {
-		return cmp.Or(err, frame.InvalidAt("places", "Tap seats on the seating plan, or type them."))
+	if err != nil {
+		return err
 	}
+	if len(places) == 0 {
+		return frame.InvalidAt("places", "Tap seats on the seating plan, or type them.")
+	}
+
 	allotments := frame.ShownAllotments(v.Visit)
 	l := o.newLine(frame.Digest(o.ID, allotments), allotments)
 	old := linesIn(v.cart, l.AtCounter)

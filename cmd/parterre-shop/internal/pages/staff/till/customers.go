@@ -21,9 +21,16 @@ func readChosen(v *frame.Visit, id string) (*chosenCustomer, error) {
 	if id == "" {
 		return nil, nil
 	}
-	if c, err := v.RecordOf(sale.Person{Customer: id}); err != nil || c != nil {
-		return &chosenCustomer{Record: c}, err
+
+	c, err := v.RecordOf(sale.Person{Customer: id})
+	if err != nil {
+		return nil, err
 	}
+	if c != nil {
+		return &chosenCustomer{Record: c}, nil
+	}
+
+	// The ID may also be that of an order, whose buyer is then the customer.
 	p, err := findCart(v, id)
 	if errors.Is(err, frame.ErrNoOrder) {
 		return nil, nil
@@ -34,13 +41,16 @@ func readChosen(v *frame.Visit, id string) (*chosenCustomer, error) {
 	if p.Step == "" {
 		return nil, nil
 	}
+
 	who, err := v.Sale.BuyerOf(p)
 	if err != nil {
 		return nil, err
 	}
-	c, err := v.RecordOf(who)
+	if c, err = v.RecordOf(who); err != nil {
+		return nil, err
+	}
 	unstored := &customers.Record{Details: customers.Details{Name: who.Name, Mail: who.Mail}}
-	return &chosenCustomer{cmp.Or(c, unstored), id}, err
+	return &chosenCustomer{cmp.Or(c, unstored), id}, nil
 }
 
 // readChosen puts the chosen customer on the cart and into the dialog.
@@ -69,17 +79,24 @@ func (v *visit) recordID() (string, error) {
 	case c != nil || v.cart.Request.Instead == "":
 		return v.keptRecordID()
 	}
+
 	earlier, err := v.Sale.Buyer(v.R.Context(), v.cart.Request.Instead)
-	return earlier.Customer, err
+	if err != nil {
+		return "", err
+	}
+	return earlier.Customer, nil
 }
 
 // keptRecordID returns the record that the cart names already, unless staff have typed another person's name.
 func (v *visit) keptRecordID() (string, error) {
 	before, err := v.Sale.BuyerOf(v.cart)
-	if before.Name != "" && !customers.IsSameName(before.Name, v.Field("name")) {
-		return sale.NoRecord, err
+	if err != nil {
+		return "", err
 	}
-	return before.Customer, err
+	if before.Name != "" && !customers.IsSameName(before.Name, v.Field("name")) {
+		return sale.NoRecord, nil
+	}
+	return before.Customer, nil
 }
 
 // customerSearch is a text with the customers that it finds. Its screen answers the form, so no address has the text.
@@ -102,9 +119,13 @@ func (v *visit) refuseCustomerNumber(code string) error {
 	if !v.SeesCustomers() || strings.HasPrefix(code, "#") {
 		return nil
 	}
+
 	c, err := v.Customers.WithNumber(v.R.Context(), code)
-	if c == nil {
+	if err != nil {
 		return err
+	}
+	if c == nil {
+		return nil
 	}
 	return frame.Invalid(
 		"“%s” is both a code and a customer number. For the code, type # before it. For the customer, type the name.", code)

@@ -91,11 +91,19 @@ func (v *visit) lookUp(text string, notFound error) error {
 	if len(found.Hits) > 0 {
 		return show(v.Visit, &screen{Search: found})
 	}
+
 	ids, err := ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)
-	isVisible := func(id string) bool { p, err := findCart(v.Visit, id); return err == nil && p.Step != "" }
-	if err != nil || !slices.ContainsFunc(ids, isVisible) {
-		return cmp.Or(err, notFound)
+	if err != nil {
+		return err
 	}
+	isVisible := func(id string) bool {
+		p, err := findCart(v.Visit, id)
+		return err == nil && p.Step != ""
+	}
+	if !slices.ContainsFunc(ids, isVisible) {
+		return notFound
+	}
+
 	http.Redirect(v.W, v.R, "/staff/orders", http.StatusTemporaryRedirect) // the form keeps names out of logs
 	return nil
 }
@@ -103,9 +111,13 @@ func (v *visit) lookUp(text string, notFound error) error {
 // tender notes the cash that the customer of the last sale has handed over.
 func (v *visit) tender(text string) error {
 	last, err := readLast(v.Visit, v.Field("last"))
-	if err != nil || last == nil || last.Means != sale.Cash {
-		return cmp.Or(err, frame.Invalid("The last sale was not paid in cash."))
+	if err != nil {
+		return err
 	}
+	if last == nil || last.Means != sale.Cash {
+		return frame.Invalid("The last sale was not paid in cash.")
+	}
+
 	given, err := v.readTendered(text, last.Sum, last.Currency)
 	if err != nil {
 		return err

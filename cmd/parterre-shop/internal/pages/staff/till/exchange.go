@@ -55,7 +55,9 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 	if s.State.Get("instead") == "" {
 		return nil
 	}
+
 	b.IsJoining = b.Step != "" && b.Request.Instead == ""
+	// Partial result: an exchange comes beside the refusal of its plan, and the screen shows both.
 	x, err := planExchange(v, s.State.Get("instead"),
 		sale.ChangeRequest{Key: s.State.Get("exchanged"), BeganMillis: beganMillis})
 	if x == nil {
@@ -66,12 +68,15 @@ func (s *screen) readExchange(v *frame.Visit) (err error) {
 		b.Trouble = v.Describe(err).Text
 		return nil
 	}
+
 	split := x.RefundSplitOf(b.Surplus())
-	b.ByShop, b.ByHand = backByShop(split), backByHand(split)
+	b.ByShop = backByShop(split)
+	b.ByHand = backByHand(split)
 	x.View = x.Old.Describe(x.Plan)
 	x.View.Stays = nil // the order's page has said so, and the cart needs the room
 	x.View.Say(frame.TellTooOld(v, split, x.Currency))
 	x.View.Say(frame.TellBlocked(v, split, x.Currency))
+
 	payees := x.PayeesOf(b.Surplus())
 	if x.PayeesByShop, err = frame.NamePayees(v, x.Old, payees, backByShop); err != nil {
 		return err

@@ -1,7 +1,6 @@
 package till
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -69,11 +68,16 @@ func readOffer(v *frame.Visit, id string) (*offer, error) {
 		o.isAddOn, err = v.Catalog.IsExtra(v.R.Context(), e)
 		return o, err
 	}
+
 	seasons, err := v.Catalog.Seasons(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
 	s := season.At(seasons, id)
 	if s == nil {
-		return nil, cmp.Or(err, frame.Invalid("This subscription is not on sale."))
+		return nil, frame.Invalid("This subscription is not on sale.")
 	}
+
 	o := seasonOffer(v, s)
 	o.Event, err = v.Catalog.WithChart(v.R.Context(), o.Event)
 	return o, err
@@ -87,6 +91,10 @@ func isPast(v *frame.Visit, e *catalog.Event) bool {
 // readDays returns today's and tomorrow's dates, and the key of the date that begins next; "" = there is none.
 func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
+	if err != nil {
+		return nil, "", err
+	}
+
 	for _, e := range events {
 		isNear := e.StartsAt != nil && daysUntil(v, e) <= 1
 		if next != "" && (!isNear || len(days) >= maxDays) {
@@ -95,6 +103,7 @@ func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 		if !e.IsAnnounced() || e.IsCancelled() || isPast(v, e) {
 			continue
 		}
+
 		isExtra, err := v.Catalog.IsExtra(v.R.Context(), e)
 		if err != nil {
 			return nil, "", err
@@ -106,7 +115,7 @@ func readDays(v *frame.Visit) (days []*offer, next string, err error) {
 			next = e.Key()
 		}
 	}
-	return days[max(0, len(days)-maxDays):], next, err
+	return days[max(0, len(days)-maxDays):], next, nil
 }
 
 // findOffers returns the seasons, dates and add-ons whose names and days have all words of a text.
@@ -118,14 +127,19 @@ func findOffers(v *frame.Visit, text string) (found []*offer, err error) {
 	for _, s := range seasons {
 		found = append(found, seasonOffer(v, s))
 	}
+
 	events, err := v.Catalog.Coming(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
 	for _, e := range events {
 		if len(e.Prices) > 0 && !e.IsCancelled() {
 			found = append(found, offerOf(v, e))
 		}
 	}
+
 	found = slices.DeleteFunc(found, func(o *offer) bool { return !o.fits(v, text) })
-	return found[:min(len(found), maxFound)], err
+	return found[:min(len(found), maxFound)], nil
 }
 
 // Types returns the ticket types that staff can sell. It has one empty type if the event has none.

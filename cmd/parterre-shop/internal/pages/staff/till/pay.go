@@ -47,7 +47,8 @@ func readCustomer(v *frame.Visit, b *basket) (c *customer, err error) {
 
 // pay ends a cart in the way that the form names. The sum and the version must be those that staff saw.
 func pay(v *visit) error {
-	way, seen := v.Field("pay"), v.Field("sum")
+	way := v.Field("pay")
+	seen := v.Field("sum")
 	switch {
 	case isCheckedOut(v.cart): // the form has come twice
 		return v.end(way, "", nil)
@@ -73,13 +74,23 @@ func pay(v *visit) error {
 	case v.hasSomeTicked():
 		return frame.Invalid("Some seats are ticked. Press Pay ticked seats first, or remove the ticks.")
 	}
+
 	if _, _, err := v.buyer(); err != nil {
 		return err
 	}
-	if areHeld, err := v.Sale.CheckHolds(v.R.Context(), v.cart); err != nil || !areHeld {
-		err = cmp.Or(err, v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key))
-		return cmp.Or(err, v.soldNothing(frame.Invalid("Some seats are not held any more.")))
+
+	areHeld, err := v.Sale.CheckHolds(v.R.Context(), v.cart)
+	if err != nil {
+		_ = v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key) // the cart may have lost seats before the check failed
+		return err
 	}
+	if !areHeld {
+		if err := v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key); err != nil {
+			return err
+		}
+		return v.soldNothing(frame.Invalid("Some seats are not held any more."))
+	}
+
 	if way == "free" {
 		return v.giveAway()
 	}
@@ -135,42 +146,55 @@ func (v *visit) action() (a *orderhistory.Action, err error) {
 
 // checkOut sells the cart, or makes a link for paying.
 func (v *visit) checkOut(way string) error {
-	ctx, p := v.R.Context(), v.cart
+	ctx := v.R.Context()
+	p := v.cart
 	who, action, err := v.buyer()
 	if err != nil {
 		return err
 	}
-	paid, given := &sale.Payment{ID: v.paymentID(), Means: way, Till: frame.TillOf(v.Visit), Amount: p.ToPay()}, ""
+
+	paid := &sale.Payment{ID: v.paymentID(), Means: way, Till: frame.TillOf(v.Visit), Amount: p.ToPay()}
+	given := ""
 	switch way {
 	case "invoice":
 		return v.invoice(who, action)
 	case sale.Credit:
 		c, err := creditFor(v.Visit, p)
-		if err != nil || c == nil {
-			return cmp.Or(err, frame.ErrSumChanged)
+		if err != nil {
+			return err
 		}
-		return v.end(way, "", v.Sale.CheckoutWithCredit(ctx, p, who, c, action))
+		if c == nil {
+			return frame.ErrSumChanged
+		}
+		err = v.Sale.CheckoutWithCredit(ctx, p, who, c, action)
+		return v.end(way, "", err)
 	case "link":
 		if who.Name == "" {
 			return frame.InvalidAt("name", "The customer’s name is missing.")
 		}
 		paid = nil
 		if minutes, _ := strconv.Atoi(v.Field("minutes")); minutes > 0 { // empty = the event's default
-			err = v.Sale.KeepFor(ctx, p, time.Duration(min(minutes, 24*60))*time.Minute)
+			if err := v.Sale.KeepFor(ctx, p, time.Duration(min(minutes, 24*60))*time.Minute); err != nil {
+				return err
+			}
 		}
 	case sale.Cash:
-		var due int64
-		if due, err = frame.HandedBy(v.Visit, way, p.ID, p.Currency, p.ToPay()); err == nil && v.Field("given") != "" {
-			given, err = v.readTendered(v.Field("given"), due, p.Currency) // from a release's form
+		due, err := frame.HandedBy(v.Visit, way, p.ID, p.Currency, p.ToPay())
+		if err != nil {
+			return err
+		}
+		if v.Field("given") != "" { // from a release's form
+			if given, err = v.readTendered(v.Field("given"), due, p.Currency); err != nil {
+				return err
+			}
 		}
 	case sale.Terminal:
 	default:
-		err = frame.ErrIncomplete
+		return frame.ErrIncomplete
 	}
-	if err != nil {
-		return err
-	}
-	return v.end(way, given, v.Sale.CheckoutFor(ctx, p, who, paid, action))
+
+	err = v.Sale.CheckoutFor(ctx, p, who, paid, action)
+	return v.end(way, given, err)
 }
 
 func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {

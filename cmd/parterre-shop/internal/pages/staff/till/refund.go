@@ -1,7 +1,6 @@
 package till
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
@@ -21,12 +20,16 @@ type refund struct {
 // refundOf returns the money that staff have to give back for an order; nil = there is none.
 func refundOf(v *frame.Visit, order string) (*sale.Case, error) {
 	cases, err := v.Sale.CasesOf(v.R.Context(), order)
+	if err != nil {
+		return nil, err
+	}
+
 	for i := range cases {
 		if cases[i].Kind == sale.CaseGiveBack {
 			return &cases[i], nil
 		}
 	}
-	return nil, err
+	return nil, nil
 }
 
 // readRefund reads the refund of the order that was exchanged. If an earlier exchange paid for that order, the refund
@@ -39,37 +42,53 @@ func (l *lastSale) readRefund(v *frame.Visit, order string) error {
 	if err != nil {
 		return err
 	}
+
 	r := &l.Refund
 	if l.CreditFrom() != l.Request.Instead || old.CreditFrom() != old.Request.Instead || r.Payer != "" {
 		if r.Payer, err = frame.NamePayer(v, l.Order, old.ID); err != nil {
 			return err
 		}
 	}
+
 	l.IsWaiting = l.IsWaiting || old.Step == sale.Settle
 	for _, m := range old.Payments.Valid() {
 		if m.Amount < 0 && m.At >= l.SoldAt && (m.Means == sale.Cash || m.Means == sale.Terminal) {
 			r.Made -= m.Handed()
 		}
 	}
+
 	if old.Undecided() > 0 { // its open item asks first why the gift card was blocked
 		return nil
 	}
-	r.Due, err = refundOf(v, old.ID)
-	if r.Due != nil {
-		r.InCash, err = v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
-		r.InCash, r.Usual = -r.InCash, frame.UsualMeans(old)
-	} else if err == nil && old.ToEarlier() > 0 {
-		return l.readRefund(v, old.CreditFrom())
+	if r.Due, err = refundOf(v, old.ID); err != nil {
+		return err
 	}
-	return err
+	if r.Due == nil {
+		if old.ToEarlier() > 0 {
+			return l.readRefund(v, old.CreditFrom())
+		}
+		return nil
+	}
+
+	inCash, err := v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
+	if err != nil {
+		return err
+	}
+	r.InCash = -inCash
+	r.Usual = frame.UsualMeans(old)
+	return nil
 }
 
 // refund books the last sale's refund. The button names the means, the sum that staff saw, and its order.
 func (v *visit) refund() error {
 	last, err := readLast(v.Visit, v.Field("last"))
-	if err != nil || last == nil || last.Refund.Due == nil {
-		return cmp.Or(err, frame.ErrSumChanged)
+	if err != nil {
+		return err
 	}
+	if last == nil || last.Refund.Due == nil {
+		return frame.ErrSumChanged
+	}
+
 	c := last.Refund.Due
 	for means, sum := range map[string]int64{sale.Cash: last.Refund.InCash, sale.Terminal: c.Amount} {
 		if v.Field("refund") != fmt.Sprint(means, " ", sum, " ", c.Purchase) {
@@ -80,6 +99,7 @@ func (v *visit) refund() error {
 			return v.goOn()
 		}
 	}
+
 	if err == nil || errors.Is(err, sale.ErrCaseChanged) {
 		return frame.ErrSumChanged
 	}

@@ -1,7 +1,6 @@
 package till
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/frame"
@@ -45,12 +44,14 @@ func readRenewals(v *frame.Visit, c *chosenCustomer, cart *sale.Purchase) (butto
 // purchasesOf returns the order by which a customer was chosen, and the newest others that the user may see.
 func purchasesOf(v *frame.Visit, c *chosenCustomer) (ids []string, err error) {
 	if v.SeesCustomers() {
-		ids, err = v.Customers.Purchases(v.R.Context(), c.Record, maxOrdersRead)
+		if ids, err = v.Customers.Purchases(v.R.Context(), c.Record, maxOrdersRead); err != nil {
+			return nil, err
+		}
 	}
 	if c.Purchase != "" && !slices.Contains(ids, c.Purchase) {
 		ids = append(ids, c.Purchase)
 	}
-	return ids, err
+	return ids, nil
 }
 
 // renew carries out a renewal's button.
@@ -59,15 +60,24 @@ func (v *visit) renew() error {
 	if len(linesIn(v.cart, slot)) > 0 && isOpen(v.cart) { // the form has come twice
 		return v.goOn()
 	}
+
 	c, err := readChosen(v.Visit, v.Field("customer"))
-	if err != nil || c == nil {
-		return cmp.Or(err, frame.ErrIncomplete)
+	if err != nil {
+		return err
 	}
+	if c == nil {
+		return frame.ErrIncomplete
+	}
+
 	buttons, err := readRenewals(v.Visit, c, v.cart)
+	if err != nil {
+		return err
+	}
 	at := slices.IndexFunc(buttons, func(b renewalButton) bool { return b.Slot == slot })
 	if at < 0 {
-		return cmp.Or(err, frame.Invalid("These seats are renewed already, or are no longer kept."))
+		return frame.Invalid("These seats are renewed already, or are no longer kept.")
 	}
+
 	b := buttons[at]
 	l := seasonOffer(v.Visit, b.Next).newLine(slot, []string{b.Allotment, frame.OpenAllotment})
 	l.Choice.Season.Seats = b.Seats

@@ -125,9 +125,13 @@ func (v *visit) putBack() error {
 // take opens a reservation, or an order that waits for its link, on the screen with a state.
 func take(v *frame.Visit, id string, state url.Values) error {
 	p, err := findCart(v, id)
-	if err != nil || p.Step == "" {
-		return cmp.Or(err, frame.ErrNoOrder)
+	if err != nil {
+		return err
 	}
+	if p.Step == "" {
+		return frame.ErrNoOrder
+	}
+
 	if err := v.Sale.TakeToTill(v.R.Context(), id); err != nil {
 		return cmp.Or(reservationRefusal(err), err)
 	}
@@ -181,6 +185,7 @@ func (v *visit) splitOff() error {
 	if v.cart.Step == "" {
 		return errEnded
 	}
+
 	var ticks []sale.CartPlace
 	for _, value := range v.R.PostForm["tick"] {
 		ticks = append(ticks, readTick(value))
@@ -203,8 +208,13 @@ func (v *visit) splitOff() error {
 	case err != nil:
 		return err
 	}
-	if p, err := findCart(v.Visit, id); err != nil || sale.GivenUp.Has(p.Step) {
-		return cmp.Or(err, frame.Invalid("Some seats are not held any more."))
+
+	p, err := findCart(v.Visit, id)
+	if err != nil {
+		return err
+	}
+	if sale.GivenUp.Has(p.Step) {
+		return frame.Invalid("Some seats are not held any more.")
 	}
 	return v.openSplit(id)
 }

@@ -40,18 +40,21 @@ func (s *screen) readReservations(v *frame.Visit) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if s.Ask.For != "reserve" {
 		return nil
 	}
 	if s.Chosen != nil {
 		s.Ask.Phone = s.Chosen.Phone
 	}
+
+	// A refused deadline is still shown, and the dialog's button will say what is wrong with it.
 	until, _, err := v.Sale.DeadlineFor(v.R.Context(), s.Cart.Purchase, s.Cart.ReservedUntil)
-	s.Ask.Until = new(time.UnixMilli(until))
-	if reservationRefusal(err) != nil { // the dialog's button will say so
-		return nil
+	if err != nil && reservationRefusal(err) == nil {
+		return err
 	}
-	return err
+	s.Ask.Until = new(time.UnixMilli(until))
+	return nil
 }
 
 func (s *screen) readOpenReservation(v *frame.Visit) (err error) {
@@ -61,15 +64,18 @@ func (s *screen) readOpenReservation(v *frame.Visit) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if s.Chosen != nil {
 		return nil
 	}
 	s.Ask.Person = r.For
-	r.Record, err = v.RecordOf(r.For)
+	if r.Record, err = v.RecordOf(r.For); err != nil {
+		return err
+	}
 	if r.Record != nil {
 		s.Ask.Phone = r.Record.Phone
 	}
-	return err
+	return nil
 }
 
 // listReservations lists the reservations of the chosen customer, or else of the chosen date.

@@ -1,7 +1,6 @@
 package till
 
 import (
-	"cmp"
 	"net/url"
 	"strings"
 
@@ -41,9 +40,13 @@ func goToTill(v *frame.Visit) error {
 // going back, the form may come again with other places, which replace the cart's.
 func sellAtOnce(v *visit) error {
 	o, err := readOffer(v.Visit, v.Field("date"))
-	if err != nil || len(o.Prices) == 0 {
-		return cmp.Or(err, frame.ErrNoPrices)
+	if err != nil {
+		return err
 	}
+	if len(o.Prices) == 0 {
+		return frame.ErrNoPrices
+	}
+
 	l, err := readWanted(v.Visit, o)
 	if err != nil {
 		return err
@@ -52,6 +55,7 @@ func sellAtOnce(v *visit) error {
 	if _, _, err := v.buyer(); err != nil && way != "" {
 		return err
 	}
+
 	isSame := len(linesIn(v.cart, l.AtCounter)) > 0 && v.cart.Step != jobs.Failed
 	switch {
 	case v.cart.Step == sale.Hold:
@@ -59,16 +63,17 @@ func sellAtOnce(v *visit) error {
 	case v.cart.Step != "" && !v.cart.Request.ByStaff: // the browser has named a buyer's cart
 		return frame.ErrIncomplete
 	case !isSame && isOpen(v.cart):
-		err = v.rechoose(v.cart.Lines, l)
-	case !isSame:
-		if v.cart, err = findCart(v.Visit, frame.Digest(v.cart.ID)); err == nil {
-			return sellAtOnce(v)
+		if err := v.rechoose(v.cart.Lines, l); err != nil {
+			return err
 		}
+	case !isSame:
+		if v.cart, err = findCart(v.Visit, frame.Digest(v.cart.ID)); err != nil {
+			return err
+		}
+		return sellAtOnce(v)
 	}
-	if err != nil {
-		return err
-	}
-	v.next = (url.Values{"cart": {v.cart.ID}, "date": {l.Event}})
+
+	v.next = url.Values{"cart": {v.cart.ID}, "date": {l.Event}}
 	if way == "" || !isOpen(v.cart) || o.LivePrices { // with live prices, staff must see the total first
 		return v.goOn()
 	}

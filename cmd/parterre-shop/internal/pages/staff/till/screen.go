@@ -212,14 +212,17 @@ func readBands(v *frame.Visit, o *offer, cart *sale.Purchase) (bands []*band, er
 	if len(o.Prices) == 0 {
 		return nil, nil
 	}
+
 	number := 0
 	add := func(b *band, k key, category string) {
 		k.slot = frame.Digest(k.of.ID, k.category, k.area, k.allotments)
 		for _, k.kind = range k.of.Types() {
 			number++
 			n := k
-			n.ID, n.Number = frame.Digest(k.slot, k.kind), number
-			n.Price, n.Count = v.Amount(k.of.Price(k.kind, category), k.of.Currency), countsIn(cart, k.slot)[k.kind]
+			n.ID = frame.Digest(k.slot, k.kind)
+			n.Number = number
+			n.Price = v.Amount(k.of.Price(k.kind, category), k.of.Currency)
+			n.Count = countsIn(cart, k.slot)[k.kind]
 			if k.kind != "" && (k.Name == "" || len(k.of.Types()) > 1) {
 				n.Name = ticket.Join(" · ", k.Name, v.Type(k.kind))
 			}
@@ -227,6 +230,7 @@ func readBands(v *frame.Visit, o *offer, cart *sale.Purchase) (bands []*band, er
 			b.Keys = append(b.Keys, &n)
 		}
 	}
+
 	chart := o.NamedIn(v.Lang)
 	for _, c := range chart.SeatedCategories() {
 		bands = append(bands, &band{Name: cmp.Or(c.Name, c.Key), Color: c.Color, category: c.Key})
@@ -236,7 +240,11 @@ func readBands(v *frame.Visit, o *offer, cart *sale.Purchase) (bands []*band, er
 		bands = append(bands, &band{Name: cmp.Or(a.Name, a.Key), area: a.Key})
 		add(bands[len(bands)-1], key{of: o, area: a.Key, allotments: frame.ShownAllotments(v)}, a.Category)
 	}
+
 	extras, err := v.Catalog.Extras(v.R.Context(), o.Event)
+	if err != nil {
+		return nil, err
+	}
 	addOns := &band{Name: v.T("Add-ons"), IsAddOns: true}
 	for _, e := range extras {
 		for _, a := range e.Areas {
@@ -251,7 +259,7 @@ func readBands(v *frame.Visit, o *offer, cart *sale.Purchase) (bands []*band, er
 	if len(addOns.Keys) > 0 {
 		bands = append(bands, addOns)
 	}
-	return bands, err
+	return bands, nil
 }
 
 // linesIn returns the lines of a cart in a slot. There are several only if two tabs have pressed at once.
