@@ -31,10 +31,13 @@ type ballotPage struct {
 // namedBallot reads the ballot that a path names.
 func namedBallot(v *site.Visit) (*ballot.Ballot, error) {
 	b, err := v.Ballots.Named(v.R.Context(), v.R.PathValue("ballot"))
-	if b == nil {
-		return nil, cmp.Or(err, site.ErrNotFound)
+	if err != nil {
+		return nil, err
 	}
-	return b, err
+	if b == nil {
+		return nil, site.ErrNotFound
+	}
+	return b, nil
 }
 
 // readBallotPage reads a ballot's page. A ballot of drafts is not found. One whose dates are all cancelled has no

@@ -1,7 +1,6 @@
 package ballots
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -30,9 +29,13 @@ type entryPage struct {
 // readEntry reads the page of the entry that the request's link names.
 func readEntry(v *site.Visit) (*entryPage, error) {
 	e, err := v.Ballots.Entry(v.R.Context(), v.R.PathValue("link"))
-	if e == nil || err != nil {
-		return nil, cmp.Or(err, site.ErrNotFound)
+	if err != nil {
+		return nil, err
 	}
+	if e == nil {
+		return nil, site.ErrNotFound
+	}
+
 	p := &entryPage{Entry: e, Stage: e.State}
 	if p.ballotPage, err = readBallotPage(v, e.Ballot); err != nil {
 		return nil, err
@@ -40,6 +43,7 @@ func readEntry(v *site.Visit) (*entryPage, error) {
 	p.Wished = slices.DeleteFunc(slices.Clone(p.Choices.Dates), func(d *catalog.Event) bool {
 		return !slices.Contains(e.Dates, d.Key()) || d.IsOver()
 	})
+
 	switch hasClosed := p.Phase != ballot.Planned && !p.IsOpen(); {
 	case e.State == ballot.Asked && hasClosed:
 		p.Stage = "late"

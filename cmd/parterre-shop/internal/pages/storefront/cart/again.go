@@ -102,11 +102,15 @@ func askForSame(v *site.Visit, l, before *sale.Line, old *site.OrderPage) error 
 // wrapAgain gives a choice the amount and the greeting of an earlier line, as far as its gift card still takes them.
 func wrapAgain(v *site.Visit, old *sale.Line, e *catalog.Event, c *sale.Choice) error {
 	minAmount, maxAmount, err := site.GiftRange(v, e)
+	if err != nil {
+		return err
+	}
+
 	c.Greeting = old.Greeting
 	if old.Amount >= minAmount && old.Amount <= maxAmount {
 		c.Amount = old.Amount
 	}
-	return err
+	return nil
 }
 
 // changedSubscription returns where a buyer chooses anew if a request's stored subscription has ended, or has other
@@ -115,11 +119,14 @@ func changedSubscription(v *site.Visit, was *sale.SeasonRequest) (path string, _
 	if was == nil || was.ID == "" {
 		return "", nil
 	}
+
 	switch now, err := site.SeasonAt(v, was.Path()); {
 	case errors.Is(err, site.ErrNotFound):
 		return "/", nil
-	case err != nil || slices.Equal(sale.RequestFor(now).Events, was.Events):
+	case err != nil:
 		return "", err
+	case slices.Equal(sale.RequestFor(now).Events, was.Events):
+		return "", nil
 	}
 	return was.Path(), nil
 }

@@ -15,20 +15,24 @@ func Begin(v *site.Visit, p *sale.Purchase) (err error) {
 	x, note, err := replace(v, p)
 	if err != nil {
 		return err
-	} else if note != "" {
+	}
+	if note != "" {
 		return v.GoTo(note)
 	}
+
 	keepPage(v)
 	lines := linesOf(p)
 	cart, err := site.OpenCart(v, p)
+	if err != nil {
+		return err
+	}
 	if cart != nil {
 		telemetry.Purchase(v.R.Context(), cart.ID)
 		if err = join(v, cart, p, lines); !errors.Is(err, sale.ErrNoCart) && !errors.Is(err, sale.ErrNameTaken) {
 			return err
 		}
-	} else if err != nil {
-		return err
 	}
+
 	if len(p.Lines) > 0 {
 		p.Lines[0].ID = sale.FirstLine
 	}
@@ -39,6 +43,7 @@ func Begin(v *site.Visit, p *sale.Purchase) (err error) {
 	if !p.IsNew {
 		return beginAgain(v, p, lines)
 	}
+
 	site.KeepOpenCart(v, p)
 	if lines[0].Hold != "" && x != nil {
 		err = keepTypes(v, p.ID, x)

@@ -75,7 +75,10 @@ func newTypes(v *site.Visit, p *sale.Purchase) (edits []sale.CartEdit, err error
 // updateCart leads back to a cart whose ticket types were changed.
 func updateCart(v *site.Visit, p *sale.Purchase) error {
 	types, err := newTypes(v, p)
-	return afterEdit(v, p, len(types) > 0, err)
+	if err != nil {
+		return err
+	}
+	return afterEdit(v, p, len(types) > 0, nil)
 }
 
 func afterEdit(v *site.Visit, p *sale.Purchase, isRefused bool, err error) error {

@@ -25,23 +25,32 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 	if isTaken {
 		return nil
 	}
+
 	v.KeepTyped()
 	who, wrong := site.ReadPerson(v.R, v.Post)
 	if p.Request.Entry != "" {
 		entrant, err := v.Notify.Entrant(v.R.Context(), p)
-		if entrant.Mail == "" {
-			return cmp.Or[error](err, site.ErrNotFound)
+		if err != nil {
+			return err
 		}
-		who, wrong = entrant, ""
+		if entrant.Mail == "" {
+			return site.ErrNotFound
+		}
+		who = entrant
+		wrong = ""
 	}
-	if isNew, err := hasNewTotal(v, p); err != nil {
+
+	isNew, err := hasNewTotal(v, p)
+	if err != nil {
 		return err
-	} else if isNew {
+	}
+	if isNew {
 		wrong = cmp.Or(wrong, "new_total")
 	}
 	if wrong != "" {
 		return v.GoTo(v.Tickets.PathOf(p) + "?note=" + wrong)
 	}
+
 	if v.Sale.WasMailedToOther(p, who.Mail) {
 		return correctCart(v, p, who)
 	}
@@ -51,11 +60,13 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 		}
 		site.KeepBought(v, p)
 	}
+
 	if v.R.FormValue("letters") != "" { // before the mail goes out that asks about it
 		if err := v.Post.AskForLetters(who.Mail); err != nil {
 			return err
 		}
 	}
+
 	if v.R.FormValue("by") == sale.Bank {
 		return checkOutByBank(v, p, who)
 	}
@@ -66,15 +77,19 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 	} else if err != nil {
 		return site.BackTo(v, p, err)
 	}
+
 	site.KeepOrder(v, p)
 	now, err := site.ReadProgress(v, p) // another request may be opening the payment
-	if err == nil && now.Step == sale.Pay {
-		return v.GoTo(now.PaymentURL)
+	if err != nil {
+		return site.BackTo(v, p, err)
 	}
-	if err == nil && now.Step == sale.Open {
+	switch now.Step {
+	case sale.Pay:
+		return v.GoTo(now.PaymentURL)
+	case sale.Open:
 		return v.GoTo(v.Tickets.PathOf(p) + "?" + site.BeforePayment)
 	}
-	return site.BackTo(v, p, err)
+	return site.BackTo(v, p, nil)
 }
 
 // hasNewTotal reports whether a cart is no longer what its buyer has read: the form chooses other ticket types, which
@@ -121,9 +136,13 @@ func correctCart(v *site.Visit, p *sale.Purchase, who sale.Person) error {
 // checkOutByBank sells a cart on an invoice.
 func checkOutByBank(v *site.Visit, p *sale.Purchase, who sale.Person) error {
 	to, err := site.InvoiceAddress(v, p)
-	if to == nil {
+	if err != nil {
 		return err
 	}
+	if to == nil { // the answer has been sent, and says what is wrong
+		return nil
+	}
+
 	if err := v.Sale.BackToCart(v.R.Context(), p.ID); err != nil { // a payment page may be open
 		return err
 	}

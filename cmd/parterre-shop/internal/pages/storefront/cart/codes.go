@@ -19,11 +19,15 @@ type cartCodes struct {
 }
 
 func readCartCodes(v *site.Visit, p *sale.Purchase) (c cartCodes, err error) {
-	c.MinPayment, c.IsOffline = v.Sale.MinPayment(p.Currency), !v.Sale.IsOnline() && p.Step == sale.Cart
+	c.MinPayment = v.Sale.MinPayment(p.Currency)
+	c.IsOffline = !v.Sale.IsOnline() && p.Step == sale.Cart
+
 	if c.Coded, err = v.Sale.FindCode(v.R.Context(), p.Code); err != nil {
 		return c, err
 	}
-	c.Card, err = v.Sale.FindCode(v.R.Context(), p.GiftCard)
+	if c.Card, err = v.Sale.FindCode(v.R.Context(), p.GiftCard); err != nil {
+		return c, err
+	}
 	if c.Card != nil {
 		c.BuysCard, err = v.Sale.BuysGiftCard(p)
 	}
@@ -95,21 +99,29 @@ func (p *cartPage) LeftToPay() int64 { return p.Purchase.Amount - p.Credit - p.G
 
 // useCode gives a cart the code or gift card that the buyer has typed, or removes one of them.
 func useCode(v *site.Visit, p *sale.Purchase) error {
-	kind, id := v.R.FormValue("remove"), ""
+	kind := v.R.FormValue("remove")
+	id := ""
 	if kind != codes.Plain && kind != codes.GiftCard {
 		c, wrong, err := readCartCode(v, p)
-		if err != nil || wrong == "" && c == nil {
+		if err != nil {
 			return site.BackTo(v, p, err)
 		}
 		if wrong != "" {
 			return v.GoTo(v.Tickets.PathOf(p) + "?note=" + wrong)
 		}
-		kind, id = c.Kind, c.ID
+		if c == nil {
+			return site.BackTo(v, p, nil)
+		}
+		kind = c.Kind
+		id = c.ID
 	}
+
 	if kind == codes.GiftCard {
 		site.KeepCode(v, kind, id)
-		return site.BackTo(v, p, v.Sale.UseGiftCard(p.ID, id))
+		err := v.Sale.UseGiftCard(p.ID, id)
+		return site.BackTo(v, p, err)
 	}
+
 	err := v.Sale.UseCode(v.R.Context(), p, id)
 	if errors.Is(err, sale.ErrCodeNeeded) {
 		return v.GoTo(v.Tickets.PathOf(p) + "?note=code_needed")
@@ -126,10 +138,15 @@ func readCartCode(v *site.Visit, p *sale.Purchase) (c *codes.Code, wrong string,
 		return nil, "", nil
 	}
 	if p.CodeUses > 0 {
-		if c, err := v.Sale.LookUpCode(v.R.Context(), text); err != nil || c != nil && c.ID == p.Code {
+		c, err := v.Sale.LookUpCode(v.R.Context(), text)
+		if err != nil {
 			return nil, "", err
 		}
+		if c != nil && c.ID == p.Code {
+			return nil, "", nil
+		}
 	}
+
 	c, wrong, err = site.ReadCode(v, text, nil, p)
 	if err != nil {
 		return c, wrong, err
@@ -137,6 +154,7 @@ func readCartCode(v *site.Visit, p *sale.Purchase) (c *codes.Code, wrong string,
 	if wrong != "" {
 		return c, wrong, nil
 	}
+
 	wrong = "code_elsewhere"
 	for _, l := range p.Chosen() {
 		event, err := v.Catalog.Event(v.R.Context(), l.Event)

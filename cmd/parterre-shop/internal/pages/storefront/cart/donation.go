@@ -53,9 +53,13 @@ func donationOf(v *site.Visit, p *sale.Purchase) (*donation, error) {
 // donate answers the buttons of a donation. Without an amount, the button that adds it takes the suggestion.
 func donate(v *site.Visit, p *sale.Purchase) error {
 	d, err := donationOf(v, p)
-	if err != nil || d == nil {
+	if err != nil {
 		return site.BackTo(v, p, err)
 	}
+	if d == nil {
+		return site.BackTo(v, p, nil)
+	}
+
 	text := cmp.Or(typed.Trim(v.R.FormValue(site.DonationField)), v.Amount(d.Suggested, p.Currency))
 	if v.R.FormValue("remove") != "" {
 		text = "0"

@@ -1,7 +1,6 @@
 package cart
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -20,13 +19,17 @@ func exchangeIn(v *site.Visit, p *sale.Purchase) (*site.Exchange, error) {
 	if isLost || p.Request.Instead == "" {
 		return nil, nil
 	}
+
 	old, err := v.Sale.Find(ctx, p.Request.Instead)
 	if err != nil {
 		return nil, err
 	}
 	x, _, err := site.ReadExchange(v, v.Tickets.PathOf(old)+","+p.Request.Exchanged, p.Created)
-	if x == nil {
+	if err != nil {
 		return nil, err
+	}
+	if x == nil {
+		return nil, nil
 	}
 	x.Surplus = x.RefundSplitOf(p.Surplus())
 	return x, nil
@@ -47,10 +50,14 @@ func replace(v *site.Visit, p *sale.Purchase) (x *site.Exchange, note string, er
 	if instead == "" {
 		return nil, "", nil
 	}
+
 	x, old, err := site.ReadExchange(v, instead, 0)
+	if err != nil {
+		return nil, "", err
+	}
 	switch {
 	case old == nil || old.SoldAt == 0:
-		return nil, "", cmp.Or(err, site.ErrNotFound)
+		return nil, "", site.ErrNotFound
 	case x == nil:
 		return nil, old.Path + site.NotExchanged, nil
 	case errors.Is(x.Err(), sale.ErrTooLate):
@@ -58,6 +65,7 @@ func replace(v *site.Visit, p *sale.Purchase) (x *site.Exchange, note string, er
 	case x.Err() != nil:
 		return nil, site.RefusalOf(old.Order, x.Plan), nil
 	}
+
 	p.MakeExchange(x.Old.Purchase, x.Plan)
 	site.KeepExchanged(v, x.Old.Path)
 	return x, "", nil

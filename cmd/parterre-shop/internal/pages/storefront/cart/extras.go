@@ -31,14 +31,15 @@ func extrasFor(v *site.Visit, p *sale.Purchase) (all []*catalog.Event, _ error) 
 func checkOffer(v *site.Visit, p *sale.Purchase, e *sale.Extra) error {
 	for _, l := range p.Chosen() {
 		offers, err := extrasAt(v, l.Event)
+		if err != nil {
+			return err
+		}
 		if at := slices.IndexFunc(offers, func(offer *catalog.Event) bool { return offer.Key() == e.Event }); at >= 0 {
 			e.With = ""
 			if offers[at].StartsAt != nil {
 				e.With = l.Event
 			}
 			return nil
-		} else if err != nil {
-			return err
 		}
 	}
 	return site.ErrNotFound
@@ -51,7 +52,10 @@ func extrasAt(v *site.Visit, key string) ([]*catalog.Event, error) {
 		return nil, err
 	}
 	offers, err := v.Catalog.Extras(v.R.Context(), e)
-	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !site.IsAdmitted(v, offer) }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !site.IsAdmitted(v, offer) }), nil
 }
 
 // NameOf returns the display name of an extra.

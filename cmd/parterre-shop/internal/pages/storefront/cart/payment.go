@@ -18,10 +18,13 @@ const maxWebhookBytes = 1 << 20
 // are not trusted.
 func takeWebhook(v *site.Visit) error {
 	hint, err := v.Sale.Providers().ReadWebhook(v.R.Header, form.Bytes(v.R), time.Now())
-	telemetry.Purchase(v.R.Context(), hint.Purchase)
 	if err != nil {
 		http.Error(v.W, "the signature is wrong", http.StatusBadRequest)
-	} else if err := v.Sale.TakeHint(v.R.Context(), hint); err != nil { // the provider sends it again
+		return nil
+	}
+
+	telemetry.Purchase(v.R.Context(), hint.Purchase)
+	if err := v.Sale.TakeHint(v.R.Context(), hint); err != nil { // the provider sends it again
 		http.Error(v.W, "try again", http.StatusServiceUnavailable)
 	}
 	return nil

@@ -1,7 +1,6 @@
 package events
 
 import (
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"maps"
@@ -29,6 +28,7 @@ func (a *area) start(v *site.Visit, event *catalog.Event) error {
 	if cannotPay(v, event, event.Types(r.IsMember), &r) {
 		return v.GoTo(event.Path())
 	}
+
 	var p *sale.Purchase
 	for _, needed := range []site.Rights{{}, {IsMember: r.IsMember}, {Code: r.Code}, r} {
 		if p, err = site.NewPurchase(v, needed.Purpose(), event.Key()); err == nil {
@@ -39,9 +39,13 @@ func (a *area) start(v *site.Visit, event *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	p.Hold, p.Request.Pass, p.Request.IsMember = v.R.FormValue("hold"), v.R.FormValue("pass"), r.IsMember
+
+	p.Hold = v.R.FormValue("hold")
+	p.Request.Pass = v.R.FormValue("pass")
+	p.Request.IsMember = r.IsMember
 	if r.Code != nil { // its last use may have gone since the page was shown: the step Hold finds that out
-		p.Code, r.Opens = r.Code.ID, true
+		p.Code = r.Code.ID
+		r.Opens = true
 	}
 	if p.Request.HasCodeRights {
 		p.Request.MaxPlacesPerHold = r.OwnLimit()
@@ -52,6 +56,7 @@ func (a *area) start(v *site.Visit, event *catalog.Event) error {
 	if r.GiftCard != nil {
 		p.GiftCard = r.GiftCard.ID
 	}
+
 	if p.Hold == "" {
 		choose(v.R, event.Types(r.IsMember, r.Opened()...), &p.Request.HoldRequest)
 		r.Opens = p.Request.HasCodeRights
@@ -60,11 +65,15 @@ func (a *area) start(v *site.Visit, event *catalog.Event) error {
 			return err
 		}
 		p.Request.Allotments = reach.Allotments
+
 		gift, err := readGift(v, event)
+		if err != nil {
+			return err
+		}
 		if gift.isWrong() {
 			return a.showEvent(v, event)
 		}
-		if err = cmp.Or(err, wrap(v, gift, &p.Request.Choice)); err != nil {
+		if err := wrap(v, gift, &p.Request.Choice); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,6 @@
 package events
 
 import (
-	"cmp"
 	"net/url"
 	"slices"
 
@@ -15,9 +14,13 @@ func sendEmbeddedMap(v *site.Visit, event *catalog.Event) error {
 	page := &eventPage{Event: event, Types: event.Types(false)}
 	page.isAtBoxOffice = site.IsAtBoxOffice(v.Server, event, page.Types)
 	percent, err := v.Catalog.Share(v.R.Context(), event)
-	if err != nil || page.Closed() != "" || percent < shows.Everybody { // a silent launch needs the shop's cookie
-		return cmp.Or(err, site.ErrNotFound) // the script leads to the shop's page
+	if err != nil {
+		return err
 	}
+	if page.Closed() != "" || percent < shows.Everybody { // a silent launch needs the shop's cookie
+		return site.ErrNotFound // the script leads to the shop's page
+	}
+
 	next, err := purchasesOf(v, v.R.PostFormValue("names"), site.BeginPurpose)
 	if err != nil {
 		return err

@@ -267,9 +267,13 @@ func nameSeatsInCart(v *site.Visit, page *eventPage, next string) error {
 		return nil
 	}
 	cart, err := site.OpenCart(v, &sale.Purchase{ID: next})
-	if cart == nil {
+	if err != nil {
 		return err
 	}
+	if cart == nil {
+		return nil
+	}
+
 	for _, l := range cart.Chosen() {
 		for _, at := range l.Places {
 			if at.Area == "" && slices.Contains(l.Events(), page.Key()) {
@@ -277,14 +281,18 @@ func nameSeatsInCart(v *site.Visit, page *eventPage, next string) error {
 			}
 		}
 	}
+
 	shown, err := site.PageOf(v, cart)
 	if err != nil {
 		return err
 	}
 	fee, err := site.SharedFee(v, shown, nil, page.Event)
+	if err != nil {
+		return err
+	}
 	page.OpenCart = shown.Path
 	page.isFeeShared = fee >= page.OrderFee() && page.Instead == "" // an exchange is a cart of its own
-	return err
+	return nil
 }
 
 // MinBuyers returns how many buyers the other events on an event's page have in common with it.

@@ -40,6 +40,7 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 	if e.Kind != shows.GiftCard {
 		return nil, nil
 	}
+
 	g := &giftForm{
 		Amount: typed.Trim(v.R.PostFormValue("amount")), Quantity: cmp.Or(v.R.PostFormValue("quantity"), "1"),
 		Greeting: typed.Trim(strings.ReplaceAll(v.R.PostFormValue("greeting"), "\r\n", "\n")), Wrong: map[string]string{},
@@ -49,14 +50,18 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 	} else if missing := v.Tickets.Fonts.Missing(g.Greeting); len(missing) > 0 {
 		g.Wrong["greeting"] = v.T("gift_greeting_letters", string(missing))
 	}
+
 	var err error
-	g.MinAmount, g.MaxAmount, err = site.GiftRange(v, e)
+	if g.MinAmount, g.MaxAmount, err = site.GiftRange(v, e); err != nil {
+		return nil, err
+	}
 	if g.MinAmount == 0 {
 		if g.Amount != "" { // the page was shown before the card was changed
 			g.Wrong["amount"] = v.T("gift_amount_fixed")
 		}
-		return g, err
+		return g, nil
 	}
+
 	usual := e.Price("", e.Areas[0].Category)
 	if !v.R.PostForm.Has("amount") {
 		g.Amount = v.Amount(usual, e.Currency)

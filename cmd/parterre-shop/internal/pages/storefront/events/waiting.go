@@ -23,11 +23,14 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 	if page.Left == nil || !notices.HasList(page.Event) {
 		return nil, nil
 	}
-	ctx, has := v.R.Context(), page.TraitsIn("")
+
+	ctx := v.R.Context()
+	has := page.TraitsIn("")
 	list := &waitingList{IsSoldOut: page.Left.IsEmpty(), MaxPlaces: site.MaxWished(page.Event)}
 	if has.Has(catalog.Ordinary | catalog.Restricted) {
 		list.Options = notices.OptionsOf(has | catalog.Apart)
 	}
+
 	if !list.IsSoldOut && page.Left.Held+page.Left.Sold > 0 && page.MayAllBeSpecial(page.Left.Free) {
 		free, err := v.Catalog.FreeTraits(ctx, page.Event, reach...)
 		if err != nil {
@@ -38,14 +41,16 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 	if !list.IsSoldOut {
 		return list, nil
 	}
+
 	kept, err := v.Catalog.Allotment(ctx, page.Event, catalog.Waiting)
-	list.HasBegun = kept != nil
 	if err != nil {
 		return list, err
 	}
+	list.HasBegun = kept != nil
 	if kept == nil || kept.Free == 0 {
 		return list, nil
 	}
+
 	isAwaited, err := v.Notify.IsAwaited(ctx, page.Key())
 	if err != nil {
 		return list, err

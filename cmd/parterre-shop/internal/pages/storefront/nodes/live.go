@@ -50,10 +50,12 @@ type liveMap struct {
 func (m *liveMap) Read(into []byte) (count int, err error) {
 	for err == nil && count < len(into) && (count == 0 || len(m.pending)+m.from.Buffered() > 0) {
 		if len(m.pending) == 0 {
+			// Partial result: as with any reader, the bytes before an error are passed on.
 			m.pending, err = m.next()
 		}
 		n := copy(into[count:], m.pending)
-		m.pending, count = m.pending[n:], count+n
+		m.pending = m.pending[n:]
+		count += n
 	}
 	return count, err
 }
@@ -86,6 +88,7 @@ func (m *liveMap) readPrices() ([]byte, error) {
 	if message[field] == nil {
 		return line, nil
 	}
+
 	var types []client.TicketType
 	if err := json.Unmarshal(message[field], &types); err != nil {
 		return nil, err
@@ -94,6 +97,10 @@ func (m *liveMap) readPrices() ([]byte, error) {
 	if message[field], err = json.Marshal(types); err != nil {
 		return nil, err
 	}
+
 	data, err := json.Marshal(message)
-	return fmt.Appendf(nil, "data: %s\n", data), err
+	if err != nil {
+		return nil, err
+	}
+	return fmt.Appendf(nil, "data: %s\n", data), nil
 }

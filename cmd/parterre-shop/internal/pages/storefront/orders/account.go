@@ -30,9 +30,13 @@ func showAccount(v *site.Visit, p *sale.Purchase) error {
 // sendAccount answers with the page, and with what is wrong by field. It leads to the order if no transfer is due.
 func sendAccount(v *site.Visit, p *sale.Purchase, key string, status int, wrong map[string]string) error {
 	awaits, err := v.Sale.AwaitsTransfer(v.R.Context(), p)
-	if err != nil || !awaits {
+	if err != nil {
 		return site.BackTo(v, p, err)
 	}
+	if !awaits {
+		return site.BackTo(v, p, nil)
+	}
+
 	o := &ticket.Order{Purchase: p, Words: v.Words}
 	page := &accountPage{Path: v.Tickets.PathOf(p), MoneyBack: o.MoneyBack()}
 	if v.Sale.IsAccountKey(p, key) {
@@ -42,6 +46,7 @@ func sendAccount(v *site.Visit, p *sale.Purchase, key string, status int, wrong 
 	if page.Named, err = v.Sale.RefundAccountOf(v.R.Context(), p.ID); err != nil {
 		return err
 	}
+
 	shown := &site.View{Title: v.T("account_title"), Data: page, Wrong: wrong, Typed: v.R.PostForm}
 	return pages.Send(v, status, "account", shown)
 }

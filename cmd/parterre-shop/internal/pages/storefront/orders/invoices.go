@@ -1,7 +1,6 @@
 package orders
 
 import (
-	"cmp"
 	"errors"
 	"strconv"
 
@@ -62,13 +61,22 @@ func showInvoice(v *site.Visit, i *linkedInvoice) error {
 
 // askForInvoice writes an invoice for an order that is paid.
 func askForInvoice(v *site.Visit, p *sale.Purchase) error {
-	if isLeftToStaff, err := v.Sale.ReplacesImported(v.R.Context(), p); isLeftToStaff || err != nil {
-		return cmp.Or(err, site.ErrNotFound)
-	}
-	to, err := site.InvoiceAddress(v, p)
-	if to == nil {
+	isLeftToStaff, err := v.Sale.ReplacesImported(v.R.Context(), p)
+	if err != nil {
 		return err
 	}
+	if isLeftToStaff {
+		return site.ErrNotFound
+	}
+
+	to, err := site.InvoiceAddress(v, p)
+	if err != nil {
+		return err
+	}
+	if to == nil { // the answer has been sent, and says what is wrong
+		return nil
+	}
+
 	err = v.Sale.AskForInvoice(v.R.Context(), p, to)
 	if errors.Is(err, sale.ErrNoInvoice) || errors.Is(err, sale.ErrNoAccount) {
 		return site.ErrNotFound

@@ -170,20 +170,26 @@ func inMonth(v *site.Visit, shows []*catalog.Production, month string) (found []
 // more returns the seasons and the goods that match a search.
 func more(v *site.Visit, offers *offers, goods []*catalog.Event, query string) (all []card, err error) {
 	onSale, err := v.Catalog.OnSale(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+
 	for _, s := range season.Find(onSale) {
-		first, name := s.Events[0], v.Type(s.Types[0])
+		first := s.Events[0]
+		name := v.Type(s.Types[0])
 		isFound := func(e *catalog.Event) bool { return matches(v, e, query) }
 		if i18n.HasWords(name, query) || slices.ContainsFunc(s.Events, isFound) {
 			about := first.TitleIn(v.Lang) + " … " + v.T("season_events", len(s.Events))
 			all = append(all, card{first, name, withInstead(v, s.Path()), about, offers.ofSeason(s)})
 		}
 	}
+
 	for _, e := range goods {
 		if matches(v, e, query) {
 			all = append(all, card{e, e.TitleIn(v.Lang), e.Path(), e.In(v.Lang).Line.Text, offers.of(e)})
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // matches reports whether a search finds an event: by its titles, its first lines, its cast or its place.

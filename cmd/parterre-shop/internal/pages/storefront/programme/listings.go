@@ -84,7 +84,8 @@ type sitemapPage struct {
 }
 
 func sendSitemap(v *site.Visit, programme *catalog.Programme) error {
-	all, isListed := sitemap{Pages: []sitemapPage{{v.Tickets.URL + "/"}}}, map[string]bool{}
+	all := sitemap{Pages: []sitemapPage{{v.Tickets.URL + "/"}}}
+	isListed := map[string]bool{}
 	for _, e := range slices.Concat(programme.Events, programme.Goods) {
 		paths := []string{e.Path()}
 		if programme.Show(e.ShowScope()) != nil {
@@ -92,12 +93,17 @@ func sendSitemap(v *site.Visit, programme *catalog.Programme) error {
 		}
 		for _, path := range paths {
 			if !isListed[path] {
-				all.Pages, isListed[path] = append(all.Pages, sitemapPage{v.Tickets.URL + path}), true
+				all.Pages = append(all.Pages, sitemapPage{v.Tickets.URL + path})
+				isListed[path] = true
 			}
 		}
 	}
+
 	text, err := xml.Marshal(&all)
-	return v.SendFile("application/xml", append([]byte(xml.Header), text...), err)
+	if err != nil {
+		return err
+	}
+	return v.SendFile("application/xml", append([]byte(xml.Header), text...), nil)
 }
 
 // sendRobots points search engines to the sitemap, and keeps them from private pages.

@@ -149,9 +149,13 @@ func pendingBallot(v *site.Visit, dates ...*catalog.Event) (found *ballot.Ballot
 		if e.IsCancelled() || e.IsOver() {
 			continue
 		}
+
 		b, err := site.BallotOf(v, e)
-		if b == nil || b.Phase == ballot.Drawn || found != nil && found.Name != b.Name {
+		if err != nil {
 			return nil, err
+		}
+		if b == nil || b.Phase == ballot.Drawn || found != nil && found.Name != b.Name {
+			return nil, nil
 		}
 		found = b
 	}

@@ -32,13 +32,19 @@ func SharedFee(v *Visit, page *OrderPage, x *Exchange, at ...*catalog.Event) (fe
 	if x != nil && x.WaivesFee && page.Request.Exchanged != "" {
 		return math.MaxInt64, nil
 	}
+
 	for _, l := range page.Chosen() {
 		if l.Price() > l.Discount {
 			fee = max(fee, page.EventOf(l.Event).OrderFee())
 		}
 	}
-	if may, err := v.Sale.MayWaiveFees(v.R.Context()); !may {
+
+	may, err := v.Sale.MayWaiveFees(v.R.Context())
+	if err != nil {
 		return 0, err
+	}
+	if !may {
+		return 0, nil
 	}
 	return fee, nil
 }

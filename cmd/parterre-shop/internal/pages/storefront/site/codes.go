@@ -81,11 +81,14 @@ func Covers(v *Visit, c *codes.Code, e *catalog.Event) bool {
 }
 
 // MapTypes returns the ticket types that the seat map may show, and the code's own limit of places. A code that is used
-// up still counts, since an exchange may use it.
+// up still counts, since an exchange may use it. Beside an error, it returns the types that need no code.
 func MapTypes(v *Visit, event *catalog.Event) (types []string, limit int, err error) {
 	c, err := KeptCode(v, codes.Plain)
-	if c == nil || !Covers(v, c, event) {
+	if err != nil {
 		return event.Types(IsMember(v)), 0, err
 	}
-	return event.Types(IsMember(v), c.Types...), int(c.PerOrder), err
+	if c == nil || !Covers(v, c, event) {
+		return event.Types(IsMember(v)), 0, nil
+	}
+	return event.Types(IsMember(v), c.Types...), int(c.PerOrder), nil
 }

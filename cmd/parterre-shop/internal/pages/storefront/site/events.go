@@ -101,9 +101,15 @@ func GiftRange(v *Visit, e *catalog.Event) (minAmount, maxAmount int64, _ error)
 		strings.ContainsFunc(e.Title()+e.Areas[0].Name, unicode.IsDigit) {
 		return 0, 0, nil
 	}
-	if may, err := v.Catalog.MaySetPrices(v.R.Context()); !may {
+
+	may, err := v.Catalog.MaySetPrices(v.R.Context())
+	if err != nil {
 		return 0, 0, err
 	}
+	if !may {
+		return 0, 0, nil
+	}
+
 	usual := e.Price("", e.Areas[0].Category)
 	return max(1, usual/minGiftDivisor), usual * maxGiftFactor, nil
 }

@@ -24,9 +24,13 @@ type Exchange struct {
 // is no such order. beganMillis is 0 for an exchange that has no cart yet.
 func ReadExchange(v *Visit, instead string, beganMillis int64) (x *Exchange, old *OrderPage, err error) {
 	old, err = OrderAt(v, instead)
-	if old == nil {
+	if err != nil {
 		return nil, nil, err
 	}
+	if old == nil {
+		return nil, nil, nil
+	}
+
 	_, key, _ := strings.Cut(instead, ",")
 	request := sale.ChangeRequest{Kind: sale.ToExchange, Key: key, BeganMillis: beganMillis}
 	plan, err := v.Sale.Plan(v.R.Context(), old.Purchase, request)
@@ -36,6 +40,7 @@ func ReadExchange(v *Visit, instead string, beganMillis int64) (x *Exchange, old
 	if errors.Is(plan.Err(), sale.ErrNoExchange) || errors.Is(plan.Err(), sale.ErrTicketsChanged) {
 		return nil, old, nil
 	}
+
 	shown := old.Planned(plan.Tickets)
 	if seats := slices.DeleteFunc(slices.Clone(shown), func(t ticket.Ticket) bool { return old.IsAddOn(&t) }); len(seats) > 0 {
 		shown = seats

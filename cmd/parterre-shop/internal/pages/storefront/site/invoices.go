@@ -21,33 +21,39 @@ type billing struct {
 
 // readBilling adds a purchase's invoices to its page, or the offer of an invoice.
 func readBilling(v *Visit, page *OrderPage) (err error) {
-	b, p := &page.Bills, page.Purchase
+	b := &page.Bills
+	p := page.Purchase
 	if b.Invoices, err = v.Tickets.Invoices(v.R.Context(), page.Order); err != nil {
 		return err
 	}
 	if len(b.Invoices) > 0 && p.Outstanding > 0 {
 		b.Unpaid = b.Invoices[len(b.Invoices)-1].Reminder(p)
 	}
+
 	isLeftToStaff, err := v.Sale.ReplacesImported(v.R.Context(), p)
 	if err != nil {
 		return err
 	}
 	mayAsk := p.CanGetInvoice() && !isLeftToStaff
 	if sale.AwaitingBuyer.Has(p.Step) && p.CodeUses > 0 {
-		mayAsk, err = v.Sale.MayPayByBank(v.R.Context(), p)
-	}
-	if err != nil {
-		return err
+		if mayAsk, err = v.Sale.MayPayByBank(v.R.Context(), p); err != nil {
+			return err
+		}
 	}
 	if !mayAsk {
 		return nil
 	}
+
 	account, err := v.Sale.Account(v.R.Context())
+	if err != nil {
+		return err
+	}
 	if account != nil {
-		b.Country, b.Typed = account.Country, v.Typed()
+		b.Country = account.Country
+		b.Typed = v.Typed()
 		b.Wrong = wrongPart(v)
 	}
-	return err
+	return nil
 }
 
 // wrongPart returns the message about the part of an address that InvoiceAddress has refused, by the part's name.

@@ -131,8 +131,11 @@ func purchaseAt(v *Visit, path string) (*sale.Purchase, error) {
 // OrderAt reads the order whose page has a path; nil = there is none.
 func OrderAt(v *Visit, path string) (*OrderPage, error) {
 	p, err := purchaseAt(v, path)
-	if p == nil {
+	if err != nil {
 		return nil, err
+	}
+	if p == nil {
+		return nil, nil
 	}
 	return PageOf(v, p)
 }

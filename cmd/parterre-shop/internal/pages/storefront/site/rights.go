@@ -34,36 +34,50 @@ func (r *Rights) OwnLimit() int {
 	return int(r.Code.PerOrder)
 }
 
-// RightsAt returns the visitor's rights at an event. An exchange has the code of its old tickets.
+// RightsAt returns the visitor's rights at an event. An exchange has the code of its old tickets. Beside an error, it
+// returns the rights that it has read so far.
 func RightsAt(v *Visit, event *catalog.Event) (r Rights, err error) {
 	r.IsMember = IsMember(v)
+
 	if r.GiftCard, err = KeptCode(v, codes.GiftCard); err != nil {
 		return r, err
 	}
 	if c := r.GiftCard; c != nil && (!c.IsValid() || c.IsUsedUp() || !Covers(v, c, event)) {
 		r.GiftCard = nil
 	}
-	if r.Code, err = exchangedCode(v); r.Code == nil && err == nil {
-		r.Code, err = KeptCode(v, codes.Plain)
+
+	if r.Code, err = exchangedCode(v); err != nil {
+		return r, err
+	}
+	if r.Code != nil {
+		r.Opens = true
+	} else {
+		if r.Code, err = KeptCode(v, codes.Plain); err != nil {
+			return r, err
+		}
 		if r.Code != nil && !r.Code.IsValid() {
 			r.Code = nil
 		}
 		r.Opens = r.Code != nil && !r.Code.IsUsedUp()
-	} else {
-		r.Opens = r.Code != nil
 	}
+
 	if r.Code != nil && !Covers(v, r.Code, event) {
-		r.Code, r.Opens = nil, false
+		r.Code = nil
+		r.Opens = false
 	}
-	return r, err
+	return r, nil
 }
 
 // exchangedCode returns the code of the purchase that a request exchanges, or nil.
 func exchangedCode(v *Visit) (*codes.Code, error) {
 	p, err := purchaseAt(v, v.R.FormValue("instead"))
-	if p == nil || p.CodeUses == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if p == nil || p.CodeUses == 0 {
+		return nil, nil
+	}
+
 	KeepCode(v, codes.Plain, p.Code) // for the seat map's requests
 	return v.Sale.FindCode(v.R.Context(), p.Code)
 }

@@ -1,7 +1,6 @@
 package site
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
@@ -11,10 +10,13 @@ import (
 // SeasonAt returns the season on sale whose page has a path.
 func SeasonAt(v *Visit, path string) (*season.Season, error) {
 	events, err := v.Catalog.OnSale(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
 	if found := season.At(season.Find(events), path); found != nil {
 		return found, nil
 	}
-	return nil, cmp.Or(err, ErrNotFound)
+	return nil, ErrNotFound
 }
 
 // NewSeason returns the purchase of a season that a form begins.
@@ -24,11 +26,15 @@ func NewSeason(v *Visit, of *season.Season) (*sale.Purchase, error) {
 		return nil, err
 	}
 	p.Request.Season = sale.RequestFor(of)
+
 	rights, err := RightsAt(v, of.Events[0])
+	if err != nil {
+		return nil, err
+	}
 	if rights.GiftCard != nil {
 		p.GiftCard = rights.GiftCard.ID
 	}
-	return p, err
+	return p, nil
 }
 
 // TypeIn returns the given ticket type if the season has it, and else the season's first type.
