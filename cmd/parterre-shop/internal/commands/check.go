@@ -74,6 +74,10 @@ func ignoreAddresses(f *pflag.FlagSet) {
 // printAll checks the shop of each file in a directory, and returns how many checks failed.
 func (c *checkup) printAll(ctx context.Context, directory string) (missing int, err error) {
 	files, err := app.ShopFiles(directory)
+	if err != nil {
+		return 0, err
+	}
+
 	for _, file := range files {
 		fmt.Fprintln(c.out, file)
 		var wrong error
@@ -84,7 +88,7 @@ func (c *checkup) printAll(ctx context.Context, directory string) (missing int, 
 		}
 		missing += c.print(ctx, append(c.probes(ctx, nil), probe{"own events", c.probeConfinement}))
 	}
-	return missing, err
+	return missing, nil
 }
 
 // probe tries one thing. It returns what it found, or an error that says what to do.

@@ -71,18 +71,33 @@ func newDemo(std cli.Streams) *cobra.Command {
 
 // useStage gives the shop the settings of a stage.
 func useStage(c *app.Config, s *sandbox.Stage) (err error) {
-	c.Listen, c.URL, c.Name, c.AddressHeader = s.At(0), s.URL, "Parterre", s.AddressHeader
-	c.Log, c.Ready, c.Core, c.Endpoints = s.Log, s.Ready, s.Core, s.Endpoints
-	c.Database, c.Keys = s.Database, s.Keys
+	c.Listen = s.At(0)
+	c.URL = s.URL
+	c.Name = "Parterre"
+	c.AddressHeader = s.AddressHeader
+	c.Log = s.Log
+	c.Ready = s.Ready
+
+	c.Core = s.Core
+	c.Endpoints = s.Endpoints
+	c.Database = s.Database
+	c.Keys = s.Keys
 	c.Provider = &stripe.Client{
 		URL: "http://" + s.At(sandbox.PaymentPort), WebhookSecret: s.Bank.WebhookSecret, HTTP: http.DefaultClient,
 	}
-	c.MailServer, c.From = s.MailServer, "Parterre <tickets@shop.example>"
+	c.MailServer = s.MailServer
+	c.From = "Parterre <tickets@shop.example>"
+
 	c.Fonts = new(pdf.Fonts).AndSystem()
-	c.Zone, c.Returns, c.NoticeDelay = time.Local, 24*time.Hour, 5*time.Second
-	c.Files, err = app.DivideFiles(1, 0, c.Log)
+	c.Zone = time.Local
+	c.Returns = 24 * time.Hour
+	c.NoticeDelay = 5 * time.Second
+
+	if c.Files, err = app.DivideFiles(1, 0, c.Log); err != nil {
+		return err
+	}
 	c.Files.Clients /= 3 // for each of the stage's three ports
-	return err
+	return nil
 }
 
 // serveStage serves the shop of a stage in this process.

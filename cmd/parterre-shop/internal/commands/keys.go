@@ -60,17 +60,23 @@ func (r *rotation) reseal(ctx context.Context, keys *store.Keys) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	if uses, err := db.UsesNewestKey(ctx); err != nil {
+
+	uses, err := db.UsesNewestKey(ctx)
+	if err != nil {
 		return err
-	} else if !uses {
+	}
+	if !uses {
 		return fmt.Errorf("no shop of this version has started with key %d: copy %s to all shops, and restart them first",
 			keys.Count(), r.file)
 	}
+
+	// Partial result: the values that were resealed before an error stay so, and the operator learns how many.
 	count, err := personaldata.Reseal(ctx, db)
 	fmt.Fprintf(r.out, "values resealed with key %d: %d\n", keys.Count(), count)
 	if err != nil {
 		return err
 	}
+
 	late, err := personaldata.Reseal(ctx, db)
 	if err != nil {
 		return err

@@ -73,7 +73,10 @@ func (b *tab) ReadWebhook(header http.Header, _ []byte, _ time.Time) (pay.Hint, 
 		return pay.Hint{}, pay.ErrWebhook
 	}
 	p, err := b.change(func(p *pay.Payment) { p.State, p.Captured = pay.Paid, p.Amount })
-	return pay.Hint{Reference: p.ID}, err
+	if err != nil {
+		return pay.Hint{}, err
+	}
+	return pay.Hint{Reference: p.ID}, nil
 }
 
 func (b *tab) PurchaseOf(ctx context.Context, reference string) (string, error) {
@@ -152,6 +155,7 @@ func TestSettingsChooseAmongRegisteredProviders(t *testing.T) {
 		{"", []string{tabKey}, "STRIPE_SECRET_KEY and STRIPE_WEBHOOK_SECRET must be set"},
 		{"--payment-provider tap", nil, `--payment-provider: "tap" is not Stripe or Tab`},
 	} {
+		// Partial result: the command check also probes settings that are wrong.
 		s, err := prepareWith(t, c.flags, c.variables...)
 		var got []string
 		for _, p := range (&checkup{Settings: s}).probes(t.Context(), err) {
@@ -166,6 +170,7 @@ func TestSettingsChooseAmongRegisteredProviders(t *testing.T) {
 			t.Errorf("%q with %v: %q, want %q", c.flags, c.variables, got, c.want)
 		}
 	}
+
 	help := newServe(cli.Streams{Err: io.Discard}).Long
 	if !strings.Contains(help, "TAB_KEY") || !app.IsPaymentSecret("TAB_KEY") {
 		t.Errorf("the help or a shop's file lacks the variable: %s", help)

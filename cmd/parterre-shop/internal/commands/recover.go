@@ -98,6 +98,7 @@ func (c *recovering) recover(ctx context.Context) error {
 		return err
 	}
 	c.Zone = shop.Tickets.Zone
+
 	if err := shop.Sale.CheckKeys(ctx); err != nil {
 		return fmt.Errorf("%w: give this command the variables of serve", err)
 	}
@@ -105,6 +106,7 @@ func (c *recovering) recover(ctx context.Context) error {
 		fmt.Fprintln(c.out, "No payment provider is asked. If Stripe was connected after the backup, first set\n"+
 			stripe.KeyVariable+" and "+stripe.WebhookVariable+".")
 	}
+
 	r, err := recovery.Plan(ctx, shop.Sale)
 	if err != nil {
 		return fmt.Errorf("comparing the database with the cluster: %w", err)
@@ -117,6 +119,7 @@ func (c *recovering) recover(ctx context.Context) error {
 			return fmt.Errorf("--give-up-events: %w", err)
 		}
 	}
+
 	c.printPlan(r)
 	if err := c.refusal(ctx, r); err != nil {
 		return err
@@ -125,15 +128,19 @@ func (c *recovering) recover(ctx context.Context) error {
 		fmt.Fprintln(c.out, nothingToRecover)
 		return cmp.Or(c.endSignIns(ctx, db), c.checkCarts(ctx, r))
 	}
-	if err := c.obstacle(ctx, r); !c.isConfirmed {
+
+	err = c.obstacle(ctx, r)
+	if !c.isConfirmed {
 		fmt.Fprintln(c.out, "Nothing was changed. To carry this out, stop all shops, and add --yes.")
 		if err != nil {
 			fmt.Fprintf(c.out, "Also, %v.\n", err)
 		}
 		return c.endSignIns(ctx, db)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
+
 	if err := c.endSignIns(ctx, db); err != nil {
 		return err
 	}
@@ -143,9 +150,15 @@ func (c *recovering) recover(ctx context.Context) error {
 	if r.IsClusterOlder {
 		fmt.Fprintf(c.out, "Tickets issued again: %d. Tickets that customers have lost: %d.\n", r.Issued, r.NotIssued)
 	}
+
+	// The recovery is complete, and the operator must learn that even if the open items cannot be counted.
+	var items int64
 	open, err := shop.Sale.CountCases(ctx)
+	if err == nil {
+		items = open[sale.CaseRestored] + open[sale.CaseUnknown] + open[sale.CaseUnreserved]
+	}
 	fmt.Fprintf(c.out, "Done. Back the database up, and start the shops. Items for staff under Finance, Open items: %d.\n",
-		open[sale.CaseRestored]+open[sale.CaseUnknown]+open[sale.CaseUnreserved])
+		items)
 	return err
 }
 

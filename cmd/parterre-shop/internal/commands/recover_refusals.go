@@ -21,16 +21,20 @@ func (c *recovering) refusal(ctx context.Context, r *recovery.Recovery) error {
 			"Check --database and --keys, and restore the database's backup.\n" +
 			"If there is no better backup, add --without-backup")
 	}
+
 	if c.hasNewAccount {
 		return nil
 	}
 	payment, err := r.UnknownPayment(ctx)
+	if err != nil {
+		return err
+	}
 	if payment != "" {
 		return fmt.Errorf("the payment provider's account lacks the shop's latest payments, such as %s. "+
 			"Nothing was changed.\nGive this command the keys of the account that took them.\n"+
 			"If the shop has moved to another account since, add --new-payment-account", payment)
 	}
-	return err
+	return nil
 }
 
 func lossRefusal(losses []recovery.Loss) error {

@@ -377,8 +377,9 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 	both.Wait()
 	h.rests(t)
 	deleted, err := h.DB.Texts(ctx, `select event from events where state = 'deleted' order by event`)
-	if got := strings.Join(deleted, " "); err != nil || got != "ours:plain plain tour:parking" {
-		t.Fatalf("deleted: %s, %v", got, err)
+	e2e.Succeeds(t, err)
+	if got := strings.Join(deleted, " "); got != "ours:plain plain tour:parking" {
+		t.Fatalf("deleted: %s", got)
 	}
 	h.Becomes(t, 4850, `select refunded from purchases where event = 'raced'`)
 

@@ -163,7 +163,7 @@ func TestAShopSellsWithoutStripeAndMail(t *testing.T) {
 	b.Get(s.Shop + "/e/" + shoptest.Event).Says("Tickets at the box office").Lacks("token=").Lacks(`name="quantity"`)
 
 	s.Admin.Sets("/staff/organisation", e2e.Playhouse...)
-	if account, err := s.Parts(t).Sale.Account(t.Context()); account != nil || err != nil {
+	if account, err := s.Parts(t).Sale.Account(t.Context()); err != nil || account != nil {
 		t.Errorf("an address without an IBAN is the account %v: %v", account, err)
 	}
 	s.Admin.Holds("1")

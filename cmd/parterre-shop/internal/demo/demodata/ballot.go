@@ -62,13 +62,24 @@ func (d *Ballots) step(ctx context.Context, s *ballot.Ballots) error {
 	case b.IsClosed():
 		d.jump(ctx, b.Draws.Add(2*time.Minute)) // so that it is overdue
 	}
+
 	overdue, err := s.Overdue(ctx) // staff may have made ballots, too
-	for i := 0; i < len(overdue) && err == nil; i++ {
-		if b, err = s.Of(ctx, overdue[i]); err == nil && b != nil && b.IsClosed() {
-			err = errors.Join(s.Paste(ctx, b, d.Beacon.Sign(b.Round)), s.Look(ctx, b.Name))
+	if err != nil {
+		return err
+	}
+	for _, event := range overdue {
+		b, err := s.Of(ctx, event)
+		if err != nil {
+			return err
+		}
+		if b == nil || !b.IsClosed() {
+			continue
+		}
+		if err := errors.Join(s.Paste(ctx, b, d.Beacon.Sign(b.Round)), s.Look(ctx, b.Name)); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // jump pauses, and then moves the clock forward.
@@ -107,16 +118,25 @@ func (d *Ballots) open(ctx context.Context, s *ballot.Ballots) error {
 
 func (d *Ballots) enterCrowd(ctx context.Context, s *ballot.Ballots) error {
 	b, err := s.Of(ctx, d.event)
-	for i := 1; i <= crowd && err == nil; i++ {
-		wish := ballot.Wish{Dates: b.Dates, Quantity: 2, Category: "1", Name: fmt.Sprintf("Guest %c", 'A'+i)}
-		err = s.Enter(ctx, b, &ballot.Request{Wish: wish, Address: fmt.Sprint("guest", i, "@mailfarm.example")})
-	}
 	if err != nil {
 		return err
 	}
-	ids, err := s.Post.Store.Texts(ctx, `select entry from entries where ballot = $1 and language = ''`, b.Name)
-	for i := 0; i < len(ids) && err == nil; i++ {
-		err = s.Confirm(ctx, &ballot.Entry{ID: ids[i], Ballot: b})
+	for i := 1; i <= crowd; i++ {
+		wish := ballot.Wish{Dates: b.Dates, Quantity: 2, Category: "1", Name: fmt.Sprintf("Guest %c", 'A'+i)}
+		request := &ballot.Request{Wish: wish, Address: fmt.Sprint("guest", i, "@mailfarm.example")}
+		if err := s.Enter(ctx, b, request); err != nil {
+			return err
+		}
 	}
-	return err
+
+	ids, err := s.Post.Store.Texts(ctx, `select entry from entries where ballot = $1 and language = ''`, b.Name)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if err := s.Confirm(ctx, &ballot.Entry{ID: id, Ballot: b}); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -218,13 +218,17 @@ func (sh *show) describe(db *store.Store, scope string) (err error) {
 // readTexts reads the file of a show, in which a line such as "== de title" begins each text.
 func readTexts(name string) (shows.Texts, error) {
 	file, err := files.ReadFile("shows/" + name + ".txt")
+	if err != nil {
+		return nil, err
+	}
+
 	texts := shows.Texts{}
 	for _, part := range strings.Split("\n"+string(file), "\n== ")[1:] {
 		head, text, _ := strings.Cut(part, "\n")
 		lang, field, _ := strings.Cut(head, " ")
 		texts.Set(lang, shows.Field(field), strings.TrimSpace(text))
 	}
-	return texts, err
+	return texts, nil
 }
 
 // WriteTexts writes contact, terms and the house's other texts into a directory, as --texts takes it.

@@ -47,6 +47,7 @@ func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader, textOnly bool) e
 		_, err := io.Copy(io.Discard, body)
 		return err
 	}
+
 	switch h.Get("Content-Transfer-Encoding") {
 	case "base64":
 		body = base64.NewDecoder(base64.StdEncoding, body)
@@ -54,6 +55,10 @@ func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader, textOnly bool) e
 		body = quotedprintable.NewReader(body)
 	}
 	content, err := io.ReadAll(body)
+	if err != nil {
+		return err
+	}
+
 	shown, file, _ := mime.ParseMediaType(h.Get("Content-Disposition")) // texts have none
 	switch id := strings.Trim(h.Get("Content-ID"), "<>"); {
 	case shown == "attachment":
@@ -65,7 +70,7 @@ func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader, textOnly bool) e
 	default:
 		m.Text += strings.ReplaceAll(string(content), "\r\n", "\n")
 	}
-	return err
+	return nil
 }
 
 func (m *Mail) readParts(parts *multipart.Reader, textOnly bool) error {

@@ -80,8 +80,11 @@ func (p *player) play(next func(*trace.Record) error) error {
 	waiting, leave := context.WithCancel(p.ctx)
 	defer leave()
 	p.waiting = waiting
+
 	unfinished := map[uint64]*shopper{}
+	// Partial result: the shoppers who began before an error still get their time to finish.
 	end, err := p.dispatch(next, unfinished)
+
 	left := max(0, end-time.Since(p.began))
 	defer time.AfterFunc(left+max(minLastWait, time.Duration(float64(lastWait)/p.Speed)), leave).Stop()
 	p.acting.Wait()

@@ -12,6 +12,8 @@ func TestAShortRehearsalNamesTheTrialBuyerAndAsksForMinutes(t *testing.T) {
 	trial.sell("/o/1")
 	r.AddTrial(trial)
 	r.outcomes[inCart] = 4
+
+	// Partial result: a failing verdict still has its text.
 	text, err := r.Verdict(client.Counts{Sold: 1, Held: 9, Free: 90}, nil, false)
 	for _, want := range []string{"1 purchase, including the trial buyer's", "4 people still had a cart at the end"} {
 		if !strings.Contains(text, want) {
@@ -59,6 +61,8 @@ func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 			r.sell("/o/1")
 			r.outcomes[sold] = int(c.places.Sold) / Party
 		}
+
+		// Partial result: a failing verdict still has its text.
 		text, err := r.Verdict(c.places, c.problems, !c.noGates)
 		for _, want := range c.says {
 			if !strings.Contains(text, want) {

@@ -66,7 +66,10 @@ func (m *Meter) ShopPeakBytes() (int64, error) {
 		return 0, err
 	}
 	status, err := shop.NewStatus()
-	return int64(status.VmHWM), err
+	if err != nil {
+		return 0, err
+	}
+	return int64(status.VmHWM), nil
 }
 
 // Read takes a reading.
@@ -118,12 +121,16 @@ const tick = 10 * time.Millisecond
 // familyTime returns the processor time of a process and its children, also of children that have ended.
 func familyTime(pid int) (used time.Duration, err error) {
 	all, err := procfs.AllProcs()
+	if err != nil {
+		return 0, err
+	}
+
 	for _, p := range all {
 		if s, err := p.Stat(); err == nil && (s.PID == pid || s.PPID == pid) { // others may end meanwhile
 			used += time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
 		}
 	}
-	return used, err
+	return used, nil
 }
 
 // InspectPostgres returns the first process of the server at a URL, or 0 if that server does not run on this machine.

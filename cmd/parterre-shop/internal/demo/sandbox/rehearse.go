@@ -158,7 +158,9 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 			return err
 		}
 	}
+
 	fmt.Fprintf(r.Std.Out, "The evening begins. Open %s to watch it.\n", r.URL)
+	// Partial result: a run that was interrupted still prints what it has measured.
 	result, err := r.playTrace(ctx)
 	if result == nil {
 		return err
@@ -166,6 +168,7 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 	if r.trial != nil {
 		result.AddTrial(r.trial)
 	}
+
 	var problems []string
 	if err == nil { // the run was not interrupted
 		problems, err = r.finish(ctx, result)
@@ -174,6 +177,7 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, step := range result.Broken(r.Limits) {
 		problems = append(problems, step+" takes longer than its budget")
 	}
@@ -182,6 +186,8 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// Partial result: a failing verdict still says what was sold.
 	verdict, err := result.Verdict(places, problems, r.hasGates())
 	fmt.Fprint(r.Std.Out, "\n", verdict)
 	return err

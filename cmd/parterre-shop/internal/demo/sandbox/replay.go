@@ -141,15 +141,17 @@ func (r *Replay) options() *replay.Options {
 
 // Play plays the trace, and prints the result.
 func (r *Replay) Play(ctx context.Context) error {
+	// Partial result: a run that was interrupted still prints what it has measured.
 	result, err := r.playTrace(ctx)
 	if result == nil {
 		return err
 	}
 	r.print(result)
-	if err == nil { // the run was not interrupted
-		err = r.compare(ctx)
+	if err != nil { // the run was interrupted
+		return err
 	}
-	if err != nil {
+
+	if err := r.compare(ctx); err != nil {
 		return err
 	}
 	if broken := result.Broken(r.Limits); len(broken) > 0 {

@@ -154,9 +154,13 @@ func (b *Buyer) IsRefused(to string, form url.Values, status int, why string) {
 		b.T.Fatal(err)
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	text, err := io.ReadAll(answer.Body)
+	if err != nil {
+		b.T.Fatal(err)
+	}
 	if answer.StatusCode != status || !strings.Contains(string(text), why) {
-		b.T.Errorf("%s %s %v", answer.Status, text, err)
+		b.T.Errorf("%s %s", answer.Status, text)
 	}
 }
 

@@ -28,10 +28,14 @@ func SealedValues(t *testing.T, db *store.Store, key byte) map[string]string {
 			var row string
 			var sealed []byte
 			Succeeds(t, scan(&row, &sealed))
+
 			text, err := db.Unseal(sealed, c.As, row)
+			if err != nil {
+				t.Fatalf("%s.%s of %s: %v", c.Table, c.Column, row, err)
+			}
 			all[c.Table+"."+c.Column+" "+row] = text
-			if err != nil || sealed[0]+1 != key {
-				t.Errorf("%s.%s of %s has key %d: %v", c.Table, c.Column, row, sealed[0]+1, err)
+			if sealed[0]+1 != key {
+				t.Errorf("%s.%s of %s has key %d", c.Table, c.Column, row, sealed[0]+1)
 			}
 		}
 	}

@@ -450,8 +450,13 @@ func (s *Street) LooksAt(t *testing.T, event string, x, y float64) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	d, err := chart.Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	const near = 5
-	if d, err := chart.Parse(text); err != nil || math.Hypot(d.FocalPoint.X-x, d.FocalPoint.Y-y) > near {
-		t.Errorf("people do not look at %g,%g: %s %v", x, y, text, err)
+	if math.Hypot(d.FocalPoint.X-x, d.FocalPoint.Y-y) > near {
+		t.Errorf("people do not look at %g,%g: %s", x, y, text)
 	}
 }

@@ -116,16 +116,23 @@ func (b *PlainBrowser) Scan(t *testing.T, gate string, offline bool, tickets []s
 		Offline   bool   `json:"offline"`
 		Confirmed bool   `json:"confirmed"`
 	}
+
 	areDecided := len(tickets) == 0 || poll.ComesTrue(func() bool {
 		scans := make([]scan, len(tickets))
 		for i, name := range tickets {
 			scans[i] = scan{gate + "-" + name, name, gate, offline, true}
 		}
+
 		var answers []struct{ Good, Open bool }
-		if err := b.Exchange(scans, &answers); err != nil || len(answers) != len(tickets) {
+		if err := b.Exchange(scans, &answers); err != nil {
 			t.Log(gate, err)
 			return false
 		}
+		if len(answers) != len(tickets) {
+			t.Logf("%s: %d answers to %d scans", gate, len(answers), len(tickets))
+			return false
+		}
+
 		var open []string
 		for i, a := range answers {
 			if a.Open {

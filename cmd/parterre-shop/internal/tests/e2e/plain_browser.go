@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"mime/multipart"
@@ -99,7 +98,7 @@ func (b *PlainBrowser) RefusesAt(button, field, why string) {
 func (b *PlainBrowser) encode(form *html.Node, values url.Values) (io.Reader, string) {
 	b.T.Helper()
 	var body bytes.Buffer
-	parts, failed := multipart.NewWriter(&body), error(nil)
+	parts := multipart.NewWriter(&body)
 	for _, field := range Within(form, IsField) {
 		name, _ := Attribute(field, "name")
 		files, _ := Attribute(field, "value")
@@ -108,22 +107,21 @@ func (b *PlainBrowser) encode(form *html.Node, values url.Values) (io.Reader, st
 		}
 		for file := range strings.SplitSeq(files, ", ") {
 			content, err := os.ReadFile(filepath.Join(InRepository("cmd/parterre-shop/internal/demo/demodata/art"), file))
+			Succeeds(b.T, err)
 			part, _ := parts.CreateFormFile(name, file) // a buffer takes everything
 			_, _ = part.Write(content)
-			failed = errors.Join(failed, err)
 		}
 	}
 	if body.Len() == 0 {
 		return strings.NewReader(values.Encode()), "application/x-www-form-urlencoded"
 	}
+
 	for name, all := range values {
 		for _, value := range all {
-			failed = errors.Join(failed, parts.WriteField(name, value))
+			Succeeds(b.T, parts.WriteField(name, value))
 		}
 	}
-	if err := errors.Join(failed, parts.Close()); err != nil {
-		b.T.Fatal(err)
-	}
+	Succeeds(b.T, parts.Close())
 	return &body, parts.FormDataContentType()
 }
 

@@ -221,12 +221,17 @@ func (b *browser) ask(path string, form url.Values) (string, error) {
 		return "", err
 	}
 	request.Header.Set("Content-Type", formMedia)
+
 	answer, err := b.http.Do(request)
 	if err != nil {
 		return "", err
 	}
 	defer answer.Body.Close()
+
 	page, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return "", err
+	}
 	if answer.StatusCode >= http.StatusBadRequest {
 		err = fmt.Errorf("%s: %s", path, answer.Status)
 	}

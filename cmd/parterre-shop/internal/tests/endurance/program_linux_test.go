@@ -129,6 +129,7 @@ func (s *site) usage(p *program) (u usage, _ error) {
 	if err != nil {
 		return u, err
 	}
+
 	u.slots = map[string]int{}
 	for _, m := range gauges.FindAllStringSubmatch(metrics, -1) {
 		value, _ := strconv.Atoi(m[2]) // it has only digits
@@ -141,13 +142,17 @@ func (s *site) usage(p *program) (u usage, _ error) {
 	if u.goroutines == 0 || p.name == node && len(u.slots) == 0 {
 		return u, errors.New("the metrics lack goroutines or slots")
 	}
+
 	proc, err := procfs.NewProc(p.PID())
 	if err != nil {
 		return u, err
 	}
 	files, err := proc.FileDescriptorTargets()
+	if err != nil {
+		return u, err
+	}
 	u.files = len(slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(file, p.dir) }))
-	return u, err
+	return u, nil
 }
 
 // get returns the page at a URL.

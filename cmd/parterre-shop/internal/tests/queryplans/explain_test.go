@@ -128,6 +128,7 @@ func postgresPlanner(t *testing.T, s *store.Store) planner {
 		index, column, _ := strings.Cut(pair, " ")
 		firstColumns[index] = column
 	}
+
 	var collect func(n postgresNode, table string) []scan
 	collect = func(n postgresNode, table string) (scans []scan) {
 		if n.Table != "" {
@@ -141,6 +142,7 @@ func postgresPlanner(t *testing.T, s *store.Store) planner {
 		}
 		return scans
 	}
+
 	conn, err := s.Conn(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -151,9 +153,13 @@ func postgresPlanner(t *testing.T, s *store.Store) planner {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return func(statement string) ([]scan, error) {
 		plan, err := genericPlan(t, conn, statement)
-		return collect(plan, ""), err
+		if err != nil {
+			return nil, err
+		}
+		return collect(plan, ""), nil
 	}
 }
 

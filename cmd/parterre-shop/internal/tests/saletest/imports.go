@@ -36,8 +36,11 @@ func (w *World) Imports(t *testing.T, o *sale.OldOrder) *Counter {
 	t.Helper()
 	shop := w.NewShop(t, http.DefaultTransport)
 	got, err := shop.Import(t.Context(), o)
-	if err != nil || !got.IsNew {
-		t.Fatalf("the import of %s gives %+v, %v", o.Key, got, err)
+	if err != nil {
+		t.Fatalf("the import of %s fails: %v", o.Key, err)
+	}
+	if !got.IsNew {
+		t.Fatalf("the import of %s gives %+v", o.Key, got)
 	}
 	return &Counter{World: w, Sale: shop, T: t, ID: got.ID}
 }

@@ -38,8 +38,11 @@ func NewSeason(id string) *sale.Purchase {
 // ReturnFirst returns a ticket. No crash can keep the buyer from it.
 func ReturnFirst(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 	tickets, err := s.Tickets(ctx, p)
-	if err != nil || len(tickets) == 0 {
-		return fmt.Errorf("no ticket to return: %s %s, %v", p.Step, p.Reason, err)
+	if err != nil {
+		return err
+	}
+	if len(tickets) == 0 {
+		return fmt.Errorf("no ticket to return: %s %s", p.Step, p.Reason)
 	}
 	return Refund(ctx, s, p.ID, []string{tickets[0].Name})
 }

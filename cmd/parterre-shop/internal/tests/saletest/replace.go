@@ -91,8 +91,9 @@ func (c *Counter) Renews(want ...string) {
 	c.T.Helper()
 	p := c.Now()
 	seats, err := c.RegularSeats(c.T.Context(), p, p.Lines[0])
-	if err != nil || !slices.EqualFunc(seats, want, func(s client.SeatTicket, seat string) bool { return s.Seat == seat }) {
-		c.T.Errorf("%s renews %v, want %v: %v", c.ID, seats, want, err)
+	c.Must(err)
+	if !slices.EqualFunc(seats, want, func(s client.SeatTicket, seat string) bool { return s.Seat == seat }) {
+		c.T.Errorf("%s renews %v, want %v", c.ID, seats, want)
 	}
 }
 

@@ -6,20 +6,25 @@ import (
 
 // handOver notes the money that a clerk takes or gives for a request: in cash as much as the till shows.
 func (m *Storm) handOver(id, means string, amount int64, request func(*sale.Sale) error) {
-	handed, account := amount, "assets:"+means
+	handed := amount
+	account := "assets:" + means
 	if means != sale.Bank {
 		account += ":" + stormTill
 	}
 	if means == sale.Cash {
 		var err error
-		handed, err = m.Sale.InCash(m.Ctx, id, "CHF", amount)
-		if err != nil || handed%stormCoin != 0 || max(handed-amount, amount-handed) >= stormCoin {
-			m.T.Fatalf("%s: the till asks for %d in place of %d: %v", id, handed, amount, err)
+		if handed, err = m.Sale.InCash(m.Ctx, id, "CHF", amount); err != nil {
+			m.T.Fatalf("%s: %v", id, err)
+		}
+		if handed%stormCoin != 0 || max(handed-amount, amount-handed) >= stormCoin {
+			m.T.Fatalf("%s: the till asks for %d in place of %d", id, handed, amount)
 		}
 	}
+
 	if !m.act(request) {
 		return
 	}
+
 	m.Noted.Add(id, account, handed)
 	m.Noted.Add(id, "expenses:cash_rounding", amount-handed)
 	m.Happened[means]++

@@ -107,11 +107,15 @@ func fieldsThatPagesRead(t *testing.T) (fields []string) {
 			return err
 		}
 		source, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
 		for _, found := range reading.FindAllSubmatch(source, -1) {
 			fields = append(fields, string(found[1]))
 		}
-		return err
+		return nil
 	}
+
 	e2e.Succeeds(t, filepath.WalkDir(e2e.InRepository("cmd/parterre-shop/internal/pages/storefront"), read))
 	e2e.Succeeds(t, filepath.WalkDir(e2e.InRepository("cmd/parterre-shop/internal/pages/staff"), read))
 	if !slices.Contains(fields, "hold") || !slices.Contains(fields, "cart") {

@@ -93,8 +93,10 @@ func TestABallotKeepsPlacesAndPrices(t *testing.T) {
 	h.Reach(b.Draws, ballot.Drawn)
 	dora := e2e.NewBuyer(t).Get(e2e.LinkIn(h.Mail(t, "dora@buyer.test", e2e.OfferSubject), "o"))
 	dora.Says("Dora Fan", e2e.Francs("60.00")).Lacks(`name="mail"`).Pay("tout")
-	if who, err := h.Service.Post.Tickets.Sale.Buyer(ctx, dora.CartID()); who.Name+who.Mail != "Dora Fandora@buyer.test" {
-		t.Errorf("the tickets are for %v: %v", who, err)
+	who, err := h.Service.Post.Tickets.Sale.Buyer(ctx, dora.CartID())
+	e2e.Succeeds(t, err)
+	if who.Name+who.Mail != "Dora Fandora@buyer.test" {
+		t.Errorf("the tickets are for %v", who)
 	}
 }
 

@@ -24,6 +24,7 @@ func goOn(t *testing.T, m *e2e.Month) {
 		"to_name": {"Muster AG"}, "to_postcode": {"8000"}, "to_town": {"Zürich"}, "to_country": {"CH"},
 	})
 	h.Becomes(t, 2, `select count(*) from invoices`)
+
 	const later = `select count(*) from journal where kind in ('refund', 'charge_back', 'bank')`
 	if early := e2e.NumberOf(t, m.DB, later); early != 0 {
 		t.Fatalf("%d refunds, charge-backs or transfers have come already", early)
@@ -33,20 +34,25 @@ func goOn(t *testing.T, m *e2e.Month) {
 	h.Becomes(t, 1, `select count(*) from journal where kind = 'refund'`)
 	m.Bank.Pass(5)
 	h.Becomes(t, 1, `select count(*) from journal where kind = 'charge_back'`)
+
 	reference := m.Rain.Reference
 	m.Uploads(strings.ReplaceAll(e2e.Statement("30.00", reference), time.Now().UTC().Format(time.DateOnly), m.Day))
 	h.Becomes(t, 1, `select count(*) from journal where kind = 'bank'`)
 	m.AwaitSettled()
+
 	m.Ben.Take(m.Ben.HTTP.PostForm(m.Street.Shop+m.Ben.At.Path+"/address", url.Values{"mail": {"benno@buyer.test"}}))
 	h.Becomes(t, 1, `select count(*) from purchases where edition != ''`)
 	m.AwaitSettled()
+
 	_, err := m.Core.PatchEvent(t.Context(), shoptest.Event,
 		client.Settings{Name: new("Renamed"), StartsAt: new(time.Now().AddDate(2, 0, 0))})
 	e2e.Succeeds(t, err)
 	h.Becomes(t, 1, `select count(*) from events where name = 'Renamed'`)
+
 	erased, err := personaldata.Erase(t.Context(), m.DB, "anna@buyer.test", nameindex.HasName)
-	if erased.Purchases != 1 || err != nil {
-		t.Fatalf("%+v: %v", erased, err)
+	e2e.Succeeds(t, err)
+	if erased.Purchases != 1 {
+		t.Fatalf("%+v", erased)
 	}
 }
 

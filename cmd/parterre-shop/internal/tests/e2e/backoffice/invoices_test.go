@@ -224,12 +224,13 @@ func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 
 	shop := salestub.Complete(&sale.Sale{Store: o.DB})
 	all, err := shop.FindInvoices(t.Context(), `purchase = $1 order by number`, c.Purchase)
+	e2e.Succeeds(t, err)
 	var got []string
 	for _, i := range all {
 		got = append(got, fmt.Sprint(i.To.Name, " ", i.Total()))
 	}
-	if want := "Schule Rian 5000, Schule Rian -5000, Schule Rain 5000"; err != nil || strings.Join(got, ", ") != want {
-		t.Errorf("the invoices are %q, %v", got, err)
+	if want := "Schule Rian 5000, Schule Rian -5000, Schule Rain 5000"; strings.Join(got, ", ") != want {
+		t.Errorf("the invoices are %q", got)
 	}
 	o.Open("/staff/reports/comparison")
 	o.Sees("agree to the cent")

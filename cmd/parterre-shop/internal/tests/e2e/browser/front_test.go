@@ -102,8 +102,13 @@ func (f *frontedShop) change(answer *http.Response) error {
 	if media != "text/html" && media != "text/css" && media != "text/javascript" {
 		return nil
 	}
+
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return err
+	}
+
 	text := string(body)
 	if media == "text/html" {
 		text = strings.Replace(text, "</title>", "</title>"+firstScript, 1)
@@ -111,7 +116,8 @@ func (f *frontedShop) change(answer *http.Response) error {
 	if f.removal != "" {
 		text = newerWords.ReplaceAllString(text, "${0}x")
 	}
+
 	answer.Body = io.NopCloser(strings.NewReader(text))
 	answer.Header.Del("Content-Length")
-	return err
+	return nil
 }

@@ -54,9 +54,11 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
 	o.IsRefused(s.Shop+"/staff/members", many, 422, "This list is too long")
 	o.Find("mailto:" + ascii).Sees("dora@kfz-müller.example")
-	if erased, err := personaldata.Erase(t.Context(), s.OpenBooks(t), "<"+ascii+">",
-		nameindex.HasName); erased.Purchases != 1 || err != nil {
-		t.Error(erased, err)
+
+	erased, err := personaldata.Erase(t.Context(), s.OpenBooks(t), "<"+ascii+">", nameindex.HasName)
+	e2e.Succeeds(t, err)
+	if erased.Purchases != 1 {
+		t.Error(erased)
 	}
 }
 

@@ -113,7 +113,8 @@ func TestTheShopSellsAtLivePrices(t *testing.T) {
 	h.Run(t, "waiting lists and seasons know the present categories", func(t *testing.T) {
 		openTour(t, h, "first", "A-1-8", "A-1-9")
 		openTour(t, h, "second", "A-1-1", "A-1-9")
-		events, dates := &catalog.Catalog{Core: h.Core}, []string{"first", "second"}
+		events := &catalog.Catalog{Core: h.Core}
+		dates := []string{"first", "second"}
 		e, err := events.Event(t.Context(), "first")
 		e2e.Succeeds(t, err)
 		free, err := events.Vacancies(t.Context(), e)
@@ -121,11 +122,13 @@ func TestTheShopSellsAtLivePrices(t *testing.T) {
 		if e.TraitsIn("P") != catalog.Ordinary || free.Seats[6].Category != "1" || free.Seats[7].Category != "P" {
 			t.Errorf("platinum has the traits %b, and these are free: %v", e.TraitsIn("P"), free.Seats)
 		}
+
 		both, err := season.Map(t.Context(), h.Core, dates)
 		e2e.Succeeds(t, err)
 		best, err := new(season.Halls).Best(t.Context(), h.Core, dates, season.Choice{Quantity: 1, Category: "P", Among: 1})
+		e2e.Succeeds(t, err)
 		if both.States != "bffffffbf" || !slices.Equal(best, []string{"A-1-9"}) {
-			t.Errorf("the season has %s, and chooses %v: %v", both.States, best, err)
+			t.Errorf("the season has %s, and chooses %v", both.States, best)
 		}
 	})
 

@@ -45,14 +45,17 @@ func restingShop(t *testing.T) string {
 }
 
 func TestOnlyAGoodBackupReplacesOlderBackups(t *testing.T) {
-	d, dir := newDeployment(t), t.TempDir()
+	d := newDeployment(t)
+	dir := t.TempDir()
 	has := func(want ...string) {
 		t.Helper()
 		files, err := os.ReadDir(dir)
+		e2e.Succeeds(t, err)
 		if !slices.EqualFunc(files, want, func(file os.DirEntry, name string) bool { return file.Name() == name }) {
-			t.Fatalf("the directory has %v, want %v: %v", files, want, err)
+			t.Fatalf("the directory has %v, want %v", files, want)
 		}
 	}
+
 	old := []string{"2001-01-01T030000Z", "2001-01-02T030000Z", "2001-01-03T030000Z", "2999-01-01T030000Z", "by hand"}
 	for _, name := range append(old, ".partial") {
 		d.write(dir, name, "")
@@ -61,6 +64,7 @@ func TestOnlyAGoodBackupReplacesOlderBackups(t *testing.T) {
 		t.Error("a missing database was backed up")
 	}
 	has(append([]string{".unfinished"}, old...)...)
+
 	e2e.Succeeds(t, os.Mkdir(filepath.Join(dir, "latest"), 0o700)) // as scp -r restores the link
 	e2e.Succeeds(t, d.nightly("shop", restingShop(t), dir))
 	latest, _ := os.Readlink(filepath.Join(dir, "latest"))

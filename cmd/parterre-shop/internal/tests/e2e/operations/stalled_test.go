@@ -33,17 +33,19 @@ func TestStalledClientsMakeRoomForABuyer(t *testing.T) {
 		answer, _ := io.ReadAll(sendRaw(t, s.Listener.Addr().String(), "GET / HTTP/1.0\r\n\r\n"))
 		return strings.HasPrefix(string(answer), "HTTP/1.0 200")
 	})
+
 	const half = "POST /webhooks/payment HTTP/1.1\r\nHost: a\r\nContent-Length: 99\r\n\r\n{"
 	var stalled []net.Conn
 	for range 6 {
 		stalled = append(stalled, sendRaw(t, s.Listener.Addr().String(), half))
 	}
 	e2e.NewBuyer(t).Get(s.Shop)
+
 	cut := make(chan bool, len(stalled))
 	for _, c := range stalled {
 		go func() {
 			got, err := io.ReadAll(c)
-			cut <- len(got) == 0 && err == nil // after a timeout the shop would answer
+			cut <- err == nil && len(got) == 0 // after a timeout the shop would answer
 		}()
 	}
 	if !<-cut {
