@@ -20,11 +20,14 @@ func (r *Recovery) UnknownPayment(ctx context.Context) (unknown string, _ error)
 	if err != nil {
 		return "", err
 	}
+
 	for _, paid := range latest {
 		provider := r.sale.Providers().Named(paid.provider)
 		if provider == nil {
 			continue
 		}
+
+		// One known payment proves that this is the right account.
 		_, err := provider.Read(ctx, paid.payment)
 		if err == nil {
 			return "", nil
@@ -50,6 +53,7 @@ func (r *Recovery) latestPayments(ctx context.Context) ([]onlinePayment, error) 
 	if len(latest) > 0 {
 		return latest, nil
 	}
+
 	return store.All(r.sale.Store.Rows(ctx, `select provider, payment from purchases where payment not in ('', $1, $2)
 		order by created desc limit $3`, sale.AtTill, sale.ByInvoice, sampledPayments),
 		func(p *onlinePayment) []any { return []any{&p.provider, &p.payment} })

@@ -16,17 +16,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file compares an older cluster with the shop's copy, event by event, and repairs it. family.go and replace.go
+// have the repair of one order.
+
 // copied is a ticket of the shop's copy.
 type copied struct {
 	client.Place
 	order, owner, allotment string
-	why                     string // it has ended; "" = it is valid
+	why                     string // why it has ended; "" = it is valid
 	soldAt                  salesdb.Time
 	isUncopied              bool // only the shop has written it, so soldAt is that of its order
 	fees, orderFees         int64
 	isOthers                bool // another seller has sold it
-	// steps counts how often it was sold and has ended, and inCluster the same for the cluster. The side with more of
-	// them knows its newer state.
+
+	// steps counts the sales and the ends of this ticket's name in the copy, and inCluster those in the cluster. Sales
+	// and ends alternate, so an odd count means that the ticket is valid. The side with the higher count has the newer
+	// state.
 	steps, inCluster int
 	earlier          []client.Place // its earlier sales, oldest first
 	isRepriced       bool           // the repair has repeated their fares
@@ -51,29 +56,32 @@ func (t *copied) isOlderThan(other *copied) bool {
 	return t.soldAt.Before(other.soldAt.Time)
 }
 
-// comparison has an event as the cluster and the copy know it.
+// comparison has the orders and tickets of an event, as the cluster and the copy know them.
 type comparison struct {
 	event    string
-	orders   sale.OrderSet
-	taken    map[string]string    // the references that keep seats and tables
-	standing map[string]int64     // the places that stay sold in each area
-	resold   map[string]string    // the orders that a recovery has sold, by the lost orders
-	ahead    map[string][]*copied // all tickets of the references for which the copy knows more
-	behind   []*client.Order      // of which the cluster knows more
+	orders   sale.OrderSet        // as the cluster has them; the repair keeps them up to date
+	taken    map[string]string    // by seat or table: the reference that keeps it
+	standing map[string]int64     // by area: how many places stay sold
+	resold   map[string]string    // by lost order: the order that a recovery has sold in its place
+	ahead    map[string][]*copied // by reference: all its tickets, if the copy knows more of one of them
+	behind   []*client.Order      // the orders of which the cluster knows more than the copy
 
 	sharesTickets bool // the cluster has a ticket of the copy, so it is the same event
 }
 
 // note keeps an order as the cluster has answered it.
-func (c *comparison) note(o *client.Order, err error) error {
-	if err == nil {
-		c.orders[sale.Part{Event: c.event, Hold: o.Order}] = o
-	}
-	return err
+func (c *comparison) note(o *client.Order) {
+	c.orders[sale.Part{Event: c.event, Hold: o.Order}] = o
 }
 
+// void cancels a ticket in the cluster.
 func (c *comparison) void(ctx context.Context, core *client.Client, order, ticket string) error {
-	return c.note(core.Cancel(ctx, c.event, order, client.CancelRequest{Tickets: []string{ticket}, Override: true}))
+	o, err := core.Cancel(ctx, c.event, order, client.CancelRequest{Tickets: []string{ticket}, Override: true})
+	if err != nil {
+		return err
+	}
+	c.note(o)
+	return nil
 }
 
 // isTaken reports whether another reference has bought the seat of a ticket.
@@ -85,13 +93,15 @@ func (c *comparison) isTaken(t *copied, reference string) bool {
 // findTaken notes who has bought each seat and table, and how full each area is. It leaves out the tickets that the
 // repair will void.
 func (c *comparison) findTaken(byName map[string]*copied) {
-	c.taken, c.standing = map[string]string{}, map[string]int64{}
+	c.taken = map[string]string{}
+	c.standing = map[string]int64{}
+
 	for _, o := range c.orders {
 		for _, place := range o.Places {
 			t := byName[place.Ticket]
 			isLostHere := func(own *copied) bool { return own.isLost() && !own.isOthers && own.Area == place.Area }
 			switch {
-			case t != nil && t.hasEnded() && !t.isOthers:
+			case t != nil && t.hasEnded() && !t.isOthers: // the repair will void it
 			case place.Area == "":
 				c.taken[place.Seat+place.Table] = o.Reference
 			case t == nil && slices.ContainsFunc(c.ahead[o.Reference], isLostHere): // an interrupted repair has sold it
@@ -112,28 +122,33 @@ func (c *comparison) findLastBuyers() {
 			if seat == "" || !t.isLost() || t.isOthers {
 				continue
 			}
+
+			// A seat that is taken and not in last is sold in the cluster, and stays with that buyer.
 			_, isTaken := c.taken[seat]
-			if !isTaken || last[seat] != nil && !t.isOlderThan(last[seat]) {
-				last[seat], c.taken[seat] = t, reference
+			isLater := last[seat] != nil && !t.isOlderThan(last[seat])
+			if !isTaken || isLater {
+				last[seat] = t
+				c.taken[seat] = reference
 			}
 		}
 	}
 }
 
-// eachComparison compares one event after the other.
+// eachComparison compares one event after the other, and calls a function with each result.
 func (r *Recovery) eachComparison(ctx context.Context, do func(*comparison) error) error {
 	for _, event := range append(slices.Sorted(maps.Keys(r.events)), r.LostEvents...) {
 		c, err := r.compare(ctx, event)
-		if err == nil {
-			err = do(c)
-		}
 		if err != nil {
+			return fmt.Errorf("event %s: %w", event, err)
+		}
+		if err := do(c); err != nil {
 			return fmt.Errorf("event %s: %w", event, err)
 		}
 	}
 	return nil
 }
 
+// compare reads an event from the cluster and from the copy, and finds which side knows more of each ticket.
 func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, err error) {
 	c = &comparison{event: event, resold: map[string]string{}}
 	if c.orders, err = r.list(ctx, event); err != nil {
@@ -143,20 +158,26 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	if c.ahead, err = r.readCopy(ctx, event, byName); err != nil {
 		return nil, err
 	}
+
+	// An interrupted recovery may have sold lost orders again already. They must not be sold twice.
 	for _, o := range c.orders.Roots() {
 		c.resold[o.Metadata[record.ResoldFor]] = o.Order
 	}
+
+	// Count the cluster's steps. A valid ticket has one, its sale. A removed ticket or a former fare has its end, too.
 	for _, o := range c.orders {
 		isBehind := false
 		sales := sale.EverSold(o)
 		for _, former := range o.Repriced {
 			sales = append(sales, former.Place)
 		}
+
 		for i, place := range sales {
 			t := byName[place.Ticket]
 			if t != nil {
 				c.sharesTickets = true
-				t.inCluster += 1 + store.Bit(i >= len(o.Places))
+				hasEnded := i >= len(o.Places)
+				t.inCluster += 1 + store.Bit(hasEnded)
 			}
 			isBehind = isBehind || t == nil || t.inCluster > t.steps
 		}
@@ -164,9 +185,11 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 			c.behind = append(c.behind, o)
 		}
 	}
+
 	maps.DeleteFunc(c.ahead, func(_ string, tickets []*copied) bool {
 		return !slices.ContainsFunc(tickets, func(t *copied) bool { return t.steps > t.inCluster })
 	})
+
 	c.findTaken(byName)
 	c.findLastBuyers()
 	return c, nil
@@ -183,18 +206,25 @@ func (r *Recovery) readCopy(
 		t.counted < 0, not exists (select 1 from purchases where purchase = o.reference)
 		from orders o cross join tickets t where o.event = $1 and t.event = o.event and t.order_id = o.order_id
 		and t.ticket not like '%/lost%' order by o.order_id, length(t.ticket), t.ticket`, event) {
-		t, reference, kind, place, hasEnded := &copied{}, "", "", "", false
+		var reference, kind, place string
+		var hasEnded bool
+		t := &copied{}
 		err := scan(&reference, &t.order, &t.owner, &t.orderFees, &t.Ticket, &kind, &place, &t.Type, &t.Price, &t.fees,
 			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isUncopied, &t.isOthers)
 		if err != nil {
 			return nil, err
 		}
-		*map[string]*string{"seat": &t.Seat, "table": &t.Table, "area": &t.Area}[kind] = place
+		placeOf := map[string]*string{"seat": &t.Seat, "table": &t.Table, "area": &t.Area}
+		*placeOf[kind] = place
+
+		// The copy has a row for each sale of a name. The latest sale has the plain name, and so is read first. The
+		// rows of earlier sales have a suffix after a slash.
 		t.Ticket, _, _ = strings.Cut(t.Ticket, "/")
 		if last := byName[t.Ticket]; last != nil {
 			last.earlier = append(last.earlier, t.Place)
 		} else {
-			byName[t.Ticket], all[reference] = t, append(all[reference], t)
+			byName[t.Ticket] = t
+			all[reference] = append(all[reference], t)
 		}
 		byName[t.Ticket].steps += 1 + store.Bit(hasEnded)
 	}
@@ -206,10 +236,12 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
+
 	return r.eachComparison(ctx, func(c *comparison) error {
 		if err := r.findDisputed(ctx, c); err != nil {
 			return err
 		}
+
 		var lost []*copied
 		taken := Loss{Event: c.event, Why: lossTaken}
 		for reference, tickets := range c.ahead {
@@ -230,15 +262,20 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 		if taken.Tickets > 0 {
 			r.Losses = append(r.Losses, taken)
 		}
+
+		// If the cluster lacks the whole event, compareEvents has noted its loss.
 		if len(lost) == 0 || r.events[c.event] == nil {
 			return nil
 		}
 		loss, err := r.lossIn(ctx, c, lost)
+		if err != nil {
+			return err
+		}
 		r.LostTickets += len(lost) - loss.Tickets
 		if loss.Tickets > 0 {
 			r.Losses = append(r.Losses, loss)
 		}
-		return err
+		return nil
 	})
 }
 
@@ -247,14 +284,17 @@ func (r *Recovery) repairCluster(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
-	s := r.sale
-	err := r.eachComparison(ctx, func(c *comparison) error { return r.repairEvent(ctx, c) })
-	for i := 0; i < len(r.deleted) && err == nil; i++ {
-		err = s.Store.Tx(func(tx *sql.Tx) error { return salesdb.ForgetEvent(ctx, tx, r.deleted[i]) })
-	}
-	if err != nil {
+
+	if err := r.eachComparison(ctx, func(c *comparison) error { return r.repairEvent(ctx, c) }); err != nil {
 		return err
 	}
+
+	for _, event := range r.deleted {
+		if err := r.sale.Store.Tx(func(tx *sql.Tx) error { return salesdb.ForgetEvent(ctx, tx, event) }); err != nil {
+			return err
+		}
+	}
+
 	return r.repair.RestartUnsold()
 }
 
@@ -273,37 +313,51 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 	if err := r.voidGivenUp(ctx, c); err != nil {
 		return err
 	}
+
 	var left []*lostFamily
 	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
 		p, err := r.sale.Find(ctx, reference)
-		if errors.Is(err, sale.ErrNotFound) { // another seller's
-			err = r.sale.Store.Tx(func(tx *sql.Tx) error { return endInCopy(ctx, tx, c.event, c.ahead[reference], nil) })
-		} else if err == nil {
-			left = append(left, r.familiesOf(p, c)...)
-		}
-		for _, t := range c.ahead[reference] { // a second restore can bring an order back that was sold again since
-			if err == nil && t.hasEnded() && p.HasLost(sale.Part{Event: c.event, Hold: t.order}) {
-				err = c.void(ctx, r.sale.Core, t.order, t.Ticket)
+		if errors.Is(err, sale.ErrNotFound) {
+			// Another seller's tickets are not sold again, so those that are lost end in the copy.
+			err := r.sale.Store.Tx(func(tx *sql.Tx) error { return endInCopy(ctx, tx, c.event, c.ahead[reference], nil) })
+			if err != nil {
+				return err
 			}
+			continue
 		}
 		if err != nil {
 			return err
 		}
+		left = append(left, r.familiesOf(p, c)...)
+
+		// A second restore can bring back an order that an earlier recovery has replaced. Its tickets must end again.
+		for _, t := range c.ahead[reference] {
+			if t.hasEnded() && p.HasLost(sale.Part{Event: c.event, Hold: t.order}) {
+				if err := c.void(ctx, r.sale.Core, t.order, t.Ticket); err != nil {
+					return err
+				}
+			}
+		}
 	}
+
+	// A round without any success goes on to the next resort. The last resort never gives errTaken, so the loop ends.
 	for resort := waitForOthers; len(left) > 0; {
 		var refusedNow []*lostFamily
 		for _, f := range left {
-			if err := f.restore(ctx, resort); errors.Is(err, errTaken) {
+			err := f.restore(ctx, resort)
+			if errors.Is(err, errTaken) {
 				refusedNow = append(refusedNow, f)
 			} else if err != nil {
 				return fmt.Errorf("purchase %s: %w", f.payer.ID, err)
 			}
 		}
+
 		if len(refusedNow) == len(left) {
 			resort++
 		}
 		left = refusedNow
 	}
+
 	if err := r.markUnknown(ctx, c); err != nil {
 		return err
 	}
@@ -332,18 +386,22 @@ func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
 func (r *Recovery) settleChanged(ctx context.Context, c *comparison) error {
 	serials := map[string]int64{}
 	for _, o := range c.orders {
-		if kept, _ := record.Read(r.sale.Store.Keys, o.Metadata); kept != nil && kept.Own == 0 { // it was read before
+		// The error is not needed, since findRecords has read this record. Settling rewrites only the record of a
+		// purchase's first order, so the serials in its other orders are stale.
+		if kept, _ := record.Read(r.sale.Store.Keys, o.Metadata); kept != nil && kept.Own == 0 {
 			serials[kept.Purchase] = max(serials[kept.Purchase], kept.Serial)
 		}
 	}
 	return r.repair.SettleChanged(ctx, c.event, c.behind, serials)
 }
 
-// endInCopy ends the lost tickets of the copy, unless they have their names again. names has their new names.
+// endInCopy ends the lost tickets of the copy, except those that were issued again under the same name. names has the
+// new name of each ticket that was issued again.
 func endInCopy(ctx context.Context, tx *sql.Tx, event string, tickets []*copied, names map[string]string) error {
 	for _, t := range tickets {
 		if t.isLost() && names[t.Ticket] != t.Ticket {
-			if err := salesdb.EndTicket(ctx, tx, event, t.order, t.Ticket, names[t.Ticket] != ""); err != nil {
+			isReplaced := names[t.Ticket] != ""
+			if err := salesdb.EndTicket(ctx, tx, event, t.order, t.Ticket, isReplaced); err != nil {
 				return err
 			}
 		}
@@ -355,15 +413,18 @@ func endInCopy(ctx context.Context, tx *sql.Tx, event string, tickets []*copied,
 // Their money has gone back, or waits for that.
 func (r *Recovery) voidGivenUp(ctx context.Context, c *comparison) error {
 	for _, back := range c.behind {
+		// For another seller's order, Find returns an empty purchase, which has lost nothing.
 		p, err := r.sale.Find(ctx, back.Reference)
 		if store.Optional(err) != nil {
 			return err
 		}
+
 		first := sale.Part{Event: c.event, Hold: back.Order}
 		isCopied := slices.ContainsFunc(c.ahead[p.ID], func(t *copied) bool { return t.order == back.Order })
-		if !p.HasLost(first) || isCopied { // repairEvent sees to those
+		if !p.HasLost(first) || isCopied { // repairEvent voids the orders that the copy has
 			continue
 		}
+
 		for _, o := range c.orders.Family(first) {
 			for _, place := range o.Places {
 				if err := c.void(ctx, r.sale.Core, o.Order, place.Ticket); err != nil {

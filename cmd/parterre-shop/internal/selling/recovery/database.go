@@ -14,12 +14,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// list reads all orders of an event.
+// This file finds the purchases that an older database lacks, and restores them from their records.
+
+// list reads all orders of an event. It returns an empty set if the cluster lacks the event.
 func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error) {
 	all := sale.OrderSet{}
 	if r.events[event] == nil {
 		return all, nil
 	}
+
 	for o, err := range r.sale.Core.AllOrders(ctx, event, client.ListQuery{Limit: 1000}, client.Strong()) {
 		if err != nil {
 			return nil, err
@@ -36,6 +39,7 @@ func (r *Recovery) findRecords(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		var all []client.Metadata
 		for _, o := range orders {
 			all = append(all, o.Metadata)
@@ -45,10 +49,13 @@ func (r *Recovery) findRecords(ctx context.Context) error {
 			return err
 		}
 	}
+
 	r.Purchases = len(r.records)
 	return nil
 }
 
+// noteRecords keeps what the metadata of some orders has beyond the database: the newest record of each purchase, and
+// the highest invoice number.
 func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error {
 	last, err := r.sale.InvoiceAhead(ctx, all)
 	if err != nil {
@@ -57,36 +64,47 @@ func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error
 	if last != nil && last.Number > r.lastInvoice.Number {
 		r.lastInvoice = *last
 	}
+
 	ahead, err := r.sale.RecordsAhead(ctx, all)
+	if err != nil {
+		return err
+	}
 	for id, found := range ahead {
 		if found.IsNewer(r.records[id]) {
 			r.records[id] = found
 		}
 	}
-	return err
+	return nil
 }
 
-// findOrders reads the lists once more, so that only the orders that are needed stay in memory.
+// findOrders fills ordersOf. It reads the lists once more, so that only the orders that are needed stay in memory.
 func (r *Recovery) findOrders(ctx context.Context) error {
+	// An empty set marks a purchase whose orders are needed. An exchange needs those of its old purchase, too.
 	for id, found := range r.records {
-		r.ordersOf[id] = (sale.OrderSet{})
+		r.ordersOf[id] = sale.OrderSet{}
 		if found.Exchange != nil {
 			r.ordersOf[found.Exchange.Instead] = sale.OrderSet{}
 			r.ordersOf[cmp.Or(found.Exchange.PaidBy, found.Exchange.Instead)] = sale.OrderSet{}
 		}
 	}
+
 	for event := range r.events {
 		orders, err := r.list(ctx, event)
 		if err != nil {
 			return err
 		}
+
+		// Two more kinds of purchases need their orders, even if their records are not ahead: buyers of gift cards (see
+		// restoreMoney), and payers of an order that was split off and has no record yet (see findOwners).
 		roots := orders.Roots()
 		for part, o := range orders {
-			isUnclaimed := roots[part] == nil && record.Text(o.Metadata) == "" // see findOwners
+			isUnclaimed := roots[part] == nil && record.Text(o.Metadata) == ""
 			if r.ordersOf[o.Reference] == nil && (r.repair.SellsGiftCards(event) || isUnclaimed) {
 				r.ordersOf[o.Reference] = sale.OrderSet{}
 			}
 		}
+
+		// After a transfer, an order's payer and its owner are two purchases.
 		for part, o := range orders {
 			for _, id := range []string{o.Reference, o.Buyer} {
 				if wanted := r.ordersOf[id]; wanted != nil {
@@ -98,7 +116,8 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 	return nil
 }
 
-// restorePurchases writes the rows of purchases. They stay behind their records until their money is restored, too.
+// restorePurchases writes the rows of purchases. They stay behind their records until their money is restored, too, so
+// a recovery that is interrupted in between finds them again.
 func (r *Recovery) restorePurchases(ctx context.Context) error {
 	for id, kept := range r.records {
 		if err := r.repair.RestorePurchase(ctx, r.remainsOf(kept)); err != nil {
@@ -115,17 +134,19 @@ func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *s
 		if errors.Is(err, sale.ErrNotFound) { // another seller's
 			continue
 		}
-		if err == nil {
-			err = do(ctx, p)
-		}
 		if err != nil {
+			return fmt.Errorf("purchase %s: %w", id, err)
+		}
+
+		if err := do(ctx, p); err != nil {
 			return fmt.Errorf("purchase %s: %w", id, err)
 		}
 	}
 	return nil
 }
 
-// findOwners restores those to whom tickets of a purchase were passed on in the moment before their record.
+// findOwners restores the new owners of a purchase's tickets who have no record. The cluster's backup may have fallen
+// between a transfer's split of the order and the new owner's record.
 func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 	for _, part := range p.Parts() {
 		family := r.ordersOf[p.ID].Family(part)
@@ -133,13 +154,18 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 			if o.Buyer == family[0].Buyer || len(o.Places) == 0 {
 				continue
 			}
+
 			var isKnown bool
 			err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1)
 				or exists (select 1 from orders where event = $2 and order_id = $3)`, o.Buyer, o.Event, o.Order).Scan(&isKnown)
-			if err == nil && !isKnown {
-				err = r.restoreOwner(ctx, p, o, family)
-			}
 			if err != nil {
+				return err
+			}
+			if isKnown {
+				continue
+			}
+
+			if err := r.restoreOwner(ctx, p, o, family); err != nil {
 				return err
 			}
 		}
@@ -158,14 +184,19 @@ func (r *Recovery) restoreOwner(
 	if !sale.IsPurchaseID(o.Buyer) {
 		return nil
 	}
-	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
+
+	// The giver is the buyer of the order from which this order was split off.
+	at := slices.IndexFunc(family, func(from *client.Order) bool {
 		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
-	})].Buyer
+	})
+	giver := family[at].Buyer
 	if _, err := r.sale.Find(ctx, giver); errors.Is(err, sale.ErrNotFound) || giver == family[0].Buyer {
 		giver = payer.ID // the core may know a line's buyer by another name
 	} else if err != nil {
 		return err
 	}
+
+	// A minimal record stands in for the missing one, so that the owner is restored like any other purchase.
 	own := maps.Clone(r.ordersOf[payer.ID])
 	maps.DeleteFunc(own, func(_ sale.Part, other *client.Order) bool { return other.Buyer != o.Buyer })
 	r.ordersOf[o.Buyer] = own
@@ -182,12 +213,16 @@ func (r *Recovery) restoreMoney(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// The cards are read only now, so that those which were just issued are among them.
 	cards, err := codes.ByTicket(ctx, r.sale.Store)
-	if err == nil && r.IsDatabaseOlder() {
-		err = r.repair.RefundCardsInCarts()
-	}
 	if err != nil {
 		return err
+	}
+	if r.IsDatabaseOlder() {
+		if err := r.repair.RefundCardsInCarts(); err != nil {
+			return err
+		}
 	}
 	err = r.eachPurchase(ctx, func(ctx context.Context, p *sale.Purchase) error {
 		return r.repair.RestoreMoney(ctx, p, r.records[p.ID], r.ordersOf, cards)
@@ -195,6 +230,7 @@ func (r *Recovery) restoreMoney(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	return r.eachPurchase(ctx, func(_ context.Context, p *sale.Purchase) error {
 		return r.repair.EndCancelledCards(p, r.ordersOf[p.ID])
 	})

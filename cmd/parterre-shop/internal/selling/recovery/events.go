@@ -27,6 +27,7 @@ type copiedEvent struct {
 	hasTickets                  bool // that are valid
 }
 
+// isOverFor reports whether the event ended at least so long ago. An event without a date never ends.
 func (e *copiedEvent) isOverFor(long time.Duration) bool {
 	return e.begins.Valid && time.Since(e.begins.V.Time) >= e.lasts+long
 }
@@ -38,8 +39,9 @@ func (e *copiedEvent) hasOtherDate(now *client.Event) bool {
 // isAtStake reports whether the event has valid tickets, and cannot have been retired.
 func (e *copiedEvent) isAtStake() bool { return e.hasTickets && !e.isOverFor(retirableAfter) }
 
-// copiedKeys returns the keys of the copy's events that are not deleted. Orders can come before their event, so it also
-// skips through their index, from one event to the next.
+// copiedKeys returns the keys of the copy's events that are not deleted. Orders can be copied before their event, so it
+// also takes the events of the orders. It runs at each start of a shop, so it does not scan them: the recursive query
+// reads one entry of their index for each event.
 func copiedKeys(ctx context.Context, s *sale.Sale) ([]string, error) {
 	return s.Store.Texts(ctx, `with recursive with_orders (event) as (
 			select min(event) from orders
@@ -68,12 +70,14 @@ func readEvents(ctx context.Context, s *sale.Sale, keys []string) ([]*copiedEven
 		if err != nil {
 			return nil, err
 		}
+
 		e := &copiedEvent{key: key, lasts: show.Lasts}
 		err = s.Store.QueryRowContext(ctx, `select chart, state, currency, starts_at from events where event = $1`, key).
 			Scan(&e.chart, &e.state, &e.currency, &e.begins)
-		if store.Optional(err) != nil {
+		if store.Optional(err) != nil { // the event has no row if only its orders were copied
 			return nil, err
 		}
+
 		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from tickets
 			where event = $1 and cancelled_at is null)`, key).Scan(&e.hasTickets)
 		if err != nil {
@@ -97,6 +101,7 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
+
 	hasAny := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
 	for _, was := range r.copied {
 		switch e := r.events[was.key]; {
@@ -105,6 +110,7 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 			if err := checkMissing(ctx, r.sale, was.key); err != nil {
 				return err
 			}
+
 			r.deleted = append(r.deleted, was.key)
 			if !was.isOverFor(24 * time.Hour) {
 				r.LostEvents = append(r.LostEvents, was.key)

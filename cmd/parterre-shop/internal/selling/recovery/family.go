@@ -15,7 +15,8 @@ import (
 )
 
 // lostFamily is an order of the copy with all that was split off from it, of which the cluster has lost something.
-// Each call is worked out from what the cluster has at that moment.
+// Each call to the cluster is worked out from what the cluster has at that moment. So an interrupted repair can be
+// repeated.
 type lostFamily struct {
 	*Recovery
 	*comparison
@@ -38,22 +39,26 @@ func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamil
 	return all
 }
 
-// descendants returns the tickets of an order, and of the orders that were split off from it: a ticket keeps its
-// number.
+// descendants returns the tickets of an order, and of the orders that were split off from it. A ticket keeps its number
+// when it moves to another order, which ties the two orders together.
 func descendants(tickets []*copied, root string, p *sale.Purchase) (found []*copied) {
+	// An order that the purchase has bought itself begins a family of its own, even if a ticket number repeats there.
 	isRoot := func(order string) bool {
 		return slices.ContainsFunc(p.Parts(), func(o sale.Part) bool {
 			return o.Hold == order && !p.IsReissued(o.Event, order)
 		})
 	}
+
 	orders := []string{root}
 	for i := 0; i < len(orders); i++ {
 		passed := map[string]bool{}
 		for _, t := range tickets {
 			if t.order == orders[i] {
-				found, passed[sale.TicketNumber(t.Ticket)] = append(found, t), t.why == sale.WhyPassedOn
+				found = append(found, t)
+				passed[sale.TicketNumber(t.Ticket)] = t.why == sale.WhyPassedOn
 			}
 		}
+
 		for _, t := range tickets {
 			if passed[sale.TicketNumber(t.Ticket)] && !slices.Contains(orders, t.order) && !isRoot(t.order) {
 				orders = append(orders, t.order)
@@ -63,17 +68,18 @@ func descendants(tickets []*copied, root string, p *sale.Purchase) (found []*cop
 	return found
 }
 
+// needsRepair reports whether the cluster has an older state of a ticket, or lacks its order without the payer knowing.
 func (f *lostFamily) needsRepair(t *copied) bool {
 	part := sale.Part{Event: f.event, Hold: t.order}
 	return t.isLost() || t.hasEnded() || f.orders[part] == nil && !f.payer.HasLost(part)
 }
 
-// inCluster returns the family's orders in the cluster, the first one first.
+// inCluster returns the family's orders in the cluster, beginning with the order from which the others were split off.
 func (f *lostFamily) inCluster() []*client.Order {
 	return f.orders.Family(sale.Part{Event: f.event, Hold: cmp.Or(f.resold[f.root], f.root)})
 }
 
-// owner returns the purchase that the core knows by a name.
+// owner returns the ID of the purchase for an order's buyer. The core may know the payer by another name.
 func (f *lostFamily) owner(buyer string) string {
 	if buyer == f.line.Buyer {
 		return f.payer.ID
@@ -90,6 +96,7 @@ type standIn struct {
 // match finds for each lost ticket a ticket of the cluster with the same place, which is new or has ended in the copy.
 // It also returns the lost tickets without one, and the tickets that have ended for good.
 func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ended []standIn) {
+	// A ticket of the cluster is spare unless the copy knows it in the same state.
 	var spare []standIn
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
@@ -98,27 +105,40 @@ func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ende
 			}
 		}
 	}
-	pairs, missing = map[*copied]standIn{}, slices.Clone(f.tickets)
-	for _, isBest := range []func(*copied, standIn) bool{
+
+	// Place and price must always agree. Standing places look alike, so the closest likeness is tried first for all
+	// tickets: the same number, then the same owner and type, then the same type, and then any.
+	likenesses := []func(*copied, standIn) bool{
 		func(t *copied, s standIn) bool {
 			return sale.TicketNumber(t.Ticket) == sale.TicketNumber(s.Ticket) && f.resold[f.root] == ""
 		},
 		func(t *copied, s standIn) bool { return f.owner(t.owner) == f.owner(s.order.Buyer) && t.Type == s.Type },
 		func(t *copied, s standIn) bool { return t.Type == s.Type },
 		func(*copied, standIn) bool { return true },
-	} {
+	}
+	pairs = map[*copied]standIn{}
+	missing = slices.Clone(f.tickets)
+	for _, isAlike := range likenesses {
 		missing = slices.DeleteFunc(missing, func(t *copied) bool {
-			at := slices.IndexFunc(spare, func(s standIn) bool {
-				return s.Seat == t.Seat && s.Table == t.Table && s.Area == t.Area && s.Price == t.Price && isBest(t, s)
-			})
-			if at >= 0 && t.isLost() {
-				pairs[t] = spare[at]
-				spare = slices.Delete(spare, at, at+1)
+			if !t.isLost() {
+				return true
 			}
-			return at >= 0 || !t.isLost()
+			at := slices.IndexFunc(spare, func(s standIn) bool {
+				return s.Seat == t.Seat && s.Table == t.Table && s.Area == t.Area && s.Price == t.Price && isAlike(t, s)
+			})
+			if at < 0 {
+				return false
+			}
+
+			pairs[t] = spare[at]
+			spare = slices.Delete(spare, at, at+1)
+			return true
 		})
 	}
-	return pairs, missing, slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
+
+	// A spare ticket that the copy does not know at all has not ended, and stays.
+	ended = slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
+	return pairs, missing, ended
 }
 
 // isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The
@@ -128,6 +148,7 @@ func (f *lostFamily) isBorrowed(ended *copied) bool {
 	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)
 }
 
+// copyOf returns the family's ticket of a name as the copy has it, or nil.
 func (f *lostFamily) copyOf(ticket string) *copied {
 	if at := slices.IndexFunc(f.tickets, func(t *copied) bool { return t.Ticket == ticket }); at >= 0 {
 		return f.tickets[at]
@@ -135,42 +156,49 @@ func (f *lostFamily) copyOf(ticket string) *copied {
 	return nil
 }
 
-// The ways in which a repair deals with places that are not free.
+// The resorts by which a repair deals with places that are not free, the mildest first. Each includes those before it.
 const (
-	waitForOthers = iota
-	cancelFirst   // two orders may have swapped their seats
-	releaseHolds  // a buyer who has paid comes before a cart
-	giveUpPlaces
+	waitForOthers = iota // the repair of another order may free them
+	cancelFirst          // two orders may have swapped their seats
+	releaseHolds         // a buyer who has paid comes before a cart
+	giveUpPlaces         // the buyer keeps the places that can be had
 )
 
 var errTaken = errors.New("recovery: the places cannot be sold again")
 
 // restore sells, cancels and splits until the cluster has the family's valid tickets, and then writes their new names.
+// It returns errTaken if the cluster refuses the places, unless the resort is giveUpPlaces.
 func (f *lostFamily) restore(ctx context.Context, resort int) error {
+	// Lost changes are repeated before anything is sold, so that their tickets keep their check-ins.
 	if f.maySellIn(f.event) {
 		if err := inTurn(ctx, f.vacateAgain, f.repriceAgain, f.moveAgain); err != nil {
 			return err
 		}
 	}
+
+	// Ended tickets are usually cancelled after the sale. With this resort they go first, which frees their seats.
 	if resort >= cancelFirst {
 		if err := inTurn(ctx, f.reportCheckIns, f.cancel); err != nil {
 			return err
 		}
 	}
+
 	_, missing, _ := f.match()
 	missing = slices.DeleteFunc(missing, func(t *copied) bool { return f.isTaken(t, f.payer.ID) })
 	if len(missing) > 0 && f.maySellIn(f.event) {
 		err := f.sell(ctx, missing, false)
-		if code := client.CodeOf(err); resort >= releaseHolds &&
-			(code == client.CodeSeatUnavailable || code == client.CodeNotEnoughSeats) {
+		code := client.CodeOf(err)
+		areUnavailable := code == client.CodeSeatUnavailable || code == client.CodeNotEnoughSeats
+		if areUnavailable && resort >= releaseHolds {
 			err = f.sell(ctx, missing, true)
 		}
+
 		switch {
 		case sale.IsRefusal(err) && resort < giveUpPlaces:
 			return errTaken
 		case sale.IsRefusal(err):
 			f.sale.Log.Warn("not all lost tickets can be sold again", "purchase", f.payer.ID, "event", f.event, "error", err)
-			for _, t := range missing { // the buyer keeps what can be had
+			for _, t := range missing { // one by one, so that a refused place does not cost the others
 				if err := f.sell(ctx, []*copied{t}, false); err != nil && !sale.IsRefusal(err) {
 					return err
 				}
@@ -179,55 +207,80 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 			return err
 		}
 	}
+
+	// reportCheckIns reads the tickets that cancel ends. The database is written last, when all new names are known.
 	return inTurn(ctx, f.reportCheckIns, f.cancel, f.split, f.noteFirstNames, f.write)
 }
 
 // cancel cancels the tickets that have ended for good.
-func (f *lostFamily) cancel(ctx context.Context) (err error) {
+func (f *lostFamily) cancel(ctx context.Context) error {
 	_, _, ended := f.match()
-	for i := 0; i < len(ended) && err == nil; i++ {
-		err = f.void(ctx, f.sale.Core, ended[i].order.Order, ended[i].Ticket)
+	for _, s := range ended {
+		if err := f.void(ctx, f.sale.Core, s.order.Order, s.Ticket); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
-// sell sells places at their stored prices: into an order of the family, or as a new order if none has tickets.
+// sell sells places at their stored prices: into an order of the family, or as a new order if none has tickets. If
+// evicts is set, it first releases all holds on those places.
 func (f *lostFamily) sell(ctx context.Context, missing []*copied, evicts bool) error {
-	core, orders := f.sale.Core, f.inCluster()
+	core := f.sale.Core
+	orders := f.inCluster()
+
 	request, err := f.request(ctx, missing)
-	if err == nil {
-		err = f.release(ctx, missing, evicts)
-	}
 	if err != nil {
 		return err
 	}
+	if err := f.release(ctx, missing, evicts); err != nil {
+		return err
+	}
+
+	// The tickets need not go into their owner's order at once, since split moves them afterwards.
 	if slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Places) > 0 }) {
 		into := slices.MaxFunc(orders, func(a, b *client.Order) int { return len(a.Places) - len(b.Places) })
 		if own := f.orders[sale.Part{Event: f.event, Hold: missing[0].order}]; own != nil && len(own.Places) > 0 {
 			into = own
 		}
-		return f.note(core.ChangeOrder(ctx, f.event, into.Order,
-			client.OrderChangeRequest{Add: &request.Selection, Allotments: request.Allotments, Override: true}))
+
+		change := client.OrderChangeRequest{Add: &request.Selection, Allotments: request.Allotments, Override: true}
+		changed, err := core.ChangeOrder(ctx, f.event, into.Order, change)
+		if err != nil {
+			return err
+		}
+		f.note(changed)
+		return nil
 	}
+
 	h, err := core.Hold(ctx, f.event, request)
 	if err != nil {
 		return err
 	}
-	sale := client.ConfirmRequest{
+
+	// The new order names the lost order, so that a repeated recovery finds it and sells nothing twice. The request has
+	// no expected total: a fee that has changed must not cost the buyer the seats.
+	confirm := client.ConfirmRequest{
 		Hold: h.Hold, Reference: f.payer.ID, Override: true, Metadata: &client.Metadata{record.ResoldFor: f.root},
 	}
 	if f.line.NoFee {
-		sale.OrderFees = new(false)
+		confirm.OrderFees = new(false)
 	}
-	if err = f.note(core.Confirm(ctx, f.event, sale)); err == nil {
-		f.resold[f.root] = h.Hold
+	sold, err := core.Confirm(ctx, f.event, confirm)
+	if err != nil {
+		return err
 	}
-	return err
+
+	f.note(sold)
+	f.resold[f.root] = h.Hold
+	return nil
 }
 
-// request asks for lost places. A seat is taken from whichever allotment has it. A ticket type may be lost, too.
+// request returns the request that holds some lost places at their old prices. A seat is taken from whichever allotment
+// has it. A ticket whose type the cluster has lost is asked for without a type.
 func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.HoldRequest, error) {
 	r := client.HoldRequest{Buyer: f.line.BuyerIn(f.payer), Override: true, Allotments: []string{"open"}}
+
 	var places []client.Place
 	for _, t := range missing {
 		place := t.Place
@@ -244,11 +297,14 @@ func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.Hol
 			r.Tickets = append(r.Tickets, client.SeatTicket{Seat: p.Seat, Type: p.Type, Price: &p.Price})
 		}
 	}
+
 	all, err := f.sale.Core.Allotments(ctx, f.event)
 	if err != nil {
 		return r, err
 	}
-	const maxAllotments = 16 // of a request
+
+	// A request can name only so many allotments. So those that the tickets came from go before the guesses.
+	const maxAllotments = 16
 	for _, isGuess := range []bool{false, true} {
 		for _, a := range all.Allotments {
 			has := func(t *copied) bool {
@@ -271,7 +327,8 @@ func (f *lostFamily) knownType(key string) string {
 	return ""
 }
 
-// release releases the hold that the lost order was, and if it evicts, all holds on the lost places.
+// release releases the hold from which the lost order was made: the cluster's backup may have fallen between that hold
+// and its confirmation. If evicts is set, it also releases all other holds on the lost places.
 func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool) error {
 	if err := f.releaseHold(ctx, f.event, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil {
 		return err
@@ -279,6 +336,7 @@ func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool
 	if !evicts {
 		return nil
 	}
+
 	for _, t := range missing {
 		if err := f.releaseHoldsOn(ctx, f.event, t.Seat+t.Table+t.Area); err != nil {
 			return err
@@ -287,9 +345,10 @@ func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool
 	return nil
 }
 
-// split gives tickets to their owners, and new codes to those whose codes have ended.
+// split moves tickets to new orders: to give them to their owners, or to give them new names. A ticket needs a new name
+// if its name has ended in the copy, since a returned ticket's printout would else be valid again.
 func (f *lostFamily) split(ctx context.Context) error {
-	type move struct{ from, to string }
+	type move struct{ from, to string } // an order, and the new buyer; "" = the buyer stays
 	moves := map[move][]string{}
 	pairs, _, _ := f.match()
 	for t, s := range pairs {
@@ -297,16 +356,16 @@ func (f *lostFamily) split(ctx context.Context) error {
 		if m.to == f.owner(s.order.Buyer) {
 			m.to = ""
 		}
-		if was := f.copyOf(s.Ticket); m.to != "" || was != nil && !was.isValid() {
+
+		was := f.copyOf(s.Ticket)
+		hasEndedName := was != nil && !was.isValid()
+		if m.to != "" || hasEndedName {
 			moves[m] = append(moves[m], s.Ticket)
 		}
 	}
+
 	for m, tickets := range moves {
-		request := client.OrderSplitRequest{Tickets: tickets, Buyer: m.to, Override: true}
-		err := f.note(f.sale.Core.SplitOrder(ctx, f.event, m.from, request))
-		if err == nil {
-			err = f.note(f.sale.Core.Order(ctx, f.event, m.from))
-		}
+		err := f.splitOrder(ctx, m.from, client.OrderSplitRequest{Tickets: tickets, Buyer: m.to, Override: true})
 		if client.CodeOf(err) == client.CodeEventCancelled {
 			return fmt.Errorf("%w: set the event's state to paused until the recovery is done", err)
 		}
@@ -317,11 +376,29 @@ func (f *lostFamily) split(ctx context.Context) error {
 	return nil
 }
 
+// splitOrder splits an order, and notes both orders.
+func (f *lostFamily) splitOrder(ctx context.Context, order string, request client.OrderSplitRequest) error {
+	splitOff, err := f.sale.Core.SplitOrder(ctx, f.event, order, request)
+	if err != nil {
+		return err
+	}
+	f.note(splitOff)
+
+	// The answer has only the new order.
+	rest, err := f.sale.Core.Order(ctx, f.event, order)
+	if err != nil {
+		return err
+	}
+	f.note(rest)
+	return nil
+}
+
 // write gives the database the new orders and tickets of a repaired family.
 func (f *lostFamily) write(ctx context.Context) error {
 	pairs, missing, _ := f.match()
 	f.Issued += len(pairs)
 	f.NotIssued += len(missing)
+
 	with := &sale.Replacement{
 		Payer: f.payer, Line: f.line, Event: f.event, Root: f.root, Resold: f.resold[f.root],
 		NewNames: map[string]string{}, FormerTotal: f.tickets[0].orderFees,
@@ -333,15 +410,18 @@ func (f *lostFamily) write(ctx context.Context) error {
 	for _, t := range missing {
 		with.LostPlaces = append(with.LostPlaces, t.Seat+t.Table+t.Area)
 	}
+
 	for _, t := range f.tickets {
 		former := sale.FormerTicket{Name: t.Ticket, Order: t.order, Owner: f.owner(t.owner), IsLost: t.isLost()}
 		with.Tickets = append(with.Tickets, former)
 	}
 	for _, o := range f.inCluster() {
 		own := *o
-		own.Buyer, own.Removed = f.owner(o.Buyer), slices.Clone(o.Removed)
+		own.Buyer = f.owner(o.Buyer)
+		own.Removed = slices.Clone(o.Removed)
 		with.Orders = append(with.Orders, &own)
 	}
+
 	return f.repair.ReplaceTickets(ctx, with, func(tx *sql.Tx) error {
 		if err := endInCopy(ctx, tx, f.event, f.tickets, with.NewNames); err != nil {
 			return err

@@ -19,15 +19,18 @@ func (r *Recovery) keepReservations(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
+
 	ids, err := r.sale.ReservationIDs(ctx, "", "", math.MaxInt32)
 	if err != nil {
 		return err
 	}
+
 	for _, id := range ids {
 		if err := r.freeReservedSeats(ctx, id); err != nil {
 			return fmt.Errorf("reservation %s: %w", id, err)
 		}
 	}
+
 	for _, id := range ids {
 		if err := r.repair.HoldReserved(ctx, id); err != nil {
 			return fmt.Errorf("reservation %s: %w", id, err)
@@ -42,8 +45,9 @@ func (r *Recovery) freeReservedSeats(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, l := range p.Lines {
-		if l.IsNew {
+		if l.IsNew { // it has no hold yet
 			continue
 		}
 		for _, part := range l.Parts() {
@@ -60,7 +64,7 @@ func (r *Recovery) freeReservedSeats(ctx context.Context, id string) error {
 func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part) error {
 	h, err := r.sale.Core.GetHold(ctx, part.Event, part.Hold)
 	switch {
-	case client.CodeOf(err) == client.CodeUnknownHold:
+	case client.CodeOf(err) == client.CodeUnknownHold: // the cluster has lost it
 	case sale.IsRefusal(err): // the cluster has seen it end, so other holds on its seats are newer
 		return nil
 	case err != nil:
@@ -72,6 +76,8 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 			return unlessTaken(err)
 		}
 	}
+
+	// A reservation comes before other holds on its seats and tables. Holds in a standing area stay.
 	for _, place := range l.HeldPlaces() {
 		if place.Area != "" {
 			continue
@@ -83,8 +89,8 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 	return nil
 }
 
-// unlessTaken returns an error unless it says that a seat cannot be had, as when the event's older chart lacks it. Such
-// a seat must not stop the recovery: its reservation becomes an open item.
+// unlessTaken returns nil if an error says that a seat cannot be had, as when the event's older chart lacks it. Such a
+// seat must not stop the recovery: its reservation becomes an open item. Any other error is returned as it is.
 func unlessTaken(err error) error {
 	if sale.IsRefusal(err) || errors.Is(err, errUnknownGroup) {
 		return nil
@@ -95,10 +101,10 @@ func unlessTaken(err error) error {
 // releaseHoldsOn releases all holds that have a seat, a table, or places of an area.
 func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) error {
 	for h, err := range r.sale.Core.AllHolds(ctx, event, client.ListQuery{Seat: place}, client.Strong()) {
-		if err == nil {
-			err = r.releaseHold(ctx, event, h)
-		}
 		if err != nil {
+			return err
+		}
+		if err := r.releaseHold(ctx, event, h); err != nil {
 			return err
 		}
 	}
@@ -122,10 +128,12 @@ func (r *Recovery) releaseHold(ctx context.Context, event string, h *client.Hold
 
 // releaseGroupOf releases the group's hold that a hold is part of. Only the line of a cart knows that group's id.
 func (r *Recovery) releaseGroupOf(ctx context.Context, event string, h *client.Hold) error {
+	// If the buyer is no purchase of this shop, Find returns an empty purchase, and no line names the hold.
 	p, err := r.sale.Find(ctx, h.Buyer)
 	if store.Optional(err) != nil {
 		return err
 	}
+
 	for _, l := range p.Lines {
 		if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {
 			group, _, _ := strings.Cut(l.Event, ":")

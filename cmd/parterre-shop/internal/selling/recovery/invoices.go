@@ -15,11 +15,13 @@ func (r *Recovery) findInvoices(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
+			// The number may exist for another purchase, if the shop went on selling with the older database.
 			if !slices.Contains(has, kept.Purchase) {
 				r.Invoices = append(r.Invoices, i.Printed)
 			}
 		}
 	}
+
 	slices.SortFunc(r.Invoices, sale.CompareLabels)
 	return nil
 }
@@ -30,7 +32,9 @@ func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
 	if err != nil {
 		return err
 	}
-	if leavesGap || r.IsNeeded() { // else the command is repeated
+
+	// If nothing is skipped and nothing is to repair, the operator has only repeated the command.
+	if leavesGap || r.IsNeeded() {
 		r.skips = append(r.skips, printed)
 	}
 	return nil

@@ -30,6 +30,7 @@ func explainUnknownKey(ctx context.Context, s *sale.Sale) error {
 	if err != nil {
 		return err
 	}
+
 	var atStake strings.Builder
 	for _, e := range copied {
 		if !e.isAtStake() {
@@ -41,6 +42,7 @@ func explainUnknownKey(ctx context.Context, s *sale.Sale) error {
 		}
 		fmt.Fprintf(&atStake, "The event %s may be missing in the cluster. Tickets at stake: %d\n", e.key, tickets)
 	}
+
 	return fmt.Errorf("the node does not know the shop's key (%s), so it may be empty or not restored. "+
 		"Nothing was changed.\n%sCheck --endpoints, and that the cluster's restore has succeeded.\n"+
 		"Make a new key only if this one was revoked, or is newer than the cluster's backup. "+
@@ -54,12 +56,14 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 		return err
 	}
 	r.visible = visible
+
 	var hidden []string
 	for _, e := range r.copied {
 		if !r.visible.Has(e.key) && e.isAtStake() {
 			hidden = append(hidden, e.key)
 		}
 	}
+
 	for _, kept := range r.records {
 		for _, l := range kept.Lines {
 			if l != nil && !r.visible.Has(l.Event) && !slices.Contains(hidden, l.Event) {
@@ -67,6 +71,7 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 			}
 		}
 	}
+
 	if len(hidden) > 0 {
 		return fmt.Errorf("the key %s cannot see the events %q, which have tickets. Nothing was changed: "+
 			"use a key that sees all events of this shop", name, hidden)

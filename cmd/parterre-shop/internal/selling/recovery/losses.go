@@ -42,9 +42,11 @@ func (r *Recovery) GiveUp(ctx context.Context, event string) error {
 	if err != nil {
 		return err
 	}
+
 	if !isKnown && r.events[event] == nil {
 		return fmt.Errorf("the shop has no event %q", event)
 	}
+
 	r.givenUp = append(r.givenUp, event)
 	return nil
 }
@@ -54,7 +56,8 @@ func (r *Recovery) UnconfirmedLosses() []Loss {
 	return slices.DeleteFunc(slices.Clone(r.Losses), func(l Loss) bool { return slices.Contains(r.givenUp, l.Event) })
 }
 
-// maySellIn reports whether lost tickets are sold again in the cluster's event of a key. It may be another performance.
+// maySellIn reports whether lost tickets are sold again in the cluster's event of a key. An event with another currency
+// or date may be another performance, so it gets none once the operator has given its tickets up.
 func (r *Recovery) maySellIn(event string) bool {
 	isAnother := slices.ContainsFunc(r.Losses, func(l Loss) bool {
 		return l.Event == event && (l.Why == lossCurrency || l.Why == lossDate)
@@ -65,10 +68,12 @@ func (r *Recovery) maySellIn(event string) bool {
 // lossIn returns how many of an event's lost tickets do not fit the event that the cluster has under its key.
 func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (loss Loss, err error) {
 	loss = Loss{Event: c.event, Tickets: len(lost)}
-	now, was := r.events[c.event], &copiedEvent{}
+	now := r.events[c.event]
+	was := &copiedEvent{}
 	if at := slices.IndexFunc(r.copied, func(e *copiedEvent) bool { return e.key == c.event }); at >= 0 {
 		was = r.copied[at]
 	}
+
 	switch {
 	case now.State == stateCancelled:
 		loss.Why = lossCancelled
@@ -89,6 +94,8 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 	if err != nil {
 		return 0, err
 	}
+
+	// The map has how many more tickets each table and area can take. Seats are looked up one by one.
 	room := map[string]int64{}
 	for _, table := range hall.Tables {
 		room[table.Table] = 1
@@ -96,6 +103,7 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 	for _, area := range hall.Areas {
 		room[area.Area] = area.Capacity - c.standing[area.Area]
 	}
+
 	for _, t := range lost {
 		if t.Seat == "" {
 			room[t.Table+t.Area]--
@@ -104,6 +112,7 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 			}
 			continue
 		}
+
 		_, err := r.sale.Core.Seat(ctx, c.event, t.Seat)
 		if client.CodeOf(err) == client.CodeUnknownSeat {
 			count++
@@ -123,6 +132,7 @@ func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 			if t.isOthers || !t.hasEnded() || slices.ContainsFunc(tickets, t.isReplacedBy) {
 				continue
 			}
+
 			wasLost, err := salesdb.IsTicketLost(ctx, r.sale.Store.DB, c.event, t.order, t.Ticket)
 			if err != nil {
 				return err
@@ -131,11 +141,12 @@ func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 			if err != nil {
 				return err
 			}
-			if wasLost && !p.HasLost(sale.Part{Event: c.event, Hold: t.order}) { // findRevived sees to lost orders
+			if wasLost && !p.HasLost(sale.Part{Event: c.event, Hold: t.order}) { // findRevived reports whole lost orders
 				names = append(names, t.Ticket)
 			}
 		}
 	}
+
 	if len(names) > 0 {
 		slices.Sort(names)
 		r.Losses = append(r.Losses, Loss{Event: c.event, Tickets: len(names), Why: lossDisputed, Disputed: names})
@@ -157,6 +168,7 @@ func (r *Recovery) findRevived(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, event := range slices.Sorted(maps.Keys(lostIn)) {
 		orders, err := r.list(ctx, event)
 		if err != nil {
@@ -166,15 +178,19 @@ func (r *Recovery) findRevived(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		revived := map[string]int{} // tickets, by purchase
 		for _, part := range lostIn[event] {
 			for _, o := range orders.Family(part) {
-				if len(o.Places) > 0 && surplus[o.Reference] > 0 && r.revived[sale.Part{Event: event, Hold: o.Order}] == nil {
-					r.revived[sale.Part{Event: event, Hold: o.Order}] = o
+				order := sale.Part{Event: event, Hold: o.Order}
+				if len(o.Places) > 0 && surplus[o.Reference] > 0 && r.revived[order] == nil {
+					r.revived[order] = o
 					revived[o.Reference] += len(o.Places)
 				}
 			}
 		}
+
+		// A revived ticket is no loss if its purchase keeps or gets another ticket in its place.
 		loss := Loss{Event: event, Why: lossRevived}
 		for purchase, tickets := range revived {
 			loss.Tickets += min(tickets, surplus[purchase])
@@ -196,7 +212,11 @@ func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.O
 	if !r.IsClusterOlder {
 		return surplus, nil
 	}
+
 	inCopy, err := r.readCopy(ctx, event, map[string]*copied{})
+	if err != nil {
+		return nil, err
+	}
 	for purchase, tickets := range inCopy {
 		for _, t := range tickets {
 			if t.isValid() {
@@ -204,7 +224,7 @@ func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.O
 			}
 		}
 	}
-	return surplus, err
+	return surplus, nil
 }
 
 // voidRevived cancels the orders that findRevived has found in the events that were given up.

@@ -13,37 +13,42 @@ import (
 
 // Recovery is what [Plan] has found, and can be carried out.
 type Recovery struct {
-	IsClusterOlder, IsUnfinished bool
-	LastPurchase                 int64 // when the database's newest purchase began; 0 = it has none
+	IsClusterOlder bool  // the cluster was restored from a backup, or is the wrong one
+	IsUnfinished   bool  // an earlier recovery has begun, and not ended
+	LastPurchase   int64 // when the database's newest purchase began; 0 = it has none
+
 	// The database lacks Purchases, or has them in an older state, and it lacks the invoices with these numbers.
 	Purchases int
 	Invoices  []string
+
 	// The cluster lacks tickets that can be issued again, and has tickets that have ended. Others counts both kinds for
 	// other sellers.
 	LostTickets, EndedTickets, Others int
-	// It lacks events that are still to come, and has others with an older date, chart or cancellation.
+
+	// The cluster lacks events that are still to come, and has others with an older date, chart or cancellation.
 	LostEvents, OlderEvents []string
 	TakenSeats              []string // of lost tickets, which others have bought since
 	Losses                  []Loss
+
 	// CarryOut counts the lost tickets that it has issued again, and the rest.
 	Issued, NotIssued int
 
 	sale    *sale.Sale
 	repair  *sale.Repair
-	events  map[string]*client.Event
+	events  map[string]*client.Event  // all that the cluster has
 	deleted []string                  // events that only the copy has
-	records map[string]*record.Record // that are ahead of the database
+	records map[string]*record.Record // that are ahead of the database, by purchase
 	// ordersOf has the orders of those purchases, of the purchases that they have exchanged, and of gift cards, by payer
 	// and by owner.
 	ordersOf    map[string]sale.OrderSet
 	skips       []string       // the invoice numbers with which the operator goes on
 	lastInvoice record.Invoice // the highest that an order notes, if the database has not counted that far
 
-	copied     []*copiedEvent
-	visible    scope.Names   // the events that the shop's key sees
-	hasRecords bool          // an order has a record, whichever shop has signed it
-	revived    sale.OrderSet // see findRevived
-	givenUp    []string      // the events to whose losses the operator has agreed
+	copied     []*copiedEvent // the events of the copy
+	visible    scope.Names    // the events that the shop's key sees
+	hasRecords bool           // an order has a record, whichever shop has signed it
+	revived    sale.OrderSet  // see findRevived
+	givenUp    []string       // the events to whose losses the operator has agreed
 }
 
 // Plan compares the database with all orders of the cluster, and changes nothing.
@@ -51,20 +56,27 @@ func Plan(ctx context.Context, s *sale.Sale) (*Recovery, error) {
 	if _, err := s.Core.Me(ctx); client.CodeOf(err) == client.CodeKeyUnknown {
 		return nil, explainUnknownKey(ctx, s)
 	}
+
 	r := &Recovery{
 		sale: s, events: map[string]*client.Event{}, records: map[string]*record.Record{},
 		ordersOf: map[string]sale.OrderSet{}, revived: sale.OrderSet{},
 	}
-	missing, err := preview(ctx, s, r.noteRecords) // the feed also has the records of events that were deleted since
-	r.IsClusterOlder = errors.Is(err, salesdb.ErrOtherHistory) || len(missing) > 0
-	if err != nil && !r.IsClusterOlder {
+
+	// The change feed also has the records of events that were deleted since, which no list of orders shows.
+	missing, err := preview(ctx, s, r.noteRecords)
+	isOtherHistory := errors.Is(err, salesdb.ErrOtherHistory)
+	if err != nil && !isOtherHistory {
 		return nil, err
 	}
+	r.IsClusterOlder = isOtherHistory || len(missing) > 0
+
 	r.repair, err = s.NewRepair(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r.IsUnfinished, r.LastPurchase = r.repair.IsUnfinished, r.repair.LastPurchase
+	r.IsUnfinished = r.repair.IsUnfinished
+	r.LastPurchase = r.repair.LastPurchase
+
 	if r.copied, err = copiedEvents(ctx, s); err != nil {
 		return nil, err
 	}
@@ -74,8 +86,14 @@ func Plan(ctx context.Context, s *sale.Sale) (*Recovery, error) {
 		}
 		r.events[e.Event] = e
 	}
-	return r, inTurn(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
+
+	// Later steps use what earlier steps have found. checkKey comes before anything is counted as lost.
+	err = inTurn(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
 		r.findRevived)
+	if err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 // IsNeeded reports whether there is anything to repair.
@@ -97,34 +115,50 @@ func (r *Recovery) IsDatabaseOlder() bool {
 // CarryOut repairs what was found. The shop settles the repaired purchases when it starts. The caller first
 // makes sure that there are no [Recovery.UnconfirmedLosses].
 func (r *Recovery) CarryOut(ctx context.Context) error {
+	// From here until End no shop starts, so none works with half-repaired data after a crash.
 	if err := r.repair.Begin(r.IsDatabaseOlder()); err != nil {
 		return err
 	}
+
+	// A backup may bring back bank accounts for refunds that were removed since.
 	if r.IsDatabaseOlder() {
 		if err := r.repair.ForgetRefundAccounts(ctx); err != nil {
 			return err
 		}
 	}
-	if r.IsDatabaseOlder() || !r.IsClusterOlder && len(r.Losses) > 0 { // a backup may lack no sale
+
+	// A backup that lacks no sale does not look older, but it may still lack reservations and imports.
+	hasOnlyLosses := !r.IsClusterOlder && len(r.Losses) > 0
+	if r.IsDatabaseOlder() || hasOnlyLosses {
 		if err := inTurn(ctx, r.repair.ReportLostReservations, r.repair.ReportLostImports); err != nil {
 			return err
 		}
 	}
-	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments, r.voidRevived,
-		r.repairCluster, r.endStaleOffers, r.repair.CheckReservations, r.keepReservations, r.rejoinCluster)
+
+	err := inTurn(ctx,
+		// The database comes first, since the cluster is repaired from it.
+		r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments,
+		r.voidRevived, r.repairCluster,
+		// Offers and reservations depend on holds, which repairCluster may have released.
+		r.endStaleOffers, r.repair.CheckReservations, r.keepReservations,
+		r.rejoinCluster,
+	)
 	if err != nil {
 		return err
 	}
+
 	return r.repair.End()
 }
 
-// CheckCarts is for a recovery that is not needed. A backup's carts may still have been paid since, its offers
-// ended, or its bank accounts removed, and it may lack reservations.
+// CheckCarts runs in place of [Recovery.CarryOut] if no recovery is needed. The database may still be a backup that
+// lacks no sale: its carts may have been paid since, its offers ended, or its bank accounts removed, and it may lack
+// reservations.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
 	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
 		r.repair.CheckReservations, r.repair.ReportLostReservations, r.repair.ReportLostImports)
 }
 
+// inTurn runs some steps, and stops at the first error.
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

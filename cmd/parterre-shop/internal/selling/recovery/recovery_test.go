@@ -89,9 +89,12 @@ func TestRecoveryExample1AGiftCardStaysSpent(t *testing.T) {
 	d.Has(c, 1, 0, 0, "")
 
 	for _, want := range []bool{true, false} {
-		if isPaused, err := sale.AreLettersPaused(t.Context(), d.DB); isPaused != want || err != nil {
-			t.Fatalf("newsletters are paused: %t, %v", isPaused, err)
-		} else if isPaused {
+		isPaused, err := sale.AreLettersPaused(t.Context(), d.DB)
+		must(t, err)
+		if isPaused != want {
+			t.Fatalf("newsletters are paused: %t", isPaused)
+		}
+		if isPaused {
 			cases, _ := d.CasesFor(t, "")
 			must(t, d.Sale.SettleCase(t.Context(), &cases[0], saletest.Clerk))
 		}
@@ -356,8 +359,10 @@ func TestACorrectedAddressDoesNotComeBackWithABackup(t *testing.T) {
 	d.restoreDatabase()
 	d.recover(sale.ErrOlderDatabase)
 	for _, c := range []*saletest.Counter{sold, paying} {
-		if who, err := d.Sale.Buyer(ctx, c.ID); who.Mail != "" || err != nil || sold.Now().Edition != edition {
-			t.Errorf("%s has %+v, %v", c.ID, who, err)
+		who, err := d.Sale.Buyer(ctx, c.ID)
+		must(t, err)
+		if who.Mail != "" || sold.Now().Edition != edition {
+			t.Errorf("%s has %+v", c.ID, who)
 		}
 	}
 	d.reads(card, `select code from codes where until = 0`)

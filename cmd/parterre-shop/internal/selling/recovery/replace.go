@@ -13,8 +13,8 @@ import (
 // A lost change of seat or type is made again, so that the ticket keeps its code and its check-in. If the cluster
 // refuses that, the repair sells the new ticket and cancels the old one. Staff hear of a check-in that stays behind.
 
-// vacateAgain moves the tickets whose seats other tickets of the family have taken since. They would else pass for
-// those, and leave them their check-ins.
+// vacateAgain repeats the lost moves of tickets whose old seats other tickets of the family have taken since. A ticket
+// that stayed on such a seat would be matched with the seat's next ticket, and leave it a check-in that is not its own.
 func (f *lostFamily) vacateAgain(ctx context.Context) error {
 	_, missing, _ := f.match()
 	for _, t := range missing {
@@ -22,9 +22,12 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 		if s == nil || f.isTaken(t, f.payer.ID) {
 			continue
 		}
+
 		if err := f.replace(ctx, s.order.Order, s.Ticket, t); err != nil {
 			return err
 		}
+
+		// If the cluster has accepted the move, the matches have changed. So the search begins again.
 		if f.displaced(t) == nil {
 			f.copyOf(s.Ticket).isRepriced = true // the seat's next ticket brings its own fare
 			return f.vacateAgain(ctx)
@@ -37,7 +40,8 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 func (f *lostFamily) displaced(t *copied) *standIn {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
-			s, was := standIn{place, o}, f.copyOf(place.Ticket)
+			s := standIn{place, o}
+			was := f.copyOf(place.Ticket)
 			isUntouched := was != nil && was.steps > was.inCluster && was.inCluster%2 == 1 && !was.isRepriced
 			needsSeat := func(other *copied) bool { return other.isLost() && other.Seat == s.Seat }
 			if isUntouched && f.hasMoved(s, t) && slices.ContainsFunc(f.tickets, needsSeat) {
@@ -62,7 +66,9 @@ func (f *lostFamily) repriceAgain(ctx context.Context) error {
 			continue
 		}
 		t.isRepriced = true
+
 		sales := append(slices.Clone(t.earlier), t.Place)
+		// A sale and its end are two steps, so this begins with the first sale that the cluster lacks.
 		for i := t.inCluster/2 + 1; i < len(sales); i++ {
 			if sales[i] == sales[i-1] { // the ticket has left its seat, and come back
 				continue
@@ -96,10 +102,15 @@ func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copi
 	if err != nil {
 		return err
 	}
+
 	r := client.Replacement{Ticket: ticket, Seat: to.Seat, Type: f.knownType(to.Type), Price: &to.Price}
-	err = f.note(f.sale.Core.ChangeOrder(ctx, f.event, order,
-		client.OrderChangeRequest{Replace: []client.Replacement{r}, Allotments: hold.Allotments, Override: true}))
-	return unlessRefused(err)
+	change := client.OrderChangeRequest{Replace: []client.Replacement{r}, Allotments: hold.Allotments, Override: true}
+	changed, err := f.sale.Core.ChangeOrder(ctx, f.event, order, change)
+	if err != nil {
+		return unlessRefused(err)
+	}
+	f.note(changed)
+	return nil
 }
 
 // reportCheckIns opens a case for the guests inside whose tickets could not be moved, as when two have swapped seats.
@@ -110,11 +121,16 @@ func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 			if at < 0 {
 				continue
 			}
+
 			ticket, err := f.sale.Core.Ticket(ctx, f.event, place.Ticket, client.Strong())
-			if err == nil && ticket.State == "inside" {
-				err = f.repair.ReportLostCheckIn(f.payer, place.Ticket, place.Seat, f.tickets[at].Seat)
-			}
 			if err != nil {
+				return err
+			}
+			if ticket.State != "inside" {
+				continue
+			}
+
+			if err := f.repair.ReportLostCheckIn(f.payer, place.Ticket, place.Seat, f.tickets[at].Seat); err != nil {
 				return err
 			}
 		}
@@ -122,7 +138,8 @@ func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 	return nil
 }
 
-// noteFirstNames gives the tickets that were issued again the first names of the lost tickets.
+// noteFirstNames gives the tickets that were issued again the first names of the lost tickets. A ticket's first name is
+// the name that it had before any change of seat. Its holder, its scans and its use of a code are stored under it.
 func (f *lostFamily) noteFirstNames(ctx context.Context) error {
 	pairs, _, _ := f.match()
 	for t, s := range pairs {
@@ -133,6 +150,7 @@ func (f *lostFamily) noteFirstNames(ctx context.Context) error {
 		if first == "" || s.order.TicketMetadata[s.Ticket][record.FirstName] == first {
 			continue
 		}
+
 		_, err := f.sale.Core.SetTicketMetadata(ctx, f.event, s.Ticket, client.Metadata{record.FirstName: first})
 		if unlessRefused(err) != nil {
 			return err
@@ -141,6 +159,8 @@ func (f *lostFamily) noteFirstNames(ctx context.Context) error {
 	return nil
 }
 
+// unlessRefused returns nil if the cluster has refused a request, or cannot do it at its feature level. Any other error
+// is returned as it is.
 func unlessRefused(err error) error {
 	if sale.IsRefusal(err) || client.CodeOf(err) == client.CodeUpgradePending {
 		return nil

@@ -12,8 +12,10 @@ import (
 func (d *disaster) isSettled(event string) {
 	d.T.Helper()
 	d.storm().Copy()
-	if why, err := d.Sale.WhyUnsettled(d.T.Context(), event); why != "" || err != nil {
-		d.T.Errorf("%s cannot be retired: %s, %v", event, why, err)
+	why, err := d.Sale.WhyUnsettled(d.T.Context(), event)
+	must(d.T, err)
+	if why != "" {
+		d.T.Errorf("%s cannot be retired: %s", event, why)
 	}
 }
 
