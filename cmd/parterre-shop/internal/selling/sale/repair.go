@@ -37,20 +37,30 @@ func (s *Sale) NewRepair(ctx context.Context) (*Repair, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.IsUnfinished = r.since > 0
+	// A repeated recovery keeps the time of its first run, since the purchases that it has restored are newer. A
+	// payment that the backup lacks may have begun before the backup's newest purchase, but not by more than a page's
+	// time.
 	if !r.IsUnfinished {
 		r.since = max(sinceEver, r.LastPurchase-paymentPageTime.Milliseconds())
 	}
-	r.kinds, err = readEventKinds(ctx, s.Store)
-	return r, err
+
+	if r.kinds, err = readEventKinds(ctx, s.Store); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
-// Begin keeps shops from starting, and pauses newsletters if readers may have come back with a backup.
+// Begin keeps shops from starting. If the database is older, it also pauses newsletters, since readers who have
+// unsubscribed may have come back with the backup.
 func (r *Repair) Begin(isDatabaseOlder bool) error {
 	keepShopsOut := store.Statement(`update shop set recovering = $1`, r.since)
 	if !isDatabaseOlder {
 		return r.sale.Store.Tx(keepShopsOut)
 	}
+
+	// The case is dated at the time of the backup, so that staff know from when on they must repeat things.
 	c := &Case{ID: lettersCase, Kind: CaseRestored, Detail: whyLetters}
 	backedUp := r.since + paymentPageTime.Milliseconds() // roughly
 	if r.since == sinceEver {
@@ -63,7 +73,8 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 // End lets shops start again.
 func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recovering = 0`) }
 
-// CheckReservations makes shops compare each reservation with its holds before it can be paid.
+// CheckReservations moves each waiting reservation to the step Hold, which compares it with its holds. So none is paid
+// before that.
 func (r *Repair) CheckReservations(context.Context) error {
 	return r.sale.Store.ExecTx(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
@@ -71,14 +82,20 @@ func (r *Repair) CheckReservations(context.Context) error {
 
 // HoldReserved lets a reservation that is due take its lost places again. If others have them, staff get an open item.
 func (r *Repair) HoldReserved(ctx context.Context, id string) error {
+	// Nothing is written: this only runs the steps of the reservation that are due.
 	if err := r.sale.Queue().After(ctx, id, store.InOrder()); err != nil {
 		return err
 	}
+
+	// The queue only logs the error of a step. The recovery must not end then, or the first buyer could take the seats.
 	p, err := r.sale.Find(ctx, id)
-	if err == nil && p.IsReserved() && (p.isRetried || p.Busy) {
+	if err != nil {
+		return err
+	}
+	if p.IsReserved() && (p.isRetried || p.Busy) {
 		return errors.New("its seats could not be held, and the log says why")
 	}
-	return err
+	return nil
 }
 
 // ReportLostReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
@@ -121,7 +138,8 @@ func (r *Repair) LostOrders(ctx context.Context) (map[string][]Part, error) {
 }
 
 // RestartUnsold makes the purchases under way due, since they may have lost their holds or orders. A cart is read
-// again, and a sale is confirmed again.
+// again, and a sale is confirmed again. It also marks them as doubted: if such a purchase turns out to have lost its
+// places, money that was taken waits for staff.
 func (r *Repair) RestartUnsold() error {
 	return r.sale.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end,
 		due = $2, busy = 0, version = version + 1,
@@ -134,18 +152,23 @@ func (r *Repair) RestartUnsold() error {
 func (r *Repair) SettleChanged(
 	ctx context.Context, event string, changed []*client.Order, serials map[string]int64,
 ) error {
-	return r.sale.Store.Tx(func(tx *sql.Tx) (err error) {
-		for i := 0; i < len(changed) && err == nil; i++ {
-			err = settleAgain(ctx, tx, changed[i].Reference, changed[i].Buyer)
-		}
-		for id, serial := range serials {
-			if err == nil {
-				_, err = tx.Exec(`update purchases set step = $4, due = $5, version = version + 1
-					where purchase = $1 and event = $2 and recorded > $3 and step in `+StepsWith(Resting),
-					id, event, serial, Settle, jobs.Now())
+	return r.sale.Store.Tx(func(tx *sql.Tx) error {
+		for _, o := range changed {
+			if err := settleAgain(ctx, tx, o.Reference, o.Buyer); err != nil {
+				return err
 			}
 		}
-		return err
+
+		// Settling writes the record again that the cluster has lost.
+		for id, serial := range serials {
+			_, err := tx.Exec(`update purchases set step = $4, due = $5, version = version + 1
+				where purchase = $1 and event = $2 and recorded > $3 and step in `+StepsWith(Resting),
+				id, event, serial, Settle, jobs.Now())
+			if err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }
 
@@ -154,7 +177,8 @@ func (r *Repair) EndOffer(p *Purchase) error {
 	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
 }
 
-// restart makes a step of a purchase due, whatever it was doing.
+// restart returns the function that makes a step of a purchase due, whatever the purchase was doing. It also takes the
+// purchase from a worker, which is safe because no shop runs during a recovery.
 func (p *Purchase) restart(step string) func(*sql.Tx) error {
 	return p.set(`step = $2, due = $3, busy = 0, tries = 0, version = version + 1`, step, jobs.Now())
 }

@@ -75,7 +75,8 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 	return are, err
 }
 
-// openCase opens a case about a purchase. An earlier recovery has used the same ID if nobody has bought since.
+// openCase returns the function that opens a case about a purchase, even if staff have settled a case with that ID. An
+// earlier recovery has used the same ID if nobody has bought since.
 func (r *Repair) openCase(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).reopen
 }
@@ -93,10 +94,14 @@ func (r *Repair) ReportLostOwner(payer *Purchase) error {
 
 // ReportLostCheckIn opens a case about a ticket whose check-in has not followed it from one seat to another.
 func (r *Repair) ReportLostCheckIn(payer *Purchase, ticket, from, to string) error {
-	history, id := r.sale.History(), fmt.Sprint(payer.ID, ".", ticket, ".", r.since)
-	if err := history.Withdraw(id); err != nil { // the recovery may be repeated
+	history := r.sale.History()
+	id := fmt.Sprint(payer.ID, ".", ticket, ".", r.since)
+
+	// A repeated recovery must not add its entry to the history twice.
+	if err := history.Withdraw(id); err != nil {
 		return err
 	}
+
 	a := &orderhistory.Action{What: "A check-in has not followed its guest from %s to %s", Values: []any{from, to}}
 	return r.sale.Store.Tx(store.InOrder(r.openCase(payer, "check-in", whyCheckIn),
 		func(tx *sql.Tx) error { return history.AddAs(tx, id, payer.ID, a) }))

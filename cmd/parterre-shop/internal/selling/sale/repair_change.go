@@ -10,21 +10,24 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The database may be lost between two orders of a change. So the purchase's record tells of such a change before its
-// first order, and until it is settled.
+// The database may be lost when a change has reached only some of a purchase's orders. So the purchase's record
+// describes such a change from before its first order is changed until it is settled.
 
-// recordChange brings the record of a purchase up to date before its orders change. It names the shared fee as kept
-// already, since a purchase that is restored has no bill to tell that.
+// recordChange brings the record of a purchase up to date before its orders change. If lines share a fee per order, the
+// record already names that fee as kept. A restored purchase has no bill that would show this, and would refund the fee
+// although its other lines still have tickets.
 func (s *Sale) recordChange(ctx context.Context, p *Purchase) error {
 	sold, err := s.sold(ctx, p)
 	if err != nil {
 		return err
 	}
+
 	for _, l := range p.Lines {
 		if p.hasLineWithoutFee() && sold.keptFeeOf == "" && l.mayBearFee() && chargesFee(sold.of[l]) {
 			sold.keptFeeOf = l.Event
 		}
 	}
+
 	return s.keepRecord(ctx, p, sold)
 }
 
@@ -42,8 +45,11 @@ func chargesFee(family []*client.Order) bool {
 // recordSharedFee runs recordChange for a purchase whose lines may share a fee.
 func (s *Sale) recordSharedFee(ctx context.Context, id string) error {
 	p, err := s.Find(ctx, id)
-	if err != nil || !p.hasLineWithoutFee() {
+	if err != nil {
 		return store.Optional(err)
+	}
+	if !p.hasLineWithoutFee() {
+		return nil
 	}
 	return s.recordChange(ctx, p)
 }
@@ -62,14 +68,16 @@ func (p *Purchase) changeUnderWay() *record.Change {
 	return nil
 }
 
-// restoreChange returns the function that continues a refund, or opens a case about any other change.
+// restoreChange returns the function that continues a refund, or opens a case about any other change. It returns nil if
+// no change was under way.
 func (r *Repair) restoreChange(p *Purchase, c *record.Change) func(*sql.Tx) error {
 	switch {
 	case c == nil:
 		return nil
-	case c.Refunds == nil:
+	case c.Refunds == nil: // it is no refund, or the record had no room for its tickets
 		return r.openCase(p, "change", whyChange)
 	}
+
 	terms := acceptedPlan{First: Part{c.Event, c.Order}, Version: c.Version, AllTheSame: c.AllTheSame}
 	return store.InOrder(p.restart(Cancel), p.set(`cancelling = $2, accepted = $3`, asJSON{c.Refunds}, asJSON{terms}))
 }

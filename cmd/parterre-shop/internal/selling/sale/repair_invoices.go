@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,12 +18,21 @@ import (
 // mail. They get a line for each rate of VAT. Settling gives the last of them its own lines: see nextInvoice.
 func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.Record) (func(*sql.Tx) error, error) {
 	known, err := r.sale.readInvoices(ctx, `purchase = $1 order by number`, p.ID)
-	account, accountErr := r.sale.Account(ctx)
+	if err != nil {
+		return nil, err
+	}
+	account, err := r.sale.Account(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	var writes []func(*sql.Tx) error
 	for _, lost := range kept.Invoices {
 		if slices.ContainsFunc(known, func(i Invoice) bool { return i.Number == lost.Number }) {
 			continue
 		}
+
+		// A record has no account and no address, so those of the database are the best guess.
 		i := p.restoredInvoice(&lost)
 		if i.ToPay > 0 {
 			i.PayUntil = kept.PayUntil
@@ -33,6 +41,8 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 		if len(known) > 0 {
 			i.To = known.Last().To
 		}
+
+		// Staff get the case even if the invoice cannot be written because its number is taken.
 		c := p.newCase(CaseRestored, "invoice/"+i.Printed, lost.Total, whyInvoice)
 		c.Payment = i.Printed
 		writes = append(writes, c.open, func(tx *sql.Tx) error {
@@ -48,14 +58,17 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 			return r.sale.insertInvoice(tx, i)
 		})
 	}
-	return store.InOrder(writes...), errors.Join(err, accountErr)
+	return store.InOrder(writes...), nil
 }
 
+// restoredInvoice returns an invoice with the numbers and sums that a record has kept of it.
 func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 	i := &Invoice{
 		Number: lost.Number, Printed: lost.Printed, Reference: lost.Reference, Purchase: p.ID, At: lost.At,
 		Currency: p.Currency, ToPay: lost.ToPay, VAT: []Tax{}, IsRestored: true,
 	}
+
+	// A price is never below 0, so a credited sum gets the quantity -1.
 	add := func(rate int, sum int64) {
 		if sign := int64(cmp.Compare(sum, 0)); sign != 0 {
 			l := BillLine{Event: p.Event, Category: restoredSum, Quantity: sign, Price: sign * sum, VAT: rate}
@@ -66,7 +79,7 @@ func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 		i.VAT = append(i.VAT, Tax{int(t[0]), t[1], t[2]})
 		add(int(t[0]), t[1])
 	}
-	add(0, lost.Total-i.Total())
+	add(0, lost.Total-i.Total()) // the rest has no VAT
 	return i
 }
 
@@ -82,6 +95,7 @@ func (r *Repair) ReadNextInvoice(
 	if !isNumber || count < 1 || count > maxFirst || !goodSeries.MatchString(series) {
 		return "", false, fmt.Errorf("%q is no invoice number such as 42 or R2027-0042", typed)
 	}
+
 	account, err := r.sale.Account(ctx)
 	if err != nil {
 		return "", false, err
@@ -89,6 +103,7 @@ func (r *Repair) ReadNextInvoice(
 	if series == "" && account != nil {
 		series, _ = seriesOf(&account.Numbering, r.sale.local(r.Began))
 	}
+
 	issued, err := r.sale.issuedIn(ctx, series)
 	if err != nil {
 		return "", false, err
@@ -98,6 +113,7 @@ func (r *Repair) ReadNextInvoice(
 			issued = max(issued, n)
 		}
 	}
+
 	if count <= issued {
 		return "", false, fmt.Errorf("the invoice %s exists: name a higher number", printedNumber(series, issued))
 	}
@@ -111,16 +127,20 @@ func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []strin
 	if err != nil {
 		return nil, err
 	}
-	current, first := "", int64(1)
+
+	current := ""
+	first := int64(1)
 	if account != nil {
 		current, first = seriesOf(&account.Numbering, r.sale.local(r.Began))
 	}
+
 	highest := map[string]int64{current: first - 1}
 	for _, printed := range lost {
 		if series, count, isNumber := readNumber(printed); isNumber {
 			highest[series] = max(highest[series], count)
 		}
 	}
+
 	for _, series := range slices.Sorted(maps.Keys(highest)) {
 		issued, err := r.sale.issuedIn(ctx, series)
 		if err != nil {
@@ -131,47 +151,65 @@ func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []strin
 	return next, nil
 }
 
-// CountInvoices raises the counters of invoices past the restored numbers and the last noted one, and up to the
-// operator's.
+// CountInvoices raises the counters of invoices, so that no number comes again: past the restored invoices, past the
+// last invoice that an order notes, and up to the numbers that the operator has named. There are two kinds of counters:
+// the shop's, for keys and references, and one for the printed numbers of each series.
 func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips []string) error {
 	restored, err := r.sale.Store.Texts(ctx, `select printed from invoices where number > (select invoices from shop)
 		order by number`)
 	if err != nil {
 		return err
 	}
+
 	return r.sale.Store.Tx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`update shop set invoices = (select max(number) from invoices)
 			where invoices < (select max(number) from invoices)`)
-		for i := 0; i < len(restored) && err == nil; i++ {
-			_, err = countUpTo(tx, restored[i], 1)
+		if err != nil {
+			return err
 		}
-		if last.Number > 0 && err == nil {
+		for _, printed := range restored {
+			if _, err := countUpTo(tx, printed, 1); err != nil {
+				return err
+			}
+		}
+
+		// Only the number of the noted invoice is known. So it is not restored, and belongs to the gap.
+		if last.Number > 0 {
 			series, count, _ := readNumber(last.Printed)
-			if _, err = countUpTo(tx, printedNumber(series, count+1), 0); err == nil {
-				_, err = tx.Exec(`update shop set invoices = $1 where invoices < $1`, last.Number)
+			if _, err := countUpTo(tx, printedNumber(series, count+1), 0); err != nil {
+				return err
+			}
+			if _, err := tx.Exec(`update shop set invoices = $1 where invoices < $1`, last.Number); err != nil {
+				return err
 			}
 		}
-		for i := 0; i < len(skips) && err == nil; i++ {
-			var gap int64
-			if gap, err = countUpTo(tx, skips[i], 0); err == nil { // references are made of this counter
-				_, err = tx.Exec(`update shop set invoices = invoices + $1`, gap)
+
+		// References are made of the shop's counter, so it skips as many numbers as the series does.
+		for _, next := range skips {
+			gap, err := countUpTo(tx, next, 0)
+			if err != nil {
+				return err
+			}
+			if _, err := tx.Exec(`update shop set invoices = invoices + $1`, gap); err != nil {
+				return err
 			}
 		}
-		return err
+		return nil
 	})
 }
 
-// countUpTo skips the numbers before a printed number, with a case, and returns how many. used is 1 if that number is
-// taken, and 0 if it comes next.
+// countUpTo raises the counter of a series up to a printed number. It opens a case about the numbers that this skips,
+// and returns how many they are. used is 1 if the printed number itself is taken, and 0 if it comes next.
 func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	series, count, _ := readNumber(printed)
 	var issued int64
 	err = store.Optional(tx.QueryRow(`select issued from invoice_series where series = $1`, series).Scan(&issued))
-	gap = count - 1 - issued
 	if err != nil {
 		return 0, err
 	}
-	if gap+used <= 0 {
+
+	gap = count - 1 - issued
+	if gap+used <= 0 { // the counter is there already, as in a repeated recovery
 		return 0, nil
 	}
 	_, err = tx.Exec(`insert into invoice_series (series, issued) values ($1, $2)
@@ -182,8 +220,12 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	if gap == 0 {
 		return 0, nil
 	}
+
 	ends := slices.Compact([]string{printedNumber(series, issued+1), printedNumber(series, count-1)})
 	c := &Case{ID: CaseRestored + "/gap/" + ends[0], Kind: CaseRestored, Detail: whyGap}
 	c.Payment = strings.Join(ends, " – ")
-	return gap, c.open(tx)
+	if err := c.open(tx); err != nil {
+		return 0, err
+	}
+	return gap, nil
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
+// This file has what the steps of a purchase do after a recovery has found orders lost. Such a purchase is doubted:
+// none of its money goes back until staff have settled its case.
+
 // mayHaveTickets reports whether a purchase that looks unfinished may have been finished before a recovery.
 func (p *Purchase) mayHaveTickets() bool {
 	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && p.Request.Instead == ""
@@ -22,8 +25,12 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 	if !p.mayHaveTickets() {
 		return false, nil
 	}
+
 	money, err := s.readPayment(ctx, p)
-	return err == nil && money.Kept() > 0, err
+	if err != nil {
+		return false, err
+	}
+	return money.Kept() > 0, nil
 }
 
 // sellWhatIsLeft returns the step that marks such a purchase as sold, and leaves the rest of its money to staff.
@@ -43,7 +50,8 @@ func (p *Purchase) notifyOfLoss(tx *sql.Tx) error {
 // HasLost reports whether an order is one of the purchase's that a restored cluster lacks.
 func (p *Purchase) HasLost(order Part) bool { return slices.Contains(p.lost, order) }
 
-// doubt opens the case that keeps all money of a purchase where it is, until staff settle it.
+// doubt returns the function that opens the case which keeps all money of a purchase where it is, until staff settle
+// it. A purchase that is doubted already keeps its time, which is part of the case's ID: see endDoubt.
 func (p *Purchase) doubt(at int64, why string) func(*sql.Tx) error {
 	if p.doubted > 0 {
 		at = p.doubted
@@ -70,16 +78,21 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error 
 			all.total += l.Price
 		}
 	}
+
+	// If the event is deleted, the old bill still stands for it.
 	for _, part := range p.lost {
 		if !all.kinds.isGiftCard(part.Event) || slices.Contains(all.over, part.Event) {
 			continue
 		}
+
 		cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
-		for i := 0; i < len(cards) && err == nil; i++ {
-			err = s.endCards(p, all, part.Event, part.own([]string{cards[i].Ticket}))
-		}
 		if err != nil {
 			return err
+		}
+		for _, card := range cards {
+			if err := s.endCards(p, all, part.Event, part.own([]string{card.Ticket})); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

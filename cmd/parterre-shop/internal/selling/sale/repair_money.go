@@ -31,72 +31,103 @@ func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.
 // its record, or nil if that is not ahead of the database.
 func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Record, orders OrderSet) error {
 	s := r.sale
-	if kept == nil && (p.Step != Confirm && !AwaitingMoney.Has(p.Step) || p.SoldAt > 0) {
+
+	// Without a newer record, only a purchase that the backup has in the middle of its sale can have got cards.
+	isBeingSold := p.SoldAt == 0 && (p.Step == Confirm || AwaitingMoney.Has(p.Step))
+	if kept == nil && !isBeingSold {
 		return nil
 	}
+
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
 	if err != nil {
 		return err
 	}
+
 	var all soldOrders
-	var tell func(*sql.Tx) error
+	var report func(*sql.Tx) error
 	for _, family := range r.cardOrders(p, orders) {
+		// A card's code is made of its ticket's name. If an earlier recovery has sold the order again, the customer's
+		// code was made of the lost ticket, and cannot be made again.
 		isResold := family[0].Metadata[record.ResoldFor] != ""
-		if len(cards) == 0 && kept != nil && isResold { // its code was made of a lost ticket
-			tell = r.openCase(p, "card", whyCard)
+		if len(cards) == 0 && kept != nil && isResold {
+			report = r.openCase(p, "card", whyCard)
 		}
+		// Cancelled cards are issued, too, since they may have paid before they ended.
 		for _, place := range EverSold(family[0]) {
 			all.cards = append(all.cards, codes.Code{Ticket: place.Ticket, Amount: place.Price, Currency: p.Currency})
 		}
 	}
 	if len(all.cards) > 0 {
-		err = s.Store.Tx(store.InOrder(func(tx *sql.Tx) error { return s.issueGiftCards(tx, p, &all) }, tell))
+		issue := func(tx *sql.Tx) error { return s.issueGiftCards(tx, p, &all) }
+		if err := s.Store.Tx(store.InOrder(issue, report)); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	}
+
 	if kept == nil || !kept.HasNewCards && len(kept.Cards) == 0 && kept.CardsLeftOut == nil {
 		return nil
 	}
 	return r.restoreCards(ctx, p, kept)
 }
 
-// restoreCards replaces and blocks the gift cards of a purchase as its record says. If any of those for which it had no
-// room has changed, they are all blocked, and skip each code that they may have had.
+// restoreCards replaces and blocks the gift cards of a purchase as its record says. A record may have had room only for
+// a checksum of some cards. If that checksum differs, nothing tells which of them has changed. So they are all blocked,
+// and skip each code that they may have had.
 func (r *Repair) restoreCards(ctx context.Context, p *Purchase, kept *record.Record) error {
-	s, leftOut := r.sale, kept.CardsLeftOut
+	s := r.sale
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
-	areUnknown := leftOut != nil && !leftOut.Matches(changedCards(cards))
-	if err == nil && areUnknown {
-		err = s.Store.Tx(r.openCase(p, "cards", whyCardsBlocked))
+	if err != nil {
+		return err
 	}
-	for i := 0; i < len(cards) && err == nil; i++ {
-		card, wanted := cards[i], record.Card{}
+
+	leftOut := kept.CardsLeftOut
+	areUnknown := leftOut != nil && !leftOut.Matches(changedCards(cards))
+	if areUnknown {
+		if err := s.Store.Tx(r.openCase(p, "cards", whyCardsBlocked)); err != nil {
+			return err
+		}
+	}
+
+	for _, card := range cards {
+		var wanted record.Card
 		if at := slices.IndexFunc(kept.Cards, func(c record.Card) bool { return c.Ticket == card.Ticket }); at >= 0 {
 			wanted = kept.Cards[at]
 		} else if areUnknown && leftOut.Covers(card.Ticket) && card.EndedWhy == "" {
 			wanted = record.Card{Losses: leftOut.MostLosses, IsBlocked: true}
 		}
-		err = s.Store.Tx(func(tx *sql.Tx) error { return s.restoreCard(tx, card, wanted, kept) })
+		if err := s.Store.Tx(func(tx *sql.Tx) error { return s.restoreCard(tx, card, wanted, kept) }); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // restoreCard gives a gift card the wanted code and block.
 func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kept *record.Record) (err error) {
+	// A correction of the buyer's address has given the purchase's cards the codes of a new edition.
 	if kept.HasNewCards && card.Losses == 0 && card.ID != codes.IDOfTicket(s.Store.Keys, card.Ticket, kept.Edition) {
-		card, err = s.replaceCard(tx, *card, kept.Edition)
+		if card, err = s.replaceCard(tx, *card, kept.Edition); err != nil {
+			return err
+		}
 	}
-	if err == nil && card.Losses < wanted.Losses && card.EndedWhy == "" {
-		err = codes.Unblock(tx, card.ID)
+
+	// The codes after a loss are numbered. So repeating each loss makes the same codes again, and ends the earlier
+	// ones.
+	if card.Losses < wanted.Losses && card.EndedWhy == "" {
+		if err := codes.Unblock(tx, card.ID); err != nil {
+			return err
+		}
 	}
-	for err == nil && card.Losses < wanted.Losses {
-		card, err = s.replaceCard(tx, *card, "")
+	for card.Losses < wanted.Losses {
+		if card, err = s.replaceCard(tx, *card, ""); err != nil {
+			return err
+		}
 	}
-	if err == nil && wanted.IsBlocked {
-		err = codes.Block(tx, card.ID, wanted.Why)
+
+	if !wanted.IsBlocked {
+		return nil
 	}
-	return err
+	return codes.Block(tx, card.ID, wanted.Why)
 }
 
 // EndCancelledCards ends the gift cards of a purchase whose tickets are cancelled.
@@ -114,10 +145,16 @@ func refundCardsInCarts(tx *sql.Tx) error {
 	carts, err := store.All(store.RowsIn(context.Background(), tx, `select purchase from purchases
 		where due is not null and step != $1 and step in `+StepsWith(BeforeConfirm), Pay),
 		func(id *string) []any { return []any{id} })
-	for i := 0; i < len(carts) && err == nil; i++ {
-		err = returnToGiftCards(tx, carts[i], math.MaxInt64)
+	if err != nil {
+		return err
 	}
-	return err
+
+	for _, id := range carts {
+		if err := returnToGiftCards(tx, id, math.MaxInt64); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // RestoreMoney writes the payments, the invoices and the exchange of a record, if there is one. ordersOf has the
@@ -129,6 +166,8 @@ func (r *Repair) RestoreMoney(
 	if kept == nil {
 		return nil
 	}
+
+	// A record names a bought gift card by its ticket, since the card's ID changes with its code.
 	var wanted []record.Sum
 	for _, sum := range kept.Sums {
 		if sum.Ticket != "" {
@@ -136,6 +175,7 @@ func (r *Repair) RestoreMoney(
 		}
 		wanted = append(wanted, sum)
 	}
+
 	invoices, err := r.restoreInvoices(ctx, p, kept)
 	if err != nil {
 		return err
@@ -144,16 +184,28 @@ func (r *Repair) RestoreMoney(
 	if err != nil {
 		return err
 	}
-	return s.Store.Tx(store.InOrder(func(tx *sql.Tx) error { return p.bookUpTo(tx, wanted) }, invoices, exchange,
-		p.set(`recorded = $2`, kept.Serial)))
+
+	// The row gets the record's serial in the same transaction. Only then does it count as restored: see
+	// RestorePurchase.
+	payments := func(tx *sql.Tx) error { return p.bookUpTo(tx, wanted) }
+	return s.Store.Tx(store.InOrder(payments, invoices, exchange, p.set(`recorded = $2`, kept.Serial)))
 }
 
-// bookUpTo books the difference between a purchase's payments and those that it should have.
+// bookUpTo books the difference between a purchase's payments and those that it should have. So repeating it books
+// nothing.
 func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 	has, err := paymentsOf(tx, p.ID)
-	for i := 0; i < len(wanted) && err == nil; i++ {
-		wanted[i].Card, err = codes.PresentID(tx, wanted[i].Card)
+	if err != nil {
+		return err
 	}
+
+	// A gift card may have got a new code since it paid. The booked payments name that code, so the wanted sums must.
+	for i := range wanted {
+		if wanted[i].Card, err = codes.PresentID(tx, wanted[i].Card); err != nil {
+			return err
+		}
+	}
+
 	differences := has.sums()
 	for i := range differences {
 		differences[i].Amount *= -1
@@ -165,16 +217,24 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 			isBlocked: sum.Means == Gift && sum.IsOut,
 		}
 		switch {
-		case err != nil:
-		case m.Source == "":
-			_, err = book(tx, &m)
+		case m.Source == "": // it is no credit from an exchange
+			if _, err := book(tx, &m); err != nil {
+				return err
+			}
 		case m.Amount > 0:
-			err = errors.Join(moveCredit(tx, m, m.Source, p.ID), SettleAgain(tx, m.Source))
+			if err := moveCredit(tx, m, m.Source, p.ID); err != nil {
+				return err
+			}
+			if err := SettleAgain(tx, m.Source); err != nil {
+				return err
+			}
 		default:
-			err = p.returnCredit(tx, -m.Amount)
+			if err := p.returnCredit(tx, -m.Amount); err != nil {
+				return err
+			}
 		}
 	}
-	return err
+	return nil
 }
 
 // restoreExchange returns the function that writes which old tickets an exchange has cancelled. An exchange that was
@@ -185,9 +245,11 @@ func (r *Repair) restoreExchange(
 	if x == nil {
 		return nil, nil
 	}
+
 	old, err := r.sale.Find(ctx, x.Instead)
-	if errors.Is(err, ErrNotFound) && !x.IsSwapped { // the cluster has lost it, too
-		p.Request.Instead, p.Request.PaidBy = "", ""
+	if errors.Is(err, ErrNotFound) && !x.IsSwapped { // the cluster has lost it, too, so nothing is left to exchange
+		p.Request.Instead = ""
+		p.Request.PaidBy = ""
 		return store.InOrder(p.restart(Undo), p.set(`request = $2, reason = $3, doubted = $4`,
 			asJSON{&p.Request}, ReasonNotExchanged, r.Began)), nil
 	}
@@ -198,36 +260,50 @@ func (r *Repair) restoreExchange(
 	if err != nil {
 		return nil, store.Optional(err)
 	}
-	v := &Plan{Request: ChangeRequest{Kind: ToExchange, Key: x.Key, BeganMillis: p.Created}}
-	v.old, v.payer, v.events, v.isReleased = old, payer, &eventCache{eventKinds: r.kinds}, isReleasedKey(x.Key)
-	at := v.replay(ordersOf[payer.ID])
+
+	// The record has only the plan's key. The plan itself is worked out again from the cluster's orders.
+	plan := &Plan{Request: ChangeRequest{Kind: ToExchange, Key: x.Key, BeganMillis: p.Created}}
+	plan.old = old
+	plan.payer = payer
+	plan.events = &eventCache{eventKinds: r.kinds}
+	plan.isReleased = isReleasedKey(x.Key)
+	at := plan.replay(ordersOf[payer.ID])
 	isSwapping := at > 0 && x.IsSwapping && p.Step == Settle
+
 	return func(tx *sql.Tx) error {
-		var isKnown bool
-		_, err := tx.Exec(`delete from exchanges where purchase = $1 and at = 0`, p.ID)
-		if err == nil {
-			err = tx.QueryRow(`select exists (select 1 from exchanges where purchase = $1)`, p.ID).Scan(&isKnown)
+		// Rows without a time are from an unfinished swap of the backup, and are stale. Rows with a time are final.
+		if _, err := tx.Exec(`delete from exchanges where purchase = $1 and at = 0`, p.ID); err != nil {
+			return err
 		}
+		var isKnown bool
+		err := tx.QueryRow(`select exists (select 1 from exchanges where purchase = $1)`, p.ID).Scan(&isKnown)
+		if err != nil {
+			return err
+		}
+
 		switch {
-		case err != nil || isKnown:
-		case isSwapping:
-			err = store.InOrder(p.noteExchanged(v), p.restart(Swap), payer.restart(Halted), old.restart(Halted))(tx)
+		case isKnown:
+			return nil
+		case isSwapping: // the old purchases wait, or they would refund the tickets whose money is to be the credit
+			return store.InOrder(p.noteExchanged(plan), p.restart(Swap), payer.restart(Halted), old.restart(Halted))(tx)
 		case x.IsSwapped:
-			err = store.InOrder(p.noteExchanged(v),
+			return store.InOrder(p.noteExchanged(plan),
 				store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, cmp.Or(at, p.SoldAt)))(tx)
 		}
-		return err
+		return nil
 	}, nil
 }
 
 // replay gives a plan the tickets that its exchange has claimed among the payer's orders, and returns when the last of
-// them was cancelled; 0 = none was. An order that has lost them comes first, since it has decided.
+// them was cancelled; 0 = none was.
 func (pl *Plan) replay(orders OrderSet) (at int64) {
 	for _, l := range pl.payer.Lines {
 		for _, part := range l.Parts() {
 			pl.families = append(pl.families, orderFamily{line: l, event: part.Event, orders: orders.Family(part)})
 		}
 	}
+
+	// Only the orders of the old purchase count. The payer may have other orders, if it has passed tickets on.
 	owned := map[*client.Order]*Line{}
 	for _, l := range pl.old.Lines {
 		for _, part := range l.Parts() {
@@ -238,7 +314,10 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 			}
 		}
 	}
-	key, ended := readKey(pl.old, pl.Request.Key), map[string]int{}
+
+	// Each order is put back as it was before the exchange, and the plan takes the tickets that its key names.
+	key := readKey(pl.old, pl.Request.Key)
+	ended := map[string]int{} // 1 for each order whose tickets the exchange has cancelled
 	for _, f := range pl.families {
 		for i, o := range f.orders {
 			isClaimed := func(ticket string) bool { return owned[o] != nil && key.names(owned[o], o.Event, ticket) }
@@ -246,7 +325,8 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= pl.Request.BeganMillis &&
 					isClaimed(gone.Ticket)
 				if isExchanged {
-					at, ended[o.Order] = max(at, gone.At.UnixMilli()), 1
+					at = max(at, gone.At.UnixMilli())
+					ended[o.Order] = 1
 				}
 				return isExchanged
 			})
@@ -257,6 +337,8 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 			}
 		}
 	}
+
+	// The first order decides whether an exchange takes place. So an order whose tickets are cancelled comes first.
 	pl.changeOrders(!pl.isReleased)
 	slices.SortStableFunc(pl.endings, func(a, b ending) int { return ended[b.Hold] - ended[a.Hold] })
 	return at
@@ -277,17 +359,28 @@ func (r *Repair) AdoptPayments(ctx context.Context) error {
 func (r *Repair) adopt(ctx context.Context, provider string, money *pay.Payment) (differed bool, _ error) {
 	s := r.sale
 	p, err := s.Find(ctx, money.Purchase)
-	if err != nil || money.State == pay.Open || p.Payment == money.ID || !BeforeConfirm.Has(p.Step) {
+	if err != nil { // compare reads the row again, and handles a purchase that is missing
 		return s.compare(ctx, provider, money)
 	}
-	if isKnown, err := s.isKnown(ctx, money); err != nil {
+	isPaidSince := money.State != pay.Open && p.Payment != money.ID && BeforeConfirm.Has(p.Step)
+	if !isPaidSince {
+		return s.compare(ctx, provider, money)
+	}
+
+	isKnown, err := s.isKnown(ctx, money)
+	if err != nil {
 		return false, err
-	} else if !isKnown {
+	}
+	if !isKnown {
 		return false, s.unknown(money)
 	}
+
+	// The cart may have changed after the backup. So its lines and the shares of gift cards come from the payment.
 	gifts := readGiftShares(money.Gifts, p.ID, money.Currency)
-	p.Lines, p.Currency = linesOf(&money.About), money.Currency
-	return true, s.Store.Tx(store.InOrder(p.writeLines, p.restart(Pay),
+	p.Lines = linesOf(&money.About)
+	p.Currency = money.Currency
+	err = s.Store.Tx(store.InOrder(p.writeLines, p.restart(Pay),
 		p.set(`payment = $2, provider = $3, amount = credit + $4, bill = ''`, money.ID, provider, money.Amount+gifts.Sum()),
 		func(tx *sql.Tx) error { return p.bookUpTo(tx, gifts.sums()) }))
+	return true, err
 }

@@ -37,9 +37,13 @@ type FoundLine struct {
 // actionRestored is in the history of each purchase that a recovery has restored, also in release 0.4.0.
 const actionRestored = i18n.Label("Restored in a recovery")
 
-// RestorePurchase writes the row of a purchase. It stays behind its record until [Repair.RestoreMoney].
+// RestorePurchase writes the row of a purchase, with the serial -1. So the row stays behind its record until
+// [Repair.RestoreMoney], and a recovery that is interrupted in between finds the purchase again.
 func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
-	s, kept := r.sale, left.Record
+	s := r.sale
+	kept := left.Record
+
+	// If the database lacks the purchase, p is empty but for its ID.
 	p, err := s.Find(ctx, kept.Purchase)
 	if store.Optional(err) != nil {
 		return err
@@ -48,6 +52,8 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	if err != nil {
 		return err
 	}
+
+	// The backup may be older than an event that sells gift cards or takes donations. Settling needs to know its kind.
 	for event, kind := range kept.Kinds {
 		if r.kinds[event] == "" {
 			r.kinds[event] = shows.Kind(kind)
@@ -56,6 +62,8 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 			}
 		}
 	}
+
+	// These writes depend on the row as the backup has it, so they are chosen before p takes the record's values.
 	var writes []func(*sql.Tx) error
 	if p.SoldAt == 0 && kept.Import != "" && kept.Old != nil && kept.Old.ReserveUntil == 0 {
 		writes = append(writes, askToImportAgain)
@@ -63,32 +71,31 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	if p.Step == Swap { // restoreExchange halts it again if need be
 		writes = append(writes, p.releaseOld(0))
 	}
+
+	// The buyer may have corrected the mail address since the backup, or typed another one. A stranger may have the old
+	// address, so it must get no tickets.
 	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) &&
 		(p.Payment != kept.Payment && p.Step != Open || p.recorded < kept.Serial)
-	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" { // a stranger may have that address
+	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" {
 		writes = append(writes, r.openCase(p, "address", whyAddress),
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
 	}
-	p.Language, p.Payer, p.Payment, p.Amount = kept.Language, kept.Payer, kept.Payment, kept.Amount
-	p.Request.ByStaff, p.Request.Entry, p.Billing, p.Currency = kept.ByStaff, kept.Entry, kept.Billing, kept.Currency
-	p.Request.Old = kept.Old
-	if x := kept.Exchange; x != nil {
-		p.Request.Instead, p.Request.InsteadEdition, p.Request.Exchanged = x.Instead, x.Edition, x.Key
-		p.Request.PaidBy = x.PaidBy
-		p.Worth, p.Credit, p.isSwapped = x.Worth, x.Credit, x.IsSwapped
-	}
+
+	p.takeValuesOf(kept)
 	switch {
 	case p.SoldAt == 0:
 		write, err := r.restoreSale(ctx, p, left)
-		writes = append(writes, write)
 		if err != nil {
 			return err
 		}
+		writes = append(writes, write)
 	case p.Step != Halted:
 		writes = append(writes, p.restart(Settle))
 	}
-	writes = append(writes, p.restoreRegular(left), p.set(`imported = $2`, kept.Import))
-	if p.Import != "" && kept.Import == "" {
+
+	writeRegular := p.restoreRegular(left)
+	writes = append(writes, writeRegular, p.set(`imported = $2`, kept.Import))
+	if p.Import != "" && kept.Import == "" { // the import was taken back since
 		writes = append(writes, s.forgetImport(p))
 	}
 	if kept.LacksRegular {
@@ -97,11 +104,14 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	if kept.Doubted > 0 {
 		writes = append(writes, p.doubt(kept.Doubted, whySeats))
 	}
+
+	// Only a settled case says that staff have settled a purchase by hand. Without it, the shop would move that money
+	// again.
 	if kept.IsSettledByHand && !p.isSettledByHand {
 		c := p.newCase(CaseStuck, CaseRestored, p.Amount, "")
 		writes = append(writes, c.open, func(tx *sql.Tx) error { _, err := c.settle(tx, "", nil); return err })
 	}
-	if p.recorded >= 0 {
+	if p.recorded >= 0 { // else an interrupted recovery has added this entry
 		writes = append(writes, func(tx *sql.Tx) error {
 			return s.History().Add(tx, p.ID, &orderhistory.Action{What: actionRestored})
 		})
@@ -109,23 +119,52 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" { // settling writes it without an address
 		writes = append(writes, r.openCase(p, "invoice", whyInvoice))
 	}
-	return s.Store.Tx(store.InOrder(append(writes, p.set(`recorded = -1, round = $2, language = $3, payment = $4,
+
+	// restoreChange comes last, since it replaces the step and the column cancelling.
+	row := p.set(`recorded = -1, round = $2, language = $3, payment = $4,
 		provider = $5, amount = $6, request = $7, billing = $8, edition = $9, old_codes = $10, worth = $11, credit = $12,
 		swapped = $13, pay_until = $14, due_for = $15, cancelling = ''`,
 		max(p.round, kept.Round), p.Language, p.Payment, kept.Provider,
 		p.Amount, asJSON{&p.Request}, p.Billing, kept.Edition, kept.OldCodes, p.Worth, p.Credit, store.Bit(p.isSwapped),
 		kept.PayUntil, kept.DueFor,
-	), r.restoreChange(p, kept.Change))...))
+	)
+	writes = append(writes, row, r.restoreChange(p, kept.Change))
+	return s.Store.Tx(store.InOrder(writes...))
 }
 
-// restoreSale gives a purchase its orders that the database has not seen sold, and returns the function that writes it.
+// takeValuesOf sets those fields of a purchase from its record that the rest of the repair reads.
+func (p *Purchase) takeValuesOf(kept *record.Record) {
+	p.Language = kept.Language
+	p.Payer = kept.Payer
+	p.Payment = kept.Payment
+	p.Amount = kept.Amount
+	p.Currency = kept.Currency
+	p.Billing = kept.Billing
+	p.Request.ByStaff = kept.ByStaff
+	p.Request.Entry = kept.Entry
+	p.Request.Old = kept.Old
+
+	if x := kept.Exchange; x != nil {
+		p.Request.Instead = x.Instead
+		p.Request.InsteadEdition = x.Edition
+		p.Request.Exchanged = x.Key
+		p.Request.PaidBy = x.PaidBy
+		p.Worth = x.Worth
+		p.Credit = x.Credit
+		p.isSwapped = x.IsSwapped
+	}
+}
+
+// restoreSale gives its orders to a purchase that the database has not seen sold. It chooses the step with which the
+// purchase goes on, and returns the function that writes it.
 // A purchase that lacks some of its orders was stopped half-way, or the cluster has lost or deleted them.
 func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (func(*sql.Tx) error, error) {
-	kept, isComplete, canConfirm := left.Record, left.IsComplete, left.CanConfirm
+	kept := left.Record
 	p.restoreLines(left.Lines)
 	if kept.KeptFeeOf != "" { // settling finds its amount in the order
 		p.Bill = append(p.Bill, BillLine{Event: kept.KeptFeeOf, Kept: true, IsFee: true})
 	}
+
 	var found soldOrders
 	for _, part := range p.Parts() {
 		found.add(left.Orders.Family(part))
@@ -135,75 +174,114 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 			}
 		}
 	}
-	first := &client.Order{CreatedAt: time.UnixMilli(r.Began)}
+
+	first := &client.Order{CreatedAt: time.UnixMilli(r.Began)} // stands in if no order is left
 	if len(found.orders) > 0 {
 		first = found.orders[0]
 	}
-	soldAt, step, reason, doubted := *cmp.Or(first.ConfirmedAt, &first.CreatedAt), Settle, "", int64(0)
-	isOld := time.UnixMilli(r.Began).Sub(soldAt) > 24*time.Hour
+	soldAt := *cmp.Or(first.ConfirmedAt, &first.CreatedAt)
+	age := time.UnixMilli(r.Began).Sub(soldAt)
+	isOld := age > 24*time.Hour
+
+	// Orders that are missing may have gone with their events. A record that was shortened cannot name such an event,
+	// but an event can be retired 30 days after its end.
 	deleted := left.lineOfDeleted(p, isOld)
-	lacksLines := !canConfirm && found.places > 0 && slices.Contains(kept.Lines, nil) // the record was shortened
-	if deleted == nil && lacksLines && time.UnixMilli(r.Began).Sub(soldAt) > 30*24*time.Hour {
+	lacksLines := !left.CanConfirm && found.places > 0 && slices.Contains(kept.Lines, nil) // the record was shortened
+	if deleted == nil && lacksLines && age > 30*24*time.Hour {
 		deleted = p.Lines[0] // stands for the retired events, which nothing names
 	}
-	hasDeleted := !isComplete && kept.Doubted == 0 && deleted != nil
-	mayBeSold := isComplete || isOld && lacksLines && !p.HasProvider() // else its payment tells: see keepsWhatIsLeft
+	hasDeleted := !left.IsComplete && kept.Doubted == 0 && deleted != nil
+
+	// The record that the step Confirm sends does not say yet that the purchase is sold, so the orders must tell. If
+	// some are missing and there is an online payment, that payment tells later: see keepsWhatIsLeft.
+	isKnownAsSold := kept.IsSold || p.isSwapped || p.Payer != ""
+	mayBeSold := left.IsComplete || isOld && lacksLines && !p.HasProvider()
+	looksSold := kept.Reason == "" && (hasDeleted || mayBeSold && kept.Exchange == nil)
+
+	step := Settle
+	var reason string
+	var doubted int64
 	switch {
-	case kept.IsSold, p.isSwapped, p.Payer != "", kept.Reason == "" && (hasDeleted || mayBeSold && kept.Exchange == nil):
+	case isKnownAsSold || looksSold:
 		p.SoldAt = soldAt.UnixMilli()
-	case kept.Reason != "" || found.places == 0 || !isComplete && !canConfirm:
-		step, reason, doubted = Undo, cmp.Or(kept.Reason, client.CodeHoldExpired), r.Began
-	case !isComplete:
-		step, doubted = Confirm, r.Began
+	case kept.Reason != "" || found.places == 0 || !left.IsComplete && !left.CanConfirm: // it cannot be completed
+		step = Undo
+		reason = cmp.Or(kept.Reason, client.CodeHoldExpired)
+		doubted = r.Began
+	case !left.IsComplete: // it was stopped half-way, and the holds of its other lines are known
+		step = Confirm
+		doubted = r.Began
 	}
-	var tell func(*sql.Tx) error
-	if p.SoldAt > 0 && !isComplete {
+
+	var notify func(*sql.Tx) error // staff or the buyer
+	switch {
+	case p.SoldAt == 0: // its further steps see to that
+	case !left.IsComplete:
 		p.lost = slices.DeleteFunc(p.Parts(), func(part Part) bool { return left.Orders[part] != nil })
-		tell = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)
+		notify = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)
 		if hasDeleted {
 			p.Bill = append(p.Bill, left.billOfDeleted(p, deleted.Event, found.total)...)
-			tell = r.openCase(p, "deleted", whyDeleted)
+			notify = r.openCase(p, "deleted", whyDeleted)
 		}
-	} else if p.SoldAt > 0 && p.IsPaidBefore() { // an import sends no mail
-		tell = p.set(`told = $2`, asJSON{notifiedState{IsAll: true}})
-	} else if p.SoldAt > 0 && p.sealed.mail != nil && !p.HidesCodes() { // its mail may never have left
-		tell = func(tx *sql.Tx) error { return AddMail(tx, p.mailName(&found), p.ID, MailTickets) }
+	case p.IsPaidBefore(): // an import sends no mail
+		notify = p.set(`told = $2`, asJSON{notifiedState{IsAll: true}})
+	case p.sealed.mail != nil && !p.HidesCodes(): // its mail may never have left
+		notify = func(tx *sql.Tx) error { return AddMail(tx, p.mailName(&found), p.ID, MailTickets) }
 	}
-	return store.InOrder(func(tx *sql.Tx) error { _, err := insert(tx, p, step); return err },
-		p.writeLines, p.restart(step),
+
+	// insert leaves a row of the backup as it is, so the later statements write all that matters.
+	return store.InOrder(
+		func(tx *sql.Tx) error { _, err := insert(tx, p, step); return err },
+		p.writeLines,
+		p.restart(step),
 		p.set(`created = $2, sold_at = $3, reason = $4, doubted = $5, lost = $6, bill = $7, joined = '', refused = ''`,
 			cmp.Or(p.Created, first.CreatedAt.UnixMilli()), p.SoldAt, reason, doubted, asJSON{p.lost}, asJSON{p.Bill}),
-		func(tx *sql.Tx) error { return r.sale.endEntry(tx, p, p.SoldAt) }, tell), nil
+		func(tx *sql.Tx) error { return r.sale.endEntry(tx, p, p.SoldAt) },
+		notify,
+	), nil
 }
 
-// lineOfDeleted returns a line that lacks orders because they went with their events, or nil. A group is sold in one
-// step, and a restored cluster lacks only what is recent.
+// lineOfDeleted returns a line that lacks orders because they went with their events, or nil.
 func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 	kept := left.Record
 	for _, l := range p.Lines {
-		isShort := slices.ContainsFunc(kept.Lines, func(d *record.Line) bool {
+		// A restored cluster lacks only what is recent. Any other missing event was deleted.
+		if left.Events[l.Event] == nil && (isOld || !left.IsClusterOlder) {
+			return l
+		}
+
+		lacksDates := slices.ContainsFunc(kept.Lines, func(d *record.Line) bool {
 			return d != nil && cmp.Or(d.ID, d.Hold) == l.ID && len(l.Season.Others) < d.Others
 		})
 		first := left.Orders[Part{l.Event, l.Hold}]
-		if left.Events[l.Event] == nil && (isOld || !left.IsClusterOlder) || isShort && first != nil &&
-			(l.Season.Hold != "" || isOld && len(first.Places) > 0 || kept.IsSold && !left.IsClusterOlder) {
+		if !lacksDates || first == nil {
+			continue
+		}
+
+		// Dates of a season that was sold whole can only have been deleted. A group is always sold in one step.
+		wasSoldWhole := l.Season.Hold != "" || isOld && len(first.Places) > 0 || kept.IsSold && !left.IsClusterOlder
+		if wasSoldWhole {
 			return l
 		}
 	}
 	return nil
 }
 
-// billOfDeleted returns one sum for the orders of deleted events, so that their money is not refunded. It counts for an
-// event. The other orders cost a total now.
+// billOfDeleted returns one sum for the orders of deleted events, so that their money is not refunded. The sum is
+// billed under the given event. total is what the other orders cost now.
 func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill {
 	kept := left.Record
+
+	// The sum is what was paid, less what the other orders cost when they were sold.
 	rest := kept.Amount
 	for _, part := range p.Parts() {
 		if o := left.Orders[part]; o != nil {
 			rest -= withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged }).Total - riseOf(o)
 		}
 	}
-	if len(kept.Invoices) > 0 { // they know of returns
+
+	// Invoices are the better source, since they know of returns.
+	if len(kept.Invoices) > 0 {
 		rest = -total
 		for _, i := range kept.Invoices {
 			rest += i.Total
@@ -212,8 +290,10 @@ func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill 
 	if rest <= 0 {
 		return nil
 	}
+
+	// The sum takes the event's last rate of VAT. That is the rate of a category, since categories come after fees.
 	sum := BillLine{Event: event, Category: restoredSum, Quantity: 1, Price: rest}
-	for _, l := range p.Bill { // a category comes after the fees
+	for _, l := range p.Bill {
 		if l.Event == event {
 			sum.VAT, _ = p.Bill.rateOf(&l)
 		}
@@ -227,15 +307,24 @@ func (p *Purchase) restoreLines(found []FoundLine) {
 	p.Bill = nil
 	for _, d := range found {
 		l := d.line(p.IsPaidBefore())
-		if known := p.Line(l.ID); known != nil && known.Hold == l.Hold { // it has the code and the greeting, too
-			known.Season.Hold, known.Season.Others, known.NoFee = l.Season.Hold, l.Season.Others, l.NoFee
-			known.IsNew, known.IsLeaving, known.Places = false, false, known.atListPrices(l.Places)
+
+		// The backup's line is kept if it has the same hold, since only that line has the code and the greeting.
+		if known := p.Line(l.ID); known != nil && known.Hold == l.Hold {
+			known.Places = known.atListPrices(l.Places)
+			known.Season.Hold = l.Season.Hold
+			known.Season.Others = l.Season.Others
+			known.NoFee = l.NoFee
+			known.IsNew = false
+			known.IsLeaving = false
 			known.Evenings = l.Evenings
 			known.Regular = l.Regular
 			l = known
 		}
-		lines, p.Bill = append(lines, l), append(p.Bill, d.rates(l)...)
+
+		lines = append(lines, l)
+		p.Bill = append(p.Bill, d.rates(l)...)
 	}
+
 	p.Lines = lines
 	p.arrange()
 }
@@ -243,7 +332,8 @@ func (p *Purchase) restoreLines(found []FoundLine) {
 // restoreRegular gives subscriptions the regular seats of their record, and returns the function that writes them.
 func (p *Purchase) restoreRegular(left *Remains) func(*sql.Tx) error {
 	for _, d := range left.Lines {
-		isNewest := slices.Contains(left.Record.Lines, d.Line) // else it is from the sale, and the backup may know more
+		// A line that the newest record lacks comes from the record of the sale, so the backup may know more.
+		isNewest := slices.Contains(left.Record.Lines, d.Line)
 		if l := p.Line(cmp.Or(d.ID, d.Hold)); l != nil && d.Seats != nil && (isNewest || l.Regular == nil) {
 			l.Regular = d.Seats
 		}
@@ -263,24 +353,29 @@ func (d FoundLine) rates(l *Line) (bill Bill) {
 	return bill
 }
 
-// line returns the line with its orders.
+// line returns the line of a purchase that a record's line and its orders describe.
 func (d FoundLine) line(isImported bool) *Line {
 	l := &Line{ID: cmp.Or(d.ID, d.Hold), Event: d.Event, Hold: d.Hold, IsExtra: d.IsExtra, NoFee: d.NoFee}
 	l.Season.Hold = d.Group
 	if d.Season != nil && d.Seats == nil {
 		l.Regular = l.soldSeatsIn(d.Orders)
 	}
-	l.With, l.IsBeside, l.Evenings = d.With, d.IsBeside, eveningsAt(d.Evenings)
+	l.With = d.With
+	l.IsBeside = d.IsBeside
+	l.Evenings = eveningsAt(d.Evenings)
 	if d.Season != nil {
 		l.Choice.Season = &SeasonRequest{ID: d.Season[0], Group: d.Season[1], Type: d.Season[2]}
 	}
+
 	for i, o := range d.Orders {
 		if isImported { // a repeated import compares its file with what was sold
 			o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged })
 		}
 		l.Total += o.Total
 		if i == 0 {
-			l.Event, l.Hold, l.Places = o.Event, o.Order, merged(o.Places)
+			l.Event = o.Event
+			l.Hold = o.Order
+			l.Places = merged(o.Places)
 		} else {
 			l.Season.Others = append(l.Season.Others, Part{o.Event, o.Order})
 		}

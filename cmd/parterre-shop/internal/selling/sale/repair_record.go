@@ -31,7 +31,8 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 		ByStaff: p.Request.ByStaff, Billing: p.Billing, Edition: p.Edition, OldCodes: p.oldCodes,
 		IsSettledByHand: p.isSettledByHand, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
 	}
-	r.Import, r.Old = p.Import, p.Request.Old
+	r.Import = p.Import
+	r.Old = p.Request.Old
 	r.Change = p.changeUnderWay()
 	if p.SoldAt > 0 {
 		r.Doubted = p.doubted
@@ -45,9 +46,11 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 			IsSwapping: p.Step == Swap, IsSwapped: p.isSwapped, PaidBy: q.PaidBy,
 		}
 	}
+
 	for _, l := range p.Lines {
 		r.Lines = append(r.Lines, l.recorded(p.Bill))
 	}
+
 	for _, i := range invoices {
 		kept := record.Invoice{
 			Number: i.Number, Printed: i.Printed, Reference: i.Reference, At: i.At, Total: i.Total(), ToPay: i.ToPay,
@@ -55,18 +58,30 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 		for _, t := range i.Taxes() {
 			kept.Taxes = append(kept.Taxes, [3]int64{int64(t.Rate), t.Gross, t.Amount})
 		}
-		r.Invoices, r.PayUntil, r.DueFor = append(r.Invoices, kept), p.PayUntil, p.dueFor
+		r.Invoices = append(r.Invoices, kept)
+		r.PayUntil = p.PayUntil
+		r.DueFor = p.dueFor
 	}
-	return r, s.recordCards(ctx, r)
+
+	if err := s.recordCards(ctx, r); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
+// recorded returns what a record says of a line. A record has little room, so it leaves out what follows from the rest.
 func (l *Line) recorded(bill Bill) *record.Line {
 	r := &record.Line{
 		ID: l.ID, Event: l.Event, Hold: l.Hold, IsExtra: l.IsExtra, NoFee: l.NoFee,
 		Others: len(l.Season.Others), Group: l.Season.Hold,
 	}
-	r.With, r.IsBeside, r.Evenings = l.With, l.IsBeside, l.eveningPrices()
+	r.With = l.With
+	r.IsBeside = l.IsBeside
+	r.Evenings = l.eveningPrices()
 	r.Seats = l.regularSeats()
+
+	// A rate names its event only if it differs from the rate at the line's first event. Such rates are sorted first,
+	// since the first rate that fits counts.
 	events := l.Events()
 	for _, billed := range bill {
 		rate := record.Rate{Event: billed.Event, Category: billed.Category, VAT: billed.VAT}
@@ -81,6 +96,7 @@ func (l *Line) recorded(bill Bill) *record.Line {
 		return cmp.Or(cmp.Compare(a.Category, b.Category), cmp.Compare(b.Event, a.Event))
 	})
 	r.Rates = slices.Compact(r.Rates)
+
 	if l.ID == l.Hold {
 		r.ID = ""
 	}
@@ -96,7 +112,8 @@ func (all Payments) sums() (sums []record.Sum) {
 		m := &all[i]
 		way := record.Sum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
 		if m.Means == Gift {
-			way.Card, way.IsOut = m.GiftCard, m.isBlocked
+			way.Card = m.GiftCard
+			way.IsOut = m.isBlocked
 		}
 		if !m.isLent() {
 			sums = append(sums, way)
@@ -105,6 +122,7 @@ func (all Payments) sums() (sums []record.Sum) {
 	return addUp(sums)
 }
 
+// addUp merges the sums that were paid in the same way, and drops those that come to 0.
 func addUp(parts []record.Sum) (sums []record.Sum) {
 	for _, part := range parts {
 		at := slices.IndexFunc(sums, func(o record.Sum) bool {
@@ -121,32 +139,42 @@ func addUp(parts []record.Sum) (sums []record.Sum) {
 
 // recordCards adds what a record says of the gift cards that have paid, and of those that were bought.
 func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
+	// A card's ID changes with its code. So the record names the card by its ticket, or else by its first ID.
 	for i := range r.Sums {
 		card, err := codes.Find(ctx, s.Store, r.Sums[i].Card)
 		if err != nil {
 			return err
 		}
 		if card != nil && card.Ticket != "" {
-			r.Sums[i].Ticket, r.Sums[i].Card = card.Ticket, ""
+			r.Sums[i].Ticket = card.Ticket
+			r.Sums[i].Card = ""
 		} else if card != nil {
 			r.Sums[i].Card = card.FirstID()
 		}
 	}
+
+	// Bought cards can have got other codes only with a new edition.
 	if r.Edition == "" {
 		return nil
 	}
 	bought, err := codes.BoughtBy(ctx, s.Store, r.Purchase)
+	if err != nil {
+		return err
+	}
 	r.HasNewCards = slices.ContainsFunc(bought, func(card *codes.Code) bool {
 		return card.ID == codes.IDOfTicket(s.Store.Keys, card.Ticket, r.Edition)
 	})
-	return err
+	return nil
 }
 
 // recordEndedCards adds the gift cards of a record's purchase that staff have replaced or blocked.
 func (s *Sale) recordEndedCards(ctx context.Context, r *record.Record) error {
 	bought, err := codes.BoughtBy(ctx, s.Store, r.Purchase)
+	if err != nil {
+		return err
+	}
 	r.Cards = changedCards(bought)
-	return err
+	return nil
 }
 
 // changedCards returns the gift cards that staff have replaced or blocked, in the order of their tickets.
@@ -163,15 +191,19 @@ func changedCards(bought []*codes.Code) (changed []record.Card) {
 // recordPause is how long the shop sends no record after a cluster has shown that it is below feature level 5.
 const recordPause = time.Minute
 
-// sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale.
+// sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale, so it
+// is no error. After any other error it reports true, since the record may have arrived.
 func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (isSent bool, err error) {
 	if jobs.Now() < s.noRecordsUntil.Load() {
 		return false, nil
 	}
+
+	// Both calls can find that the record does not fit, so their errors are judged together.
 	m, err := r.Metadata(s.Store.Keys)
 	if err == nil {
 		err = send(m)
 	}
+
 	problem, _ := errors.AsType[*client.Problem](err)
 	switch {
 	case client.CodeOf(err) == client.CodeUpgradePending:
@@ -180,11 +212,13 @@ func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (i
 	default:
 		return true, err
 	}
+
 	s.Log.Warn("the cluster keeps no record of a purchase: run parterre-shop check", "purchase", r.Purchase, "error", err)
 	return false, nil
 }
 
-// keepRecord brings a purchase's record up to date, and then lets its new invoices out.
+// keepRecord brings a purchase's record up to date, and only then publishes its new invoices. So the cluster has each
+// number that anybody has seen, and no restore of the database gives it out again.
 func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (err error) {
 	var invoices Invoices
 	if p.Billing != "" {
@@ -192,22 +226,36 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 			return err
 		}
 	}
+
 	r, err := s.recordOf(ctx, p, invoices)
-	if err == nil && slices.ContainsFunc(p.Events(), sold.kinds.isGiftCard) {
-		err = s.recordEndedCards(ctx, r)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		err = s.rewriteRecord(ctx, p, sold, r)
-	}
-	if err == nil && len(sold.orders) == 0 && len(invoices) > 0 && (invoices.Last().isUnrecorded || len(p.lost) > 0) {
-		err = s.noteLastInvoice(ctx)
-	}
-	for i := 0; i < len(invoices) && err == nil; i++ {
-		if invoices[i].isUnrecorded {
-			err = s.Store.Tx(invoices[i].publish)
+	if slices.ContainsFunc(p.Events(), sold.kinds.isGiftCard) {
+		if err := s.recordEndedCards(ctx, r); err != nil {
+			return err
 		}
 	}
-	return err
+	if err := s.rewriteRecord(ctx, p, sold, r); err != nil {
+		return err
+	}
+
+	// Without an order there is no place for the record, so another purchase's order notes the number.
+	if len(sold.orders) == 0 && len(invoices) > 0 && (invoices.Last().isUnrecorded || len(p.lost) > 0) {
+		if err := s.noteLastInvoice(ctx); err != nil {
+			return err
+		}
+	}
+
+	for i := range invoices {
+		if !invoices[i].isUnrecorded {
+			continue
+		}
+		if err := s.Store.Tx(invoices[i].publish); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
@@ -216,6 +264,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	if r.Own < 0 {
 		return nil
 	}
+
 	r.KeptFeeOf = sold.keptFeeOf
 	r.Kinds = map[string]string{} // the step Confirm does not know them
 	for _, l := range p.Lines {
@@ -223,6 +272,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 			r.Kinds[l.Event] = string(kind)
 		}
 	}
+
 	isKept, err := s.isKept(*r, sold.orders)
 	if err != nil {
 		return err
@@ -230,14 +280,20 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	if isKept {
 		return nil
 	}
+
 	r.Serial++
 	_, err = s.sendRecord(r, func(m client.Metadata) error {
+		// The row counts first. A record that was ahead of its row after a crash would look like an older database.
 		isMine, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
 			where purchase = $1 and recorded = $2`, p.ID, p.recorded)
-		if err != nil || !isMine {
-			return cmp.Or(err, ErrBusy)
+		if err != nil {
+			return err
 		}
-		for i := len(m); i < record.MaxNames; i++ { // the old record may be longer
+		if !isMine {
+			return ErrBusy
+		}
+
+		for i := len(m); i < record.MaxNames; i++ { // the old record may be longer, and its rest must go
 			m[record.Name(i)] = ""
 		}
 		first := sold.of[p.Lines[r.Own]][0]
@@ -247,7 +303,8 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	return err
 }
 
-// isKept reports whether the newest record of some orders says the same as r. It returns an error if that is newer.
+// isKept reports whether the newest record of some orders says the same as r. It returns ErrOlderDatabase if that
+// record is newer than r.
 func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
 	var newest *record.Record
 	var text string
@@ -257,15 +314,19 @@ func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
 			return false, err
 		}
 		if kept != nil && kept.Purchase == r.Purchase && kept.IsNewer(newest) {
-			newest, text = kept, record.Text(o.Metadata)
+			newest = kept
+			text = record.Text(o.Metadata)
 		}
 	}
+
 	switch {
 	case newest != nil && newest.Serial > r.Serial:
 		return false, ErrOlderDatabase
 	case newest == nil || len(newest.Lines) != len(r.Lines):
 		return false, nil
 	}
+
+	// A record is not rewritten for its stamp alone. r is a copy, so the caller keeps its own stamp.
 	r.Stamp = newest.Stamp
 	m, _ := r.Metadata(s.Store.Keys) // sendRecord reports the error
 	return record.Text(m) == text, nil
@@ -273,33 +334,41 @@ func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
 
 // publish shows an invoice, and queues its mail.
 func (i *Invoice) publish(tx *sql.Tx) error {
-	_, err := tx.Exec(`update invoices set unrecorded = 0 where number = $1`, i.Number)
-	if err == nil {
-		mail := fmt.Sprintf("%s.invoice.%d", i.Purchase, i.Number)
-		_, err = addNews(tx, mail, i.Purchase, MailInvoice, &News{Invoice: i.Number})
+	if _, err := tx.Exec(`update invoices set unrecorded = 0 where number = $1`, i.Number); err != nil {
+		return err
 	}
+
+	mail := fmt.Sprintf("%s.invoice.%d", i.Purchase, i.Number)
+	_, err := addNews(tx, mail, i.Purchase, MailInvoice, &News{Invoice: i.Number})
 	return err
 }
 
 // Inspect returns ErrOlderDatabase if the database lacks what a record says. It is a hook for salesdb.Copier, and
 // takes the records out of the metadata, since the copy has no use for them.
 func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
-	if last, err := s.InvoiceAhead(ctx, all); err != nil {
+	last, err := s.InvoiceAhead(ctx, all)
+	if err != nil {
 		return err
-	} else if last != nil {
+	}
+	if last != nil {
 		return fmt.Errorf("%w (see the invoice %s)", ErrOlderDatabase, last.Printed)
 	}
+
 	ahead, err := s.RecordsAhead(ctx, all)
-	for id := range ahead {
+	if err != nil {
+		return err
+	}
+	for id := range ahead { // any one of them serves as an example
 		return fmt.Errorf("%w (see the purchase %s)", ErrOlderDatabase, id)
 	}
+
 	for _, m := range all {
 		delete(m, lastInvoiceName)
 		for i := 0; i < record.MaxNames && len(m) > 0; i++ {
 			delete(m, record.Name(i))
 		}
 	}
-	return err
+	return nil
 }
 
 // RecordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
@@ -312,9 +381,11 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 			return nil, err
 		}
 		if r != nil && r.IsNewer(ahead[r.Purchase]) {
-			ahead[r.Purchase], ids = r, append(ids, r.Purchase)
+			ahead[r.Purchase] = r
+			ids = append(ids, r.Purchase)
 		}
 	}
+
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, recorded, round, step from purchases
 			where purchase`+store.InBatch, batch...) {
@@ -323,6 +394,9 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 			if err := scan(&row.Purchase, &row.Serial, &row.Round, &step); err != nil {
 				return nil, err
 			}
+
+			// The step Confirm sends its records without raising the serial. So a row with the same stamp is older,
+			// too, if it has not reached that step.
 			if r := ahead[row.Purchase]; row.IsNewer(r) || !r.IsNewer(&row) && !BeforeConfirm.Has(step) {
 				delete(ahead, row.Purchase)
 			}

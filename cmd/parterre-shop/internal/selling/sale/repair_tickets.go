@@ -52,21 +52,30 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 		func(tx *sql.Tx) error { return f.Payer.writeOrders(ctx, tx, f.Orders) },
 		func(tx *sql.Tx) error { return f.renameCards(ctx, tx) },
 	}
+
 	owners := map[string]bool{f.Payer.ID: true}
 	for _, t := range f.Tickets {
 		owners[t.Owner] = true
 	}
+
 	for id := range owners {
 		p, err := f.sale.Find(ctx, id)
 		if errors.Is(err, ErrNotFound) { // the box office has split the order in the API
 			continue
 		}
-		who, unsealed := f.sale.BuyerOf(p)
-		if err := errors.Join(err, unsealed); err != nil {
+		if err != nil {
 			return err
 		}
+		who, err := f.sale.BuyerOf(p)
+		if err != nil {
+			return err
+		}
+
+		// renameTickets and moveOwner change p at once, and return the functions that write those changes.
 		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.notifyOwner(p, who),
 			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) })
+
+		// If the payer gets less than it has paid for, or at other fees, its money waits for staff.
 		switch {
 		case id != f.Payer.ID || p.SoldAt == 0:
 		case len(f.LostPlaces) > 0:
@@ -77,6 +86,7 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 			writes = append(writes, p.doubt(f.Began, whyTotal))
 		}
 	}
+
 	return f.sale.Store.Tx(store.InOrder(writes...))
 }
 
@@ -87,7 +97,7 @@ func (f *ticketRepair) hasOtherFees() bool {
 	return f.Resold != "" && now.total != f.FormerTotal
 }
 
-// moveOwner puts the family's orders in the place of the lost ones, and returns the function that writes that.
+// moveOwner gives a purchase the family's orders in place of the lost ones, and returns the function that writes that.
 func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 	for _, t := range f.Tickets {
 		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
@@ -96,6 +106,8 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 		}
 	}
 	p.Reissued = slices.DeleteFunc(p.Reissued, func(o NewOrder) bool { return p.HasLost(o.Part) })
+
+	// The payer pays for the whole family. Any other owner has only its own orders.
 	own := OrderSet{}
 	for _, o := range f.Orders {
 		if o.Buyer == p.ID || p.ID == f.Payer.ID {
@@ -111,6 +123,8 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 		}
 		p.Currency = own[root].Currency
 	}
+
+	// The buyer counts as notified, so that settling reports no change. notifyOwner sends the mails about the recovery.
 	settle := func(tx *sql.Tx) error { return SettleAgain(tx, p.ID) }
 	return store.InOrder(p.writeLines, settle, p.set(`lost = $2, reissued = $3, told = $4`,
 		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{notifiedState{IsAll: true}}))
@@ -118,9 +132,10 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 
 // lineFor returns the line of a purchase that has an order. A new order takes the place of another of the family.
 func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
-	if l := p.LineOf(order.Hold + "-"); l != nil {
+	if l := p.LineOf(order.Hold + "-"); l != nil { // each ticket's name begins with its order and a dash
 		return l
 	}
+
 	isReplaced := func(part Part) bool {
 		return (p.HasLost(part) || p.Step == Take) &&
 			slices.ContainsFunc(f.Tickets, func(t FormerTicket) bool { return t.Order == part.Hold })
@@ -129,13 +144,15 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 		parts := l.Parts()
 		if at := slices.IndexFunc(parts, isReplaced); at >= 0 {
 			parts[at] = order
-			l.Hold, l.Season.Others = parts[0].Hold, parts[1:]
+			l.Hold = parts[0].Hold
+			l.Season.Others = parts[1:]
 			if p.SoldAt == 0 {
 				l.Season.Hold = "" // its dates are confirmed or undone one by one
 			}
 			return l
 		}
 	}
+
 	l := &Line{ID: order.Hold, Event: order.Event, Hold: order.Hold}
 	p.Lines = append(p.Lines, l)
 	return l
@@ -143,6 +160,7 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 
 // renameTickets returns the function that moves to the new tickets what a purchase has noted about the lost ones.
 func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
+	// The uses of a code name their tickets in another way: see useOf.
 	renames := maps.Clone(f.NewNames)
 	for old, name := range f.NewNames {
 		renames[f.Line.useOf(old)] = f.Line.useOf(name)
@@ -154,27 +172,45 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 			}
 		}
 	}
+
 	return func(tx *sql.Tx) error {
 		answers, err := f.sale.readAnswers(ctx, tx, `purchase = $1`, p.ID)
+		if err != nil {
+			return err
+		}
 		for about, given := range answers {
-			if name := f.NewNames[about.Ticket]; name != "" && err == nil {
-				err = errors.Join(deleteAnswers(tx, about), f.sale.writeAnswers(tx, AnswerSubject{p.ID, f.Event, name}, given))
+			name := f.NewNames[about.Ticket]
+			if name == "" {
+				continue
+			}
+			if err := deleteAnswers(tx, about); err != nil {
+				return err
+			}
+			if err := f.sale.writeAnswers(tx, AnswerSubject{p.ID, f.Event, name}, given); err != nil {
+				return err
 			}
 		}
-		return errors.Join(err, p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.codeTickets})(tx))
+
+		return p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.codeTickets})(tx)
 	}
 }
 
-// redirectTransfers makes the unfinished transfers of an owner's tickets take the new tickets.
+// redirectTransfers makes the unfinished transfers of an owner's tickets take the new tickets. They would else name a
+// lost order, and fail.
 func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[string]string) error {
 	ids, err := store.All(store.RowsIn(ctx, tx, `select purchase from purchases
 		where payer = $1 and payer != '' and step = $2`, owner, Take), func(id *string) []any { return []any{id} })
+	if err != nil {
+		return err
+	}
+
 	for _, id := range ids {
 		p, _, err := readRow(ctx, tx, id)
 		if err != nil {
 			return err
 		}
-		orders := map[string]string{}
+
+		orders := map[string]string{} // the new orders, by the lost ones
 		for i, old := range p.Request.Take {
 			if name := names[old]; name != "" {
 				from, _, _ := strings.Cut(old, "-")
@@ -185,11 +221,12 @@ func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[
 		for _, l := range p.Lines {
 			l.Hold = cmp.Or(orders[l.Hold], l.Hold)
 		}
-		if err := errors.Join(p.writeLines(tx), p.set(`request = $2`, asJSON{&p.Request})(tx)); err != nil {
+
+		if err := store.InOrder(p.writeLines, p.set(`request = $2`, asJSON{&p.Request}))(tx); err != nil {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // renameCards moves gift cards to the tickets of an order that was sold again. Their codes stay. The purchases that
@@ -198,7 +235,9 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 	if !f.kinds.isGiftCard(f.Event) || f.Resold == "" {
 		return nil
 	}
+
 	for old, name := range f.NewNames {
+		// A card is named after the family's first order, whoever has its ticket now.
 		name = f.Resold + "-" + TicketNumber(name)
 		card, err := codes.Rename(tx, f.Payer.ID, f.Root+"-"+TicketNumber(old), name)
 		if errors.Is(err, ErrNotFound) { // it is not issued yet
@@ -207,19 +246,27 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 		if err != nil {
 			return err
 		}
-		// A backup from before an earlier recovery has got payments for the new ticket, of which it knew no card.
+
+		// A backup from before an earlier recovery knew no card for the new ticket. So its restored payments name a
+		// card that does not exist, and have not been taken off the real card's balance.
 		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card,
 			codes.IDOfTicket(f.sale.Store.Keys, name, ""))
-		for i := 0; i < len(paid) && err == nil; i++ {
-			if m := &paid[i]; m.tillColumn() != card {
-				_, err = codes.Charge(tx, card, m.Amount)
-				err = errors.Join(err, store.Statement(`update payments set till = $2
-					where payment = $1 and means = 'gift'`, m.ID, card)(tx))
-			}
-			err = errors.Join(err, SettleAgain(tx, paid[i].Purchase))
-		}
 		if err != nil {
 			return err
+		}
+		for _, m := range paid {
+			if m.tillColumn() != card {
+				if _, err := codes.Charge(tx, card, m.Amount); err != nil {
+					return err
+				}
+				_, err := tx.Exec(`update payments set till = $2 where payment = $1 and means = 'gift'`, m.ID, card)
+				if err != nil {
+					return err
+				}
+			}
+			if err := SettleAgain(tx, m.Purchase); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -227,12 +274,14 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 
 // notifyOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
 func (f *ticketRepair) notifyOwner(p *Purchase, who Person) func(*sql.Tx) error {
-	var writes []func(*sql.Tx) error
+	// The mail's name has no ticket, so an owner of several tickets gets each mail once.
 	mail := func(template string) func(*sql.Tx) error {
 		return func(tx *sql.Tx) error {
 			return AddMail(tx, fmt.Sprint(p.ID, ".", template, ".", f.Began), p.ID, template)
 		}
 	}
+
+	var writes []func(*sql.Tx) error
 	for _, t := range f.Tickets {
 		switch name := f.NewNames[t.Name]; {
 		case !t.IsLost || name == t.Name || t.Owner != p.ID || p.SoldAt == 0:
