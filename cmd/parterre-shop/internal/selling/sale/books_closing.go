@@ -38,12 +38,16 @@ func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Ca
 	if until.UnixMilli() > jobs.Now()-closeAfter.Milliseconds() {
 		return nil, until, ErrTooEarly
 	}
+
 	var closedUntil int64
 	err = s.Store.QueryRowContext(ctx, `select closed_until from shop`).Scan(&closedUntil)
-	if closedUntil > until.UnixMilli() {
-		err = ErrClosedLater
+	if err != nil {
+		return nil, until, err
 	}
-	return days, until, err
+	if closedUntil > until.UnixMilli() {
+		return nil, until, ErrClosedLater
+	}
+	return days, until, nil
 }
 
 // CloseBooks closes the books up to the end of a day in the shop's zone, for good. Only the date of day counts. What is
@@ -59,16 +63,20 @@ func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
 	if err != nil {
 		return err
 	}
-	// Each statement that adds to the journal reads closed_until, so none is under way with the old value.
+
+	// Each statement that adds to the journal reads closed_until. TxAlone makes sure that none is under way with the
+	// old value.
 	return s.Store.TxAlone("shop", func(tx *sql.Tx) error {
+		// The day is compared again, since somebody may have closed a later day meanwhile.
 		isClosed, err := store.Changed(tx.Exec(`update shop set closed_until = $1 where closed_until <= $1`,
 			until.UnixMilli()))
-		if err == nil && !isClosed {
-			err = ErrClosedLater
-		}
 		if err != nil {
 			return err
 		}
+		if !isClosed {
+			return ErrClosedLater
+		}
+
 		return store.InOrder(keep, store.InOrder(also...))(tx)
 	})
 }

@@ -27,20 +27,25 @@ const (
 // Each portion commits together with its position. So a shop that was killed goes on from there, and shops that start
 // at once share the work. Once the books are open, it does nothing.
 func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
-	for told := (time.Time{}); ; {
+	var loggedAt time.Time
+	for {
 		var isOpen bool
 		err := db.Background(ctx, func(tx *sql.Tx) (err error) {
 			isOpen, err = openPortion(ctx, tx)
 			return err
 		})
-		if err == nil && !isOpen && time.Since(told) > tellOpeningEvery {
-			err, told = logOpening(ctx, db, log), time.Now()
-		}
 		if err != nil {
 			return err
 		}
 		if isOpen {
 			return nil
+		}
+
+		if time.Since(loggedAt) > tellOpeningEvery {
+			if err := logOpening(ctx, db, log); err != nil {
+				return err
+			}
+			loggedAt = time.Now()
 		}
 	}
 }
@@ -49,33 +54,45 @@ func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
 func logOpening(ctx context.Context, db *store.Store, log *slog.Logger) error {
 	var position string
 	if err := db.QueryRowContext(ctx, `select opening from shop where books_opened = 0`).Scan(&position); err != nil {
-		return store.Optional(err)
+		return store.Optional(err) // another shop may have finished meanwhile
 	}
-	what, query := "purchases_left", `select count(*) from purchases where purchase > $1`
+
+	what := "purchases_left"
+	query := `select count(*) from purchases where purchase > $1`
 	if code, isAtCards := strings.CutPrefix(position, journal.OfCard); isAtCards {
-		what, query, position = "codes_left", `select count(*) from codes where code > $1`, code
+		what = "codes_left"
+		query = `select count(*) from codes where code > $1`
+		position = code
 	}
 	var left int64
-	err := db.QueryRowContext(ctx, query, position).Scan(&left)
-	if err == nil {
-		log.Info("writing the opening entries of the books; this happens once", what, left)
+	if err := db.QueryRowContext(ctx, query, position).Scan(&left); err != nil {
+		return err
 	}
-	return err
+
+	log.Info("writing the opening entries of the books; this happens once", what, left)
+	return nil
 }
 
 // openPortion opens the next purchases or codes, and reports whether the books were open before.
 func openPortion(ctx context.Context, tx *sql.Tx) (isOpen bool, err error) {
+	// The update changes nothing. It locks the row, so that two shops never open the same portion.
 	var position string
 	err = tx.QueryRow(`update shop set opening = opening where books_opened = 0 returning opening`).Scan(&position)
-	if err != nil {
-		return errors.Is(err, sql.ErrNoRows), store.Optional(err)
+	if errors.Is(err, sql.ErrNoRows) {
+		return true, nil
 	}
+	if err != nil {
+		return false, err
+	}
+
+	// The position is the last purchase that was opened, or journal.OfCard and the last code.
 	if code, isAtCards := strings.CutPrefix(position, journal.OfCard); isAtCards {
 		return false, openCards(ctx, tx, code)
 	}
 	return false, openPurchases(ctx, tx, position)
 }
 
+// openPurchases opens the next purchases after an ID, and moves the position on.
 func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 	k, err := readEventKinds(ctx, tx)
 	if err != nil {
@@ -85,37 +102,45 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 	if err != nil {
 		return err
 	}
+
 	var lines []journal.Line
-	position := journal.OfCard
+	position := journal.OfCard // if no purchase is left, the codes come next
 	for i := range some {
 		t := &some[i]
 		for _, row := range t.rows(k) {
 			lines = append(lines, journal.Line{Subject: t.purchase, At: t.at, Row: row})
 		}
 		position = t.purchase
-		if t.outstanding == 0 && t.due() > t.waived { // 0.2.0 has only logged a missing sum
+		if t.outstanding == 0 && t.due() > t.waived { // release 0.2.0 only logged a missing sum, and settling lists it
 			if err := settleAgain(ctx, tx, t.purchase, t.purchase); err != nil {
 				return err
 			}
 		}
 	}
-	if err = journal.Open(tx, lines); err == nil {
-		_, err = tx.Exec(`update shop set opening = $1`, position)
+
+	if err := journal.Open(tx, lines); err != nil {
+		return err
 	}
+	_, err = tx.Exec(`update shop set opening = $1`, position)
 	return err
 }
 
+// openCards opens the next codes after an ID, and moves the position on. If none is left, the books are open.
 func openCards(ctx context.Context, tx *sql.Tx, after string) error {
 	last, unsettled, err := codes.OpenBooks(ctx, tx, after, openedAtOnce)
-	for i := 0; i < len(unsettled) && err == nil; i++ {
-		err = settleAgain(ctx, tx, unsettled[i], unsettled[i])
+	if err != nil {
+		return err
 	}
-	switch {
-	case err != nil:
-	case last == "":
+	for _, id := range unsettled {
+		if err := settleAgain(ctx, tx, id, id); err != nil {
+			return err
+		}
+	}
+
+	if last == "" {
 		_, err = tx.Exec(`update shop set opening = '', books_opened = $1`, jobs.Now())
-	default:
-		_, err = tx.Exec(`update shop set opening = $1`, journal.OfCard+last)
+		return err
 	}
+	_, err = tx.Exec(`update shop set opening = $1`, journal.OfCard+last)
 	return err
 }

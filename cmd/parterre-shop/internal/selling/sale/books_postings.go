@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// The books are a double-entry journal. This file works out what a purchase's postings must add up to, and journal.Post
+// books the difference from those that exist. So settling can be repeated, and books nothing twice.
+
 // eventKinds has the events that sell gift cards or take donations, by their keys.
 type eventKinds map[string]shows.Kind
 
@@ -31,7 +34,8 @@ func readEventKinds(ctx context.Context, db store.Querier) (eventKinds, error) {
 
 func (k eventKinds) isGiftCard(event string) bool { return k[event] == shows.GiftCard }
 
-// account returns the account that a line of a bill is credited to.
+// account returns the account that a line of a bill is credited to. A line without a category is a fee, unless it is
+// the spent part of a cancelled gift card.
 func (k eventKinds) account(l *BillLine) string {
 	switch {
 	case k.isGiftCard(l.Event) && (l.Category != "" || l.Kept && !l.IsFee):
@@ -77,12 +81,16 @@ func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
 	if paper != nil {
 		now.at = paper.At
 	}
+
 	return journal.Post(tx, now.purchase, now.at, now.rows(sold.kinds)...)
 }
 
 // takeProviderSums takes the provider's sums from a payment.
 func (t *purchaseTotals) takeProviderSums(money *pay.Payment) {
-	t.captured, t.refunded, t.unfunded, t.chargedBack = money.Captured, money.Refunded, unfunded(money), money.ChargedBack
+	t.captured = money.Captured
+	t.refunded = money.Refunded
+	t.unfunded = unfunded(money)
+	t.chargedBack = money.ChargedBack
 }
 
 // readPurchaseTotals returns purchases as they were last settled, with the time of their sale. Tickets that were passed
@@ -108,15 +116,20 @@ func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals
 
 // rows returns what the purchase's postings must add up to.
 func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
-	rows, due := t.sales(k), t.due()
+	rows := t.sales(k)
 	move := func(kind, debit, credit string, amount int64) {
 		if amount > 0 {
 			rows = append(rows, journal.Row{Kind: kind, Debit: debit, Credit: credit, Currency: t.currency, Amount: amount})
 		}
 	}
+
 	move(journal.KindPayment, journal.Provider, journal.Buyers, t.captured)
 	move(journal.KindRefund, journal.Buyers, journal.Provider, t.refunded-t.unfunded)
 	move(journal.KindChargeBack, journal.Buyers, journal.Provider, t.chargedBack)
+
+	// A charge-back is a loss only as far as the buyer still owes that money. In the same way, a sum that staff have
+	// waived or left unclaimed counts only as far as it is still open, since the order may have changed since.
+	due := t.due()
 	move(journal.KindLoss, journal.ChargeBacks, journal.Buyers, min(t.chargedBack, due+t.chargedBack))
 	move(journal.KindWaiver, journal.WrittenOff, journal.Buyers, min(t.waived, due))
 	move(journal.KindWaiver, journal.Buyers, journal.Unclaimed, min(t.unclaimed, -due-t.chargedBack))
@@ -141,6 +154,7 @@ func (t *purchaseTotals) sales(k eventKinds) (rows []journal.Row) {
 		}
 		rows[at].Amount += l.Quantity * l.Price
 	}
+
 	sums := map[int]int64{} // by rate
 	for i := range rows {
 		r := &rows[i]

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -108,9 +107,13 @@ func (s *Sale) InvoicesBelow(ctx context.Context, number int64, limit int) (Invo
 // number, so that no number which anybody has seen comes again after a restore.
 func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (Invoices, error) {
 	all, err := s.readInvoices(ctx, which, args...)
-	return slices.DeleteFunc(all, func(i Invoice) bool { return i.isUnrecorded }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(i Invoice) bool { return i.isUnrecorded }), nil
 }
 
+// readInvoices works like [Sale.FindInvoices], and includes the invoices that no record has yet.
 func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all Invoices, err error) {
 	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address,
 		taxes, printed, facts, reference, restored = 1, unrecorded = 1 from invoices where `
@@ -120,10 +123,10 @@ func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all
 		err := scan(&i.Number, &i.Purchase, &i.At, &i.Currency, asJSON{&i.Lines}, &i.ToPay, &i.PayUntil,
 			asJSON{&i.Account}, &address, asJSON{&i.VAT}, &i.Printed, asJSON{&i.Facts}, &i.Reference,
 			&i.IsRestored, &i.isUnrecorded)
-		if err == nil {
-			err = s.unsealJSON(address, "address", i.Purchase, &i.To)
-		}
 		if err != nil {
+			return nil, err
+		}
+		if err := s.unsealJSON(address, "address", i.Purchase, &i.To); err != nil {
 			return nil, err
 		}
 		all = append(all, i)
@@ -132,7 +135,7 @@ func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all
 }
 
 func (s *Sale) sealJSON(value any, column, row string) []byte {
-	text, _ := json.Marshal(value) // of texts only
+	text, _ := json.Marshal(value) // cannot fail, since the values have only texts
 	return s.Store.Seal(string(text), column, row)
 }
 
@@ -144,11 +147,16 @@ func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
 	return json.Unmarshal([]byte(text), into)
 }
 
-// beginBilling makes settle write invoices for a purchase whose buyer is written already.
+// beginBilling makes settle write invoices for a purchase. The purchase's row in people must exist.
 func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *remittance.Address) error {
-	if seller, err := ReadSeller(context.Background(), tx); err != nil || seller.IBAN == "" {
-		return cmp.Or(err, ErrNoAccount)
+	seller, err := ReadSeller(context.Background(), tx)
+	if err != nil {
+		return err
 	}
+	if seller.IBAN == "" {
+		return ErrNoAccount
+	}
+
 	if _, err := tx.Exec(`update purchases set billing = $2 where purchase = $1`, id, billing); err != nil {
 		return err
 	}
@@ -159,10 +167,13 @@ func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *remittance.Addre
 func (s *Sale) writeAddress(tx *sql.Tx, id string, to *remittance.Address) error {
 	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
 		id, s.sealJSON(to, "address", id)))
-	if err == nil && !hasBuyer {
-		err = ErrNoInvoice
+	if err != nil {
+		return err
 	}
-	return err
+	if !hasBuyer {
+		return ErrNoInvoice
+	}
+	return nil
 }
 
 // ErrNoInvoice says that a purchase cannot get an invoice.
@@ -178,7 +189,10 @@ func (p *Purchase) CanGetInvoice() bool {
 // staff make its invoice, since they must first correct that of the old system.
 func (s *Sale) ReplacesImported(ctx context.Context, p *Purchase) (bool, error) {
 	earlier, err := s.earlierPurchases(ctx, p)
-	return slices.ContainsFunc(earlier, (*Purchase).IsPaidBefore), err
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(earlier, (*Purchase).IsPaidBefore), nil
 }
 
 // AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.
@@ -189,6 +203,7 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 	if !p.CanGetInvoice() {
 		return ErrNoInvoice
 	}
+
 	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
 		if err := s.resume(tx, p.ID, nil); err != nil {
 			return err
@@ -197,7 +212,8 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 	})
 }
 
-// nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does.
+// nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does. It does not
+// write that invoice, but it may give a restored invoice its lines.
 func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledger) (*Invoice, error) {
 	earlier, err := s.InvoicesOf(ctx, p)
 	if err != nil {
@@ -206,15 +222,18 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	if p.Billing == "" {
 		return nil, nil
 	}
+
+	// The difference is the bill less all that was invoiced so far.
 	var differs Bill
-	for _, l := range bill {
-		l.IsFee = false // earlier versions' invoices lack it
-		differs.add(&l)
+	for _, line := range bill {
+		line.IsFee = false // earlier versions' invoices lack it
+		differs.add(&line)
 	}
 	for _, billed := range earlier.net() {
 		billed.Quantity = -billed.Quantity
 		differs.add(&billed.BillLine)
 	}
+
 	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs), VAT: earlier.taxesLeft(bill)}
 	isFee := func(l InvoiceLine) bool { return l.Category == "" }
 	if next.Total() == 0 && len(slices.DeleteFunc(slices.Clone(next.Lines), isFee)) == 0 { // at most a fee has moved
@@ -223,45 +242,62 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	if err := s.nameLines(ctx, next.Lines, p.Language); err != nil {
 		return nil, err
 	}
-	// The sum for deleted events has only one of their rates, and must not correct what was stated.
+
+	// A restored invoice has only sums. If the real lines come to the same total and VAT, they are its lines, and no
+	// new invoice is due. The sum for deleted events has only one of their rates, and must not correct the VAT that was
+	// stated.
 	isVATRight := len(next.VAT) == 0 ||
 		slices.ContainsFunc(bill, func(l BillLine) bool { return l.Category == restoredSum })
-	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight { // these are its lines
+	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight {
 		last := earlier.Last()
-		return nil, s.Store.ExecTx(`update invoices set bill = $2 where number = $1`, last.Number,
-			asJSON{Invoices{*last, *next}.net()})
+		lines := Invoices{*last, *next}.net()
+		err := s.Store.ExecTx(`update invoices set bill = $2 where number = $1`, last.Number, asJSON{lines})
+		return nil, err
 	}
+
+	// The ledger has the sums after this settling, and p those before it.
 	next.Facts = s.factsOf(next, earlier, p, l.money.Captured)
 	next.Facts.Refunded = max(0, l.money.Refunded-p.Refunded) + l.toCredit
 	next.Facts.ToGiftCard = l.toGiftCard + l.newlyBlocked
-	next.Facts.Blocked, next.Facts.Undecided = l.newlyBlocked, l.undecided
+	next.Facts.Blocked = l.newlyBlocked
+	next.Facts.Undecided = l.undecided
 	next.Facts.Owed = max(0, l.owed()-p.Owed)
+
+	// Only [Sale.Readdress] changes the recipient.
 	if len(earlier) > 0 {
 		next.To = earlier.Last().To
 		return next, nil
 	}
 	var address []byte
 	err = s.Store.QueryRowContext(ctx, `select address from people where purchase = $1`, p.ID).Scan(&address)
-	if err != nil || address == nil { // the buyer may have been erased meanwhile
-		return next, store.Optional(err)
+	if store.Optional(err) != nil {
+		return nil, err
 	}
-	return next, s.unsealJSON(address, "address", p.ID, &next.To)
+	if address == nil { // the buyer was erased meanwhile
+		return next, nil
+	}
+	if err := s.unsealJSON(address, "address", p.ID, &next.To); err != nil {
+		return nil, err
+	}
+	return next, nil
 }
 
 // linesOf returns the lines of a bill that have a quantity, as they last stood on the invoices.
 func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
-	known := map[BillLine]InvoiceLine{}
+	known := map[BillLine]InvoiceLine{} // by the line without its quantity
 	for i := range all {
 		for _, l := range all[i].Lines {
 			l.Quantity = 0
 			known[l.BillLine] = l
 		}
 	}
+
 	for _, l := range bill {
 		if quantity := l.Quantity; quantity != 0 {
 			l.Quantity = 0
 			line := known[l]
-			line.BillLine, line.Quantity = l, quantity
+			line.BillLine = l
+			line.Quantity = quantity
 			lines = append(lines, line)
 		}
 	}
@@ -269,11 +305,13 @@ func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
 }
 
 // nameLines names lines after their events as these are now.
-func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language string) (err error) {
-	for i := 0; i < len(lines) && err == nil; i++ {
-		err = s.Ticketing.NameLine(ctx, &lines[i], language)
+func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language string) error {
+	for i := range lines {
+		if err := s.Ticketing.NameLine(ctx, &lines[i], language); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // writeInvoice gives an invoice the next number, and writes it. The number rises in the same transaction, so none is
@@ -285,13 +323,17 @@ func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
 	if err != nil {
 		return err
 	}
-	i.At, i.Reference = jobs.Now(), remittance.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
+
+	i.At = jobs.Now()
+	i.Reference = remittance.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
 	if i.Printed, err = takeNumber(tx, &i.Account.Numbering, s.local(i.At)); err != nil {
 		return err
 	}
 	return s.insertInvoice(tx, i)
 }
 
+// insertInvoice writes an invoice that has its numbers. A new invoice is hidden until a record has it. A restored
+// invoice comes from a record, so it is shown at once, and is not mailed again.
 func (s *Sale) insertInvoice(tx *sql.Tx, i *Invoice) error {
 	_, err := tx.Exec(`insert into invoices (number, purchase, at, currency, bill, to_pay, pay_until, account, address,
 		taxes, printed, facts, reference, restored, unrecorded)
@@ -305,8 +347,11 @@ func (s *Sale) insertInvoice(tx *sql.Tx, i *Invoice) error {
 // FindByInvoice returns the purchase of an invoice.
 func (s *Sale) FindByInvoice(ctx context.Context, number int64) (*Purchase, error) {
 	ids, err := s.Store.Texts(ctx, `select purchase from invoices where number = $1`, number)
+	if err != nil {
+		return nil, err
+	}
 	if len(ids) == 0 {
-		return nil, cmp.Or(err, ErrNotFound)
+		return nil, ErrNotFound
 	}
 	return s.Find(ctx, ids[0])
 }

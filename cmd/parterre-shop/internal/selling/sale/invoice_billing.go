@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -29,6 +28,8 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
 	}
+
+	// Withheld codes are shown once all is paid, unless the bank may have taken the transfer back.
 	if p.HidesCodes() && l.outstanding <= 0 && sold.places > 0 {
 		isInDoubt, err := s.mayBeTakenBack(ctx, p)
 		if err != nil {
@@ -36,6 +37,8 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		}
 		b.isPaid = !isInDoubt
 	}
+
+	// A new invoice begins a wait for its transfer. A wait that is under way keeps its day, or follows its event.
 	isNew := b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0)
 	if p.Payment == ByInvoice && l.outstanding > 0 && (isNew || p.PayUntil > 0) {
 		begins, err := s.begins(ctx, p)
@@ -45,36 +48,47 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		b.dueFor = startOf(begins)
 		if isNew {
 			b.payUntil = dueDay(s.local(jobs.Now()), begins).UnixMilli()
-		} else if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
-			return b, err
+		} else {
+			if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
+				return b, err
+			}
+			b.isMoved = b.payUntil != p.PayUntil
 		}
-		b.isMoved = !isNew && b.payUntil != p.PayUntil
 	}
+
 	if b.payUntil > 0 {
 		l.await()
 	}
 	if b.invoice != nil {
-		b.invoice.ToPay, b.invoice.PayUntil = l.outstanding, b.payUntil
+		b.invoice.ToPay = l.outstanding
+		b.invoice.PayUntil = b.payUntil
 	}
 	return b, nil
 }
 
-// bill adds invoices and the wait for a transfer to the end of settling.
+// bill adds invoices and the wait for a transfer to the end of settling. They are written in one transaction with the
+// step, so a settling that is repeated after a crash writes no invoice twice.
 func (s *Sale) bill(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
 	if b.payUntil > 0 && next.Step == jobs.Done {
-		next.Step, next.Wait = Owed, s.untilNextLook(b.payUntil)
+		next.Step = Owed
+		next.Wait = s.untilNextLook(b.payUntil)
 	}
+
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
-		err := p.set(`pay_until = $2, due_for = $3`, b.payUntil, b.dueFor)(tx)
-		if b.isMoved && b.invoice == nil { // else the invoice tells of it
-			err = errors.Join(err, AddMail(tx, fmt.Sprintf("%s.due.%d", p.ID, jobs.Now()), p.ID, MailDueDay))
-		}
-		if b.isPaid {
-			err = errors.Join(err, p.showCodes(tx))
-		}
-		if err != nil {
+		if err := p.set(`pay_until = $2, due_for = $3`, b.payUntil, b.dueFor)(tx); err != nil {
 			return err
 		}
+		if b.isMoved && b.invoice == nil { // else the invoice names the new day
+			if err := AddMail(tx, fmt.Sprintf("%s.due.%d", p.ID, jobs.Now()), p.ID, MailDueDay); err != nil {
+				return err
+			}
+		}
+		if b.isPaid {
+			if err := p.showCodes(tx); err != nil {
+				return err
+			}
+		}
+
 		if b.invoice == nil {
 			return nil
 		}
@@ -85,7 +99,10 @@ func (s *Sale) bill(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
 
 // showCodes ends the withholding of a purchase's tickets, and sends them.
 func (p *Purchase) showCodes(tx *sql.Tx) error {
-	return errors.Join(p.set(`billing = $2`, Invoiced)(tx), AddMail(tx, p.ID+".paid", p.ID, MailTickets))
+	if err := p.set(`billing = $2`, Invoiced)(tx); err != nil {
+		return err
+	}
+	return AddMail(tx, p.ID+".paid", p.ID, MailTickets)
 }
 
 // untilNextLook returns the time until the reminder, or after that until the wait ends.
@@ -105,18 +122,23 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if startOf(begins) != p.dueFor { // the day follows the event first
+	if startOf(begins) != p.dueFor { // the event has moved, so settling must first move the due day
 		return jobs.Next{Step: Settle}, nil
 	}
-	due, now := s.local(p.PayUntil), time.Now()
+
+	due := s.local(p.PayUntil)
+	now := time.Now()
 	if now.Before(lapsesAt(due)) {
-		return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: func(tx *sql.Tx) (err error) {
-			if !now.Before(remindAt(due)) {
-				err = AddMail(tx, fmt.Sprintf("%s.reminder.%d", p.ID, p.PayUntil), p.ID, MailReminder)
+		remind := func(tx *sql.Tx) error {
+			if now.Before(remindAt(due)) {
+				return nil
 			}
-			return errors.Join(err, p.repeatIfStale(tx))
-		}}, nil
+			// The mail's name has the due day, so each due day gets one reminder, however often this step runs.
+			return AddMail(tx, fmt.Sprintf("%s.reminder.%d", p.ID, p.PayUntil), p.ID, MailReminder)
+		}
+		return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: store.InOrder(remind, p.repeatIfStale)}, nil
 	}
+
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -125,15 +147,19 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
 	invoices, err := s.InvoicesOf(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff.
+	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
 	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
-	if !p.HidesCodes() || isPartlyPaid || isRestored || begins != nil && begins.Before(now) || len(tickets) == 0 {
+	hasBegun := begins != nil && begins.Before(now)
+	if !p.HidesCodes() || isPartlyPaid || isRestored || hasBegun || len(tickets) == 0 {
 		return jobs.Next{Step: Settle, Write: p.set(`pay_until = 0`)}, nil
 	}
+
 	names := make([]string, len(tickets))
 	for i := range tickets {
 		names[i] = tickets[i].Name
@@ -145,7 +171,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 // ErrNotOwed says that a purchase does not wait for a bank transfer, or not for that sum.
 var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
 
-// changeUnpaid changes a purchase of which a sum is outstanding, and settles it.
+// changeUnpaid changes a purchase of which a sum is outstanding, and settles it. It returns ErrNotOwed if another sum
+// is outstanding by now, as when a form was sent twice.
 func (s *Sale) changeUnpaid(
 	ctx context.Context, id string, sum int64, a *orderhistory.Action, write func(*sql.Tx) error,
 ) error {
@@ -153,12 +180,17 @@ func (s *Sale) changeUnpaid(
 		if err := s.resume(tx, id, a); err != nil {
 			return err
 		}
+
 		var isOwed bool
 		err := tx.QueryRow(`select payment = $2 and outstanding > 0 and outstanding = $3 from purchases
 			where purchase = $1`, id, ByInvoice, sum).Scan(&isOwed)
-		if err != nil || !isOwed {
-			return cmp.Or(err, ErrNotOwed)
+		if err != nil {
+			return err
 		}
+		if !isOwed {
+			return ErrNotOwed
+		}
+
 		return write(tx)
 	})
 }
@@ -177,8 +209,13 @@ func (s *Sale) PayInvoice(ctx context.Context, m Payment, outstanding int64, a *
 // bookForInvoice books a payment, and lowers what is outstanding at once: settling may have to wait for the core.
 func bookForInvoice(tx *sql.Tx, m *Payment) error {
 	isNew, err := book(tx, m)
-	if err == nil && isNew {
-		_, err = tx.Exec(`update purchases set outstanding = outstanding - $2 where purchase = $1`, m.Purchase, m.Amount)
+	if err != nil {
+		return err
 	}
+	if !isNew {
+		return nil
+	}
+
+	_, err = tx.Exec(`update purchases set outstanding = outstanding - $2 where purchase = $1`, m.Purchase, m.Amount)
 	return err
 }

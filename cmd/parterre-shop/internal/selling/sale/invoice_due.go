@@ -27,6 +27,7 @@ const (
 	workingDaysToArrive = 2
 )
 
+// local returns a time in the zone in which the days of invoices end.
 func (s *Sale) local(milliseconds int64) time.Time {
 	return time.UnixMilli(milliseconds).In(cmp.Or(s.Zone, time.UTC))
 }
@@ -60,16 +61,19 @@ func dueDay(now time.Time, begins *time.Time) time.Time {
 	return lastSecond(later(now, beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)))
 }
 
-// followedDay returns when an invoice is due after its event has moved. If the event is put off, the buyer gets what
-// its date had cut from the time to pay. If it comes earlier, so may the day, but never by more than the event: time
-// that staff have given stays. The day never moves into the past.
+// followedDay returns when an invoice is due after its event has moved from one beginning to another. If the event is
+// put off, the buyer gets back the time to pay that its old date had cut off. If it comes earlier, so may the due day,
+// but never by more than the event: time that staff have given stays. The day never moves into the past.
 func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time {
-	if begins == nil || was != nil && begins.After(*was) {
+	isPutOff := begins == nil || was != nil && begins.After(*was)
+	if isPutOff {
 		if uncut := dueDay(written, begins); uncut.After(due) {
 			return later(uncut, lastSecond(now))
 		}
 		return due
 	}
+
+	// If staff have let the due day come closer to the event than usual, it may stay that close.
 	days := daysBeforeEvent
 	if was != nil {
 		const day = 24 * time.Hour
@@ -122,13 +126,16 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 	now := s.local(jobs.Now())
 	for _, key := range p.Dates() {
 		latest, err := s.earliest(ctx, key)
-		if latest != nil && latest.Before(now) {
-			var show shows.Show
-			show, err = shows.Tables{Store: s.Store}.ShowOf(ctx, key)
-			latest = new(shows.AddByClock(latest.In(cmp.Or(show.Zone, now.Location())), show.Lasts))
-		}
 		if err != nil {
 			return false, err
+		}
+
+		if latest != nil && latest.Before(now) {
+			show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, key)
+			if err != nil {
+				return false, err
+			}
+			latest = new(shows.AddByClock(latest.In(cmp.Or(show.Zone, now.Location())), show.Lasts))
 		}
 		if !canArrive(now, latest) {
 			return false, nil
@@ -141,9 +148,10 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 // of which a sold purchase has nothing left does not count, unless that is true of all its dates.
 func (s *Sale) begins(ctx context.Context, p *Purchase) (*time.Time, error) {
 	bill := p.Bill
-	if p.settling != nil {
+	if p.settling != nil { // its stored bill is about to be replaced
 		bill = p.settling.bill
 	}
+
 	dates := p.Dates()
 	if slices.ContainsFunc(dates, bill.hasEvent) {
 		dates = slices.DeleteFunc(dates, func(key string) bool { return !bill.hasEvent(key) })
@@ -156,7 +164,7 @@ func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Tim
 	for _, key := range keys {
 		event, err := s.Core.Event(ctx, key, client.Strong())
 		switch {
-		case IsRefusal(err):
+		case IsRefusal(err): // the event is deleted
 		case err != nil:
 			return nil, err
 		case event.StartsAt != nil && (earliest == nil || event.StartsAt.Before(*earliest)):
@@ -179,6 +187,7 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 	if startOf(begins) == p.dueFor {
 		return p.PayUntil, nil
 	}
+
 	all, err := s.InvoicesOf(ctx, p)
 	if err != nil {
 		return p.PayUntil, err
@@ -186,6 +195,7 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 	if len(all) == 0 {
 		return p.PayUntil, nil
 	}
+
 	var was *time.Time
 	if p.dueFor != 0 {
 		was = new(time.UnixMilli(p.dueFor))
@@ -213,17 +223,24 @@ func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *orderhistory.Acti
 	if err != nil {
 		return 0, err
 	}
+
 	now := jobs.Now()
 	payUntil = longerDay(s.local(now), s.local(p.PayUntil), begins, p.HidesCodes()).UnixMilli()
 	if payUntil <= max(now, p.PayUntil) {
 		return 0, ErrNoMoreTime
 	}
-	return payUntil, s.changeUnpaid(ctx, p.ID, p.Outstanding, a, func(tx *sql.Tx) error {
+
+	err = s.changeUnpaid(ctx, p.ID, p.Outstanding, a, func(tx *sql.Tx) error {
+		// The old day is compared, so that the time is not given twice for two requests that come at once.
 		isCurrent, err := store.Changed(tx.Exec(`update purchases set pay_until = $2, due_for = $3
 			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startOf(begins), p.PayUntil))
-		if err == nil && !isCurrent {
-			err = ErrNotOwed
+		if err != nil {
+			return err
 		}
-		return err
+		if !isCurrent {
+			return ErrNotOwed
+		}
+		return nil
 	})
+	return payUntil, err
 }

@@ -15,16 +15,19 @@ type PaymentShare struct {
 	Amount int64  `json:"amount"`
 }
 
-// PaidBy returns what was paid by each means, if the provider has captured a sum. What went back is not taken off.
+// PaidBy returns what was paid by each means, with captured as the provider's share. What went back is not taken off.
 func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
-	isIncoming, sums := map[string]bool{}, map[string]int64{Online: captured}
+	isIncoming := map[string]bool{} // by the payment's ID
+	sums := map[string]int64{Online: captured}
 	for i := range all {
+		// A correction counts if the payment that it corrects does. That payment comes earlier in the list.
 		m := &all[i]
 		isIncoming[m.ID] = m.Amount > 0 && m.Corrects == "" && !m.isLent() || isIncoming[m.Corrects]
 		if isIncoming[m.ID] {
 			sums[m.Means] += m.Amount
 		}
 	}
+
 	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit, Opening} {
 		if sums[means] > 0 {
 			shares = append(shares, PaymentShare{means, sums[means]})
@@ -56,7 +59,7 @@ type InvoiceFacts struct {
 	Undecided int64 `json:"undecided,omitempty"`
 }
 
-// factsOf returns the facts of an invoice that follows some others, if the provider has captured a sum.
+// factsOf returns the facts of an invoice that follows some others. captured is what the provider has taken.
 func (s *Sale) factsOf(i *Invoice, earlier Invoices, p *Purchase, captured int64) *InvoiceFacts {
 	sold := s.local(cmp.Or(p.SoldAt, time.Now().UnixMilli()))
 	f := &InvoiceFacts{
@@ -74,20 +77,24 @@ func (s *Sale) factsOf(i *Invoice, earlier Invoices, p *Purchase, captured int64
 
 // correctedBy returns the invoices that charge what a credit note takes back. Of equal lines, the newest go back first.
 func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
-	standing := map[BillLine][]int64{} // for each unit that is charged, the invoice that charges it
+	// All invoices are replayed, with the credit note last. So the numbers of the last round are the result.
+	charged := map[BillLine][]int64{} // for each unit that is charged, the invoice that charges it
 	for _, i := range append(slices.Clip(all), *credit) {
 		numbers = nil
 		for _, l := range i.Bill() {
 			quantity := int(l.Quantity)
 			l.Quantity = 0
 			if quantity > 0 {
-				standing[l] = append(standing[l], slices.Repeat([]int64{i.Number}, quantity)...)
+				charged[l] = append(charged[l], slices.Repeat([]int64{i.Number}, quantity)...)
 				continue
 			}
-			left := max(0, len(standing[l])+quantity)
-			numbers, standing[l] = append(numbers, standing[l][left:]...), standing[l][:left]
+
+			left := max(0, len(charged[l])+quantity)
+			numbers = append(numbers, charged[l][left:]...)
+			charged[l] = charged[l][:left]
 		}
 	}
+
 	slices.Sort(numbers)
 	return slices.Compact(numbers)
 }
@@ -97,7 +104,8 @@ func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
 func (i *Invoice) Service() (first, last string) {
 	for k := range i.Lines {
 		if day := i.Lines[k].Day; day != "" {
-			first, last = min(cmp.Or(first, day), day), max(last, day)
+			first = min(cmp.Or(first, day), day)
+			last = max(last, day)
 		}
 	}
 	if first == "" && i.Facts != nil {

@@ -13,7 +13,7 @@ import (
 // again, the order of another purchase notes the shop's last invoice, as a signed key and printed number.
 const lastInvoiceName = "shop.last_invoice"
 
-// noteLastInvoice writes that note on a recent order. A shop that has none cannot.
+// noteLastInvoice writes that note on a recent order. If no order takes it, it only logs a warning.
 func (s *Sale) noteLastInvoice(ctx context.Context) error {
 	var last record.Invoice
 	err := s.Store.QueryRowContext(ctx, `select number, printed from invoices
@@ -21,22 +21,29 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	recent, err := store.All(s.Store.Rows(ctx, `select event, hold from purchases p where sold_at > 0
 		and not exists (select 1 from events e where e.event = p.event and e.state = 'deleted')
 		order by created desc limit 50`), func(p *Part) []any { return []any{&p.Event, &p.Hold} })
+	if err != nil {
+		return err
+	}
+
+	// The first order that takes the note is enough. An order may refuse it, as when it is lost or deleted, too.
 	text := fmt.Sprintf("%d-%x", last.Number, last.Printed)
 	note := client.Metadata{lastInvoiceName: s.Store.Link(lastInvoiceName, text)}
 	for _, order := range recent {
 		_, err := s.Core.SetOrderMetadata(ctx, order.Event, order.Hold, note)
-		if client.CodeOf(err) == client.CodeUpgradePending {
+		if client.CodeOf(err) == client.CodeUpgradePending { // this cluster keeps no records at all
 			return nil
 		}
 		if !IsRefusal(err) {
 			return err
 		}
 	}
+
 	s.Log.Warn("no order is left to note an invoice's number: back the database up now", "invoice", last.Printed)
-	return err
+	return nil
 }
 
 // InvoiceAhead returns the highest invoice in such notes if the database has not counted that far, or else nil.
@@ -45,16 +52,22 @@ func (s *Sale) InvoiceAhead(ctx context.Context, all []client.Metadata) (last *r
 		if m[lastInvoiceName] == "" {
 			continue
 		}
-		i := &record.Invoice{}
 		text, isSigned := s.Store.ReadLink(lastInvoiceName, m[lastInvoiceName])
-		_, err := fmt.Sscanf(text, "%d-%x", &i.Number, &i.Printed)
-		if isSigned && err == nil && (last == nil || i.Number > last.Number) {
+		if !isSigned { // another shop has written it
+			continue
+		}
+		i := &record.Invoice{}
+		if _, err := fmt.Sscanf(text, "%d-%x", &i.Number, &i.Printed); err != nil {
+			continue
+		}
+		if last == nil || i.Number > last.Number {
 			last = i
 		}
 	}
 	if last == nil {
 		return nil, nil
 	}
+
 	var count int64
 	if err := s.Store.QueryRowContext(ctx, `select invoices from shop`).Scan(&count); err != nil {
 		return nil, err

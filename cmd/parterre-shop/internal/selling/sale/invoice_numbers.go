@@ -53,12 +53,19 @@ func (s *Sale) ReadNumbering(
 	case first <= 0:
 		return n, nil
 	}
-	n.First, n.FirstIn = first, series
+
+	n.First = first
+	n.FirstIn = series
 	issued, err := s.issuedIn(ctx, series)
-	if err == nil && issued > 0 && n != *old { // the old one may have had its first invoice while the form was open
-		err = ErrSeriesBegun
+	if err != nil {
+		return n, err
 	}
-	return n, err
+
+	// An unchanged numbering is no mistake: it may have had its first invoice while the form was open.
+	if issued > 0 && n != *old {
+		return n, ErrSeriesBegun
+	}
+	return n, nil
 }
 
 // issuedIn returns the count of the last invoice of a series; 0 = it has none.
@@ -67,16 +74,21 @@ func (s *Sale) issuedIn(ctx context.Context, series string) (issued int64, err e
 	return issued, store.Optional(err)
 }
 
-// NextNumber returns the printed number that an invoice would get now, and the first number if it would get that.
+// NextNumber returns the printed number that an invoice would get now. If that is the first number which staff have
+// set, it also returns that number, and else 0.
 func (s *Sale) NextNumber(ctx context.Context, n *remittance.Numbering) (printed string, first int64, err error) {
 	series, count := seriesOf(n, s.local(jobs.Now()))
 	issued, err := s.issuedIn(ctx, series)
+	if err != nil {
+		return "", 0, err
+	}
+
 	if issued > 0 {
 		count = issued + 1
 	} else if count == n.First {
 		first = count
 	}
-	return printedNumber(series, count), first, err
+	return printedNumber(series, count), first, nil
 }
 
 // seriesOf returns the series of an invoice that is written at a time, and the count with which it would begin.
@@ -104,12 +116,16 @@ func readNumber(typed string) (series string, count int64, isNumber bool) {
 	return series, count, err == nil
 }
 
-// takeNumber returns the next printed number. The transaction has locked the row of shop.
+// takeNumber returns the next printed number, and counts it. The transaction must have locked the row of shop, so that
+// printed numbers rise in the same order as keys.
 func takeNumber(tx *sql.Tx, n *remittance.Numbering, at time.Time) (string, error) {
 	series, count := seriesOf(n, at)
 	err := tx.QueryRow(`insert into invoice_series as known (series, issued) values ($1, $2)
 		on conflict (series) do update set issued = known.issued + 1 returning issued`, series, count).Scan(&count)
-	return printedNumber(series, count), err
+	if err != nil {
+		return "", err
+	}
+	return printedNumber(series, count), nil
 }
 
 // InvoiceKey returns the Number of the invoice whose printed number somebody has typed; 0 = there is none. Capitals and
@@ -119,6 +135,7 @@ func (s *Sale) InvoiceKey(ctx context.Context, typed string) (number int64, err 
 	if !isNumber {
 		return 0, nil
 	}
+
 	err = s.Store.QueryRowContext(ctx, `select number from invoices where printed = $1`, printedNumber(series, count)).
 		Scan(&number)
 	return number, store.Optional(err)

@@ -108,8 +108,11 @@ func TestNoNumberIsSkippedOrRepeatedWhileThePrefixChanges(t *testing.T) {
 		prefix := i.Account.Prefix
 		counts[prefix]++
 		key, err := s.InvoiceKey(t.Context(), strings.ToLower(prefix)+strconv.FormatInt(counts[prefix], 10))
+		if err != nil {
+			t.Fatal(err)
+		}
 		if i.Printed != printedNumber(prefix, counts[prefix]) || key != i.Number {
-			t.Errorf("invoice %d is %s, and found as %d: %v", i.Number, i.Printed, key, err)
+			t.Errorf("invoice %d is %s, and found as %d", i.Number, i.Printed, key)
 		}
 	}
 }

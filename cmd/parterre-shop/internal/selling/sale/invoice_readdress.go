@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -24,24 +23,28 @@ func (all Invoices) net() []InvoiceLine {
 // Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
 // note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
 func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address, a *orderhistory.Action) error {
+	// The invoices are read outside the transaction. If they change meanwhile, ErrBusy makes all of this run again.
 	return whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
 		if err != nil {
 			return err
 		}
 		all, err := s.InvoicesOf(ctx, p)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
+		}
+		switch {
 		case len(all.net()) == 0:
 			return ErrNoInvoice
 		case all.Last().To == *to: // the form was sent twice
 			return nil
 		}
+
 		lines := all.net()
 		if err := s.nameLines(ctx, lines, p.Language); err != nil {
 			return err
 		}
+
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			if err := s.resume(tx, id, a); err != nil {
 				return err
@@ -59,22 +62,28 @@ func (s *Sale) replaceInvoices(
 	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
 		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,
 		p.ID, p.Outstanding, p.PayUntil, len(all)).Scan(&isCurrent)
-	if err != nil || !isCurrent {
-		return cmp.Or(err, ErrBusy)
+	if err != nil {
+		return err
 	}
+	if !isCurrent {
+		return ErrBusy
+	}
+
 	if err := s.writeAddress(tx, p.ID, to); err != nil {
 		return err
 	}
+
 	next := &Invoice{
 		Purchase: p.ID, Currency: p.Currency, Lines: lines, ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
 	}
 	credit := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: slices.Clone(next.Lines), To: all.Last().To}
-	credit.VAT = all.taxesLeft(nil)
+	credit.VAT = all.taxesLeft(nil) // it takes back exactly the VAT that was stated, with all its roundings
 	for i := range credit.Lines {
 		credit.Lines[i].Quantity *= -1
 	}
 	credit.Facts = s.factsOf(credit, all, p, p.Captured)
 	next.Facts = s.factsOf(next, nil, p, p.Captured) // the earlier ones add up to nothing now
+
 	if err := s.writeInvoice(tx, credit); err != nil {
 		return err
 	}

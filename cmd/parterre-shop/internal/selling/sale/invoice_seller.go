@@ -55,10 +55,11 @@ func WriteSeller(tx *sql.Tx, seller *remittance.Account) error {
 // KeepLogo stores a JPEG picture for good, and returns the key by which an account names it.
 func (s *Sale) KeepLogo(picture []byte) (key string, err error) {
 	key = fmt.Sprintf("%x", sha256.Sum256(picture))
-	return key, s.Store.Tx(func(tx *sql.Tx) error {
+	err = s.Store.Tx(func(tx *sql.Tx) error {
 		_, err := store.Insert(tx, `insert into invoice_logos (logo, picture) values ($1, $2)`, key, picture)
 		return err
 	})
+	return key, err
 }
 
 // Logo returns the picture of an account; nil = it has none.
@@ -82,6 +83,9 @@ func (s *Sale) IsExempt(ctx context.Context, p *Purchase) (bool, error) {
 			bill.addPlaces(l.Event, l.Places)
 		}
 	}
-	err := s.addVAT(ctx, bill, p.Bill)
-	return slices.ContainsFunc(bill, func(l BillLine) bool { return l.VAT == 0 && l.Price > 0 }), err
+
+	if err := s.addVAT(ctx, bill, p.Bill); err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(bill, func(l BillLine) bool { return l.VAT == 0 && l.Price > 0 }), nil
 }

@@ -28,20 +28,33 @@ type PricedLine struct {
 // Sums returns the figures of an invoice.
 func (i *Invoice) Sums() *Sums {
 	s := &Sums{Taxes: i.Taxes(), Total: i.Total()}
-	s.Due = min(max(i.ToPay, min(s.Total, 0)), max(s.Total, 0))
-	gross, vat := map[int]int64{}, map[int]int64{} // of the lines so far, so that their roundings do not add up
+	s.Due = min(max(i.ToPay, min(s.Total, 0)), max(s.Total, 0)) // ToPay, but between 0 and the total
+
+	// A line's VAT is what it adds to the running total of its rate. So the roundings of the lines do not add up.
+	gross := map[int]int64{}
+	vat := map[int]int64{}
 	for _, l := range i.Lines {
-		amount, before := l.Quantity*l.Price, vat[l.VAT]
+		amount := l.Quantity * l.Price
+		before := vat[l.VAT]
 		gross[l.VAT] += amount
 		vat[l.VAT] = signedVAT(gross[l.VAT], l.VAT)
-		s.Lines = append(s.Lines, PricedLine{l, l.Price - signedVAT(l.Price, l.VAT), amount - vat[l.VAT] + before, amount})
+		s.Lines = append(s.Lines, PricedLine{
+			InvoiceLine: l,
+			NetPrice:    l.Price - signedVAT(l.Price, l.VAT),
+			Net:         amount - vat[l.VAT] + before,
+			Gross:       amount,
+		})
 	}
-	for _, tax := range s.Taxes { // a credit note may make up for the rounding of earlier ones
+
+	// The stated VAT can differ from that of the lines, since a credit note may make up for the rounding of earlier
+	// ones. The first line of the rate bears the difference.
+	for _, tax := range s.Taxes {
 		s.VAT += tax.Amount
 		if k := slices.IndexFunc(s.Lines, func(l PricedLine) bool { return l.VAT == tax.Rate }); k >= 0 {
 			s.Lines[k].Net -= tax.Amount - vat[tax.Rate]
 		}
 	}
+
 	s.Net = s.Total - s.VAT
 	return s
 }

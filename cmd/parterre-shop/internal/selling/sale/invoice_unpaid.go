@@ -22,6 +22,7 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 	for i := range invoices {
 		of[invoices[i].Purchase] = append(of[invoices[i].Purchase], invoices[i])
 	}
+
 	const columns = `select purchase, outstanding, pay_until, request, exists (select 1 from payments m
 		where m.purchase = purchases.purchase and m.amount < 0 and m.payment like '` + fromFile + `%') `
 	for scan := range s.Store.Rows(ctx, columns+waiting+` order by pay_until, created`) {
@@ -31,8 +32,9 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 		if err := scan(&id, &u.Outstanding, &u.Due, asJSON{&request}, &u.IsTakenBack); err != nil {
 			return nil, err
 		}
-		if all := of[id]; all != nil {
-			u.Invoice, u.Instead = *all.Payable(all.Last().Number), request.Instead
+		if all := of[id]; all != nil { // else its invoice is not published yet
+			u.Invoice = *all.Payable(all.Last().Number)
+			u.Instead = request.Instead
 			unpaid = append(unpaid, u)
 		}
 	}
