@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/base32"
-	"errors"
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -67,18 +66,21 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	var p *Purchase
 	if exists {
+		// An earlier import of this order may have been interrupted, so it is finished first.
 		s.Queue().Run(ctx, id)
 		if p, err = s.awaitImport(ctx, id); err != nil {
 			return nil, err
 		}
-		if p.Import == "" { // a crash has outlasted its holds
+		if p.Import == "" { // its holds have expired since that crash, so it has failed, and the import begins again
 			return s.Import(ctx, o)
 		}
 	} else if p, err = s.beginImport(ctx, id, o); err != nil {
 		return nil, err
 	}
+
 	found, err := s.compareImport(ctx, p, o)
 	if err != nil {
 		return found, err
@@ -86,6 +88,7 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 	if found.Differs {
 		return found, nil
 	}
+
 	if err := s.completeBuyer(p, o.buyer()); err != nil {
 		return found, err
 	}
@@ -97,6 +100,7 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 }
 
 // purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is left.
+// The IDs are keyed hashes of the order's key, so a repeated import finds its purchase, even after a recovery.
 func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
 	const idLength = 26
 	ids := make([]string, MaxImports)
@@ -104,12 +108,14 @@ func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists b
 		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // no typed code has a space
 		ids[i] = base32.StdEncoding.EncodeToString(hash)[:idLength]
 	}
+
+	// An ID is spent if its purchase has had its places, and has left its import since. A refused import spends none.
 	isSpent := map[string]bool{}
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, imported != ''
 			from purchases where not (`+wasRefused+`) and purchase`+store.InBatch, batch...) {
 			if err := scan(&id, &exists); err != nil {
-				return id, exists, err
+				return "", false, err
 			}
 			if exists {
 				return id, exists, nil
@@ -117,6 +123,7 @@ func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists b
 			isSpent[id] = true
 		}
 	}
+
 	for _, next := range ids {
 		if !isSpent[next] {
 			return next, false, nil
@@ -137,12 +144,15 @@ func (s *Sale) beginImport(ctx context.Context, id string, o *OldOrder) (*Purcha
 	if err != nil {
 		return nil, err
 	}
+
 	old := &record.Old{ReserveUntil: o.ReserveUntil, Places: len(o.Places)}
 	asked := &Purchase{ID: id, Language: o.Language, Lines: lines, Import: o.Import}
 	asked.Request = Request{ByStaff: true, WaivesFee: o.ReserveUntil == 0, Old: old}
 	if err := s.change(ctx, id, func(tx *sql.Tx) error { return s.writeImport(tx, asked, o) }); err != nil {
 		return nil, err
 	}
+
+	// A purchase that has left its import by now was refused.
 	p, err := s.awaitImport(ctx, id)
 	if err != nil {
 		return nil, err
@@ -154,6 +164,7 @@ func (s *Sale) beginImport(ctx context.Context, id string, o *OldOrder) (*Purcha
 		}
 		return nil, refusal
 	}
+
 	p.IsNew = asked.IsNew
 	return p, nil
 }
@@ -163,15 +174,23 @@ func (s *Sale) writeImport(tx *sql.Tx, p *Purchase, o *OldOrder) (err error) {
 	if p.IsNew, err = insert(tx, p, MoveIn); err != nil {
 		return err
 	}
+
 	if p.IsNew {
-		err = errors.Join(p.set(`imported = $2`, p.Import)(tx),
-			s.History().Add(tx, p.ID, &orderhistory.Action{Who: o.Who, What: "Imported from the old system"}))
-	} else {
-		p.IsNew, err = store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0,
-			round = round + 1, version = version + 1, event = $4, hold = '', request = $5, lines = $6, language = $7,
-			imported = $8, refused = '', reason = '', currency = '' where purchase = $1 and `+wasRefused,
-			p.ID, MoveIn, jobs.Now(), p.Event, asJSON{&p.Request}, asJSON{p.Lines}, p.Language, p.Import))
+		if err := p.set(`imported = $2`, p.Import)(tx); err != nil {
+			return err
+		}
+		action := &orderhistory.Action{Who: o.Who, What: "Imported from the old system"}
+		if err := s.History().Add(tx, p.ID, action); err != nil {
+			return err
+		}
+		return s.writePerson(tx, p.ID, o.buyer())
 	}
+
+	// The row of a refused import is used again. Its next round gives it new keys for the core.
+	p.IsNew, err = store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0,
+		round = round + 1, version = version + 1, event = $4, hold = '', request = $5, lines = $6, language = $7,
+		imported = $8, refused = '', reason = '', currency = '' where purchase = $1 and `+wasRefused,
+		p.ID, MoveIn, jobs.Now(), p.Event, asJSON{&p.Request}, asJSON{p.Lines}, p.Language, p.Import))
 	if err != nil {
 		return err
 	}
@@ -184,11 +203,15 @@ func (s *Sale) writeImport(tx *sql.Tx, p *Purchase, o *OldOrder) (err error) {
 // awaitImport returns an imported purchase once it is sold, reserved or ended, or else ErrBusy.
 func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 	p, err := s.Await(ctx, id, tillPatience)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+
+	// A paid order is finished when it is sold, and a reservation when it has its deadline.
+	isUnfinished := p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0)
+	switch {
 	case p.Import == "": // it has no places, though the copier may have it settled once more
-	case p.IsTakenBack(), p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0):
+	case p.IsTakenBack(), isUnfinished:
 		return nil, ErrBusy
 	}
 	return p, nil
@@ -198,21 +221,25 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 // corrected never comes back, and a reservation that they have given to another person gets nothing.
 func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	has, err := s.BuyerOf(p)
-	if !p.IsPaidBefore() && has.Name != "" && !nameindex.Agree(has.Name, old.Name) {
+	if err != nil {
 		return err
 	}
+	if !p.IsPaidBefore() && has.Name != "" && !nameindex.Agree(has.Name, old.Name) {
+		return nil
+	}
+
 	if p.IsCorrected() {
 		old.Mail = ""
 	}
 	whole := Person{Name: cmp.Or(has.Name, old.Name), Mail: cmp.Or(has.Mail, old.Mail)}
 	whole.Customer = cmp.Or(has.Customer, old.Customer)
-	if err != nil {
-		return err
-	}
 	if whole == has || p.Step == jobs.Failed {
 		return nil
 	}
+
 	return s.Store.Tx(func(tx *sql.Tx) error {
+		// The update changes nothing. It locks the row, and finds out whether staff have corrected the address or taken
+		// the import back since p was read.
 		isSame, err := store.Changed(tx.Exec(`update purchases set edition = edition
 			where purchase = $1 and edition = $2 and imported != ''`, p.ID, p.Edition))
 		if err != nil {

@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -28,31 +27,41 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 	if err := whenFree(ctx, func() error { return s.beginTakingBack(ctx, id, a) }); err != nil {
 		return err
 	}
+
+	// A purchase that is still in its import has kept its tickets: see endImport.
 	p, err := s.awaitImport(ctx, id)
-	if err == nil && p.Import != "" {
+	if err != nil {
+		return err
+	}
+	if p.Import != "" {
 		return ErrTouched
 	}
-	return err
+	return nil
 }
 
 // beginTakingBack writes the step that ends an imported order, and works on it.
 func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
 	s.Queue().Run(ctx, id)
+
+	// The row's version is read before the purchase. So any change after this read makes the write fail with ErrBusy.
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return err
 	}
 	p, err := s.Find(ctx, id)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+
+	switch {
 	case p.Request.Old == nil:
 		return ErrNotFound
-	case p.Import == "" || p.IsTakenBack():
+	case p.Import == "" || p.IsTakenBack(): // the request is repeated
 		return nil
 	case p.Busy:
 		return ErrBusy
 	}
+
 	p.Request.Old.IsTakenBack = true
 	if p.IsPaidBefore() {
 		return s.cancelImported(ctx, p, seen, a)
@@ -69,6 +78,7 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	if !Resting.Has(p.Step) {
 		return ErrBusy
 	}
+
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return err
@@ -77,18 +87,21 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	if err != nil {
 		return err
 	}
-	if errors.Is(pl.Err(), ErrScansMissing) {
+	if errors.Is(pl.Err(), ErrScansMissing) { // it is not known yet whether a ticket was used
 		return ErrBusy
 	}
 	used, err := s.usedTickets(ctx, p)
 	if err != nil {
 		return err
 	}
+
 	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
-	if pl.Err() != nil || len(used)+len(pl.Stays) > 0 || len(pl.endings) != len(p.Parts()) ||
-		slices.ContainsFunc(pl.families.orders(), isChanged) {
+	endsAll := pl.Err() == nil && len(pl.Stays) == 0 && len(pl.endings) == len(p.Parts())
+	if !endsAll || len(used) > 0 || slices.ContainsFunc(pl.families.orders(), isChanged) {
 		return ErrTouched
 	}
+
+	// The terms have the order's version, so that the core refuses if the order changes before it is cancelled.
 	terms := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
 	return s.change(ctx, p.ID, store.InOrder(
 		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) },
@@ -101,13 +114,14 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
 	next := Undo
 	switch {
-	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places:
+	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places: // it has only to leave its import
 		next = Settle
 	case p.PayUntil == 0 && p.SoldAt == 0, Holding.Has(p.Step), p.Step == Undo:
 		return ErrBusy
 	case p.Step != Cart || p.Payments.Sum() != 0 || p.PlaceCount() != p.Request.Old.Places:
 		return ErrTouched
 	}
+
 	return s.change(ctx, p.ID, store.InOrder(
 		func(tx *sql.Tx) error { return seen.seize(tx, next, 0) },
 		func(tx *sql.Tx) error { return s.History().Add(tx, p.ID, a) },
@@ -141,7 +155,12 @@ func (s *Sale) forgetFailedImport(p *Purchase) func(*sql.Tx) error {
 // forgetImport returns the function that takes a purchase out of its import, and deletes its buyer.
 func (s *Sale) forgetImport(p *Purchase) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`delete from people where purchase = $1`, p.ID)
-		return cmp.Or(err, nameindex.ReplaceBuyer(tx, s.Store.Keys, p.ID, ""), p.set(`imported = ''`)(tx))
+		if _, err := tx.Exec(`delete from people where purchase = $1`, p.ID); err != nil {
+			return err
+		}
+		if err := nameindex.ReplaceBuyer(tx, s.Store.Keys, p.ID, ""); err != nil {
+			return err
+		}
+		return p.set(`imported = ''`)(tx)
 	}
 }

@@ -15,10 +15,12 @@ import (
 // reverseOldIncome returns the function that posts that entry, or nil if the purchase has it or needs none. It works
 // from the orders as they were sold, since a recovery may come after a refund. Taking the import back undoes it.
 func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrders) (func(*sql.Tx) error, error) {
-	paid, subject := p.Payments.By(Opening), journal.OfImport+p.ID
-	if p.IsTakenBack() {
+	subject := journal.OfImport + p.ID
+	if p.IsTakenBack() { // posting no rows reverses all that the subject has
 		return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now()) }, nil
 	}
+
+	paid := p.Payments.By(Opening)
 	if paid == 0 {
 		return nil, nil
 	}
@@ -30,25 +32,33 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 	if isPosted {
 		return nil, nil
 	}
+
 	first := purchaseTotals{currency: p.Currency}
-	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1} // orders may be lost, or have other prices by now
 	for _, o := range sold.orders {
 		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
 		first.bill.addPlaces(o.Event, o.Places)
 		first.bill.addFees(o.Event, o.Fees)
 	}
+
+	// Orders may be lost, or have other prices by now. One more line makes the bill come to what was paid.
+	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1}
 	if len(first.bill) > 0 {
-		rest.Event, rest.Category = first.bill[0].Event, first.bill[0].Category
+		rest.Event = first.bill[0].Event
+		rest.Category = first.bill[0].Category
 	}
 	rest.Price = paid - first.bill.total()
 	first.bill.add(&rest)
 	if err := s.addVAT(ctx, first.bill, p.Bill); err != nil {
 		return nil, err
 	}
+
 	rows := first.sales(sold.kinds)
 	for i := range rows {
 		r := &rows[i]
-		r.Kind, r.Debit, r.Amount, r.VAT = journal.KindImported, journal.Opening, -r.Amount, -r.VAT
+		r.Kind = journal.KindImported
+		r.Debit = journal.Opening
+		r.Amount = -r.Amount
+		r.VAT = -r.VAT
 	}
 	return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now(), rows...) }, nil
 }

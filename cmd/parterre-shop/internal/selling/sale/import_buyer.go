@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -21,13 +20,18 @@ func (p *Purchase) IsCorrected() bool {
 	return p.Edition != "" && !strings.HasPrefix(p.Edition, removedMail)
 }
 
-// endLinks begins an edition in which the tickets keep their codes. Settling then writes it into the record.
+// endLinks ends the links of a purchase by beginning a new edition, in which the tickets keep their codes. Settling
+// then writes that edition into the record.
 func (p *Purchase) endLinks(tx *sql.Tx) error {
 	isSame, err := store.Changed(tx.Exec(`update purchases set edition = $3 where purchase = $1 and edition = $2`,
 		p.ID, p.Edition, removedMail+rand.Text()))
-	if !isSame {
-		return cmp.Or(err, ErrBusy)
+	if err != nil {
+		return err
 	}
+	if !isSame {
+		return ErrBusy
+	}
+
 	return settleAgain(context.Background(), tx, p.ID, p.ID)
 }
 
@@ -42,6 +46,7 @@ func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) err
 		if who == (Person{}) {
 			return nil
 		}
+
 		if gone.Name {
 			who.Name = ""
 		}
@@ -54,10 +59,16 @@ func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) err
 		if gone.Record {
 			who.Customer = ""
 		}
+
+		// writePerson never removes the customer's record, so this statement does. It also finds out whether the buyer
+		// is still the one that p has.
 		isSame, err := store.Changed(tx.Exec(`update people set customer = null
 			where purchase = $1 and name = $2 and mail = $3`, p.ID, p.sealed.name, p.sealed.mail))
+		if err != nil {
+			return err
+		}
 		if !isSame {
-			return cmp.Or(err, ErrBusy)
+			return ErrBusy
 		}
 		return s.writePerson(tx, p.ID, who)
 	}

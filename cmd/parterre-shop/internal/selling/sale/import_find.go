@@ -21,11 +21,13 @@ func (s *Sale) FindImported(ctx context.Context, o *OldOrder) (*ImportedOrder, e
 	if !exists {
 		return nil, nil
 	}
+
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	if p.Import == "" || p.IsTakenBack() || p.SoldAt == 0 && p.PayUntil == 0 {
+	hasNoPlacesYet := p.SoldAt == 0 && p.PayUntil == 0
+	if p.Import == "" || p.IsTakenBack() || hasNoPlacesYet {
 		return nil, nil
 	}
 	return s.compareImport(ctx, p, o)
@@ -44,8 +46,12 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 	if p.IsNew {
 		return found, nil
 	}
-	asked, has, isAsked := map[PlaceAt]int{}, map[PlaceAt]int{}, map[string]bool{}
-	askedSum, hasSum, isShortened := map[bool]int64{}, map[bool]int64{}, false // of the subscriptions, and of the single tickets
+
+	// Both sides are counted by place. Their sums are kept apart: true is for subscriptions, and false for single
+	// tickets.
+	asked := map[PlaceAt]int{}
+	askedSum := map[bool]int64{}
+	isAsked := map[string]bool{} // by event
 	for _, place := range o.Places {
 		askedSum[place.Subscription != ""] += place.Price
 		for _, event := range place.Events {
@@ -53,6 +59,10 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 			isAsked[event] = true
 		}
 	}
+
+	has := map[PlaceAt]int{}
+	hasSum := map[bool]int64{}
+	isShortened := false // a subscription has evenings that do not count
 	for _, l := range p.Lines {
 		events, err := s.withoutPast(ctx, l.Events(), isAsked)
 		if err != nil {
@@ -68,15 +78,17 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 			}
 		}
 	}
+
 	isPaid := o.ReserveUntil == 0
 	d := ImportDifference{OnlyAsked: placesBeyond(asked, has), OnlyHere: placesBeyond(has, asked), Currency: p.Currency}
 	switch {
-	case !isPaid || !p.IsPaidBefore():
+	case !isPaid || !p.IsPaidBefore(): // a reservation has today's prices, so its sums are not compared
 	case askedSum[false] != hasSum[false]:
 		d.Asked, d.Here = askedSum[false], hasSum[false]
 	case !isShortened:
 		d.Asked, d.Here = askedSum[true], hasSum[true]
 	}
+
 	found.Difference = d
 	found.Differs = !maps.Equal(asked, has) || isPaid != p.IsPaidBefore() || d.Asked != d.Here
 	return found, nil
@@ -102,7 +114,9 @@ func (s *Sale) withoutPast(ctx context.Context, events []string, isAsked map[str
 			left = append(left, key)
 			continue
 		}
-		switch e, err := s.cachedEvent(ctx, key); {
+
+		e, err := s.cachedEvent(ctx, key)
+		switch {
 		case client.CodeOf(err) == client.CodeUnknownEvent:
 		case err != nil:
 			return nil, err
@@ -125,7 +139,7 @@ func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]st
 		event    string
 		isSeason bool
 	}
-	left := map[kind][]soldTicket{}
+	left := map[kind][]soldTicket{} // the tickets that no place has got yet
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
 			some, err := store.All(s.Store.Rows(ctx, `select case when cancelled_at is null then ticket else '' end,
@@ -139,6 +153,7 @@ func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]st
 			left[of] = append(left[of], some...)
 		}
 	}
+
 	names := make([][]string, len(o.Places))
 	for i, place := range o.Places {
 		names[i] = make([]string, len(place.Events))
@@ -155,11 +170,14 @@ func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]st
 
 // findTicket returns the index of the ticket that is most like the place at one of its evenings, or -1.
 func (pl *OldPlace) findTicket(tickets []soldTicket, evening int) int {
-	best, most := -1, -1
+	best := -1
+	bestLikeness := -1
 	for i, t := range tickets {
+		// The same price counts more than the same type.
 		likeness := 2*store.Bit(t.total == pl.PriceAt(evening)) + store.Bit(t.ticketType == cmp.Or(pl.Type, t.ticketType))
-		if t.label == pl.label() && likeness > most {
-			best, most = i, likeness
+		if t.label == pl.label() && likeness > bestLikeness {
+			best = i
+			bestLikeness = likeness
 		}
 	}
 	return best

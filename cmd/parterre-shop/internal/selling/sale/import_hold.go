@@ -19,6 +19,7 @@ import (
 func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	next, err := s.fillOldCart(ctx, p)
 	if refusal, isRefused := errors.AsType[*ImportRefusal](err); isRefused {
+		// The lines are written, too, so that the step Undo finds the holds that were made before the refusal.
 		p.Refused = []Refusal{{Event: refusal.Event, Reason: refusal.Reason}}
 		next = p.cannotHold(refusal.Reason)
 		next.Write = store.InOrder(next.Write, p.writeLines)
@@ -27,12 +28,17 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
+	// next would let the cart wait for a buyer. An import goes on at once instead.
+	next.Wait = 0
 	if !p.IsPaidBefore() {
-		next.Wait, next.Write = 0, p.reserve(p.Request.Old.ReserveUntil, 0)
+		next.Write = p.reserve(p.Request.Old.ReserveUntil, 0)
 		return next, nil
 	}
+
 	p.Payment = AtTill
-	next.Step, next.Wait, next.Write = Confirm, 0, p.set(`payment = $2`, AtTill)
+	next.Step = Confirm
+	next.Write = p.set(`payment = $2`, AtTill)
 	if p.Amount > 0 {
 		p.Payments = Payments{{Purchase: p.ID, Means: Opening, Amount: p.Amount, Currency: p.Currency}}
 		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
@@ -45,7 +51,8 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 
 // fillOldCart holds the places of an old order, and returns the step that writes them into its cart.
 func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, err error) {
-	held, paid := holds{}, int64(0)
+	held := holds{}
+	var paid int64
 	for _, l := range p.Lines {
 		if held[l], err = s.holdOldLine(ctx, p, l); err != nil {
 			return next, err
@@ -53,15 +60,22 @@ func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, er
 		for i := range l.Old {
 			paid += l.Old[i].Price
 		}
-		l.Places, l.Old = placesOf(held[l]), nil
+		l.Places = placesOf(held[l])
+		l.Old = nil
 		l.Choice = l.Naming(l.ID, l.Places).Choice
 	}
 	p.arrange()
+
 	next, err = s.fillCart(ctx, p, held)
-	if err == nil && (next.Step != Cart || p.IsPaidBefore() && p.Amount != paid) {
-		err = &ImportRefusal{Reason: ReasonPriceChanged}
+	if err != nil {
+		return next, err
 	}
-	return next, err
+
+	// An order is imported whole or not at all, and a paid order must be worth exactly what was paid for it.
+	if next.Step != Cart || p.IsPaidBefore() && p.Amount != paid {
+		return next, &ImportRefusal{Reason: ReasonPriceChanged}
+	}
+	return next, nil
 }
 
 // holdOldLine holds the old places of a line at each of its events. After an error the line has the holds that were
@@ -70,6 +84,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 	if l.Choice.Season != nil {
 		l.Buyer = p.seasonBuyer()
 	}
+
 	for i, event := range l.Old[0].Events {
 		e, err := s.Core.Event(ctx, event)
 		if err != nil {
@@ -79,6 +94,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 		if e.Currency != p.Currency {
 			return nil, &ImportRefusal{event, ReasonCurrency}
 		}
+
 		request := client.HoldRequest{Buyer: l.BuyerIn(p), Override: true}
 		if request.Selection, err = l.oldSelection(e, i, p.IsPaidBefore()); err != nil {
 			return nil, err
@@ -90,6 +106,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 		if !isHeld(h, request.Buyer) { // a key that comes again may find that its hold has expired
 			return nil, &ImportRefusal{event, client.CodeHoldExpired}
 		}
+
 		l.addHold(h)
 		held = append(held, *h)
 	}
@@ -106,10 +123,13 @@ func (s *Sale) holdInAnyAllotment(ctx context.Context, l *Line, event string, r 
 		body, _ := json.Marshal([]any{event, r, r.Tickets}) // a key belongs to one body
 		return s.Core.Hold(ctx, event, r, client.WithKey(fmt.Sprintf("%s/%.8x", l.Key, sha256.Sum256(body))))
 	}
+
 	h, refusal := hold()
 	if !IsRefusal(refusal) {
 		return h, refusal
 	}
+
+	// The places may be set aside in any allotment that has places, and a request can name only some at a time.
 	all, err := s.Core.Allotments(ctx, event)
 	if err != nil {
 		return nil, err

@@ -69,6 +69,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 	if o.Key == "" || o.Import == "" || len(o.Places) == 0 {
 		return nil, errors.New("sale: an old order needs a key, the name of its import, and places")
 	}
+
 	maxLines := MaxOldLines
 	if o.ReserveUntil > 0 {
 		maxLines = MaxLines
@@ -77,6 +78,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 		if !place.isValid() {
 			return nil, &ImportRefusal{Reason: client.CodeInvalid}
 		}
+
 		at := slices.IndexFunc(lines, func(l *Line) bool {
 			return l.Old[0].Subscription == place.Subscription && slices.Equal(l.Old[0].Events, place.Events)
 		})
@@ -92,7 +94,11 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 			return nil, &ImportRefusal{place.Events[0], ReasonTooMany}
 		}
 	}
-	return lines, s.nameSubscriptions(ctx, lines)
+
+	if err := s.nameSubscriptions(ctx, lines); err != nil {
+		return nil, err
+	}
+	return lines, nil
 }
 
 // nameSubscriptions gives the lines of subscriptions their requests, by which they are renewed.
@@ -102,6 +108,7 @@ func (s *Sale) nameSubscriptions(ctx context.Context, lines []*Line) error {
 		if first.Subscription == "" {
 			continue
 		}
+
 		all, err := shows.Tables{Store: s.Store}.ReadSubscriptions(ctx)
 		if err != nil {
 			return err
@@ -110,6 +117,7 @@ func (s *Sale) nameSubscriptions(ctx context.Context, lines []*Line) error {
 		if stored == nil {
 			return &ImportRefusal{l.Event, client.CodeNotOnSale}
 		}
+
 		l.Choice.Season = &SeasonRequest{ID: stored.ID(), Type: stored.Type(), Events: first.Events}
 		for i := range l.Old {
 			l.Old[i].Type = cmp.Or(l.Old[i].Type, stored.Type())
@@ -124,6 +132,7 @@ func (s *Sale) CheckImport(ctx context.Context, o *OldOrder) error {
 	if err != nil {
 		return err
 	}
+
 	var currency string
 	for _, l := range lines {
 		for i, key := range l.Old[0].Events {
@@ -177,6 +186,8 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 	if arePaid {
 		return *repricing(places).Add, nil
 	}
+
+	// A reservation names no prices, so it gets those of today.
 	var listed Choice
 	for i := range places {
 		listed.AskFor(&places[i])
@@ -185,7 +196,8 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 	return listed.Selection, nil
 }
 
-// lessFees returns the price with which a ticket costs a total, and reports whether there is such a price.
+// lessFees returns the price with which a ticket costs a total, and reports whether there is such a price. A free
+// ticket bears only some of the fees per ticket, and a paid ticket all of them, so no price gives a total in between.
 func lessFees(total int64, fees []client.Fee) (price int64, exists bool) {
 	var ofFree, ofPaid int64
 	for _, fee := range fees {

@@ -258,8 +258,10 @@ func TestAnImportedGiftCardKeepsWhatIsLeft(t *testing.T) {
 	imports("spring", 4000, codes.CardIsTaken)
 	card, err := h.Sale.LookUpCode(t.Context(), "1042")
 	must(t, err)
-	if isGone, err := codes.TakeCardBack(h.DB, card.ID); isGone || err != nil || card.Balance != 3000 || !card.IsForTill {
-		t.Errorf("the card is %+v, and taking it back gives %t, %v", card, isGone, err)
+	isGone, err := codes.TakeCardBack(h.DB, card.ID)
+	must(t, err)
+	if isGone || card.Balance != 3000 || !card.IsForTill {
+		t.Errorf("the card is %+v, and taking it back gives %t", card, isGone)
 	}
 	_, err = h.Sale.ReplaceLostCard(t.Context(), card, sale.Author{Key: "olga"})
 	must(t, err)

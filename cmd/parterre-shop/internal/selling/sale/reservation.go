@@ -64,20 +64,38 @@ func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64
 	if err != nil {
 		return err
 	}
+
 	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
-		now, err := seizeCart(tx, p.ID, Cart)
-		if err != nil || now.Version() != p.Version() {
-			return cmp.Or(err, ErrSumChanged)
+		current, err := seizeCart(tx, p.ID, Cart)
+		if err != nil {
+			return err
 		}
-		if now.ReservedUntil != until {
-			err = s.History().Add(tx, p.ID, a)
+		if current.Version() != p.Version() {
+			return ErrSumChanged
 		}
-		if s.WasMailedToOther(now, who.Mail) {
-			now.Edition = rand.Text()
+
+		// The history gets an entry only for a new deadline, and so none for a form that is sent twice.
+		if current.ReservedUntil != until {
+			if err := s.History().Add(tx, p.ID, a); err != nil {
+				return err
+			}
 		}
-		return errors.Join(err, s.writePerson(tx, p.ID, who),
-			p.reserve(until, begins)(tx), p.set(`language = $2, edition = $3`, p.Language, now.Edition)(tx),
-			returnToGiftCards(tx, p.ID, math.MaxInt64))
+
+		// A new edition ends the link that was mailed to another person.
+		if s.WasMailedToOther(current, who.Mail) {
+			current.Edition = rand.Text()
+		}
+		if err := s.writePerson(tx, p.ID, who); err != nil {
+			return err
+		}
+		if err := p.reserve(until, begins)(tx); err != nil {
+			return err
+		}
+		if err := p.set(`language = $2, edition = $3`, p.Language, current.Edition)(tx); err != nil {
+			return err
+		}
+
+		return returnToGiftCards(tx, p.ID, math.MaxInt64)
 	})
 }
 
@@ -89,18 +107,23 @@ func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) 
 	case p.Request.Instead != "":
 		return 0, 0, ErrReservedExchange
 	}
+
 	until, begins, err = s.DeadlineFor(ctx, p, wanted)
 	if err != nil {
-		return until, begins, err
+		return 0, 0, err
 	}
-	if p.IsReserved() {
-		return until, begins, nil
+
+	if !p.IsReserved() {
+		if err := s.checkMayKeep(ctx, p); err != nil {
+			return 0, 0, err
+		}
 	}
-	return until, begins, s.checkMayKeep(ctx, p)
+	return until, begins, nil
 }
 
 // checkMayKeep returns ErrMayNotReserve unless the shop can extend a purchase's holds as often as it likes.
 func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
+	// It tries one overriding extension, on a copy of the first line so that p stays as it is.
 	first := *p.Lines[0]
 	err := first.extend(ctx, s.Core, holdSeconds(max(p.PayUntil, jobs.Now())), true, "")
 	if client.CodeOf(err) == client.CodeNotAllowed {
@@ -122,10 +145,14 @@ func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p, _, err := readRow(context.Background(), tx, id)
+	if err != nil {
+		return nil, err
+	}
 	switch {
-	case err != nil || isSeized:
-		return p, err
+	case isSeized:
+		return p, nil
 	case Reservable.Has(p.Step):
 		return p, ErrBusy
 	}
@@ -154,49 +181,75 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+
 	var reserve func(*sql.Tx) error
-	if p.IsReserved() {
-		err = s.change(ctx, id, wakeReservations(`purchase = $1`, id))
-	} else if p.AwaitsLink() {
-		reserve, err = s.reserveLink(ctx, p)
+	switch {
+	case p.IsReserved(): // it is compared with its holds before anybody pays
+		if err := s.change(ctx, id, wakeReservations(`purchase = $1`, id)); err != nil {
+			return err
+		}
+	case p.AwaitsLink():
+		if reserve, err = s.reserveLink(ctx, p); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	}
+
 	return whenFree(ctx, func() error { return s.closeLink(ctx, id, reserve) })
 }
 
 // reserveLink returns the function that keeps the places of a link as a reservation, at least for the time of a cart. It
 // returns nil for an order that can only become a plain cart.
 func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
-	refusal := s.checkMayKeep(ctx, p)
-	if p.Request.Instead != "" || errors.Is(refusal, ErrMayNotReserve) {
+	err := s.checkMayKeep(ctx, p)
+	if p.Request.Instead != "" || errors.Is(err, ErrMayNotReserve) {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	dates, err := s.readSchedule(ctx, p)
-	until := max(min(p.PayUntil, cmp.Or(dates.begins, p.PayUntil)), jobs.Now()+cartTime.Milliseconds())
-	return p.reserve(until, dates.begins), cmp.Or(refusal, err)
+	if err != nil {
+		return nil, err
+	}
+
+	// The link's deadline stays, unless the first performance begins before it.
+	until := min(p.PayUntil, cmp.Or(dates.begins, p.PayUntil))
+	until = max(until, jobs.Now()+cartTime.Milliseconds())
+	return p.reserve(until, dates.begins), nil
 }
 
 // closeLink closes the payment page of a purchase from staff, and returns nil if the purchase then waits as a cart.
 // write is as for advance.
 func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	p, err := s.Find(ctx, id)
-	if err == nil && p.AwaitsLink() {
-		if err = s.advance(ctx, id, Pay, Back, write); err == nil {
-			p, err = s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+
+	// The buyer may be paying at this moment, so only the purchase after the step Back tells who was faster.
+	if p.AwaitsLink() {
+		if err := s.advance(ctx, id, Pay, Back, write); err != nil {
+			return err
+		}
+		if p, err = s.Find(ctx, id); err != nil {
+			return err
 		}
 	}
+
+	hasEnded := p.SoldAt == 0 && (p.Reason != "" || GivenUp.Has(p.Step))
 	switch {
-	case err != nil:
-		return err
-	case !p.Request.ByStaff || p.SoldAt == 0 && (p.Reason != "" || GivenUp.Has(p.Step)):
+	case !p.Request.ByStaff || hasEnded:
 		return ErrNoCart
 	case p.Step == Cart && !p.Busy:
 		return nil
-	case p.IsReserved() && !p.Busy:
-		if dates, err := s.readSchedule(ctx, p); err != nil || dates.isCancelling {
-			return cmp.Or(err, ErrCancelling)
+	case p.IsReserved() && !p.Busy: // it may be waiting for the outcome of a cancellation: see keepReserved
+		dates, err := s.readSchedule(ctx, p)
+		if err != nil {
+			return err
+		}
+		if dates.isCancelling {
+			return ErrCancelling
 		}
 		return ErrBusy
 	case BeforeConfirm.Has(p.Step):
@@ -209,16 +262,27 @@ func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) err
 // nothing. It returns ErrPaid if the buyer has paid.
 func (s *Sale) Release(ctx context.Context, id string, a *orderhistory.Action) error {
 	return whenFree(ctx, func() error {
-		if err := s.closeLink(ctx, id, nil); errors.Is(err, ErrNoCart) {
+		err := s.closeLink(ctx, id, nil)
+		if errors.Is(err, ErrNoCart) { // it has ended already
 			return nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
+
 		return s.change(ctx, id, func(tx *sql.Tx) error {
-			if isSeized, err := moveOn(tx, id, Cart, Undo); err != nil || !isSeized {
-				return cmp.Or(err, ErrBusy)
+			isSeized, err := moveOn(tx, id, Cart, Undo)
+			if err != nil {
+				return err
 			}
-			return errors.Join((&Purchase{ID: id}).set(`reason = $2`, ReasonReleased)(tx), s.History().Add(tx, id, a))
+			if !isSeized { // it has left the step Cart since closeLink read it
+				return ErrBusy
+			}
+
+			if err := (&Purchase{ID: id}).set(`reason = $2`, ReasonReleased)(tx); err != nil {
+				return err
+			}
+			return s.History().Add(tx, id, a)
 		})
 	})
 }

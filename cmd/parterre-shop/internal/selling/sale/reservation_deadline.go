@@ -42,18 +42,30 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 	for _, l := range p.Lines {
 		for _, key := range l.Events() {
 			e, err := s.Core.Event(ctx, key, client.Strong())
-			isOff := client.CodeOf(err) == client.CodeUnknownEvent
-			if err == nil && e.State == stateCancelled { // staff can undo that until its orders are cancelled
-				err = s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
-					where event = $1 and due is not null)`, key).Scan(&isOff)
-				dates.isCancelling = dates.isCancelling || !isOff
-			}
-			switch {
-			case isOff:
+			if client.CodeOf(err) == client.CodeUnknownEvent {
 				dates.off = append(dates.off, key)
-			case err != nil:
+				continue
+			}
+			if err != nil {
 				return dates, err
-			case e.StartsAt != nil && !l.IsExtra && !l.IsBeside:
+			}
+
+			// Staff can undo a cancellation until the event's orders are cancelled.
+			if e.State == stateCancelled {
+				var isFinal bool
+				err := s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
+					where event = $1 and due is not null)`, key).Scan(&isFinal)
+				if err != nil {
+					return dates, err
+				}
+				if isFinal {
+					dates.off = append(dates.off, key)
+					continue
+				}
+				dates.isCancelling = true
+			}
+
+			if e.StartsAt != nil && !l.IsExtra && !l.IsBeside {
 				dates.begins = min(startOf(e.StartsAt), cmp.Or(dates.begins, startOf(e.StartsAt)))
 			}
 		}
@@ -62,13 +74,17 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 }
 
 // DeadlineFor checks the deadline that staff want for a cart; 0 = the usual one. It returns the deadline, and when the
-// first performance begins; 0 = none has a date.
+// first performance begins; 0 = none has a date. It also returns both if it refuses the deadline, so that a form can
+// show it.
 func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (until, begins int64, _ error) {
 	dates, err := s.readSchedule(ctx, p)
+	if err != nil {
+		return 0, 0, err
+	}
+
 	now := jobs.Now()
 	until = cmp.Or(wanted, usualDeadline(dates.begins, now))
 	switch {
-	case err != nil:
 	case dates.isCancelling || len(dates.off) > 0 || dates.begins != 0 && dates.begins <= now:
 		err = ErrBegun
 	case until <= now:
@@ -92,12 +108,15 @@ func usualDeadline(begins, now int64) int64 {
 
 // follow fits the deadline of a reservation to the beginning that its first performance has now.
 func (p *Purchase) follow(begins, now int64) {
+	// A deadline shortly before the old beginning keeps its distance from the new beginning.
 	if lead := p.reservedFor - p.ReservedUntil; p.reservedFor != 0 && lead <= followedLead.Milliseconds() {
 		p.ReservedUntil = begins - lead
 		if p.ReservedUntil <= now {
 			p.ReservedUntil = usualDeadline(begins, now)
 		}
 	}
+
+	// No deadline is after the beginning, not even an agreed day.
 	if p.ReservedUntil > begins {
 		p.ReservedUntil = usualDeadline(begins, now)
 	}
@@ -105,6 +124,7 @@ func (p *Purchase) follow(begins, now int64) {
 }
 
 // checkAddition returns an error if a new line in place of others would move the seats or the deadline of a reservation.
+// Only lines that the till has just chosen may be replaced: see pinSeats.
 func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *Line) error {
 	if !p.IsReserved() {
 		return nil
@@ -112,9 +132,13 @@ func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *L
 	if slices.ContainsFunc(old, func(o *Line) bool { return o.AtCounter == "" }) {
 		return ErrReserved
 	}
+
 	added, err := s.readSchedule(ctx, &Purchase{Lines: []*Line{l}})
-	if err == nil && added.begins != 0 && added.begins < cmp.Or(p.reservedFor, p.ReservedUntil) {
+	if err != nil {
+		return err
+	}
+	if added.begins != 0 && added.begins < cmp.Or(p.reservedFor, p.ReservedUntil) {
 		return ErrEarlierDate
 	}
-	return err
+	return nil
 }

@@ -60,10 +60,13 @@ func (p *Purchase) pinSeats(tx *sql.Tx) error {
 // keepReserved begins the step Hold of a reservation. It returns a step if the deadline or a line has to change first.
 func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _ error) {
 	dates, err := s.readSchedule(ctx, p)
-	switch {
-	case err != nil:
+	if err != nil {
 		return next, err
-	case dates.isCancelling: // the core has ended its holds there. Either outcome wakes it
+	}
+
+	switch {
+	case dates.isCancelling:
+		// The core has ended its holds at that event. It is woken when the cancellation is finished, or undone.
 		return jobs.Next{Step: Hold, Wait: time.Hour, Write: p.hurryIfStale()}, nil
 	case dates.begins != 0 && dates.begins != p.reservedFor:
 		p.follow(dates.begins, jobs.Now())
@@ -71,6 +74,8 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 	case p.ReservedUntil <= jobs.Now():
 		return p.undo(ReasonLapsed), nil
 	}
+
+	// Each changed line is written before the next line is looked at.
 	for _, l := range p.Lines {
 		if l.IsNew {
 			continue
@@ -95,14 +100,9 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 	if len(left) == 0 {
 		return p.turnDown(l, client.CodeEventCancelled), nil
 	}
-	for _, part := range before {
-		if isOff(part) && err == nil {
-			err = s.releasePart(ctx, l, part)
-		}
-	}
-	if err == nil {
-		err = s.retakeLost(ctx, p, l, left)
-	}
+
+	// The line takes its new holds even after an error. If it is turned down, it must give those holds back, too.
+	err = s.renewHolds(ctx, p, l, off, left)
 	l.setParts(left)
 	if isHopeless(err) {
 		return p.turnDown(l, client.CodeHoldExpired), nil
@@ -110,15 +110,31 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 	if err != nil {
 		return next, err
 	}
+
 	if slices.Equal(left, before) {
 		return next, nil
 	}
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
 
+// renewHolds releases the holds of a line at the events that are off, and replaces the lost holds among its other
+// parts.
+func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []string, left []Part) error {
+	for _, part := range l.Parts() {
+		if !slices.Contains(off, part.Event) {
+			continue
+		}
+		if err := s.releasePart(ctx, l, part); err != nil {
+			return err
+		}
+	}
+	return s.retakeLost(ctx, p, l, left)
+}
+
 // releasePart releases one hold of a line. The holds of a group can only be released together.
 func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) {
-	if group, _, _ := strings.Cut(l.Event, ":"); l.Season.Hold != "" {
+	if l.Season.Hold != "" {
+		group, _, _ := strings.Cut(l.Event, ":")
 		err = s.Core.ReleaseGroup(ctx, group, l.Season.Hold)
 	} else {
 		err = s.Core.Release(ctx, part.Event, part.Hold)
@@ -129,22 +145,29 @@ func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) 
 	return err
 }
 
-// retakeLost replaces the lost holds among some parts of a line. A group that has lost a hold is released, and held date
-// by date, since a group's hold cannot override the rules of a sale.
+// retakeLost replaces the lost holds among some parts of a line, and notes the new holds in those parts. A group that
+// has lost a hold is released, and held date by date, since a group's hold cannot override the rules of a sale.
 func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Part) error {
 	for i, part := range parts {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if IsRefusal(err) && l.Season.Hold != "" {
+		if err == nil {
+			continue
+		}
+		if !IsRefusal(err) {
+			return err
+		}
+
+		// Releasing a group also ends its holds at the earlier parts, so the loop begins again.
+		if l.Season.Hold != "" {
 			if err := s.releasePart(ctx, l, part); err != nil {
 				return err
 			}
-			l.Season.Hold, l.Buyer = "", p.seasonBuyer()
+			l.Season.Hold = ""
+			l.Buyer = p.seasonBuyer()
 			return s.retakeLost(ctx, p, l, parts)
 		}
-		if IsRefusal(err) {
-			err = s.holdAgain(ctx, p, l, &parts[i])
-		}
-		if err != nil {
+
+		if err := s.holdAgain(ctx, p, l, &parts[i]); err != nil {
 			return err
 		}
 	}
@@ -152,7 +175,9 @@ func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Par
 }
 
 func (l *Line) setParts(parts []Part) {
-	l.Event, l.Hold, l.Season.Others = parts[0].Event, parts[0].Hold, parts[1:]
+	l.Event = parts[0].Event
+	l.Hold = parts[0].Hold
+	l.Season.Others = parts[1:]
 }
 
 // holdAgain holds the places of a line at the event of a part, at the prices that they had, and notes the hold there.
@@ -164,6 +189,7 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	if isFound {
 		return nil
 	}
+
 	places := l.HeldPlaces()
 	if l.IsSeason() {
 		places = p.Bill.pricedAt(part.Event, places)
@@ -171,12 +197,15 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	request := client.HoldRequest{
 		Buyer: l.BuyerIn(p), Selection: *repricing(places).Add, Allotments: l.Allotments, Override: true,
 	}
+
+	// An earlier key could bring back the answer with the lost hold. After a crash, findHold prevents a second hold.
 	l.Key = rand.Text()
 	h, err := s.holdInAnyAllotment(ctx, l, part.Event, request)
-	if err == nil {
-		part.Hold = h.Hold
+	if err != nil {
+		return err
 	}
-	return err
+	part.Hold = h.Hold
+	return nil
 }
 
 // HeldPlaces returns the places that each hold of a line has.
@@ -199,8 +228,8 @@ func (b Bill) pricedAt(event string, places []client.Place) (priced []client.Pla
 	return priced
 }
 
-// findHold looks for a hold with the places of a line that no line names, and notes it in a part. It was made before a
-// crash, or after the backup that the database comes from.
+// findHold looks for a hold that has the places of a line, but is not among the purchase's parts, and notes it in a
+// part. Such a hold was made just before a crash, or after the backup that the database comes from.
 func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (isFound bool, _ error) {
 	buyer := l.BuyerIn(p)
 	for h, err := range s.Core.AllHolds(ctx, part.Event, client.ListQuery{Buyer: buyer}, client.Strong()) {
@@ -240,7 +269,8 @@ func holdSeconds(until int64) int {
 	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHold).Seconds())
 }
 
-// rest lets a reservation whose cart is filled wait for its next check, or repeats the check if it was woken meanwhile.
+// rest makes a reservation wait in the step Cart until its next check. If it was woken meanwhile, that check comes at
+// once.
 func (p *Purchase) rest(cart jobs.Next) jobs.Next {
 	const minWait = time.Second // in case the core's clock is behind
 	cart.Wait = min(cart.Wait, keepEvery, max(minWait, time.Until(time.UnixMilli(p.deadline()))))
@@ -252,9 +282,10 @@ func (p *Purchase) rest(cart jobs.Next) jobs.Next {
 
 // reportLoss returns the function that tells staff of a line that a reservation has lost, or nil for any other line.
 func (p *Purchase) reportLoss(l *Line, why string) func(*sql.Tx) error {
-	if !p.IsReserved() || l.Until == 0 {
+	if !p.IsReserved() || l.Until == 0 { // a line that has never been in the cart is no loss
 		return nil
 	}
+
 	var places []string
 	for _, place := range labels(l.Places) {
 		label := labelOf(&place)
@@ -263,6 +294,7 @@ func (p *Purchase) reportLoss(l *Line, why string) func(*sql.Tx) error {
 		}
 		places = append(places, label)
 	}
+
 	c := p.newCase(CaseUnreserved, l.ID, 0, why+": "+strings.Join(places, ", "))
 	c.Event = l.Event
 	return c.open

@@ -20,7 +20,8 @@ import (
 // places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer, and
 // so does a subscription, whose dates cannot be split in one step.
 
-// CartPlace names one place of a cart: a line, and an index into its Places. An area has a tick for each of its places.
+// CartPlace names one place of a cart: a line, and an index into its Places. A tick is such a place that staff have
+// marked in a form. An area has a tick for each of its places.
 type CartPlace struct {
 	Line  string
 	Index int
@@ -47,6 +48,9 @@ type splitRequest struct {
 func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace, form, who string) (string, error) {
 	const idLength = 26
 	into := base32.StdEncoding.EncodeToString(s.Store.HashCode("split " + id + " " + seen + " " + form))[:idLength]
+
+	// A refusal counts only if the new reservation does not exist: the first of two equal requests has changed the
+	// version, so the second is refused although its work is done.
 	refusal := s.beginSplit(ctx, id, seen, &splitRequest{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
 	p, err := s.Await(ctx, into, tillPatience)
@@ -56,6 +60,8 @@ func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace,
 	if err != nil {
 		return "", err
 	}
+
+	// If the core has refused one line, only the lines before it were split off.
 	count := 0
 	for _, l := range p.Lines {
 		count += l.Count()
@@ -72,13 +78,16 @@ func (s *Sale) ReservedFee(ctx context.Context, id string) (fee int64, _ error) 
 	if err != nil {
 		return 0, err
 	}
+
 	for _, part := range p.partsIf(func(l *Line) bool { return !l.NoFee && !l.IsNew }) {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if err == nil {
-			fee += orderFees(h)
-		} else if !IsRefusal(err) {
+		if IsRefusal(err) { // the hold has ended
+			continue
+		}
+		if err != nil {
 			return 0, err
 		}
+		fee += orderFees(h)
 	}
 	return fee, nil
 }
@@ -88,12 +97,17 @@ func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []CartPla
 	return s.beginSplit(ctx, id, seen, &splitRequest{Ticks: ticks})
 }
 
+// beginSplit stores a request with the step Split, and works on it. The key for the core is stored, too, so that a step
+// that is repeated after a crash splits nothing twice.
 func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitRequest) error {
 	work.Key = rand.Text()
 	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
 		p, err := seizeCart(tx, id, Split)
-		if err != nil || !p.IsReserved() {
-			return cmp.Or(err, ErrNoCart)
+		if err != nil {
+			return err
+		}
+		if !p.IsReserved() {
+			return ErrNoCart
 		}
 		if p.Version() != seen {
 			return ErrSumChanged
@@ -101,7 +115,11 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 		if err := p.checkTicks(work); err != nil {
 			return err
 		}
-		return errors.Join(p.set(`edit = $2, refused = ''`, asJSON{work})(tx), returnToGiftCards(tx, id, math.MaxInt64))
+
+		if err := p.set(`edit = $2, refused = ''`, asJSON{work})(tx); err != nil {
+			return err
+		}
+		return returnToGiftCards(tx, id, math.MaxInt64)
 	})
 }
 
@@ -113,7 +131,7 @@ func (p *Purchase) checkTicks(work *splitRequest) error {
 		ticked, others := l.sortOut(work.Ticks)
 		found += len(singles(ticked))
 		switch {
-		case len(ticked) == 0 || work.Into == "":
+		case len(ticked) == 0 || work.Into == "": // any place can be released
 		case l.IsSeason():
 			inseparable = ErrSeasonTicked
 		case len(others) == 0:
@@ -124,6 +142,7 @@ func (p *Purchase) checkTicks(work *splitRequest) error {
 			staying += len(others)
 		}
 	}
+
 	switch {
 	case found != len(work.Ticks):
 		return ErrSumChanged
@@ -141,6 +160,7 @@ func (l *Line) sortOut(ticks []CartPlace) (ticked, others []client.Place) {
 	for _, tick := range ticks {
 		counts[tick]++
 	}
+
 	for i := range l.Places {
 		for n, place := range singles(l.Places[i : i+1]) {
 			if n < counts[CartPlace{l.ID, i}] {
@@ -157,30 +177,40 @@ func (l *Line) sortOut(ticks []CartPlace) (ticked, others []client.Place) {
 func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	var work splitRequest
 	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&work})
+	if err != nil {
+		return jobs.Next{}, err
+	}
+
 	// The core leaves the fee per order with the hold that is split.
 	into := &Purchase{ID: work.Into, Bill: p.Bill, Request: Request{ByStaff: true, WaivesFee: true}}
-	for i := 0; i < len(p.Lines) && err == nil; i++ {
-		l := p.Lines[i]
-		switch ticked, others := l.sortOut(work.Ticks); {
-		case len(ticked) == 0:
-		case work.Into == "":
+	for _, l := range p.Lines {
+		ticked, others := l.sortOut(work.Ticks)
+		if len(ticked) == 0 {
+			continue
+		}
+
+		if work.Into == "" {
 			l.Places = others
 			err = s.shrinkLine(ctx, l, ticked, work.Key)
-		default:
-			if err = s.splitLine(ctx, l, ticked, into, work.Key); err == nil {
-				l.Places = others
-			}
+		} else {
+			err = s.splitLine(ctx, l, ticked, into, work.Key)
 		}
+		if isHopeless(err) { // this line and the later ones keep their places
+			break
+		}
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		l.Places = others
 	}
-	if isHopeless(err) { // this line and the later ones keep their places
-		err = nil
-	}
+
+	// Both reservations are written in one transaction, so that no hold is in both or in neither.
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return len(l.Places) == 0 })
 	next := jobs.Next{Step: Hold, Write: store.InOrder(p.writeLines, p.set(`edit = ''`))}
 	if len(into.Lines) > 0 {
 		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return s.writeSplit(tx, p, into, work.Who) })
 	}
-	return next, err
+	return next, nil
 }
 
 // selectionOf returns the request for places that leave a hold.
@@ -205,15 +235,10 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 		_, err := l.giveBack(ctx, s.Core)
 		return err
 	}
+
 	change := client.ChangeRequest{Remove: new(selectionOf(gone)), Override: true}
 	for _, part := range l.Parts() {
-		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if IsRefusal(err) { // the step Hold takes the other places again
-			continue
-		}
-		if err == nil && !l.HasPlacesOf(h) {
-			_, err = s.Core.Change(ctx, part.Event, part.Hold, change, client.WithKey(key+"/"+part.Hold))
-		}
+		err := s.shrinkHold(ctx, l, part, change, key)
 		if isHopeless(err) && l.IsSeason() {
 			l.Season.Dropped = append(l.Season.Dropped, singles(gone)...)
 			return nil
@@ -225,10 +250,33 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 	return nil
 }
 
+// shrinkHold changes one hold of a line, unless it already has just the line's places.
+func (s *Sale) shrinkHold(ctx context.Context, l *Line, part Part, change client.ChangeRequest, key string) error {
+	h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+	if IsRefusal(err) { // the step Hold takes the other places again
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if l.HasPlacesOf(h) { // as when the step is repeated
+		return nil
+	}
+
+	_, err = s.Core.Change(ctx, part.Event, part.Hold, change, client.WithKey(key+"/"+part.Hold))
+	return err
+}
+
 // splitLine gives some places of a line to a new reservation.
 func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, into *Purchase, key string) error {
-	moved, part := *l, Part{Event: l.Event}
-	moved.Places, moved.Buyer, moved.AtCounter, moved.With = places, "", "", ""
+	moved := *l
+	moved.Places = places
+	moved.Buyer = ""
+	moved.AtCounter = ""
+	moved.With = ""
+
+	// An earlier try of this step may have split the hold already.
+	part := Part{Event: l.Event}
 	isFound, err := s.findHold(ctx, into, &moved, &part)
 	if err != nil {
 		return err
@@ -241,7 +289,9 @@ func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, in
 		}
 		part.Hold = h.Hold
 	}
-	moved.Hold, moved.IsSplitOff = part.Hold, true
+
+	moved.Hold = part.Hold
+	moved.IsSplitOff = true
 	into.Lines = append(into.Lines, &moved)
 	into.CodeUses += min(l.Uses, int64(moved.Count()))
 	return nil
@@ -249,25 +299,39 @@ func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, in
 
 // writeSplit writes the new reservation. It takes over the uses of a code that its places had.
 func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
-	p.Language, p.Currency, p.CodeUses = from.Language, from.Currency, min(p.CodeUses, from.CodeUses)
+	p.Language = from.Language
+	p.Currency = from.Currency
+	p.CodeUses = min(p.CodeUses, from.CodeUses)
 	if p.CodeUses > 0 {
 		p.Code = from.Code
 	}
+
 	isNew, err := insert(tx, p, Cart)
 	if err != nil {
 		return err
 	}
-	if !isNew { // else a recovery has brought it back
+	if !isNew { // a recovery has brought it back
 		return nil
 	}
-	now, _, err := readRow(context.Background(), tx, from.ID) // its person may have been erased meanwhile
+
+	// The row is read again, since its person may have been erased meanwhile.
+	current, _, err := readRow(context.Background(), tx, from.ID)
 	if err != nil {
 		return err
 	}
-	person, err := s.BuyerOf(now)
-	return errors.Join(err, s.writePerson(tx, p.ID, person), p.writeLines(tx),
-		p.reserve(from.ReservedUntil, from.reservedFor)(tx),
-		p.set(`step = $2, bill = $3, code_uses = $4`, Hold, asJSON{p.Bill}, p.CodeUses)(tx),
-		from.set(`code_uses = code_uses - $2`, p.CodeUses)(tx),
-		s.History().Add(tx, p.ID, &orderhistory.Action{Who: who, What: "Split off a reservation"}))
+	person, err := s.BuyerOf(current)
+	if err != nil {
+		return err
+	}
+
+	// The row gets the step Hold only now: for that step, insert would take its lines for new ones without holds.
+	action := &orderhistory.Action{Who: who, What: "Split off a reservation"}
+	return store.InOrder(
+		func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, person) },
+		p.writeLines,
+		p.reserve(from.ReservedUntil, from.reservedFor),
+		p.set(`step = $2, bill = $3, code_uses = $4`, Hold, asJSON{p.Bill}, p.CodeUses),
+		from.set(`code_uses = code_uses - $2`, p.CodeUses),
+		func(tx *sql.Tx) error { return s.History().Add(tx, p.ID, action) },
+	)(tx)
 }
