@@ -19,8 +19,8 @@ import (
 // This file compares an older cluster with the shop's copy, event by event, and repairs it. family.go and replace.go
 // have the repair of one order.
 
-// copied is a ticket of the shop's copy.
-type copied struct {
+// copiedTicket is a ticket of the shop's copy.
+type copiedTicket struct {
 	client.Place
 	order, owner, allotment string
 	why                     string // why it has ended; "" = it is valid
@@ -38,18 +38,18 @@ type copied struct {
 }
 
 // isValid reports whether the ticket is valid in the copy.
-func (t *copied) isValid() bool { return t.steps%2 == 1 }
+func (t *copiedTicket) isValid() bool { return t.steps%2 == 1 }
 
 // isLost reports whether only the copy knows that the ticket is valid.
-func (t *copied) isLost() bool { return t.steps > t.inCluster && t.isValid() }
+func (t *copiedTicket) isLost() bool { return t.steps > t.inCluster && t.isValid() }
 
 // hasEnded reports whether only the copy knows that the ticket has ended.
-func (t *copied) hasEnded() bool {
+func (t *copiedTicket) hasEnded() bool {
 	return t.steps > t.inCluster && t.steps%2 == 0 && t.inCluster%2 == 1
 }
 
 // isOlderThan reports whether the ticket was sold before another. The copier sees an event's sales in their order.
-func (t *copied) isOlderThan(other *copied) bool {
+func (t *copiedTicket) isOlderThan(other *copiedTicket) bool {
 	if t.isUncopied != other.isUncopied {
 		return other.isUncopied
 	}
@@ -59,12 +59,12 @@ func (t *copied) isOlderThan(other *copied) bool {
 // comparison has the orders and tickets of an event, as the cluster and the copy know them.
 type comparison struct {
 	event    string
-	orders   sale.OrderSet        // as the cluster has them; the repair keeps them up to date
-	taken    map[string]string    // by seat or table: the reference that keeps it
-	standing map[string]int64     // by area: how many places stay sold
-	resold   map[string]string    // by lost order: the order that a recovery has sold in its place
-	ahead    map[string][]*copied // by reference: all its tickets, if the copy knows more of one of them
-	behind   []*client.Order      // the orders of which the cluster knows more than the copy
+	orders   sale.OrderSet              // as the cluster has them; the repair keeps them up to date
+	taken    map[string]string          // by seat or table: the reference that keeps it
+	standing map[string]int64           // by area: how many places stay sold
+	resold   map[string]string          // by lost order: the order that a recovery has sold in its place
+	ahead    map[string][]*copiedTicket // by reference: all its tickets, if the copy knows more of one of them
+	behind   []*client.Order            // the orders of which the cluster knows more than the copy
 
 	sharesTickets bool // the cluster has a ticket of the copy, so it is the same event
 }
@@ -85,21 +85,21 @@ func (c *comparison) void(ctx context.Context, core *client.Client, order, ticke
 }
 
 // isTaken reports whether another reference has bought the seat of a ticket.
-func (c *comparison) isTaken(t *copied, reference string) bool {
+func (c *comparison) isTaken(t *copiedTicket, reference string) bool {
 	by, isSold := c.taken[t.Seat+t.Table]
 	return isSold && by != reference
 }
 
 // findTaken notes who has bought each seat and table, and how full each area is. It leaves out the tickets that the
 // repair will void.
-func (c *comparison) findTaken(byName map[string]*copied) {
+func (c *comparison) findTaken(byName map[string]*copiedTicket) {
 	c.taken = map[string]string{}
 	c.standing = map[string]int64{}
 
 	for _, o := range c.orders {
 		for _, place := range o.Places {
 			t := byName[place.Ticket]
-			isLostHere := func(own *copied) bool { return own.isLost() && !own.isOthers && own.Area == place.Area }
+			isLostHere := func(own *copiedTicket) bool { return own.isLost() && !own.isOthers && own.Area == place.Area }
 			switch {
 			case t != nil && t.hasEnded() && !t.isOthers: // the repair will void it
 			case place.Area == "":
@@ -115,7 +115,7 @@ func (c *comparison) findTaken(byName map[string]*copied) {
 // findLastBuyers keeps each free seat of a lost ticket for the reference that bought it last. The copy has a seat
 // twice if the copier has missed the end of its earlier ticket.
 func (c *comparison) findLastBuyers() {
-	last := map[string]*copied{}
+	last := map[string]*copiedTicket{}
 	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
 		for _, t := range c.ahead[reference] {
 			seat := t.Seat + t.Table
@@ -154,7 +154,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	if c.orders, err = r.list(ctx, event); err != nil {
 		return nil, err
 	}
-	byName := map[string]*copied{}
+	byName := map[string]*copiedTicket{}
 	if c.ahead, err = r.readCopy(ctx, event, byName); err != nil {
 		return nil, err
 	}
@@ -186,8 +186,8 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 		}
 	}
 
-	maps.DeleteFunc(c.ahead, func(_ string, tickets []*copied) bool {
-		return !slices.ContainsFunc(tickets, func(t *copied) bool { return t.steps > t.inCluster })
+	maps.DeleteFunc(c.ahead, func(_ string, tickets []*copiedTicket) bool {
+		return !slices.ContainsFunc(tickets, func(t *copiedTicket) bool { return t.steps > t.inCluster })
 	})
 
 	c.findTaken(byName)
@@ -198,9 +198,9 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 // readCopy returns the tickets of an event by the references of their orders, and adds them to byName. It leaves
 // out the earlier sales that a restore has lost, since the cluster does not count them.
 func (r *Recovery) readCopy(
-	ctx context.Context, event string, byName map[string]*copied,
-) (map[string][]*copied, error) {
-	all := map[string][]*copied{}
+	ctx context.Context, event string, byName map[string]*copiedTicket,
+) (map[string][]*copiedTicket, error) {
+	all := map[string][]*copiedTicket{}
 	for scan := range r.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.buyer, o.fees, t.ticket, t.kind, t.place,
 		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null, t.sold_at,
 		t.counted < 0, not exists (select 1 from purchases where purchase = o.reference)
@@ -208,7 +208,7 @@ func (r *Recovery) readCopy(
 		and t.ticket not like '%/lost%' order by o.order_id, length(t.ticket), t.ticket`, event) {
 		var reference, kind, place string
 		var hasEnded bool
-		t := &copied{}
+		t := &copiedTicket{}
 		err := scan(&reference, &t.order, &t.owner, &t.orderFees, &t.Ticket, &kind, &place, &t.Type, &t.Price, &t.fees,
 			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isUncopied, &t.isOthers)
 		if err != nil {
@@ -242,7 +242,7 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 			return err
 		}
 
-		var lost []*copied
+		var lost []*copiedTicket
 		taken := Loss{Event: c.event, Why: lossTaken}
 		for reference, tickets := range c.ahead {
 			for _, t := range tickets {
@@ -397,7 +397,7 @@ func (r *Recovery) settleChanged(ctx context.Context, c *comparison) error {
 
 // endInCopy ends the lost tickets of the copy, except those that were issued again under the same name. names has the
 // new name of each ticket that was issued again.
-func endInCopy(ctx context.Context, tx *sql.Tx, event string, tickets []*copied, names map[string]string) error {
+func endInCopy(ctx context.Context, tx *sql.Tx, event string, tickets []*copiedTicket, names map[string]string) error {
 	for _, t := range tickets {
 		if t.isLost() && names[t.Ticket] != t.Ticket {
 			isReplaced := names[t.Ticket] != ""
@@ -420,7 +420,7 @@ func (r *Recovery) voidGivenUp(ctx context.Context, c *comparison) error {
 		}
 
 		first := sale.Part{Event: c.event, Hold: back.Order}
-		isCopied := slices.ContainsFunc(c.ahead[p.ID], func(t *copied) bool { return t.order == back.Order })
+		isCopied := slices.ContainsFunc(c.ahead[p.ID], func(t *copiedTicket) bool { return t.order == back.Order })
 		if !p.HasLost(first) || isCopied { // repairEvent voids the orders that the copy has
 			continue
 		}

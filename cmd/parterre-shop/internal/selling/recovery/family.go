@@ -23,7 +23,7 @@ type lostFamily struct {
 	payer   *sale.Purchase
 	line    *sale.Line
 	root    string // the first order in the copy
-	tickets []*copied
+	tickets []*copiedTicket
 }
 
 // familiesOf returns the families of a purchase in an event that need a repair.
@@ -41,7 +41,7 @@ func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamil
 
 // descendants returns the tickets of an order, and of the orders that were split off from it. A ticket keeps its number
 // when it moves to another order, which ties the two orders together.
-func descendants(tickets []*copied, root string, p *sale.Purchase) (found []*copied) {
+func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found []*copiedTicket) {
 	// An order that the purchase has bought itself begins a family of its own, even if a ticket number repeats there.
 	isRoot := func(order string) bool {
 		return slices.ContainsFunc(p.Parts(), func(o sale.Part) bool {
@@ -69,7 +69,7 @@ func descendants(tickets []*copied, root string, p *sale.Purchase) (found []*cop
 }
 
 // needsRepair reports whether the cluster has an older state of a ticket, or lacks its order without the payer knowing.
-func (f *lostFamily) needsRepair(t *copied) bool {
+func (f *lostFamily) needsRepair(t *copiedTicket) bool {
 	part := sale.Part{Event: f.event, Hold: t.order}
 	return t.isLost() || t.hasEnded() || f.orders[part] == nil && !f.payer.HasLost(part)
 }
@@ -87,43 +87,45 @@ func (f *lostFamily) owner(buyer string) string {
 	return buyer
 }
 
-// standIn is a valid ticket of the cluster.
-type standIn struct {
+// clusterTicket is a valid ticket of the cluster, with its order.
+type clusterTicket struct {
 	client.Place
 	order *client.Order
 }
 
 // match finds for each lost ticket a ticket of the cluster with the same place, which is new or has ended in the copy.
 // It also returns the lost tickets without one, and the tickets that have ended for good.
-func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ended []standIn) {
+func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*copiedTicket, ended []clusterTicket) {
 	// A ticket of the cluster is spare unless the copy knows it in the same state.
-	var spare []standIn
+	var spare []clusterTicket
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
 			if t := f.copyOf(place.Ticket); t == nil || t.steps > t.inCluster || f.isBorrowed(t) {
-				spare = append(spare, standIn{place, o})
+				spare = append(spare, clusterTicket{place, o})
 			}
 		}
 	}
 
 	// Place and price must always agree. Standing places look alike, so the closest likeness is tried first for all
 	// tickets: the same number, then the same owner and type, then the same type, and then any.
-	likenesses := []func(*copied, standIn) bool{
-		func(t *copied, s standIn) bool {
+	likenesses := []func(*copiedTicket, clusterTicket) bool{
+		func(t *copiedTicket, s clusterTicket) bool {
 			return sale.TicketNumber(t.Ticket) == sale.TicketNumber(s.Ticket) && f.resold[f.root] == ""
 		},
-		func(t *copied, s standIn) bool { return f.owner(t.owner) == f.owner(s.order.Buyer) && t.Type == s.Type },
-		func(t *copied, s standIn) bool { return t.Type == s.Type },
-		func(*copied, standIn) bool { return true },
+		func(t *copiedTicket, s clusterTicket) bool {
+			return f.owner(t.owner) == f.owner(s.order.Buyer) && t.Type == s.Type
+		},
+		func(t *copiedTicket, s clusterTicket) bool { return t.Type == s.Type },
+		func(*copiedTicket, clusterTicket) bool { return true },
 	}
-	pairs = map[*copied]standIn{}
+	pairs = map[*copiedTicket]clusterTicket{}
 	missing = slices.Clone(f.tickets)
 	for _, isAlike := range likenesses {
-		missing = slices.DeleteFunc(missing, func(t *copied) bool {
+		missing = slices.DeleteFunc(missing, func(t *copiedTicket) bool {
 			if !t.isLost() {
 				return true
 			}
-			at := slices.IndexFunc(spare, func(s standIn) bool {
+			at := slices.IndexFunc(spare, func(s clusterTicket) bool {
 				return s.Seat == t.Seat && s.Table == t.Table && s.Area == t.Area && s.Price == t.Price && isAlike(t, s)
 			})
 			if at < 0 {
@@ -137,20 +139,20 @@ func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ende
 	}
 
 	// A spare ticket that the copy does not know at all has not ended, and stays.
-	ended = slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
+	ended = slices.DeleteFunc(spare, func(s clusterTicket) bool { return f.copyOf(s.Ticket) == nil })
 	return pairs, missing, ended
 }
 
 // isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The
 // repair may then make the ended name valid for a moment, until split gives that seat a new order.
-func (f *lostFamily) isBorrowed(ended *copied) bool {
-	hasItsSeat := func(t *copied) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
+func (f *lostFamily) isBorrowed(ended *copiedTicket) bool {
+	hasItsSeat := func(t *copiedTicket) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
 	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)
 }
 
 // copyOf returns the family's ticket of a name as the copy has it, or nil.
-func (f *lostFamily) copyOf(ticket string) *copied {
-	if at := slices.IndexFunc(f.tickets, func(t *copied) bool { return t.Ticket == ticket }); at >= 0 {
+func (f *lostFamily) copyOf(ticket string) *copiedTicket {
+	if at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.Ticket == ticket }); at >= 0 {
 		return f.tickets[at]
 	}
 	return nil
@@ -171,20 +173,20 @@ var errTaken = errors.New("recovery: the places cannot be sold again")
 func (f *lostFamily) restore(ctx context.Context, resort int) error {
 	// Lost changes are repeated before anything is sold, so that their tickets keep their check-ins.
 	if f.maySellIn(f.event) {
-		if err := inTurn(ctx, f.vacateAgain, f.repriceAgain, f.moveAgain); err != nil {
+		if err := runInOrder(ctx, f.vacateAgain, f.repriceAgain, f.moveAgain); err != nil {
 			return err
 		}
 	}
 
 	// Ended tickets are usually cancelled after the sale. With this resort they go first, which frees their seats.
 	if resort >= cancelFirst {
-		if err := inTurn(ctx, f.reportCheckIns, f.cancel); err != nil {
+		if err := runInOrder(ctx, f.reportCheckIns, f.cancel); err != nil {
 			return err
 		}
 	}
 
 	_, missing, _ := f.match()
-	missing = slices.DeleteFunc(missing, func(t *copied) bool { return f.isTaken(t, f.payer.ID) })
+	missing = slices.DeleteFunc(missing, func(t *copiedTicket) bool { return f.isTaken(t, f.payer.ID) })
 	if len(missing) > 0 && f.maySellIn(f.event) {
 		err := f.sell(ctx, missing, false)
 		code := client.CodeOf(err)
@@ -199,7 +201,7 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 		case sale.IsRefusal(err):
 			f.sale.Log.Warn("not all lost tickets can be sold again", "purchase", f.payer.ID, "event", f.event, "error", err)
 			for _, t := range missing { // one by one, so that a refused place does not cost the others
-				if err := f.sell(ctx, []*copied{t}, false); err != nil && !sale.IsRefusal(err) {
+				if err := f.sell(ctx, []*copiedTicket{t}, false); err != nil && !sale.IsRefusal(err) {
 					return err
 				}
 			}
@@ -209,7 +211,7 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 	}
 
 	// reportCheckIns reads the tickets that cancel ends. The database is written last, when all new names are known.
-	return inTurn(ctx, f.reportCheckIns, f.cancel, f.split, f.noteFirstNames, f.write)
+	return runInOrder(ctx, f.reportCheckIns, f.cancel, f.split, f.noteFirstNames, f.write)
 }
 
 // cancel cancels the tickets that have ended for good.
@@ -225,7 +227,7 @@ func (f *lostFamily) cancel(ctx context.Context) error {
 
 // sell sells places at their stored prices: into an order of the family, or as a new order if none has tickets. If
 // evicts is set, it first releases all holds on those places.
-func (f *lostFamily) sell(ctx context.Context, missing []*copied, evicts bool) error {
+func (f *lostFamily) sell(ctx context.Context, missing []*copiedTicket, evicts bool) error {
 	core := f.sale.Core
 	orders := f.inCluster()
 
@@ -278,7 +280,7 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copied, evicts bool) e
 
 // request returns the request that holds some lost places at their old prices. A seat is taken from whichever allotment
 // has it. A ticket whose type the cluster has lost is asked for without a type.
-func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.HoldRequest, error) {
+func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (client.HoldRequest, error) {
 	r := client.HoldRequest{Buyer: f.line.BuyerIn(f.payer), Override: true, Allotments: []string{"open"}}
 
 	var places []client.Place
@@ -307,7 +309,7 @@ func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.Hol
 	const maxAllotments = 16
 	for _, isGuess := range []bool{false, true} {
 		for _, a := range all.Allotments {
-			has := func(t *copied) bool {
+			has := func(t *copiedTicket) bool {
 				return t.allotment == a.Allotment || isGuess && (t.Area == "" || t.allotment == "")
 			}
 			if slices.ContainsFunc(missing, has) && !slices.Contains(r.Allotments, a.Allotment) {
@@ -329,7 +331,7 @@ func (f *lostFamily) knownType(key string) string {
 
 // release releases the hold from which the lost order was made: the cluster's backup may have fallen between that hold
 // and its confirmation. If evicts is set, it also releases all other holds on the lost places.
-func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool) error {
+func (f *lostFamily) release(ctx context.Context, missing []*copiedTicket, evicts bool) error {
 	if err := f.releaseHold(ctx, f.event, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil {
 		return err
 	}

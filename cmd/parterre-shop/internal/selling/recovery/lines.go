@@ -20,7 +20,7 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 
 	// missing counts the orders that the record describes, and the cluster lacks. It falls below 0 if the cluster has
 	// orders that the record does not describe.
-	described, orders := r.sortOrders(kept)
+	described, orders := r.ordersByLine(kept)
 	missing := len(kept.Lines) - len(described)
 	for i, d := range described {
 		if d == nil { // the record had no room for this line, and no order describes it
@@ -41,9 +41,9 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 	return left
 }
 
-// sortOrders returns the lines of a record, and for the index of each line its orders by date. An order gets a further
+// ordersByLine returns the lines of a record, and for the index of each line its orders by date. An order gets a further
 // line if it has no record, and no line names it.
-func (r *Recovery) sortOrders(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
+func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
 	byDate := slices.SortedFunc(maps.Values(r.ordersOf[kept.Purchase].Roots()), func(a, b *client.Order) int {
 		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
 			strings.Compare(a.Event, b.Event), strings.Compare(a.Order, b.Order))

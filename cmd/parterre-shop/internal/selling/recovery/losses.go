@@ -66,7 +66,7 @@ func (r *Recovery) maySellIn(event string) bool {
 }
 
 // lossIn returns how many of an event's lost tickets do not fit the event that the cluster has under its key.
-func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (loss Loss, err error) {
+func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copiedTicket) (loss Loss, err error) {
 	loss = Loss{Event: c.event, Tickets: len(lost)}
 	now := r.events[c.event]
 	was := &copiedEvent{}
@@ -89,7 +89,7 @@ func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (l
 }
 
 // countPlaceless counts the tickets for which an event's chart has no seat or table, or no room in their area.
-func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*copied) (count int, _ error) {
+func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*copiedTicket) (count int, _ error) {
 	hall, err := r.sale.Core.SeatMap(ctx, c.event, client.Strong())
 	if err != nil {
 		return 0, err
@@ -155,7 +155,7 @@ func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 }
 
 // isReplacedBy reports whether an ended ticket's place has gone to another ticket, which the repair issues again.
-func (t *copied) isReplacedBy(other *copied) bool {
+func (t *copiedTicket) isReplacedBy(other *copiedTicket) bool {
 	isSamePlace := t.Seat == other.Seat && t.Table == other.Table && t.Area == other.Area
 	return t.why != sale.WhyCancelled && isSamePlace && other.isLost()
 }
@@ -213,7 +213,7 @@ func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.O
 		return surplus, nil
 	}
 
-	inCopy, err := r.readCopy(ctx, event, map[string]*copied{})
+	inCopy, err := r.readCopy(ctx, event, map[string]*copiedTicket{})
 	if err != nil {
 		return nil, err
 	}

@@ -88,7 +88,7 @@ func Plan(ctx context.Context, s *sale.Sale) (*Recovery, error) {
 	}
 
 	// Later steps use what earlier steps have found. checkKey comes before anything is counted as lost.
-	err = inTurn(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
+	err = runInOrder(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
 		r.findRevived)
 	if err != nil {
 		return nil, err
@@ -130,12 +130,12 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 	// A backup that lacks no sale does not look older, but it may still lack reservations and imports.
 	hasOnlyLosses := !r.IsClusterOlder && len(r.Losses) > 0
 	if r.IsDatabaseOlder() || hasOnlyLosses {
-		if err := inTurn(ctx, r.repair.ReportLostReservations, r.repair.ReportLostImports); err != nil {
+		if err := runInOrder(ctx, r.repair.ReportLostReservations, r.repair.ReportLostImports); err != nil {
 			return err
 		}
 	}
 
-	err := inTurn(ctx,
+	err := runInOrder(ctx,
 		// The database comes first, since the cluster is repaired from it.
 		r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments,
 		r.voidRevived, r.repairCluster,
@@ -154,12 +154,12 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 // lacks no sale: its carts may have been paid since, its offers ended, or its bank accounts removed, and it may lack
 // reservations.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
-	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
+	return runInOrder(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
 		r.repair.CheckReservations, r.repair.ReportLostReservations, r.repair.ReportLostImports)
 }
 
-// inTurn runs some steps, and stops at the first error.
-func inTurn(ctx context.Context, steps ...func(context.Context) error) error {
+// runInOrder runs some steps, and stops at the first error.
+func runInOrder(ctx context.Context, steps ...func(context.Context) error) error {
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err

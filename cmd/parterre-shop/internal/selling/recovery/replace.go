@@ -37,13 +37,13 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 }
 
 // displaced returns a moved ticket as the cluster has it, if it is still on a seat that another ticket needs; or nil.
-func (f *lostFamily) displaced(t *copied) *standIn {
+func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
-			s := standIn{place, o}
+			s := clusterTicket{place, o}
 			was := f.copyOf(place.Ticket)
 			isUntouched := was != nil && was.steps > was.inCluster && was.inCluster%2 == 1 && !was.isRepriced
-			needsSeat := func(other *copied) bool { return other.isLost() && other.Seat == s.Seat }
+			needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
 			if isUntouched && f.hasMoved(s, t) && slices.ContainsFunc(f.tickets, needsSeat) {
 				return &s
 			}
@@ -53,7 +53,7 @@ func (f *lostFamily) displaced(t *copied) *standIn {
 }
 
 // hasMoved reports whether a copied ticket is a ticket of the cluster on another seat.
-func (f *lostFamily) hasMoved(s standIn, t *copied) bool {
+func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
 	first := cmp.Or(f.line.MoveOf(t.Ticket).First, t.Ticket)
 	noted := f.payer.FirstName(f.inCluster(), s.order, s.Ticket)
 	return s.Seat != t.Seat && sale.TicketNumber(noted) == sale.TicketNumber(first)
@@ -73,7 +73,7 @@ func (f *lostFamily) repriceAgain(ctx context.Context) error {
 			if sales[i] == sales[i-1] { // the ticket has left its seat, and come back
 				continue
 			}
-			if err := f.replace(ctx, t.order, t.Ticket, &copied{Place: sales[i]}); err != nil {
+			if err := f.replace(ctx, t.order, t.Ticket, &copiedTicket{Place: sales[i]}); err != nil {
 				return err
 			}
 		}
@@ -85,7 +85,7 @@ func (f *lostFamily) repriceAgain(ctx context.Context) error {
 func (f *lostFamily) moveAgain(ctx context.Context) error {
 	_, missing, ended := f.match()
 	for _, t := range missing {
-		at := slices.IndexFunc(ended, func(s standIn) bool { return f.hasMoved(s, t) })
+		at := slices.IndexFunc(ended, func(s clusterTicket) bool { return f.hasMoved(s, t) })
 		if at < 0 || f.isTaken(t, f.payer.ID) {
 			continue
 		}
@@ -97,8 +97,8 @@ func (f *lostFamily) moveAgain(ctx context.Context) error {
 }
 
 // replace gives a ticket of the cluster the seat and the fare of a copied ticket, unless the cluster refuses.
-func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copied) error {
-	hold, err := f.request(ctx, []*copied{to})
+func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copiedTicket) error {
+	hold, err := f.request(ctx, []*copiedTicket{to})
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copi
 func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
-			at := slices.IndexFunc(f.tickets, func(t *copied) bool { return t.isLost() && f.hasMoved(standIn{place, o}, t) })
+			at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.isLost() && f.hasMoved(clusterTicket{place, o}, t) })
 			if at < 0 {
 				continue
 			}

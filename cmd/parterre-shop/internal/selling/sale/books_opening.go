@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// openedAtOnce is how many purchases or codes one transaction opens.
-	openedAtOnce = 200
-	// tellOpeningEvery is how often a long opening is logged.
-	tellOpeningEvery = 10 * time.Second
+	// maxOpenedAtOnce is how many purchases or codes one transaction opens.
+	maxOpenedAtOnce = 200
+	// logOpeningEvery is how often a long opening is logged.
+	logOpeningEvery = 10 * time.Second
 )
 
 // OpenBooks writes the opening entries of a database that an earlier version has left: each purchase as it stands, on
@@ -41,7 +41,7 @@ func OpenBooks(ctx context.Context, db *store.Store, log *slog.Logger) error {
 			return nil
 		}
 
-		if time.Since(loggedAt) > tellOpeningEvery {
+		if time.Since(loggedAt) > logOpeningEvery {
 			if err := logOpening(ctx, db, log); err != nil {
 				return err
 			}
@@ -98,7 +98,7 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 	if err != nil {
 		return err
 	}
-	some, err := readPurchaseTotals(tx, `purchase > $1 order by purchase limit $2`, after, openedAtOnce)
+	some, err := readPurchaseTotals(tx, `purchase > $1 order by purchase limit $2`, after, maxOpenedAtOnce)
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 
 // openCards opens the next codes after an ID, and moves the position on. If none is left, the books are open.
 func openCards(ctx context.Context, tx *sql.Tx, after string) error {
-	last, unsettled, err := codes.OpenBooks(ctx, tx, after, openedAtOnce)
+	last, unsettled, err := codes.OpenBooks(ctx, tx, after, maxOpenedAtOnce)
 	if err != nil {
 		return err
 	}

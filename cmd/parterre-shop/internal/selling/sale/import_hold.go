@@ -113,8 +113,8 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 	return held, nil
 }
 
-// allotmentsAtOnce is how many allotments a request may name beside the open places.
-const allotmentsAtOnce = 15
+// maxAllotmentsAtOnce is how many allotments a request may name beside the open places.
+const maxAllotmentsAtOnce = 15
 
 // holdInAnyAllotment holds open places if it can, and else those of the event's allotments. A repeated call gets the
 // same hold.
@@ -140,7 +140,7 @@ func (s *Sale) holdInAnyAllotment(ctx context.Context, l *Line, event string, r 
 			names = append(names, a.Allotment)
 		}
 	}
-	for some := range slices.Chunk(names, allotmentsAtOnce) {
+	for some := range slices.Chunk(names, maxAllotmentsAtOnce) {
 		r.Allotments = append([]string{"open"}, some...)
 		h, refusal = hold()
 		if !IsRefusal(refusal) {

@@ -128,7 +128,7 @@ func (p *Purchase) checkTicks(work *splitRequest) error {
 	var found, going, staying int
 	var inseparable error
 	for _, l := range p.Lines {
-		ticked, others := l.sortOut(work.Ticks)
+		ticked, others := l.divideByTicks(work.Ticks)
 		found += len(singles(ticked))
 		switch {
 		case len(ticked) == 0 || work.Into == "": // any place can be released
@@ -154,8 +154,8 @@ func (p *Purchase) checkTicks(work *splitRequest) error {
 	return inseparable
 }
 
-// sortOut returns the ticked places of a line, and its other places.
-func (l *Line) sortOut(ticks []CartPlace) (ticked, others []client.Place) {
+// divideByTicks returns the ticked places of a line, and its other places.
+func (l *Line) divideByTicks(ticks []CartPlace) (ticked, others []client.Place) {
 	counts := map[CartPlace]int{}
 	for _, tick := range ticks {
 		counts[tick]++
@@ -184,7 +184,7 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	// The core leaves the fee per order with the hold that is split.
 	into := &Purchase{ID: work.Into, Bill: p.Bill, Request: Request{ByStaff: true, WaivesFee: true}}
 	for _, l := range p.Lines {
-		ticked, others := l.sortOut(work.Ticks)
+		ticked, others := l.divideByTicks(work.Ticks)
 		if len(ticked) == 0 {
 			continue
 		}
