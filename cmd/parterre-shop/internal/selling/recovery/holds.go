@@ -59,8 +59,8 @@ func (r *Recovery) freeReservedSeats(ctx context.Context, id string) error {
 	return nil
 }
 
-// freeSeatsOf frees the seats of a line at one event, if the cluster lacks its hold there, or has it with earlier seats.
-// With an older database, the cluster's seats may be the later ones, so the hold stays.
+// freeSeatsOf frees the seats of a line at one event, if the cluster lacks its hold there, or has it with earlier
+// seats. With an older database, the cluster's seats may be the later ones, so the hold stays.
 func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part) error {
 	h, err := r.sale.Core.GetHold(ctx, part.Event, part.Hold)
 	switch {

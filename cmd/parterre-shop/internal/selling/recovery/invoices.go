@@ -28,7 +28,8 @@ func (r *Recovery) findInvoices(ctx context.Context) error {
 
 // SkipTo makes the recovery go on with a printed invoice number that the operator has typed.
 func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
-	printed, leavesGap, err := r.repair.ReadNextInvoice(ctx, typed, append([]string{r.lastInvoice.Printed}, r.Invoices...))
+	lost := append([]string{r.lastInvoice.Printed}, r.Invoices...)
+	printed, leavesGap, err := r.repair.ReadNextInvoice(ctx, typed, lost)
 	if err != nil {
 		return err
 	}

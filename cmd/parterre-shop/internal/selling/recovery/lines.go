@@ -41,8 +41,8 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 	return left
 }
 
-// ordersByLine returns the lines of a record, and for the index of each line its orders by date. An order gets a further
-// line if it has no record, and no line names it.
+// ordersByLine returns the lines of a record, and for the index of each line its orders by date. An order gets a
+// further line if it has no record, and no line names it.
 func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
 	byDate := slices.SortedFunc(maps.Values(r.ordersOf[kept.Purchase].Roots()), func(a, b *client.Order) int {
 		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),

@@ -161,8 +161,8 @@ func (t *copiedTicket) isReplacedBy(other *copiedTicket) bool {
 }
 
 // findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring
-// orders back that were sold again since, and repairCluster voids those. But if a purchase would end with fewer tickets,
-// an earlier recovery may have run against the wrong cluster.
+// orders back that were sold again since, and repairCluster voids those. But if a purchase would end with fewer
+// tickets, an earlier recovery may have run against the wrong cluster.
 func (r *Recovery) findRevived(ctx context.Context) error {
 	lostIn, err := r.repair.LostOrders(ctx)
 	if err != nil {

@@ -117,7 +117,8 @@ func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copi
 func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
-			at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.isLost() && f.hasMoved(clusterTicket{place, o}, t) })
+			s := clusterTicket{place, o}
+			at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.isLost() && f.hasMoved(s, t) })
 			if at < 0 {
 				continue
 			}

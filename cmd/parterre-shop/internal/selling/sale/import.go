@@ -99,8 +99,8 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 	return found, err
 }
 
-// purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is left.
-// The IDs are keyed hashes of the order's key, so a repeated import finds its purchase, even after a recovery.
+// purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is
+// left. The IDs are keyed hashes of the order's key, so a repeated import finds its purchase, even after a recovery.
 func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
 	const idLength = 26
 	ids := make([]string, MaxImports)

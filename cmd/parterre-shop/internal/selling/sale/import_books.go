@@ -25,7 +25,8 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 		return nil, nil
 	}
 	var isPosted bool
-	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from postings where subject = $1)`, subject).Scan(&isPosted)
+	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from postings where subject = $1)`, subject).
+		Scan(&isPosted)
 	if err != nil {
 		return nil, err
 	}

@@ -206,7 +206,8 @@ func (s *Sale) Imports(ctx context.Context) ([]ImportSum, error) {
 	})
 }
 
-// ImportedAmounts returns the old prices of an import's paid orders and the old balances of its gift cards, by currency.
+// ImportedAmounts returns the old prices of an import's paid orders and the old balances of its gift cards, by
+// currency.
 func (s *Sale) ImportedAmounts(ctx context.Context, name string) (map[string]int64, error) {
 	const query = `select currency, cast(sum(amount) as bigint) from (
 			select currency, (select coalesce(sum(m.amount), 0) from payments m

@@ -118,7 +118,9 @@ const maxAllotmentsAtOnce = 15
 
 // holdInAnyAllotment holds open places if it can, and else those of the event's allotments. A repeated call gets the
 // same hold.
-func (s *Sale) holdInAnyAllotment(ctx context.Context, l *Line, event string, r client.HoldRequest) (*client.Hold, error) {
+func (s *Sale) holdInAnyAllotment(
+	ctx context.Context, l *Line, event string, r client.HoldRequest,
+) (*client.Hold, error) {
 	hold := func() (*client.Hold, error) {
 		body, _ := json.Marshal([]any{event, r, r.Tickets}) // a key belongs to one body
 		return s.Core.Hold(ctx, event, r, client.WithKey(fmt.Sprintf("%s/%.8x", l.Key, sha256.Sum256(body))))

@@ -6,7 +6,8 @@ import (
 )
 
 // KeyOfOldNumber returns the key of an old order with a number, or "". A spreadsheet drops leading zeros, and some
-// systems give the number 0 to all sales without an order. Purchases are stored under its hash, so it must never change.
+// systems give the number 0 to all sales without an order. Purchases are stored under its hash, so it must never
+// change.
 func KeyOfOldNumber(number string) string {
 	number = strings.TrimLeft(number, "0")
 	if number == "" {

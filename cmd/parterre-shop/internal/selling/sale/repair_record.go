@@ -181,7 +181,9 @@ func (s *Sale) recordEndedCards(ctx context.Context, r *record.Record) error {
 func changedCards(bought []*codes.Code) (changed []record.Card) {
 	for _, c := range bought {
 		if c.Losses > 0 || c.IsBlocked() {
-			changed = append(changed, record.Card{Ticket: c.Ticket, Losses: c.Losses, IsBlocked: c.IsBlocked(), Why: c.EndedWhy})
+			changed = append(changed, record.Card{
+				Ticket: c.Ticket, Losses: c.Losses, IsBlocked: c.IsBlocked(), Why: c.EndedWhy,
+			})
 		}
 	}
 	slices.SortFunc(changed, func(a, b record.Card) int { return cmp.Compare(a.Ticket, b.Ticket) })

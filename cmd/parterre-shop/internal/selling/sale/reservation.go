@@ -57,8 +57,8 @@ func (s *Sale) ReservedFor(ctx context.Context, event string) ([]string, error) 
 }
 
 // Reserve keeps a cart of the till for a person, or gives a reservation another person and deadline. until is in
-// milliseconds; 0 = the usual deadline. Gift cards get their shares back. A cart that has changed since p was read gives
-// ErrSumChanged.
+// milliseconds; 0 = the usual deadline. Gift cards get their shares back. A cart that has changed since p was read
+// gives ErrSumChanged.
 func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64, a *orderhistory.Action) error {
 	until, begins, err := s.checkReservation(ctx, p, until)
 	if err != nil {
@@ -132,8 +132,8 @@ func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
 	return err
 }
 
-// reserve returns the function that writes a deadline, and the beginning for which it was set. With the beginning 0, the
-// next step Hold fits the deadline to the performances.
+// reserve returns the function that writes a deadline, and the beginning for which it was set. With the beginning 0,
+// the next step Hold fits the deadline to the performances.
 func (p *Purchase) reserve(until, begins int64) func(*sql.Tx) error {
 	return p.set(`reserved_until = $2, pay_until = $2, reserved_for = $3`, until, begins)
 }
@@ -197,8 +197,8 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 	return whenFree(ctx, func() error { return s.closeLink(ctx, id, reserve) })
 }
 
-// reserveLink returns the function that keeps the places of a link as a reservation, at least for the time of a cart. It
-// returns nil for an order that can only become a plain cart.
+// reserveLink returns the function that keeps the places of a link as a reservation, at least for the time of a cart.
+// It returns nil for an order that can only become a plain cart.
 func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
 	err := s.checkMayKeep(ctx, p)
 	if p.Request.Instead != "" || errors.Is(err, ErrMayNotReserve) {

@@ -123,8 +123,8 @@ func (p *Purchase) follow(begins, now int64) {
 	p.reservedFor = begins
 }
 
-// checkAddition returns an error if a new line in place of others would move the seats or the deadline of a reservation.
-// Only lines that the till has just chosen may be replaced: see pinSeats.
+// checkAddition returns an error if a new line in place of others would move the seats or the deadline of a
+// reservation. Only lines that the till has just chosen may be replaced: see pinSeats.
 func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *Line) error {
 	if !p.IsReserved() {
 		return nil

@@ -16,9 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Places that are to be paid alone first become a reservation of their own, so no money moves while holds are split. The
-// places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer, and
-// so does a subscription, whose dates cannot be split in one step.
+// Places that are to be paid alone first become a reservation of their own, so no money moves while holds are split.
+// The places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer,
+// and so does a subscription, whose dates cannot be split in one step.
 
 // CartPlace names one place of a cart: a line, and an index into its Places. A tick is such a place that staff have
 // marked in a form. An area has a tick for each of its places.
@@ -123,7 +123,8 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 	})
 }
 
-// checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than extras.
+// checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than
+// extras.
 func (p *Purchase) checkTicks(work *splitRequest) error {
 	var found, going, staying int
 	var inseparable error
