@@ -33,8 +33,10 @@ func TestPassingOnBarsNoOtherSeasonWithTheSameSeat(t *testing.T) {
 	c.Must(saletest.Transfer(ctx, c.Sale, p, []string{tickets[0].Name}, "ben", saletest.Ann))
 	w.Finish(t, "ben")
 	p = w.Finish(t, c.ID)
-	if places, err := brokenPlaces(ctx, c.Sale, p); len(places) != 1 || !slices.Equal(places["tuesday"], []string{"A-1-1"}) {
-		t.Errorf("passed on: %v %v", places, err)
+	places, err := brokenPlaces(ctx, c.Sale, p)
+	must(t, err)
+	if len(places) != 1 || !slices.Equal(places["tuesday"], []string{"A-1-1"}) {
+		t.Errorf("passed on: %v", places)
 	}
 	if err := saletest.Return(ctx, c.Sale, p, []string{tickets[1].Name}); !errors.Is(err, sale.ErrSeasonBroken) {
 		t.Errorf("the return of the other Tuesday gives %v", err)

@@ -72,13 +72,15 @@ func TestACorrectionIsKilledAtEveryCall(t *testing.T) {
 				t.Errorf("killed at %s: %+v %+v", c.At, money, after)
 			}
 			answers, err := shop.Answers(ctx, id)
+			must(t, err)
 			name.Ticket = w.TicketsOf(t, id)[1].Name
 			if len(answers) != 1 || answers[name][question.Name] != "Ben" {
-				t.Errorf("killed at %s: the answers are %v %v", c.At, answers, err)
+				t.Errorf("killed at %s: the answers are %v", c.At, answers)
 			}
 			mails, err := w.DB.Texts(ctx, `select template from mails where purchase = $1`, id)
+			must(t, err)
 			if !slices.Equal(mails, []string{sale.MailTickets, sale.MailTickets}) {
-				t.Errorf("killed at %s: the mails are %v %v", c.At, mails, err)
+				t.Errorf("killed at %s: the mails are %v", c.At, mails)
 			}
 			more = c.At != "" && !t.Failed()
 		}
@@ -148,15 +150,19 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		old := w.TicketsOf(t, buyIn(w, t, saletest.NewSeason("emil")).ID)
 		p := w.Corrects(t, "emil", "emil@buyer.test")
 		checkReissued(w, t, "emil", old)
-		if places, err := brokenPlaces(ctx, shop, p); len(places) > 0 || err != nil {
-			t.Errorf("passed on: %v %v", places, err)
+		places, err := brokenPlaces(ctx, shop, p)
+		must(t, err)
+		if len(places) > 0 {
+			t.Errorf("passed on: %v", places)
 		}
 		one := w.TicketsOf(t, "emil")[0]
 		must(t, saletest.Transfer(ctx, shop, p, []string{one.Name}, "fay", friend))
 		w.Finish(t, "fay")
 		p = w.Corrects(t, "emil", "e@buyer.test")
-		if places, err := brokenPlaces(ctx, shop, p); !slices.Equal(places[sale.FirstLine], []string{one.Place}) {
-			t.Errorf("passed on: %v %v", places, err)
+		places, err = brokenPlaces(ctx, shop, p)
+		must(t, err)
+		if !slices.Equal(places[sale.FirstLine], []string{one.Place}) {
+			t.Errorf("passed on: %v", places)
 		}
 		p = buyIn(w, t, saletest.NewSeason("gil"))
 		w.Corrects(t, "gil", "gil@buyer.test")
@@ -225,8 +231,9 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 	owes := func(want int64) {
 		t.Helper()
 		sums, err := codes.List{Store: w.DB}.SumCards(ctx)
+		must(t, err)
 		if len(sums) != 1 || sums[0].Count != 2 || sums[0].Worth != 100_00 || sums[0].Balance != want {
-			t.Errorf("%+v %v, want a balance of %d", sums, err, want)
+			t.Errorf("%+v, want a balance of %d", sums, want)
 		}
 		for _, card := range old {
 			if c, err := codes.Find(ctx, w.DB, card.ID); err != nil || c.IsValid() || c.Balance != 0 {
@@ -256,8 +263,10 @@ func TestTicketsGetNewCodesWhenACancelledEventTakesPlaceAfterAll(t *testing.T) {
 			return shop.Follow(ctx, tx, []client.Change{{Event: event, Type: client.ChangeEventChanged}})
 		}))
 		w.Finish(t, "anna")
-		if got, err := w.DB.Texts(ctx, `select mail from mails where purchase = 'anna'`); len(got) != mails {
-			t.Errorf("%s: the mails are %v %v, want %d", state, got, err, mails)
+		got, err := w.DB.Texts(ctx, `select mail from mails where purchase = 'anna'`)
+		must(t, err)
+		if len(got) != mails {
+			t.Errorf("%s: the mails are %v, want %d", state, got, mails)
 		}
 		return w.TicketsOf(t, "anna")
 	}

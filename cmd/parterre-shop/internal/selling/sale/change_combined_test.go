@@ -47,8 +47,10 @@ func TestAnOwnerIsNotPromisedThePayersMoney(t *testing.T) {
 	if second.Now().Request.PaidBy == "" {
 		t.Error("the second exchange has forgotten that another person paid")
 	}
-	if back, err := h.Sale.CancellationOf(t.Context(), second.Now(), "dear"); back.Total() != 2000 || err != nil {
-		t.Errorf("the owner is promised %+v: %v", back, err)
+	back, err := h.Sale.CancellationOf(t.Context(), second.Now(), "dear")
+	must(t, err)
+	if back.Total() != 2000 {
+		t.Errorf("the owner is promised %+v", back)
 	}
 	h.cancels("dear", sale.RefundSplit{ByProvider: 7000})
 	h.Has(first, 0, 2000, 2000, "")

@@ -148,8 +148,9 @@ func TestAHolderInsideStopsTheWholeRefund(t *testing.T) {
 		}
 		h.Has(c, 3, 15000, 0, "")
 		told, err := h.DB.Texts(t.Context(), `select what from staff_actions where purchase = $1`, c.ID)
-		if len(told) > 0 || err != nil {
-			t.Errorf("the history says %q: %v", told, err)
+		must(t, err)
+		if len(told) > 0 {
+			t.Errorf("the history says %q", told)
 		}
 		request.AllTheSame = true
 		h.refunds(c, request, 15000)

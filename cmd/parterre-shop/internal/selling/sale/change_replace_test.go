@@ -52,13 +52,14 @@ func nameHolders(c *saletest.Counter) {
 func wantHolders(c *saletest.Counter, want ...string) {
 	c.T.Helper()
 	answers, err := c.Answers(c.T.Context(), c.ID)
+	must(c.T, err)
 	var got []string
 	for _, t := range c.TicketsOf(c.T, c.ID) {
 		got = append(got,
 			answers[sale.AnswerSubject{Purchase: c.ID, Event: t.Event, Ticket: t.Name}][question.Name]+">"+t.Place)
 	}
-	if err != nil || fmt.Sprint(got) != fmt.Sprint(want) || len(answers) != len(want) {
-		c.T.Errorf("%s has %d names, and seats %v, want %v: %v", c.ID, len(answers), got, want, err)
+	if fmt.Sprint(got) != fmt.Sprint(want) || len(answers) != len(want) {
+		c.T.Errorf("%s has %d names, and seats %v, want %v", c.ID, len(answers), got, want)
 	}
 }
 
@@ -370,8 +371,10 @@ func TestATicketThatHasComeBackToItsSeatCanBeExchanged(t *testing.T) {
 	c := partyAt(f, "play", "", "A-1-1")
 	c.Reseats("play", "A-1-1>A-1-2")
 	c.Reseats("play", "A-1-2>A-1-1")
-	if told, err := f.DB.Texts(t.Context(), `select news from mails where news like '%A-1-1%'`); len(told) != 1 {
-		t.Errorf("these mails end the first seat: %v, %v", told, err)
+	told, err := f.DB.Texts(t.Context(), `select news from mails where news like '%A-1-1%'`)
+	must(t, err)
+	if len(told) != 1 {
+		t.Errorf("these mails end the first seat: %v", told)
 	}
 	c.Grants(c.RequestTo(sale.ToTicketType, "play", "A-1-1>child"))
 	next := exchangeFor(f, c, saletest.WithLines("next", saletest.BestOf(shoptest.Event, 1)), c.TicketAt(1500))

@@ -110,8 +110,10 @@ func TestAnExchangeThatFailsAfterItsSwapIsAReturn(t *testing.T) {
 	}})
 	f.Has(next, 0, 0, 0, "")
 	f.Has(old, 3, 24950, 6000, "")
-	if rows, err := f.DB.Texts(t.Context(), `select purchase from exchanges`); len(rows) > 0 || err != nil {
-		t.Errorf("the report Refunds leaves out the tickets of %v: %v", rows, err)
+	rows, err := f.DB.Texts(t.Context(), `select purchase from exchanges`)
+	must(t, err)
+	if len(rows) > 0 {
+		t.Errorf("the report Refunds leaves out the tickets of %v", rows)
 	}
 
 	// Its name has moved money, so it begins nothing again.

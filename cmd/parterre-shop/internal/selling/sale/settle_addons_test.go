@@ -75,8 +75,9 @@ func TestACancellationWaitsForTheScansOfAddOns(t *testing.T) {
 		t.Fatalf("the mail would promise %+v: %v", back, err)
 	}
 	done, err := h.DB.Texts(t.Context(), `select event from cancelled_events where last_purchase = $1`, donor.ID)
+	must(t, err)
 	if len(done) != 1 {
-		t.Errorf("the next try does not begin after the donor's purchase: %v", err)
+		t.Error("the next try does not begin after the donor's purchase")
 	}
 
 	h.copiesAVisitToTheCarPark(c)
@@ -90,8 +91,10 @@ func TestThePlanOfAnExchangeNeedsTheCopyOnlyToChooseItsAddOns(t *testing.T) {
 	request := sale.ChangeRequest{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
 	cart := c.Exchanges(request, oneSeat("equal"))
 	c.Copier = salestub.CopierFunc(stuckCopy)
-	if pl, err := c.ExchangeOf(t.Context(), cart.Now()); pl == nil || pl.Worth != 6500 {
-		t.Errorf("the exchange that has begun has the plan %+v: %v", pl, err)
+	pl, err := c.ExchangeOf(t.Context(), cart.Now())
+	must(t, err)
+	if pl == nil || pl.Worth != 6500 {
+		t.Errorf("the exchange that has begun has the plan %+v", pl)
 	}
 	if err := c.Plans(request).Err(); !errors.Is(err, sale.ErrScansMissing) {
 		t.Errorf("the plan with the car park gives %v", err)
@@ -146,8 +149,10 @@ func TestACancellationRefundsWhatItsPageAndItsMailsSay(t *testing.T) {
 	for i, want := range []int64{7700, 6500, 1500, 1200, 5000, 7700, 6500, 5000, 5350} {
 		c := []*saletest.Counter{plain, served, away, hither, successor, giver, twoDates, bearsFee, lastTicket}[i]
 		total += want
-		if back, err := h.Sale.CancellationOf(ctx, c.Now(), show); back.Total() != want || err != nil {
-			t.Errorf("purchase %d is promised %+v, want %d: %v", i, back, want, err)
+		back, err := h.Sale.CancellationOf(ctx, c.Now(), show)
+		must(t, err)
+		if back.Total() != want {
+			t.Errorf("purchase %d is promised %+v, want %d", i, back, want)
 		}
 	}
 	page, err := h.Sale.ImpactOfCancelling(ctx, show)
@@ -160,8 +165,9 @@ func TestACancellationRefundsWhatItsPageAndItsMailsSay(t *testing.T) {
 	h.Has(plain, 1, 8900, 7700, "")
 	h.Has(served, 2, 8900, 6500, "")
 	mails, err := h.DB.Texts(ctx, `select template || news from mails where purchase = $1 and template != 'tickets'`, plain.ID)
+	must(t, err)
 	if len(mails) != 1 || !strings.HasPrefix(mails[0], sale.MailCalledOff) || !strings.Contains(mails[0], `"refunded":7700`) {
-		t.Errorf("the mails are %q: %v", mails, err)
+		t.Errorf("the mails are %q", mails)
 	}
 }
 

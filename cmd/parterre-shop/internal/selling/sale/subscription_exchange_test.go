@@ -41,8 +41,10 @@ func TestStaffExchangeOneEveningAtEveryCall(t *testing.T) {
 		h.Has(next, 2, 0, 0, "")
 		h.Has(c, 4, 24000, 0, "")
 		now := c.Now()
-		if seats, err := c.RegularSeats(t.Context(), now, now.Lines[0]); len(seats) != 2 {
-			t.Errorf("it renews %v: %v", seats, err)
+		seats, err := c.RegularSeats(t.Context(), now, now.Lines[0])
+		must(t, err)
+		if len(seats) != 2 {
+			t.Errorf("it renews %v", seats)
 		}
 	})
 }
@@ -114,13 +116,20 @@ func TestAnEveningOnAnotherSeatIsNotReturnedAlone(t *testing.T) {
 
 // brokenPlaces returns the places of subscriptions that cannot be returned, by the IDs of their lines.
 func brokenPlaces(ctx context.Context, s *sale.Sale, p *sale.Purchase) (map[string][]string, error) {
-	valid, unread := s.Tickets(ctx, p)
+	valid, err := s.Tickets(ctx, p)
+	if err != nil {
+		return nil, err
+	}
 	places, err := s.SeasonPlaces(ctx, p, valid)
+	if err != nil {
+		return nil, err
+	}
+
 	broken := map[string][]string{}
 	for _, place := range places {
 		if line := p.LineOf(place.Tickets[0].Name).ID; place.IsBroken {
 			broken[line] = append(broken[line], place.Tickets[0].Place)
 		}
 	}
-	return broken, errors.Join(unread, err)
+	return broken, nil
 }

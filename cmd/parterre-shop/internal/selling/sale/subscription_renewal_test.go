@@ -40,8 +40,9 @@ func exchangeFor(f *saletest.Fair, c *saletest.Counter, next *sale.Purchase, tic
 func wantKept(f *saletest.Fair, want string) {
 	f.T.Helper()
 	seats, shared, err := f.Sale.SeatsToKeep(f.T.Context(), shoptest.Season, func(string) bool { return true })
-	if got := fmt.Sprint(seats, shared); err != nil || got != want {
-		f.T.Errorf("the kept seats are %s, want %s: %v", got, want, err)
+	must(f.T, err)
+	if got := fmt.Sprint(seats, shared); got != want {
+		f.T.Errorf("the kept seats are %s, want %s", got, want)
 	}
 }
 

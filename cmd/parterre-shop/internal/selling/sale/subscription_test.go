@@ -42,12 +42,17 @@ func TestTheBestSeatsOfASeason(t *testing.T) {
 		buying.Go(func() {
 			p := buyIn(w, t, saletest.NewSeason(id))
 			tickets, err := w.NewShop(t, http.DefaultTransport).Tickets(t.Context(), p)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+
 			at := map[string]int{}
 			for i := range tickets {
 				at[tickets[i].Place]++
 			}
-			if err != nil || len(at) != 2 || len(tickets) != 2*len(shoptest.Season) || p.Captured != 2*3*2500 {
-				t.Errorf("%s has %v for %d: %v", id, at, p.Captured, err)
+			if len(at) != 2 || len(tickets) != 2*len(shoptest.Season) || p.Captured != 2*3*2500 {
+				t.Errorf("%s has %v for %d", id, at, p.Captured)
 			}
 		})
 	}

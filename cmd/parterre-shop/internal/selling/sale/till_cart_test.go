@@ -174,8 +174,10 @@ func TestSoldSeatsAreNotLost(t *testing.T) {
 	must(t, saletest.Tap(ctx, s, "p1", shoptest.Event, 2))
 	p := w.Purchase(t, "p1")
 	must(t, s.CheckoutFor(ctx, p, saletest.Ann, saletest.Cash(p), saletest.ByOlga))
-	if areHeld, err := s.CheckHolds(ctx, p); !areHeld {
-		t.Error("they are lost:", err)
+	areHeld, err := s.CheckHolds(ctx, p)
+	must(t, err)
+	if !areHeld {
+		t.Error("they are lost")
 	}
 }
 
