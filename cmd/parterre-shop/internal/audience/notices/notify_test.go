@@ -728,7 +728,7 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 	}
 	says("news_money")
 	// It takes place after all, and is cancelled again: there is an hour from then on.
-	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
+	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000, tries = 1`)
 	w.must(err)
 	again := time.Now()
 	for _, state := range []string{"paused", cancelled} {
@@ -738,6 +738,7 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 	if !w.refundsWaitUntil(again.Add(time.Hour)) {
 		t.Error("the time of the first cancellation counts")
 	}
+	says("news_money")
 	_, err = w.store.Exec(`update cancelled_events set tries = 1`) // the job has begun, and waits for another try
 	w.must(err)
 	says("news_refund")

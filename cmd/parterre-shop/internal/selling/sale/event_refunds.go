@@ -48,8 +48,8 @@ func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 // KeepOrders deletes the requests of RefundEvent up to a moment at which the event was not cancelled. If the event is
 // cancelled again, the full delay applies again.
 func KeepOrders(event string, until time.Time) func(*sql.Tx) error {
-	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, since = 0, version = version + 1
-		where event = $1 and created <= $2`, event, until.UnixMilli(), jobs.Done)
+	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, tries = 0, since = 0,
+		version = version + 1 where event = $1 and created <= $2`, event, until.UnixMilli(), jobs.Done)
 }
 
 // CancelledEvents returns the queue of events whose orders are to be cancelled, for the caller to sweep.
