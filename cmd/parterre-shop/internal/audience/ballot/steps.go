@@ -47,7 +47,7 @@ func (s *Ballots) Look(ctx context.Context, name string) error {
 func (s *Ballots) step(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	b, err := s.Named(ctx, t.ID)
 	if err != nil {
-		return jobs.Next{Step: jobs.Done}, err
+		return jobs.Next{}, err
 	}
 	if b == nil {
 		return jobs.Next{Step: jobs.Done}, nil

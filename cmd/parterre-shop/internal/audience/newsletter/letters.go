@@ -137,7 +137,7 @@ func (l *Letters) Queue() *jobs.Queue {
 func (l *Letters) send(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store)
 	if err != nil {
-		return jobs.Next{Wait: whilePaused}, err
+		return jobs.Next{}, err
 	}
 	if isPaused {
 		return jobs.Next{Wait: whilePaused}, nil

@@ -46,10 +46,17 @@ func (p *Push) read(text string) (*webpush.Subscription, error) {
 	if err != nil || service.Scheme != "https" || !p.isKnown(service.Hostname()) {
 		return nil, ErrNoDevice
 	}
-	key, failed := base64.RawURLEncoding.DecodeString(strings.TrimRight(device.Keys.P256dh, "="))
-	_, wrong := ecdh.P256().NewPublicKey(key)
+
+	key, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(device.Keys.P256dh, "="))
+	if err != nil {
+		return nil, ErrNoDevice
+	}
+	if _, err := ecdh.P256().NewPublicKey(key); err != nil {
+		return nil, ErrNoDevice
+	}
+
 	secret, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(device.Keys.Auth, "="))
-	if errors.Join(failed, wrong, err) != nil || len(secret) == 0 {
+	if err != nil || len(secret) == 0 {
 		return nil, ErrNoDevice
 	}
 	return device, nil

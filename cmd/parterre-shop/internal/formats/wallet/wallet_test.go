@@ -233,14 +233,17 @@ func TestGoogleGetsAnotherIDForAnotherContent(t *testing.T) {
 	ids := func(change func(*Pass)) (class, ticket string) {
 		pass := newPass()
 		change(pass)
-		link, failed := google.Link(pass, time.Now())
+		link, err := google.Link(pass, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
 		body, _ := base64.RawURLEncoding.DecodeString(strings.Split(strings.TrimPrefix(link, saveURL), ".")[1])
 		var token struct {
 			Payload struct {
 				EventTicketObjects []struct{ ID, ClassID string }
 			}
 		}
-		if err := errors.Join(failed, json.Unmarshal(body, &token)); err != nil {
+		if err := json.Unmarshal(body, &token); err != nil {
 			t.Fatal(err)
 		}
 		return token.Payload.EventTicketObjects[0].ClassID, token.Payload.EventTicketObjects[0].ID

@@ -141,11 +141,11 @@ func (p *portion) bring(ctx context.Context, it *item) error {
 
 // forEach calls a function for some items at once. After an error it begins no further call, but ends none.
 func forEach(ctx context.Context, items []*item, atOnce int, do func(context.Context, *item) error) error {
-	group, failed := errgroup.WithContext(ctx)
+	group, untilFailure := errgroup.WithContext(ctx)
 	group.SetLimit(atOnce)
 	for _, it := range items {
 		group.Go(guard.Task(nil, "moving in").Failing(func() error {
-			if err := failed.Err(); err != nil {
+			if err := untilFailure.Err(); err != nil {
 				return err
 			}
 			return do(ctx, it)

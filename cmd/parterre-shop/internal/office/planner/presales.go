@@ -180,7 +180,12 @@ func (p *Planner) WatchPresales(ctx context.Context) {
 }
 
 func (p *Planner) freeAllPresales(ctx context.Context) error {
-	events, failed := p.Catalog.NotPast(ctx, p.core)
+	events, err := p.Catalog.NotPast(ctx, p.core)
+	if err != nil {
+		return err
+	}
+
+	var failed error
 	isOther := func(e *catalog.Event) bool { return e.OpensAt() == nil || !p.Catalog.IsOwn(e.Key()) }
 	for _, e := range slices.DeleteFunc(events, isOther) {
 		if _, err := p.core.Room(ctx, e.Key()); client.CodeOf(err) == client.CodeUnknownRoom { // as at most events

@@ -32,7 +32,7 @@ func TestCallersShareOneReadOfASlowNode(t *testing.T) {
 		}
 		synctest.Wait()
 		got, err := r.Read(t.Context(), "league", time.Minute, func(context.Context) (string, error) { return "map", nil })
-		if got != "map" || err != nil || time.Since(began) > 0 {
+		if err != nil || got != "map" || time.Since(began) > 0 {
 			t.Errorf("another one is %q after %v, %v", got, time.Since(began), err)
 		}
 		waiting.Wait()
@@ -51,7 +51,7 @@ func TestValuesAreCachedForAWhile(t *testing.T) {
 				reads++
 				return reads, nil
 			})
-			if got != want || err != nil {
+			if err != nil || got != want {
 				t.Errorf("%d, want %d; %v", got, want, err)
 			}
 			time.Sleep(600 * time.Millisecond)
@@ -67,7 +67,7 @@ func TestAReadThatPanicsFailsAndTheNextOneWorks(t *testing.T) {
 		t.Error(err)
 	}
 	got, err := r.Read(t.Context(), "cup", time.Minute, func(context.Context) (string, error) { return "final", nil })
-	if got != "final" || err != nil {
+	if err != nil || got != "final" {
 		t.Error(got, err)
 	}
 }

@@ -51,14 +51,14 @@ func TestARecordOfVersion1IsReadOnlyWithItsSignature(t *testing.T) {
 	if err != nil || json.Unmarshal(text, &m) != nil {
 		t.Fatal(err)
 	}
-	if got, err := record.Read(keysOf(t, "A"), m); !reflect.DeepEqual(got, wholeRecord()) {
+	if got, err := record.Read(keysOf(t, "A"), m); err != nil || !reflect.DeepEqual(got, wholeRecord()) {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if got, err := record.Read(keysOf(t, "E"), m); got != nil || err != nil {
+	if got, err := record.Read(keysOf(t, "E"), m); err != nil || got != nil {
 		t.Errorf("another shop reads %+v, %v", got, err)
 	}
 	m["shop.0"] = strings.ToUpper(m["shop.0"])
-	if got, err := record.Read(keysOf(t, "A"), m); got != nil || err != nil {
+	if got, err := record.Read(keysOf(t, "A"), m); err != nil || got != nil {
 		t.Errorf("a changed record gives %+v, %v", got, err)
 	}
 }

@@ -99,8 +99,8 @@ func (s *site) checkBuyers() {
 	for _, b := range s.buyers {
 		before, _ := b.progress()
 		s.check(b.name+" cannot buy", patience, func() error {
-			if bought, failed := b.progress(); bought < before+2 {
-				return fmt.Errorf("%d purchases; the latest error: %v", bought-before, failed)
+			if bought, latest := b.progress(); bought < before+2 {
+				return fmt.Errorf("%d purchases; the latest error: %v", bought-before, latest)
 			}
 			return nil
 		})
