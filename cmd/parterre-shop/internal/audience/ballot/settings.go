@@ -25,8 +25,8 @@ type Settings struct {
 }
 
 const (
-	minReview     = 2 * time.Hour      // from the closing to the draw
-	minSale       = 3 * 24 * time.Hour // from the draw to the first date
+	minReviewTime = 2 * time.Hour      // from the closing to the draw
+	minSaleTime   = 3 * 24 * time.Hour // from the draw to the first date
 	maxOfferHours = 24
 )
 
@@ -129,9 +129,9 @@ func (to *Settings) check(dates []*catalog.Event) error {
 		return i18n.NewText("A ballot needs 1 to %s coming dates. This show has %s.", MaxDates, len(dates)).At("")
 	case !to.Closes.After(to.Opens):
 		return i18n.NewText("The ballot must close after it opens.").At("closes")
-	case to.Draws.Sub(to.Closes) < minReview:
+	case to.Draws.Sub(to.Closes) < minReviewTime:
 		return i18n.NewText("The draw must be at least 2 hours after the closing.").At("draws")
-	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < minSale:
+	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < minSaleTime:
 		return tooLate.At("draws")
 	case to.OfferHours < 1 || to.OfferHours > maxOfferHours:
 		return i18n.NewText("An offer must last 1 to 24 hours.").At("offer_hours")
@@ -145,7 +145,7 @@ func (s *Ballots) CheckStart(ctx context.Context, event string, to *time.Time) e
 		return nil
 	}
 	b, err := s.Of(ctx, event)
-	if err == nil && b != nil && b.Phase != Drawn && to.Sub(b.Draws) < minSale {
+	if err == nil && b != nil && b.Phase != Drawn && to.Sub(b.Draws) < minSaleTime {
 		return tooLate.At("starts_at")
 	}
 	return err

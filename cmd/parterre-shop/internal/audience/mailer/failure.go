@@ -74,9 +74,9 @@ type pause struct {
 }
 
 const (
-	firstPause     = time.Second
-	maxWhenAway    = 30 * time.Second
-	maxWhenRefused = 5 * time.Minute
+	firstPause          = time.Second
+	maxPauseWhenAway    = 30 * time.Second
+	maxPauseWhenRefused = 5 * time.Minute
 )
 
 // maxUnexplained is the number of mails in a row whose refusal shows that the server means the shop.
@@ -139,9 +139,9 @@ func (p *pause) note(began time.Time, err error) time.Duration {
 	case !is || f.Kind == Refused || f.Kind == Deferred && f.code() != 0:
 		p.why, p.length = nil, 0
 	case p.why == nil || !began.Before(p.since): // mails that fail together count once
-		maxPause := maxWhenAway
+		maxPause := maxPauseWhenAway
 		if f.code() >= permanent {
-			maxPause = maxWhenRefused
+			maxPause = maxPauseWhenRefused
 		}
 		p.why, p.length, p.since = f, min(max(2*p.length, firstPause), maxPause), time.Now()
 		p.until = p.since.Add(p.length)

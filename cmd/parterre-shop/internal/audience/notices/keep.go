@@ -19,8 +19,8 @@ const (
 	listPause = 10 * time.Second
 	// allKept stands in place of the time since which an event is sold out, once the allotment has all places.
 	allKept = -1
-	// maxKept stands there while some special places are on sale.
-	maxKept = -2
+	// mostlyKept stands there while some special places are on sale.
+	mostlyKept = -2
 )
 
 // list is the state of an event's waiting list.
@@ -140,10 +140,10 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	switch {
 	case l.list.hasPlain || open.Total.Sold == 0:
 		l.list.soldOutAt = 0
-	case l.list.soldOutAt == 0, l.list.soldOutAt == maxKept && special == nil:
+	case l.list.soldOutAt == 0, l.list.soldOutAt == mostlyKept && special == nil:
 		l.list.soldOutAt = l.now.UnixMilli()
 	case l.list.soldOutAt == allKept && special != nil:
-		l.list.soldOutAt = maxKept
+		l.list.soldOutAt = mostlyKept
 	}
 	isDue := l.list.kept != "" && l.list.kept != keptFor(l.event)
 	if begins := time.UnixMilli(l.list.soldOutAt).Add(CartTime(l.event)); l.list.soldOutAt > 0 {
@@ -165,7 +165,7 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	}
 	l.list = (list{keeps: true, soldOutAt: allKept, kept: keptFor(l.event)})
 	if special != nil {
-		l.list.soldOutAt = maxKept
+		l.list.soldOutAt = mostlyKept
 	}
 	return nil
 }

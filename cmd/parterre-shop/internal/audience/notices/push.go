@@ -90,13 +90,13 @@ func (e *busyError) Error() string { return "the push service asks for a pause o
 
 // retryAfter returns the pause that an answer asks for, in seconds or by a date (RFC 9110, 10.2.3); 0 = none.
 func retryAfter(answer *http.Response) time.Duration {
-	const maxLifetime = 24 * time.Hour
+	const maxWait = 24 * time.Hour
 	value := answer.Header.Get("Retry-After")
 	if at, err := http.ParseTime(value); err == nil {
-		return min(max(time.Until(at), 0), maxLifetime)
+		return min(max(time.Until(at), 0), maxWait)
 	}
 	seconds, _ := strconv.ParseUint(value, 10, 31)
-	return min(time.Duration(seconds)*time.Second, maxLifetime)
+	return min(time.Duration(seconds)*time.Second, maxWait)
 }
 
 const (

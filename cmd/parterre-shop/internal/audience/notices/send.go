@@ -37,14 +37,14 @@ type notice struct {
 	unsentMillis int64  // of the subscriber
 }
 
-// maxUnsent is how long the mails of a person's offers may be put off in all, and cost no turn. It outlasts a daily
+// maxUnsentTime is how long the mails of a person's offers may be put off in all, and cost no turn. It outlasts a daily
 // quota, however short the offers are.
-const maxUnsent = 48 * time.Hour
+const maxUnsentTime = 48 * time.Hour
 
 // countsAsSent reports whether an offer costs the turn, although its mail has failed. Otherwise an address that never
 // takes mail would keep seats for good.
 func (x *notice) countsAsSent(f *mailer.Failure) bool {
-	return f.IsAboutMailbox() || x.unsentMillis >= maxUnsent.Milliseconds() && f.Kind != mailer.Unavailable
+	return f.IsAboutMailbox() || x.unsentMillis >= maxUnsentTime.Milliseconds() && f.Kind != mailer.Unavailable
 }
 
 // lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm

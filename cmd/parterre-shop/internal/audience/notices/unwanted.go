@@ -46,7 +46,7 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	}
 	l.next = l.minPause()
 	if l.list.soldOutAt == allKept {
-		l.list.soldOutAt = maxKept
+		l.list.soldOutAt = mostlyKept
 	}
 	return nil
 }

@@ -19,8 +19,8 @@ const (
 	maxAnswerBytes = 1 << 20
 
 	// A request is repeated only while a visitor's handshake can wait for it.
-	maxRetries = 5
-	maxRetry   = 10 * time.Second
+	maxRetries    = 5
+	maxRetryPause = 10 * time.Second
 	// maxWait bounds what the authority can ask for.
 	maxWait = 7 * 24 * time.Hour
 
@@ -92,7 +92,7 @@ func (a *authority) note(address string, answer *http.Response, d *document) {
 		a.orderURL = d.NewOrder
 	case strings.HasSuffix(d.Type, ":badNonce"): // the request is repeated at once
 	case answer.StatusCode >= http.StatusBadRequest:
-		if wait := retryAfter(answer); wait > maxRetry {
+		if wait := retryAfter(answer); wait > maxRetryPause {
 			a.restFrom, a.restUntil = time.Now(), time.Now().Add(wait)
 		}
 		a.report("the authority refused a request", strings.TrimSpace(answer.Status+" "+d.Detail))
@@ -140,7 +140,7 @@ func retryAfter(answer *http.Response) time.Duration {
 func backOff(failures int, _ *http.Request, answer *http.Response) time.Duration {
 	wait := retryAfter(answer)
 	isPaused := answer.StatusCode == http.StatusTooManyRequests && wait == 0
-	if isPaused || wait > maxRetry || failures > maxRetries {
+	if isPaused || wait > maxRetryPause || failures > maxRetries {
 		return 0
 	}
 	return max(wait, time.Duration(failures)*time.Second)

@@ -70,7 +70,7 @@ func (l *limited) visit(t *testing.T, times int, pause time.Duration) (log, advi
 	k.Redirect("")
 	for range times {
 		began := time.Now()
-		if _, err := k.current(); err == nil || time.Since(began) > maxRetry {
+		if _, err := k.current(); err == nil || time.Since(began) > maxRetryPause {
 			t.Fatalf("after %v on the test's clock: %v", time.Since(began), err)
 		}
 		time.Sleep(pause)

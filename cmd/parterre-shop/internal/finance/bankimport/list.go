@@ -139,8 +139,8 @@ func (im Import) TypedPurchases(ctx context.Context, typed string) (purchases []
 		}
 	}
 
-	for _, i := range named {
-		p, err := im.Sale.FindByInvoice(ctx, i.number)
+	for _, invoice := range named {
+		p, err := im.Sale.FindByInvoice(ctx, invoice.number)
 		if errors.Is(err, sale.ErrNotFound) {
 			return nil, ErrNoInvoice
 		}

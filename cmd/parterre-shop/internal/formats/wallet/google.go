@@ -50,8 +50,8 @@ type object = map[string]any
 // saveURL opens Google Wallet with a pass, which stands signed behind it.
 const saveURL = "https://pay.google.com/gp/v/save/"
 
-// maxLink is the length up to which Google calls a link safe.
-const maxLink = 1800
+// maxLinkBytes is the length up to which Google calls a link safe.
+const maxLinkBytes = 1800
 
 // Link returns the address that adds a pass. It leaves the venue out if the link would be too long.
 func (g *Google) Link(p *Pass, now time.Time) (string, error) {
@@ -89,7 +89,7 @@ func (g *Google) Link(p *Pass, now time.Time) (string, error) {
 		"iss": g.account, "aud": "google", "typ": "savetowallet", "iat": now.Unix(),
 		"payload": object{"eventTicketClasses": []object{event}, "eventTicketObjects": []object{ticket}},
 	}).SignedString(g.key)
-	if err == nil && len(saveURL+token) > maxLink && p.Address != "" {
+	if err == nil && len(saveURL+token) > maxLinkBytes && p.Address != "" {
 		shorter := *p
 		shorter.Address = ""
 		return g.Link(&shorter, now)

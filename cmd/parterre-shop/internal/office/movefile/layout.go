@@ -124,7 +124,7 @@ var datedColumns = []Meaning{Date, ReservedUntil, Expiry, Newsletter, Unsubscrib
 // HasDates reports whether a layout reads a date from any row.
 func (t *Table) HasDates(l Layout) bool {
 	for value := range t.valuesOf(l, datedColumns...) {
-		if len(value) <= maxDate && isDate(value) {
+		if len(value) <= maxDateBytes && isDate(value) {
 			return true
 		}
 	}
@@ -157,7 +157,7 @@ func (t *Table) valuesOf(l Layout, meanings ...Meaning) map[string]bool {
 func dayOrderOf(values map[string]bool) string {
 	var order pastedlist.DayOrder
 	for value := range values {
-		if len(value) <= maxDate && strings.ContainsAny(value, "/-") {
+		if len(value) <= maxDateBytes && strings.ContainsAny(value, "/-") {
 			order.Learn(value)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	maxDate       = 200  // bytes
+	maxDateBytes  = 200  // bytes
 	maxRemembered = 5000 // dates of one reading; a season's rows repeat a few hundred
 )
 
@@ -22,7 +22,7 @@ type reading struct {
 
 // moment reads a day or a time, in the layout's order of day and month.
 func (r *reader) moment(text string) (pastedlist.Moment, error) {
-	if len(text) > maxDate {
+	if len(text) > maxDateBytes {
 		return pastedlist.Moment{}, errNoDate
 	}
 	if at, err := time.Parse(time.DateTime, text); err == nil { // the usual form of consents, which all differ

@@ -42,7 +42,7 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 			d.omit(isSpent, row.Line)
 		case card.Check() != nil:
 			d.fail(it, it.Row, i18n.NewText("A gift card needs a balance, and a code of 1 to %s letters or digits.",
-				codes.MaxOld))
+				codes.MaxOldLength))
 		}
 		if code := codes.Plainest(row.Code); code != "" {
 			seen.add(d, [2]string{code}, claim{it, it.Row}, "Row %s has the same code. Keep the row with the present balance.")

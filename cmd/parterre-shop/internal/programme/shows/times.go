@@ -18,8 +18,8 @@ type Times struct {
 	Lasts time.Duration  // by the local clock: see AddByClock; 0 = not known
 }
 
-// MaxEvent is how long an event may last.
-const MaxEvent = 60 * 24 * time.Hour
+// MaxDuration is how long an event may last.
+const MaxDuration = 60 * 24 * time.Hour
 
 // NoEnd is the length of a date whose end is not known, although its show has a length.
 const NoEnd = -time.Minute

@@ -30,7 +30,7 @@ func AllowOnline(ctx context.Context, s *store.Store, cards []*OldCard, areRando
 	numbered := inSeries(all)
 	for _, c := range cards {
 		code := Plainest(c.Text)
-		isLong := utf8.RuneCountInString(code) >= MinOnline
+		isLong := utf8.RuneCountInString(code) >= MinOnlineLength
 		c.CountsOnline = isLong && !numbered[code] && (areRandom || looksGenerated(c.Text))
 	}
 	return nil

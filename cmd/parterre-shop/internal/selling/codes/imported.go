@@ -23,8 +23,8 @@ type OldCard struct {
 
 // The lengths of an old card's code.
 const (
-	MinOnline = 12 // letters and digits; a shorter code could be guessed
-	MaxOld    = 64
+	MinOnlineLength = 12 // letters and digits; a shorter code could be guessed
+	MaxOldLength    = 64
 )
 
 // ErrOldCard says that an old card cannot be imported.
@@ -32,7 +32,7 @@ var ErrOldCard = errors.New("codes: a gift card needs a currency, a balance, and
 
 // Check returns [ErrOldCard] or nil.
 func (c *OldCard) Check() error {
-	if Plainest(c.Text) == "" || utf8.RuneCountInString(c.Text) > MaxOld || c.Balance <= 0 || c.Currency == "" {
+	if Plainest(c.Text) == "" || utf8.RuneCountInString(c.Text) > MaxOldLength || c.Balance <= 0 || c.Currency == "" {
 		return ErrOldCard
 	}
 	return nil

@@ -9,12 +9,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// maxHold is the longest extension that the core allows.
-const maxHold = 24 * time.Hour
+// maxHoldTime is the longest extension that the core allows.
+const maxHoldTime = 24 * time.Hour
 
-// maxCart is how long after a cart's beginning a new line may still keep the other lines held. Otherwise a buyer could
-// hold places for ever, by adding lines.
-const maxCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
+// maxCartAge is how long after a cart's beginning a new line may still keep the other lines held. Otherwise a buyer
+// could hold places for ever, by adding lines.
+const maxCartAge = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
 // deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline.
@@ -28,7 +28,7 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
 		}
 		if isNew[l] && !l.IsExtra && p.PayUntil > 0 {
-			wanted = max(wanted, min(l.Until, p.Created+maxCart.Milliseconds()))
+			wanted = max(wanted, min(l.Until, p.Created+maxCartAge.Milliseconds()))
 		}
 	}
 
@@ -120,7 +120,7 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration)
 		return ErrReserved
 	}
 
-	seconds := int(math.Ceil(min(duration, maxHold).Seconds()))
+	seconds := int(math.Ceil(min(duration, maxHoldTime).Seconds()))
 	for _, l := range p.Lines {
 		err := l.extend(ctx, s.Core, seconds, true, "")
 		if client.CodeOf(err) == client.CodeNotAllowed {

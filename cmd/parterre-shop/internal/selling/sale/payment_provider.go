@@ -18,8 +18,8 @@ import (
 // a look is due. The shop also looks without a hint, since a webhook may be lost.
 
 const (
-	// maxLook is the longest pause between two looks at a payment.
-	maxLook = time.Hour
+	// maxLookPause is the longest pause between two looks at a payment.
+	maxLookPause = time.Hour
 	// hintedLook is the shortest pause while webhooks come.
 	hintedLook = 2 * time.Minute
 	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the places.
@@ -91,7 +91,7 @@ func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 		minWait = max(minWait, hintedLook)
 	}
 
-	wait := min(max(minWait, age), maxLook)
+	wait := min(max(minWait, age), maxLookPause)
 
 	// Two looks are never skipped: just before the hold ends, and when the grace for a late payment ends.
 	left := time.Until(time.UnixMilli(holdEnds))

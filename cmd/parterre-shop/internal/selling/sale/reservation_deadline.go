@@ -17,9 +17,9 @@ const (
 	// followedLead is the longest lead with which a deadline follows its performance. An earlier deadline is a day that
 	// was agreed with the customer.
 	followedLead = 24 * time.Hour
-	// A reservation of events without a date lasts for usualUndated, and at most for maxUndated.
-	usualUndated = 7 * 24 * time.Hour
-	maxUndated   = 366 * 24 * time.Hour
+	// A reservation of events without a date lasts for usualUndated, and at most for maxUndatedTime.
+	usualUndated   = 7 * 24 * time.Hour
+	maxUndatedTime = 366 * 24 * time.Hour
 )
 
 // Errors about the deadline of a reservation.
@@ -89,7 +89,7 @@ func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (unti
 		err = ErrBegun
 	case until <= now:
 		err = ErrDeadlinePassed
-	case until > cmp.Or(dates.begins, now+maxUndated.Milliseconds()):
+	case until > cmp.Or(dates.begins, now+maxUndatedTime.Milliseconds()):
 		err = ErrDeadlineLate
 	}
 	return until, dates.begins, err

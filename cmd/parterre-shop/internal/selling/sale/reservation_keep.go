@@ -19,7 +19,7 @@ import (
 // deadline, and when one of its performances is moved or cancelled.
 
 // keepEvery is how often the holds of a reservation are extended.
-const keepEvery = maxHold / 2
+const keepEvery = maxHoldTime / 2
 
 // wakeReservations makes the reservations due that meet a condition with the value $1. A reservation that a worker has
 // is looked at once more.
@@ -254,7 +254,7 @@ func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
 	const slack = time.Hour // so that not every tap at a till extends all holds
 	p.PayUntil = p.ReservedUntil
 	for _, l := range p.Lines {
-		if l.Until >= min(p.ReservedUntil, time.Now().Add(maxHold-slack).UnixMilli()) {
+		if l.Until >= min(p.ReservedUntil, time.Now().Add(maxHoldTime-slack).UnixMilli()) {
 			continue
 		}
 		if err := l.extend(ctx, s.Core, holdSeconds(p.ReservedUntil), true, ""); err != nil {
@@ -266,7 +266,7 @@ func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
 
 // holdSeconds returns for how long places are held for a deadline. They outlast it a little, since it may yet move.
 func holdSeconds(until int64) int {
-	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHold).Seconds())
+	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHoldTime).Seconds())
 }
 
 // rest makes a reservation wait in the step Cart until its next check. If it was woken meanwhile, that check comes at

@@ -187,7 +187,7 @@ func readZoneAndEnd(v *frame.Visit, e *catalog.Event) (times shows.Times, err er
 		times.Lasts = 0
 	case begins.IsZero() || lasts <= 0:
 		err = frame.InvalidAt("ends_at", "“Ends” must be after “Begins”.")
-	case lasts > shows.MaxEvent:
+	case lasts > shows.MaxDuration:
 		err = frame.InvalidAt("ends_at", "“Ends” must be at most 60 days after “Begins”.")
 	default:
 		times.Lasts = lasts

@@ -152,7 +152,7 @@ func readAbout(v *frame.Visit) (sh *shows.Show, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if minutes > int(shows.MaxEvent/time.Minute) {
+	if minutes > int(shows.MaxDuration/time.Minute) {
 		return nil, frame.InvalidAt("minutes", "An event can last at most 60 days.")
 	}
 	sh.Lasts = time.Duration(minutes) * time.Minute

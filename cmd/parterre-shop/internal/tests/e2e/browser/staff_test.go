@@ -18,8 +18,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// looksAt checks a page on a dark phone, on a phone with letters of twice the size, and on a desktop. It saves a picture
-// of the whole page for each in the directory SHOTS.
+// looksAt checks a page on a dark phone, on a phone with letters of twice the size, and on a desktop. It saves a
+// picture of the whole page for each in the directory SHOTS.
 func (b *phoneBrowser) looksAt(name string) {
 	b.t.Helper()
 	if b.eval(`String(!!document.querySelector("parterre-seatmap"))`) == "true" {
