@@ -359,9 +359,13 @@ func (r *Repair) AdoptPayments(ctx context.Context) error {
 func (r *Repair) adopt(ctx context.Context, provider string, money *pay.Payment) (differed bool, _ error) {
 	s := r.sale
 	p, err := s.Find(ctx, money.Purchase)
-	if err != nil { // compare reads the row again, and handles a purchase that is missing
+	if errors.Is(err, ErrNotFound) { // compare brings a missing purchase back
 		return s.compare(ctx, provider, money)
 	}
+	if err != nil {
+		return false, err
+	}
+
 	isPaidSince := money.State != pay.Open && p.Payment != money.ID && BeforeConfirm.Has(p.Step)
 	if !isPaidSince {
 		return s.compare(ctx, provider, money)
