@@ -96,7 +96,7 @@ endif
 ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build ' '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u | \
 	grep -vxE 'linux|unix|darwin|freebsd|windows|race|ignore' | sed 's/^/,/' | tr -d '\n')
 UNFOLD = git ls-files '*.go' ':!*/testdata/*' | sed 's|^|../|' | xargs $(GO) run -C tools ./unfold
-lint: lint-js lint-oldest lint-shell ## formatting, folded statements, the documents' width, vet and staticcheck with every build tag, and the scripts
+lint: lint-js lint-oldest lint-shell ## formatting, folded statements, unchecked errors, the documents' width, vet and staticcheck with every build tag, and the scripts
 	@unformatted=$$(git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -l) || exit 1; \
 		if [ -n "$$unformatted" ]; then echo "not gofumpt-ed:"; echo "$$unformatted"; exit 1; fi
 	$(UNFOLD)

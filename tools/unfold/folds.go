@@ -2,11 +2,9 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/format"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
@@ -20,19 +18,14 @@ type fold struct {
 }
 
 // findFolds returns the folds of a file, in their order.
-func findFolds(name string, source []byte) (folds []fold, _ *token.File, _ error) {
-	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, name, source, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, nil, err
-	}
-	ast.PreorderStack(file, nil, func(n ast.Node, parents []ast.Node) bool {
+func findFolds(f *goFile) (folds []fold) {
+	ast.PreorderStack(f.syntax, nil, func(n ast.Node, parents []ast.Node) bool {
 		if statement, conditions := headOf(n); statement != nil && !belongsTo(statement, conditions) {
 			folds = append(folds, fold{outer: n.(ast.Stmt), statement: statement, parent: parents[len(parents)-1]})
 		}
 		return true
 	})
-	return folds, positions.File(file.Pos()), nil
+	return folds
 }
 
 // headOf returns the first statement and the conditions of an if or a switch.
@@ -81,22 +74,16 @@ func mentions(conditions []ast.Node, variable string) bool {
 	return false
 }
 
-// check returns an error that names each fold of a file.
-func check(name string, source []byte) error {
-	folds, file, err := findFolds(name, source)
-	for _, f := range folds {
-		at := file.Position(f.statement.Pos())
-		err = errors.Join(err, fmt.Errorf("%s: give this statement a line of its own, or run make format", at))
-	}
-	return err
-}
-
 // rewrite replaces a file if it has folds.
 func rewrite(name string, source []byte) error {
 	unfolded, err := unfold(name, source)
-	if err != nil || bytes.Equal(unfolded, source) {
+	if err != nil {
 		return err
 	}
+	if bytes.Equal(unfolded, source) {
+		return nil
+	}
+
 	formatted, err := format.Source(unfolded)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -107,11 +94,17 @@ func rewrite(name string, source []byte) error {
 // unfold moves each folded statement before its if or switch. It takes one at a time, since they may be nested.
 func unfold(name string, source []byte) ([]byte, error) {
 	for {
-		folds, file, err := findFolds(name, source)
-		if err != nil || len(folds) == 0 {
-			return source, err
+		parsed, err := parse(name, source)
+		if err != nil {
+			return nil, err
 		}
+		folds := findFolds(parsed)
+		if len(folds) == 0 {
+			return source, nil
+		}
+
 		f := folds[0]
+		file := parsed.lines
 		text := func(from, to token.Pos) string { return string(source[file.Offset(from):file.Offset(to)]) }
 		keyword := text(f.outer.Pos(), f.statement.Pos())
 		rest := strings.TrimPrefix(text(f.statement.End(), f.outer.End()), ";")

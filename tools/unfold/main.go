@@ -1,9 +1,14 @@
-// Command unfold finds statements that are folded into the head of an if or a switch, where readers miss them, or take
-// them for conditional. With -w it gives each a line of its own.
+// Command unfold finds code that is folded so that readers miss a step.
 //
 //	unfold [-w] FILE…
 //
-// A head may declare variables. It may also assign an error or a last result, such as ok, if its condition tests that.
+// It has three rules:
+//
+//   - A statement is not folded into the head of an if or a switch. A head may declare variables. It may also assign an
+//     error or a last result, such as ok, if its condition tests that. With -w, each other statement gets its own line.
+//   - A call's error is checked before its results are used. They may be returned or passed on together with it. If
+//     they count even beside an error, a comment above the call says why, after the words "Partial result:".
+//   - Outside tests, an error is checked alone: no branch that uses it has the condition "err != nil || …".
 package main
 
 import (
