@@ -28,7 +28,7 @@ func Begin(v *site.Visit, p *sale.Purchase) (err error) {
 	}
 	if cart != nil {
 		telemetry.Purchase(v.R.Context(), cart.ID)
-		if err = join(v, cart, p, lines); !errors.Is(err, sale.ErrNoCart) && !errors.Is(err, sale.ErrNameTaken) {
+		if err := join(v, cart, p, lines); !errors.Is(err, sale.ErrNoCart) && !errors.Is(err, sale.ErrNameTaken) {
 			return err
 		}
 	}

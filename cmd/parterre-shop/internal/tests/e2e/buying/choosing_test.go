@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -122,4 +123,23 @@ func TestTheCartKeepsWhatWasTyped(t *testing.T) {
 	anna.Send("/leave", typed("zoe@buyer.test")).Choose(s, "1")
 	has("zoe@buyer.test")
 	anna.Pay("zoe").Choose(s, "1").Lacks("Muster")
+}
+
+func TestAChoiceGetsItsOwnCartIfTheOpenOneIsPaidMeanwhile(t *testing.T) {
+	if storetest.OnPostgres() {
+		t.Skip("the trigger is written for SQLite")
+	}
+	s := e2e.Open(t)
+	anna := e2e.NewBuyer(t).Choose(s, "3")
+	first := anna.CartID()
+
+	// The trigger stands for another tab: the cart is open when the shop finds it, and paid once it has locked it.
+	e2e.Succeeds(t, s.OpenBooks(t).ExecTx(`create trigger pay after update on purchases
+		when old.purchase = '`+first+`' and old.step = 'cart'
+		begin update purchases set step = 'done' where purchase = old.purchase; end`))
+
+	anna.Choose(s, "2").Sees("2 tickets")
+	if anna.CartID() == first {
+		t.Error("the choice has joined the cart that was paid")
+	}
 }
