@@ -152,14 +152,15 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 
 	// The recovery is complete, and the operator must learn that even if the open items cannot be counted.
-	var items int64
+	const done = "Done. Back the database up, and start the shops."
 	open, err := shop.Sale.CountCases(ctx)
-	if err == nil {
-		items = open[sale.CaseRestored] + open[sale.CaseUnknown] + open[sale.CaseUnreserved]
+	if err != nil {
+		fmt.Fprintln(c.out, done, "See Finance, Open items.")
+		return fmt.Errorf("counting the open items: %w", err)
 	}
-	fmt.Fprintf(c.out, "Done. Back the database up, and start the shops. Items for staff under Finance, Open items: %d.\n",
-		items)
-	return err
+	items := open[sale.CaseRestored] + open[sale.CaseUnknown] + open[sale.CaseUnreserved]
+	fmt.Fprintf(c.out, "%s Items for staff under Finance, Open items: %d.\n", done, items)
+	return nil
 }
 
 // skipInvoices tells the recovery with which invoice numbers the shop goes on.

@@ -28,7 +28,8 @@ type stoppedShop struct {
 	*e2e.Street
 	t                *testing.T
 	db               *store.Store
-	endpoint, secret string // of the cluster that commands get
+	endpoint, secret string            // of the cluster that commands get
+	onOutput         func(text string) // if set, recover waits for it whenever it prints
 }
 
 func stopAfterASale(t *testing.T) *stoppedShop {
@@ -66,8 +67,21 @@ func (s *stoppedShop) createAnew(core *client.Client, event, section string, cha
 	e2e.Succeeds(s.t, err)
 }
 
+// watchedOutput keeps what a command prints, and tells onWrite of it, if that is set.
+type watchedOutput struct {
+	text    strings.Builder
+	onWrite func(text string)
+}
+
+func (w *watchedOutput) Write(p []byte) (int, error) {
+	if w.onWrite != nil {
+		w.onWrite(string(p))
+	}
+	return w.text.Write(p)
+}
+
 func (s *stoppedShop) runRecover(flags string) (said string, hasSucceeded bool) {
-	var out strings.Builder
+	out := watchedOutput{onWrite: s.onOutput}
 	std := cli.Streams{Out: &out, Err: &out}
 	variables := map[string]string{
 		stripe.KeyVariable: "sk_test", stripe.WebhookVariable: "whsec_test", app.MailVariable: s.MailServer,
@@ -78,7 +92,7 @@ func (s *stoppedShop) runRecover(flags string) (said string, hasSucceeded bool) 
 		"--stripe", s.Provider.(*stripe.Client).URL,
 	}, strings.Fields(flags)...)
 	status := cli.Run(s.t.Context(), NewRecover(std, func(name string) string { return variables[name] }), args, std)
-	return out.String(), status == cli.ExitOK
+	return out.text.String(), status == cli.ExitOK
 }
 
 func (s *stoppedShop) recovers(flags string, texts ...string) {
@@ -318,4 +332,20 @@ func TestRecoverRefusesToVoidTicketsThatAWrongNodeHadNoRoomFor(t *testing.T) {
 	s.refuses(confirmRecovery, "lists as lost. Tickets at stake: 1")
 	s.recovers(confirmRecovery+giveUpOpening, "issued again: 1")
 	s.recovers("", nothingToRecover)
+}
+
+func TestRecoverNamesNoNumberOfOpenItemsThatItCouldNotCount(t *testing.T) {
+	s := stopAfterASale(t)
+	s.createAnew(s.useEmptyNode(), shoptest.Event, "A", func(*client.Settings) {})
+	s.onOutput = func(text string) {
+		if strings.HasPrefix(text, "Tickets issued again") { // only the count is left to do
+			e2e.Succeeds(t, s.db.ExecTx(`alter table money_cases rename to hidden`))
+		}
+	}
+
+	said, hasSucceeded := s.runRecover(confirmRecovery)
+	e2e.HasAll(t, "recover", said, "Done. Back the database up, and start the shops.", "money_cases")
+	if hasSucceeded || strings.Contains(said, "Open items: ") {
+		t.Errorf("recover succeeds, or names a number: %s", said)
+	}
 }
