@@ -26,7 +26,7 @@ func (t *dispatcher) Schedule(run func()) {
 		run()
 		return
 	}
-	endsProcess.Go(run)
+	fatalOnPanic.Go(run)
 }
 
 // Throughput implements actor.Dispatcher: after so many messages in a row the actor's goroutine yields.
@@ -38,7 +38,7 @@ func (p *Partition) dispatch(batches []*batch, commands int) {
 	for ; runners > 1; runners-- {
 		share := len(batches) / runners
 		some := batches[:share]
-		endsProcess.Go(func() { p.send(some) })
+		fatalOnPanic.Go(func() { p.send(some) })
 		batches = batches[share:]
 	}
 
@@ -54,5 +54,5 @@ func (p *Partition) send(batches []*batch) {
 	}
 }
 
-// endsProcess starts the goroutines of this package. Actors handle the panics of their commands themselves.
-var endsProcess = guard.Process("the state may be half changed; a restart builds it again from the log")
+// fatalOnPanic starts the goroutines of this package. Actors handle the panics of their commands themselves.
+var fatalOnPanic = guard.Process("the state may be half changed; a restart builds it again from the log")

@@ -72,7 +72,7 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 		return in.err
 	}
 
-	endsProcess.GoIn(&w.working, func() {
+	fatalOnPanic.GoIn(&w.working, func() {
 		begin := time.Now()
 		seats, err := seatmap.Restore(plan, record)
 		w.put(number, e, seats, err)

@@ -26,11 +26,11 @@ func (n *Node) shipLogs() {
 			s.Describe = func() archive.Cluster { return n.meta.archived(n.cfg.Version) }
 		}
 		n.shipping.all = append(n.shipping.all, s)
-		endsProcess.GoIn(&n.shipping.running, func() { s.Run(ctx) })
+		fatalOnPanic.GoIn(&n.shipping.running, func() { s.Run(ctx) })
 	}
 
 	// Close waits only for n.loops.
-	endsProcess.GoIn(&n.loops, n.shipping.running.Wait)
+	fatalOnPanic.GoIn(&n.loops, n.shipping.running.Wait)
 }
 
 // shipping holds the shippers of the logs. It is zero without an archive.
@@ -57,7 +57,7 @@ func (n *Node) ShipRest() {
 	defer cancel()
 	var all sync.WaitGroup
 	for _, s := range n.shipping.all {
-		endsProcess.GoIn(&all, func() { s.Finish(ctx) })
+		fatalOnPanic.GoIn(&all, func() { s.Finish(ctx) })
 	}
 	all.Wait()
 }

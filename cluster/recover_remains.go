@@ -244,7 +244,7 @@ func (r *Remains) Answering(ctx context.Context) []string {
 		if m.Role != RoleVoter {
 			continue
 		}
-		endsProcess.GoIn(&wg, func() {
+		fatalOnPanic.GoIn(&wg, func() {
 			conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer)
 			if err != nil {
 				return

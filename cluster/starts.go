@@ -263,7 +263,7 @@ func (n *Node) announceStart() error {
 	var wg sync.WaitGroup
 	for i, p := range peers {
 		at := raftlog.Member{Node: p.member.Node, Peer: n.peerOf(p.member.Node)}
-		endsProcess.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
+		fatalOnPanic.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
 	}
 	wg.Wait()
 

@@ -30,7 +30,7 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	var all sync.WaitGroup
 	for i, m := range n.meta.Members {
 		if !self(m) {
-			endsProcess.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
+			fatalOnPanic.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
 		}
 	}
 	all.Wait()

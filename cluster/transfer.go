@@ -102,7 +102,7 @@ func (n *Node) Drain(ctx context.Context) error {
 	errs := make([]error, len(n.parts))
 	var wg sync.WaitGroup
 	for i, part := range n.parts {
-		endsProcess.GoIn(&wg, func() { errs[i] = part.group.Drain(ctx) })
+		fatalOnPanic.GoIn(&wg, func() { errs[i] = part.group.Drain(ctx) })
 	}
 	wg.Wait()
 
@@ -120,7 +120,7 @@ func (n *Node) retired() bool {
 func (n *Node) exchangeAll(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, p := range n.members().peers {
-		endsProcess.GoIn(&wg, func() { _ = n.exchange(ctx, p) }) // a peer out of reach cannot balance to us either
+		fatalOnPanic.GoIn(&wg, func() { _ = n.exchange(ctx, p) }) // a peer out of reach cannot balance to us either
 	}
 	wg.Wait()
 }

@@ -203,7 +203,7 @@ func TestAnEntryOfAnUnknownKindHaltsAndIsNeverSkipped(t *testing.T) {
 		s := newStage(t, store, nil)
 		s.openEvent("opening", 100, 480)
 		leader := s.leader()
-		unknown := resum(sealEntry(feature.First, make([]byte, entryHeaderBytes), 9, 1, 0))
+		unknown := recomputeSum(sealEntry(feature.First, make([]byte, entryHeaderBytes), 9, 1, 0))
 		if err := s.nodes[leader].group.instance.raft.Apply(unknown, 0).Error(); err != nil {
 			t.Fatal(err)
 		}

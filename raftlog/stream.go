@@ -23,7 +23,7 @@ type streams struct {
 
 func newStreams(layer raft.StreamLayer) *streams {
 	s := &streams{StreamLayer: layer, done: make(chan struct{})}
-	endsProcess.Go(s.accept)
+	fatalOnPanic.Go(s.accept)
 	return s
 }
 

@@ -26,8 +26,8 @@ func (v *areaShare) element(number uint32) uint64 {
 	return finish(fold(fold(seedAreaShare, pair(number, v.area)), pair(uint32(v.free), uint32(v.in))))
 }
 
-// resum computes the sum of all elements from scratch.
-func (a *allotments) resum(p *Plan) (sum uint64) {
+// recomputeSum computes the sum of all elements from scratch.
+func (a *allotments) recomputeSum(p *Plan) (sum uint64) {
 	for in := range a.list {
 		sum += a.list[in].element(uint8(in))
 	}

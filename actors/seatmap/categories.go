@@ -215,7 +215,7 @@ func (p *Plan) categoryElement(slot uint32, category uint16) uint64 {
 	return finish(fold(seedCategory, pair(slot, uint32(category))))
 }
 
-func (p *Plan) resumCategories() (sum uint64) {
+func (p *Plan) recomputeSumOfCategories() (sum uint64) {
 	for slot, category := range p.category {
 		sum += p.categoryElement(uint32(slot), category)
 	}

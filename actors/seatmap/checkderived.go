@@ -140,7 +140,7 @@ func (m *Map) checkText() error {
 
 // checkSums compares the running state hash with the hash from scratch.
 func (m *Map) checkSums() error {
-	if sum := m.resum(); sum != m.sum {
+	if sum := m.recomputeSum(); sum != m.sum {
 		return broken("the state's sum is %016x, from scratch %016x", m.sum, sum)
 	}
 	if now, again := m.Hash(), m.Rehash(); now != again {

@@ -122,8 +122,8 @@ func (m *Map) setFares(p *picks) {
 	}
 }
 
-// resumFares computes the fares' part of the state hash from scratch. Fare zero does not count.
-func (m *Map) resumFares() (sum uint64) {
+// recomputeSumOfFares computes the fares' part of the state hash from scratch. Fare zero does not count.
+func (m *Map) recomputeSumOfFares() (sum uint64) {
 	for i := range m.fares.table[1:] {
 		sum += fareElement(uint16(i+1), &m.fares.table[i+1])
 	}

@@ -203,13 +203,13 @@ func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
 
 // Rehash computes Hash from scratch, in time proportional to the state.
 func (m *Map) Rehash() uint64 {
-	return m.foldScalars(m.resum(), m.holds.resum(), m.claims.resum(), m.rosters.resum(), m.buyers.resum())
+	return m.foldScalars(m.recomputeSum(), m.holds.recomputeSum(), m.claims.recomputeSum(), m.rosters.recomputeSum(), m.buyers.recomputeSum())
 }
 
-// resum computes sum from scratch.
-func (m *Map) resum() uint64 {
-	sum := m.config.element() + scalarElement(seedConfigured, uint64(m.configured)) + m.resumCheckIns()
-	sum += m.resumMetadata() + m.resumPassed()
+// recomputeSum computes sum from scratch.
+func (m *Map) recomputeSum() uint64 {
+	sum := m.config.element() + scalarElement(seedConfigured, uint64(m.configured)) + m.recomputeSumOfCheckIns()
+	sum += m.recomputeSumOfMetadata() + m.recomputeSumOfPassed()
 	for i := range m.books {
 		sum += m.books[i].element(i)
 	}
@@ -218,19 +218,19 @@ func (m *Map) resum() uint64 {
 		sum += slotElement(slot, *m.status.At(slot), *m.owner.At(slot), *m.next.At(slot))
 	}
 	if m.fares.used() {
-		sum += m.resumFares()
+		sum += m.recomputeSumOfFares()
 	}
 	if m.live != nil {
-		sum += m.livePricesElement() + m.plan.resumCategories()
+		sum += m.livePricesElement() + m.plan.recomputeSumOfCategories()
 	}
 	if m.tickets != nil { // the event was moved to another chart
-		sum += m.resumMoved()
+		sum += m.recomputeSumOfMoved()
 	}
 	for i := range uint32(len(m.plan.areas)) {
 		sum += areaElement(i, m.areas.At(i))
 	}
 	if m.allotments != nil {
-		sum += m.allotments.resum(m.plan)
+		sum += m.allotments.recomputeSum(m.plan)
 	}
 
 	for i := range m.holds.high {

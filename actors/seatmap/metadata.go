@@ -153,7 +153,7 @@ func metadataElement(number uint32, packed string) uint64 {
 	return finish(fold(fold(seedMetadata, uint64(number)), hashText(packed)))
 }
 
-func (m *Map) resumMetadata() (sum uint64) {
+func (m *Map) recomputeSumOfMetadata() (sum uint64) {
 	for number := range m.metadata.room {
 		sum += metadataElement(number, m.metadataOf(number))
 	}

@@ -132,7 +132,7 @@ func (p *formerPlace) element(i int) uint64 {
 	return finish(fold(fold(seedFormer|uint64(p.kind)<<8, uint64(i)), hashText(p.label)^hashText(p.category)*mixFinal))
 }
 
-func (m *Map) resumMoved() (sum uint64) {
+func (m *Map) recomputeSumOfMoved() (sum uint64) {
 	for i := range m.former {
 		sum += m.former[i].element(i)
 	}

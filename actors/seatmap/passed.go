@@ -43,7 +43,7 @@ func passedElement(number, passed uint32) uint64 {
 	return finish(fold(seedPassed, pair(number, passed)))
 }
 
-func (m *Map) resumPassed() (sum uint64) {
+func (m *Map) recomputeSumOfPassed() (sum uint64) {
 	for number := range m.buyers.high {
 		sum += passedElement(number, m.buyers.at(number).passed)
 	}

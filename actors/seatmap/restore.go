@@ -74,7 +74,7 @@ func (m *Map) rebuild() error {
 		m.countAllotted()
 	}
 	// The steps above have added to the sum, so it is computed from scratch after them.
-	m.sum = m.resum()
+	m.sum = m.recomputeSum()
 	for _, check := range []func() error{m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones} {
 		if err := check(); err != nil {
 			return err

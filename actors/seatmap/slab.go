@@ -56,8 +56,8 @@ func (s *slab[T]) push(number uint32) {
 	s.idle++
 }
 
-// resum computes sum from scratch.
-func (s *slab[T]) resum() uint64 {
+// recomputeSum computes sum from scratch.
+func (s *slab[T]) recomputeSum() uint64 {
 	var sum uint64
 	for i := range s.idle {
 		sum += freeElement(i, *s.free.At(i))

@@ -343,7 +343,7 @@ func (m *Map) checkInElement(number uint32) uint64 {
 	return finish(fold(x, hashText(m.text.get(c.gate))))
 }
 
-func (m *Map) resumCheckIns() (sum uint64) {
+func (m *Map) recomputeSumOfCheckIns() (sum uint64) {
 	m.eachCheckIn(func(_ uint64, number uint32) { sum += m.checkInElement(number) })
 	return sum
 }

@@ -85,7 +85,7 @@ func (c *Client) Stream(o StreamOptions) *Stream {
 		client: c, places: make(chan struct{}, o.Outstanding), shared: o.shared, underWay: map[uint64]*sent{},
 		work: make(chan struct{}, 1), stop: stop, done: make(chan struct{}),
 	}
-	endsProcess.Go(func() { s.run(ctx) })
+	fatalOnPanic.Go(func() { s.run(ctx) })
 	return s
 }
 
@@ -238,7 +238,7 @@ func (s *Stream) answered(id uint64, o *Outcome) {
 		k.doubt.note(o.Err())
 		s.mu.Unlock()
 		pause := min(firstWait<<min(k.attempts, 16), lastWait)
-		time.AfterFunc(s.client.pause(0, pause), endsProcess.Func(func() { s.again(k) }))
+		time.AfterFunc(s.client.pause(0, pause), fatalOnPanic.Func(func() { s.again(k) }))
 		return
 	}
 	s.forget(k)
@@ -297,5 +297,5 @@ func (s *Stream) fail(err error) {
 	}
 }
 
-// endsProcess starts a stream's goroutines. They call the program's own functions, whose panics are not to be hidden.
-var endsProcess = guard.Process("operations would stay without an outcome")
+// fatalOnPanic starts a stream's goroutines. They call the program's own functions, whose panics are not to be hidden.
+var fatalOnPanic = guard.Process("operations would stay without an outcome")

@@ -88,7 +88,7 @@ func (s *Stream) connect(ctx context.Context, endpoint string, exchange exchange
 	s.waiting = time.Now()
 	s.mu.Unlock()
 	var watching sync.WaitGroup
-	endsProcess.GoIn(&watching, func() { s.watch(ctx, cancel) })
+	fatalOnPanic.GoIn(&watching, func() { s.watch(ctx, cancel) })
 	answered, err = exchange(ctx, cancel, endpoint)
 	cancel(nil)
 	watching.Wait()
@@ -141,7 +141,7 @@ func (s *Stream) fullDuplex(
 	defer func() { _ = send.Close() }()
 	defer guard.CloseAfter(ctx, body)() // see probe
 	enough := probe(ctx, send)
-	late := time.AfterFunc(min(headerWait, s.client.timeout), endsProcess.Func(func() { cancel(errSilent) }))
+	late := time.AfterFunc(min(headerWait, s.client.timeout), fatalOnPanic.Func(func() { cancel(errSilent) }))
 	answer, err := s.open(ctx, endpoint, body)
 	late.Stop()
 	if err != nil {
@@ -156,7 +156,7 @@ func (s *Stream) fullDuplex(
 	s.connection.Store(answer.Request)
 	defer s.connection.Store(nil)
 	sending := make(chan struct{})
-	endsProcess.Go(func() {
+	fatalOnPanic.Go(func() {
 		defer close(sending)
 		s.sendAll(ctx, send)
 	})
@@ -211,7 +211,7 @@ const probeInterval = 100 * time.Millisecond
 func probe(ctx context.Context, w *io.PipeWriter) (enough func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
-	endsProcess.Go(func() {
+	fatalOnPanic.Go(func() {
 		defer close(done)
 		for {
 			if err := wait(ctx, probeInterval); err != nil {

@@ -102,8 +102,8 @@ func (s *Shipper) Run(ctx context.Context) {
 	s.lag.begin(time.Now())
 	s.metrics = newMetrics(s)
 	var loops sync.WaitGroup
-	endsProcess.GoIn(&loops, func() { (&segments{Shipper: s, access: newAccess()}).run(ctx) })
-	endsProcess.GoIn(&loops, func() { (&snapshots{Shipper: s, access: newAccess()}).run(ctx) })
+	fatalOnPanic.GoIn(&loops, func() { (&segments{Shipper: s, access: newAccess()}).run(ctx) })
+	fatalOnPanic.GoIn(&loops, func() { (&snapshots{Shipper: s, access: newAccess()}).run(ctx) })
 	loops.Wait()
 }
 
@@ -165,10 +165,10 @@ func attempt[T any](
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timer := time.AfterFunc(limit, endsProcess.Func(func() { cancel(context.DeadlineExceeded) }))
+	timer := time.AfterFunc(limit, fatalOnPanic.Func(func() { cancel(context.DeadlineExceeded) }))
 	defer timer.Stop()
 	done := make(chan outcome, 1)
-	endsProcess.Go(func() {
+	fatalOnPanic.Go(func() {
 		result, err := f(context.WithValue(ctx, progress{}, func() { timer.Reset(limit) }))
 		<-a // release first: the caller may start the next access as soon as it has the result
 		done <- outcome{result, err}
@@ -247,5 +247,5 @@ func (s *Shipper) shipSnapshot(ctx context.Context, a access, atLeast uint64) (*
 	return shipped, nil
 }
 
-// endsProcess starts the goroutines of this package.
-var endsProcess = guard.Process("the archive could get a gap or half a file")
+// fatalOnPanic starts the goroutines of this package.
+var fatalOnPanic = guard.Process("the archive could get a gap or half a file")

@@ -71,7 +71,7 @@ func putSnapshot(
 // compress returns the compressed content. The caller must close it, since a goroutine writes it.
 func compress(ctx context.Context, content io.Reader) io.ReadCloser {
 	out, in := io.Pipe()
-	endsProcess.Go(func() {
+	fatalOnPanic.Go(func() {
 		z, err := zstd.NewWriter(in, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 		if err == nil {
 			_, err = io.Copy(z, newPaced(ctx, content))

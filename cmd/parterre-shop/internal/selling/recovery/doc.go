@@ -11,5 +11,4 @@
 // copy has it as valid, and the cluster lacks its sale.
 //
 // The package owns no table. It changes purchases only through a [sale.Repair].
-// The package owns no table. It changes purchases only through a [sale.Repair].
 package recovery
