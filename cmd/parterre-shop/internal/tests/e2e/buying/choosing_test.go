@@ -127,7 +127,7 @@ func TestTheCartKeepsWhatWasTyped(t *testing.T) {
 
 func TestAChoiceGetsItsOwnCartIfTheOpenOneIsPaidMeanwhile(t *testing.T) {
 	if storetest.OnPostgres() {
-		t.Skip("the trigger is written for SQLite")
+		t.Skip("the trigger is written for SQLite, on which make test runs it")
 	}
 	s := e2e.Open(t)
 	anna := e2e.NewBuyer(t).Choose(s, "3")
