@@ -41,7 +41,7 @@ func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
 // Call it after seeing the event cancelled: a request that it leaves alone will read the event again before it fails.
 func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 	return store.Statement(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
-		last_purchase = '', since = $4, version = version + 1 where event = $1 and step in ($5, $6)`,
+		tries = 0, last_purchase = '', since = $4, version = version + 1 where event = $1 and step in ($5, $6)`,
 		event, cancelOrders, at.UnixMilli(), jobs.Now(), giveUp, jobs.Failed)
 }
 
@@ -85,7 +85,7 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 		return jobs.Next{Step: cancelOrders}, nil
 	}
 
-	if last == "" { // no order is cancelled yet
+	if last == "" { // no page of orders is noted as finished yet
 		if lastPurchase, err = s.cancelAddOns(ctx, t.ID, lastPurchase); err != nil {
 			return jobs.Next{}, err
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
@@ -209,5 +210,24 @@ func TestABuyerIsToldOfACancellationThatIsNotCopiedYet(t *testing.T) {
 	h.Sale.Copier = salestub.NoCopy{}
 	if sweepOrders(h.World, t, h.Sale) {
 		t.Error("the cancellation does not end once it is copied")
+	}
+}
+
+func TestARenewedCancellationHasNoFailedTries(t *testing.T) {
+	t.Parallel()
+	db := storetest.Open(t, storetest.Database(t))
+	err := db.Tx(store.InOrder(sale.RefundEvent("show", time.Now()),
+		store.Statement(`update cancelled_events set step = $1, tries = 1`, jobs.Failed),
+		sale.RefundAgain("show", time.Now().Add(time.Hour))))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var tries int
+	if err := db.QueryRowContext(t.Context(), `select tries from cancelled_events`).Scan(&tries); err != nil {
+		t.Fatal(err)
+	}
+	if tries != 0 {
+		t.Error("the renewed job counts as under way during its delay")
 	}
 }
