@@ -68,7 +68,7 @@ func (c *Copy) Trace(ctx context.Context, out io.Writer, crowd Crowd) error {
 
 // Block takes off sale what the public cannot buy at the event itself: places that are sold, blocked, or kept for some.
 func (c *Copy) Block(ctx context.Context, core *client.Client, e *Event) error {
-	const maxPerCall = 1000 // at once
+	const maxPerCall = 1000
 	for all := range slices.Chunk(c.takenSeats(e), maxPerCall) {
 		if _, err := core.Block(ctx, e.Name, client.Selection{Seats: all}); err != nil {
 			return err

@@ -160,7 +160,7 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 	}
 
 	fmt.Fprintf(r.Std.Out, "The evening begins. Open %s to watch it.\n", r.URL)
-	// Partial result: a run that was interrupted still prints what it has measured.
+	// Partial result: a run that ends early still prints what it has measured.
 	result, err := r.playTrace(ctx)
 	if result == nil {
 		return err
@@ -170,7 +170,7 @@ func (r *Rehearsal) Play(ctx context.Context) error {
 	}
 
 	var problems []string
-	if err == nil { // the run was not interrupted
+	if err == nil {
 		problems, err = r.finish(ctx, result)
 	}
 	r.print(result)

@@ -141,13 +141,13 @@ func (r *Replay) options() *replay.Options {
 
 // Play plays the trace, and prints the result.
 func (r *Replay) Play(ctx context.Context) error {
-	// Partial result: a run that was interrupted still prints what it has measured.
+	// Partial result: a run that ends early still prints what it has measured.
 	result, err := r.playTrace(ctx)
 	if result == nil {
 		return err
 	}
 	r.print(result)
-	if err != nil { // the run was interrupted
+	if err != nil {
 		return err
 	}
 

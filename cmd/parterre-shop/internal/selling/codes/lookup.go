@@ -17,7 +17,7 @@ import (
 func LookUp(ctx context.Context, s *store.Store, typed string) (*Code, error) {
 	c, err := Find(ctx, s, IDOf(s.Keys, typed))
 	if err != nil {
-		return c, err
+		return nil, err
 	}
 	if c != nil {
 		return c, nil

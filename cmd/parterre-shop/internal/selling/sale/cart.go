@@ -94,7 +94,7 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 	return got
 }
 
-// misfit returns a line that goes beyond the limits of a cart, and why. Of several such lines, it returns the newest.
+// misfit returns a line that goes beyond the limits of a cart, and why.
 func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line, why string, err error) {
 	// New lines, whose Until is 0, are counted last. So a new line cannot push an older one out of the cart.
 	lines := slices.Clone(p.Lines)

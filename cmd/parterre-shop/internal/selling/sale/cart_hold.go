@@ -99,7 +99,7 @@ func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l
 	isJoining := l.Until == 0 && p.PayUntil > 0
 
 	switch {
-	case why == client.CodeLimitReached: // the cart keeps only the code, and the error has the remedy
+	case why == client.CodeLimitReached: // the cart stores only the error's code, so its remedy goes to the log
 		s.Log.Error("an event has reached a limit", "event", l.Event, "error", err)
 		return p.turnDown(l, why), nil
 	case lacksPass(err):

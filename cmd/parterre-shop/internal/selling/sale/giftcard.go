@@ -62,7 +62,7 @@ func chargeGiftCard(tx *sql.Tx, purchase, cardID string, minPayment int64) error
 	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, minPayment) }
 	err := payWith(tx, purchase, cardID, "", share)
 	if errors.Is(err, ErrCardEmpty) || errors.Is(err, ErrCardForCard) {
-		return nil // the checkout goes on without the card, and the provider is asked for all
+		return nil // the card pays nothing more, and the checkout goes on with what is left to pay
 	}
 	return err
 }

@@ -54,7 +54,7 @@ type Copier interface {
 	Await(ctx context.Context, event string) error
 }
 
-// MayWaiveFees works like [Catalog.MayWaiveFees]. Pages call it, since their own catalogue shows only some events.
+// MayWaiveFees works like [Catalog.MayWaiveFees], for pages, whose own catalogues lack that method.
 func (s *Sale) MayWaiveFees(ctx context.Context) (bool, error) { return s.Catalog.MayWaiveFees(ctx) }
 
 // MustBeComplete panics if the Sale lacks one of its four services. A program calls it when it builds a Sale, so that

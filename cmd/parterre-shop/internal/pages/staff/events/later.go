@@ -62,7 +62,7 @@ func notChanged(v *frame.Visit, date string, err error) string {
 
 // fitSentences returns as many sentences as the note of a page can carry. Each begins with a space.
 func fitSentences(v *frame.Visit, sentences []string) (text string) {
-	const maxBytes = 1200 // bytes; the note's cookie needs up to three for each
+	const maxBytes = 1200 // the note's cookie needs up to three for each
 	for i, sentence := range sentences {
 		if len(text)+len(sentence) > maxBytes {
 			return text + " " + v.T("The same goes for %s more.", len(sentences)-i)

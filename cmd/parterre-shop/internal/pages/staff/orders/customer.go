@@ -64,7 +64,7 @@ func readBuyer(v *frame.Visit) (*customerPage, error) {
 	}
 	c, err := v.RecordOf(who)
 	if err != nil {
-		return &customerPage{Record: c}, err
+		return nil, err
 	}
 	if c != nil {
 		return &customerPage{Record: c}, nil

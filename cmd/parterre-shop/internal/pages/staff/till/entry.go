@@ -146,7 +146,7 @@ func (v *visit) findCode(text string) (*codes.Code, error) {
 	for i, meant := range append([]string{text}, scancode.Meanings(text)...) {
 		c, err := v.Sale.LookUpCode(v.R.Context(), meant)
 		if err != nil {
-			return c, err
+			return nil, err
 		}
 		if c != nil && (c.Kind == codes.GiftCard || i == 0 && (v.counts(c) || v.Covers(c.Scope))) {
 			return c, nil

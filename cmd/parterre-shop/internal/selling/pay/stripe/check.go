@@ -47,7 +47,7 @@ func (s *Client) CheckNewKey(ctx context.Context, shop pay.Shop) error {
 }
 
 // checkAccount reads the account and its payment methods, and tries the calls of a purchase and the further calls.
-// It returns an error only if Stripe cannot be asked at all. Any other fault is among the findings.
+// It returns an error only if the key is missing or not valid, or if Stripe fails. Any other fault is a finding.
 func (s *Client) checkAccount(ctx context.Context, shop pay.Shop, further ...trial) (*findings, error) {
 	if s.Secret == "" {
 		return nil, pay.ErrNoKeys
