@@ -18,13 +18,15 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// This file has `parterre dev`, which runs a small cluster on this machine, with each node in a child process.
+
 // devConfig are the settings of `parterre dev`.
 type devConfig struct {
 	data                  string
 	nodes                 int
 	http, peer, admin     int
 	logStore, logLevel    string
-	drainTimeout, forming time.Duration
+	drainTimeout, forming time.Duration // how long the nodes may take to stop, and to form a cluster
 	example               bool
 }
 

@@ -20,7 +20,7 @@ type allotmentConfig struct {
 	placeFilter
 	add, remove string // the lists as they were typed
 	request     client.AllotmentRequest
-	remarks     io.Writer
+	remarks     io.Writer // standard error
 }
 
 // newAllotment creates `parterre allotment list|put|delete`.
@@ -77,6 +77,7 @@ func momentInto(into **client.Moment) func(string) error {
 }
 
 func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
+	// The chart's names are needed to split the typed lists, since a name may have a comma.
 	names, err := askNames(ctx, api, args[0])
 	if err != nil {
 		return err

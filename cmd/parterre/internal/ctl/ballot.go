@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 )
 
+// This file has `parterre ballot verify`, with which anybody can check a ballot's draw from its published record.
+// Entries that are "set aside" keep their rank, but get no offer of tickets.
+
 // maxRecordBytes has room for a million entries that are set aside, each on an indented line.
 const maxRecordBytes = 32 << 20
 
@@ -85,7 +88,7 @@ func verifyBallot(data []byte) (b *drawnBallot, err error) {
 	switch {
 	case b.Count == 0:
 		return nil, errors.New("count is 0 or missing, so there are no ranks")
-	case b.SetAside == nil: // a misspelt list would give its entries offers
+	case b.SetAside == nil: // with a misspelt field name, no entry would count as set aside
 		return nil, errors.New("set_aside is missing: write [] if no entry is set aside")
 	}
 

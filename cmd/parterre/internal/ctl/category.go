@@ -43,6 +43,7 @@ func (c *categoryConfig) put(ctx context.Context, api *client.Client, args []str
 		return cli.Fail(cli.ExitUsage, errors.New("name the seats, as with --add, --rows or --sections"))
 	}
 
+	// The chart's names are needed to split the typed lists, since a name may have a comma.
 	names, err := askNames(ctx, api, args[0])
 	if err != nil {
 		return err

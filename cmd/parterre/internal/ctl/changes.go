@@ -15,6 +15,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre changes tail` and `verify`. They read the change feed, in which nodes record each change of
+// an event, either through the API or from the files of a stopped node. A "position" marks a point in the feed, after
+// which a reader goes on.
+
 // tailPause is the interval between polls for new changes.
 const tailPause = 500 * time.Millisecond
 
@@ -29,7 +33,7 @@ type changesConfig struct {
 // visitChange takes the next change. An error ends the reading.
 type visitChange func(*client.Change) error
 
-// newChanges creates the commands that read the change feed, in which nodes record each change of an event.
+// newChanges creates `parterre changes` and its subcommands.
 func newChanges(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "changes",
@@ -154,6 +158,8 @@ func (r *changeReader) readPage(ctx context.Context, partition int) error {
 	at := &r.positions[partition]
 	var meta client.Meta
 	page, err := r.ask(ctx, partition, client.After{Position: *at}, client.WithMeta(&meta))
+	// The answer "changes are gone" names the position from which changes are still kept. A reader that had no position
+	// yet goes on from there. Any other reader has missed changes, and gets the error.
 	if client.CodeOf(err) == client.CodeChangesGone && *at == "" && meta.Position != "" {
 		*at = meta.Position
 		return nil
@@ -239,6 +245,7 @@ type changedEvent struct {
 // place.
 func (v changeVerifier) check(c *client.Change) error {
 	e := v[c.Event]
+	// An event that is created again under a deleted event's name begins with a fresh state.
 	isCreatedAgain := e != nil && e.isDeleted && c.Type == client.ChangeEventCreated && c.Revision > e.revision
 	if e == nil || isCreatedAgain {
 		e = &changedEvent{revision: c.Revision - 1, states: map[string]string{}} // older changes may have been deleted

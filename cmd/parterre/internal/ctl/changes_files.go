@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// This file lets `parterre changes` read the change feed from the data directory of a stopped node. Each partition
+// keeps its changes in a journal, with one journal entry for the changes of one log entry.
+
 // eachInFiles visits the changes in a node's files, in the form that the API returns.
 func (c *changesConfig) eachInFiles(visit visitChange) error {
 	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)

@@ -22,6 +22,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre changes show`, which computes an event's seat map at a past time from the change feed. A
+// place's state is kept as the first letter of its name: f (free), h (held), s (sold) or b (blocked).
+
 func newChangesShow(std cli.Streams, c *changesConfig) *cobra.Command {
 	cmd := c.subcommand("show", "Show how many places were free, held, sold and blocked at a time, or draw them",
 		func(cmd *cobra.Command) error { return c.show(cmd, std) })
@@ -257,7 +260,8 @@ func (p *pastMap) undo(c *client.Change) {
 	p.state.Revision = c.Revision - 1
 }
 
-// move changes a place's state. A state's letter is the first letter of its name.
+// move changes a place from one state to another. A table or seat gets the new state's letter, and an area's counts
+// change.
 func (p *pastMap) move(place *client.ChangedPlace, from, to string) {
 	if place.Table != "" {
 		p.state.Tables[place.Table] = to[0]

@@ -15,6 +15,8 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 )
 
+// This file has `parterre chart check`, which prints the problems of a chart's file, or a summary of a valid chart.
+
 func newChartCheck(std cli.Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE",
@@ -28,7 +30,7 @@ func newChartCheck(std cli.Streams) *cobra.Command {
 				return err
 			}
 
-			d, _, err := importer.Read(data, importer.Chart, nil)
+			d, _, err := importer.Read(data, importer.Chart, nil) // nil = keep the chart's own focal point
 			if err != nil {
 				// For another program's drawing, the advice to import it helps more than the parser's error.
 				err = explain(std.Out, cmp.Or(importer.RefuseOthers(data), err))
@@ -111,8 +113,8 @@ func (n *inventory) addSeat(seat *chart.Seat) {
 	}
 }
 
-// printReordered prints the names whose order in the drawing differs from the chart's lists, since the author may
-// expect other neighbours.
+// printReordered names the rows or sections whose seats or rows are drawn in another order than the file lists them.
+// Neighbours follow from the drawing, which may surprise the chart's author.
 func printReordered(w io.Writer, what string, names []string) {
 	const maxNames = 5
 	if len(names) == 0 {

@@ -95,6 +95,7 @@ func (b *bundle) create() (name string, out io.WriteCloser, err error) {
 	return name, out, err
 }
 
+// keptOpen is a writer whose Close does nothing, for standard output.
 type keptOpen struct{ io.Writer }
 
 func (keptOpen) Close() error { return nil }

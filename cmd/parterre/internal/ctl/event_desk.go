@@ -50,7 +50,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--url: %q is not http://host or https://host", c.address))
 	}
 
-	var meta client.Meta
+	var meta client.Meta // tells which node has answered
 	request := client.DeskTokenRequest{Events: args[0], Steer: c.steers, Seconds: int(c.life.Seconds())}
 	token, err := api.DeskToken(ctx, request, client.WithMeta(&meta))
 	if err != nil {
@@ -105,8 +105,9 @@ func suggestGroup(ctx context.Context, api *client.Client, name string, err erro
 	return fmt.Errorf("%w For all events of the group, write '%s'", err, name+wholeGroup)
 }
 
-// addressForBrowsers returns the address of a node. A node's socket does not tell whether the nodes use TLS, so plain
-// HTTP is assumed only on this machine.
+// addressForBrowsers returns the URL at which a browser reaches a node: --url, or else the endpoint that was asked. If
+// the request went through the local Unix socket, it is unknown whether the nodes use TLS. Then only a node on loopback
+// is offered, with plain HTTP.
 func (c *deskConfig) addressForBrowsers(ctx context.Context, api *client.Client, asked string) (string, error) {
 	if c.address != "" {
 		return c.address, nil

@@ -39,8 +39,8 @@ func newEventList(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// list prints the events with their counts of places. It does not read their pulses (the live figures of `event show`),
-// since the nodes would then follow every listed event instead of the running sales.
+// list prints the events with their counts of places. It does not read the live figures of `event show`: reading those
+// makes the nodes track an event, and they should track only the running sales.
 func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
 	if group, isWhole := strings.CutSuffix(c.query.Group, wholeGroup); isWhole && group != "" {
 		c.query.Group = group
@@ -62,7 +62,7 @@ func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []stri
 		events = append(events, listedEvent{e.Event, e.Name, e.State, places.Total})
 	}
 
-	if meta.AgeSeconds > 0 {
+	if meta.AgeSeconds > 0 { // the node that answered has no leader
 		fmt.Fprintln(c.remarks, staleWarning)
 	}
 	if len(events) == 0 && c.query.Group != "" { // the group's name may be mistyped

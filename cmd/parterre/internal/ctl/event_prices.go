@@ -18,6 +18,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre event prices`, which shows and changes the prices of an event's categories. People type
+// prices with decimals, and the API counts in minor units, such as cents.
+
 // pricesConfig holds the settings of `parterre event prices`.
 type pricesConfig struct {
 	AskConfig

@@ -17,6 +17,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre event show`, which prints the live figures of an event, or of a group of events.
+
 const (
 	// wholeGroup follows a group's name where it stands for all events of the group.
 	wholeGroup   = ":*"
@@ -41,7 +43,7 @@ func readPulse(ctx context.Context, api *client.Client, events string, q client.
 		if err != nil {
 			return nil, err
 		}
-		if len(p.Events) == 0 && q.After.IsZero() { // a watch checks the name only once
+		if len(p.Events) == 0 && q.After.IsZero() { // `event watch` sets After from its second read on
 			if err := checkEventsExist(ctx, api, events); err != nil {
 				return nil, err
 			}

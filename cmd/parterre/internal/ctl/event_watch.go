@@ -14,6 +14,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre event watch`, which prints a line about a sale at intervals. Each line comes from a "pulse":
+// the live figures of an event or of a group of events.
+
 // saleWatch holds the settings and the state of `parterre event watch`.
 type saleWatch struct {
 	AskConfig
@@ -59,7 +62,7 @@ func (w *saleWatch) watch(ctx context.Context) error {
 			}
 			w.last = pulse
 		case client.CodeOf(err) == client.CodeKeyUnknown, client.CodeOf(err) == client.CodeKeyExpired:
-			// A node's advice is about repeated writes, which a watch does not send.
+			// The node's own message gives advice about repeating writes, which would confuse here.
 			const advice = "the key is unknown, revoked or expired: watch with another key that has the role reader"
 			return cli.Fail(cli.ExitFailure, errors.New(advice))
 		case w.last == nil || isFinalRefusal(err):
@@ -104,7 +107,7 @@ func (w *saleWatch) rotateEndpoints() {
 	}
 }
 
-// isFinalRefusal reports whether a node has refused a request for a reason that waiting does not lift.
+// isFinalRefusal reports whether a node has answered with a 4xx status other than 429, so that a retry is useless.
 func isFinalRefusal(err error) bool {
 	p, isRefusal := errors.AsType[*client.Problem](err)
 	return isRefusal && p.Status < http.StatusInternalServerError && p.Status != http.StatusTooManyRequests

@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre key`, which makes, lists and revokes API keys, and `parterre access`, which sets whether
+// requests need a key.
+
 // keyConfig holds the settings of the commands about API keys.
 type keyConfig struct {
 	AskConfig

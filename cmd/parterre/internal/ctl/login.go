@@ -22,6 +22,9 @@ import (
 	"github.com/parterre/parterre/internal/redirect"
 )
 
+// This file has `parterre login` and `logout`. A person signs in with an OpenID Connect provider, in a local browser or
+// on another device. The tokens are stored as a session, which later commands use in place of an API key.
+
 // login holds the settings of `parterre login`, which signs a person in with an OpenID Connect provider.
 type login struct {
 	session

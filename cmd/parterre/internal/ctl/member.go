@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre member`, which lists and changes the nodes of a cluster. A new node is first a learner, which
+// gets the log but has no vote, and is then promoted to a voter. A gateway serves requests, and never votes.
+
 // memberConfig holds the settings of the commands about members.
 type memberConfig struct {
 	AskConfig

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file splits the lists of seats, rows, sections and categories that an operator types in flags. A name in a chart
+// may itself have a comma or an equals sign, so the chart's names decide where a list is split. Spell returns a typed
+// name as the chart spells it.
+
 // chartNames holds the names in an event's chart. They distinguish the comma in "Parkett, links" from a comma between
 // two names.
 type chartNames struct{ places, rows, sections, categories *chart.Names }

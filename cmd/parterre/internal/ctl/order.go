@@ -17,6 +17,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre order list` and `show`, and `parterre hold list` and `release`.
+
 // listConfig holds the settings of the commands about orders and holds.
 type listConfig struct {
 	AskConfig
@@ -150,6 +152,7 @@ func (c *listConfig) remarkOnAccount(ctx context.Context, api *client.Client, ev
 	if c.query.Account == "" {
 		return
 	}
+	// The loop only tests whether there is a first result.
 	for range api.AllOrders(ctx, event, client.ListQuery{Account: c.query.Account, Limit: 1}) {
 		return // also after an error, which the list itself reports
 	}

@@ -20,6 +20,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre room`, which shows and steers waiting rooms. An event can have a general room, and named
+// rooms that guard some of its allotments. A room's queue has "lanes", such as the public lane and lanes for invited
+// visitors. Each visitor has a number in a lane, and is "called" when it is the visitor's turn.
+
 // roomConfig holds the settings of the commands about waiting rooms.
 type roomConfig struct {
 	AskConfig

@@ -16,6 +16,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre room list` and `delete`, and the flag --room. A "draw" is the lottery that orders the
+// visitors who came before a room opened. A room shows the event's other draws, also those of deleted rooms, so that an
+// organiser cannot secretly repeat a draw.
+
 // generalRoomLabel stands in tables for the general room, which has no name. An event can also have named rooms, each
 // of which guards some of its allotments.
 const generalRoomLabel = "(general)"
@@ -119,6 +123,7 @@ func printObstacles(out io.Writer, r *client.Room, e *client.Event) {
 
 // printOtherDraws writes a line for each other draw of a room's event.
 func printOtherDraws(out io.Writer, r *client.Room) {
+	// DeletedDraws counts all deleted draws, and OtherDraws lists only the largest.
 	unlisted := r.DeletedDraws
 	for _, d := range r.OtherDraws {
 		fmt.Fprintf(out, "Another draw of this event: room %s, %d drawn, SHA-256 %s",

@@ -19,6 +19,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has `parterre room verify`. Visitors who come before a waiting room opens get a number in one of its lanes
+// (queues), and a draw then gives each number a random place in line. Here a "place" is such a position, counted from
+// 0. The draw follows from a seed, so anybody can compute it again.
+
 // verifyConfig holds the settings of `parterre room verify`.
 type verifyConfig struct {
 	file, hash, lane string

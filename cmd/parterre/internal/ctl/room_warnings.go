@@ -13,7 +13,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// warnOfRoom remarks on the settings of a room that do less than they seem to.
+// This file has the warnings of `parterre room show` about settings that do less than they seem to. For example, a
+// limit on each buyer's places does not hold if a visitor can use many names, or buy from several partners. A room
+// "guards" the places that only its visitors may buy.
+
+// warnOfRoom prints the warnings about a room.
 func (c *roomConfig) warnOfRoom(ctx context.Context, api *client.Client, r *client.Room) {
 	if r.Room != "" && opensBeforeItsSale(r) {
 		fmt.Fprintln(c.remarks, "This room lets nobody in until one of its allotments is on sale. The event must be on_sale,\n"+

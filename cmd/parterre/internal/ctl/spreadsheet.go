@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// Spreadsheet writes CSV so that it opens with a double click.
+// Spreadsheet writes CSV in the form that Excel reads correctly when the file is opened with a double click.
 type Spreadsheet struct{ semicolons bool }
 
 // Register adds the flag --semicolons.

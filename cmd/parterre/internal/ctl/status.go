@@ -17,7 +17,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// earlyChecks warn long before sales suffer, so a script that waits for a node may ignore them.
+// This file has `parterre status`, which prints the nodes and partitions as one node sees them. Nodes report two kinds
+// of findings: a warning makes the command exit with 1, and a note is only printed.
+
+// earlyChecks are the checks that --ignore accepts. They warn long before sales suffer.
 var earlyChecks = []string{"certificate", "limit"}
 
 // statusConfig holds the flags of `parterre status`.

@@ -13,6 +13,9 @@ import (
 	"syscall"
 )
 
+// This file has the check of host names on the admin port, and opens the owner's socket: a Unix socket in the data
+// directory, on which requests need no API key.
+
 // guardHosts rejects requests whose Host is not a name of this node. This prevents DNS rebinding: a web page can point
 // its own name at an address that only its visitor reaches, and then read the answers, but the browser sends that name
 // as Host. IP addresses are allowed, since they cannot be rebound.

@@ -14,6 +14,9 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file loads the keys with which a node encrypts its archive: those of --archive-key-file and
+// --encryption-key-file, and the public half of the recovery key.
+
 // The settings that name files of keys. Either makes a node encrypt its archive.
 const (
 	ArchiveKeySetting    = "archive-key-file"

@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/internal/authority"
 )
 
+// This file lets a node with --authority sign and renew the TLS certificates of its peer port and API itself. The only
+// file of such a port, files[0], is then the authority's.
+
 // ownCertificate says how a node with --authority signs a port's certificate. The authority is the cluster's own
 // certificate authority: every node has its private key, and so needs nobody to issue or renew its certificates.
 type ownCertificate struct {
@@ -35,7 +38,7 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 
 	node := c.Node
 	if c.joinsItself {
-		node = string(cluster.RoleGateway)
+		node = string(cluster.RoleGateway) // such a gateway has a new name at each start, so its role is certified
 	}
 
 	for _, port := range []string{"peer", "http"} {

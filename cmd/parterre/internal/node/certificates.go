@@ -16,12 +16,14 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 )
 
+// This file loads the TLS certificates of a node's three ports, and reloads them when their files change.
+
 // certificates holds one port's TLS files and their last valid content. The files are reloaded while the port serves.
 // If they are invalid, the port keeps its current certificate.
 type certificates struct {
 	port     string // http, admin or peer: the prefix of its flags
 	settings *Config
-	files    []string
+	files    []string // certificate, key and, for the peer port, CA; or only the file of --authority
 	content  [][]byte // the files' content that is in use
 	current  atomic.Pointer[tls.Config]
 	verified atomic.Pointer[verifiedChain]

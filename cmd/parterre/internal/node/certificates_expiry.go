@@ -8,12 +8,15 @@ import (
 	"time"
 )
 
+// This file decides when a node warns that a TLS certificate will expire ("end"). An authority above the certificate
+// can expire first, so the whole chain is checked.
+
 const (
 	// certificateNotice is how long before its end a certificate causes a warning.
 	certificateNotice = 14 * 24 * time.Hour
-	// shortLife and renewedShortLife tell whether a program renews a certificate. That is assumed if its whole life is
-	// under shortLife, or under renewedShortLife once the node has seen such a renewal. Both have a day to spare, since
-	// issuers backdate.
+	// A short-lived certificate is taken to be renewed by a program, and the usual notice would warn about it all the
+	// time. Short-lived means a whole life under shortLife, or under renewedShortLife once the node has seen such a
+	// certificate renewed. Both have a day to spare, since issuers backdate certificates.
 	shortLife        = 11 * 24 * time.Hour
 	renewedShortLife = 15 * 24 * time.Hour
 	// shortNoticeDivisor makes such a certificate cause a warning only in the last twentieth of its life. Some programs
@@ -37,8 +40,8 @@ type verifiedChain struct {
 	chain []*x509.Certificate
 }
 
-// chain returns the port's certificate and the authorities above it. A chain ends when its first certificate expires,
-// and of several chains this function returns the last to end.
+// chain returns the port's certificate and the authorities above it. If there are several such chains, it returns the
+// one that stays valid longest. A chain is valid until any of its certificates expires.
 func (c *certificates) chain() []*x509.Certificate {
 	config := c.current.Load()
 	if cached := c.verified.Load(); cached != nil && cached.of == config {
@@ -86,6 +89,7 @@ func (c *certificates) noteRenewal(renewed *tls.Config) {
 
 func lifeOf(c *x509.Certificate) time.Duration { return c.NotAfter.Sub(c.NotBefore) }
 
+// byEnd orders certificates by the time at which they expire.
 func byEnd(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
 
 // chainsOf returns the chains by which others can verify a certificate. If their authorities are unknown, it returns

@@ -20,6 +20,10 @@ import (
 	"github.com/parterre/parterre/httpapi"
 )
 
+// This file validates the settings of `parterre serve`. It collects all errors, so that the operator can correct them
+// at once. markTemporary marks the errors that may go away by themselves, such as a file on a disk that is not mounted
+// yet: with --sysexits they get another exit code.
+
 // Validate returns everything that is wrong with the settings, by the flags' names.
 func (c *Config) Validate() error {
 	var errs []error
@@ -198,7 +202,7 @@ func (c *Config) checkLists() []error {
 	_, urlsErr := c.publicURLs()
 	_, membersErr := c.members()
 	_, signInErr := c.SignIn.settings()
-	_, archiveErr := c.archiveOptions(nil)
+	_, archiveErr := c.archiveOptions(nil) // no keys are needed to check the address
 	limitsErr := c.clientLimits(&httpapi.Options{})
 	errs := []error{archiveErr, certificatesErr, joinErr, urlsErr, membersErr, signInErr, limitsErr}
 

@@ -18,6 +18,9 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
+// This file has `parterre config check` and `print`, and the warnings about settings that a node also logs at its
+// start.
+
 // newConfig creates `parterre config check|print`, which read the settings of serve without starting a node.
 func newConfig(std cli.Streams) *cobra.Command {
 	config := &cobra.Command{Use: "config", Short: "Check or print the settings that serve would run with"}
@@ -100,7 +103,7 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 // tryArchive returns an error if the archive's directory is not writable; serve would still start. It does not try
 // buckets, since their credentials may exist only where the node runs.
 func (c *Config) tryArchive() error {
-	o, err := c.archiveOptions(nil)
+	o, err := c.archiveOptions(nil) // the trial needs no keys
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,9 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file parses the settings of `parterre serve` whose text has parts, such as lists of members, URLs and rate
+// limits. It turns them into the options of the packages cluster, archive and httpapi.
+
 // joins returns the addresses of --join.
 func (c *Config) joins() ([]string, error) {
 	if c.Join == "" {

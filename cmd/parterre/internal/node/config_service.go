@@ -12,6 +12,9 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file lets root check the settings of the installed service with the rights of the service's user. Root itself
+// can read and write everything, and so would miss wrong permissions.
+
 // serviceData is the data directory of the service that the packages install.
 const serviceData = "/var/lib/parterre"
 

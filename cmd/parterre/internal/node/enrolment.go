@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/internal/enrol"
 )
 
+// This file has a member's side of `parterre setup TOKEN`: it gathers the settings, key files and bucket credentials
+// that a new host gets when it joins the cluster.
+
 // sharedSettings lists the settings that a new host takes over from a member.
 var sharedSettings = []string{
 	"archive", "archive-interval", "archive-days", "raft-heartbeat", "raft-election", "raft-lease", "raft-commit",
@@ -30,7 +33,7 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 
 	settings := map[string]string{}
 	for _, name := range sharedSettings {
-		if flag := r.given.Lookup(name); flag.Value.String() != flag.DefValue {
+		if flag := r.given.Lookup(name); flag.Value.String() != flag.DefValue { // defaults are not sent
 			settings[name] = flag.Value.String()
 		}
 	}

@@ -14,8 +14,10 @@ import (
 	"github.com/parterre/parterre/internal/lastcopy"
 )
 
-// factsInterval is how often the facts are brought up to date. The facts are the part of `parterre status` that only
-// this process knows, and not its cluster.Node: the state of certificates and backups.
+// This file gathers the "facts": the state of this node's certificates and backups, which `parterre status` shows.
+// Package cluster knows neither, so the reloader, which watches the certificates' files, stores them for it.
+
+// factsInterval is how often the facts are brought up to date.
 const factsInterval = time.Second
 
 // gatherFacts stores what `status` shows about this node's certificates and backups.
@@ -30,7 +32,7 @@ func (r *reloader) gatherFacts(now time.Time) {
 		warn(ending)
 	}
 	for _, port := range inUse(r.certificates) {
-		if port.own != nil {
+		if port.own != nil { // the node signs this certificate itself
 			facts.CertificateRenews = true
 		} else if end := port.firstToEnd().NotAfter; facts.CertificateEnds.IsZero() || end.Before(facts.CertificateEnds) {
 			facts.CertificateEnds = end
@@ -42,7 +44,7 @@ func (r *reloader) gatherFacts(now time.Time) {
 
 	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
 
-	// This is a note and no warning, or an upgrade would change the exit code of `status`.
+	// This is only a note: a warning would make `status` exit with 1 on every upgraded cluster with such an archive.
 	if warning := c.plainArchiveWarning(); warning != "" {
 		facts.Notes = []cluster.Warning{{Check: "backup", Detail: warning}}
 	}

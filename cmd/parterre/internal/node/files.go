@@ -6,6 +6,9 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
+// This file divides the process's limit on open files, so that a rush of clients cannot take the file descriptors that
+// the disk and the other nodes need.
+
 const (
 	// diskParts keeps a quarter of the limit on open files for the disk and the process itself.
 	diskParts = 4
@@ -30,9 +33,10 @@ type nodeFiles struct {
 
 // divideFiles takes the shares out of a budget, and gives the rest to the HTTP API.
 func divideFiles(b *httpserver.Budget) nodeFiles {
-	// These two shares are only set aside: no listener enforces them.
+	// Share(parts, limit) takes 1/parts of all files, but no more than limit. These first two shares are only set
+	// aside, since no listener enforces them.
 	b.Share(diskParts, 1_024)
-	b.Share(peerParts, 1_024) // connections to peers
+	b.Share(peerParts, 1_024) // outgoing connections to peers
 
 	f := nodeFiles{budget: b}
 	f.peer = b.Share(peerParts, 1_024)
@@ -42,8 +46,8 @@ func divideFiles(b *httpserver.Budget) nodeFiles {
 	return f
 }
 
-// check returns an error if disk or peers may need more than their shares. They then take files that the clients do not
-// use, so the node runs until its ports are nearly full.
+// check returns an error if disk or peers may need more files than their shares. It is only a warning: they can take
+// the files that clients leave unused, so the node works until its ports are nearly full.
 func (f nodeFiles) check(partitions, members int) error {
 	disk := processFiles + partitions*partitionFiles
 	peers := (members - 1) * (memberConnections + partitions*partitionConnections)

@@ -53,6 +53,7 @@ func startFront(
 		files: l.files, log: logger,
 	}
 
+	// patience is how long a request waits for the node to start. Only a node that restarts is worth waiting for.
 	patience := time.Duration(0)
 	if cluster.HasData(c.Data) {
 		patience = restartPatience
@@ -146,8 +147,8 @@ func (f *front) answer(handler *atomic.Pointer[http.Handler]) http.Handler {
 	})
 }
 
-// group implements the grouping of http1.Together. Until the node runs, requests are not grouped, since they may have
-// to wait.
+// group returns the group of a request: package http1 serves requests of one group together, as a batch. Until the node
+// runs, requests are not grouped, since they may have to wait.
 func (f *front) group(r *http.Request) (uint32, bool) {
 	if api, started := (*f.api.Load()).(*httpapi.Handler); started {
 		return api.Group(r)

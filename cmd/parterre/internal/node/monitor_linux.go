@@ -11,6 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file has two Linux-only tunings of the Go runtime, which save a node processor time: a slower monitor thread,
+// and huge pages for the heap.
+
 // monitorSlack is the timer slack: how late a sleeping thread may wake up.
 const monitorSlack = time.Millisecond
 

@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/cluster/peerport"
 )
 
+// This file finds "obstacles": mistakes in the settings that may keep other nodes or clients from reaching this node,
+// such as a wrong peer address or a certificate that lacks a name. They are reported as warnings. A node that "joins
+// itself" is a gateway without --node, which has a new name at each start.
+
 // obstacles returns the reasons why others may not reach this node as they know it. `config check`, the start and
 // every reload call it. It dials nothing, and no obstacle prevents a start: settings do not show NAT and proxies.
 func (c *Config) obstacles(ports map[string]*certificates) (found []string) {

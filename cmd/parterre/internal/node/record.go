@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi"
 )
 
+// This file connects a node to the recorder of --record, which writes shoppers' requests to trace files.
+// `parterre-bench replay` can send them again. A trace also describes its event, so that a replay can create it.
+
 // startRecorder starts recording shoppers' requests at this node. It returns nil if --record is not set.
 func (c *Config) startRecorder(
 	node *cluster.Node, registry prometheus.Registerer, log *slog.Logger,
@@ -31,7 +34,7 @@ func (c *Config) startRecorder(
 		FileAge:    c.RecordFileAge,
 		Logger:     log,
 		Registerer: registry,
-		SoldBy:     func(event string, at time.Time) (bool, error) { return soldBy(node, event, at) },
+		SoldBy:     func(event string, at time.Time) (bool, error) { return hadSalesBefore(node, event, at) },
 		Describe:   func(event string) (trace.Chart, trace.Event, error) { return describeEvent(node, event) },
 	})
 }
@@ -43,18 +46,19 @@ func describeEvent(node *cluster.Node, event string) (trace.Chart, trace.Event, 
 		return trace.Chart{}, trace.Event{}, err
 	}
 
+	// Each If gives its bit if the condition holds, and else no bit.
 	leftOut := trace.OmitsAllotments.If(d.HasAllotments) | trace.OmitsRooms.If(d.HasRooms) |
 		trace.OmitsBlockedPlaces.If(d.HasBlockedPlaces)
 	return trace.Chart{Name: d.Chart, Document: d.Document},
 		trace.Event{Settings: d.Settings, HoldTTLSeconds: int64(d.HoldTTLSeconds), LeftOut: leftOut}, nil
 }
 
-// soldBy reports whether an event has holds or orders that were begun by that time. Its counts cannot tell, since they
-// already include the first recorded actions.
-func soldBy(node *cluster.Node, event string, at time.Time) (bool, error) {
+// hadSalesBefore reports whether an event has a hold or order that was made at or before a time. The event's counts of
+// places cannot tell that, since they already include the first recorded requests.
+func hadSalesBefore(node *cluster.Node, event string, at time.Time) (bool, error) {
 	const (
 		patience    = 10 * time.Second
-		firstOrders = 1_000 // orders are listed by payment, so the oldest need not be the first
+		firstOrders = 1_000 // orders are listed by time of payment, so the oldest hold may come later
 	)
 
 	e, ok := node.Event(event)

@@ -25,7 +25,7 @@ const certificateInterval = 10 * time.Second
 // reloader updates a running node: certificates when their files change, and settings on SIGHUP. It also owns the logs,
 // and gathers the facts that `parterre status` shows.
 type reloader struct {
-	given        *pflag.FlagSet    // flags and environment, which override the file
+	given        *pflag.FlagSet    // the flags of the start; those that were set override the file
 	used         map[string]string // the values of all settings in use
 	log          *slog.Logger
 	level        *slog.LevelVar

@@ -26,6 +26,10 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has `parterre serve`: it starts a node, runs it, and drains it at the end. The "front" is the node's HTTP
+// servers, the "reloader" holds its log and certificates, and the "owner's socket" is a Unix socket in the data
+// directory, on which requests need no key.
+
 // newServe creates `parterre serve`, which runs one node.
 func newServe(std cli.Streams) *cobra.Command {
 	cmd := &cobra.Command{
@@ -128,7 +132,7 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 
 	config.Listener = listeners.peer
 	config.HTTP = listeners.http.Addr().String()
-	config.PeerStrangers = listeners.files.peer
+	config.PeerStrangers = listeners.files.peer // limits the incoming connections that are not a member's
 	enrolment := c.enrolment(r)
 	if enrolment != nil {
 		config.Enrol = enrolment.Serve
@@ -261,8 +265,8 @@ func (p *runningNode) drain(endRecording func()) error {
 	p.front.shutdown(requestsCtx)
 
 	p.node.Leave(ctx) // only a gateway that joined by itself leaves the cluster
-	p.node.ShipRest()
-	endRecording() // it reads the events, so the node must still be open
+	p.node.ShipRest() // uploads the entries that the archive still lacks
+	endRecording()    // it reads the events, so the node must still be open
 	closeErr := p.node.Close()
 	if err := errors.Join(drainErr, closeErr); err != nil {
 		return fmt.Errorf("drain: %w", err)

@@ -20,9 +20,14 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file chooses the cluster and the keys with which `restore` and `backup` open an archive. One backup address can
+// hold the archives of several clusters, each in a folder named by its id, since every restore makes a new cluster. The
+// keys come from flags, from this host's node, or from the recovery key. With the recovery key, the newest hourly copy
+// says which cluster is the right one. A "plain" archive is not encrypted, and its keys are nil.
+
 const (
 	recoveryKeyFlag = "recovery-key-file"
-	// inThePath says how `restore` and `backup` take a cluster's id.
+	// inThePath completes the messages that tell the operator how to name a cluster's id.
 	inThePath = "as the last part of the address's path"
 )
 
@@ -130,8 +135,8 @@ func namesCluster(address string, found []archive.Cluster) bool {
 }
 
 // openAll returns the clusters at an address. If it is known which cluster must be there, openAll skips other clusters
-// that the keys do not open. If that cluster is missing, or if the recovery key finds no copy that names it, openAll
-// returns an error beside the others.
+// that the keys do not open. It returns the clusters together with an error in two cases: the expected cluster is
+// missing, or the recovery key finds no copy that names a cluster.
 func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address string) ([]openedArchive, error) {
 	store, found, err := archive.FindAll(ctx, address)
 	if err != nil {
@@ -210,13 +215,13 @@ func (a *archiveAccess) expectedCluster(
 
 	var own archive.Cluster
 	if a.areOwnKeys {
-		own, _ = cluster.ArchivedCluster(a.ownData, "") // the directory may have been moved away
+		own, _ = cluster.ArchivedCluster(a.ownData, "") // without a data directory, the id stays ""
 	}
 	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, nil
 }
 
-// openNewestCopy opens the newest copy that names a cluster, among the newest copies of each host. If the operator has
-// named the cluster, a copy that cannot be read counts as no copy.
+// openNewestCopy reads each host's newest hourly copy, newest first, until one names a cluster. isNamed means that the
+// address ends with a cluster's id. An unreadable copy is then no error, and the result has no content.
 func (a *archiveAccess) openNewestCopy(
 	ctx context.Context, warnings io.Writer, store archive.Store, isNamed bool,
 ) (*openedCopy, error) {
@@ -248,7 +253,7 @@ func (a *archiveAccess) openNewestCopy(
 		return nil, err
 	}
 	for _, name := range newestOfEach(names, 1) {
-		content, err := c.place.Read(ctx, name, key, nil)
+		content, err := c.place.Read(ctx, name, key, nil) // nil skips the shop's database
 		if err != nil && isNamed {
 			// An older copy is no substitute: it may be from before the encryption, and so admit a plain archive.
 			fmt.Fprintf(warnings, "warning: going on without the copy %s, which cannot be read: %v\n", name, err)

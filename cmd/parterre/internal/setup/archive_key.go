@@ -20,7 +20,12 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
-// retirePlainArchive is what remains to do once a cluster has left a plain archive behind.
+// This file makes `setup --backup` encrypt the node's archive. It decides whether the node can encrypt, gives it the
+// archive's key, and checks that the hourly copy has that key. The key is derived from the public half of the recovery
+// key, unless the operator has chosen a key file. A "plain" archive is not encrypted, and cannot be continued with
+// encryption. s.backup is the address of --backup, and s.node has the node's present settings.
+
+// retirePlainArchive is the advice for a plain archive that the cluster no longer writes to.
 const retirePlainArchive = `delete it, and replace the signing keys that it has, as "Encrypt an existing archive" on ` +
 	`the manual's page "Encrypt the data" says`
 
@@ -44,7 +49,7 @@ func (s *settingUp) willEncrypt(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
-	// Without keys, only a plain archive opens.
+	// The check is made without keys, so it finds objects only if they are not encrypted.
 	isPlain, err := checkKeysFit(ctx, place.Store, own, nil)
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):
@@ -76,7 +81,7 @@ func (s *settingUp) checkEncryption(ctx context.Context) error {
 
 	// This node would be the first to encrypt. Any node may lead later, and must then continue that archive.
 	seen, err := s.api.Cluster(ctx)
-	if err != nil { // a node that does not answer knows no versions
+	if err != nil { // if the node does not answer, the others' versions cannot be checked
 		return nil
 	}
 	if seen.FeatureLevel >= int(feature.ArchiveKeys) {
@@ -130,14 +135,16 @@ func (s *settingUp) checkCanContinueArchive(ctx context.Context) error {
 // plannedKeys returns the keys that the node has after useArchiveKey. It changes no file.
 func (s *settingUp) plannedKeys() (*disk.Keys, error) {
 	if hasOwnArchiveKey(s.node) {
-		return node.LoadArchiveKeys(s.node[node.ArchiveKeySetting], s.node[node.EncryptionKeySetting], "")
+		const noSettingsFile = "" // so the keys do not include the recovery key
+		return node.LoadArchiveKeys(s.node[node.ArchiveKeySetting], s.node[node.EncryptionKeySetting], noSettingsFile)
 	}
 
-	recovery, err := readRecipient()
+	recovery, err := readPublicKey()
 	if err != nil {
 		return nil, err
 	}
-	if recovery == nil { // the setup will make a new recovery key, and any new key opens as little as that key
+	if recovery == nil {
+		// The setup will make a new recovery key, which opens no existing archive. A throwaway key stands for it.
 		fresh, err := age.GenerateX25519Identity()
 		if err != nil {
 			return nil, err
@@ -168,7 +175,7 @@ func (s *settingUp) useArchiveKey(changes server.Settings) error {
 		return s.set(changes)
 	}
 
-	recovery, err := readRecipient()
+	recovery, err := readPublicKey()
 	if err != nil {
 		return err
 	}
@@ -223,6 +230,8 @@ func (s *settingUp) checkKeyIsCopied(ctx context.Context, sent *serverCopy) (str
 		return "", err
 	}
 
+	// A host that has the recovery key decrypts what has arrived. Other hosts can only check the content that they
+	// sent.
 	stored := *sent
 	checked := "was read back unchanged. It was not opened: this host has no recovery key"
 	if key != nil {

@@ -14,8 +14,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 )
 
-// derivedKeyFile returns the content of the file of a key that a setup has made. Its checksum tells that key from a key
-// that an operator has put below the comment, also when the recovery key is gone.
+// This file derives the key that encrypts the archive from the public half of the recovery key. It also tells a key
+// file that `parterre setup` has written from one that the operator has chosen, which a setup must not replace.
+
+// derivedKeyFile returns the content of a key file: a comment with the key's checksum, and the key. If an operator
+// replaces the key but keeps the comment, the checksum shows that, even without the recovery key.
 func derivedKeyFile(key string) string {
 	sum := sha256.Sum256([]byte(key))
 	return fmt.Sprintf("# parterre setup derives this key from recovery.pub. It opens the archive. Checksum: %x\n%s\n",
@@ -41,9 +44,11 @@ func formatIdentity(secret []byte) string {
 		checkLetters = 6
 	)
 
-	values := make([]byte, (8*len(secret)+4)/5) // five bits each
+	// Each letter stands for five bits. So the secret's bits are regrouped by fives, the highest bit first.
+	values := make([]byte, (8*len(secret)+4)/5)
 	for bit := range 8 * len(secret) {
-		values[bit/5] |= (secret[bit/8] >> (7 - bit%8) & 1) << (4 - bit%5)
+		digit := secret[bit/8] >> (7 - bit%8) & 1
+		values[bit/5] |= digit << (4 - bit%5)
 	}
 
 	// The checksum also covers the prefix: first the high bits of all its letters, and then the low bits.
@@ -61,8 +66,10 @@ func formatIdentity(secret []byte) string {
 			sum ^= (top >> i & 1) * term
 		}
 	}
+	// The checksum has 30 bits. It is appended as six values, the highest first, with its last bit flipped.
 	for i := range checkLetters {
-		values = append(values, byte((sum^1)>>(5*(checkLetters-1-i))&31))
+		shift := 5 * (checkLetters - 1 - i)
+		values = append(values, byte((sum^1)>>shift&31))
 	}
 
 	text := []byte(prefix + "1")

@@ -24,6 +24,10 @@ import (
 	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
+// This file has `parterre backup create`, `list` and `verify`. create copies a node's snapshots into an archive. list
+// shows the spans: the stretches of time for which the archive has no gap, so that any moment in them can be restored.
+// verify rebuilds the state from the archive, as a restore would, and compares its hashes.
+
 // backupConfig are the settings of `parterre backup create|list|verify`.
 type backupConfig struct {
 	ctl.AskConfig
@@ -152,21 +156,23 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-// checkMayAdd returns an error unless the keys fit what a store has of the cluster. Like a node, it also begins no
-// plain archive beside an ancestor's encrypted archive.
+// checkMayAdd returns an error unless the keys fit what the store has of this cluster. An ancestor is a cluster from
+// which this one was restored or recovered. If an ancestor's archive is encrypted, checkMayAdd also refuses to begin an
+// unencrypted archive beside it, as a node does.
 func (c *backupConfig) checkMayAdd(
 	ctx context.Context, to archive.Store, about archive.Cluster, keys *disk.Keys,
 ) error {
 	hasBegun, err := checkKeysFit(ctx, to, about, keys)
 	if err == nil && !hasBegun && keys == nil {
 		for _, id := range about.Ancestors() {
+			// Partition 0 serves as the sample, since every cluster has it.
 			if _, err = archive.CheckKeys(ctx, to, id, 0); err != nil {
 				break
 			}
 		}
 	}
 
-	// These errors wrap nothing, since the advice for readers of an archive would be wrong here.
+	// These errors do not wrap err: withKeyAdvice would then add its advice, which is only right for reading.
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):
 		return fmt.Errorf("%s has an encrypted archive of this cluster or an ancestor, and its key was not given: name "+
@@ -204,7 +210,7 @@ func (c *backupConfig) awaitSnapshots(ctx context.Context, api *client.Client, k
 	}
 }
 
-// isRefusal reports whether err is a permanent refusal.
+// isRefusal reports whether the node has answered with a 4xx status, so that asking again would not help.
 func isRefusal(err error) bool {
 	problem, ok := errors.AsType[*client.Problem](err)
 	return ok && problem.Status < http.StatusInternalServerError
@@ -213,7 +219,8 @@ func isRefusal(err error) bool {
 // snapshotPoll is the interval between checks for a new snapshot.
 const snapshotPoll = 100 * time.Millisecond
 
-// snapshotsCover reports whether the newest snapshots on disk cover all entries that any node had applied in before.
+// snapshotsCover reports whether the newest snapshots on disk have every entry that any replica had applied when the
+// status `before` was read.
 func (c *backupConfig) snapshotsCover(before *client.ClusterStatus, keys *disk.Keys) (bool, error) {
 	for _, p := range before.Partitions {
 		meta, content, err := disk.NewestSnapshot(cluster.PartitionDir(c.Data, p.Partition), keys)

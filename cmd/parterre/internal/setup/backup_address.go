@@ -23,7 +23,13 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
-// backupAddress is a value of the setting archive. The servers' copies go there, too.
+// This file parses, compares and checks a backup address, which is a bucket or a mounted directory. An "installation"
+// is all the hosts that share one recovery key. The first of them marks the address as theirs, so that no other
+// installation writes there. In this file, `node` is the settings of this host's node, and `key` is the public half of
+// the recovery key.
+
+// backupAddress is a value of the setting archive: a URL, "" if none is chosen yet, or lastcopy.Declined ("none") if
+// the operator wants no backups.
 type backupAddress string
 
 // parseBackupAddress reads an address as the setups take it, where a directory needs no file://.
@@ -45,6 +51,7 @@ func parseBackupAddress(text string) (backupAddress, error) {
 	return backupAddress(text), err
 }
 
+// isSet reports whether the value names a place, and so is neither empty nor "none".
 func (a backupAddress) isSet() bool { return a != "" && a != lastcopy.Declined }
 
 // directory returns the directory that the address names, or "".
@@ -182,7 +189,7 @@ func (a backupAddress) check(ctx context.Context, node server.Settings) error {
 		return nil
 	}
 
-	key, err := readRecipient()
+	key, err := readPublicKey()
 	if err != nil {
 		return err
 	}
@@ -201,7 +208,8 @@ func (a backupAddress) check(ctx context.Context, node server.Settings) error {
 	return err
 }
 
-// checkOwner returns an error if the address has the backups of another installation, or of this server's successor.
+// checkOwner returns whose mark the address has. It returns an error if that is another installation's, or if a restore
+// has replaced this server.
 func (a backupAddress) checkOwner(
 	ctx context.Context, place offsite.Place, node server.Settings, key *age.X25519Recipient,
 ) (offsite.Owner, error) {
@@ -232,8 +240,10 @@ func (a backupAddress) checkOwner(
 	return owner, a.checkNotReplaced(ctx, node)
 }
 
-// claim opens the address, and marks it as this installation's if it is nobody's.
-func (a backupAddress) claim(ctx context.Context, node server.Settings, key *age.X25519Recipient) (offsite.Place, error) {
+// openAndMark opens the address, and marks it as this installation's if it is nobody's.
+func (a backupAddress) openAndMark(
+	ctx context.Context, node server.Settings, key *age.X25519Recipient,
+) (offsite.Place, error) {
 	place, err := a.open()
 	if err != nil {
 		return place, err

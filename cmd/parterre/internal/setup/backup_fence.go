@@ -15,6 +15,10 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file keeps an old server from selling after `setup --restore` has replaced it by another host, since both would
+// sell the same seats. That is called fencing. The restore leaves a mark at the backup address, and each server looks
+// for that mark at its boot and before each hourly copy.
+
 // fenceTimeout is how long a failing backup address may delay node and shop at a boot.
 const fenceTimeout = 10 * time.Second
 
@@ -26,7 +30,8 @@ func newFence() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// A hung share ignores the context. If systemd had to end this unit, it would run it again before each start.
+			// The check runs in a goroutine, since a read from a hung network share ignores the context. The command
+			// must end by itself: if systemd had to end this unit, it would run it again before each start.
 			done := make(chan error, 1)
 			guard.Process("the command has no other work").Go(func() { done <- fence(cmd.Context()) })
 
@@ -60,11 +65,11 @@ func fence(ctx context.Context) error {
 
 // checkNotReplaced returns server.ErrReplaced if the address says that a restore has replaced this server.
 func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Settings) error {
-	key, err := readRecipient()
+	key, err := readPublicKey()
 	if err != nil {
 		return err
 	}
-	// A restore leaves a mark at the address. The mark names the cluster, and is made with the key.
+	// The mark names the cluster, and is made with the key. Without key, address or cluster there is none to look for.
 	if key == nil || !a.isSet() || !cluster.HasData(node.Data()) {
 		return nil
 	}
@@ -79,7 +84,7 @@ func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Setting
 	}
 
 	// Partial result: a mark that has arrived whole stops this server, even if the read fails afterwards.
-	isReplaced, err := place.IsReplaced(ctx, key, own.ID, cmp.Or(node["node"], "n1"))
+	isReplaced, err := place.IsReplaced(ctx, key, own.ID, cmp.Or(node["node"], firstNode))
 	if isReplaced {
 		return server.ErrReplaced
 	}

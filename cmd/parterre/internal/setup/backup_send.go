@@ -29,6 +29,10 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file has `parterre backup send`, which a timer runs every hour. It gathers this server's settings, key files and
+// a fresh backup of the shop's database into one "copy". It encrypts the copy for the recovery key, stores it at the
+// backup address, and deletes old copies. The sales themselves are in the node's archive, which the node writes.
+
 const (
 	// storeTimeout bounds the small accesses to a backup address, for which an operator waits.
 	storeTimeout = 30 * time.Second
@@ -74,7 +78,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	if err != nil {
 		return nil, err
 	}
-	key, err := readRecipient()
+	key, err := readPublicKey()
 	if err != nil {
 		return nil, err
 	}
@@ -89,17 +93,18 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	}
 	defer lock.Close()
 
-	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() { // this copy would get the name of that one
+	// A copy is named by its second, so two copies must not be made in the same second.
+	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() {
 		time.Sleep(time.Second)
 	}
-	name := offsite.Name{Node: cmp.Or(settings["node"], "n1"), At: time.Now()}
+	name := offsite.Name{Node: cmp.Or(settings["node"], firstNode), At: time.Now()}
 	content, err := gatherCopy(ctx, settings) // first, so that the local backup is fresh also while the store fails
 	if err != nil {
 		return nil, err
 	}
 	warnOfLinks(warnings, content)
 
-	place, err := address.claim(ctx, settings, key)
+	place, err := address.openAndMark(ctx, settings, key)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +125,8 @@ func warnOfLinks(out io.Writer, content *offsite.Copy) {
 	}
 }
 
-// recordCopy stores a copy's time for node and shop. A copy does not count while the node cannot archive its sales.
+// recordCopy writes the copy's time into the file from which node and shop learn that backups work. It returns an error
+// instead if the node reports that its archive fails, since the backup then lacks the sales.
 func recordCopy(ctx context.Context, settings server.Settings, at time.Time) error {
 	api, err := settings.Connect()
 	if err != nil {
@@ -130,7 +136,7 @@ func recordCopy(ctx context.Context, settings server.Settings, at time.Time) err
 
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	if readiness, err := api.Ready(ctx); err == nil { // a stopped node sells nothing
+	if readiness, err := api.Ready(ctx); err == nil { // a stopped node has no new sales to archive
 		for _, check := range readiness.Checks {
 			if check.Check == "archive" && !check.OK {
 				return fmt.Errorf("the node's sales do not reach the address: %s. `journalctl -u parterre` says more", check.Detail)
@@ -203,7 +209,8 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 		return nil, err
 	}
 
-	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil { // the shop needs its copy in any case
+	// Without a readable data directory the copy names no cluster. It is still sent, for the shop's sake.
+	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil {
 		c.Cluster = own.ID
 	}
 
@@ -223,7 +230,8 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 		}
 	}
 
-	// The live database may lie among the settings. The copy gets its backup instead.
+	// The function says which files to leave out. The live database may lie among the settings, and the copy gets its
+	// backup instead.
 	err = c.AddSettings(filepath.Dir(server.NodeSettings), func(file string) bool {
 		isOfDatabase := shop.Database != "" && (file == shop.Database || strings.HasPrefix(file, shop.Database+"-"))
 		return isOfDatabase || isWorkFile(file)
@@ -231,7 +239,7 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 	return c, err
 }
 
-// isWorkFile reports whether a file belongs to a command that is under way, and so into no copy.
+// isWorkFile reports whether a file is the temporary file of a running command. Copies leave such files out.
 func isWorkFile(file string) bool {
 	return strings.HasSuffix(file, "-unfinished") || strings.HasSuffix(file, ".partial")
 }

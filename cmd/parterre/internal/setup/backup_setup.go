@@ -21,23 +21,32 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
-// The drop-ins with which services use a directory that is the backup address.
+// This file has `parterre setup --backup ADDRESS`, in three steps: checkBackup changes nothing, prepareBackup writes
+// keys and settings before the node starts, and finishBackup starts the hourly copies. The node then writes its log to
+// the archive at that address, encrypted with the archive's key. That key is derived from the recovery key, which the
+// operator keeps. s.node has the node's present settings, and s.pending is the task that this setup is doing.
+
+// A drop-in is a file that adds lines to a systemd unit. If the backup address is a mounted directory, these two make
+// the services wait for the mount, and let the node write there. parterre-fence.service checks at each boot whether a
+// restore has replaced this server.
 const (
 	backupDropIn = "/etc/systemd/system/" + server.NodeUnit + ".d/setup-backup.conf"
 	fenceDropIn  = "/etc/systemd/system/parterre-fence.service.d/setup-backup.conf"
 )
 
-// appliedBackup has a hash of the address, key and variables with which a setup has last restarted the node. The
-// settings cannot tell that, since a run may be killed before the restart.
+// appliedBackup is a file with a hash of the address, key and variables with which a setup last restarted the node. The
+// settings file cannot show that, since a run may be killed between writing it and the restart.
 const appliedBackup = "/run/parterre-applied-backup"
 
-// backupInterval is the setting archive-interval of a setup. A new leader can double the pause between two shipments,
-// which then still loses at most ten seconds of sales.
+// backupInterval is how often the node uploads its new log entries (the setting archive-interval). A change of leader
+// can double that pause, and the loss of all nodes then still costs at most ten seconds of sales.
 const backupInterval = "4s"
 
 // backupFlags are the flags of `parterre setup` that concern backups.
 type backupFlags struct {
-	backup, restore backupAddress // "" = the flag is not given
+	// backup has three states: "" if the flag is not given, lastcopy.Declined ("none") to switch backups off, or an
+	// address. isSet is true only for an address.
+	backup, restore backupAddress // restore is "" or an address
 	copyName        string
 	clusterID       string
 	recovery        server.Recovery
@@ -158,7 +167,7 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 
 // prepareBackup writes the files that the node's backups need before it starts.
 func (s *settingUp) prepareBackup(ctx context.Context) error {
-	isNewCluster := s.pending == taskFound || s.pending == taskGrow
+	isNewCluster := s.pending == taskFounding || s.pending == taskGrow // a single server grows into a cluster
 	// A cluster gets its key before any host joins, so that all hosts have the same key when an address is set later.
 	if s.backup.isSet() || isNewCluster {
 		if err := ensureRecoveryKey(); err != nil {
@@ -168,7 +177,8 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 
 	// With the key in place, a new cluster also encrypts an archive that is set by hand.
 	if isNewCluster && !backupAddress(s.node["archive"]).isSet() && !s.backup.isSet() {
-		if err := s.useArchiveKey(server.Settings{}); err != nil {
+		noOtherChanges := server.Settings{}
+		if err := s.useArchiveKey(noOtherChanges); err != nil {
 			return err
 		}
 	}
@@ -184,11 +194,11 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 		return nil
 	}
 	if s.backup.isSet() {
-		key, err := readRecipient()
+		key, err := readPublicKey()
 		if err != nil {
 			return err
 		}
-		if _, err := s.backup.claim(ctx, s.node, key); err != nil {
+		if _, err := s.backup.openAndMark(ctx, s.node, key); err != nil {
 			return err
 		}
 	}
@@ -198,7 +208,7 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 // applyBackup gives the node the address of --backup. It restarts a running node, unless an earlier run has done all.
 func (s *settingUp) applyBackup(ctx context.Context) error {
 	former := backupAddress(s.node["archive"])
-	isSame := former == s.backup
+	isSame := former == s.backup // the same text; isSameAs also accepts another spelling of the same place
 
 	encrypts, err := s.willEncrypt(ctx)
 	if err != nil {
@@ -218,7 +228,10 @@ func (s *settingUp) applyBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	wanted := fmt.Sprintf("%x\n", sha256.Sum256(fmt.Append(nil, s.backup, s.node["archive-interval"], variables, key)))
+
+	// The restart is skipped if the last one was made with the same values, and the archive works.
+	values := fmt.Append(nil, s.backup, s.node["archive-interval"], variables, key)
+	wanted := fmt.Sprintf("%x\n", sha256.Sum256(values))
 	applied, _ := os.ReadFile(appliedBackup) // a missing file differs
 	s.isBackupRepeated = isSame && string(applied) == wanted && s.isArchiveHealthy(ctx)
 	if s.isBackupRepeated {
@@ -282,7 +295,7 @@ func allowWriting(ctx context.Context, address backupAddress) error {
 	}
 
 	const awaitShares = "[Unit]\nAfter=remote-fs.target\n"
-	// With the dash, a node whose share is missing still sells.
+	// The dash makes systemd ignore a missing directory, so the node still starts and sells. A % must be doubled.
 	mayWrite := fmt.Sprintf("\n[Service]\nReadWritePaths=%q\n", "-"+strings.ReplaceAll(address.directory(), "%", "%%"))
 
 	for file, text := range map[string]string{backupDropIn: awaitShares + mayWrite, fenceDropIn: awaitShares} {
@@ -392,7 +405,7 @@ func (s *settingUp) awaitArchive(ctx context.Context, address backupAddress) err
 		if _, _, err := archive.Find(ctx, address.below(own.ID)); err != nil {
 			return err
 		}
-		_, err := place.Ends(ctx, own)
+		_, err := place.Ends(ctx, own) // it fails until every partition has something in the archive
 		return err
 	})
 	if err != nil {

@@ -23,6 +23,11 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file has the checks that `parterre setup` makes before it changes anything: that the host has no other cluster's
+// data, that no hand-made setting or systemd drop-in would override the setup's, and that address and ports are usable.
+// s.node has the node's settings file by name. The "authority" is the cluster's own certificate authority.
+
+// setUpByHand is the advice for a host that a setup cannot handle.
 const setUpByHand = `follow "Found a cluster by hand" on the manual's page "Install a cluster"`
 
 // readHost reads the node's settings and user, and the task that an earlier run has left.
@@ -182,7 +187,8 @@ func (s *settingUp) checkNotHandMade() error {
 		checkNoOverrides(overridingLine, server.NodeUnit, server.Environment),
 	}
 
-	// These settings must be absent.
+	// names collects the settings that must be absent from the file. A setting with a wrong value is added to them, and
+	// so is reported unless it is empty.
 	names := []string{"cluster", "advertise", "peer-cert", "peer-key", "peer-ca"}
 	if !s.isFromSetup() {
 		names = append(names, "join", "authority")
@@ -230,7 +236,7 @@ func checkNoOverrides(line *regexp.Regexp, unit string, files ...string) (err er
 	return err
 }
 
-// checkKeeps returns an error for each wanted setting that has another value in the node's file.
+// checkKeeps returns an error for each wanted setting to which the node's file already gives another value.
 func (s *settingUp) checkKeeps(wanted server.Settings) (err error) {
 	for name, value := range wanted {
 		if own := s.node[name]; own != "" && own != value {
@@ -246,6 +252,7 @@ func (s *settingUp) checkPorts(ctx context.Context) error {
 	wanted := s.ownSettings(firstNode)
 	wanted["admin"] = s.node["admin"]
 
+	// A running node occupies its own ports, so those are not checked.
 	if server.Systemctl(ctx, "is-active", server.NodeUnit) == nil {
 		for name, value := range s.node {
 			if wanted[name] == value { // the node has that port itself

@@ -10,6 +10,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the work of `parterre setup` on the first host. It writes the node's settings and the cluster's
+// certificate authority, starts the node, and prints the first API key and a token with which other hosts join. s.node
+// has the node's settings, and s.pending is the task that an interrupted run has left.
+
 // The names of a new cluster's node and key.
 const (
 	firstNode = "n1"
@@ -19,7 +23,9 @@ const (
 // checkFounding returns all that keeps a host without data from founding a cluster.
 func (s *settingUp) checkFounding(ctx context.Context) error {
 	hasAuthority := server.Exists(server.Authority)
-	wasMember := hasAuthority && s.isFromSetup() && (s.pending != taskFound || s.node["join"] != "")
+	// Settings and authority from a setup show that this host was a member. The exception is an interrupted founding,
+	// which sets `join` only once the cluster exists.
+	wasMember := hasAuthority && s.isFromSetup() && (s.pending != taskFounding || s.node["join"] != "")
 
 	// A host without data is not always new. These cases show that it belongs, or has belonged, to another cluster.
 	switch {
@@ -48,7 +54,7 @@ func (s *settingUp) checkFounding(ctx context.Context) error {
 		return err
 	}
 
-	if s.pending == taskFound && s.isFromSetup() && hasAuthority { // the node may be founding at this moment
+	if s.pending == taskFounding && s.isFromSetup() && hasAuthority { // the node may be founding at this moment
 		return s.checkSameFlags(ctx)
 	}
 	return s.checkPorts(ctx)
@@ -56,7 +62,7 @@ func (s *settingUp) checkFounding(ctx context.Context) error {
 
 // found makes this host the only node of a new cluster.
 func (s *settingUp) found(ctx context.Context) error {
-	if err := s.beginTask(taskFound); err != nil {
+	if err := s.beginTask(taskFounding); err != nil {
 		return err
 	}
 
@@ -105,8 +111,9 @@ func (s *settingUp) finishFounding(ctx context.Context) error {
 	return s.invite(ctx)
 }
 
-// demandKeys makes the new cluster refuse requests without a key. A node that was restarted in its first second counts
-// as upgraded: it would allow such requests, and wait before it raises its feature level.
+// demandKeys makes the new cluster refuse requests without a key. A new cluster usually does so by itself. But a node
+// that was restarted in its first second takes itself for an upgraded old cluster: it would allow such requests, and
+// wait before it raises its feature level.
 func (s *settingUp) demandKeys(ctx context.Context) error {
 	if err := s.api.RaiseLevel(ctx); err != nil {
 		return err

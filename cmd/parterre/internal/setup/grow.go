@@ -18,6 +18,10 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has `parterre setup --address` on a single server, whose node listens only on loopback. The node moves to
+// the host's network address and gets TLS, so that other hosts can join it. A shop on the same host is then pointed at
+// the nodes. s.node has the node's settings, and s.pending is the task that is under way.
+
 // checkGrowing returns all that keeps a single node on loopback from becoming the first node of a cluster.
 func (s *settingUp) checkGrowing(ctx context.Context) error {
 	err := errors.Join(s.checkNotHandMade(), s.checkNoAuthority(), s.checkKeeps(s.flagSettings()), s.chooseAddress())
@@ -122,7 +126,7 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 	}
 
 	own := s.ownSettings(s.node["node"])
-	if server.Exists(server.ShopSettings) { // it passes on its customers' addresses
+	if server.Exists(server.ShopSettings) { // the shop forwards its customers' addresses, so it is a proxy
 		own["trusted-proxies"] = strings.TrimPrefix(s.node["trusted-proxies"]+","+s.address.String(), ",")
 	}
 
@@ -167,9 +171,9 @@ func (s *settingUp) updateShop(ctx context.Context, members roster) error {
 	switch {
 	case s.pending == taskGrow: // so far, the shop has reached its node on loopback, without TLS
 		changes["ca"] = server.TrustedAuthority
-	case !slices.ContainsFunc(cli.List(shop["endpoints"]), isVoter):
+	case !slices.ContainsFunc(cli.List(shop["endpoints"]), isVoter): // the shop names no voter directly
 		return nil
-	case s.pending == "" && shop["endpoints"] == changes["endpoints"]:
+	case s.pending == "" && shop["endpoints"] == changes["endpoints"]: // nothing changes, and no restart is owed
 		return nil
 	}
 

@@ -19,9 +19,14 @@ import (
 	"github.com/parterre/parterre/internal/enrol"
 )
 
-// planJoining checks host and token. Its last step asks the cluster for a name, which a repeated run gets again.
+// This file has `parterre setup TOKEN`, which makes this host a node of an existing cluster. With the token, the host
+// asks a member for a name, the cluster's certificate authority, and the settings and key files that all hosts share.
+// It writes them, and starts its node. s.node has the node's settings, and s.pending is the task that is under way.
+
+// planJoining checks host and token, and returns the work to do. It also asks the cluster for a node name. That is safe
+// to repeat, since the same host gets the same name again.
 func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
-	// A missing or unreadable authority is not the cluster's.
+	// If the authority's file is missing or unreadable, the host does not belong to the token's cluster yet.
 	own, err := authority.Load(server.Authority)
 	isOfCluster := err == nil && own.Fingerprint() == s.token.Fingerprint
 	if isOfCluster && s.isFromSetup() && s.hasData() {
@@ -50,7 +55,8 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 		return nil, err
 	}
 
-	// This step comes last, since it changes the cluster: the host becomes a learner.
+	// This step comes last, since it changes the cluster: the host becomes a learner, a member without a vote. Only the
+	// peer address of its settings is needed, so their name is left empty.
 	answer, err = enrol.Join(ctx, *s.token, s.ownSettings("")["peer"])
 	if err != nil {
 		return nil, err
@@ -70,7 +76,7 @@ func (s *settingUp) resumeWithToken(ctx context.Context) error {
 // checkStillMember returns an error if the token's cluster does not count this host's node. A member needs no token, so
 // a token that has ended is no error.
 func (s *settingUp) checkStillMember(ctx context.Context) error {
-	if s.pending == taskFound || s.pending == taskGrow {
+	if s.pending == taskFounding || s.pending == taskGrow {
 		return errors.New("this is the cluster's first host, and its setup is unfinished: run this without the token")
 	}
 

@@ -16,11 +16,16 @@ import (
 	"github.com/parterre/parterre/internal/enrol"
 )
 
+// This file has the last steps of `parterre setup`, once the node runs. A new node first joins as a learner, without a
+// vote. These steps promote learners once that gives three or five voters, revoke the tokens for joining, and tell the
+// operator what is left to do. s.node has the node's settings.
+
 // maxLearnerWait is how long a setup waits for other learners. Two hosts that join at once hear of each other's
 // readiness a moment late: without this wait, each could leave the promotion to the other.
 const maxLearnerWait = 10 * time.Second
 
-// roster has the members that vote, and the learners, which get the log but do not vote yet. It has no gateways.
+// roster sorts the cluster's members into voters, learners that have caught up with the log, and learners that are
+// behind. It leaves out gateways, which never vote. (It is unrelated to the roster of a hold.)
 type roster struct {
 	voters, caughtUp, behind []client.Member
 	isChanging               bool // a member is being promoted
@@ -127,7 +132,8 @@ func (s *settingUp) promote(ctx context.Context) (members roster, hasPromoted bo
 			}
 		case !members.growsWith(len(members.caughtUp) + len(members.behind)): // no learner is worth waiting for
 			return nil
-		case !hasPromoted && time.Since(began) > maxLearnerWait: // after a promotion, the number of voters may be even
+		case !hasPromoted && time.Since(began) > maxLearnerWait:
+			// Stop waiting for slow learners. After a promotion the wait goes on, since the voters may be even in number.
 			return nil
 		}
 		return errors.New("a change of members is under way")

@@ -22,6 +22,10 @@ import (
 	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
+// This file has `parterre recover`, for a cluster that has lost most of its nodes for good. It rebuilds the state from
+// the "remains", which are the data directories of the surviving nodes. It then writes the data directory of a new
+// cluster of one node, the "successor". `parterre restore` shares that last step.
+
 // recoverConfig are the settings of `parterre recover`.
 type recoverConfig struct {
 	dirs []string

@@ -13,8 +13,12 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
-// readRecipient returns the public half of this installation's recovery key, or nil if the server has none.
-func readRecipient() (*age.X25519Recipient, error) {
+// This file makes, stores and reads the recovery key, which opens the backups. It is a key pair of the encryption tool
+// age: the secret half is the "identity", and the public half is the "recipient". A host needs only the public half to
+// send backups, so hosts that join get only that.
+
+// readPublicKey returns the public half of this installation's recovery key, or nil if the server has none.
+func readPublicKey() (*age.X25519Recipient, error) {
 	key, err := readRecoveryKey()
 	switch {
 	case err != nil:
@@ -38,14 +42,14 @@ func ensureRecoveryKey() error {
 	}
 
 	if key == nil && server.Exists(server.RecoveryRecipient) {
-		copied, err := readRecipient()
+		copied, err := readPublicKey()
 		if err != nil {
 			return err
 		}
 		if copied == nil {
 			return nil
 		}
-		return writeRecipient(copied) // the node cannot read a file that root has copied here
+		return writePublicKey(copied) // written again, so that the node's user can read a file that root has copied here
 	}
 
 	if key == nil {
@@ -61,10 +65,10 @@ func writeRecoveryKey(key *age.X25519Identity) error {
 	if err := server.Write(server.RecoveryKey, key.String()+"\n", osuser.User{}, 0o600); err != nil {
 		return err
 	}
-	return writeRecipient(key.Recipient())
+	return writePublicKey(key.Recipient())
 }
 
-func writeRecipient(key *age.X25519Recipient) error {
+func writePublicKey(key *age.X25519Recipient) error {
 	user, err := osuser.Find(server.NodeUser) // it passes the file to hosts that join
 	if err != nil {
 		return err

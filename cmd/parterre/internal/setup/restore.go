@@ -30,6 +30,10 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// This file has `parterre restore`. It replays the "remains" of a cluster, which are its archive or a node's data
+// directory, up to a chosen time, and writes that state as a new cluster of one node. It also lists the "later orders":
+// the changes of orders after that time, which the new cluster lacks although customers may have paid.
+
 // restoreConfig are the settings of `parterre restore`.
 type restoreConfig struct {
 	from, at, format string
@@ -142,7 +146,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	}
 
 	for p, r := range all {
-		if r.Later != nil {
+		if r.Later != nil { // the error that ended the reading of the later entries
 			fmt.Fprintf(std.Err, "LATER ORDERS OF PARTITION %d ARE NOT ALL LISTED: %v\n", p, r.Later)
 		}
 	}
@@ -205,8 +209,8 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 		newest = max(newest, r.NewestMillis)
 	}
 
-	unread := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
-	if untilMillis >= newest && !unread {
+	hasUnreadEntries := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
+	if untilMillis >= newest && !hasUnreadEntries {
 		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", formatMoment(newest))
 	}
 
@@ -240,7 +244,8 @@ type laterOrders struct {
 // note collects an entry's changes to orders.
 func (l *laterOrders) note(index uint64, nowMillis int64, changes []byte) {
 	entry := &journal.Entry{Index: index, NowMillis: nowMillis, Changes: changes}
-	err := actors.EachChange(changes, "", func(event string, record *seatmap.Change) {
+	const allEvents = ""
+	err := actors.EachChange(changes, allEvents, func(event string, record *seatmap.Change) {
 		// The way through JSON gives the change the form that it has in the API.
 		var change client.Change
 		if err := json.Unmarshal(httpapi.EncodeChange(event, entry, record), &change); err != nil {
@@ -301,7 +306,7 @@ func laterOrderRow(c *client.Change) []string {
 		case wasSold && !isSold:
 			price -= amount
 		}
-		places = append(places, p.Seat+p.Table+p.Area+":"+p.Is)
+		places = append(places, p.Seat+p.Table+p.Area+":"+p.Is) // only one of the three names is set
 	}
 
 	for _, fee := range c.Fees {

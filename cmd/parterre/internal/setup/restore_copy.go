@@ -17,6 +17,11 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file decides which cluster's archive a restore takes, and with which keys. A backup address can hold several
+// clusters, and anybody with its credentials can add one. An hourly copy cannot be forged that way, so the restore
+// trusts the cluster id and the keys in the copy. A "plain" archive is not encrypted. A cluster is "replaced" once a
+// restore has made its successor, and a "rehearsal" is a restore that was made only as a test.
+
 // copiedKeyFiles has the names that the files of these settings get in a copy.
 var copiedKeyFiles = map[string]string{
 	node.ArchiveKeySetting: offsite.ArchiveKeys, node.EncryptionKeySetting: offsite.EncryptionKeys,
@@ -73,16 +78,17 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 		return keys, nil
 	}
 
-	// The recovery key has opened the archive since release 1.1.0, so a copy with a damaged key file does not matter then.
+	// The error is ignored: since release 1.1.0 the recovery key alone opens the archive, so a damaged key file in the
+	// copy need not stop a restore.
 	copied, _ := c.copiedKeys()
 	keys = disk.JoinKeys(append(copied, keys))
 	if server.Settings(c.content.Settings).EncryptsArchive() {
 		return keys, nil
 	}
 
-	// The copy says that the archive is plain.
+	// The copy says that the archive is plain. Partition 0 is tried without keys, to see whether that is still so.
 	_, err = archive.CheckKeys(ctx, c.place.Store, id, 0)
-	if errors.Is(err, archive.ErrEncrypted) { // the cluster is later than the copy's
+	if errors.Is(err, archive.ErrEncrypted) { // this cluster was made after the copy, and encrypts
 		return keys, nil
 	}
 	return nil, err
@@ -135,7 +141,7 @@ func (c *openedCopy) namedCluster(
 		"Name the cluster that has sold your tickets, %s", problem, &lines, how)
 }
 
-// names reports whether the copy was sent by a host of a cluster.
+// names reports whether the copy was sent by a host of the cluster with this id.
 func (c *openedCopy) names(id string) bool { return c.content != nil && c.content.Cluster == id }
 
 // mayFollow reports whether another cluster was made from the named cluster, or has run after it or after the copy was
@@ -151,7 +157,8 @@ func (c *openedCopy) mayFollow(other, named archive.Cluster) bool {
 // isUsable reports whether a restore could take a cluster. It tells the operator why it skips one, unless it is
 // replaced.
 func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bool, error) {
-	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, "")
+	const wholeCluster = "" // in place of one node's name
+	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, wholeCluster)
 	if err != nil {
 		return false, err
 	}

@@ -22,6 +22,11 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has the main steps of `parterre setup --restore`, which turns an empty host into the replacement of a lost
+// server. Settings and shop come from the hourly copy (r.content), and the sales from the archive. With a token, the
+// cluster has survived: the host joins it, and takes only the shop from the copy. "Former" means the lost server or
+// cluster. r.node has this host's settings, and r.restore is the backup address.
+
 // restoring is one run of `parterre setup --restore`. It checks, then unpacks, and then starts the services. A repeated
 // run begins anew until all is unpacked, and never replaces any data after that.
 type restoring struct {
@@ -30,8 +35,8 @@ type restoring struct {
 	hasBegun bool // an earlier run has changed this host
 
 	openedCopy
-	remains *cluster.Remains
-	states  []*cluster.Rebuilt
+	remains *cluster.Remains   // the former cluster's archive
+	states  []*cluster.Rebuilt // each partition's state, rebuilt from it
 }
 
 // restoreProgress is the content of server.UnfinishedRestore.
@@ -91,7 +96,8 @@ func (r *restoring) readProgress() error {
 	otherAddress := !r.progress.Joins && r.node["archive"] != string(r.restore)
 	otherCluster := r.clusterID != "" && r.clusterID != r.progress.FormerCluster
 	differs := otherCopy || otherAddress || otherCluster
-	if r.progress.Joins != (r.token != nil) || (r.progress.IsUnpacked && differs) {
+	otherUseOfToken := r.progress.Joins != (r.token != nil)
+	if otherUseOfToken || (r.progress.IsUnpacked && differs) {
 		return errors.New("a restore with other arguments is unfinished on this host: repeat that command, or take " +
 			"a fresh host")
 	}
@@ -111,7 +117,7 @@ func (r *restoring) checkAndUnpack(ctx context.Context) error {
 	defer func() {
 		cluster.CloseRebuilt(r.states)
 		r.states = nil
-		debug.FreeOSMemory() // the node needs as much again
+		debug.FreeOSMemory() // the node will soon need the same amount of memory for the same state
 	}()
 
 	unpack, err := r.planRestore(ctx)
@@ -170,7 +176,8 @@ func (r *restoring) unpackServer(ctx context.Context) error {
 		return err
 	}
 
-	// A node that no setup has made cannot move, and so keeps its address from the list of members.
+	// Only a node that `parterre setup` has made can move to this host's address. Any other node keeps the address that
+	// it has in the former cluster's list of members.
 	self := raftlog.Member{Node: r.name.Node, Peer: cmp.Or(r.node["advertise"], r.node["peer"])}
 	for _, m := range r.remains.Members() {
 		if m.Node == self.Node && !r.isFromSetup() {
@@ -206,7 +213,10 @@ func (r *restoring) unpackSettings(ctx context.Context) error {
 	if err := cmp.Or(setErr, keyErr); err != nil {
 		return err
 	}
-	return r.useArchive(ctx, r.restore, true) // the new cluster has a folder of its own
+
+	// The new cluster begins an archive in a folder of its own, so it can encrypt even if the former did not.
+	const encrypts = true
+	return r.useArchive(ctx, r.restore, encrypts)
 }
 
 // former returns a setup that has the copy's settings, and this host's address.
@@ -251,7 +261,8 @@ func (r *restoring) start(ctx context.Context) (err error) {
 	}
 	defer r.api.Close()
 
-	// succeedFormer may still give the restore up, so the shop starts only after it.
+	// beginSuccession and succeedFormer record at the backup address that this cluster replaces the former one.
+	// succeedFormer gives the restore up if a former server has run meanwhile, so the shop starts only after it.
 	if err := inTurn(ctx, r.beginSuccession, r.startNode, r.succeedFormer, r.startShop); err != nil {
 		return err
 	}

@@ -29,6 +29,11 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
+// This file has the checks that `parterre setup --restore` makes before it writes anything. They choose the hourly copy
+// (r.content) and the cluster at the backup address (r.restore, opened as r.place). Above all, they make sure that the
+// former server, which this host replaces, no longer runs: both would sell the same seats. r.node has this host's
+// settings.
+
 const (
 	// quietPoll is the time between two checks whether the archive grows.
 	quietPoll = 5 * time.Second
@@ -158,7 +163,7 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 	}
 
 	for _, name := range candidates {
-		content, err := r.place.Read(ctx, name, r.key, nil)
+		content, err := r.place.Read(ctx, name, r.key, nil) // nil skips the shop's database
 		if err != nil {
 			return fmt.Errorf("%s cannot be read: %w\nTry again, or name another copy with --copy. The newest are %v",
 				name, err, newestOfEach(names, 3))
@@ -185,7 +190,7 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 	return nil
 }
 
-// newestOfEach returns the first names of each node.
+// newestOfEach returns the names of each node's newest copies, at most count for a node. names is sorted newest first.
 func newestOfEach(names []offsite.Name, count int) (newest []offsite.Name) {
 	counts := map[string]int{}
 	for _, name := range names {
@@ -337,10 +342,11 @@ func (r *restoring) readArchive(ctx context.Context) error {
 	if err := r.confirm(ctx, "Sales up to "+withAge(time.UnixMilli(newestOf(r.states)), time.Now())); err != nil {
 		return err
 	}
-	return checkQuiet() // a server that was stopped during the question has shipped its rest
+	return checkQuiet() // a server that was stopped during the question has archived its last entries
 }
 
-// quietTimeOf returns how long a node's archive must stay as it is. A selling cluster ships meanwhile.
+// quietTimeOf returns how long the archive must stay unchanged before the former cluster counts as stopped. A cluster
+// that still sells would add to its archive within that time.
 func quietTimeOf(settings server.Settings) time.Duration {
 	const margin = 20 * time.Second
 	text, _ := readSetting(settings, "archive-interval") // no node runs with a wrong value
@@ -369,7 +375,7 @@ func (r *restoring) chooseCluster(ctx context.Context) (archive.Cluster, []uint6
 		return c, nil, fmt.Errorf("%w\n`parterre backup list` shows the clusters at the address", err)
 	}
 
-	isReplaced, err := r.place.IsReplaced(ctx, r.key.Recipient(), id, "")
+	isReplaced, err := r.place.IsReplaced(ctx, r.key.Recipient(), id, "") // "" = the whole cluster
 	if err != nil {
 		return c, nil, r.restore.failure(err)
 	}
@@ -413,7 +419,7 @@ func (r *restoring) rebuild(ctx context.Context, id string) error {
 	return nil
 }
 
-// confirm says how recent the data is, and asks what no check can prove.
+// confirm says how recent the data is, and asks whether the former server is off for good, which no check can prove.
 func (r *restoring) confirm(ctx context.Context, sales string) error {
 	fmt.Fprintln(r.out, "This is no rehearsal: a former server stops for good once it reads the address, at a boot or\n"+
 		"with its hourly copy. Until then it would sell the same seats.")

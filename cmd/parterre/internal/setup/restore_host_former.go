@@ -15,6 +15,11 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
+// This file hands over from the former cluster to the one that `parterre setup --restore` has made. The two cannot talk
+// to each other, so they use marks: small files at the backup address (r.restore). A restore is "overtaken" if the
+// former cluster has run again, or another restore has replaced it, since this restore read the archive. r.progress is
+// stored on this host, and survives an interrupted run. Its Joins means that the cluster has survived.
+
 // errOvertaken ends a restore for good.
 var errOvertaken = errors.New("a former server or another restore has run since this restore began, and this host lacks " +
 	"its later sales: erase this host. If you still need a restore, begin it on a fresh host")
@@ -29,7 +34,7 @@ type succession struct {
 }
 
 func (r *restoring) openSuccession() (s succession, err error) {
-	s.key, err = readRecipient()
+	s.key, err = readPublicKey()
 	if err != nil {
 		return s, err
 	}
@@ -83,7 +88,7 @@ func (r *restoring) checkFormerStayedOff(ctx context.Context, s succession) erro
 
 	// The new cluster is marked as replaced, so that no later restore takes its archive.
 	stopErr := server.Systemctl(ctx, "disable", "--now", server.NodeUnit)
-	markErr := s.MarkReplaced(ctx, s.key, s.own.ID, "")
+	markErr := s.MarkReplaced(ctx, s.key, s.own.ID, "") // "" = all its hosts
 	return errors.Join(errOvertaken, stopErr, r.restore.failure(markErr))
 }
 
@@ -93,13 +98,13 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 		return false, nil
 	}
 
-	isReplaced, err := s.IsReplaced(ctx, s.key, p.FormerCluster, "")
+	isReplaced, err := s.IsReplaced(ctx, s.key, p.FormerCluster, "") // "" = the whole cluster
 	if err != nil {
 		return false, err
 	}
 	if isReplaced {
-		// The mark may be from an interrupted run of this restore. That run has set IsReplacing before, and has taken
-		// its own cluster's mark away.
+		// The former cluster is marked as replaced, but by whom? If by an interrupted run of this restore, then
+		// IsReplacing is set, and this cluster's mark "unfinished" is gone. Otherwise it was another restore.
 		isUnfinished, err := s.IsUnfinished(ctx, s.key, s.own.ID)
 		if err != nil {
 			return false, err
@@ -107,6 +112,7 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 		return isUnfinished || !p.IsReplacing, nil
 	}
 
+	// If the former archive now ends at other entries, the former cluster has run again.
 	ends, err := s.Ends(ctx, archive.Cluster{ID: p.FormerCluster, Partitions: len(p.FormerEnds)})
 	if err != nil {
 		return false, err
@@ -141,14 +147,14 @@ func (r *restoring) succeedFormer(ctx context.Context) error {
 		return r.restore.failure(err)
 	}
 
-	r.progress.FormerEnds = nil
+	r.progress.FormerEnds = nil // tells isOvertaken that the handover is done
 	return r.saveProgress()
 }
 
 // succeedShopsHost records that the shop's former host is replaced, since its shop could go on using the survivors. A
 // host that still votes is left alone.
 func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
-	if r.progress.FormerCluster != s.own.ID { // another host may have the copy's name by now
+	if r.progress.FormerCluster != s.own.ID { // in this cluster, the copy's node name may be another host's
 		fmt.Fprintln(r.out, "The copy is of an earlier cluster, so the shop's former host will not stop itself: erase it.")
 		return nil
 	}

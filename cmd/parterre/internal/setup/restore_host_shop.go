@@ -16,10 +16,16 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file has the shop's part of `parterre setup --restore`. It writes the shop's keys and database from the hourly
+// copy (r.content), brings the database up to date from the cluster's orders, and starts the shop. "Survivors" are the
+// nodes of a cluster that still runs, and has lost only the shop's host. r.node has the settings of this host's node.
+
 const (
-	// skippedInvoices exceeds the invoices that a shop writes between two shipments to the archive.
+	// skippedInvoices is how many invoice numbers the restored shop skips, so that it uses none twice. It is more than
+	// a shop issues between two uploads to the archive.
 	skippedInvoices = "100"
-	// postgresDump gets the copy's database if that is of PostgreSQL, which may have outlived the server.
+	// postgresDump is where the copy's database is put if the shop uses PostgreSQL. It is not loaded, since PostgreSQL
+	// may have outlived the server.
 	postgresDump = server.ShopData + "/restored.backup"
 )
 
@@ -142,7 +148,9 @@ func (r *restoring) recoverShop(ctx context.Context) error {
 		flags = []string{"--skip-invoices=" + skippedInvoices}
 	}
 	isPostgres := server.Exists(postgresDump)
-	// Any copy may be older than the first purchase. A database in another place may not be the copy's.
+	// --without-backup lets the recovery accept an empty database. That is right for the copy's own database, since the
+	// copy may be older than the first purchase. A database in another directory may not be the copy's, so there the
+	// operator must give the flag.
 	if r.hasNoBackup || filepath.Dir(shop.Database) == server.ShopData {
 		flags = append(flags, "--without-backup")
 	}

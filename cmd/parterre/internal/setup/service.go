@@ -15,6 +15,9 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file has the steps that all kinds of `parterre setup` share: they write the node's settings (s.node) and the
+// cluster's own certificate authority, start the node's systemd service, and wait until it is ready.
+
 // regionTimeout outlasts a TCP retransmission between regions, so that a lost packet causes no election.
 // A failover can take five such timeouts and some round trips, which must stay within 5 s.
 const regionTimeout = "750ms"
@@ -31,8 +34,8 @@ func (s *settingUp) flagSettings() server.Settings {
 	return wanted
 }
 
-// ownSettings returns the settings of a node at this host's address, with the ports that its file has. Its `join` keeps
-// the node from founding a second cluster if its disk is ever emptied.
+// ownSettings returns the settings of a node at this host's address. It keeps the ports that the settings file names.
+// It sets `join` to the node's own address, since a node with `join` founds no second cluster if its disk is emptied.
 func (s *settingUp) ownSettings(name string) server.Settings {
 	at := func(setting, usual string) string {
 		_, port, _ := net.SplitHostPort(cmp.Or(s.node[setting], usual))

@@ -21,6 +21,10 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
+// This file has the command `parterre setup`, which makes this host a node. By the command line and the host's state it
+// chooses one kind of work: found a cluster, join one with a token, grow a single server into a cluster, restore a lost
+// server, or set a backup address. The work itself is in the other files.
+
 // settingUp is one run of `parterre setup`. It plans first, which changes no file. Each later step can be repeated.
 type settingUp struct {
 	out io.Writer
@@ -48,7 +52,7 @@ type setupWork func(context.Context) error
 type setupTask string
 
 const (
-	taskFound       setupTask = "found a cluster"
+	taskFounding    setupTask = "found a cluster"
 	taskJoin        setupTask = "join a cluster"
 	taskGrow        setupTask = "grow to a cluster"
 	taskRestartShop setupTask = "restart the shop"
@@ -78,7 +82,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 				return err
 			}
 
-			if s.step != "" {
+			if s.step != "" { // `parterre-shop setup` asks for one step of --backup
 				return cli.Fail(cli.ExitFailure, s.runBackupStep(cmd.Context()))
 			}
 
@@ -180,7 +184,7 @@ func (s *settingUp) plan(ctx context.Context) (setupWork, error) {
 		return s.planJoining(ctx)
 	case !s.hasData():
 		return s.found, s.checkFounding(ctx)
-	case s.pending == taskFound: // an earlier run was interrupted
+	case s.pending == taskFounding: // an earlier run was interrupted
 		return s.finishFounding, s.checkSameFlags(ctx)
 	case s.pending == taskGrow:
 		return s.grow, s.checkGrowingAgain(ctx)
