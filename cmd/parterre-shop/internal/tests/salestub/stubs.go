@@ -13,7 +13,7 @@ import (
 // Complete gives a Sale the simplest services, and returns it. That Sale reads events from its Core, waives no fees,
 // and has no limits, deadlines, ballots or copy.
 func Complete(s *sale.Sale) *sale.Sale {
-	s.Catalog = FixedWaiver{Catalog: Catalog{Core: s.Core, Cache: s.Core}, IsAllowed: false}
+	s.Catalog = FixedWaiver{Catalog: Catalog{Core: s.Core}, IsAllowed: false}
 	s.Ticketing = NoDeadlines{}
 	s.Audience = NoAudience{}
 	s.Copier = NoCopy{}
@@ -24,20 +24,16 @@ func Complete(s *sale.Sale) *sale.Sale {
 // Catalog reads from the core each time. Its events have no show, and so no length of their own.
 type Catalog struct {
 	Core *client.Client
-	// Cache reads the events that a real shop has in its cache. A test that breaks the calls of Core can spare these.
-	Cache *client.Client
 	// HasLimits makes it read the limits for each person. Otherwise no event has one.
 	HasLimits bool
 }
 
 func (c Catalog) Event(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error) {
-	core := c.Core
 	if len(options) == 0 {
-		core = c.Cache
 		options = []client.Option{client.Strong()} // so a test need not wait after it has changed an event
 	}
 
-	e, err := core.Event(ctx, key, options...)
+	e, err := c.Core.Event(ctx, key, options...)
 	if err != nil {
 		return nil, err
 	}

@@ -67,15 +67,11 @@ func (w *World) NewShop(t *testing.T, network http.RoundTripper) *sale.Sale {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cache, err := client.New(client.Options{Endpoints: []string{w.Node}, HTTP: http.DefaultClient, Attempts: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	s := salestub.Complete(&sale.Sale{
 		Store: w.DB, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: w.log, Look: time.Hour,
 	})
-	s.Catalog = salestub.Catalog{Core: core, Cache: cache, HasLimits: w.HasLimits}
+	s.Catalog = salestub.Catalog{Core: core, HasLimits: w.HasLimits}
 	return s
 }
 
