@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// This file reads the headers in which a client says what it accepts: the answer's format (Accept), its compression
+// (Accept-Encoding), and the copy that the client has cached (If-None-Match).
+
 // answersMsgpack picks an answer's format by Accept (RFC 9110, 12.5.1): JSON, unless msgpack is preferred. ok is false
 // if neither is acceptable.
 func answersMsgpack(r *http.Request) (msgpack, ok bool) {
@@ -34,7 +37,8 @@ func wantsCSV(r *http.Request) bool {
 	return weight(header, mediaCSV) > max(weight(header, mediaJSON), weight(header, mediaMsgpack))
 }
 
-// weight returns the q (0 to 1) of the most specific range in an Accept header that matches a media type.
+// weight returns how much an Accept header wants a media type, from 0 (not at all) to 1. That is the q parameter of the
+// most specific entry that matches: text/csv ranks above text/*, which ranks above */*.
 func weight(header, media string) float64 {
 	kind, _, _ := strings.Cut(media, "/")
 	bestRank := 0

@@ -16,6 +16,9 @@ import (
 	"github.com/parterre/parterre/actors/ops"
 )
 
+// This file gives each request its ids, and writes two logs: the access log, which is optional and has every request,
+// and the audit lines, which record the changes that planners and operators make.
+
 // These headers identify a request in the logs of every system that it passes. They are echoed in the answer.
 const (
 	headerRequestID   = "X-Request-Id"
@@ -25,7 +28,8 @@ const (
 
 var traceparentForm = regexp.MustCompile(`^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$`)
 
-// adoptIDs adopts the request's ids, or generates them.
+// adoptIDs puts the request's id and traceparent into the answer's header. It generates those that are missing or
+// invalid.
 func adoptIDs(c *gin.Context) {
 	id := first(c.Request.Header, headerRequestID)
 	traceparent := first(c.Request.Header, headerTraceparent)

@@ -10,22 +10,26 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
+// This file finds a client's IP address, which limits, logs and API keys use. Behind a trusted proxy the address comes
+// from a header that the proxy has set.
+
 // Network returns the address that limits count by. For IPv6 that is the /64, since one client owns all of it.
 func Network(address netip.Addr) netip.Addr { return httpserver.Network(address) }
 
 // clientOf returns the address that a client's limits count by.
 func clientOf(c *gin.Context) string { return Network(addressOf(c)).String() }
 
-// addressOf returns the client's address, or the zero address if a Unix socket names none. Gin decides whom to believe,
-// since programs may change the proxy settings of a Handler's engine.
+// addressOf returns the client's address, or the zero address if there is none, as on a Unix socket. It leaves the
+// choice of the trusted proxies and headers to gin, since a program that embeds a Handler may change those settings.
 func addressOf(c *gin.Context) netip.Addr {
-	clientaddr.Simplify(c.Request.Header)
-	address, _ := netip.ParseAddr(c.ClientIP())
+	clientaddr.Simplify(c.Request.Header)       // gin reads only bare addresses in these headers
+	address, _ := netip.ParseAddr(c.ClientIP()) // an error gives the zero address
 	return address.Unmap()
 }
 
-// distrustRealIP removes X-Real-IP from a request whose X-Forwarded-For cannot be read. Gin would fall back to it,
-// though the client may have written it. A program that has chosen its engine's headers keeps them.
+// distrustRealIP returns a middleware that removes X-Real-IP from a request whose X-Forwarded-For cannot be read. Gin
+// would fall back to X-Real-IP, though the client may have forged it. The middleware does nothing if the embedding
+// program has told gin to use other headers.
 func distrustRealIP(e *gin.Engine) gin.HandlerFunc {
 	const realIP = "X-Real-Ip"
 	usual := slices.Clone(e.RemoteIPHeaders)
@@ -59,14 +63,16 @@ func textOf(address netip.Addr) string {
 
 const headerForwarded = "X-Forwarded-For"
 
-// behindUnnamedProxy reports whether a request came through a proxy, and its address is private or a proxy's own. All
-// buyers may share that address, so default limits must not apply.
+// behindUnnamedProxy reports whether a request came through a proxy that hides the client's address: one that
+// --trusted-proxies does not name, or one that sends no X-Forwarded-For. All buyers then seem to have the same address,
+// so limits by address must not apply. It also logs a warning, once a minute.
 func (a *api) behindUnnamedProxy(c *gin.Context) bool {
 	if !cameThroughProxy(c.Request) {
 		return false
 	}
 
 	address := addressOf(c)
+	// A trusted proxy is "silent" if it has named no client, so that its own address was taken.
 	isSilentProxy := a.proxies.Has(address) && address == clientaddr.Peer(c.Request)
 	if clientaddr.IsPublic(address) && !isSilentProxy {
 		return false

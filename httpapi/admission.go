@@ -10,7 +10,11 @@ import (
 	"github.com/parterre/parterre/actors/ops"
 )
 
-// These classes of operations and routes must not starve each other.
+// This file decides whether a request may start. Requests are divided into classes, and each class has a limited number
+// of slots, so that a flood of one kind cannot starve the others. A request takes a slot while it is served, and gets
+// 429 if none is left. (These slots have nothing to do with seats.)
+
+// These classes are declared in package ops, for the operations and their routes.
 const (
 	classNew      = ops.New      // new holds and sales
 	classExisting = ops.Existing // existing holds and orders, and reads of events
@@ -25,8 +29,8 @@ const (
 	// above, or against Limits.StreamedOperations.
 	classBatch = ops.List + 1 + iota
 	classStream
-	// classJoin is for joining a waiting room, which waits for the log. classRoom is for polling a place, which the view
-	// answers. classRoomEvents is for streams of a place.
+	// classJoin is for joining a waiting room, which waits for the log. classRoom is for visitors who poll their
+	// position in the queue, and classRoomEvents for those who get it as server-sent events.
 	classJoin
 	classRoom
 	classRoomEvents
@@ -47,11 +51,11 @@ var classWords = [classCount]string{
 // class limits the concurrent requests of one kind. Excess requests are refused at once: a queue would only add
 // latency.
 type class struct {
-	atWork atomic.Int64
+	atWork atomic.Int64 // slots that are taken
 	limit  atomic.Int64
 
 	inFlight      prometheus.Gauge
-	full, limited prometheus.Counter
+	full, limited prometheus.Counter // refusals for lack of a slot, and by a client's rate limit
 }
 
 // setClasses sets the bounds and metrics of all classes.
@@ -158,7 +162,7 @@ func (a *api) checkHeader(r *request, t *route) {
 	}
 
 	if t.asksWho() {
-		r.who = a.identify(r.Context)
+		r.who = a.identify(r.Context) // public routes skip this
 	}
 	needed := need{
 		route: r.FullPath(), role: t.role, traits: t.traits, event: eventsInPath(r.Context), chart: r.Param("chart"),
@@ -177,6 +181,6 @@ func (a *api) checkHeader(r *request, t *route) {
 	case !acceptable && !t.is(anyFormat):
 		r.refuse(&problem{code: codeNotAcceptable})
 	case r.Request.Method != http.MethodGet:
-		r.query() // writes have no parameters; reads check their own
+		r.query() // refuses every query parameter: writes have none, and reads check their own
 	}
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/parterre/parterre/cluster"
 )
 
-// A small request can have a large answer. This file bounds the memory of such answers by Limits.AnswerBytes: for
-// batches and streams, for single requests, and for pages of lists.
+// This file bounds the memory of answers that wait to be sent, by Limits.AnswerBytes. That is needed because a small
+// request can have a large answer: an operation of 80 bytes may name an order of 1,000 places. Only "large" answers
+// count, which are those for which Result.LargeBytes is not 0. An answer that does not fit is dropped, and the client
+// gets an error. The file covers batches and streams, then single requests, and then pages of lists.
 
 // answerShares is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
 const answerShares = 4
@@ -23,18 +25,17 @@ const (
 )
 
 // answerShare counts the large answers that one batch or stream has in memory, from their decision until they are sent.
-// Limits on requests cannot bound them: an operation of 80 bytes may name an order of 1,000 places.
 type answerShare struct {
 	node  *atomic.Int64 // the sum of all shares
 	limit int64         // of that sum
 
-	mu    sync.Mutex // a leaf; small answers never take it
-	bytes int64
-	ended bool
+	mu    sync.Mutex // no other lock is taken under it; small answers never take it
+	bytes int64      // counted for this share
+	ended bool       // the stream or page is over, and nothing more is counted
 }
 
-// droppedError returns the error of an operation whose large answer has found no room. A read counts as refused. A
-// write was decided, so its error must not promise that nothing was changed.
+// droppedError returns the error of an operation whose large answer does not fit. A read is simply refused. A write was
+// already decided, so its error must not promise that nothing was changed.
 func droppedError(op seatmap.Op) error {
 	if op.ReadOnly() {
 		return cluster.ErrOverloaded
@@ -42,7 +43,7 @@ func droppedError(op seatmap.Op) error {
 	return cluster.ErrAnswerDropped
 }
 
-// keep counts the large answers of a batch that has ended, and drops the answers that find no room.
+// keep counts the large answers of a batch that was just decided, and drops the answers that do not fit.
 func (s *answerShare) keep(b *batch) {
 	m := &b.many
 	for i := range min(len(m.Commands), len(m.Results)) {
@@ -50,7 +51,7 @@ func (s *answerShare) keep(b *batch) {
 		switch {
 		case size == 0: // the answer is small
 			continue
-		case m.Errs[i] != nil: // the result is of no use
+		case m.Errs[i] != nil: // only the error will be sent, so the result is cleared below
 		case s.take(size):
 			b.answerBytes += size
 			continue
@@ -61,7 +62,8 @@ func (s *answerShare) keep(b *batch) {
 	}
 }
 
-// take counts an answer if it fits. The first answer always fits, so that clients that do not read shut nobody out.
+// take counts an answer if it fits, and reports whether it does. A share's first answer always fits. Otherwise clients
+// that never read their answers could use up the limit, and shut all others out.
 func (s *answerShare) take(size int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -93,7 +95,7 @@ func (s *answerShare) release(b *batch) {
 	b.answerBytes = 0
 }
 
-// end gives back the whole share of a stream, also if its writer has not come to all answers.
+// end gives back all bytes of the share, including those of answers that were never written.
 func (s *answerShare) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,8 +104,8 @@ func (s *answerShare) end() {
 	s.ended = true
 }
 
-// usualGroupBytes is the answer to a group's largest hold, with short labels. Holds that are confirmed together may
-// have more places.
+// usualGroupBytes is the size of the answer to the largest hold in a group of events, if its labels are short. Answers
+// up to this size are never dropped on a route of their own.
 const usualGroupBytes = command.MaxGroupPlaces * 128
 
 // countAnswer counts the large answer of a request with one command, and reports whether other answers have left room
@@ -143,7 +145,7 @@ func (a *api) releaseEventAnswer(r *request) {
 type pageShare struct {
 	answerShare
 	counted    int  // bytes of the page
-	beforeLast int  // its size when it last asked to grow
+	beforeLast int  // its size before its last entry was written
 	hasLarge   bool // one of its entries has at least pageStepBytes
 }
 
@@ -170,8 +172,8 @@ func (s *pageShare) mayGrow(size int) bool {
 	return s.take(int64(grown))
 }
 
-// countPage counts the final size of a page. A page cannot end before its first entry, so the request is refused if it
-// has a large entry, and other answers have left no room for it.
+// countPage counts the final size of a page. Small entries only make a page end early, but a single large entry cannot
+// be cut. So the request is refused if the page has such an entry, and the node's limit is exceeded.
 func (a *api) countPage(r *request, s *pageShare, size int) {
 	if size < pageStepBytes {
 		return
@@ -184,7 +186,7 @@ func (a *api) countPage(r *request, s *pageShare, size int) {
 
 	hasLarge := s.hasLarge || size-s.beforeLast >= pageStepBytes
 	if hasLarge && all > max(int64(size), s.limit) {
-		r.refuse(a.failed(cluster.ErrOverloaded, false, "a list failed"))
+		r.refuse(a.failed(cluster.ErrOverloaded, timeoutNoLeader, "a list failed"))
 	}
 }
 

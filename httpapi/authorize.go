@@ -13,11 +13,15 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file decides whether a sender (identity, in caller.go) has the permission that a route or operation needs. The
+// access mode says what happens if not: On refuses the request, Warn lets it pass and logs a warning, and Off does not
+// check.
+
 // need is the permission that a request or an operation requires.
 type need struct {
 	route        string
 	role         ops.Role
-	traits       trait  // forBuyers, forGates, forPartners and guarded count
+	traits       trait  // the route's flags; only forBuyers, forGates, forPartners and guarded matter here
 	event, chart string // "" = it names none
 }
 
@@ -35,12 +39,12 @@ type denial struct {
 	code   string
 	reason string // in metrics; "" = the code
 	field  string // of an invalid body
-	detail string // the field's reason, or the problem's detail; "" = the kind's
+	detail string // the field's reason, or the problem's detail; "" = the code's default text
 }
 
 // notAllowed returns a denial with the code not_allowed. reason is for metrics, and the rest makes the detail.
 func notAllowed(reason, format string, args ...any) *denial {
-	return &denial{codeNotAllowed, reason, "", fmt.Sprintf(format, args...)}
+	return &denial{code: codeNotAllowed, reason: reason, detail: fmt.Sprintf(format, args...)}
 }
 
 // authorize returns the problem of a request or operation that its sender may not send, or nil.
@@ -49,7 +53,7 @@ func (a *api) authorize(who *identity, n need) *problem {
 	guarded := n.traits&guarded != 0
 	isPublic := n.role == ops.Anyone && !guarded
 	isOff := who.mode == access.Off && !guarded
-	if isPublic || who.free || isOff {
+	if isPublic || who.free || isOff { // who.free: a local caller who needs no key
 		return nil
 	}
 
@@ -60,7 +64,10 @@ func (a *api) authorize(who *identity, n need) *problem {
 	return a.deny(who, n.route, d, who.mode == access.Warn && !guarded)
 }
 
-// deny counts a denial and returns its problem, or nil if it is only a warning.
+// inEveryMode is deny's last argument for a denial that is never only a warning.
+const inEveryMode = false
+
+// deny counts a denial and returns its problem. If warning is set, it logs the denial instead, and returns nil.
 func (a *api) deny(who *identity, route string, d *denial, warning bool) *problem {
 	reason := cmp.Or(d.reason, d.code)
 	a.metrics.unauthorized.WithLabelValues(route, reason).Inc()
@@ -92,7 +99,8 @@ func (who *identity) lacks(n *need) *denial {
 		return nil
 	case who.buyer != nil:
 		return notAllowed("role", "A buyer token is for looking at the event and for the buyer's own holds.")
-	case !key.Has(n.role) && !(n.traits&forGates != 0 && key.Has(ops.Gate)): // from here on, the caller has a valid key
+	// From here on, the caller has a valid key. On a route for entrance gates, the role Gate is enough.
+	case !key.Has(n.role) && (n.traits&forGates == 0 || !key.Has(ops.Gate)):
 		return notAllowed("role", "The key %s lacks the role %s.", key.Name, n.role)
 	case n.event != "" && !key.AllowsEvent(n.event):
 		return notAllowed("event", "The key %s is not for the event %s.", key.Name, n.event)

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/cluster"
 )
 
+// This file serves POST /v1/batch, which carries many operations in one request. The operations are sorted by partition
+// into values of the type batch. These are submitted at the same time, and the answers are sent in the order of the
+// request.
+
 // batchRequest is a POST /v1/batch in flight. It is pooled with its memory.
 type batchRequest struct {
 	operationReader
@@ -22,14 +26,14 @@ type batchRequest struct {
 	idle    []*batch        // empty, and kept from earlier requests
 	asked   [classCount]int // operations by class
 	waiting sync.WaitGroup  // for the batches
-	tally   tally
-	answers answerShare
+	tally   tally           // counts the answers for the metrics
+	answers answerShare     // bounds the memory of large answers
 }
 
 // answerSource is the source of an operation's answer: a command in a batch, or a refusal.
 type answerSource struct {
 	batch   *batch // nil = it was refused
-	number  int
+	number  int    // the command's index in that batch
 	refusal refusal
 }
 
@@ -77,9 +81,9 @@ func (a *api) postBatch(r *request) {
 
 // read reads the body and its operations.
 func (b *batchRequest) read(r *request, msgpack bool) {
-	r.unread = false
+	r.unread = false // from here on, a refusal need not dispose of an unread body
 	if r.hasKey() {
-		b.base = strings.Clone(r.key().text)
+		b.base = strings.Clone(r.key().text) // operations without an idempotency key derive theirs from this one
 	} else {
 		r.refuseMisspeltKey()
 	}
@@ -94,7 +98,7 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 	// The commands' texts alias the body, which is not written to until all answers are sent.
 	body := withoutByteOrderMark(b.body.Bytes(), msgpack)
 	b.d.Reset(unsafe.String(unsafe.SliceData(body), len(body)), msgpack)
-	b.nanos = b.a.nowNanos()
+	b.nanos = b.a.nowNanos() // for the ids of new holds
 	b.operations()
 	r.refuse(b.d.problem())
 }
@@ -209,7 +213,7 @@ func (b *batchRequest) free() {
 
 	// Only the Reader's memory is kept.
 	b.d = decoder{Reader: b.d.Reader}
-	b.d.Reset("", false)
+	b.d.Reset("", notMsgpack) // lets go of the old body
 	b.body.Reset()
 
 	batchRequests.Put(b)

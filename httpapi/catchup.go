@@ -9,8 +9,9 @@ import (
 	"github.com/parterre/parterre/actors"
 )
 
-// A node's replica may be behind the leader. A read barrier is an entry that the node sends through the log: once the
-// node has applied it, the node has also applied everything that was decided before.
+// This file lets a request wait until this node has caught up with the leader, for example before it calls an event
+// unknown. It uses a read barrier, which is an entry that the node sends through the log: once the node has applied it,
+// the node has also applied everything that was decided before.
 
 const (
 	// catchUpTimeout bounds a shared read barrier. After a failure, requests fail at once for the same time, so that a
@@ -47,7 +48,7 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 		return true
 	case time.Since(b.failed) < catchUpTimeout:
 		return false
-	case passed != nil:
+	case passed != nil: // keep the least interval; a negative time does not sleep
 		time.Sleep(catchUpInterval - time.Since(*passed))
 	}
 

@@ -8,9 +8,12 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// A category is a price class of an event's places. This file reads requests that move places to another category, and
+// writes which places were moved. It also explains a refused change of prices during an upgrade.
+
 // categoryReason returns why a text cannot be a category's key, or "".
 func categoryReason(key string) string {
-	return body.LineReason(key, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true)
+	return body.LineReason(key, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty)
 }
 
 // readCategory reads the places that move to the category in the path.
@@ -45,9 +48,9 @@ func encodeMovedRuns(w *writer, plan *seatmap.Plan, moved [][]seatmap.Run) {
 	w.EndObject()
 }
 
-// orPendingMerge returns the problem of a change of settings. From feature.LivePrices on, new prices are merged
-// with the event's prices. If a change is refused below that level because it names only some prices, the returned
-// problem names the pending upgrade as the cause.
+// orPendingMerge returns the problem p of a refused change of settings, or a clearer one. From the feature level
+// LivePrices on, a change may name only some prices, which are merged with the event's. Below that level it is refused
+// for the missing prices, and the clearer problem names the pending upgrade as the cause.
 func (a *api) orPendingMerge(p *problem, event string) *problem {
 	if p == nil || len(p.errors) == 0 || p.errors[0].Reason != seatmap.ReasonMissingPrice {
 		return p
@@ -57,10 +60,11 @@ func (a *api) orPendingMerge(p *problem, event string) *problem {
 		return p
 	}
 
-	// Prices are merged from the level that also brought OpCategorize, so the error for that operation names the level.
+	// OpCategorize needs the same feature level as the merging of prices. So this command, which is never submitted,
+	// gets the error that names that level.
 	ofSameLevel := &command.Command{Kind: command.KindEvent, Request: seatmap.Request{Op: seatmap.OpCategorize}}
 	if err := a.node.Permits(ofSameLevel); err != nil {
-		p = problemOfError(err, false)
+		p = problemOfError(err, timeoutNoLeader)
 		p.detail += " Until then, prices must name every category."
 	}
 	return p

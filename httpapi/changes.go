@@ -34,20 +34,24 @@ const (
 	maxChangesWait   = 30 // seconds
 )
 
-// position is where a follower of changes resumes, such as 151-86.b6912829. The index locates it in the log. The
-// revision tells which changes of one event are new, so starting too early is harmless, and a view is also a valid
-// start. The history identifies the cluster's log, since a restore moves the log back.
+// position is where a follower of changes resumes. In the text 151-86.b6912829, the index of the log entry is 151, the
+// event's revision is 86, and the history is b6912829. Changes up to that revision are skipped, so an index that is too
+// early is harmless. The history names the cluster's log, because after a restore from a backup the same index means
+// other changes.
 type position struct {
 	index    uint64
-	revision int64  // -1 = unknown
+	revision int64  // or unknownRevision
 	history  string // "" = an older position without a history
 }
+
+// unknownRevision is the revision of a position that has none.
+const unknownRevision = -1
 
 // parsePosition reads index[-revision][.history].
 func parsePosition(text string) (p position, ok bool) {
 	text, p.history, _ = strings.Cut(text, ".")
 	index, revision, hasRevision := strings.Cut(text, "-")
-	p.revision = -1
+	p.revision = unknownRevision
 
 	var err error
 	p.index, err = strconv.ParseUint(index, 10, 63)
@@ -62,7 +66,7 @@ func parsePosition(text string) (p position, ok bool) {
 	if err != nil {
 		return p, false
 	}
-	return p, p.revision >= -1
+	return p, p.revision >= unknownRevision
 }
 
 func (p position) append(b []byte) []byte {
@@ -85,7 +89,7 @@ func (a *api) setPosition(r *request, index, revision uint64) {
 	r.Writer.Header().Set(headerPosition, position{index, int64(revision), a.node.History()}.String())
 }
 
-// nameCaller adds the caller to a command, for the change's record, if all members support that.
+// nameCaller puts the caller's name and the request's id into a command, so that the journal shows who made the change.
 func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
 	by, id := &c.Request.By, &c.Request.RequestID
 	if c.Create != nil {
@@ -109,7 +113,7 @@ type changeReader struct {
 	partition uint32
 	journal   *journal.Journal
 	event     string            // "" = all that may be seen
-	allowed   func(string) bool // events
+	allowed   func(string) bool // reports whether it may see an event
 	buyers    bool              // may see buyers, references and callers
 	partner   string            // the only account whose holds and orders it may see; "" = all
 	at        position
@@ -125,7 +129,7 @@ func (a *api) getChanges(r *request) {
 	}
 
 	f := a.newChangeReader(r, uint32(partition), values.Get("after"), values.Get("wait"))
-	f.at.revision = -1 // a revision applies to a single event only
+	f.at.revision = unknownRevision // a revision applies to a single event only
 
 	a.answerChanges(r, f, func(w *writer) {
 		w.Integer("partition", int64(partition))
@@ -229,7 +233,7 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 	}
 
 	if f.wait > 0 {
-		httpserver.Streams(r.Writer, nil)
+		httpserver.Streams(r.Writer, nil) // tells the server that this client comes back if its wait is cut
 	}
 	if err := a.nextPage(r.Request.Context(), f, w, media); err != nil {
 		r.refuse(a.changesProblem(r, err))
@@ -262,7 +266,7 @@ func (a *api) checkPosition(ctx context.Context, f *changeReader) *problem {
 	defer cancel()
 	reached, err := a.node.Reached(bound, f.partition, f.at.index)
 	if err != nil {
-		return nil
+		return nil // this node cannot tell
 	}
 
 	// The event must have reached the position's revision, too.
@@ -299,10 +303,10 @@ func (a *api) changesProblem(r *request, err error) *problem {
 		return nil
 	}
 	if gone, ok := errors.AsType[*journal.GoneError](err); ok {
-		r.Writer.Header().Set(headerPosition, position{gone.First, -1, a.node.History()}.String())
+		r.Writer.Header().Set(headerPosition, position{gone.First, unknownRevision, a.node.History()}.String())
 		return &problem{code: codeChangesGone}
 	}
-	return a.failed(err, false, "changes cannot be read", r.about()...)
+	return a.failed(err, timeoutNoLeader, "changes cannot be read", r.about()...)
 }
 
 // nextPage writes the next changes. If there are none, it waits as long as the reader asked.
@@ -378,7 +382,7 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 	// The first page is read without waiting, and before the answer begins, so that its error can still be a refusal.
 	var stream *eventStream
 	for f.wait = 0; !a.isDraining() && r.Request.Context().Err() == nil; f.wait = a.limits.StreamKeepAlive {
-		w := body.NewWriter(false)
+		w := body.NewWriter(notMsgpack)
 		err := a.nextPage(r.Request.Context(), f, w, mediaEvents)
 		if err != nil {
 			w.Free()

@@ -17,6 +17,9 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file has the routes under /v1/charts, which store, read, list and delete the drawings of venues. A drawing is
+// stored "packed": as gzipped JSON in a canonical form.
+
 // putChart handles PUT /v1/charts/{chart}.
 func (a *api) putChart(r *request) {
 	name := r.newName("chart", chartNameReason)
@@ -78,8 +81,9 @@ func (a *api) drawing(r *request, name string) *command.Chart {
 	return packed
 }
 
-// refuseTwins refuses a chart that has one name in two Unicode forms, unless it is already stored: earlier versions
-// accepted such charts, and programs put their charts again at each start.
+// refuseTwins refuses a chart with twins: two names that are the same text in different Unicode forms, such as é as one
+// character and as two. A chart that is already stored is accepted, since earlier versions allowed twins, and programs
+// put their charts again at each start.
 func (a *api) refuseTwins(r *request, document *chart.Document, packed *command.Chart) error {
 	twins := document.Twins()
 	if len(twins) == 0 {
@@ -114,7 +118,7 @@ func (a *api) problemOfDrawing(r *request, err error) *problem {
 		}
 		return p
 	}
-	return a.failed(err, false, "a request failed", r.about()...)
+	return a.failed(err, timeoutNoLeader, "a request failed", r.about()...)
 }
 
 // getChart handles GET /v1/charts/{chart}: the drawing in its canonical form.
@@ -137,7 +141,7 @@ func (a *api) storedChart(r *request, strong bool) *actors.StoredChart {
 		ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 		defer cancel()
 		if err := a.node.ChartBarrier(ctx, name); err != nil {
-			r.refuse(problemOfError(err, false))
+			r.refuse(problemOfError(err, timeoutNoLeader))
 			return nil
 		}
 		stored, found = a.node.Chart(name)
@@ -150,7 +154,8 @@ func (a *api) storedChart(r *request, strong bool) *actors.StoredChart {
 	return stored
 }
 
-// sendPacked sends stored gzipped JSON, unchanged if the client accepts that. hash identifies the content.
+// sendPacked sends stored gzipped JSON: unchanged if the client accepts that, and otherwise unpacked. hash identifies
+// the content in the ETag, and cache is the value of Cache-Control.
 func (a *api) sendPacked(r *request, chartName, hash string, packed []byte, cache []string) {
 	inMsgpack, _ := answersMsgpack(r.Request)
 	zipped := acceptsGzip(r.Request) && !inMsgpack
@@ -172,7 +177,7 @@ func (a *api) sendPacked(r *request, chartName, hash string, packed []byte, cach
 
 	body, err := unpackDrawing(packed, inMsgpack)
 	if err != nil {
-		r.refuse(a.failed(err, false, "a request failed", append(r.about(), "chart", chartName)...))
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", append(r.about(), "chart", chartName)...))
 		return
 	}
 	send(r.Context, http.StatusOK, mediaOf(inMsgpack), body)

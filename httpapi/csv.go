@@ -53,7 +53,10 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	h["Cache-Control"] = noStore
 	r.Writer.WriteHeader(http.StatusOK)
 
-	out := &throttledWriter{r.Writer, http.NewResponseController(r.Writer), a.limits.StreamWrite, time.Now()}
+	out := &throttledWriter{
+		ResponseWriter: r.Writer, control: http.NewResponseController(r.Writer), timeout: a.limits.StreamWrite,
+		begun: time.Now(),
+	}
 	file := &csvFile{Writer: csv.NewWriter(bufio.NewWriterSize(out, csvPiece))}
 	file.UseCRLF = true
 	_ = file.Write(kind.columns) // Error reports a failure below
@@ -61,6 +64,7 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	var ans seatmap.Answer
 	for _, f := range all {
 		file.event = f.event
+		// Each number stands for a hold or order that the query has found. Read fills ans with it.
 		for _, number := range f.numbers {
 			f.Read(number, &ans)
 			file.history = f.History(number)
@@ -101,10 +105,11 @@ type csvFile struct {
 	history iter.Seq[seatmap.Cancelled]
 }
 
-// orderRows writes a line for each ticket. A removed ticket's state gives the reason.
+// orderRows writes a line for each ticket of an order, and then one for each ticket that was removed from it. There the
+// column "state" says why it was removed.
 func orderRows(f *csvFile, ans *seatmap.Answer) {
 	order := ans.ID.String()
-	metadata := metadataCells(ans.Metadata)
+	metadata := metadataCells(ans.Metadata) // by ticket; NoTicket has the order's own
 	created := timeText(createdAtMillis(ans))
 	confirmed := timeText(ans.ConfirmedAtMillis)
 	ticket := func(p *seatmap.Place, fees int64, state, cancelled string) {

@@ -23,7 +23,7 @@ type decoder struct {
 	body.Reader
 	arena *textArena // nil = slices are allocated
 
-	// about names the hold or order in the body, and tickets the order's tickets.
+	// about is the id of the hold or order that the body names, and tickets are the tickets that it names.
 	about    string
 	tickets  []string
 	named    *namedFares // nil = places are named without ticket types
@@ -36,6 +36,15 @@ type decoder struct {
 	bestIsBlank bool
 }
 
+// These name the last argument of Line, Words, Checked and body.LineReason, which says whether a text may be empty.
+const (
+	notEmpty = true
+	emptyOK  = false
+)
+
+// notMsgpack is the argument that chooses JSON, where true would choose msgpack.
+const notMsgpack = false
+
 // problem returns the refusal of a body that was read to its end, or nil.
 func (d *decoder) problem() *problem {
 	if len(d.Errors) < body.MaxErrors && !d.End() {
@@ -47,7 +56,8 @@ func (d *decoder) problem() *problem {
 	return nil
 }
 
-// operation reads an operation's body. If it names an id that cannot exist, it returns the problem code for that.
+// operation reads an operation's body into r, with the function read. If the body names an id that cannot exist, it
+// returns the problem code for that, such as unknown_hold.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
 	// A batch or stream reads all its operations with one decoder.
 	d.about = ""
@@ -64,13 +74,13 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 
 	read(d, r)
 	d.putFares(r)
-	if d.writesUnset() {
+	if d.writesUnset() { // this sender writes null for what it has not set, so a null must not erase metadata
 		dropNullMetadata(r)
 	}
 	dropEmptyBoxOffice(r)
 
 	if d.about != "" && !d.contradicts {
-		unknown = named(r, d.about)
+		unknown = named(r, d.about) // parses the id into r
 		if unknown != "" {
 			return unknown
 		}
@@ -124,7 +134,8 @@ func (d *decoder) check(r *seatmap.Request) {
 	}
 }
 
-// onlyMetadata turns a change without places into the operation for metadata, or refuses it if it has none either.
+// onlyMetadata handles a change that names no places. If it sets metadata, it becomes op, which changes only metadata.
+// Otherwise it is refused with the reason.
 func (d *decoder) onlyMetadata(r *seatmap.Request, op seatmap.Op, reason string) {
 	if !r.SetsMetadata() {
 		d.RejectAt("add", reason+", or send metadata with at least one name")
@@ -175,7 +186,7 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	}
 
 	switch n := places(&r.Add) + int(best.Quantity); {
-	case len(d.Errors) > 0:
+	case len(d.Errors) > 0: // one error is enough
 	case best.Quantity > 0 && len(r.Add.Seats) > 0:
 		d.RejectAt("best_available", "name seats or ask for the best available, not both")
 	case n == 0 && d.bestIsBlank:
@@ -212,13 +223,15 @@ func largestField(r *seatmap.Request) string {
 	return "areas"
 }
 
-// agreed returns the value that several fields of an object give, and refuses the named field if they differ. It is
-// called within the field that gave next. The zero value stands for a field that is left out.
+// agreed is for a value that several fields of an object can give. earlier is the value so far, and next comes from the
+// field that is being read; the zero value means "not given". agreed returns the given value. If the two differ, it
+// refuses the field called name, as contradicting the fields called others.
 func agreed[T comparable](d *decoder, earlier, next T, name, others string) T {
 	var none T
 	if earlier != none && next != none && earlier != next {
 		path := d.Field()
-		d.RejectAt(path[:strings.LastIndexByte(path, '.')+1]+name, "contradicts "+others+": send only one of them")
+		parent := path[:strings.LastIndexByte(path, '.')+1] // with its dot; "" at the top of the body
+		d.RejectAt(parent+name, "contradicts "+others+": send only one of them")
 		d.contradicts = true
 	}
 	return cmp.Or(earlier, next)
@@ -236,7 +249,7 @@ func list[T any](d *decoder, limit int, read func(*decoder, *T)) (all []T) {
 // labels reads a list of labels.
 func (d *decoder) labels(limit int) []string {
 	labels := d.arena.take()
-	d.Array(limit, func() { labels = append(labels, d.Words(seatmap.MaxLabelChars, true)) })
+	d.Array(limit, func() { labels = append(labels, d.Words(seatmap.MaxLabelChars, notEmpty)) })
 	return d.arena.keep(labels)
 }
 
@@ -295,7 +308,8 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 	r.Patch = &seatmap.ConfigPatch{}
 
 	// A null may mean "erase this setting", or come from a serializer that writes all fields. So the nulls are
-	// collected apart from the patch, and judged at the end.
+	// collected apart from the patch, in cleared, and judged at the end. For a "doubtful" field a null never erases: it
+	// is refused, unless the body clearly comes from such a serializer (writesUnset).
 	doubtful := formOfEventPatch.doubtful
 	f := form{names: formOfEventPatch.names, nullable: formOfEventPatch.nullable + " " + doubtful}
 	var cleared seatmap.ConfigPatch
@@ -311,7 +325,7 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 			nullInDoubt = name
 		case d.Peek() == body.TokenNull:
 			return d.eventPatchField(name, &cleared)
-		case name == "prices" && d.refuseBlankForAll(name, "an event without prices"):
+		case name == "prices" && d.refuseBlankForAll(name, "an event without prices"): // it has refused the field
 		default:
 			if listed(doubtful, name) && d.Blank() {
 				emptied = name
@@ -342,7 +356,7 @@ func (d *decoder) buyerRule() seatmap.BuyerRule {
 }
 
 func (d *decoder) chartName() string {
-	name := d.Line(command.MaxChartNameBytes, true)
+	name := d.Line(command.MaxChartNameBytes, notEmpty)
 	if reason := chartNameReason(name); name != "" && reason != "" {
 		d.Reject(reason)
 	}
@@ -353,7 +367,7 @@ const currencyReason = "must be a currency's three letters (ISO 4217), as CHF; X
 
 // currency reads three capitals. A new event may have a code that is not listed, and its receipt warns of that.
 func (d *decoder) currency() string {
-	code := d.Line(3, true)
+	code := d.Line(3, notEmpty)
 	if code == "" {
 		return ""
 	}
@@ -371,7 +385,7 @@ func (d *decoder) timeZone() string {
 	}
 
 	const reason = "must be the IANA name of a time zone, as Europe/Zurich"
-	name := d.Line(seatmap.MaxTimeZoneBytes, false)
+	name := d.Line(seatmap.MaxTimeZoneBytes, emptyOK)
 	if _, err := time.LoadLocation(name); err != nil {
 		d.Reject(reason)
 	} else if name == "Local" { // Go's name for the zone of each machine
@@ -384,14 +398,14 @@ func (d *decoder) timeZone() string {
 // equal commands.
 func (d *decoder) swaps() (swaps []seatmap.Swap) {
 	d.Entries(func(from string) {
-		if reason := body.LineReason(from, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
+		if reason := body.LineReason(from, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty); reason != "" {
 			d.Reject("its name " + reason)
 		}
 		if slices.ContainsFunc(swaps, func(s seatmap.Swap) bool { return s.From == from }) {
 			d.Reject("is named twice")
 		}
 
-		to := d.Words(seatmap.MaxLabelChars, true)
+		to := d.Words(seatmap.MaxLabelChars, notEmpty)
 		swaps = append(swaps, seatmap.Swap{From: from, To: to})
 		if len(swaps) == command.MaxSelection+1 {
 			d.RejectAt("swap", "must have at most 1000 entries")
@@ -414,7 +428,7 @@ func (d *decoder) prices() []seatmap.CategoryPrice {
 			return
 		}
 		seen[category] = struct{}{}
-		if reason := body.LineReason(category, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
+		if reason := body.LineReason(category, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty); reason != "" {
 			d.Reject("its name " + reason)
 		}
 

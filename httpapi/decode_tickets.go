@@ -9,15 +9,15 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// A request may give a place a fare, which is a ticket type or price: {"seat": "A-1-6", "type": "child"}. Most requests
-// do not, and for them this file allocates no fares.
+// This file reads the seats, tables and areas that a request names. Each may come with a fare, which is a ticket type
+// or price: {"seat": "A-1-6", "type": "child"}. Most requests name no fares, and then none are allocated.
 
-// namedFares holds a body's ticket types and prices, by the list that they appear in. A fare has the index of its
-// place, and each list ends with its last fare.
+// namedFares holds a body's ticket types and prices, by the list that they appear in. seats[i] is the fare of the
+// request's i-th seat, and so on. A list is only as long as its last fare needs.
 type namedFares struct {
 	seats, tables, areas []seatmap.Fare
-	removed              []string // ticket types of the removed areas
-	party                []seatmap.TypeQuantity
+	removed              []string               // ticket types of the removed areas
+	party                []seatmap.TypeQuantity // how many of each type a request for the best available places wants
 }
 
 // fares returns the decoder's namedFares, and creates it on first use.
@@ -28,7 +28,8 @@ func (d *decoder) fares() *namedFares {
 	return d.named
 }
 
-// leaves reports whether the next value is in a selection of places that leave a hold.
+// leaves reports whether the places that are being read are taken out of a hold: they are split off, or stand in the
+// field "remove".
 func (d *decoder) leaves() bool {
 	return d.splits || d.Inside("remove")
 }
@@ -58,7 +59,7 @@ func (d *decoder) seatTickets(limit int) []string {
 func (d *decoder) seatTicket(at int) string {
 	switch d.Peek() {
 	case body.TokenText: // the common case, with a single peek
-		return d.Checked(d.Text(), seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true)
+		return d.Checked(d.Text(), seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty)
 	case body.TokenObject:
 		label, fare := d.ticket("seat", &seatForms)
 		if fare != (seatmap.Fare{}) {
@@ -66,7 +67,7 @@ func (d *decoder) seatTicket(at int) string {
 		}
 		return label
 	}
-	return d.Words(seatmap.MaxLabelChars, true) // this rejects the value
+	return d.Words(seatmap.MaxLabelChars, notEmpty) // this rejects the value
 }
 
 // tableTickets reads whole tables with their fares.
@@ -89,24 +90,24 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 		there := d.fields(d.formOf(&areaForms), func(name string) bool {
 			switch name {
 			case "area":
-				a.Area = d.Words(seatmap.MaxLabelChars, true)
+				a.Area = d.Words(seatmap.MaxLabelChars, notEmpty)
 			case "quantity":
 				a.Quantity = int32(d.Number(1, seatmap.MaxAreaCapacity))
 			case "type":
-				fare.Type = d.Words(seatmap.MaxLabelChars, true)
+				fare.Type = d.Words(seatmap.MaxLabelChars, notEmpty)
 			default:
 				return d.ownPrice(name, &fare)
 			}
 			return true
 		})
-		d.Required("area", !there || a.Area != "")
+		d.Required("area", !there || a.Area != "") // !there: the value was no object, and is refused already
 		d.Required("quantity", !there || a.Quantity != 0)
 
 		at := len(areas)
 		areas = append(areas, a)
 		switch {
-		case fare == (seatmap.Fare{}):
-		case d.leaves() && !d.splits:
+		case fare == (seatmap.Fare{}): // no fare was named
+		case d.leaves() && !d.splits: // in the field "remove"
 			put(&d.fares().removed, at, fare.Type)
 		default:
 			put(&d.fares().areas, at, fare)
@@ -115,14 +116,14 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 	return areas
 }
 
-// ticket reads a seat or table with its fare.
+// ticket reads an object with a seat or table and its fare. kind is the field with the label: "seat" or "table".
 func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare seatmap.Fare) {
 	there := d.fields(d.formOf(forms), func(name string) bool {
 		switch {
 		case name == kind:
-			label = d.Words(seatmap.MaxLabelChars, true)
+			label = d.Words(seatmap.MaxLabelChars, notEmpty)
 		case name == "type" && !d.leaves():
-			fare.Type = d.Words(seatmap.MaxLabelChars, true)
+			fare.Type = d.Words(seatmap.MaxLabelChars, notEmpty)
 		default:
 			return d.ownPrice(name, &fare)
 		}
@@ -132,8 +133,8 @@ func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare sea
 	return label, fare
 }
 
-// placeForms has the forms of one kind of place. A place that leaves a hold has no fare. An area keeps its type then,
-// which says which of its places leave.
+// placeForms lists the fields that one kind of place may have: when it is taken, and when it leaves a hold. A place
+// that leaves has no fare. Only an area may then name a type, which says which of its places leave.
 type placeForms struct{ taken, leaving form }
 
 var (
@@ -166,7 +167,8 @@ func put[T any](list *[]T, at int, value T) {
 	(*list)[at] = value
 }
 
-// partyTypes reads {"<ticket type>": <quantity>, …}, which replaces the quantity.
+// partyTypes reads {"<ticket type>": <quantity>, …}, which a request for the best available places may send in place of
+// a quantity. It returns the sum.
 func (d *decoder) partyTypes() (quantity int32) {
 	var party []seatmap.TypeQuantity
 	d.Entries(func(name string) {
@@ -175,7 +177,7 @@ func (d *decoder) partyTypes() (quantity int32) {
 			d.Skip()
 			return
 		}
-		if reason := body.LineReason(name, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true); reason != "" {
+		if reason := body.LineReason(name, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty); reason != "" {
 			d.Reject("its name " + reason)
 		}
 

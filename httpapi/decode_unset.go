@@ -65,11 +65,13 @@ func (d *decoder) skipUnset(f *form, name string) bool {
 	return true
 }
 
-// writesUnset reports whether the body has fields that are not set. No null of such a body erases anything, or its
-// sender would clear the start of a sale while it renames the event. Release 0.4.0 refused all these bodies.
+// writesUnset reports whether the body has null or empty fields that were skipped as not set. Its sender then seems to
+// write all fields, so none of its nulls may erase anything. Otherwise a request that only renames an event would also
+// clear the start of its sale. Release 0.4.0 refused all such bodies, so no older client relies on their nulls.
 func (d *decoder) writesUnset() bool { return d.unset > 0 }
 
-// refuseBlankForAll refuses and skips null or [] where {} means everything. It reports whether it did so.
+// refuseBlankForAll is for a field in which {} means "all". It refuses and skips any other empty value, such as null or
+// [], and reports whether it did so. The argument all words that meaning for the error, as in "all tickets".
 func (d *decoder) refuseBlankForAll(field, all string) bool {
 	if d.Peek() == body.TokenObject || !d.Blank() {
 		return false

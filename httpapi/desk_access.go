@@ -57,7 +57,7 @@ func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, t
 	case err != nil:
 		const detail = "The desk token is incomplete, or its key was revoked or has lost these events."
 		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
-	case grant.Name == "" && needsKey:
+	case grant.Name == "" && needsKey: // the token has no key behind it
 		const detail = "The desk token was made without an API key, and this request needs one."
 		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
 	default:
@@ -78,7 +78,7 @@ func (a *api) admitDesk(who *identity, c *gin.Context) *denial {
 		return notAllowed("address", "The token's key %s is not for use from this address.", who.key.Name)
 	case !isListed:
 		return notAllowed("role", "A desk token is only for the figures and controls of the desk. Send an API key.")
-	case c.Request.Method != http.MethodGet && !who.desk.Steers:
+	case c.Request.Method != http.MethodGet && !who.desk.Steers: // only a token that "steers" may change anything
 		return notAllowed("role", "This desk token only watches.%s --steer", newDeskLink)
 	case event != "" && !who.key.AllowsEvent(event):
 		return notAllowed("event", "This desk token is only for %s.", who.desk.Events)
@@ -130,7 +130,7 @@ func (a *api) checkDeskValues(r *request, c *command.Command) {
 		r.refuse(p)
 	case c.Request.Op == seatmap.OpConfigure:
 		a.checkDeskSettings(r, view, &c.Request)
-	default:
+	default: // the only other command that a desk can send changes an allotment
 		a.checkDeskRelease(r, view, c.Request.BoxOffice.Allotment)
 	}
 }
@@ -152,7 +152,8 @@ func (a *api) checkDeskSettings(r *request, view *actors.View, q *seatmap.Reques
 // deskClockAheadMillis is how far a browser's time for "now" may be ahead of the cluster's time.
 const deskClockAheadMillis = 60_000
 
-// checkDeskRelease lets a desk token only release an existing allotment, with immediate effect.
+// checkDeskRelease lets a desk token only release an existing allotment, with immediate effect. A release puts the
+// allotment's places on general sale.
 func (a *api) checkDeskRelease(r *request, view *actors.View, patch *seatmap.AllotmentPatch) {
 	releasesEarlier := func(p seatmap.AllotmentPlaces) bool {
 		return p.Name == patch.Name && p.ReleasesMillis != 0 && p.ReleasesMillis < patch.ReleasesMillis
@@ -171,5 +172,5 @@ func (a *api) checkDeskRelease(r *request, view *actors.View, patch *seatmap.All
 }
 
 func (a *api) refuseDesk(r *request, detail string) {
-	r.refuse(a.deny(&r.who, r.FullPath(), notAllowed("role", "%s", detail), false))
+	r.refuse(a.deny(&r.who, r.FullPath(), notAllowed("role", "%s", detail), inEveryMode))
 }

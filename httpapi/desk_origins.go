@@ -11,8 +11,8 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
-// A desk's page comes from one node, and asks the other nodes if that node fails. For the browser these are
-// cross-origin requests, which this file allows.
+// The desk is the web page on which an organiser watches and steers a sale. The page comes from one node, and asks the
+// other nodes if that node fails. For the browser these are cross-origin requests (CORS), which this file allows.
 
 // originsOf returns the Origin headers that browsers send for pages at the addresses.
 func originsOf(addresses []string) (origins []string) {
@@ -27,8 +27,8 @@ func originsOf(addresses []string) (origins []string) {
 
 func hasDeskToken(r *http.Request) bool { return strings.HasPrefix(credentialOf(r), access.DeskPrefix) }
 
-// admitDeskPage reports whether a page of one of the nodes sends a desk token. That page may then read the answer, even
-// a refusal, so a desk outlives the node that served it.
+// admitDeskPage reports whether a request has a desk token and comes from a page of one of the nodes. If so, it sets
+// the headers that let the page read the answer, even a refusal.
 func (a *api) admitDeskPage(c *gin.Context) bool {
 	origin := first(c.Request.Header, "Origin")
 	if !slices.Contains(a.publicOrigins, origin) || !hasDeskToken(c.Request) {
@@ -55,6 +55,7 @@ func (a *api) preflightForDesks(c *gin.Context) bool {
 // isDeskPath reports whether a path belongs to one of the deskRoutes.
 func isDeskPath(path string) bool {
 	parts := strings.Split(path, "/")
+	// A part of a route's pattern such as :event fits any text.
 	fits := func(wanted, given string) bool { return wanted == given || strings.HasPrefix(wanted, ":") }
 	for route := range deskRoutes {
 		_, pattern, _ := strings.Cut(route, " ")

@@ -7,9 +7,11 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/desk"
 )
 
-// getDeskPage handles GET /desk/{events}, the on-sale desk of an event or of a whole group. The page holds no figure:
-// its script asks for them with the link's token.
+// getDeskPage handles GET /desk/{events}. The desk is the web page on which an organiser watches and steers the sale of
+// one event, or of a whole group ("tour:*"). The page itself has no data: its script fetches them, with the token in
+// the page's link.
 func (a *api) getDeskPage(r *request) {
+	// The name is only validated here.
 	r.name("events", func(events string) string { return eventKeyReason(strings.TrimSuffix(events, ":*")) })
 	if r.problem != nil {
 		return

@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// The desk is the web page on which an organiser watches a sale. This file issues and describes desk tokens, which are
+// the signed part of a link to that page. A token is for one event or group. It only watches, unless it also "steers":
+// then it may use the page's controls, for example to pause the sale.
+
 const (
 	deskTokensRoute = "/v1/desk-tokens"
 
@@ -62,7 +66,7 @@ func (a *api) postDeskToken(r *request) {
 
 // eventOrGroup reads an event's key, or a group's name with wholeGroup.
 func (d *decoder) eventOrGroup() string {
-	text := d.Line(command.MaxEventKeyBytes, true)
+	text := d.Line(command.MaxEventKeyBytes, notEmpty)
 	reason := eventKeyReason(text)
 	if group, isGroup := strings.CutSuffix(text, wholeGroup); isGroup {
 		reason = nameReason(group, command.MaxEventKeyBytes)
@@ -73,8 +77,8 @@ func (d *decoder) eventOrGroup() string {
 	return text
 }
 
-// checkDeskMaker refuses a token with rights that its key lacks. It does so in every mode, since the token would not
-// work in any mode.
+// checkDeskMaker refuses to make a token with rights that the caller's API key lacks. It refuses even if the access
+// mode would only warn, since such a token would never work.
 func (a *api) checkDeskMaker(who *identity, token *access.DeskToken) *problem {
 	if who.key == nil { // the route has needed no key
 		return nil
@@ -84,14 +88,14 @@ func (a *api) checkDeskMaker(who *identity, token *access.DeskToken) *problem {
 		needed.role = ops.Planner
 	}
 	if d := who.lacks(&needed); d != nil {
-		return a.deny(who, deskTokensRoute, d, false)
+		return a.deny(who, deskTokensRoute, d, inEveryMode)
 	}
 	return nil
 }
 
 // bindDeskToken names the caller in a new token, and gives it as much of the wanted lifetime as the caller may give.
 func (who *identity) bindDeskToken(token *access.DeskToken, nowMillis, seconds int64) {
-	if who.key != nil && who.key.ID != "" {
+	if who.key != nil && who.key.ID != "" { // an API key; a person who has signed in has no ID
 		token.KeyID = who.key.ID
 	} else if who.name() != "" {
 		token.Person = who.name()

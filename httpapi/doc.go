@@ -33,10 +33,10 @@
 // one immutable copy of it, because a command may outlive its request (a retry inside the node, or a caller that has
 // left). Buffers of answers are pooled, because an answer never outlives its request.
 //
-// Many at once. An operationReader reads the operations of a batch or stream in place and groups them by partition;
-// each group travels as one cluster.Many, and each operation is answered as on its own route (outcome.go). Only here do
-// strings alias reused memory: a batch's body and a stream's chunks are reused only after all their groups have ended.
-// See stream for a stream's costs and limits.
+// Batches and streams carry many operations in one request. An operationReader reads them without copying, and sorts
+// them by partition. Those of one partition travel as one cluster.Many, and each operation is answered as on its own
+// route (outcome.go). Only here do strings point into reused memory: a batch's body and a stream's buffers are reused
+// only after all their operations have ended. See the type stream for a stream's costs and limits.
 //
 // Live seat maps. While an event has followers, one goroutine compares its views and encodes the differences, once for
 // all followers (live.go). Each follower has a goroutine that writes. These are woken in small groups, and less often
@@ -49,5 +49,5 @@
 // in its class. Operations of streams have a separate limit, a quarter of which is closed to new demand. Limits lists
 // every bound.
 //
-// Lock order: every lock here is a leaf.
+// Lock order: no lock of this package is held while another is taken.
 package httpapi

@@ -7,11 +7,15 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// This file writes one change of an event, such as "hold.created", for the clients that follow changes (changes.go).
+// The formats are JSON or msgpack, server-sent events, and CloudEvents.
+
 // encode writes a change in the format that the reader has chosen.
 func (f *changeReader) encode(w *writer, media, event string, e *journal.Entry, c *seatmap.Change) {
 	switch media {
 	case mediaEvents:
-		// A client that resumes within an entry must read that entry again.
+		// A log entry may have several changes. So the id names the entry before this one: a client that resumes there
+		// reads this entry again, and the revision tells which of its changes are new.
 		id := position{e.Index - 1, int64(c.Revision), f.at.history}
 		w.Bytes = append(id.append(append(w.Bytes, "id:"...)), "\ndata:"...)
 		f.encodeChange(w, event, e, c)
@@ -73,14 +77,14 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	w.Moment("at", e.NowMillis)
 
 	if !c.Hold.IsZero() {
-		f.encodeClaim(w, e.NowMillis, c)
+		f.encodeHoldOrOrder(w, e.NowMillis, c)
 	}
 	if !c.GroupHold.IsZero() {
 		w.ID("group_hold", c.GroupHold)
 	}
-	if !c.From.IsZero() {
+	if !c.From.IsZero() { // the hold or order that this one was split from
 		w.ObjectField("from")
-		w.ID(nameOfClaim(c), c.From)
+		w.ID(holdOrOrder(c), c.From)
 		w.Text("state", c.FromState.String())
 		w.EndObject()
 	}
@@ -105,7 +109,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.Text("currency", c.Currency)
 	}
 
-	if f.buyers {
+	if f.buyers { // the reader may see what belongs to buyers
 		encodeAllMetadata(w, c.Hold, c.Metadata)
 	}
 
@@ -140,17 +144,17 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	w.EndObject()
 }
 
-// nameOfClaim returns the field for a change's id. "Claim" is the common word for a hold and an order.
-func nameOfClaim(c *seatmap.Change) string {
+// holdOrOrder returns the name of the field for a change's id.
+func holdOrOrder(c *seatmap.Change) string {
 	if c.Ordered() {
 		return "order"
 	}
 	return "hold"
 }
 
-// encodeClaim writes the change's hold or order.
-func (f *changeReader) encodeClaim(w *writer, nowMillis int64, c *seatmap.Change) {
-	w.ID(nameOfClaim(c), c.Hold)
+// encodeHoldOrOrder writes the change's hold or order.
+func (f *changeReader) encodeHoldOrOrder(w *writer, nowMillis int64, c *seatmap.Change) {
+	w.ID(holdOrOrder(c), c.Hold)
 	w.Text("state", c.State.String())
 	encodeAccount(w, c.Account)
 	if f.buyers {

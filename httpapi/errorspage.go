@@ -12,6 +12,8 @@ import (
 	"sync"
 )
 
+// This file builds the HTML page that explains every error code of the API, from the table kinds (codes.go).
+
 // errorsRoute is the page that explains every code. docs/ERRORS.md is made from the same rows.
 const errorsRoute = "/errors"
 
@@ -56,7 +58,8 @@ const errorSection = `<section id="%[1]s">
   <p><b>What to do:</b> %[5]s</p>
 `
 
-// errorsPage returns the page. It uses no html/template, with which the linker would keep all unused methods.
+// errorsPage returns the page. It avoids html/template, whose use of reflection would make the linker keep all unused
+// methods in the program.
 var errorsPage = sync.OnceValue(func() []byte {
 	var sections strings.Builder
 	escape := html.EscapeString

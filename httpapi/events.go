@@ -15,6 +15,9 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file has the routes that create, read and list events, and writes an event's settings. A handler's steps do
+// nothing once r.refuse has set a problem, so not each of them is followed by a check.
+
 // putEvent handles PUT /v1/events/{event}.
 func (a *api) putEvent(r *request) {
 	event := r.newName("event", eventKeyReason)
@@ -47,8 +50,8 @@ func (a *api) putEvent(r *request) {
 	a.answerSettings(r, statusOf(&result.Answer), event, revision, unpriced, warnings...)
 }
 
-// answerSettings answers a PUT or PATCH of an event with its receipt. The event itself is added if the caller prefers
-// that (RFC 7240), and if this node has the revision in time.
+// answerSettings answers a PUT or PATCH of an event with its key, its revision and any warnings. The whole event is
+// added if the header Prefer asks for that (RFC 7240), and if this node reaches the revision in time.
 func (a *api) answerSettings(r *request, status int, event string, revision uint64, unpriced bool, warnings ...string) {
 	r.answer(status, func(w *writer) {
 		w.BeginObject()
@@ -63,8 +66,8 @@ func (a *api) answerSettings(r *request, status int, event string, revision uint
 	})
 }
 
-// isUnpriced reports whether an event is on sale without prices. An existing event may have got prices since its
-// creation.
+// isUnpriced reports whether an event is on sale without prices. If the PUT has found the event already there, the
+// present settings count, since prices may have been added after its creation.
 func (a *api) isUnpriced(r *request, event string, create *command.Create, ans *seatmap.Answer) bool {
 	if ans.Created {
 		return create.Config.Unpriced()
@@ -120,13 +123,13 @@ func (r *request) eventFilter(values url.Values) func(*seatmap.Config) bool {
 	activeSince := r.moment(values, "active_since")
 	var state seatmap.SaleState // 0 = any
 	if values.Has("state") {
-		state = seatmap.SaleDraft + seatmap.SaleState(r.choice(values, "state", saleStateWords))
+		state = seatmap.SaleDraft + seatmap.SaleState(r.choice(values, "state", saleStateWords)) // the words begin at draft
 	}
 
 	return func(c *seatmap.Config) bool {
 		starts := c.StartsAtMillis
 		isActive := starts == 0 || max(starts, c.SaleClosesMillis) >= activeSince
-		isInRange := starts >= since && (before == 0 || starts != 0 && starts < before)
+		isInRange := starts >= since && (before == 0 || (starts != 0 && starts < before)) // 0 = not set
 		return (state == 0 || c.State == state) && isInRange && isActive
 	}
 }
@@ -234,7 +237,8 @@ func encodeRules(w *writer, config *seatmap.Config) {
 	w.Text("orphans", wordOf(orphanRuleWords, int(config.Orphans-seatmap.OrphansAllow)))
 }
 
-// wordOf returns the word for a number, which may come from a newer version.
+// wordOf returns the API's word for a number of an enumeration, or "unknown" for a number from a newer version. Where
+// an enumeration does not begin at 0, the caller subtracts its first value.
 func wordOf(words []string, number int) string {
 	if number < 0 || number >= len(words) || words[number] == "" {
 		return "unknown"

@@ -7,9 +7,12 @@ import (
 	"time"
 )
 
+// This file sends server-sent events: an answer that stays open, and to which the node adds messages as things happen.
+
 const mediaEvents = "text/event-stream"
 
-// heartbeat is an empty comment. It keeps proxies' connections open and detects dead clients.
+// heartbeat is a message that clients ignore: an empty comment. It keeps proxies' connections open and detects dead
+// clients.
 var heartbeat = []byte(":\n\n")
 
 // eventStream is an open-ended answer of server-sent events.
@@ -19,7 +22,8 @@ type eventStream struct {
 	timeout time.Duration // for each write; a client that stalls this long is disconnected
 }
 
-// checkEventStream refuses clients that do not accept server-sent events, and all clients while the node drains.
+// checkEventStream refuses clients that do not accept server-sent events, and all clients while the node drains
+// (prepares to shut down).
 func (a *api) checkEventStream(r *request) {
 	if header := strings.Join(r.Request.Header["Accept"], ","); header != "" && weight(header, mediaEvents) == 0 {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "This is answered as text/event-stream."})

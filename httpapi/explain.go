@@ -10,8 +10,8 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// Replicas store the texts of refusals, so the seat map's texts never change. This file words them for people, and adds
-// what the node knows about the event.
+// This file makes refusals more helpful, for example with "Did you mean A-1-6?". The seat map cannot do that itself:
+// its texts are part of the replicated state, and so must never change.
 
 // sentence returns a reason with a capital at its beginning and a full stop at its end.
 func sentence(reason string) string {
@@ -25,10 +25,11 @@ func sentence(reason string) string {
 	return reason
 }
 
-// explainMismatch adds the answer to the key's first request to the problem.
+// explainMismatch completes the problem of an idempotency key that was reused for another request. first is the code
+// with which the key's first request was answered.
 func (p *problem) explainMismatch(first string) {
 	p.firstAnswer = first
-	p.seats = nil // the decision's labels carried the first answer, and no seats
+	p.seats = nil // they were copied from the answer's labels, which here hold that code and no seats
 
 	outcome := "was refused with " + first
 	if first == seatmap.CodeOK.String() {
@@ -72,10 +73,11 @@ func typesHint(c *seatmap.Config) string {
 	for i := range keys {
 		keys[i] = c.TicketTypes[i].Key
 	}
-	return body.Hint("", keys)
+	return body.Hint("", keys) // with no word to compare, it lists the keys
 }
 
-// A label's parts are what stands between separators, or else its runs of letters and of digits.
+// labelParts are two ways to cut a label into parts: at its separators ("A 1/6"), and also between letters and digits
+// ("A1").
 var labelParts = [...]*regexp.Regexp{regexp.MustCompile(`[\pL\pN]+`), regexp.MustCompile(`\pL+|\pN+`)}
 
 // labelHint returns a sentence with the label that was probably meant, or with an example of each kind of place.
@@ -94,7 +96,7 @@ func labelHint(plan *seatmap.Plan, label string) string {
 	if plan.Seats() > 0 {
 		hint += " Labels of seats are as " + plan.Label(0) + "."
 	}
-	if plan.Slots() > plan.Seats() {
+	if plan.Slots() > plan.Seats() { // the slots after the seats are tables
 		hint += " Keys of tables are as " + plan.Label(uint32(plan.Seats())) + "."
 	}
 	if areas := plan.Areas(); len(areas) > 0 {

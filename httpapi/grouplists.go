@@ -11,8 +11,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// A group's list goes through its events in the order of their keys. A position in it is an event's name, a colon, and
-// the id of the last entry of that event that the caller has; without an id the event is still to come.
+// This file lists the orders or holds of a whole group of events, such as tour:bern and tour:basel. The list goes
+// through the events in the order of their keys. A page continues at the position in the parameter "after": "bern:<id>"
+// is after that order or hold of tour:bern, and "bern:" is at the beginning of that event.
 
 // eventsPerPage bounds the events that one page looks through.
 const eventsPerPage = command.MaxGroupEvents
@@ -34,7 +35,7 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 		q := r.listQuery(values, kind)
 
 		if wantsCSV(r.Request) {
-			all, _ := a.findInGroup(r, q, name, math.MaxInt)
+			all, _ := a.findInGroup(r, q, name, math.MaxInt) // a file has all events, and no next page
 			a.sendCSV(r, kind, all...)
 			return
 		}
@@ -46,6 +47,7 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
+			// encodePage names its last entry if more results were found than the page takes.
 			if event, last := kind.encodePage(w, limit, share, all...); event != "" {
 				next = nameInGroup(event) + ":" + last.String()
 			}
@@ -73,7 +75,7 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, maxEvents i
 	ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ReadBarrier(ctx, group); err != nil { // a group's events share its partition
-		r.refuse(a.failed(err, false, "a list failed"))
+		r.refuse(a.failed(err, timeoutNoLeader, "a list failed"))
 		return nil, ""
 	}
 

@@ -12,8 +12,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// A group is the events whose keys are the same before the colon, such as tour:bern and tour:basel. They share a
-// partition, so one command can hold or sell places in several of them. That command has one part for each event.
+// This file has the routes that hold and sell places in several events at once. A group is the events whose keys are
+// the same before the colon, such as tour:bern and tour:basel. They share a partition, so one command can cover them.
+// That command has one part for each event.
 
 const groupRoute = "/v1/groups/:group"
 
@@ -51,7 +52,7 @@ func (d *decoder) readGroupHold(c *command.Command, passes map[string]string) {
 	d.fields(&form{names: "buyer events expected_total metadata", nullable: "metadata"}, func(name string) bool {
 		switch name {
 		case "buyer":
-			c.Request.Buyer = d.Words(seatmap.MaxBuyerChars, false)
+			c.Request.Buyer = d.Words(seatmap.MaxBuyerChars, emptyOK)
 		case "events":
 			hasEvents = true
 			d.readParts(c, func(part *command.Command) { d.readGroupPart(part, passes) })
@@ -99,7 +100,7 @@ func (d *decoder) readGroupPart(part *command.Command, passes map[string]string)
 	d.operation(&part.Request, func(d *decoder, q *seatmap.Request) {
 		d.fields(&formOfGroupPart, func(name string) bool {
 			if name == "pass" {
-				passes[part.Event] = d.Line(maxTokenText, false)
+				passes[part.Event] = d.Line(maxTokenText, emptyOK)
 				return true
 			}
 			return d.groupPartField(name, q)
@@ -114,14 +115,15 @@ func (d *decoder) readGroupPart(part *command.Command, passes map[string]string)
 	}
 }
 
-// checkGroup refuses a command that would block a partition for too long.
+// checkGroup refuses a command that names no event or one event twice, or is so large that it would block its partition
+// for too long.
 func (d *decoder) checkGroup(c *command.Command) {
 	held := 0
 	choices := 0 // parts that ask for the best available places
 	for i := range c.Parts {
 		q := &c.Parts[i].Request
 		held += places(&q.Add) + int(q.BestAvailable.Quantity)
-		choices += min(int(q.BestAvailable.Quantity), 1)
+		choices += min(int(q.BestAvailable.Quantity), 1) // 1 for any quantity
 		if i > 0 && c.Parts[i-1].Event == c.Parts[i].Event {
 			d.Reject("must name each event once")
 		}
@@ -166,16 +168,17 @@ func (d *decoder) readGroupConfirm(c *command.Command) {
 			return d.groupConfirmField(name, &c.Request)
 		}
 		d.readParts(c, func(part *command.Command) {
-			part.Request.ID, _ = seatmap.ParseID(d.Words(seatmap.MaxBuyerChars, true))
+			part.Request.ID, _ = seatmap.ParseID(d.Words(seatmap.MaxBuyerChars, notEmpty))
 		})
 		return true
 	})
 
-	hasGroupHold := d.about != ""
+	hasGroupHold := d.about != "" // the field "hold" is stored there
 	if hasGroupHold && len(c.Parts) > 0 {
 		d.RejectAt("holds", "name a group's hold, or a hold for each event, not both")
 	}
-	d.Required("hold", !isObject || hasGroupHold || len(c.Parts) > 0 || len(d.Errors) > 0)
+	isRefusedAlready := !isObject || len(d.Errors) > 0
+	d.Required("hold", hasGroupHold || len(c.Parts) > 0 || isRefusedAlready)
 }
 
 // extendGroupHold handles POST /v1/groups/{group}/holds/{hold}/extend.
@@ -214,7 +217,7 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	key := r.key()
 	// The suffix keeps this key distinct from any key that a caller can send to a single event.
 	c.Request.Key = r.who.digest(key.text + "\x00group")
-	c.Request.CallerKey = key.callers
+	c.Request.CallerKey = key.callers // whether the caller has chosen the key
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if c.Request.Op == seatmap.OpConfirm && key.callers {
@@ -250,8 +253,9 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	return result, key
 }
 
-// addEventKey gives a group's confirmation the digest that its key has in single events, if all members can read it.
-// The fingerprint must be made before, so that it is the same at every feature level.
+// addEventKey adds a second digest to a group's confirmation: the one that its idempotency key would have on a single
+// event's route. It is left out while some member cannot read it. The fingerprint must be made before, so that it is
+// the same at every feature level.
 func (a *api) addEventKey(c *command.Command, key seatmap.Key) {
 	c.Request.WithBoxOffice().EventKey = key
 	if a.node.Permits(c) != nil {
@@ -260,7 +264,8 @@ func (a *api) addEventKey(c *command.Command, key seatmap.Key) {
 	}
 }
 
-// answerGroup submits the command, and answers with the shared fields and each event's hold or order.
+// answerGroup submits the command, and answers with the shared fields and each event's hold or order. list is the field
+// for these: "holds" or "orders". passes are the waiting rooms' passes by event, or nil.
 func (a *api) answerGroup(r *request, c *command.Command, passes map[string]string, list string) {
 	result, key := a.decideGroup(r, c, passes)
 	if result == nil {

@@ -12,19 +12,23 @@ import (
 	"github.com/parterre/parterre/actors/ops"
 )
 
+// This file has the health checks for load balancers and supervisors, and the admin listener, which serves them beside
+// metrics and profiles.
+
 // Admin returns the handler of the admin listener: metrics, profiles, health and the operators' routes. It is meant for
 // loopback or a protected network.
 func (h *Handler) Admin(g prometheus.Gatherer) http.Handler {
 	a := &api{node: h.api.node} // health needs only the node
 	health := gin.New()
 	methods := []string{http.MethodGet, http.MethodHead}
+	// The trait anyLoad exempts a route from admission, so that it answers also under overload.
 	health.Match(methods, "/healthz", a.serve(&route{handle: a.healthz, traits: anyLoad}))
 	health.Match(methods, "/readyz", a.serve(&route{handle: a.readyz, traits: anyLoad}))
 	metrics := promhttp.HandlerFor(g, promhttp.HandlerOpts{EnableOpenMetrics: true, MaxRequestsInFlight: 4})
 
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
-	mux.Handle("/v1/", h.api.engine(h.api.operatorRoutes(), nil))
+	mux.Handle("/v1/", h.api.engine(h.api.operatorRoutes(), nil)) // nil: no proxy is trusted
 	mux.Handle("GET /healthz", health)
 	mux.Handle("GET /readyz", health)
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
@@ -33,6 +37,8 @@ func (h *Handler) Admin(g prometheus.Gatherer) http.Handler {
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 
+	// refusePages refuses writes that a browser sends for a page of another site. Otherwise any web page that an
+	// operator opens could change the cluster through this listener.
 	e := gin.New()
 	e.Any("/*path", a.refusePages, gin.WrapH(mux))
 	return e
@@ -90,8 +96,10 @@ func (a *api) readyz(r *request) {
 	})
 }
 
-// refuseAfterPause refuses a planner's or operator's change that may have waited while the node was paused. Some
-// changes, such as a room's settings, have no idempotency key in the log, so a stale copy would undo a later change.
+// refuseAfterPause refuses a planner's or operator's change just after the node's process was frozen, for example with
+// its virtual machine. The request may have waited all that time, while its sender gave up and made a newer change
+// elsewhere. Some changes, such as a room's settings, have no idempotency key in the log, so the old request would undo
+// the newer one.
 func (a *api) refuseAfterPause(r *request) {
 	if node, ok := a.node.(interface{ JustResumed() bool }); ok && node.JustResumed() {
 		r.refuse(&problem{code: codeNoLeader, detail: "This node was just paused. Nothing was changed. Ask again."})

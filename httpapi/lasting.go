@@ -8,11 +8,15 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file is about limits that last, such as the largest number of API keys. Overload passes in a moment, but a quick
+// retry does not help against these, so the client is told to wait longer, or gets the code limit_reached.
+
 // fullTableSeconds is the Retry-After of a request that met a full table of the replicated state. Unlike a queue, such
 // a table has room again only after minutes or hours.
 const fullTableSeconds = 30
 
-// problemOfLimit returns the problem for an error that reports a limit of the keys or members, or nil.
+// problemOfLimit returns limit_reached if err says that the cluster has as many API keys or members as it may, and
+// otherwise nil. Below the feature level LastingLimits it returns nil too, so that the error keeps its older code.
 func (a *api) problemOfLimit(err error) *problem {
 	reason := ""
 	if key, is := errors.AsType[*access.Error](err); is && key.AtLimit() {

@@ -9,12 +9,15 @@ import (
 	"github.com/parterre/parterre/actors/chart/layout"
 )
 
+// A layout is the form of a chart from which a browser draws the seat map. This file serves and caches layouts.
+
 // cacheForBrowsers lets a browser cache content that is addressed by its hash. Proxies must not, since they cannot
 // check permissions.
 var cacheForBrowsers = []string{"private, max-age=31536000, immutable"}
 
-// layouts caches the charts' layouts, from which the seat map is drawn. Each is computed on first use. A layout is kept
-// as long as the chart for which it was computed, which is five times as large.
+// layouts caches the charts' layouts, by the hash of the chart's content. Each is computed on first use, and removed
+// when the garbage collector frees its chart. The cache needs no other limit, since a chart is five times as large as
+// its layout.
 type layouts struct {
 	byContent sync.Map // [32]byte to func() ([]byte, error)
 }
@@ -40,15 +43,16 @@ func (l *layouts) of(stored *actors.StoredChart) ([]byte, error) {
 
 // getLayout handles GET /v1/charts/{chart}/layout.
 func (a *api) getLayout(r *request) {
-	hash := r.query("h").Get("h")
-	stored := a.storedChart(r, false)
+	const strong = false          // this node's copy of the chart will do
+	hash := r.query("h").Get("h") // the layout's hash, if the client knows it
+	stored := a.storedChart(r, strong)
 	if stored == nil {
 		return
 	}
 
 	packed, err := a.layouts.of(stored)
 	if err != nil {
-		r.refuse(a.failed(err, false, "a request failed", append(r.about(), "chart", stored.Name)...))
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", append(r.about(), "chart", stored.Name)...))
 		return
 	}
 

@@ -14,8 +14,9 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// A list is read from a copy-on-write copy of the event's state, so it blocks the event's actor only while the copy is
-// made. A page, and a whole CSV file, is therefore exact at one revision.
+// This file lists an event's orders or holds, in pages or as a CSV file. A list is read from a copy-on-write copy of
+// the event's state, so it blocks the event's actor only while the copy is made. A page, and a whole CSV file, is
+// therefore exact at one revision.
 
 // listKind holds all that differs between the lists of orders and of holds.
 type listKind struct {
@@ -63,7 +64,7 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 		limit := r.pageOf(q)
 		f := a.find(r, q)
 
-		share := a.newPageShare()
+		share := a.newPageShare() // counts the page against the node's memory for answers
 		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
@@ -86,9 +87,10 @@ func (r *request) listQuery(values url.Values, kind *listKind) *seatmap.Query {
 	r.refuseEmpty(values)
 	r.strong(values) // only validates the parameter: these lists are always strong reads
 
+	const noLimit = 0 // a CSV file has all results; for a page, pageOf sets the default
 	q := &seatmap.Query{
 		Orders: kind.name == "orders", Buyer: values.Get("buyer"), Reference: values.Get("reference"),
-		Account: r.listedAccount(values), Place: values.Get("seat"), Limit: r.limit(values, 0),
+		Account: r.listedAccount(values), Place: values.Get("seat"), Limit: r.limit(values, noLimit),
 		SinceMillis: r.moment(values, "since"), BeforeMillis: r.moment(values, "before"),
 	}
 
@@ -130,7 +132,8 @@ func (r *request) choice(values url.Values, name string, words []string) int {
 	return max(at, 0)
 }
 
-// unescapedPlus matches the space that the + of an offset becomes in a query, if the sender did not escape it.
+// unescapedPlus matches the space in a time such as "20:00:00 02:00". It was the + of the zone's offset, which becomes
+// a space in a query unless the sender escapes it.
 var unescapedPlus = regexp.MustCompile(`(:[\d.,]+ ?) (\d)`)
 
 // moment reads a parameter's time as Unix milliseconds; 0 = it is left out.
@@ -175,7 +178,7 @@ func (a *api) find(r *request, q *seatmap.Query) *found {
 	ctx, cancel := context.WithTimeout(r.Request.Context(), a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ReadBarrier(ctx, event); err != nil {
-		r.refuse(a.failed(err, false, "a list failed"))
+		r.refuse(a.failed(err, timeoutNoLeader, "a list failed"))
 		return nil
 	}
 	e, known := a.node.Event(event)
@@ -231,7 +234,7 @@ func (kind *listKind) encodePage(
 			limit--
 			// A page always takes its first entry, or the client could never get past a large one.
 			isFirst := event == ""
-			if limit < 0 || !isFirst && !share.mayGrow(len(w.Bytes)) {
+			if limit < 0 || (!isFirst && !share.mayGrow(len(w.Bytes))) {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

@@ -79,7 +79,9 @@ func (a *api) getLive(r *request) {
 	if r.problem != nil {
 		return
 	}
-	if r.seesWhatSells() { // the same revision shows other places once a sale has begun
+	// A buyer with several allotments sees only those that are on sale. That depends on the time, so the client's map
+	// may be out of date although its revision is not.
+	if r.seesWhatSells() {
 		f.hasMap = false
 	}
 
@@ -90,9 +92,9 @@ func (a *api) getLive(r *request) {
 
 // follower is a client that follows a seat map.
 type follower struct {
-	hasMap   bool
-	revision uint64 // of the map
-	versions priceVersions
+	hasMap   bool          // it has the whole seat map, and needs only changes
+	revision uint64        // of that map
+	versions priceVersions // of the prices that it was sent
 }
 
 // follower reads the revision that the client has. A reconnecting browser sends the last message's id with its original
@@ -168,8 +170,9 @@ func (a *api) mayFollow(r *request, m *liveMap, checked *time.Time) bool {
 	*checked = now
 
 	who := a.identify(r.Context)
+	needed := need{route: liveRoute, role: ops.Reader, traits: forBuyers | forPartners, event: m.event}
 	return a.node.Leaderless(a.node.PartitionOf(m.event)) < a.limits.StreamKeepAlive &&
-		a.authorize(&who, need{liveRoute, ops.Reader, forBuyers | forPartners, m.event, ""}) == nil &&
+		a.authorize(&who, needed) == nil &&
 		a.allowAllotments(&who, liveRoute, m.allotments, who.reads) == nil
 }
 
@@ -218,6 +221,7 @@ func (a *api) runLive(m *liveMap) {
 	sent := time.Now()
 	var late time.Duration // how much longer than planned the last waking took
 	for m.ctx.Err() == nil {
+		// The pause grows with the number of all followers at this node, and when the processors are busy.
 		followers := int(a.classes[classLive].atWork.Load())
 		pause := max(minLivePause, time.Duration(followers)*livePausePerFollower)
 		pause = max(pause, min(lateFactor*late, maxLivePause))
@@ -234,7 +238,8 @@ func (a *api) runLive(m *liveMap) {
 		// A new state with the same revision makes the followers send a heartbeat.
 		if view.Revision() > state.view.Revision() || time.Since(sent) >= a.limits.StreamKeepAlive {
 			sent = time.Now()
-			m.state.Store(state.next(shownTo(view, m.allotments), 1+followers/followersAtOnce))
+			groups := 1 + followers/followersAtOnce
+			m.state.Store(state.next(shownTo(view, m.allotments), groups))
 			m.wake(state.changed, pause)
 			late = time.Since(sent) - pause
 		} else {
@@ -307,7 +312,8 @@ func makeSignals(n int) []chan struct{} {
 	return signals
 }
 
-// next returns the state for a newer view. It keeps messages while they are smaller than the map.
+// next returns the state for a newer view, with one signal for each group of followers. It keeps the latest messages,
+// as long as they are smaller than the whole map, which takes about one byte per seat.
 func (s *liveState) next(view *actors.View, signals int) *liveState {
 	n := &liveState{view: view, messages: s.messages, since: s.since, changed: makeSignals(signals)}
 	n.versions = s.versions.after(s.view, view)
@@ -342,7 +348,7 @@ func (s *liveState) missedBy(f *follower, event string) []byte {
 	had := *f
 	now := s.view.Revision()
 	switch {
-	case had.hasMap && had.revision >= now: // another node was ahead
+	case had.hasMap && had.revision >= now: // it is up to date, or has come from a node that is further ahead
 		return heartbeat
 	case !had.hasMap || had.revision < s.since:
 		f.hasMap = true

@@ -9,11 +9,14 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// Clients that follow a seat map (live.go) also get its prices, and the seats that were moved to other categories. This
+// file sends these again whenever they have changed.
+
 // priceVersions counts the changes that a live map has seen of its event's prices, and of its seats' categories.
 type priceVersions struct{ prices, categories uint64 }
 
-// firstPrices are the versions of a new live map. A new follower has none.
-var firstPrices = priceVersions{1, 1}
+// firstPrices are the versions of a new live map. A new follower's versions are 0, so it is always sent the prices.
+var firstPrices = priceVersions{prices: 1, categories: 1}
 
 // after returns the versions once the live map has gone from one view to another.
 func (v priceVersions) after(from, to *actors.View) priceVersions {
@@ -53,6 +56,7 @@ func encodePricesMessage(v *actors.View, withCategories bool) []byte {
 		name = "prices and categories"
 	}
 
+	// The view caches the message under that name, so it is encoded once for all followers.
 	return v.Encoding(name, func(v *actors.View) []byte {
 		w := &writer{}
 		w.BeginObject()

@@ -9,13 +9,14 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// Metadata is the names and values that a caller attaches to a hold, an order or a ticket. The seat map keeps all
-// metadata of an order packed in one string, which seatmap.MetadataEntries reads.
+// Metadata is the names and values that a caller attaches to a hold, an order or a ticket. This file reads it from
+// requests, detects personal data in it, and writes it in answers. The seat map keeps all metadata of an order packed
+// in one string, which seatmap.MetadataEntries reads. Entries of the order itself have the ticket seatmap.NoTicket.
 
 var metadataName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,40}$`)
 
-// metadata reads {"<name>": "<value>" or null, …} into order of name, so that equal bodies make equal commands.
-// null in place of the object erases all names.
+// metadata reads {"<name>": "<value>" or null, …} and sorts it by name, so that equal bodies make equal commands. null
+// as a value erases that name, and null in place of the object erases all names.
 func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 	if d.Null() {
 		return []seatmap.MetadataField{{}} // a field without a name stands for all names
@@ -33,7 +34,7 @@ func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 
 		f := seatmap.MetadataField{Name: name}
 		if !d.Null() && d.Want(body.TokenText, "must be a string, or null to erase it: send numbers as strings") {
-			f.Value = d.Words(seatmap.MaxMetadataValueChars, false)
+			f.Value = d.Words(seatmap.MaxMetadataValueChars, emptyOK)
 		}
 		fields = append(fields, f)
 	})
@@ -116,8 +117,8 @@ func encodeAllMetadata(w *writer, order seatmap.ID, packed string) {
 	}
 
 	if last != seatmap.NoTicket {
-		w.EndObject()
-		w.EndObject()
+		w.EndObject() // of the last ticket
+		w.EndObject() // of ticket_metadata
 	}
 }
 

@@ -13,15 +13,17 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file counts and times requests for Prometheus. The label "lane" is a request's class (admission.go).
+
 // metrics holds the Prometheus series of this package.
 type metrics struct {
 	requests *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
 	inFlight *prometheus.GaugeVec
 	refused  *prometheus.CounterVec
-	// unauthorized also counts in the mode warn.
+	// unauthorized also counts the requests that the access mode "warn" lets pass.
 	unauthorized *prometheus.CounterVec
-	// chunkOperations observes once per chunk, which keeps the histogram cheap.
+	// chunkOperations is observed once for all operations that a stream submits together, which keeps it cheap.
 	chunkOperations prometheus.Histogram
 }
 
@@ -125,7 +127,7 @@ func methodLabel(method string) string {
 	return "other"
 }
 
-// Routes whose operations are counted apart: "/v1/stream hold" and so on, beside the routes themselves.
+// The operations of these routes are also counted one by one, under labels such as "/v1/stream hold".
 const (
 	batchRoute  = "/v1/batch"
 	streamRoute = "/v1/stream"

@@ -2,6 +2,8 @@ package httpapi
 
 import "regexp"
 
+// This file catches a misspelt Idempotency-Key header, such as Idempotence-Key or X-Idem-Key.
+
 // refuseMisspeltKey refuses a request without an Idempotency-Key, if another header was meant as the key. Its sender
 // believes that a retry is harmless, and would sell twice.
 func (r *request) refuseMisspeltKey() {
@@ -22,17 +24,18 @@ func resemblesKeyHeader(name string) bool {
 	switch name {
 	case "Accept", "Accept-Encoding", "Authorization", "Content-Length", "Content-Type", "User-Agent", headerPass:
 		return false // this saves usual requests the search
-	case headerReplayed:
+	case headerReplayed: // a real header with that word, which is not meant as the key
 		return false
 	}
 	return shortKeyHeader.MatchString(name) || len(name) <= maxName && slipsFromKeyStem(name) <= 2
 }
 
-// slipsFromKeyStem returns the least edit distance between "idempoten" and any run of a name's letters (P. Sellers,
+// slipsFromKeyStem returns the fewest typos (letters added, left out or replaced) with which "idempoten" occurs
+// anywhere in a name. It is the usual table of edit distances, in which a match may begin at any letter (P. Sellers,
 // "The theory and computation of evolutionary distances: pattern recognition", J. Algorithms 1(4), 1980).
 func slipsFromKeyStem(name string) int {
 	const stem = "idempoten"
-	var slips [len(stem) + 1]int // for each prefix of the stem, if the run ends at the current letter
+	var slips [len(stem) + 1]int // slips[i] is the fewest typos with which stem[:i] ends at the current letter
 	for i := range slips {
 		slips[i] = i
 	}

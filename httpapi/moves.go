@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file serves the move of an event to another chart, as after a change of venue. Sold places get places in the new
+// chart. A dry run only reports what would happen.
+
 // postMove handles POST /v1/events/{event}/move: the event takes place in another chart.
 func (a *api) postMove(r *request) {
 	event := r.event()
@@ -42,7 +45,8 @@ func (a *api) postMove(r *request) {
 			return result, nil
 		}
 
-		// The key of a dry run is remembered, but its report is not. It changes nothing, so it can run again.
+		// This is the retry of a dry run, whose answer lacks the report: the log remembers a dry run's idempotency key,
+		// but not its report. A dry run changes nothing, so it is run again with a new key.
 		c.Request.Key = r.who.digest(madeKey())
 		c.Request.CallerKey = false
 		return a.node.MoveEvent(ctx, c)
@@ -55,9 +59,9 @@ func (a *api) postMove(r *request) {
 	r.answer(http.StatusOK, func(w *writer) { encodeMoved(w, event, &result.Answer) })
 }
 
-// checkCategoryLoss refuses a move that would lose changed categories, unless the caller accepts that. It is needed
-// below feature.KeptCategories, where the log does not check this, and a move to another chart undoes all moves of
-// seats to other categories. The fingerprint must be made before, so that a retry is the same at every level.
+// checkCategoryLoss is needed only below the feature level KeptCategories. There, a move to another chart resets all
+// seats that were given other categories, and the log does not warn of it. So such a move is refused here, unless the
+// caller accepts the loss. The fingerprint must be made before this call, so that a retry is the same at every level.
 func (a *api) checkCategoryLoss(r *request, event string, move *seatmap.MoveRequest) {
 	if move.AcceptCategoryLoss {
 		move.AcceptCategoryLoss = false // older nodes cannot read the field
@@ -80,7 +84,7 @@ func (d *decoder) readMove(q *seatmap.MoveRequest) {
 		"chart":   func() { q.Chart = d.chartName() },
 		"prices":  func() { q.Prices = d.prices() },
 		"places":  func() { q.Places = d.renamed() },
-		"rest":    func() { q.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 },
+		"rest":    func() { q.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 }, // the second word
 		"dry_run": func() { q.DryRun = d.Boolean() },
 
 		"accept_category_loss": func() { q.AcceptCategoryLoss = d.Boolean() },
@@ -90,7 +94,7 @@ func (d *decoder) readMove(q *seatmap.MoveRequest) {
 // renamed reads {"<place>": "<place in the other chart>", …} and sorts it, so that equal bodies make equal commands.
 func (d *decoder) renamed() (places []seatmap.Swap) {
 	d.Entries(func(name string) {
-		places = append(places, seatmap.Swap{From: name, To: d.Words(seatmap.MaxLabelChars, true)})
+		places = append(places, seatmap.Swap{From: name, To: d.Words(seatmap.MaxLabelChars, notEmpty)})
 	})
 	if len(places) > seatmap.MaxMovedPlaces {
 		d.Reject("must have at most 20000 entries")
@@ -101,7 +105,8 @@ func (d *decoder) renamed() (places []seatmap.Swap) {
 }
 
 func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
-	// The report is kept for a day. A retry may come later, since the move's idempotency key may live longer.
+	// The report is kept for a day, but the move's idempotency key may be kept longer. A later retry gets an empty
+	// report.
 	report := cmp.Or(ans.Moved, &seatmap.MoveAnswer{})
 
 	w.BeginObject()

@@ -11,6 +11,8 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// This file declares what the HTTP handlers need from the node below them, as interfaces.
+
 // Cluster is the node that the handlers serve, usually a *cluster.Node. It may also be a Clock, a Guide and a
 // Balancer. The errors named below are those of package cluster; the handlers log any other error and answer 500.
 type Cluster interface {

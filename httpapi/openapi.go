@@ -7,7 +7,8 @@ import (
 	"sync"
 )
 
-// openAPI is the contract. It is written by hand, and the tests check every route, request and answer against it.
+// openAPI is the OpenAPI document that describes this API. It is written by hand, and the tests check every route,
+// request and answer against it.
 //
 //go:embed openapi.json
 var openAPI []byte
@@ -15,6 +16,7 @@ var openAPI []byte
 // formerNames returns the contract with the names that operations had in the first releases, for programs that
 // generate their clients anew and want to keep their calls.
 var formerNames = sync.OnceValue(func() []byte {
+	// Where an operation has a former name, this drops the present name, and makes the former one its operationId.
 	renamed := regexp.MustCompile(`"operationId": "\w+",\s*"x-former-operation-id"`)
 	return renamed.ReplaceAllLiteral(openAPI, []byte(`"operationId"`))
 })

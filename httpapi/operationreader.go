@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// This file reads the operations of POST /v1/batch and of streams, and turns them into commands. An operation looks
+// like {"op": "hold", "event": "gala", "key": "…", "body": {…}}. The fields around the body are its "envelope", and may
+// come in any order. The commands are collected in one batch for each partition.
+
 // batch holds operations that are submitted together to one partition, or a stream's invalid operations. It is reused.
 type batch struct {
 	many     cluster.Many
@@ -25,9 +29,9 @@ type batch struct {
 // tag holds the data besides a command that its answer needs.
 type tag struct {
 	id   string     // of a stream: as it was sent
-	seed seatmap.ID // of a generated key; zero = the caller's key, or no key
+	seed seatmap.ID // the idempotency key, if the node has generated it; otherwise zero
 
-	badPass *problem // see check
+	badPass *problem // of an expired waiting-room pass; reported only if the log asks for a pass
 }
 
 // refusal is an operation that was refused before it was a command.
@@ -68,7 +72,7 @@ type operation struct {
 	batch  *batch // has that command; nil = there is none yet
 	number int    // of its command in the batch
 
-	badPass *problem // see check
+	badPass *problem // as in tag
 }
 
 // operationReader reads operations in place, one after the other, and groups them by the partitions of their events. It
@@ -92,8 +96,8 @@ type operationReader struct {
 	errors []fieldError // reused memory for one operation's errors
 }
 
-// next reads one operation into its partition's batch, or returns its problem. The caller must check for malformed
-// input.
+// next reads one operation into its partition's batch, or returns its problem. After malformed input no further
+// operation can be read, so the caller must check the decoder for that.
 func (g *operationReader) next() *problem {
 	// An operation's errors are its own. Those of the batch around it are set aside meanwhile.
 	d := &g.d
@@ -181,7 +185,8 @@ func (g *operationReader) allowed() *problem {
 	o := &g.current
 	c := &o.batch.many.Commands[o.number]
 
-	// A batch or stream is never for buyer tokens, even if the operation's own route is.
+	// Of the route's traits, only forPartners is kept: a batch or stream never accepts buyer tokens, even if the
+	// operation's own route does.
 	declared := &ops.Operations[o.op]
 	needed := need{route: g.route, role: declared.Role, traits: traitsOf(declared) & forPartners, event: o.event}
 	if p := g.a.authorize(&g.who, needed); p != nil {
@@ -198,7 +203,7 @@ func (g *operationReader) allowed() *problem {
 
 	g.a.nameCaller(&g.who, "", c) // a stream's request id would not identify the operation
 	if err := g.a.node.Permits(c); err != nil {
-		return problemOfError(err, false)
+		return problemOfError(err, timeoutNoLeader)
 	}
 	return nil
 }
@@ -232,7 +237,7 @@ func (g *operationReader) field(name string) bool {
 		}
 	case "pass":
 		if !d.Null() {
-			g.current.pass = d.Line(maxTokenText, false)
+			g.current.pass = d.Line(maxTokenText, emptyOK)
 		}
 	case "body":
 		if g.current.op != 0 && g.current.event != "" {
@@ -305,7 +310,7 @@ func (g *operationReader) word() {
 	}
 }
 
-// manyWords returns the names of all operations that a batch or stream accepts.
+// manyWords returns the names of all operations that a batch or stream accepts. Those have a reader in manyBodies.
 func manyWords() (words []string) {
 	for o := range manyBodies {
 		if manyBodies[o] != nil {

@@ -10,6 +10,11 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file decides which web pages may call the API from a browser (CORS). "Page" always means such a web page, and
+// its origin is the site that it came from. A waiting room's routes are open to all pages. A buyer token works from the
+// origins that its API key lists, and a desk token (for the organiser's dashboard) from the nodes' own pages. Writes
+// from all other foreign pages are refused. A "preflight" is the OPTIONS request with which a browser asks first.
+
 // visitorsPart follows a room's route in the routes that a visitor's browser may call from another node's page.
 const visitorsPart = "/visitors"
 
@@ -30,18 +35,19 @@ func allowPages(c *gin.Context) {
 // node could buy and cancel. Routes for a waiting room's visitors are exempt.
 func (a *api) refusePages(c *gin.Context) {
 	switch {
-	case a.admitDeskPage(c), !a.fromOtherOrigin(c), isForVisitors(c.FullPath()):
+	case a.admitDeskPage(c), !a.fromOtherOrigin(c), isForVisitors(c.FullPath()): // allowed
 	case hasDeskToken(c.Request):
 		const advice = "A desk token works only for pages of this node, and of the addresses in its --public-urls."
 		refuseUnread(c, &problem{code: codeCrossOrigin, detail: advice})
-	case !strings.HasPrefix(credentialOf(c.Request), access.BuyerPrefix): // its key names origins: see admitPage
+	case !strings.HasPrefix(credentialOf(c.Request), access.BuyerPrefix): // admitPage checks a buyer token later
 		a.countRefusedRequest(&request{Context: c, problem: &problem{code: codeCrossOrigin}})
 		refuseUnread(c, &problem{code: codeCrossOrigin, detail: kinds[codeCrossOrigin].detail +
 			" Pages send a buyer token, from an origin that the token's key lists."})
 	}
 }
 
-// unlistedOrigin returns the detail for a page whose origin no key lists, or not the key of its token.
+// unlistedOrigin returns the detail of the refusal of a page's origin. issuer is the API key that made the page's token
+// and does not list the origin, or nil if no key is known.
 func unlistedOrigin(c *gin.Context, issuer *access.Grant) string {
 	origin := c.GetHeader("Origin")
 	origin = strings.ToValidUTF8(origin[:min(len(origin), maxKeyText)], "")
@@ -70,7 +76,7 @@ func (a *api) admitPage(c *gin.Context, issuer *access.Grant) *denial {
 }
 
 func allowOrigin(c *gin.Context, origin string) {
-	if c.Writer.Written() { // a stream's sender is being rechecked
+	if c.Writer.Written() { // an open stream's token is being checked again, and its header was sent long ago
 		return
 	}
 	h := c.Writer.Header()

@@ -27,11 +27,12 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 
 	a.recordDecision(c.Event, &c.Request, &b.many.Results[i])
 	ans := &b.many.Results[i].Answer
-	replayed := ans.Replayed && t.seed.IsZero() // with a generated key, only the node itself can have retried
+	// A replay is reported only for the caller's own key. With a generated key (t.seed), only the node can have retried.
+	replayed := ans.Replayed && t.seed.IsZero()
 
 	if ans.Code != seatmap.CodeOK {
 		p := problemOf(&b.many.Results[i])
-		p = *p.orBadPass(t.badPass)
+		p = *p.orBadPass(t.badPass) // says "expired" and not "missing", if an expired pass was left out
 		a.explain(&p, c.Event)
 		a.countRefusedOperation(c.Request.Op, c.Event, &p)
 
@@ -66,9 +67,10 @@ func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) in
 	}
 	a.countRefusedOperation(c.Request.Op, c.Event, p)
 
-	status := beginOutcome(w, t.id, kinds[p.code].status, false)
+	const replayed = false
+	status := beginOutcome(w, t.id, kinds[p.code].status, replayed)
 	if !t.seed.IsZero() && p.code == codeOutcomeUnknown {
-		w.Raw("key", seatmap.IDTextLength, t.seed.AppendText)
+		w.Raw("key", seatmap.IDTextLength, t.seed.AppendText) // the generated key, for a safe retry
 	}
 	w.ObjectValue("body")
 	p.encode(w)
@@ -76,10 +78,11 @@ func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) in
 	return status
 }
 
-// refusedOutcome writes the answer to an operation that never was a command.
+// refusedOutcome writes the answer to an operation that was refused before it was submitted.
 func (a *api) refusedOutcome(w *writer, r *refusal) int {
 	a.countRefusedOperation(r.op, r.event, r.problem)
-	status := beginOutcome(w, r.id, kinds[r.problem.code].status, false)
+	const replayed = false
+	status := beginOutcome(w, r.id, kinds[r.problem.code].status, replayed)
 	w.ObjectValue("body")
 	r.problem.encode(w)
 	w.EndObject()

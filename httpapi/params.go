@@ -21,7 +21,8 @@ import (
 // event returns the event's key in the path.
 func (r *request) event() string { return r.name("event", eventKeyReason) }
 
-// name returns a name in the path. reasonOf validates it.
+// name returns the name that a parameter of the path has. It refuses the request if reasonOf returns why that name is
+// invalid.
 func (r *request) name(param string, reasonOf func(string) string) string {
 	name := r.Param(param)
 	if reason := reasonOf(name); reason != "" {
@@ -127,12 +128,12 @@ func (r *request) query(known ...string) url.Values {
 
 // freshness is how current a reader needs a view or decision to be.
 type freshness struct {
-	strong   bool
+	strong   bool // the read must see everything that was decided before it
 	atLeast  bool // revision is set; even 0 means that the caller has seen the event
 	revision uint64
 }
 
-// freshness reads consistency and min_revision. The query may also have the parameters that further names.
+// freshness reads the parameters consistency and min_revision. further lists the other parameters that are allowed.
 func (r *request) freshness(further ...string) (f freshness) {
 	values := r.query(append(further, "consistency", "min_revision")...)
 	f.strong = r.strong(values)
@@ -239,7 +240,8 @@ func (who *identity) digestOfIndex(base string, number int) seatmap.Key {
 // nowNanos returns the cluster's time for the id of a hold. The machine's clock supplies the finer digits.
 func (a *api) nowNanos() int64 {
 	now := time.Now()
-	if off := a.nodeMillis() - now.UnixMilli(); max(off, -off) > 500 { // a smaller correction would only shuffle ids
+	// off is how far the cluster's time is from this machine's. Correcting less than 500 ms would only shuffle ids.
+	if off := a.nodeMillis() - now.UnixMilli(); max(off, -off) > 500 {
 		now = now.Add(time.Duration(off) * time.Millisecond)
 	}
 	return now.UnixNano()
@@ -250,9 +252,13 @@ func (a *api) nowNanos() int64 {
 func holdIDAt(nanos int64) (id seatmap.ID) {
 	const perMilli = 1_000_000
 
-	// RFC 9562, 6.2, method 3: ids sort by time within a millisecond. The constants are the version and the variant.
-	fraction := uint64(nanos%perMilli) << 12 / perMilli
-	binary.BigEndian.PutUint64(id[:8], uint64(nanos/perMilli)<<16|0x7000|fraction)
-	binary.BigEndian.PutUint64(id[8:], rand.Uint64()>>2|0x8000_0000_0000_0000)
+	// The layout is that of RFC 9562, 6.2, method 3, so that ids also sort by time within a millisecond. The first half
+	// has 48 bits of milliseconds, 4 of the version, and 12 of the millisecond's fraction. The second half has 2 bits of
+	// the variant, and 62 random bits.
+	const version, variant = 0x7000, 0x8000_0000_0000_0000
+	millis := uint64(nanos / perMilli)
+	fraction := (uint64(nanos%perMilli) << 12) / perMilli
+	binary.BigEndian.PutUint64(id[:8], millis<<16|version|fraction)
+	binary.BigEndian.PutUint64(id[8:], variant|rand.Uint64()>>2)
 	return id
 }

@@ -11,7 +11,7 @@ import (
 // holds and orders. The log decides that for commands, by the account that check puts into them. Lists and feeds are
 // read outside the log, so this file confines them.
 
-// listedAccount returns the account whose holds or orders a list shows; "" = the organiser has named none.
+// listedAccount returns the account whose holds or orders a list shows, or "" for all. A partner always gets its own.
 func (r *request) listedAccount(values url.Values) string {
 	named := values.Get("account")
 	if reason := eventKeyReason(named); named != "" && reason != "" {
@@ -36,9 +36,9 @@ func (r *request) refusePartnerInShop() {
 	}
 }
 
-// reachesUsedTickets reports whether a request lets its sender pay less for a ticket that somebody has come in with. A
-// partner's bill is the sum of its orders. Another seat or type lowers it at once, and after a check-out the ticket can
-// be cancelled.
+// reachesUsedTickets reports whether a request could lower a partner's bill for a ticket that was already used at the
+// entrance. The bill is the sum of the partner's orders. A change of seat or ticket type lowers it at once, and a
+// check-out makes the ticket cancellable again.
 func reachesUsedTickets(r *seatmap.Request) bool {
 	return r.Op == seatmap.OpCheckOut || r.Effects().Has(seatmap.Reprices)
 }

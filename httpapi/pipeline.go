@@ -14,9 +14,12 @@ import (
 	"github.com/parterre/parterre/httpapi/http1"
 )
 
-// pipeline holds requests that arrived together, on one or several connections. Each runs in its own handler, but their
-// commands are submitted together, in the order of the requests. A handler runs until it submits a command, and resumes
-// when all handlers have submitted theirs and these are decided.
+// This file lets ordinary requests that arrive at the same time share one trip to the log. Each handler runs in a
+// coroutine (iter.Pull), and pauses when it submits its command. When all have paused or answered, the commands are
+// submitted together, and the handlers resume with their results. Only one handler runs at a time.
+
+// pipeline holds requests that arrived together, on one or several connections. Their commands are submitted in the
+// order of the requests.
 type pipeline struct {
 	handler http.Handler
 	node    Cluster
@@ -48,7 +51,8 @@ type worker struct {
 	number int
 }
 
-// ServeTogether implements the Serve of http1.Together for this package's handlers.
+// ServeTogether serves requests that arrived together, and returns how many of them, from the first on, it has served.
+// It implements the Serve of http1.Together for this package's handlers.
 func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int) {
 	if len(requests) == 1 { // it has nothing to share, and needs no coroutine
 		requests[0].Serve(handler)
@@ -60,7 +64,7 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 
 	for i, x := range requests {
 		if _, waits := sells(x.Request); !waits {
-			p.decide() // it must see the effects of earlier requests
+			p.decide() // any other request, such as a read, must see the effects of the earlier ones
 		}
 		p.serve(x)
 
@@ -68,7 +72,7 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 			requests = requests[:i]
 			break
 		}
-		if x.Last() {
+		if x.Last() { // no later request may join, for example because it ends the connection
 			requests = requests[:i+1]
 			break
 		}
@@ -78,8 +82,8 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 	return len(requests)
 }
 
-// servesAgain reports whether an answer is dropped because the waiting requests may hold all slots. Its request is served
-// again after them.
+// servesAgain reports whether an answer with this status is dropped. A 429 may only mean that the paused requests of
+// this pipeline use up the limit on concurrent requests. So its request is served again after them.
 func (p *pipeline) servesAgain(status int) bool {
 	return status == http.StatusTooManyRequests && len(p.waiting) > 0
 }
@@ -157,7 +161,7 @@ func newWorker(p *pipeline) *worker {
 	w := &worker{pipeline: p}
 	w.next, w.stop = iter.Pull(func(yield func(bool) bool) {
 		w.yield = yield
-		for going := true; going; going = yield(true) {
+		for going := true; going; going = yield(true) { // true: it has answered; yield returns false after stop
 			w.exchange.Serve(w.pipeline.handler)
 		}
 	})
@@ -206,7 +210,7 @@ func (a *api) submit(ctx context.Context, c *command.Command) (*command.Result, 
 
 	// The handler pauses here, until the pipeline has the results.
 	w.pipeline.add(a, w, c)
-	if !w.yield(false) {
+	if !w.yield(false) { // false: it has not answered yet
 		return nil, cluster.ErrOutcomeUnknown // another handler panicked
 	}
 	return &w.batch.Results[w.number], w.batch.Errs[w.number]

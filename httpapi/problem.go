@@ -18,6 +18,10 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// A problem is the API's answer to a request that was refused or has failed. This file writes problems, and makes them
+// from the errors of the cluster and from the refusals of seat maps and waiting rooms. The table kinds (codes.go) has
+// each code's status and default texts.
+
 // problemType is the stable stem of every problem's type.
 const problemType = "urn:parterre:problem:"
 
@@ -29,8 +33,8 @@ type fieldError = body.FieldError
 // problem is a refusal or failure to be sent (RFC 9457).
 type problem struct {
 	code   string
-	detail string // "" = the kind's
-	seats  []string
+	detail string         // "" = the code's default text
+	seats  []string       // labels of the places that the refusal is about
 	rooms  []string       // with a refused pass
 	total  seatmap.Amount // with total_mismatch
 	errors []fieldError
@@ -104,6 +108,12 @@ func (p *problem) encodeFor(w *writer, requestID string) {
 	w.EndObject()
 }
 
+// These name the argument write of problemOfError and api.failed, by the code that a timeout then gets.
+const (
+	timeoutUnknown  = true  // outcome_unknown
+	timeoutNoLeader = false // no_leader
+)
+
 // problemOfError returns the problem for an error of the cluster. If write is true, a command may have been proposed,
 // so a timeout means an unknown outcome. An error that it does not know is internal.
 func problemOfError(err error, write bool) *problem {
@@ -175,14 +185,15 @@ func problemOf(result *command.Result) problem {
 	}
 
 	p := problem{code: ans.Code.String(), seats: ans.Labels}
-	if ans.Code == seatmap.CodeOverloaded {
+	if ans.Code == seatmap.CodeOverloaded { // a table of the event is full, which takes longer to pass than a full queue
 		p.retrySeconds = fullTableSeconds
 	}
 	if ans.Code == seatmap.CodeTotalMismatch {
 		p.total = seatmap.AmountOf(ans.Total)
 	}
 
-	// A gate's refusal has no reason. Its labels are not seats, but the time and the gate of the earlier check-in.
+	// When an entrance gate scans a ticket twice, the answer has no Reason. Its labels are then not seats, but the time
+	// and the gate of the earlier check-in.
 	if ans.Code == seatmap.CodeAlreadyInside && ans.Reason == "" {
 		p.checkedIn, _ = strconv.ParseInt(ans.Labels[0], 10, 64)
 		p.gate = ans.Labels[1]

@@ -16,9 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
-// The pulse is the live figures of a sale, which the desk shows. It has three sources: the replica (places, rooms), the
-// journal of changes (curves of sales), and the samples that the nodes take (queues, refusals). This file gathers the
-// figures, and pulse_encode.go writes them.
+// The pulse is the live figures of a sale, which the organiser's dashboard (the "desk") shows. It has three sources:
+// the replica (places, rooms), the journal of changes (curves of sales over time), and the samples that the nodes take
+// (queues, refusals). This file gathers the figures, and pulse_encode.go writes them.
 
 // defaultPulseStep is the time between two points of a curve, in seconds.
 const defaultPulseStep = 10
@@ -145,12 +145,12 @@ func (a *api) eventsOnSale(r *request, group string, strong bool) (sources []pul
 	defer cancel()
 	if strong {
 		if err := a.node.ReadBarrier(ctx, group); err != nil {
-			r.refuse(problemOfError(err, false))
+			r.refuse(problemOfError(err, timeoutNoLeader))
 			return nil
 		}
 	}
 
-	events := a.eventsFrom(group, group+":", math.MaxInt)
+	events := a.eventsFrom(group, group+":", math.MaxInt) // all of them, from the first on
 	for _, e := range events {
 		e.View() // asks for a newer view, so that the waits below overlap
 	}

@@ -11,6 +11,12 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
+// This file writes the pulse: the live figures of a sale, which pulse.go gathers for the organiser's dashboard. A
+// "curve" has one value for each step of time, and the "series" is all curves. A "mark" is a notable moment, such as a
+// change of price. A "sell-out" is the estimate of when the last place goes, at the present pace of sales. Figures that
+// are "sampled" come from counts that the nodes take regularly, and the others from the replica and its journal of
+// changes.
+
 // flowWords names the curves that count what happened to places in each step.
 var flowWords = [...]string{
 	pulse.Held: "held", pulse.Sold: "sold", pulse.Expired: "expired", pulse.Released: "released",
@@ -164,7 +170,7 @@ func (p *pulseAnswer) encodeHistory(w *writer) {
 
 func encodeSeries(w *writer, s *pulse.Series, sampled *samples.Reading) {
 	w.ObjectField("series")
-	w.Moment("from", s.From*1000)
+	w.Moment("from", s.From*1000) // From is in seconds
 	w.Integer("step", s.Step)
 
 	w.ObjectField("places")

@@ -14,6 +14,10 @@ import (
 	"github.com/parterre/parterre/actors/ops"
 )
 
+// This file limits how many operations a client may ask for per second. Each client has a token bucket, which refills
+// at a steady rate: an operation takes one token, and is refused with 429 if there is none. (A "buyer token" is
+// something else: a buyer's credential.)
+
 // clientRates holds the clients' rate limits. An API key has its own limit, since it serves a whole shop. A buyer token
 // counts by buyer and by address. An anonymous request counts by address and class.
 type clientRates struct {
@@ -105,8 +109,9 @@ func (rs *rates) bucket(client string) *bucket {
 	return b
 }
 
-// forgetFullest evicts the fullest of a few random buckets, since a returning client gets a full bucket anyway. So a
-// client cannot evict its empty bucket by using many addresses.
+// forgetFullest makes room for a new client. It evicts the fullest of a few random buckets, which loses least, since a
+// returning client gets a full bucket anyway. So a client cannot get rid of its empty bucket by flooding the table from
+// many addresses.
 func (s *rateShard) forgetFullest(now time.Time) {
 	const sample = 16
 
@@ -178,8 +183,9 @@ func (b *buckets) take(now time.Time, n int) *problem {
 	return nil
 }
 
-// setHeaders sets the RateLimit headers (draft-ietf-httpapi-ratelimit-headers-10) for the emptiest bucket: always,
-// or once half of it is used, which spares servers the cost while they are far from their limit.
+// setHeaders sets the RateLimit headers (draft-ietf-httpapi-ratelimit-headers-10) for the emptiest bucket. Unless
+// always is set, it does so only once half of the bucket is used, which saves the work for clients that are far from
+// their limit.
 func (b *buckets) setHeaders(h http.Header, now time.Time, always bool) {
 	var least *bucket
 	left := 0
@@ -200,6 +206,7 @@ func (b *buckets) setHeaders(h http.Header, now time.Time, always bool) {
 	}
 
 	limit := least.of
+	// q is the quota, w the seconds in which it refills, r what remains, and t the seconds that one token takes.
 	h.Set("RateLimit-Policy", fmt.Sprintf(`%q;q=%d;w=%d`, limit.name, limit.rate.Burst, limit.secondsFor(limit.rate.Burst)))
 	h.Set("RateLimit", fmt.Sprintf(`%q;r=%d;t=%d`, limit.name, left, limit.secondsFor(1)))
 }
@@ -207,7 +214,7 @@ func (b *buckets) setHeaders(h http.Header, now time.Time, always bool) {
 // wait returns the seconds until n tokens are available; 0 or less = now.
 func (b *bucket) wait(now time.Time, n int) float64 {
 	seconds := (float64(n) - b.TokensAt(now)) / b.of.rate.PerSecond
-	return math.Round(seconds*1e9) / 1e9 // as the limiter counts
+	return math.Round(seconds*1e9) / 1e9 // to whole nanoseconds, as the limiter counts
 }
 
 // refusal returns the problem of n operations for which the bucket lacks tokens.

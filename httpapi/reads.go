@@ -67,7 +67,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 		bound, cancel := context.WithTimeout(ctx, a.limits.RequestTimeout)
 		defer cancel()
 		if err := a.node.ReadBarrier(bound, key); err != nil {
-			return nil, nil, problemOfError(err, false)
+			return nil, nil, problemOfError(err, timeoutNoLeader)
 		}
 	}
 
@@ -77,7 +77,7 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 	if !found && !want.strong {
 		// This node may be behind, and a stale view must not cause a 404.
 		if err := a.node.ReadBarrier(bound, key); err != nil && !errors.Is(err, cluster.ErrUnknownEvent) {
-			return nil, nil, problemOfError(err, false)
+			return nil, nil, problemOfError(err, timeoutNoLeader)
 		}
 		e, found = a.node.Event(key)
 	}
@@ -139,11 +139,12 @@ func (a *api) getAvailability(r *request) { a.answerView(r, "availability", enco
 
 // getSeats handles GET /v1/events/{event}/seats.
 func (a *api) getSeats(r *request) {
-	a.recordLook(r)
+	a.recordLook(r) // for a later replay, if requests are being recorded
 	a.answerView(r, "seats", encodeSeats)
 }
 
-// answerView answers with an encoding that is cached per view.
+// answerView answers with what encode writes of the event's view. The bytes are cached in the view, under the name, so
+// that all readers with the same allotments and format share them.
 func (a *api) answerView(r *request, name string, encode func(*writer, string, *actors.View)) {
 	e, v := a.read(r, paramAllotments)
 	allotments := a.readAllotments(r, v)
@@ -159,7 +160,8 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 		return
 	}
 
-	encoded := v.Encoding(name+formatSuffix(msgpack, false), func(v *actors.View) []byte {
+	const zippedKey = false // one cached encoding has both the plain and the gzipped bytes
+	encoded := v.Encoding(name+formatSuffix(msgpack, zippedKey), func(v *actors.View) []byte {
 		w := &writer{Msgpack: msgpack} // not pooled: the view keeps the bytes
 		encode(w, e.Key(), shownTo(v, allotments))
 		return w.Bytes
@@ -228,7 +230,7 @@ type page struct {
 func (a *api) page(r *request, maxAfterBytes int, further ...string) page {
 	values := r.query(append(further, "limit", "after")...)
 	p := page{after: values.Get("after"), limit: r.limit(values, defaultListLimit), values: values}
-	if reason := body.LineReason(p.after, maxAfterBytes, maxAfterBytes, false); reason != "" {
+	if reason := body.LineReason(p.after, maxAfterBytes, maxAfterBytes, emptyOK); reason != "" {
 		r.refuse(invalid("after", reason))
 	}
 	a.refuseUntilCaughtUp(r)
@@ -256,8 +258,8 @@ func (r *request) limit(values url.Values, otherwise int) int {
 	return limit
 }
 
-// visible returns the next allowed rows: more than the page's limit if there is a next page. It fetches again until it
-// has enough, since the caller may not see some rows.
+// visible returns the next rows that the caller may see: more than the page's limit if there is a next page. rows
+// fetches the rows after a name, name returns a row's name, and allowed filters. It fetches again until it has enough.
 func visible[T any](
 	p page, rows func(after string, limit int) []T, name func(T) string, allowed func(T) bool,
 ) (seen []T) {

@@ -13,6 +13,9 @@ import (
 	"unsafe"
 )
 
+// This file receives a request's body and starts its decoding. It limits the size of each body, and the memory of all
+// long bodies that are still arriving, so that slow senders cannot use up the node's memory.
+
 const (
 	mediaJSON    = "application/json"
 	mediaMsgpack = "application/msgpack"
@@ -24,8 +27,8 @@ var (
 	noStore      = []string{"no-store"}
 )
 
-// bodyIsMsgpack reports whether a request's body is msgpack. A body without a Content-Type is JSON. Any page can send
-// such a body, but refusePages refuses it.
+// bodyIsMsgpack reports whether a request's body is msgpack. A body without a Content-Type is JSON. A browser lets any
+// web page send such a body to another site, but refusePages has refused those requests before.
 func bodyIsMsgpack(r *http.Request) (bool, *problem) {
 	if coding := first(r.Header, "Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		return false, wrongMedia("Content-Encoding", "must be left out")
@@ -147,7 +150,7 @@ var (
 type arrivals struct {
 	perClient atomic.Int64
 
-	mu      sync.Mutex // a leaf
+	mu      sync.Mutex // no other lock is taken under it
 	bytes   int64
 	clients map[string]int64
 }
@@ -165,7 +168,7 @@ func (s *arrivals) add(client string, bytes, limit int64) error {
 	}
 
 	switch {
-	case bytes < 0:
+	case bytes < 0: // subtracting never fails
 	case s.bytes > limit:
 		return errArriving
 	case s.clients[client] > s.perClient.Load():
@@ -203,13 +206,13 @@ func (r *arriving) Read(b []byte) (int, error) {
 // end subtracts what was counted for the body.
 func (r *arriving) end() {
 	if r.counted > 0 {
-		r.a.arriving.add(r.client, -r.counted, 0)
+		r.a.arriving.add(r.client, -r.counted, 0) // a subtraction ignores the limit, and cannot fail
 	}
 }
 
 // sender returns the API key or address that a request is counted by.
 func (r *request) sender() string {
-	if r.who.wrong == nil && r.who.key != nil && r.who.desk == nil {
+	if r.who.wrong == nil && r.who.key != nil && r.who.desk == nil { // a valid API key, and no dashboard's token
 		return "key " + r.who.key.Name
 	}
 	return clientOf(r.Context)
