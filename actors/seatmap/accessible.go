@@ -6,8 +6,13 @@ import (
 	"slices"
 )
 
-// This file is the part of best available for parties that need accessible seats. allocation.go has the rules. A bank
-// is the seats of one category in one row (layout.go).
+// This file chooses the seats of a best-available request whose party needs accessible seats. The party gets one block,
+// or else a split. allocation.go has the rules.
+//
+// A block is some free seats side by side, and a split is one block in each of several consecutive rows; its blocks are
+// also called groups. A single is a free seat that is left without a free neighbour, which the event's orphan rule may
+// forbid. A bank is the seats of one category in one row, and a span is a range of banks that the request's filter
+// allows. s.l is the chart's layout (layout.go). For ranks and scores, lower is better.
 
 // seatAccessible seats a party that needs accessible seats. It scans every row that has such seats, which is cheap
 // because both these parties and these rows are few. The orphan rule never refuses these parties (since
@@ -26,13 +31,15 @@ func (s *seating) seatAccessible(m *Map, w *BestAvailable) bool {
 	return s.splitAccessible(party, needs)
 }
 
-// accessibleBlock returns the first slot of the best block with enough accessible seats, or none.
+// accessibleBlock returns the first slot of the best block of party seats, of which at least needs are accessible, or
+// none. The best block wastes the fewest accessible seats; among equals, the score decides.
 func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 	type choice struct {
 		beyond int // accessible seats that the party does not need
 		score  uint64
 	}
-	best := [2]choice{{score: noScore}, {score: noScore}} // the best block that leaves no single, and the best of all
+	const bestClean, bestOfAll = 0, 1 // a clean block leaves no single
+	best := [2]choice{{score: noScore}, {score: noScore}}
 
 	for _, sp := range s.scratch.spans {
 		for _, number := range s.l.accessibleIn(sp) {
@@ -40,6 +47,7 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 				continue
 			}
 
+			// look fills v with the bank's blocks. The class everyone allows seats of every kind.
 			v := &s.scratch.blocks
 			s.look(v, number, everyone, party, s.refusesAccessible())
 			for slot, clean := range v.blocks {
@@ -50,9 +58,9 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 
 				c := choice{beyond, s.l.blockScore(slot, v.size)}
 				for i := range best {
-					qualifies := i == 1 || clean
+					qualifies := i == bestOfAll || clean
 					isBetter := best[i].score == noScore || c.beyond < best[i].beyond ||
-						c.beyond == best[i].beyond && c.score < best[i].score
+						(c.beyond == best[i].beyond && c.score < best[i].score)
 					if qualifies && isBetter {
 						best[i] = c
 					}
@@ -61,10 +69,10 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 		}
 	}
 
-	if m.config.Orphans != OrphansAllow && best[0].score != noScore {
-		return blockOf(best[0].score)
+	if m.config.Orphans != OrphansAllow && best[bestClean].score != noScore {
+		return blockOf(best[bestClean].score)
 	}
-	return blockOf(best[1].score)
+	return blockOf(best[bestOfAll].score)
 }
 
 // refusesAccessible reports whether the orphan rule binds parties that need accessible seats. It does so only below
@@ -82,6 +90,7 @@ func (l *layout) accessibleIn(sp span) []uint32 {
 func (s *seating) freeAccessible(number uint32) (seats int) {
 	b := &s.l.banks[number]
 	at := &s.l.lines[b.line]
+	// The bitmaps have one bit for each seat. Those of this row begin at the word at.word.
 	for i := range at.words() {
 		word := s.free[int(at.word)+i] & s.l.accessible[int(at.word)+i]
 		seats += bits.OnesCount64(s.l.inBank(b, i, word))
@@ -92,6 +101,7 @@ func (s *seating) freeAccessible(number uint32) (seats int) {
 // blocks yields the blocks of a bank in order: the first slot, and whether the block leaves no single.
 func (v *bankBlocks) blocks(yield func(slot uint32, clean bool) bool) {
 	for i, starts := range v.starts {
+		// Visit each set bit, lowest first. Bit number bit of word i stands for the row's seat i*64+bit.
 		for ; starts != 0; starts &= starts - 1 {
 			bit := bits.TrailingZeros64(starts)
 			if !yield(v.at.first+uint32(i<<6+bit), v.clean[i]>>bit&1 != 0) {
@@ -105,7 +115,7 @@ func (v *bankBlocks) blocks(yield func(slot uint32, clean bool) bool) {
 func (s *seating) accessibleSeats(v *bankBlocks, slot uint32) (seats int) {
 	bitmap := s.l.accessible[v.at.word : int(v.at.word)+v.at.words()]
 	for i := 0; i < int(v.size); i += 64 {
-		word := later(bitmap, 0, int(slot-v.at.first)+i)
+		word := later(bitmap, 0, int(slot-v.at.first)+i) // the 64 seats from the block's seat i on
 		if rest := int(v.size) - i; rest < 64 {
 			word &= 1<<rest - 1 // without the seats after the block
 		}
@@ -150,9 +160,9 @@ type accessibleSearch struct {
 	best         accessibleSplit // has no groups until a split is found
 }
 
-// splitAccessible splits a party that needs accessible seats over several rows (try 3). The party has at most
-// maxTreeParty members. A valid split includes a row with accessible seats, so it begins in such a row or in one of the
-// three rows before.
+// splitAccessible splits a party that needs accessible seats over several rows, and reports whether it found a split.
+// It refuses parties of more than maxTreeParty. A valid split includes a row with accessible seats, so it begins in
+// such a row or in one of the three rows before.
 func (s *seating) splitAccessible(party, needs int) bool {
 	if party < 2 || party > maxTreeParty {
 		return false
@@ -162,6 +172,7 @@ func (s *seating) splitAccessible(party, needs int) bool {
 	for _, sp := range s.scratch.spans {
 		next := sp.from // the first bank that was not tried yet
 		for _, number := range s.l.accessibleIn(sp) {
+			// Begin up to three banks before this one, but neither before the span nor at a bank that was tried.
 			first := next
 			if number-sp.from >= MaxSplitGroups {
 				first = max(next, number-MaxSplitGroups+1)
@@ -198,7 +209,7 @@ func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 	s.layAccessible(&x.t, first, rows, x.party)
 	row := s.l.lines[s.l.banks[first].line].group
 	for groups := 2; groups <= rows && (x.best.groups == 0 || groups <= x.best.groups); groups++ {
-		x.walk(0, x.party, 0, accessibleSplit{groups: groups, row: row, category: category})
+		x.walk(0, x.party, 0, accessibleSplit{groups: groups, row: row, category: category}) // nobody is seated yet
 	}
 }
 
@@ -230,8 +241,9 @@ func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party in
 	}
 }
 
-// walk tries every way to seat the rest of the party from this row on, and keeps the best. An accessible seat is never
-// a group of its own: another member of the party sits beside it.
+// walk tries every way to seat the rest of the party from a row of the table on, and keeps the best in x.best. split
+// has the groups of the earlier rows, accessible counts their accessible seats, and left is the number of people who
+// still need a seat. An accessible seat is never a group of its own: another member of the party sits beside it.
 func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit) {
 	rest := split.groups - row - 1 // rows behind this one
 	from := 1
@@ -241,7 +253,7 @@ func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit
 
 	for size := from; size <= left-rest && size < x.party; size++ {
 		for n, slot := range x.t.slots[row][size] { // the block has n accessible seats
-			if slot == none || size == 1 && n > 0 {
+			if slot == none || (size == 1 && n > 0) {
 				continue
 			}
 

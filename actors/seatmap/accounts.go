@@ -1,7 +1,8 @@
 package seatmap
 
-// A partner's holds and orders belong to its account, and all others to the organiser. The account is part of the
-// buyer's record, so a partner's hold has such a record even if it names no buyer. An event needs no table of accounts.
+// This file keeps partners' holds and orders apart: a partner sees only those of its own account, while the organiser,
+// whose account is "", sees all. The account's name is stored in the buyer's record, so a partner's hold has such a
+// record even if it names no buyer. An event needs no table of accounts.
 
 // MaxAccountBytes bounds the name of a partner's account.
 const MaxAccountBytes = 128
@@ -43,10 +44,13 @@ func (m *Map) hasAccounts() bool {
 
 // accounts writes the accounts of the partners' buyers into a snapshot, or reads them from it.
 func (s *snapshot) accounts() {
+	// s.some calls the function for each buyer that has an account: when writing, those that isPartnersBuyer selects,
+	// and when reading, those that the snapshot lists. s.Want marks a snapshot that is being read as damaged unless its
+	// condition holds.
 	s.some("account", int(s.m.buyers.high), s.m.isPartnersBuyer, func(number int) {
 		b := s.m.buyers.at(uint32(number))
 		s.text("account", &b.account, MaxAccountBytes)
 		s.Want("account", b.account != 0 && b.holds > 0)
 	})
-	s.Want("accounts", s.m.hasAccounts())
+	s.Want("accounts", s.m.hasAccounts()) // a snapshot has this part only if some buyer has an account
 }

@@ -1,10 +1,15 @@
 package seatmap
 
-// How best available chooses. The answer to a best-available request is the optimum over all free seats by the rules
-// below. The rules use only integers and total orders, so there is one answer and every replica finds it. The tests
-// have a reference model that was written from this text alone and tries everything.
+// This file specifies best available: the request that asks for a number of seats and lets the event choose them.
+// choose.go implements it. The answer is the optimum over all free seats by the rules below. The rules use only
+// integers and total orders, so there is one answer and every replica finds it. The tests have a reference model that
+// was written from this text alone and tries everything.
 //
 // # Words
+//
+// A party is the people that one request seats. Each seat has a rank in the plan; lower is better. The request's option
+// "together" is prefer, require or any. The event's orphan rule, which is about seats that are left alone, is allow,
+// avoid or refuse. A try is one step of the search: the first try that finds seats decides.
 //
 // A row is a row of the chart, or a table that is sold by seat; such tables are rows without a section. Two seats are
 // neighbours if they follow each other in a row and no aisle is between them. A free run is a longest chain of free

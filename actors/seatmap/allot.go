@@ -8,7 +8,11 @@ import (
 )
 
 // This file decides the operations that create, change and delete an allotment: a named set of places that only some
-// requests may take, such as those of a presale. allotments.go has the state. A variable "in" is an allotment's number.
+// requests may take, such as those of a presale. allotments.go has the state.
+//
+// A variable "in" is an allotment's number. Open places are those in no allotment, and have the number openPlaces; to
+// open a place is to take it out of its allotment. An allotment is released when its release time comes: then everybody
+// may take its places. A share counts the free places that one allotment has in one standing area.
 
 // AllotmentPatch names the allotment that an operation is about, and holds the changes of OpAllot besides Add and
 // Remove.
@@ -45,6 +49,8 @@ type Where struct {
 
 // putAllotment decides OpAllot: it makes or changes an allotment.
 func (m *Map) putAllotment(d *decision) Code {
+	// The request selects places in three ways: by name (picks), by a filter, and as whole areas. Each lookup gets the
+	// prefix of the request's field, for its refusals. pick puts unknown names into d.ans.Labels.
 	patch := d.req.allotment()
 	add, remove := &m.scratch.add, &m.scratch.remove
 	if code := m.pick(d, remove, &d.req.Remove, "remove."); code != CodeOK {
@@ -85,8 +91,8 @@ func (m *Map) putAllotment(d *decision) Code {
 
 	// Nothing can refuse the request from here on.
 	settingsChanged := m.applyAllotment(in, next)
-	removed := m.moveAllotted(in, remove, removeWhere, in, openPlaces)
-	added := m.moveAllotted(in, add, addWhere, openPlaces, in)
+	removed := m.moveAllotted(in, remove, removeWhere, in, openPlaces) // from the allotment to the open places
+	added := m.moveAllotted(in, add, addWhere, openPlaces, in)         // and the other way
 
 	// Whole areas come last, since the counted places of the same areas must still be where they were checked.
 	areasRemoved := m.moveWholeAreas(removeAreas, in, openPlaces)
@@ -127,6 +133,7 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 		}
 	}
 
+	// Earlier feature levels refuse the same request with another code, which old logs must still get.
 	if at > MaxAllotments && m.level >= feature.LastingLimits {
 		return 0, next, m.refuseAt(d, limitAllotments)
 	}
@@ -171,7 +178,8 @@ func (next *Allotment) check(d *decision) Code {
 	return CodeOK
 }
 
-// checkAreasLeft checks that areas have enough free places to move between the allotment and the open places.
+// checkAreasLeft checks that areas have enough free places: the allotment must have those that are removed from it, and
+// the open places those that are added. The answer's labels list the areas that have too few.
 func (m *Map) checkAreasLeft(d *decision, in uint8, add, remove *picks) Code {
 	for _, side := range [...]struct {
 		areas []areaPick
@@ -268,8 +276,8 @@ func (m *Map) matcher(d *decision, w *Where, prefix string) (fits func(slot uint
 		group := p.group[slot] // the seat's row; the numbers of tables come after those of all rows
 		section := p.SectionOf(slot)
 		return (byCategory == nil || byCategory[p.category[slot]]) &&
-			(bySection == nil || section >= 0 && bySection[section]) &&
-			(byRow == nil || group < uint32(len(byRow)) && byRow[group]) &&
+			(bySection == nil || (section >= 0 && bySection[section])) &&
+			(byRow == nil || (group < uint32(len(byRow)) && byRow[group])) &&
 			(!w.Accessible || p.flags[slot]&(SeatAccessible|SeatCompanion) != 0)
 	}, CodeOK
 }
@@ -341,6 +349,7 @@ func (m *Map) openAllotment(in uint8) {
 		if a.slots.At(slot).in == in {
 			m.allot(slot, openPlaces)
 		}
+		// A held or sold slot also remembers the allotment that it was taken from.
 		if at := *a.slots.At(slot); at.from == in {
 			m.setAllotted(slot, allotted{at.in, openPlaces})
 		}
@@ -361,6 +370,7 @@ func (m *Map) openAllotment(in uint8) {
 	a.counts[in] = tally{}
 
 	m.setAllotment(in, Allotment{})
+	// Best available caches its search state for each set of allotments. Drop the sets with this one.
 	a.seatings.kept = slices.DeleteFunc(a.seatings.kept, func(s reachedSeating) bool { return s.set.has(in) })
 }
 
@@ -369,9 +379,10 @@ func (m *Map) openClaims(in uint8) {
 	slots := uint32(m.plan.slots)
 	for number := range m.claims.high {
 		c := *m.claims.at(number)
+		// A claim's place is a slot, or the number of slots plus the number of a share.
 		switch {
 		case c.quantity == 0:
-			continue
+			continue // the record is not in use
 		case c.place >= slots && m.allotments.shares.At(c.place-slots).in == in:
 			c.place = m.placeOf(c.place) // the share of an area's open places has the area's number
 		case c.place < slots && c.ticket == ticketFrom(c.place, in):
@@ -399,7 +410,7 @@ func (m *Map) blockAllotted(d *decision, p *picks) Code {
 	for _, slot := range p.slots {
 		status := *m.status.At(slot)
 		mayMove := to == blockedPlaces || a.slots.At(slot).in == blockedPlaces
-		free := status == StatusFree || status == StatusBlocked && mayMove
+		free := status == StatusFree || (status == StatusBlocked && mayMove)
 		if !free {
 			d.ans.Labels = append(d.ans.Labels, m.plan.Label(slot))
 		}
@@ -407,7 +418,7 @@ func (m *Map) blockAllotted(d *decision, p *picks) Code {
 	if len(d.ans.Labels) > 0 {
 		return CodeSeatUnavailable
 	}
-	if code := m.checkAreasLeft(d, from, &picks{}, p); code != CodeOK {
+	if code := m.checkAreasLeft(d, from, &picks{}, p); code != CodeOK { // nothing is added to from, and p leaves it
 		return code
 	}
 

@@ -1,7 +1,11 @@
 package seatmap
 
-// The places of an area have no names, so an allotment normally takes a number of free places. Where.Areas takes all
-// places instead: the claims of holds and orders move along, and their places come back into the allotment.
+// This file moves whole standing areas into or out of an allotment. The places of an area have no names, so an
+// allotment normally takes a number of free places. The filter Where.Areas takes all places instead, also held and sold
+// ones: their claims move along, so that the places return to the new allotment when they become free.
+//
+// A share is one allotment's part of one area. A claim names a share: its place is the number of slots plus the share's
+// number. The arguments from and to, and a share's field in, are numbers of allotments.
 
 // namesAreasOnly reports whether w names areas and has no condition for seats.
 func (w *Where) namesAreasOnly() bool {
@@ -24,6 +28,7 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 		return false
 	}
 
+	// First the free places, and then the claims of the live holds and orders.
 	for area, marked := range marks {
 		if free := m.allotments.freeIn(uint32(area), from); marked && free > 0 {
 			m.allotArea(uint32(area), from, to, free)
@@ -56,6 +61,7 @@ func (m *Map) moveClaim(number, area uint32, to uint8) {
 		share = m.makeShare(area, to)
 	}
 
+	// The state hash loses the claim's old element, and gets its new one.
 	m.sum -= m.claimElement(number)
 	m.claims.edit(number).place = uint32(m.plan.slots) + share
 	m.sum += m.claimElement(number)

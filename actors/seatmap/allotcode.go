@@ -1,7 +1,11 @@
 package seatmap
 
-// This file has the allotments' part of the state hash (hash.go), and the checks of their invariants. An element is the
-// hash of one record. An empty record has the element 0, so that it counts like a record that does not exist.
+// This file has the allotments' part of the state hash (hash.go), and the checks of their invariants. fold mixes one
+// 64-bit word into a hash, pair makes such a word of two 32-bit numbers, and finish completes the hash. An empty record
+// has the element 0, so that it counts like a record that does not exist.
+//
+// A share counts the free places that one allotment has in one standing area. A variable or field "in" is the number of
+// an allotment; openPlaces is the number of the places in no allotment. A vacant number or share is unused.
 
 func (v *Allotment) element(number uint8) uint64 {
 	if v.Name == "" {
@@ -9,14 +13,16 @@ func (v *Allotment) element(number uint8) uint64 {
 	}
 	x := fold(fold(seedAllotment, uint64(number)), hashText(v.Name))
 	x = fold(fold(x, uint64(v.OpensMillis)), uint64(v.ReleasesMillis))
-	return finish(fold(x, uint64(v.Version)|uint64(octetOf(v.Released))<<32))
+	versionAndReleased := uint64(v.Version) | uint64(octetOf(v.Released))<<32 // 32 bits, and 0 or 1 above them
+	return finish(fold(x, versionAndReleased))
 }
 
 func (v *allotted) element(slot uint32) uint64 {
 	if *v == (allotted{}) {
 		return 0
 	}
-	return finish(fold(fold(seedAllotted, uint64(slot)), uint64(v.in)|uint64(v.from)<<8))
+	inAndFrom := uint64(v.in) | uint64(v.from)<<8 // 8 bits each
+	return finish(fold(fold(seedAllotted, uint64(slot)), inAndFrom))
 }
 
 func (v *areaShare) element(number uint32) uint64 {
@@ -80,15 +86,17 @@ func (a *allotments) checkList() error {
 	return nil
 }
 
-// checkAllotted checks that each slot is in an allotment, and that a slot without an owner has the allotment's status.
+// checkAllotted checks that each slot is in an allotment that exists. at.from is the allotment that the slot's owner
+// took it from. Without an owner, it must equal at.in, and the status must be the one that a.idle gives for that
+// allotment: free if everybody may take its places, else blocked.
 func (m *Map) checkAllotted() error {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
 		at := *a.slots.At(slot)
 		status := *m.status.At(slot)
 		exist := a.list[at.in].Name != "" && a.list[at.from].Name != ""
-		idle := status == StatusFree || status == StatusBlocked
-		if !exist || idle && (at.from != at.in || status != a.idle(at.in)) {
+		unowned := status == StatusFree || status == StatusBlocked
+		if !exist || (unowned && (at.from != at.in || status != a.idle(at.in))) {
 			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, at.in, at.from)
 		}
 	}
@@ -124,7 +132,8 @@ func (m *Map) checkShares() error {
 
 // checkShareClaims checks that claims name existing shares.
 func (m *Map) checkShareClaims() error {
-	// The shares of open places come first, one for each area. A later share of open places is a vacant one.
+	// A claim on an area has the place m.plan.slots + share. The shares of open places come first, one for each area,
+	// and always exist. A later share that says openPlaces is all zero, and so is vacant.
 	first := uint32(m.plan.slots + len(m.plan.areas))
 	for number := range m.claims.high {
 		c := m.claims.at(number)

@@ -6,9 +6,13 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file has the state of an event's allotments, and keeps it up to date when places change. allot.go decides the
+// requests about them.
+//
 // Allotments control who may take a place, independently of who owns it. A slot is open or in one allotment, whether it
-// has an owner or not. Each allotment has a number of an area's places: a share. A free place that is not open has the
-// status blocked. So searches for free places skip it, and only requests that name allotments look further.
+// has an owner or not. In a standing area, each allotment has a number of places: its share. A free place that is not
+// open has the status blocked. So searches for free places skip it, and only requests that name allotments look
+// further.
 //
 // A variable "in" is the number of an allotment. To release an allotment means to open its places to everybody.
 
@@ -39,8 +43,8 @@ type allotments struct {
 	// Only the map has these fields: the copies for readers lack them.
 	byArea   map[shareKey]uint32 // the number of each share, except for those of open places
 	vacant   uint32              // no share below is vacant
-	seatings reachedSeatings
-	asked    []areaPick // scratch memory of checkReach
+	seatings reachedSeatings     // the search state of best available, cached for each set of allotments
+	asked    []areaPick          // scratch memory of checkReach
 }
 
 // Allotment holds the settings of an allotment. An empty name marks a vacant number.
@@ -88,7 +92,7 @@ func (m *Map) useAllotments() *allotments {
 	}
 
 	// Each area gets a share of open places, with the area's own number. So the existing claims stay valid.
-	for area := range a.vacant {
+	for area := range a.vacant { // newAllotments has set it to the number of areas
 		a.shares.Grow(area)
 		a.high++
 		m.setShare(area, areaShare{area: area, free: m.areas.At(area).Free})
@@ -125,7 +129,8 @@ func (a *allotments) count() (count uint32) {
 	return count
 }
 
-// Only the following functions change the allotment state that the hash covers.
+// Only the following three functions change the allotment state that the hash covers. Each replaces the old element in
+// m.sum with the new one.
 
 func (m *Map) setAllotment(number uint8, to Allotment) {
 	a := m.allotments
@@ -163,7 +168,8 @@ func (a *allotments) shareOf(area uint32, in uint8) (number uint32, ok bool) {
 	return number, ok
 }
 
-// moveOf returns a move of places of an area that have no owner.
+// moveOf returns a move of places of an area that have no owner. Here a move is a change of status, from was to is, and
+// has nothing to do with charts. Its place is the number of slots plus the area's number.
 func (m *Map) moveOf(area uint32, was, is Status, places int32) move {
 	return move{place: uint32(m.plan.slots) + area, quantity: uint32(places), was: was, is: is}
 }
@@ -227,6 +233,7 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	a.counts[at.in][*m.status.At(slot)]--
 	a.counts[at.in][status]++
 
+	// Tell each cached search state of best available whether its set of allotments may take the slot now.
 	for i := range a.seatings.kept {
 		s := &a.seatings.kept[i]
 		s.seating.set(slot, s.set.takes(status, at.in))
@@ -247,11 +254,12 @@ func (m *Map) allot(slot uint32, in uint8) {
 
 	// A slot without an owner gets the status of its new allotment: see allottedStatus.
 	if status == StatusFree || status == StatusBlocked {
-		m.setSlot(slot, StatusFree, none, none)
+		m.setSlot(slot, StatusFree, none, none) // no owner, and no next slot
 	}
 }
 
-// moveShare updates the share that a move names, and changes the move to name the share's area.
+// moveShare counts a change of status of places in an area. On entry v.place names a share, as a claim does. moveShare
+// updates that share, and then rewrites v for the caller: with the share's area, its allotment, and the real statuses.
 func (m *Map) moveShare(v *move) {
 	a := m.allotments
 	number := v.place - uint32(m.plan.slots)
@@ -318,7 +326,7 @@ func (m *Map) allotArea(area uint32, from, to uint8, places int32) {
 	}
 }
 
-// placeOf returns the place that a claim is on: a slot, or Slots + area.
+// placeOf turns the place of a claim, which is a slot or m.plan.slots + share, into a slot or m.plan.slots + area.
 func (m *Map) placeOf(claimed uint32) uint32 {
 	slots := uint32(m.plan.slots)
 	if m.allotments == nil || claimed < slots {
@@ -328,14 +336,16 @@ func (m *Map) placeOf(claimed uint32) uint32 {
 }
 
 // updateFreeStatus updates the status of an allotment's free places after it was released or its release was undone.
+// was is the status that they had until now.
 func (m *Map) updateFreeStatus(in uint8, was Status) {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
 		if a.slots.At(slot).in == in && *m.status.At(slot) == was {
-			m.setSlot(slot, StatusFree, none, none)
+			m.setSlot(slot, StatusFree, none, none) // allottedStatus turns StatusFree into the new status
 		}
 	}
 
+	// The first shares, one for each area, are those of the open places.
 	for number := uint32(len(m.plan.areas)); number < a.high; number++ {
 		if s := a.shares.At(number); s.in == in && s.free > 0 {
 			a.counts[in][was] -= s.free
@@ -370,7 +380,7 @@ func (m *Map) releaseDue(now int64) {
 
 		m.revision++
 		if m.recorder != nil {
-			// The record of a release is that of an OpExpire which names the allotment.
+			// The feed of changes shows a release as an OpExpire that names the allotment, and no hold.
 			release := &Request{BoxOffice: &BoxOfficeRequest{Allotment: &AllotmentPatch{Name: at.Name}}}
 			m.record(OpExpire, none, now, release, CodeOK)
 		}
@@ -408,7 +418,8 @@ func (m *Map) countAllotted() {
 	}
 }
 
-// share returns an immutable copy of the fields that readers need.
+// share returns an immutable copy of the fields that readers need, which shares its memory pages with a. It has nothing
+// to do with the shares of areas.
 func (a *allotments) share() *allotments {
 	if a == nil {
 		return nil

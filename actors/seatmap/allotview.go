@@ -6,6 +6,10 @@ import (
 )
 
 // This file has what a View, the immutable copy of an event's places, shows about allotments.
+//
+// A variable "in" is an allotment's number. Two numbers are fixed: openPlaces, for the places in no allotment, and
+// blockedPlaces. A place without an owner has the status free if everybody may take it, and else the status blocked. An
+// event's allotments are nil until a request names one.
 
 // AllotmentPlaces is an allotment, and how many places are in it. Free counts the places without an owner.
 type AllotmentPlaces struct {
@@ -47,7 +51,7 @@ func (p *View) TakingFrom(names []string) *View {
 			set.add(in)
 		}
 	}
-	if set == (allotmentSet{1 << openPlaces}) {
+	if set == (allotmentSet{1 << openPlaces}) { // the set, a bitmap, has only the open places
 		return p // every view shows the open places as free
 	}
 
@@ -78,7 +82,7 @@ func (p *View) TakingFrom(names []string) *View {
 	shown.status = m.status
 	shown.areas = m.areas
 	shown.tallies = m.tallies
-	c := m.tallies.At(0).counts()
+	c := m.tallies.At(0).counts() // tally 0 counts the whole event
 	shown.counts.Free = c.Free
 	shown.counts.Blocked = c.Blocked
 	return &shown
@@ -112,6 +116,7 @@ func (p *View) freeIn(set *allotmentSet) []int32 {
 		return free
 	}
 
+	// A share counts the free places of one allotment in one area. a.idle returns the status of those places.
 	for number := range a.high {
 		if s := a.shares.At(number); set.takes(a.idle(s.in), s.in) {
 			free[s.area] += s.free

@@ -1,5 +1,9 @@
 package seatmap
 
+// This file has the types in which the seat map answers a request: Answer, its parts, and the Code of the decision.
+// "Since feature.X" means that a field is set only from that feature level on. Log time is the cluster's time with
+// which the request's log entry is stamped.
+
 // HoldState is the state of a hold or of the order it became. Numbers are stored in snapshots: never renumber.
 type HoldState uint8
 
@@ -75,7 +79,8 @@ type Answer struct {
 	// Replayed says that the key was known: this is the first answer again, except for State and Metadata. A refused
 	// payment gets its order instead, once there is one.
 	Replayed bool
-	// Created distinguishes a first success from one that found the work done (201 against 200).
+	// Created is true if the request changed the state, and false if it succeeded without a change, such as a second
+	// confirmation with the same reference (201 against 200).
 	Created bool
 	// Together says that all seats and whole tables are neighbours in one row, or one table; without any, that all
 	// places are in one area.
@@ -164,13 +169,13 @@ const (
 	CodeChartExists         Code = 11 // another chart has that name
 	CodeEventExists         Code = 12 // another event has that key
 	CodeHoldConfirmed       Code = 13 // the hold is an order by now
-	CodeWouldLeaveOrphan    Code = 14 // orphans=refuse, and another choice existed
-	CodeHoldExpired         Code = 15 // the deadline passed in log time
+	CodeWouldLeaveOrphan    Code = 14 // the seats would leave one free seat alone, which the event forbids
+	CodeHoldExpired         Code = 15 // the hold's deadline has passed
 	CodeHoldReleased        Code = 16 // the hold was given back
 	CodeIdempotencyMismatch Code = 17 // the key was used with another body
 	CodeOverloaded          Code = 18 // a named limit of the state is reached; nothing was decided
 	CodeWaitingRoom         Code = 19 // the event's waiting room refuses it; its own answer says why (package waitroom)
-	CodeInGroup             Code = 20 // the hold goes with those of other events until it is paid
+	CodeInGroup             Code = 20 // the hold is part of a group's hold, and cannot be changed alone
 	CodeVersionChanged      Code = 21 // the object has a different version than expected
 	CodeUnknownAllotment    Code = 22 // the event has no allotment of that name
 	CodeTotalMismatch       Code = 23 // the total is Answer.Total, not the expected total
@@ -181,7 +186,7 @@ const (
 	CodeEventCancelled      Code = 28 // the event does not take place
 	CodeHoldsOpen           Code = 29 // places are held; Answer.Reason says until when
 	CodeInUse               Code = 30 // it cannot be deleted or moved yet: it may still be needed
-	CodeLimitReached        Code = 31 // a limit that waiting does not lift; Answer.Reason names it and the remedy
+	CodeLimitReached        Code = 31 // a table is full, and a retry will not help; Answer.Reason says what to do
 )
 
 var codeWords = [...]string{

@@ -5,7 +5,12 @@ import (
 	"unsafe"
 )
 
-// text is a string in an arena: chunk number, then offset in the chunk. Zero is the empty string.
+// This file stores an event's strings, such as buyers' names and references. A record keeps a 32-bit handle instead of
+// a Go string, so the garbage collector need not scan it. A dropped string stays as garbage until Map.compact copies
+// the live strings into a new arena.
+
+// text is the handle of a string in an arena: the chunk's number in the high 16 bits, and the offset in that chunk in
+// the low 16 bits. Zero is the empty string.
 type text uint32
 
 // arena keeps the callers' strings in a few large chunks, so that records need no pointers. Each string follows its
@@ -22,7 +27,7 @@ const (
 	arenaChunkBytes  = 1 << arenaOffsetBits
 	arenaFirstChunk  = 1 << 9
 	arenaIdleGarbage = 16 << 10 // less garbage than this is left alone
-	// maxTextBytes bounds the live strings of one event; with as much garbage they fit into the arena's numbers.
+	// maxTextBytes bounds the live strings of one event. Even with as much garbage again, a text can address them.
 	maxTextBytes = 1 << 30
 )
 
@@ -32,6 +37,7 @@ func textSize(s string) int {
 		return 0
 	}
 
+	// The length comes first, as a varint: one byte for each seven bits.
 	size := len(s) + 1
 	for n := len(s); n >= 0x80; n >>= 7 {
 		size++
@@ -85,9 +91,10 @@ func (a *arena) get(t text) string {
 		return ""
 	}
 
-	rest := a.chunks[t>>arenaOffsetBits][t&(arenaChunkBytes-1):]
+	chunk, offset := t>>arenaOffsetBits, t&(arenaChunkBytes-1)
+	rest := a.chunks[chunk][offset:]
 	length, width := uint64(rest[0]), 1
-	if length >= 0x80 { // nearly all texts are shorter
+	if length >= 0x80 { // the varint has more than one byte, which is rare
 		length, width = binary.Uvarint(rest)
 	}
 	return unsafe.String(&rest[width], int(length))

@@ -6,11 +6,14 @@ import "math/bits"
 // some free neighbours among them, and a single is a free seat that is left without a free neighbour (allocation.go).
 // All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
 // means the lower seats, and "right" the higher ones.
+//
+// Some seats, such as accessible ones, are sold alone by their nature, and never count as singles. The orphan rule is
+// the event's setting that may forbid leaving a single. A run is a longest chain of free neighbours.
 
 // bankBlocks are the blocks of one size in one bank.
 type bankBlocks struct {
 	bank      *bank
-	at        *line
+	at        *line // the bank's row
 	size      uint32
 	starts    []uint64 // a block may begin at this seat
 	clean     []uint64 // that block leaves no single
@@ -20,8 +23,9 @@ type bankBlocks struct {
 	run       []uint64 // scratch memory of look
 }
 
-// look fills v with the blocks of a size in the bank of that number. kind is the class of seats that may be used. If
-// refuse is set, look keeps only the blocks that the orphan rule allows.
+// look fills v with the blocks of size seats in the bank of that number. kind is the class of seats that may be used:
+// ordinary (no accessible or companion seats), or everyone. If refuse is set, look keeps only the blocks that the
+// orphan rule allows.
 func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool) {
 	l := s.l
 	v.bank = &l.banks[number]
@@ -31,7 +35,7 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 	words := v.at.words()
 	first := int(v.at.word)
 	v.free = s.free[first : first+words]
-	linked := l.linked[first : first+words]
+	linked := l.linked[first : first+words] // no aisle is between this seat and the next
 	v.soldAlone = nil
 	if s.newer { // since feature.OrphanRules
 		v.soldAlone = l.soldAlone[first : first+words]
@@ -82,6 +86,7 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 	starts := v.starts[0]
 	last := v.size - 1
 
+	// Keep the seats at which v.size fitting neighbours begin. Each round can double the length that is checked.
 	joints := free & (free >> 1) & linked
 	if last > 0 {
 		starts &= starts >> 1 & linked
@@ -92,6 +97,8 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 		}
 	}
 
+	// For a block that begins at a seat, left says that a free neighbour is on its left, and leftOne that this
+	// neighbour has no further one, and so would be a single. right and rightOne say the same about the other side.
 	right, left := joints>>last, joints<<1
 	leftOne, rightOne := left&^(joints<<2), right&^(joints>>v.size)
 	if v.soldAlone != nil {
@@ -101,7 +108,7 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 
 	clean := starts &^ leftOne &^ rightOne
 	if refuse {
-		starts &= clean | leftOne&^right | rightOne&^left
+		starts &= clean | (leftOne &^ right) | (rightOne &^ left) // or the run has just one seat more than the block
 	}
 	v.starts[0] = starts
 	v.clean[0] = clean
@@ -128,14 +135,14 @@ func (v *bankBlocks) markClean(refuse bool) {
 
 		v.clean[i] = v.starts[i] &^ leftOne &^ rightOne
 		if refuse {
-			v.starts[i] &= v.clean[i] | leftOne&^right | rightOne&^left
+			v.starts[i] &= v.clean[i] | (leftOne &^ right) | (rightOne &^ left)
 		}
 	}
 }
 
 // later returns word i of the bitmap shifted down by some seats: bit j is about seat j+by.
 func later(bitmap []uint64, i, by int) uint64 {
-	at := i + by>>6
+	at := i + by>>6 // a word has 64 seats
 	shift := by & 63
 	if at >= len(bitmap) {
 		return 0
@@ -158,13 +165,14 @@ func earlier(bitmap []uint64, i, by int) uint64 {
 }
 
 // bestOf returns the first slots of the best block that leaves no single and of the best block overall. Either is none
-// if there is no such block.
+// if there is no such block. The best block has the lowest sum of its seats' ranks.
 func (s *seating) bestOf(v *bankBlocks) (clean, all uint32) {
 	clean, all = none, none
 	bestClean, best := noScore, noScore
-	sums := s.l.sums
+	sums := s.l.sums // by slot: the sum of the ranks of all slots before it
 
 	for i, starts := range v.starts {
+		// Visit each set bit, lowest first.
 		for ; starts != 0; starts &= starts - 1 {
 			bit := bits.TrailingZeros64(starts)
 			slot := v.at.first + uint32(i<<6+bit)

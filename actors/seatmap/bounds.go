@@ -6,10 +6,12 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// Limits of one hold or order, since feature.BoundedOrders.
+// This file limits how large one hold or order can become through changes, since feature.BoundedOrders. refuseForGood
+// is the refusal that tells the caller that a retry will not help.
 //
-// An order's size is the number of its tickets plus the records of its history. A ticket that is cancelled, removed or
-// split off becomes one record, so the size stays the same. An order at a limit can therefore always lose its tickets.
+// An order's history has one record for each ticket that has left it. The order's size is the number of its tickets
+// plus these records. A ticket that is cancelled, removed or split off becomes one record, so the size stays the same.
+// An order at a limit can therefore always lose its tickets.
 const (
 	// maxOrderSize bounds the size that an order may have after a change.
 	maxOrderSize = 4_000
@@ -39,7 +41,7 @@ func (m *Map) checkGrowth(d *decision) Code {
 
 	number, ok := m.findNamed(d.req)
 	if !ok || m.holds.at(number).state != HoldConfirmed {
-		return CodeOK // the operation refuses it
+		return CodeOK // the operation itself will refuse the request, with a better reason
 	}
 
 	h := m.holds.at(number)
@@ -59,10 +61,11 @@ func (m *Map) checkGrowth(d *decision) Code {
 func (m *Map) checkHoldGrowth(d *decision) Code {
 	number, ok := m.findOwn(d.req)
 	if !ok {
-		return CodeOK // the operation refuses it
+		return CodeOK // the operation itself will refuse the request, with a better reason
 	}
 
 	h := m.holds.at(number)
+	// The operation also refuses a hold that has ended, or is part of a group's hold.
 	if h.state != HoldHeld || h.grouped || h.epoch < maxChanges {
 		return CodeOK
 	}
@@ -71,7 +74,8 @@ func (m *Map) checkHoldGrowth(d *decision) Code {
 }
 
 // growth returns how many places a change adds, swaps or replaces. Each of them makes an order larger by one. A valid
-// change names at most MaxPlacesPerHold; a higher number is capped, so that it gets the refusal that names its field.
+// change names at most MaxPlacesPerHold. A higher number is capped, so that such a request is refused as invalid, with
+// the field to blame, rather than for the order's size.
 func (r *Request) growth() int {
 	places := int64(len(r.Add.Seats) + len(r.Add.Tables) + len(r.swaps()) + len(r.Replacements()))
 	for _, area := range r.Add.Areas {
@@ -89,7 +93,8 @@ func (m *Map) isLargerThan(h *hold, limit int) bool {
 	return size > limit
 }
 
-// checkGrowth refuses a move that gives other places to an order whose history has no room for them.
+// checkGrowth refuses a move to another chart that would make an order too large. t.from is the event's map before the
+// move, and t.to the map after it. t.changed marks the orders that got other places, which adds to their history.
 func (t *transfer) checkGrowth(d *decision) Code {
 	if t.from.level < feature.BoundedOrders {
 		return CodeOK

@@ -6,10 +6,14 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file has the rarer fields of a request, and the small rules that depend on them: overrides, expected versions,
+// and limits per hold. The fields are behind one pointer, which is nil in a plain hold. "It needs feature.X" means that
+// the cluster must have reached that feature level.
+
 // BoxOfficeRequest holds the fields that few requests use. It needs feature.BoxOffice.
 type BoxOfficeRequest struct {
-	// Override bypasses the seller's switch and the sale's window, the waiting room, limits per hold and buyer, and the
-	// orphan rule. It never takes a place from its owner.
+	// Override bypasses the sale's state (such as paused) and its opening times, the waiting room, the limits per hold
+	// and buyer, and the rule against leaving single seats. It never takes a place from its owner.
 	Override bool
 	// IfVersion refuses the request if its object has a different version; 0 = any version.
 	IfVersion uint32
@@ -31,8 +35,9 @@ type BoxOfficeRequest struct {
 	PartyTypes []TypeQuantity
 	// ExpectedTotal refuses a payment if the total differs; since feature.LivePrices also a hold or any change.
 	ExpectedTotal Amount
-	// GroupTotal is the total of all parts of a group's request, if it differs from ExpectedTotal. The event then
-	// refuses its part, and so remembers the group's refusal. It is in no log.
+	// GroupTotal is set only if the total of all parts of a group's request differs from ExpectedTotal. The event then
+	// refuses its part and remembers that, so a retry gets the same refusal. It is set while the entry is applied, and
+	// is not stored in the log.
 	GroupTotal Amount
 	// Gate is where a ticket is scanned.
 	Gate string
@@ -44,17 +49,18 @@ type BoxOfficeRequest struct {
 	Move    *MoveRequest // OpMove
 	// Metadata changes the metadata of the hold, order or ticket, if the operation succeeds. It needs feature.Metadata.
 	Metadata []MetadataField
-	// MayPrice allows prices of their own without Override. A node sets it by the caller's role. It needs
-	// feature.Pricing.
+	// MayPrice lets the request set the prices of its places without Override. A node sets it by the caller's role. It
+	// needs feature.Pricing.
 	MayPrice bool
 	// NoOrderFees makes OpConfirm waive the fees per order. It needs feature.WaivedFees.
 	NoOrderFees bool
 	// PlacesPerHold replaces the event's setting for this request; 0 = it does not. It needs feature.OwnHoldLimit.
 	PlacesPerHold int32
-	// EventKey is the digest that the key of a group's confirmation has in single events. It needs
-	// feature.FinalPayments.
+	// EventKey is set in a group's confirmation. It is the digest that the same idempotency key would have in a request
+	// to a single event, so that the partition can find what the key has got there. It needs feature.FinalPayments.
 	EventKey Key
-	// GroupAnswer is the answer with which the event's group has spent a payment's key, or nil. It is in no log.
+	// GroupAnswer is set if the same payment's key has already got orders or a final refusal from the event's group. It
+	// is the code of that answer, and is not stored in the log.
 	GroupAnswer *Code
 	// Category is the category to which OpCategorize moves places.
 	Category *CategoryPatch
@@ -117,13 +123,14 @@ func (m *Map) buyerRequired(r *Request) bool {
 	if m.terms.PlacesPerBuyer > 0 && !r.Overrides() {
 		return true
 	}
+	// BuyersByLimit means that the event wants a buyer only because it has a limit per buyer.
 	return m.config.BuyerRequired() && !(r.Overrides() && m.config.Buyers == BuyersByLimit)
 }
 
 // SettingsVersion counts the changes of the settings and of categories since feature.BoxOffice, and begins with 1.
 func (m *Map) SettingsVersion() uint32 { return m.configured + 1 }
 
-// countConfigured counts a change of the settings.
+// countConfigured raises SettingsVersion by one, and updates the state hash.
 func (m *Map) countConfigured() {
 	if m.level < feature.BoxOffice {
 		return

@@ -1,5 +1,9 @@
 package seatmap
 
+// This file cancels tickets of an order, and frees their places. A seat or table is found in the order's chain of
+// slots. A ticket for a standing area is part of a claim, whose tickets have consecutive numbers. An opened order is
+// one between Map.open and Map.close, which keep the state hash up to date.
+
 // cancel decides OpCancel: it frees the places of the named tickets, or of all remaining tickets.
 func (m *Map) cancel(d *decision) Code {
 	number, ok := m.findNamed(d.req)
@@ -19,6 +23,7 @@ func (m *Map) cancel(d *decision) Code {
 			return d.invalid(field("", "tickets", i), "is not part of the order, or not any more")
 		}
 	}
+	// A ticket that is checked in cannot be cancelled.
 	if code := m.checkOutside(d, h, d.req.Tickets); code != CodeOK {
 		return code
 	}
@@ -28,14 +33,16 @@ func (m *Map) cancel(d *decision) Code {
 		return CodeOK // nothing is left to cancel
 	}
 
-	// The former places are kept for the answers to earlier keys, and for the amount that this request refunds.
+	// A roster of the present places is needed if a retry of an earlier request may ask for them, or if this request's
+	// answer has the amount to refund.
 	d.changed = true
 	h = m.open(number)
-	m.saveRoster(h, h.receipts > 0 || m.keepsPast(d))
-	m.rememberCancelled(h, d)
+	needsRoster := h.receipts > 0 || m.keepsPast(d)
+	m.saveRoster(h, needsRoster)
+	m.rememberCancelled(h, d) // adds the tickets to the order's history
 
 	if len(d.req.Tickets) == 0 {
-		m.vacate(h, StatusSold)
+		m.vacate(h, StatusSold) // frees all places
 	} else {
 		m.freeTickets(number, h, d.req.Tickets)
 	}
@@ -86,8 +93,8 @@ func (m *Map) freeTickets(number uint32, h *hold, tickets []uint32) {
 		}
 	}
 
-	m.relink(number, h, slots, &picks{}, StatusSold)
-	m.scratch.remove.slots = slots // keeps the memory if it has grown
+	m.relink(number, h, slots, &picks{}, StatusSold) // frees these slots, and adds none
+	m.scratch.remove.slots = slots                   // keeps the memory if it has grown
 	m.addPlaces(h, -len(tickets))
 }
 
@@ -97,12 +104,13 @@ func (m *Map) freeAreaTicket(h *hold, ticket uint32) {
 	m.moveArea(c.move(StatusSold, StatusFree))
 }
 
-// cutTicket takes one place of an area out of an opened order's claims; a ticket from the middle splits its claim.
+// cutTicket takes one place of an area out of an opened order's claims, and returns it as a claim of its own. A ticket
+// from the middle splits its claim in two.
 func (m *Map) cutTicket(h *hold, ticket uint32) claim {
 	number := m.claimWithTicket(h, ticket)
 	was := *m.claims.at(number)
 
-	// The tickets of a claim have consecutive numbers. So many of them come before and after the one that is cut.
+	// Count the claim's tickets before and after the one that is cut.
 	before := uint16(ticket - was.ticket)
 	after := was.quantity - before - 1
 

@@ -6,12 +6,15 @@ import (
 	"github.com/parterre/parterre/actors/coder"
 )
 
-// An event with live prices can move slots to other categories. It then has a plan of its own, which shares all but
-// the slots' categories and the banks with the chart's plan, and has the same hash and encoding. Plan.drawn has the
-// categories that the chart gives the slots, and Plan.category the present ones. A bank is the seats of one category in
-// one row.
+// This file moves seats and whole tables to another price category while an event is on sale. That needs live prices:
+// the setting with which a place costs the price in force when it is taken.
+//
+// The event then gets its own copy of the plan, which shares everything else with the chart's plan, and has the same
+// hash and encoding. Plan.drawn has the categories that the chart gives the slots, and Plan.category the present ones.
+// A bank is the seats of one category in one row, so moving a part of a row makes more banks.
 
-// maxExtraBanks bounds the banks that an event has more than its chart. The work of best available grows with them.
+// maxExtraBanks bounds how many more banks an event may have than its chart. The work of best available grows with
+// them.
 const maxExtraBanks = 5_000
 
 // maxListedUnknown bounds the unknown labels in a refusal of OpCategorize, since the event remembers that refusal.
@@ -36,7 +39,7 @@ func (m *Map) putCategory(d *decision) Code {
 	switch {
 	case slices.Equal(categories, m.plan.category):
 		return CodeOK // no slot moves
-	case len(m.fares.table) >= maxLiveFares: // a moved seat is taken with a fare that names its category
+	case len(m.fares.table) >= maxLiveFares: // selling a moved seat may need a new fare, which stores its category
 		return m.refuseAt(d, limitFares)
 	case !m.plan.hasBanksFor(categories):
 		return m.refuseAt(d, limitBanks)
@@ -44,9 +47,9 @@ func (m *Map) putCategory(d *decision) Code {
 
 	moved := m.setCategories(categories)
 	if m.recorder != nil {
-		m.recorder.categorized = moved
+		m.recorder.categorized = moved // for the feed of changes
 	}
-	m.countConfigured()
+	m.countConfigured() // raises the version of the settings
 	d.changed = true
 	return CodeOK
 }
@@ -80,6 +83,7 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 	if code := m.pick(d, named, &d.req.Add, "add."); code != CodeOK {
 		return nil, code
 	}
+	// pick has put the names that the chart does not have into the answer's labels.
 	if unknown := len(d.ans.Labels); unknown > 0 {
 		d.ans.Labels = slices.Delete(d.ans.Labels, min(unknown, maxListedUnknown), unknown)
 		return nil, CodeUnknownSeat
@@ -148,7 +152,8 @@ func (p *Plan) categoryNumber(key string) int {
 	return slices.IndexFunc(p.categories, func(c CategorySpec) bool { return c.Key == key })
 }
 
-// categoryMark returns the keptFare.category of a place that is taken in a category.
+// categoryMark returns how a fare stores the category in which a place is taken: the category plus one, or 0 if it is
+// the one that the chart gives the place. Areas, which are numbered after the slots, never move, and so get 0.
 func (p *Plan) categoryMark(place uint32, category int) uint16 {
 	if place >= uint32(p.slots) || int(p.drawn[place]) == category {
 		return 0
@@ -169,7 +174,7 @@ func (m *Map) categoryNow(place uint32) int {
 	return m.plan.CategoryOf(place)
 }
 
-// takenIn returns the category in which a slot was taken with a fare.
+// takenIn returns the category that a slot had when it was taken, which its fare stores: see categoryMark.
 func (m *Map) takenIn(slot uint32, fare uint16) int {
 	if fare != 0 && m.fares.table[fare].category != 0 {
 		return int(m.fares.table[fare].category) - 1
@@ -198,7 +203,7 @@ func (p *Plan) MovedRuns() [][]Run {
 		if mark == 0 {
 			continue
 		}
-		if runs := byCategory[mark-1]; number > 0 && marks[number-1] == mark {
+		if runs := byCategory[mark-1]; number > 0 && marks[number-1] == mark { // it continues the last run
 			runs[len(runs)-1].Count++
 		} else {
 			byCategory[mark-1] = append(runs, Run{uint32(number), 1})
@@ -242,6 +247,8 @@ func (s *snapshot) movedSlots() {
 	p := s.m.plan
 	categories := slices.Clone(p.category)
 	isMoved := func(slot int) bool { return categories[slot] != p.drawn[slot] }
+	// s.some calls the function for each moved slot: when writing, those that isMoved selects, and when reading, those
+	// that the snapshot lists. s.Want marks a snapshot that is being read as damaged unless its condition holds.
 	s.some(what, p.slots, isMoved, func(slot int) {
 		coder.Number(s.Coder, what, &categories[slot], uint64(len(p.categories)-1))
 		s.Want(what, isMoved(slot))

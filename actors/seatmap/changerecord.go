@@ -8,10 +8,14 @@ import (
 	"github.com/parterre/parterre/actors/command/pack"
 )
 
-// This file reads the records of the feed of changes. The comment on Recorder, which writes them, has their format.
+// This file decodes the records of the feed of changes, from which followers such as the relay learn what has happened
+// in an event. The comment on Recorder, which writes them, has their format.
 //
-// Each array may end early, so its length says which values are there. In a condition, r.Nil skips a value that is nil.
-// After an error a pack.Reader returns only zero values, so ReadChange checks for errors once, at its end.
+// A record is a msgpack array, with further arrays inside. Empty values at the end of an array are left out, so "length
+// > 4" means that the value at index 4 is there. r.Nil consumes the next value if it is nil, and reports whether it
+// was. r.Array reads an array's length. The arguments of the reader's methods are the bounds that they accept;
+// math.MaxInt32 stands for any length. After an error a pack.Reader returns only zero values, so ReadChange checks for
+// errors once, at its end.
 
 // CauseCreated is the cause of an event's first record, which records its creation.
 const CauseCreated Op = 0
@@ -138,7 +142,7 @@ func ReadChange(r *pack.Reader, c *Change) error {
 	if r.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrRecord, r.Err())
 	}
-	if length < 3 || length > 13 {
+	if length < 3 || length > 13 { // cause, revision and places are always there, and Replaced is the last value
 		return fmt.Errorf("%w: %d fields", ErrRecord, length)
 	}
 	return nil
@@ -191,11 +195,12 @@ func (c *Change) readHold(r *pack.Reader) {
 		c.Metadata = r.String(math.MaxInt32)
 	}
 
-	// The currency and the total are written together, so the same length stands for both.
+	// The currency (index 7) and the total (index 8) are always written together, so one length tests for both.
 	if length > 7 && !r.Nil() {
 		c.Currency = r.String(math.MaxInt32)
 	}
 	if length > 7 && !r.Nil() {
+		// An Amount stores its units plus one, hence the bound.
 		c.Total = AmountOf(r.Int(0, math.MaxInt64-1))
 	}
 	if length > 9 && !r.Nil() {
@@ -220,6 +225,7 @@ func (c *Change) readFees(r *pack.Reader) {
 func (c *Change) readSettings(r *pack.Reader) {
 	s := &Config{}
 	c.Settings = s
+	// Four values come before the numbers, and up to five after them.
 	length := r.Array(9 + len(s.numbers()))
 	c.Chart = r.String(math.MaxInt32)
 	s.Name = r.String(math.MaxInt32)

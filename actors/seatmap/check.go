@@ -2,8 +2,13 @@ package seatmap
 
 import "fmt"
 
-// This file checks the invariants that doc.go lists. Restore runs these checks on the records of a snapshot, which may
-// be damaged. So the walk compares a link with its table's size before it follows the link, and notices loops.
+// This file checks the invariants of a map's records, which doc.go lists. Restore runs these checks on the records of a
+// snapshot, which may be damaged. So the walk compares a link with its table's size before it follows the link, and
+// notices loops.
+//
+// A chain is a linked list of slots, claims or rosters. A slab's field high is the count of numbers that it has ever
+// given out, and a hold of state 0 is an unused record. A forgotten hold is an ended hold that is kept only because
+// receipts still refer to it.
 
 // visit is a walk over all records that must each be met exactly once.
 type visit struct {
@@ -58,6 +63,8 @@ func (v *visit) hold(number uint32, h *hold) error {
 		return broken("order %d goes with other events", number)
 	}
 
+	// Each ticket that has left an order names a place. Those of earlier charts are numbered from formerPlaces on; for
+	// a lower number, the unsigned subtraction wraps around and fails the comparison.
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		place := m.cancelled.at(i).place
 		inChart := place < uint32(m.plan.slots+len(m.plan.areas))
@@ -71,7 +78,8 @@ func (v *visit) hold(number uint32, h *hold) error {
 	if err != nil {
 		return err
 	}
-	claimed, err := v.claimChain(h.firstClaim, uint32(m.plan.slots), h.state == HoldConfirmed)
+	lowest := uint32(m.plan.slots) // a hold's own claims are on areas, which are numbered after the slots
+	claimed, err := v.claimChain(h.firstClaim, lowest, h.state == HoldConfirmed)
 	if err != nil {
 		return err
 	}
@@ -116,7 +124,8 @@ func (v *visit) chain(number uint32, h *hold) (places uint64, err error) {
 	return places, nil
 }
 
-// claimChain walks a chain of claims on places from lowest on, with tickets if they are sold.
+// claimChain walks a chain of claims and counts their places. No claim may name a place below lowest. If sold is set,
+// it also checks the numbers of their tickets.
 func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err error) {
 	m := v.m
 	slots := uint32(m.plan.slots)
@@ -137,7 +146,7 @@ func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err 
 
 		if sold && c.place >= slots {
 			// The tickets of areas are numbered after the slots, unless they come from an earlier chart.
-			tooLow := c.ticket < slots && m.tickets == nil
+			tooLow := c.ticket < slots && m.tickets == nil // m.tickets is set only after a move
 			tooHigh := uint64(c.ticket)+uint64(c.quantity) > uint64(slots)+uint64(m.areaTickets)
 			if tooLow || tooHigh {
 				return 0, broken("claim %d: tickets from %d", number, c.ticket)
@@ -165,7 +174,7 @@ func (v *visit) past(number uint32, h *hold) error {
 		v.rosters[i] = true
 
 		r := m.rosters.at(i)
-		places, err := v.claimChain(r.first, 0, false)
+		places, err := v.claimChain(r.first, 0, false) // a roster lists slots, too, and its tickets are not checked
 		if err != nil {
 			return err
 		}
@@ -191,6 +200,7 @@ func (v *visit) distinct(number uint32, r *roster) error {
 		}
 	}
 
+	// m.marked sets the slot's bit in m.scratch.marks, and reports whether it was set before.
 	twice := false
 	walk(func(slot uint32) {
 		if seen := m.marked(slot); seen {
@@ -276,7 +286,8 @@ func (v *visit) keys() error {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			r := l.records.At(number)
 
-			// The receipts of changes have their own ledger. Only retire moves some out: those of payments, into kept.
+			// A ledger is a queue of receipts. Those of requests that changed the state (r.created) belong in
+			// m.changes, and no others do. The exception is the receipt of a payment, which retire may move to m.kept.
 			mayBeRetired := l == &m.kept && r.state == HoldConfirmed
 			misplaced := r.created != (l == &m.changes) && !mayBeRetired
 			if r.key == (Key{}) || (r.code != CodeOK && r.hold != none) || misplaced {
@@ -310,6 +321,7 @@ func (v *visit) receipt(number uint64, r *receipt) error {
 	}
 
 	h := m.holds.at(r.hold)
+	// r.about is the epoch that the hold had when the answer was given.
 	if r.about == h.epoch || (r.state != HoldHeld && r.state != HoldConfirmed) {
 		return nil // the answer lists the present places, or no places
 	}
@@ -332,7 +344,7 @@ func (m *Map) checkAreas() error {
 	return nil
 }
 
-// checkHeap checks that every held hold is in the heap exactly once, and is not due before its parent.
+// checkHeap checks that every held hold is in the heap of deadlines exactly once, and is not due before its parent.
 func (m *Map) checkHeap() error {
 	if int(m.deadlines.count) != m.byState[HoldHeld] {
 		return broken("%d deadlines for %d held holds", m.deadlines.count, m.byState[HoldHeld])

@@ -4,8 +4,12 @@ import (
 	"slices"
 )
 
-// Check verifies every invariant of the state, in time proportional to it. It is the counterpart of the code that
-// maintains them change by change. It never panics, whatever the state is.
+// This file has Check, which tests call, and the checks of all that a map derives from its records: counters, indexes,
+// the state hash, and the search state of best available. Each check computes the data from scratch, and compares it
+// with what the map has kept up to date. check.go checks the records themselves.
+
+// Check verifies every invariant of the state, in time proportional to the state's size. It never panics, whatever the
+// state is.
 func (m *Map) Check() error {
 	for _, check := range []func() error{m.checkRecords, m.checkDerived, m.checkSums, m.checkSeating} {
 		if err := check(); err != nil {
@@ -47,6 +51,8 @@ func (m *Map) checkCounts() error {
 			return broken("area %d is %+v, counted %+v", i, *a, *again.areas.At(i))
 		}
 	}
+	// A tally counts places by status. There is one for the whole event, one for each category, and one for each
+	// section.
 	for i := range uint32(1 + len(m.plan.categories) + len(m.plan.sections)) {
 		if *m.tallies.At(i) != *again.tallies.At(i) {
 			return broken("tally %d is %v, counted %v", i, *m.tallies.At(i), *again.tallies.At(i))
@@ -55,7 +61,7 @@ func (m *Map) checkCounts() error {
 
 	if m.allotments != nil {
 		counts := m.allotments.counts
-		m.countAllotted()
+		m.countAllotted() // replaces the slice with a fresh count
 		if !slices.Equal(counts, m.allotments.counts) {
 			return broken("places by allotment are %v, counted %v", counts, m.allotments.counts)
 		}
@@ -63,6 +69,7 @@ func (m *Map) checkCounts() error {
 
 	var byState [stateCount]int
 	for number := range m.holds.high {
+		// State 0 is an unused record. A forgotten hold is kept only for the receipts that refer to it.
 		if h := m.holds.at(number); h.state != 0 && !h.forgotten() {
 			byState[h.state]++
 		}
@@ -100,6 +107,7 @@ func (m *Map) checkIndexes() error {
 			m.holdIDs.Len(), ids, m.buyerNames.Len(), names)
 	}
 
+	// A ledger is a queue of receipts, with an index of their keys.
 	for _, l := range m.ledgers() {
 		if l.records.Count() != uint64(l.keys.Len()) {
 			return broken("%d of %d keys in the index", l.keys.Len(), l.records.Count())
@@ -126,7 +134,7 @@ func (m *Map) checkText() error {
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
-				live += textSize(m.text.get(text(r.about)))
+				live += textSize(m.text.get(text(r.about))) // the texts of a refusal
 			}
 		}
 	}
@@ -149,7 +157,8 @@ func (m *Map) checkSums() error {
 	return nil
 }
 
-// checkSeating compares each state of best available (seating.go) with one that is built from scratch.
+// checkSeating compares each seating, the search state of best available (seating.go), with one that is built from
+// scratch. There is one for the open places, and one for each set of allotments that is cached.
 func (m *Map) checkSeating() error {
 	if a := m.allotments; a != nil {
 		for _, s := range a.seatings.kept {
@@ -161,12 +170,14 @@ func (m *Map) checkSeating() error {
 	return m.checkSeatingOf(m.seating, nil)
 }
 
-// checkSeatingOf checks the seating of the requests with a reach. It may be nil: seatings are made on first use.
+// checkSeatingOf checks the seating for the allotments in r, or for the open places if r is nil. s may be nil: seatings
+// are made on first use.
 func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 	if s == nil {
 		return nil
 	}
 
+	// refuse and newer say under which rule about single seats the seating was built.
 	again := newSeating(m, r)
 	again.refuse = s.refuse
 	again.newer = s.newer
@@ -177,6 +188,8 @@ func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 		return broken("free seats by row are not those of the slots")
 	}
 
+	// A class has the search trees for one kind of seats: ordinary ones, or all. Comparing updates them, so it gets a
+	// copy.
 	for kind, c := range s.classes {
 		if c == nil {
 			continue

@@ -5,8 +5,13 @@ import (
 	"strconv"
 )
 
-// This file chooses the seats of a best-available request. allocation.go defines which seats are best, and explains
-// the words try, block, single and split. A bank is the seats of one category in one row (layout.go).
+// This file chooses the seats of a best-available request. allocation.go defines which seats are best. The search makes
+// up to four tries: (1) a block, which is free seats side by side, that leaves no single free seat beside it; (2) any
+// block; (3) a split over consecutive rows; (4) scattered seats. The event's orphan rule says whether singles matter.
+//
+// A seating is an event's search state, and s.l is the chart's layout. A bank is the seats of one category in one row.
+// A tree finds the best block of one size in a range of banks, without a scan. A lower score is better. The argument
+// kind is the class of seats that may be used: ordinary (neither accessible nor companion seats), or everyone.
 
 // seatingScratch is memory that choices reuse.
 type seatingScratch struct {
@@ -33,7 +38,7 @@ func (f *seatingScratch) begin(words, categories int) {
 // of the whole tables in p, which is their order in a hold.
 func (m *Map) choose(d *decision, orphans OrphanRule, p *picks) bool {
 	w := &d.req.BestAvailable
-	s := m.seatingOf(d.reach)
+	s := m.seatingOf(d.reach) // of the allotments that the request may take from
 	s.setRule(orphans, m.level)
 	m.filter(s, w)
 	if found := s.seat(m, w); !found {
@@ -52,17 +57,18 @@ func (m *Map) choose(d *decision, orphans OrphanRule, p *picks) bool {
 func (s *seating) seat(m *Map, w *BestAvailable) bool {
 	s.scratch.chosen = s.scratch.chosen[:0]
 	party := int(w.Quantity)
-	counts := s.freeSeats() // ordinary seats, and the others
+	counts := s.freeSeats()
+	freeOrdinary, freeOthers := counts[0], counts[1]
 
 	if w.Accessible > 0 {
-		return counts[0]+counts[1] >= uint32(party) && s.seatAccessible(m, w)
+		return freeOrdinary+freeOthers >= uint32(party) && s.seatAccessible(m, w)
 	}
 
 	// Accessible and companion seats are given to other parties only if ordinary seats do not fit.
-	if counts[0] >= uint32(party) && s.seatFrom(m, w, ordinary) {
+	if freeOrdinary >= uint32(party) && s.seatFrom(m, w, ordinary) {
 		return true
 	}
-	return counts[1] > 0 && counts[0]+counts[1] >= uint32(party) && s.seatFrom(m, w, everyone)
+	return freeOthers > 0 && freeOrdinary+freeOthers >= uint32(party) && s.seatFrom(m, w, everyone)
 }
 
 // seatFrom runs the tries with the seats of one class, which has enough free seats.
@@ -97,7 +103,7 @@ func (s *seating) take(slot, size uint32) {
 
 // block returns the first slot of the best block for a party, or none: tries 1 and 2.
 func (s *seating) block(m *Map, party, kind int) uint32 {
-	if uint32(party) > s.l.longest {
+	if uint32(party) > s.l.longest { // no row has so many seats between two aisles
 		return none
 	}
 	if party > maxTreeParty {
@@ -107,6 +113,7 @@ func (s *seating) block(m *Map, party, kind int) uint32 {
 	c := s.class(kind)
 	c.ask(party) // brings its trees up to date
 
+	// The trees in c.clean have only the blocks that leave no single.
 	if m.config.Orphans != OrphansAllow {
 		if slot := s.bestBlock(&c.clean[party]); slot != none {
 			return slot
@@ -173,7 +180,7 @@ func (m *Map) checkBestAvailable(d *decision) Code {
 		return d.invalid("best_available.together", "want prefer, require or any")
 	case w.MinPrice < 0:
 		return d.invalid("best_available.min_price", "must not be negative")
-	case w.MaxPrice < 0 || w.MaxPrice > 0 && w.MaxPrice < w.MinPrice:
+	case w.MaxPrice < 0 || (w.MaxPrice > 0 && w.MaxPrice < w.MinPrice):
 		return d.invalid("best_available.max_price", "must not be negative or below min_price")
 	case len(w.Categories) > MaxBestAvailableKeys:
 		return d.invalid("best_available.categories", "at most 100")
@@ -194,7 +201,7 @@ func (m *Map) checkBestAvailable(d *decision) Code {
 	return CodeOK
 }
 
-// filter puts the banks that a request allows into the scratch.
+// filter finds the banks that a request's categories, sections and prices allow, and puts them into scratch.spans.
 func (m *Map) filter(s *seating, w *BestAvailable) {
 	f := &s.scratch
 	f.spans = f.spans[:0]
@@ -212,7 +219,7 @@ func (m *Map) filter(s *seating, w *BestAvailable) {
 
 	// The first prices of a list are those of the first ticket type, one for each category.
 	for c, price := range m.pricesNow().prices[:len(m.plan.categories)] {
-		if price < w.MinPrice || w.MaxPrice > 0 && price > w.MaxPrice {
+		if price < w.MinPrice || (w.MaxPrice > 0 && price > w.MaxPrice) {
 			continue
 		}
 		if len(w.Categories) > 0 && !slices.Contains(w.Categories, m.plan.categories[c].Key) {

@@ -2,10 +2,15 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/feature"
 
-// A claim is a record of a number of places (records.go). Claims form chains: the areas of a live hold, or all the
-// places of a roster. An opened hold is one between Map.open and Map.close.
+// This file maintains claims and rosters. Claims form linked lists, called chains: a live hold has a chain for its
+// places in areas, and a roster has one for all its places, with a claim for each slot, too. A claim's place is a slot,
+// or m.plan.slots + area; placeOf gives that form for a claim that names an allotment's share of the area.
+//
+// An opened hold is one between Map.open and Map.close, which keep its part of the state hash up to date. Claims do
+// that themselves: each change subtracts the old element from m.sum, and adds the new one.
 
-// appendClaim appends a new claim to a chain, which may be empty.
+// appendClaim appends a new claim to a chain, after the claim last. If last is none, the chain is empty, and *first is
+// set to the new claim.
 func (m *Map) appendClaim(first *uint32, last uint32, c claim) (number uint32) {
 	number = m.claims.take()
 	*m.claims.edit(number) = c
@@ -47,12 +52,12 @@ func (m *Map) isOfType(h *hold, c *claim, ticketType string) bool {
 	if ticketType == "" {
 		return true
 	}
-	is, _ := m.fareIn(h.book, 0, c.fare)
-	return is == ticketType
+	claimType, _ := m.fareIn(h.book, 0, c.fare) // any category will do: it affects only the price
+	return claimType == ticketType
 }
 
-// takeClaimed takes up to limit places of an area from the newest matching claim of an opened hold. The hold must have
-// such a claim.
+// takeClaimed removes up to limit places of an area from the newest matching claim of an opened hold, and returns them.
+// The hold must have such a claim.
 func (m *Map) takeClaimed(h *hold, place uint32, ticketType string, limit int32) (taken claim) {
 	last := none
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
@@ -115,7 +120,8 @@ func (m *Map) lastClaim(h *hold) uint32 {
 	return last
 }
 
-// unlinkClaim takes an emptied claim out of an opened hold's chain and frees it.
+// unlinkClaim takes an emptied claim out of an opened hold's chain and frees it. Such a claim's element is 0, so there
+// is nothing to subtract for it.
 func (m *Map) unlinkClaim(h *hold, number uint32) {
 	next := m.claims.at(number).next
 	if h.firstClaim == number {
@@ -135,8 +141,8 @@ func (m *Map) unlinkClaim(h *hold, number uint32) {
 
 // Rosters remember places that holds had once, for tombstones and for remembered answers.
 
-// saveRoster keeps a list of the places of an opened hold that is about to lose or change them, and begins a new epoch.
-// If nothing can ask for the places of the old epoch, no roster is kept.
+// saveRoster begins a new epoch of an opened hold that is about to lose or change its places. If keep is set, it first
+// saves the present places as a roster. Callers set it if a retry or a late payment may ask for those places.
 func (m *Map) saveRoster(h *hold, keep bool) {
 	if keep {
 		number := m.rosters.take()

@@ -7,9 +7,11 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file has an event's settings, their checks, and the operation that changes them.
+// This file has an event's settings, their checks, and the operation that changes them. It ends with Stock and onSale,
+// which say what is on sale under these settings.
 
-// SaleState is the seller's switch. Numbers are stored in logs and snapshots: never renumber.
+// SaleState is the state into which the organiser has put the sale. Numbers are stored in logs and snapshots: never
+// renumber.
 type SaleState uint8
 
 // The sale states.
@@ -47,7 +49,7 @@ const (
 
 // BuyerRequired reports whether holds and sales must name a buyer now.
 func (c *Config) BuyerRequired() bool {
-	return c.Buyers == BuyersRequired || c.Buyers == BuyersByLimit && c.PlacesPerBuyer > 0
+	return c.Buyers == BuyersRequired || (c.Buyers == BuyersByLimit && c.PlacesPerBuyer > 0)
 }
 
 // buyerReason returns why the buyer of a hold or sale that needs a buyer is invalid, or "".
@@ -184,7 +186,8 @@ func (c *Config) check(plan *Plan) *ConfigError {
 		}
 	}
 
-	if e := checkPrices(plan, c.Prices, true); e != nil {
+	const complete = true
+	if e := checkPrices(plan, c.Prices, complete); e != nil {
 		return e
 	}
 	return c.checkTypes(plan)
@@ -279,8 +282,8 @@ func (c *Config) own(plan *Plan) *Config {
 	return &kept
 }
 
-// equal reports whether two settings are the same. It compares most fields by their state hash, and the lists by
-// costsLike. Both settings must come from own.
+// equal reports whether two settings are the same. Both must come from own. It compares most fields through element,
+// their hash. That hash leaves out LivePrices, ticket types and fees, which are compared directly, as are the prices.
 func (c *Config) equal(d *Config) bool {
 	a, b := *c, *d
 	a.Prices, b.Prices = nil, nil
@@ -290,7 +293,7 @@ func (c *Config) equal(d *Config) bool {
 // Unpriced reports whether everything is sold for nothing, which may be an oversight.
 func (c *Config) Unpriced() bool { return c.State == SaleOn && len(c.Prices) == 0 }
 
-// costsLike reports whether c and d have the same prices.
+// costsLike reports whether c and d have the same prices, fees and ticket types.
 func (c *Config) costsLike(d *Config) bool {
 	return slices.Equal(c.Prices, d.Prices) && slices.Equal(c.Fees, d.Fees) &&
 		slices.EqualFunc(c.TicketTypes, d.TicketTypes, sameType)
@@ -363,6 +366,7 @@ func (m *Map) configure(d *decision) Code {
 		return CodeOK // nothing changes, so the version stays
 	}
 
+	// holds.high counts the records that were ever given out.
 	everHeld := m.holds.high > 0
 	if kept.Currency != m.config.Currency && everHeld {
 		return d.invalid("currency", "something was held already: make another event")
@@ -380,6 +384,7 @@ func (m *Map) configure(d *decision) Code {
 		m.expireAll(d.now)
 	}
 
+	// Replace the settings' element in the state hash, and raise their version.
 	m.sum += kept.element() - m.config.element()
 	m.config = kept
 	m.countConfigured()
@@ -387,9 +392,9 @@ func (m *Map) configure(d *decision) Code {
 	return CodeOK
 }
 
-// Stock counts the places of the named allotments, or the open places if names is empty. Free places count only while
-// they are on sale. It also reports whether any of them is on sale, and when the sale next opens or closes (0 = never,
-// with the current settings).
+// Stock counts the places of the named allotments, or the open places (those in no allotment) if names is empty. The
+// free places of an allotment count only while it is on sale. Stock also reports whether any of them is on sale, and
+// when a sale next opens or closes (0 = never, with the current settings).
 func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextChangeMillis int64) {
 	if len(names) == 0 {
 		on, nextChangeMillis = m.onSale(nowMillis, openPlaces)
@@ -429,7 +434,8 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextCha
 		return c, on, nextChangeMillis
 	}
 
-	// takes also counts a released allotment among the open places.
+	// "in" is an allotment's number, and a.idle the status of its places without an owner: free once the allotment is
+	// released to everybody, else blocked. takes counts a released allotment among the open places.
 	for in := range a.list {
 		counts := a.counts[in].counts()
 		if named.takes(a.idle(uint8(in)), uint8(in)) {
@@ -443,7 +449,8 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextCha
 	return c, on, nextChangeMillis
 }
 
-// onSale reports whether the seller's switch and the windows put an allotment on sale, and when that changes.
+// onSale reports whether the sale's state and opening times put the allotment of that number on sale, and when that
+// next changes (0 = never).
 func (m *Map) onSale(nowMillis int64, in uint8) (on bool, nextChangeMillis int64) {
 	c := m.config
 	opens := m.opensMillis(in)

@@ -11,9 +11,10 @@ import (
 // Unicode can write one name in several forms: "é" is one character, or "e" and a combining mark. This file reduces all
 // forms of a name to one, in a way that every replica agrees on.
 
-// decidedRunes are the characters whose forms replicas know. The library's version of Unicode depends on the compiler,
-// but Unicode never changes the decomposition or the combining class of a character that it has assigned. So all builds
-// agree on these characters. A later version needs a feature level.
+// decidedRunes are the characters of Unicode 15.0. Only they are decomposed or reordered; newer ones stay as they are.
+// The library's version of Unicode depends on the compiler, but Unicode never changes the decomposition or the
+// combining class of a character that it has assigned. So all builds agree on these characters. Using a later version
+// needs a feature level.
 var decidedRunes = rangetable.Assigned("15.0.0")
 
 // decompose returns a text's canonical decomposition (NFD) as of Unicode 15.0, which all its forms have in common. It

@@ -1,10 +1,12 @@
 package seatmap
 
+// This file decides whether an event may be deleted.
+
 // keptAfterStartMillis is how long an event with orders is kept after it started: by then no refunds are expected.
 const keptAfterStartMillis = 30 * 24 * 60 * 60 * 1000
 
-// deleteEvent decides OpDelete: it refuses if the event may still be needed. Otherwise the map's owner deletes the
-// event and this map.
+// deleteEvent decides OpDelete: it refuses if the event may still be needed. It deletes nothing itself: after CodeOK,
+// the partition drops the event and this map.
 func (m *Map) deleteEvent(d *decision) Code {
 	starts := m.config.StartsAtMillis
 	counts := m.Counts()
@@ -28,19 +30,20 @@ func (m *Map) deleteEvent(d *decision) Code {
 
 // lastUsedMillis returns when the newest remembered key was used, or when the newest hold ended.
 func (m *Map) lastUsedMillis() (millis int64) {
+	// A ledger is a queue of receipts, oldest first.
 	for _, l := range m.ledgers() {
 		if l.records.Count() > 0 {
 			millis = max(millis, l.records.At(l.records.Tail-1).atMillis)
 		}
 	}
 
-	// Receipts can join this ledger long after they were made (see retire), so its last one may not be its newest.
+	// retire moves old receipts of payments to the end of the ledger kept, so its last one may not be its newest.
 	kept := &m.kept.records
 	for number := kept.Head; number < kept.Tail; number++ {
 		millis = max(millis, kept.At(number).atMillis)
 	}
 
-	// The newest tombstone is the last one, apart from the holes that retaken holds have left.
+	// The newest tombstone is the last one in the queue. An entry is none if a late payment has revived its hold.
 	for number := m.tombstones.Tail; number > m.tombstones.Head; number-- {
 		if hold := *m.tombstones.At(number - 1); hold != none {
 			return max(millis, m.holds.at(hold).endedMillis())
@@ -49,6 +52,7 @@ func (m *Map) lastUsedMillis() (millis int64) {
 	return millis
 }
 
-// CountOn continues the revisions of another map of the same name, so that clients cannot confuse the two. The other
-// map belongs to a deleted event, or to this event in the cluster that the state was restored from.
+// CountOn makes this map's revisions continue from the last revision of an earlier map of the same name, so that
+// clients cannot confuse the two. The earlier map belongs to a deleted event, or to this event in the cluster that the
+// state was restored from.
 func (m *Map) CountOn(revision uint64) { m.revision = revision }

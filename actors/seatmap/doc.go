@@ -16,6 +16,10 @@
 //   - A book is one version of the event's price list. A fare is the ticket type and price of one place.
 //   - An element is the hash of one record, and the state hash is built on their sum. A hold's record is opened before
 //     a change and closed after it, which replaces its element.
+//   - A chain is a linked list of slots or claims. A ledger is a queue of receipts.
+//   - A payment is a sale or a confirmation.
+//   - Best available is the request that lets the map choose the seats. A party is the people that it seats, a block is
+//     seats side by side, a split is blocks in consecutive rows, and a single is a free seat without a free neighbour.
 //
 // # Promises
 //
@@ -24,7 +28,8 @@
 //   - A hold that was released, even after it had expired, never has places again.
 //   - A key that is known gets its first answer again, with the current state and metadata. Successes are answered from
 //     a receipt, the first time as well as again, so the two cannot differ. Refusals are remembered if the caller chose
-//     the key, except for those that decide nothing (keys.go). No rush pushes a payment's key out (payments.go).
+//     the key, except for those that decide nothing (keys.go). No flood of requests evicts a payment's key
+//     (payments.go).
 //   - Every change of the state adds one to the revision, including each hold that expires; nothing else does.
 //   - Hash is kept current in time proportional to the change; Rehash computes it from scratch and finds the same.
 //   - A restored map behaves exactly like the map that was encoded, and encodes to the same bytes. Damaged bytes are an
@@ -50,7 +55,7 @@
 //
 // All state lies in pages of fixed-size records without pointers, so the garbage collector never walks it, growth never
 // copies it, and Freeze and View share pages that are copied before their next change. Records name each other by
-// number. Bytes:
+// number. Their sizes in bytes:
 //
 //	slot      9   status, owner, next slot of the same hold
 //	hold     64   and order, and tombstone; 24 in the heap of deadlines or 4 in the queue of tombstones
@@ -72,8 +77,8 @@
 //
 // The status says whether a place is free, held or sold. Independently, each place is open or in one allotment
 // (allotments.go). A free place that is not open has the status blocked, so searches for free places skip it. A request
-// that names allotments has a reach (reach.go), and treats the places in its reach as free. When an allotment is
-// released, its free places change status. That is a separate change, like the expiry of a hold.
+// that names allotments treats their unowned places as free; they are its reach (reach.go). When an allotment
+// is released, its free places change status. That is a separate change, like the expiry of a hold.
 //
 // # Prices
 //

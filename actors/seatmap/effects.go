@@ -2,8 +2,10 @@ package seatmap
 
 import "slices"
 
-// Guards stand in three layers: the node, the waiting rooms and the map. All three ask Effects what a request does, so
-// that they cannot disagree. In package actors, TestEveryWayToAPlaceMeetsEveryGuard lists the ways and the guards.
+// This file classifies requests by what they may do to places, such as taking free ones or passing them on. Which
+// checks a request must pass depends on that: a waiting room's pass, for example, or the limit per buyer. The node, the
+// waiting rooms and the map each make some of these checks, and all ask Effects, so that they cannot disagree. In
+// package actors, TestEveryWayToAPlaceMeetsEveryGuard lists the requests and the checks.
 
 // Effects says what a request may do to places. It follows from the request alone, so a node knows it, too.
 type Effects uint8
@@ -11,7 +13,7 @@ type Effects uint8
 // The effects.
 const (
 	Takes     Effects = 1 << iota // it takes free places, by the rules of the sale
-	Keeps                         // it keeps held places for longer or in part, and takes none
+	Keeps                         // it extends a hold, or gives some of its places back, and takes none
 	Retakes                       // it takes the places of an expired hold again
 	Transfers                     // it passes places to a buyer whom it names
 	Reprices                      // it changes the price of sold places, even if their tickets are used
@@ -20,8 +22,8 @@ const (
 // Has reports whether e has any of some effects.
 func (e Effects) Has(some Effects) bool { return e&some != 0 }
 
-// Effects returns what r may do to places. Old logs are decided by it, so the effects of an existing request must never
-// change.
+// Effects returns what r may do to places. Replaying an old log must give the same decisions, so the effects of an
+// existing kind of request must never change.
 func (r *Request) Effects() Effects {
 	switch r.Op {
 	case OpHold, OpSale:
@@ -47,7 +49,8 @@ func (r *Request) Effects() Effects {
 	return 0
 }
 
-// effectsOnOrder returns the effects of OpChangeOrder.
+// effectsOnOrder returns the effects of OpChangeOrder. A swap exchanges a place for a free one. A replacement gives a
+// ticket another fare or seat, and takes a place only if it names a seat.
 func (r *Request) effectsOnOrder() (effects Effects) {
 	namesSeat := func(replacement Replacement) bool { return replacement.Seat != "" }
 	if !r.Add.Empty() || len(r.swaps()) > 0 || slices.ContainsFunc(r.Replacements(), namesSeat) {

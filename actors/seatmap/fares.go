@@ -6,6 +6,10 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file stores which ticket type and price each taken place has. An event keeps each distinct fare once, in a
+// table, and slots and claims refer to it by a 16-bit number. In an event with live prices, a place costs the price in
+// force when it is taken, and seats can change their category; the fare then keeps both as they were.
+
 // Fare is the ticket type and price of a place. Nearly all places have the zero Fare: the first ticket type at the
 // price of the hold's price list.
 type Fare struct {
@@ -23,7 +27,8 @@ type keptFare struct {
 // hasOwnPrice reports whether the caller chose the place's price.
 func (f *keptFare) hasOwnPrice() bool { return f.Price.Said() && !f.listed }
 
-// The further fields of a keptFare are stored and hashed above its price. So other fares keep their bytes.
+// A keptFare is stored and hashed as one number: Price in bits 0 to 46, listed in bit 47, and category in bits 48 to
+// 63. A fare without the last two is just its price, as it was before they existed.
 const (
 	listedShift   = 47
 	categoryShift = 48
@@ -103,8 +108,8 @@ func (m *Map) fareAt(slot uint32) uint16 {
 	return *m.fares.slots.At(slot)
 }
 
-// setFare gives a slot a fare. Call it before the slot is taken, so that the record of the change has the fare. setSlot
-// clears the fare when the slot becomes free.
+// setFare gives a slot a fare. Call it before the slot is taken, since taking it writes the slot's fare to the feed of
+// changes. setSlot clears the fare when the slot becomes free.
 func (m *Map) setFare(slot uint32, fare uint16) {
 	if !m.fares.used() {
 		return
@@ -115,7 +120,7 @@ func (m *Map) setFare(slot uint32, fare uint16) {
 	}
 }
 
-// setFares gives free slots that were picked their fares.
+// setFares gives the slots that a request is about to take their fares.
 func (m *Map) setFares(p *picks) {
 	for i, fare := range p.fares {
 		m.setFare(p.slots[i], fare)
@@ -147,7 +152,7 @@ func (m *Map) checkFares() error {
 
 	known := true
 	m.eachFare(func(fare *uint16) { known = known && int(*fare) < len(m.fares.table) })
-	if !known || len(m.fares.table) != len(m.fares.numbers) {
+	if !known || len(m.fares.table) != len(m.fares.numbers) { // a duplicate would have one entry in numbers
 		return broken("a fare is not in the table, or stands there twice")
 	}
 	return nil
@@ -159,7 +164,7 @@ func (m *Map) eachFare(show func(fare *uint16)) {
 		show(m.fares.slots.At(slot))
 	}
 	for number := range m.claims.high {
-		if c := m.claims.at(number); c.quantity > 0 {
+		if c := m.claims.at(number); c.quantity > 0 { // else the record is not in use
 			show(&c.fare)
 		}
 	}

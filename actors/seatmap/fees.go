@@ -6,6 +6,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file computes the fees of a hold or order. A fee is charged for each ticket, or once for the order. Amounts are
+// not stored: they follow from the fees in the hold's price list (m.books[h.book]) and from its places. An order's
+// history lists the tickets that have left it, by cancellation or by a split into a new order.
+
 // Fee is a cost of an order besides its places.
 type Fee struct {
 	Key    string
@@ -25,11 +29,11 @@ const (
 	FeePerTicket FeePer = 2
 )
 
-// paidOnlyBit is set in the stored unit of a fee that is PaidOnly. So other fees keep their bytes.
+// paidOnlyBit is the bit for PaidOnly in the byte that stores a FeePer. Other fees are stored as they were before it.
 const paidOnlyBit = 4
 
 // Stored returns the byte that stands for a fee's unit and PaidOnly in snapshots, changes, hashes and fingerprints.
-func (p FeePer) Stored(paidOnly bool) uint8 { return uint8(p) | paidOnlyBit*octetOf(paidOnly) }
+func (p FeePer) Stored(paidOnly bool) uint8 { return uint8(p) | (paidOnlyBit * octetOf(paidOnly)) } // octetOf is 0 or 1
 
 // readFeePer returns the unit and PaidOnly of a stored byte.
 func readFeePer(stored uint8) (per FeePer, paidOnly bool) {
@@ -48,21 +52,22 @@ const (
 	feesCharged orderFees = 0
 	// feesParted: the hold or order that this one was split off from pays them.
 	feesParted orderFees = 1
-	// feesWaived: the confirmation has waived them. The answers from before it still have them.
+	// feesWaived: the confirmation has waived them. A retry of a request from before the confirmation still shows them.
 	feesWaived orderFees = 2
 	// feesInherited: a split has taken all places of an order that owed a PaidOnly fee for a former ticket. The new
 	// order pays that fee, even if its places cost nothing.
 	feesInherited orderFees = 3
 )
 
-// waive waives the fees per order of an opened hold, if its confirmation asks for that.
+// waive waives a hold's fees per order, if its confirmation r asks for that. h must come from Map.open.
 func (h *hold) waive(r *Request) {
 	if r.WaivesOrderFees() && h.orderFees == feesCharged {
 		h.orderFees = feesWaived
 	}
 }
 
-// feesOfPart returns the orderFees of a part that is split off. The part takes the fees over if no place remains.
+// feesOfPart returns the orderFees of a new hold or order that is split off from h. The fees per order are paid only
+// once: by h if it keeps some places, and else by the new part, unless h did not pay them either.
 func (m *Map) feesOfPart(h *hold, placesRemain bool) orderFees {
 	if placesRemain || h.orderFees == feesParted || h.orderFees == feesWaived {
 		return feesParted
@@ -92,7 +97,7 @@ func (b *feeBase) add(price, quantity int64) {
 
 // feeBaseOf counts the current places of a hold or order. It looks at prices only if a fee depends on them.
 func (m *Map) feeBaseOf(h *hold) feeBase {
-	if !HasPaidOnly(m.books[h.book].fees) || h.places == 0 && !h.ordered() {
+	if !HasPaidOnly(m.books[h.book].fees) || (h.places == 0 && !h.ordered()) {
 		return feeBase{places: int64(h.places)}
 	}
 
@@ -112,8 +117,9 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 	return base
 }
 
-// owesForPaidTicket reports whether an order without a paid place owes a fee for a ticket that has left it up to an
-// epoch. It walks the history, which may be long, only if a fee depends on it.
+// owesForPaidTicket reports whether an order that has only places without a price still owes a PaidOnly fee per order,
+// because it once had a ticket with a price. Only tickets that left up to the given epoch count. It walks the history,
+// which may be long, only if there is such a fee.
 func (m *Map) owesForPaidTicket(h *hold, epoch uint32) bool {
 	isDueOnce := func(f Fee) bool { return f.PaidOnly && f.Per != FeePerTicket }
 	return slices.ContainsFunc(m.books[h.book].fees, isDueOnce) && m.hadPaidTicket(h, epoch)
@@ -142,7 +148,7 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 		case fee.Per == FeePerTicket:
 			// Every place counts. The remaining cases are about fees per order.
 		case h.orderFees == feesParted, h.orderFees == feesWaived && !base.held:
-			continue
+			continue // another order pays the fee, or it was waived
 		case fee.PaidOnly && base.paid == 0 && !base.hadPaid && h.orderFees != feesInherited:
 			continue // no place has ever cost anything
 		default:
@@ -163,6 +169,7 @@ func (m *Map) addFees(r *receipt, h *hold, ans *Answer) {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}
 	if !base.held && base.paid == 0 {
+		// r.about is the order's epoch at the time of the receipt.
 		base.hadPaid = m.owesForPaidTicket(h, r.about) // the answer's history may be truncated
 	}
 

@@ -2,6 +2,10 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/feature"
 
+// This file has one event's side of requests about a group of events, which are sold together. A payment is a sale or a
+// confirmation. After its final refusal the money goes back, so its idempotency key must then buy nothing, whether it
+// is sent to the group or to a single event.
+
 // GroupStep marks a request as one event's part of an all-or-nothing request about several events. The partition first
 // lets each event try its part. If no event refuses, each event applies its part immediately afterwards, so the outcome
 // equals the trial. GroupStep is never stored in a log.
@@ -9,41 +13,43 @@ type GroupStep uint8
 
 // The steps.
 const (
-	GroupNone GroupStep = iota // it is about this event alone
-	GroupTry                   // a trial: nothing is changed or remembered
-	GroupDo
-	GroupRecall // asks what has become of a payment's key in this event; nothing is decided
+	GroupNone   GroupStep = iota // it is about this event alone
+	GroupTry                     // a trial: nothing is changed or remembered
+	GroupDo                      // the real decision, after every event has passed its trial
+	GroupRecall                  // asks what has become of a payment's key in this event; nothing is decided
 )
 
-// recall answers with Replayed and the code with which a payment's key has got its order or its final refusal. It
-// answers CodeUnknownOrder for a key that can still buy, and for the key of a request that was no payment.
+// recall answers GroupRecall. If the key belongs to a payment that got an order or a final refusal in this event, the
+// answer has that code, and Replayed. Otherwise it is CodeUnknownOrder: the key can still buy, or was no payment's.
 func (m *Map) recall(d *decision) {
-	// If a refused confirmation was corrected under its key, the last correction counts: see followMends.
-	r, in := m.receiptAnywhere(d.key)
+	// A refused confirmation may have been corrected under the same key. Each correction, or mend, is stored under the
+	// successor of the key before, and the last one counts. owner is m, or the event's map from before a move.
+	r, owner := m.receiptAnywhere(d.key)
 	for mends := 0; r != nil && r.mendable() && mends < maxMends; mends++ {
-		r, in = m.receiptAnywhere(r.key.successor())
+		r, owner = m.receiptAnywhere(r.key.successor())
 	}
 
 	d.ans.Code = CodeUnknownOrder
-	if r != nil && in.endsPayment(r) {
+	if r != nil && owner.endsPayment(r) {
 		d.ans.Code = r.code
 		d.ans.Replayed = true
 	}
 }
 
-// endsPayment reports whether the last receipt of a key shows an order, or gives a payment back.
+// endsPayment reports whether the last receipt of a key shows an order, or a refusal after which the money goes back.
 func (m *Map) endsPayment(r *receipt) bool {
 	if r.code == CodeOK {
 		return r.state == HoldConfirmed
 	}
 
-	// The refusals of other requests are in the ledger recent.
+	// m.kept has the refusals of payments, and m.recent those of other requests. CodeInGroup ends nothing: it only
+	// sends the caller to the group.
 	_, _, ofPayment := m.kept.find(r.key)
 	return ofPayment && r.code != CodeInGroup
 }
 
-// tried answers a trial with its outcome and with the values that the parts must agree on: currency and deadline, or
-// their price.
+// tried fills in the answer to a trial. A success has what the partition needs to compare or add up the parts: the
+// currency, and the deadline of a new hold or the total of a confirmation.
 func (m *Map) tried(d *decision, code Code) {
 	d.ans.Code = code
 	d.ans.Revision = m.revision
@@ -64,12 +70,15 @@ func (m *Map) tried(d *decision, code Code) {
 
 // inGroup reports whether a request tries to change a single hold that belongs to a group hold.
 func (m *Map) inGroup(r *Request) bool {
-	// Only the steps of its group may change such a hold. A joint request is no such step: it is about single holds.
-	if !m.grouped || r.Group != GroupNone && !r.Joint || r.Op.ReadOnly() || r.Op.onlyMetadata() {
+	// Only a request to the whole group may change such a hold. A joint request also has several parts, but names holds
+	// that were made one by one. m.grouped is false if the event has no such holds.
+	isForWholeGroup := r.Group != GroupNone && !r.Joint
+	if !m.grouped || isForWholeGroup || r.Op.ReadOnly() || r.Op.onlyMetadata() {
 		return false
 	}
 
-	// The check must find every hold that the operation itself would find.
+	// The check must find every hold that the operation itself would find. findOwn finds only those of the request's
+	// buyer, and findNamed those of any buyer.
 	number, ok := m.findOwn(r)
 	findsAnyBuyer := r.Op == OpConfirm || r.Op == OpSplit
 	if !ok && findsAnyBuyer && m.level >= feature.GroupKeys {

@@ -5,10 +5,14 @@ import (
 	"math/bits"
 )
 
-// The state hash is a sum of element hashes, one for every slot that is not free, every record, every area; a change
-// subtracts the old element and adds the new element. Hash folds the sum with the few scalars. Strings count by
-// content, since their places in the arena depend on when it was compacted. Derived counts (places of a hold, holds of
-// a buyer, receipts about a hold) are left out; tests compare them.
+// This file computes a map's state hash, by which replicas check that they agree. Every slot that is not free, every
+// record and every area has an element, and m.sum adds them up. A change subtracts the old element and adds the new
+// one. Hash mixes that sum with a few counters.
+//
+// An element starts from a seed for its kind. fold mixes one 64-bit word into it, and finish completes it. pair packs
+// two 32-bit numbers into a word, and smaller fields are packed by shifts. An unused record has the element 0. Strings
+// count by content, since their places in the arena depend on when it was compacted. Derived counts (places of a hold,
+// holds of a buyer, receipts about a hold) are left out; tests compare them.
 //
 // Replicas of different releases must find the same hash. So a field that a later feature level has added counts only
 // when it is set, or takes bits that were zero before.
@@ -63,7 +67,8 @@ func slotElement(slot uint32, status Status, owner, next uint32) uint64 {
 	if status == StatusFree {
 		return 0
 	}
-	return finish(fold(fold(seedSlot|uint64(status)<<8, pair(slot, owner)), uint64(next)))
+	seed := seedSlot | uint64(status)<<8 // the seed fits into the low 8 bits
+	return finish(fold(fold(seed, pair(slot, owner)), uint64(next)))
 }
 
 func areaElement(area uint32, a *AreaState) uint64 {
@@ -79,16 +84,21 @@ func (m *Map) holdElement(number uint32) uint64 {
 
 	x := fold(seedHold, uint64(number))
 	x = fold(fold(x, le.Uint64(h.id[:8])), le.Uint64(h.id[8:]))
-	x = fold(fold(x, uint64(h.stamp)), pair(h.buyer, h.epoch))
+	x = fold(fold(x, uint64(h.stamp)), pair(h.buyer, h.epoch)) // stamp is the deadline, end or time of confirmation
 	x = fold(fold(x, pair(h.firstSlot, h.firstClaim)), uint64(h.past))
-	x = fold(x, uint64(h.book)|uint64(h.state)<<16|uint64(h.extensions)<<24|uint64(octetOf(h.grouped))<<32|
-		uint64(h.orderFees)<<40)
+
+	// The book has 16 bits, and each of the other fields 8.
+	smallFields := uint64(h.book) | uint64(h.state)<<16 | uint64(h.extensions)<<24 |
+		uint64(octetOf(h.grouped))<<32 | uint64(h.orderFees)<<40
+	x = fold(x, smallFields)
 
 	if h.reference != 0 {
 		x = fold(x, hashText(m.text.get(h.reference)))
 	}
 
-	// A held hold's position is its place in the heap, which is derived. A tombstone's position is state.
+	// The meaning of position depends on the state. In a tombstone it is the place in the queue of tombstones, which
+	// decides when it is forgotten, and so counts. In a held hold it is the index in the heap of deadlines, which may
+	// differ between replicas. In an order it begins the list of former tickets, which is hashed below.
 	if h.tombstone() {
 		x = fold(x, uint64(h.position))
 	}
@@ -96,7 +106,10 @@ func (m *Map) holdElement(number uint32) uint64 {
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		c := m.cancelled.at(i)
 		x = fold(fold(x, uint64(c.atMillis)), pair(c.place, c.ticket))
-		x = fold(x, uint64(c.epoch)|uint64(c.fare)<<32|uint64(c.why)<<48)
+		epochFareWhy := uint64(c.epoch) | uint64(c.fare)<<32 | uint64(c.why)<<48 // 32, 16 and 8 bits
+		x = fold(x, epochFareWhy)
+
+		// into is the order that a split gave the ticket to, or the ticket that replaced it. Others have no into.
 		if c.why == RemovedSplit || c.why == RemovedReplaced {
 			x = fold(x, uint64(c.into))
 		}
@@ -110,7 +123,8 @@ func (m *Map) claimElement(number uint32) uint64 {
 	if c.quantity == 0 {
 		return 0
 	}
-	x := fold(fold(seedClaim, uint64(number)), pair(c.place, uint32(c.quantity)|uint32(c.fare)<<16))
+	quantityAndFare := uint32(c.quantity) | uint32(c.fare)<<16 // 16 bits each
+	x := fold(fold(seedClaim, uint64(number)), pair(c.place, quantityAndFare))
 	return finish(fold(x, pair(c.ticket, c.next)))
 }
 
@@ -133,12 +147,14 @@ func (m *Map) receiptElement(seed, number uint64, r *receipt) uint64 {
 	x = fold(fold(x, uint64(r.atMillis)), r.revision)
 	x = fold(x, pair(r.hold, r.expiresAfterMillis))
 
+	// In a success, about is the hold's epoch. In a refusal, it points to the refusal's texts in the arena.
 	about := uint64(r.about)
-	if r.code != CodeOK { // about is a place in the arena then
+	if r.code != CodeOK {
 		about = hashText(m.text.get(text(r.about)))
 	}
 	x = fold(x, about)
 
+	// Four fields of 8 bits each.
 	octets := uint64(r.code) | uint64(r.state)<<8 | uint64(octetOf(r.created))<<16 | uint64(r.extensionsLeft)<<24
 	return finish(fold(x, octets))
 }
@@ -169,7 +185,8 @@ func (c *Config) element() uint64 {
 	x = fold(fold(x, uint64(c.SaleOpensMillis)), uint64(c.SaleClosesMillis))
 	x = fold(x, pair(uint32(c.HoldTTLSeconds), uint32(c.HoldExtensions)))
 	x = fold(x, pair(uint32(c.PlacesPerHold), uint32(c.PlacesPerBuyer)))
-	x = finish(fold(x, uint64(c.State)|uint64(c.Orphans)<<8|uint64(c.Buyers)<<16))
+	rules := uint64(c.State) | uint64(c.Orphans)<<8 | uint64(c.Buyers)<<16 // 8 bits each
+	x = finish(fold(x, rules))
 
 	// These settings came with later feature levels.
 	if c.TimeZone != "" {
@@ -192,6 +209,8 @@ func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
 	x = fold(x, pair(m.holds.high, m.claims.high))
 	x = fold(x, pair(m.rosters.high, m.buyers.high))
 
+	// The bounds of the three queues of receipts: changes has those of requests that changed the state, kept those of
+	// payments that did not, and recent the rest.
 	x = fold(fold(x, m.changes.records.Head), m.changes.records.Tail)
 	x = fold(fold(x, m.kept.records.Head), m.kept.records.Tail)
 	if q := &m.recent.records; q.Tail > 0 { // this ledger is unused below feature.FinalRefusals
@@ -203,11 +222,13 @@ func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
 
 // Rehash computes Hash from scratch, in time proportional to the state.
 func (m *Map) Rehash() uint64 {
-	return m.foldScalars(m.recomputeSum(), m.holds.recomputeSum(), m.claims.recomputeSum(), m.rosters.recomputeSum(), m.buyers.recomputeSum())
+	return m.foldScalars(m.recomputeSum(),
+		m.holds.recomputeSum(), m.claims.recomputeSum(), m.rosters.recomputeSum(), m.buyers.recomputeSum())
 }
 
 // recomputeSum computes sum from scratch.
 func (m *Map) recomputeSum() uint64 {
+	// m.configured counts the changes of the settings.
 	sum := m.config.element() + scalarElement(seedConfigured, uint64(m.configured)) + m.recomputeSumOfCheckIns()
 	sum += m.recomputeSumOfMetadata() + m.recomputeSumOfPassed()
 	for i := range m.books {
@@ -220,7 +241,7 @@ func (m *Map) recomputeSum() uint64 {
 	if m.fares.used() {
 		sum += m.recomputeSumOfFares()
 	}
-	if m.live != nil {
+	if m.live != nil { // the event has live prices, and its seats may have changed their category
 		sum += m.livePricesElement() + m.plan.recomputeSumOfCategories()
 	}
 	if m.tickets != nil { // the event was moved to another chart
@@ -287,8 +308,9 @@ func hashText(s string) uint64 {
 	return finish(fold(h, lastWord(s)))
 }
 
-// lastWord returns a word built from fewer than eight bytes. It reads some bytes twice, which is faster than reading
-// one at a time.
+// lastWord returns up to seven bytes as a little-endian word. It reads the first four and the last four bytes, or of a
+// shorter text the first, middle and last byte. Bytes that are read twice land on the same bits. That is faster than a
+// loop.
 func lastWord(s string) uint64 {
 	last := len(s) - 1
 	switch {

@@ -6,6 +6,9 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file expires holds. It keeps the holds that are still held in a min-heap by deadline, so the next one to expire
+// is always at index 0. The children of index i are at 2i+1 and 2i+2. A hold's field position is its index.
+
 // deadlines is a binary heap of the held holds, the one that is due first on top. Each hold knows its place in it.
 // Holds that are due at the same moment expire in the order of their ids, which is their order of creation; so the
 // order in which holds leave does not depend on the heap's layout.
@@ -83,7 +86,7 @@ func (m *Map) unschedule(number uint32) {
 	}
 }
 
-// rise puts a hold at a place of the heap or above.
+// rise stores d at the index at, or higher up: it moves down each parent that is due after d.
 func (m *Map) rise(at uint32, d due) {
 	for at > 0 {
 		parent := (at - 1) / 2
@@ -91,13 +94,13 @@ func (m *Map) rise(at uint32, d due) {
 		if !dueBefore(&d, above) {
 			break
 		}
-		m.settle(at, *above)
+		m.store(at, *above)
 		at = parent
 	}
-	m.settle(at, d)
+	m.store(at, d)
 }
 
-// sink puts a hold at a place of the heap or below.
+// sink stores d at the index at, or further down: it moves up each child that is due before d.
 func (m *Map) sink(at uint32, d due) {
 	for {
 		child := 2*at + 1
@@ -115,20 +118,20 @@ func (m *Map) sink(at uint32, d due) {
 		if !dueBefore(below, &d) {
 			break
 		}
-		m.settle(at, *below)
+		m.store(at, *below)
 		at = child
 	}
-	m.settle(at, d)
+	m.store(at, d)
 }
 
-// settle writes an entry at a place of the heap, and tells its hold where it is.
-func (m *Map) settle(at uint32, d due) {
+// store writes an entry at an index of the heap, and tells its hold where it is.
+func (m *Map) store(at uint32, d due) {
 	*m.deadlines.heap.Edit(at) = d
 	m.holds.edit(d.number).position = at
 }
 
-// expireDue expires up to limit holds that are due at now, in order of their deadlines. Each expiry is a separate
-// change. It first releases the allotments that are due.
+// expireDue expires up to limit holds that are due at now, in order of their deadlines. Each expiry has its own
+// revision. It first opens to everybody the allotments whose release time has come.
 func (m *Map) expireDue(now int64, limit int32) (expired int32) {
 	if m.allotments != nil {
 		m.releaseDue(now)
@@ -151,10 +154,11 @@ func (m *Map) expireAll(now int64) {
 // expireFirst expires the hold on top of the heap, as a change of its own.
 func (m *Map) expireFirst(now int64) {
 	number := m.deadlines.heap.At(0).number
-	m.end(number, HoldExpired, m.expiredMillis(now, m.holds.at(number)))
+	endedMillis := m.expiredMillis(now, m.holds.at(number)) // normally the deadline
+	m.end(number, HoldExpired, endedMillis)
 
 	m.revision++
 	if m.recorder != nil {
-		m.record(OpExpire, number, now, &Request{}, CodeOK)
+		m.record(OpExpire, number, now, &Request{}, CodeOK) // for the feed of changes; no request has caused it
 	}
 }

@@ -2,7 +2,9 @@ package seatmap
 
 import "unsafe"
 
-// This file adds up the memory that a map takes. A factor such as 8 is the size of a slice's element in bytes.
+// This file adds up the memory that a map takes: HeapBytes is the total, and the other functions measure one part each.
+// A factor such as 8 is the size of a slice's element in bytes. A ledger is a queue of receipts. A seating, with its
+// classes and trees, is the search state of best available; allotments cache further seatings.
 
 func (a *arena) heapBytes() int {
 	bytes := cap(a.chunks) * int(unsafe.Sizeof([]byte{}))
@@ -43,7 +45,7 @@ func (a *allotments) seatingBytes() (bytes int) {
 }
 
 func (c *class) heapBytes() int {
-	bytes := 8 * len(c.dirty) * cap(c.dirty[0])
+	bytes := 8 * len(c.dirty) * cap(c.dirty[0]) // bitmaps of one size
 	for size := range c.blocks {
 		bytes += c.clean[size].heapBytes() + c.blocks[size].heapBytes() + c.splits[size].heapBytes()
 	}
@@ -53,7 +55,7 @@ func (c *class) heapBytes() int {
 func (t *tree) heapBytes() int { return 4*cap(t.blocks) + 8*cap(t.splits) + 8*cap(t.nodes) }
 
 func (f *seatingScratch) heapBytes() int {
-	const bitmaps = 4 // that begin allocates in f.blocks, all of one size
+	const bitmaps = 4 // f.blocks owns starts, clean, joints and run, which all have one size
 	return bitmaps*8*cap(f.blocks.starts) + cap(f.wanted) + 12*cap(f.spans) +
 		4*cap(f.sections) + 4*cap(f.chosen) + 4*cap(f.window)
 }

@@ -6,8 +6,13 @@ import (
 	"slices"
 )
 
-// An order from before feature.BoundedOrders may have a history of any length. An answer lists only its newest records
-// within these limits. An order within maxOrderSize reaches them only where many orders share them: see WholeAnswers.
+// This file lists an order's history in answers, and bounds the length of answers. The history has one record for each
+// ticket that has left the order: cancelled, removed, replaced or split off. The records are a linked list, from
+// h.lastCancelled() back through their field before.
+
+// An order from before feature.BoundedOrders may have a history of any length, so an answer lists only its newest
+// records, within these limits. Newer orders are smaller (maxOrderSize). Their history is cut only if many answers are
+// sent together and divide the limits among them: see WholeAnswers.
 const (
 	// MaxListedRecords is also the highest number that the nodes of every release can decode.
 	MaxListedRecords = 60_000
@@ -22,24 +27,26 @@ type AnswerLimit struct {
 	textBytes int // of the records
 }
 
-// WholeAnswers returns the limit for answers that are sent together, such as the parts of a group's answer. They list
-// all places, and share the room for history.
+// WholeAnswers returns the limit for answers that will be sent to a client: they list all their places. together is the
+// number of answers that are sent at once, such as the parts of a group's answer, or 1. They divide the room for
+// history among them.
 func WholeAnswers(together int) AnswerLimit {
 	together = max(1, together)
 	return AnswerLimit{math.MaxInt, MaxListedRecords / together, maxListedTextBytes / together}
 }
 
-// ShortAnswers returns the limit for a caller that discards long answers. The list of places and the history each end
-// at the given length. An answer that reaches either length has the right total only if places is math.MaxInt.
+// ShortAnswers returns the limit for a caller that keeps only short answers, and throws long ones away. Building stops
+// at the given number of places or history records, which saves the work, and shows the caller that the answer is too
+// long. An answer that reaches either length has the right total only if places is math.MaxInt, which means no limit.
 func ShortAnswers(places, records int) AnswerLimit { return AnswerLimit{places, records, math.MaxInt} }
 
-// discards reports whether the caller will discard an answer for its length. A caller that needs the totals keeps all
-// places.
+// discards reports whether the caller will throw an answer away for its length, so that its fees need not be computed.
+// That is never so without a limit on places: such a caller needs the total.
 func (l *AnswerLimit) discards(ans *Answer) bool {
 	return l.places < math.MaxInt && (len(ans.Places) >= l.places || len(ans.Cancelled) >= l.records)
 }
 
-// withoutHistory is the limit for an answer that is built only for its total.
+// withoutHistory is the limit for an answer that is built only for its total: all places, and no history.
 var withoutHistory = ShortAnswers(math.MaxInt, 0)
 
 // LimitAnswers sets the limit for the following requests. The default is WholeAnswers(1).
@@ -57,6 +64,7 @@ func (a *Answer) MarkTruncated() { a.Reason = truncated }
 
 // listCancelled lists the newest records of an order's history up to the receipt's epoch, oldest first.
 func (m *Map) listCancelled(r *receipt, h *hold, ans *Answer, limit *AnswerLimit) {
+	// r.about is the order's epoch at the time of the receipt. Skip the tickets that have left since.
 	newest := h.lastCancelled()
 	for newest != none && m.cancelled.at(newest).epoch > r.about {
 		newest = m.cancelled.at(newest).before
@@ -100,7 +108,8 @@ func (m *Map) describeCancelled(h *hold, number uint32) Cancelled {
 	return record
 }
 
-// History yields the whole history of an order that Find found, oldest first, even where Read truncates it.
+// History yields the whole history of an order, oldest first, even where Records.Read truncates it. number is a result
+// of Records.Find.
 func (r *Records) History(number uint32) iter.Seq[Cancelled] {
 	return func(yield func(Cancelled) bool) {
 		m := &r.state

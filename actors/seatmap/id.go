@@ -6,6 +6,8 @@ import (
 	"errors"
 )
 
+// This file has the ids of holds and orders, with their text form, and the digests of idempotency keys.
+
 // ID names a hold and the order that the hold becomes. It is chosen before the command is proposed (a UUIDv7, RFC 9562)
 // and never inside the state machine, so that every replica sees the same one.
 type ID [16]byte
@@ -26,7 +28,7 @@ var ErrMalformedID = errors.New("seatmap: not an id: want 26 characters of Crock
 // IsZero reports whether no id is set.
 func (id ID) IsZero() bool { return id == ID{} }
 
-// Millis returns when a node made the id, in Unix milliseconds of the cluster's time.
+// Millis returns when a node made the id, in Unix milliseconds of the cluster's time. They are its first 48 bits.
 func (id ID) Millis() int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
 
 // String returns the id as 26 characters of Crockford base 32, sortable by time of creation, as ULIDs are.
@@ -34,7 +36,8 @@ func (id ID) String() string { return string(id.AppendText(make([]byte, 0, IDTex
 
 // AppendText appends the 26 characters of String to b.
 func (id ID) AppendText(b []byte) []byte {
-	// 128 bits in 26 characters of five bits: the first character carries only three.
+	// 128 bits in 26 characters of five bits: the first character carries only three. From the last character on, each
+	// takes the lowest five bits, and then the 128 bits in hi and lo shift right by five.
 	hi, lo := binary.BigEndian.Uint64(id[:8]), binary.BigEndian.Uint64(id[8:])
 	var text [IDTextLength]byte
 	for i := IDTextLength - 1; i >= 0; i-- {
@@ -57,6 +60,7 @@ func ParseID(text string) (ID, error) {
 		if v < 0 {
 			return ID{}, ErrMalformedID
 		}
+		// Shift the 128 bits in hi and lo left by five, and append the digit.
 		hi = hi<<5 | lo>>59
 		lo = lo<<5 | uint64(v)
 	}

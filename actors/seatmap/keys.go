@@ -5,9 +5,12 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// An idempotency key makes a retry harmless. The map keeps a receipt for each key (records.go), from which it can build
-// the first answer again (receipt.go). This file stores, finds and forgets receipts. payments.go has the stricter rules
-// for sales and confirmations.
+// This file stores, finds and forgets receipts, so that a retry with the same idempotency key gets its first answer
+// again. receipt.go builds that answer. Receipts are kept in three queues, called ledgers: m.changes for requests that
+// changed the state, m.kept for payments that did not, and m.recent for other requests that did not.
+//
+// A payment is a sale or a confirmation, and has stricter rules (payments.go). In the receipt of a refusal, the field
+// about points to the refusal's texts in the arena. A fingerprint is the hash of a request's content.
 
 // ledger remembers keys in the order in which they were used, and so forgets the oldest first.
 type ledger struct {
@@ -21,13 +24,14 @@ func newLedger(seed uint64) ledger {
 	return ledger{records: pages.NewQueue[receipt](recordPageShift), seed: seed}
 }
 
-// number returns a record's full number from the low bits that the index keeps.
+// number returns a record's full number from its low bits. Records are numbered on for ever, but the index keeps only
+// the number modulo pages.Capacity. A ledger has fewer records than that, so the distance from its head is unique.
 func (l *ledger) number(low uint32) uint64 {
 	head := l.records.Head
 	return head + uint64((low-uint32(head))&(pages.Capacity-1))
 }
 
-// each lists the records for the index of keys.
+// each calls place for every record. The index of keys uses it to rebuild itself.
 func (l *ledger) each(place func(hash uint64, number uint32)) {
 	for number := l.records.Head; number < l.records.Tail; number++ {
 		place(hashID(l.records.At(number).key), uint32(number)&(pages.Capacity-1))
@@ -52,7 +56,7 @@ func (l *ledger) find(key Key) (r *receipt, number uint64, ok bool) {
 	}
 }
 
-// note appends a receipt and counts it in everything that depends on it.
+// note appends a receipt to a ledger, and updates the index, the state hash and the counts.
 func (m *Map) note(l *ledger, r *receipt) {
 	number := l.records.Push(*r)
 	l.keys.Insert(hashID(r.key), uint32(number)&(pages.Capacity-1), l.each)
@@ -135,6 +139,7 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 			readRefusal(m.text.get(text(r.about)), r.code, d.ans)
 		}
 		m.answerTo(d, r)
+		// A cancellation or change of an order also says how much is to pay or to refund.
 		if d.req.Op.settles() && m.keepsPast(d) {
 			m.answerDue(r, d.ans, d.limit)
 		}
@@ -142,7 +147,7 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 	return true
 }
 
-// maxMends bounds how often a confirmation can be mended under one key.
+// maxMends bounds how often a refused confirmation can be corrected under one key: see followMends.
 const maxMends = 8
 
 // followMends completes the answer that replay has given, and reports whether that answer stands. If it does not, the
@@ -159,7 +164,8 @@ func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 			break
 		}
 
-		// The mismatch is withdrawn. The successor is known, too, if a mend was decided before.
+		// Withdraw the mismatch, and look under the successor. If that is known, a mend was decided before, and replay
+		// answers from it or finds another mismatch.
 		d.ans.Code = CodeOK
 		d.ans.Reason = ""
 		d.ans.Revision = 0
@@ -169,7 +175,8 @@ func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 		}
 	}
 
-	// A refusal makes a shop give the money back, so it must not be repeated once the payment has an order.
+	// A refusal makes a shop give the money back. So if a later mend has got an order, a retry of the refused request
+	// gets that order instead. d.first is the first answer's code after a mismatch.
 	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
 	if refused && wantsAnswer && d.req.Op.pays() && m.level >= feature.FinalRefusals {
 		m.preferOrder(d)
@@ -177,7 +184,7 @@ func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 	return true
 }
 
-// successor returns the key under which a mend of k is remembered.
+// successor returns the key under which a mend of k is remembered: k with its first eight bytes hashed.
 func (k Key) successor() Key {
 	le.PutUint64(k[:8], finish(fold(le.Uint64(k[:8]), mixFinal)))
 	return k
@@ -213,7 +220,8 @@ func (m *Map) remember(r *receipt, d *decision) {
 		m.noteUnchanged(&m.kept, r, d.ans)
 	}
 
-	// If the request was a mend, a retry finds its receipt only through the refusals before it.
+	// If the request was a mend, a retry finds its receipt only by following the refusals before it. So those must not
+	// be forgotten earlier than the mend.
 	if d.first != CodeOK && m.level >= feature.FinalRefusals && m.receiptOf(d.key) != nil {
 		m.keepMended(d)
 	}
@@ -251,12 +259,14 @@ func (m *Map) forget(now int64) {
 				m.drop(l)
 				continue
 			}
+			// retire drops the receipt, or moves it to m.kept if a payment still needs it.
 			if hadRoom := m.retire(l, now); !hadRoom {
 				break
 			}
 		}
 	}
 
+	// m.buried counts the tombstones. The oldest is at the head of their queue.
 	for range forgetPerCommand {
 		if m.buried == 0 || now-m.holds.at(*m.tombstones.At(m.tombstones.Head)).endedMillis() < KeyLifeMillis {
 			break

@@ -7,10 +7,12 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file checks the limits of an event's tables, and words their refusals. A caller must learn whether waiting helps
-// (CodeOverloaded), or whether the limit lasts until somebody acts (CodeLimitReached).
+// This file checks whether one of an event's tables is full, such as that of its orders or of its fares, and words the
+// refusal. If the table has records that the event will forget by itself, the refusal is CodeOverloaded, and the caller
+// may try again later. Otherwise it is CodeLimitReached, and says what the organiser can do. Such a limit is called
+// lasting, since it can stay reached for ever.
 
-// lastingLimit is a limit of an event that waiting may not lift.
+// lastingLimit names a table of an event that can be full.
 type lastingLimit int
 
 const (
@@ -21,7 +23,7 @@ const (
 	limitFares
 	limitPriceLists
 	limitAllotments
-	limitBanks
+	limitBanks // the parts into which categories divide rows
 )
 
 const (
@@ -61,7 +63,7 @@ var lastingLimits = [...]struct{ name, reason string }{
 // LimitUse says how much of a limit is used.
 type LimitUse struct{ Used, Max uint32 }
 
-// LimitUses yields the name and use of each limit that waiting may not lift, always in the same order.
+// LimitUses yields the name and use of each of the limits above, always in the same order.
 func (p *View) LimitUses() iter.Seq2[string, LimitUse] {
 	return func(yield func(string, LimitUse) bool) {
 		for limit, use := range p.uses {
@@ -87,7 +89,8 @@ func (m *Map) limitUses() limitUses {
 	}
 }
 
-// fareLimit returns the number of fares at which new prices are refused.
+// fareLimit returns the number of fares at which new prices are refused. Below it, the table has room for a largest
+// hold in which every place has a new fare. m.live is set if the event has live prices (liveprices.go).
 func (m *Map) fareLimit() int {
 	if m.live != nil {
 		return maxLiveFares
@@ -95,6 +98,8 @@ func (m *Map) fareLimit() int {
 	return maxFares - MaxPlacesPerHold + 1
 }
 
+// maxAreaTickets returns how many tickets for areas can be numbered. Their numbers follow those of the slots, and must
+// stay below none, the largest uint32, even after one more hold of the largest size.
 func (m *Map) maxAreaTickets() uint32 { return none - uint32(m.plan.slots) - MaxPlacesPerHold }
 
 // reachedLimit returns the limit that forbids an operation from starting. One operation takes few records, so one check
@@ -129,8 +134,8 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	return limitTexts, m.text.live >= m.limits.textBytes
 }
 
-// lacksFares reports whether a request cannot do with a table of fares that is nearly full. The rest of the table is
-// for changes of orders, in which any joining place may need a fare.
+// lacksFares reports whether a request must be refused now that the table of fares has reached fareLimit. Requests that
+// need no new fare may go on. The rest of the table is for changes of orders, in which any added place may need a fare.
 func (m *Map) lacksFares(req *Request) bool {
 	if m.level < feature.LastingLimits {
 		return req.namesFares()
@@ -139,7 +144,7 @@ func (m *Map) lacksFares(req *Request) bool {
 	if req.Op == OpChangeOrder {
 		joining := len(req.Add.Seats) + len(req.Add.Tables) + len(req.Add.Areas) +
 			len(req.swaps()) + len(req.Replacements())
-		return len(m.fares.table)+joining > maxFares || m.live != nil && req.NamesPrices()
+		return len(m.fares.table)+joining > maxFares || (m.live != nil && req.NamesPrices())
 	}
 	if !req.namesFares() || m.live != nil { // live fares depend on the places: see lacksLiveFares
 		return false
@@ -157,23 +162,26 @@ func (m *Map) lacksFares(req *Request) bool {
 		named = append(named, Fare{Type: party.Type})
 	}
 
-	// A fare that the table has already needs no room.
+	// A fare that the table has already needs no room. plainest gives the form in which the table stores it. An unknown
+	// ticket type may be another Unicode spelling of a known one (respell.go), and so may need a new fare.
 	return slices.ContainsFunc(named, func(fare Fare) bool {
 		_, known := m.fares.numbers[keptFare{Fare: book.plainest(fare)}]
-		return !known || book.typeNumber(fare.Type) < 0 // respell may turn it into another fare
+		return !known || book.typeNumber(fare.Type) < 0
 	})
 }
 
-// mayPass reports whether waiting may help: the table of a limit has records that the event will forget by itself.
-func (m *Map) mayPass(limit lastingLimit, op Op) bool {
+// waitingMayHelp reports whether the table of a limit has records that the event will forget by itself.
+func (m *Map) waitingMayHelp(limit lastingLimit, op Op) bool {
 	orders := m.byState[HoldConfirmed] + m.byState[HoldCancelled] // an event never forgets them
 	switch limit {
 	case limitOrders:
 		return orders < m.limits.holds
 	case limitClaims:
+		// Cancelled tickets stay for ever. Rosters and the claims of unpaid holds go away.
 		return int(m.cancelled.high) < m.limits.claimsFor(op, m.level) &&
 			(m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
 	case limitTexts:
+		// Texts go away with holds that are not orders, and with the remembered refusals in kept and recent.
 		return int(m.holds.live()) > orders || m.text.live-m.kept.bytes-m.recent.bytes < m.limits.textBytes
 	}
 	return false
@@ -182,14 +190,15 @@ func (m *Map) mayPass(limit lastingLimit, op Op) bool {
 // refuseAt ends a decision at a limit.
 func (m *Map) refuseAt(d *decision, limit lastingLimit) Code {
 	reason := lastingLimits[limit].reason
-	if m.mayPass(limit, d.req.Op) {
+	if m.waitingMayHelp(limit, d.req.Op) {
 		return d.refuse(CodeOverloaded, reason+" Or wait: a hold makes room a day after its end.")
 	}
 	return m.refuseForGood(d, reason)
 }
 
-// refuseForGood ends a decision at a limit that waiting does not lift. A payment never gets CodeLimitReached: released
-// clients would give the money back, although its key stays free.
+// refuseForGood refuses a request at a limit that will still be reached later. A sale or confirmation gets
+// CodeOverloaded even so. After CodeLimitReached, clients of earlier releases would give the money back, although the
+// refusal is not remembered, and a retry with the same key could still buy.
 func (m *Map) refuseForGood(d *decision, reason string) Code {
 	if m.level < feature.LastingLimits || d.req.Op.pays() {
 		return d.refuse(CodeOverloaded, reason)

@@ -6,6 +6,11 @@ import (
 	"slices"
 )
 
+// This file arranges a chart's seats for best available, the search that chooses seats for a buyer. The search looks
+// for blocks, which are free seats side by side, with the lowest sum of ranks. It works on bitmaps of rows, and on
+// trees over the rows of each category (tree.go). Everything here is computed from the plan, and never changes
+// afterwards.
+
 // layout is a plan as best available sees it. Its rows are the rows of the plan and the tables sold by seat, ordered by
 // section (rows without a section first), within a section as in the plan. It is compiled with the plan and shared by
 // its events. Bitmaps have whole words for every row: bit i is the row's seat i.
@@ -33,7 +38,7 @@ type rowLayout struct {
 	linked     []uint64 // the next seat is a neighbour: no aisle, not the end of the row
 	ordinary   []uint64 // neither accessible nor companion
 	accessible []uint64
-	soldAlone  []uint64 // not a single even if left without a neighbour
+	soldAlone  []uint64 // seats, such as accessible ones, that may be left without a free neighbour
 	sums       []uint64 // sums[slot] is the sum of the ranks of all slots before
 	longest    uint32   // seats of the longest run between aisles
 }
@@ -57,7 +62,8 @@ type bank struct {
 	category uint16
 }
 
-// cell is a category within a section: banks one after the other, and a count of free seats.
+// cell is a category within a section: the banks from first up to the next cell's first. The search counts free seats
+// by cell.
 type cell struct {
 	section int32
 	first   uint32
@@ -115,7 +121,7 @@ func (l *layout) laySeats(p *Plan, at *line) {
 	run := uint32(0) // seats since the last aisle
 	for i := range at.count {
 		flags := p.flags[at.first+i]
-		word := at.word + i>>6
+		word := at.word + i>>6 // a word has 64 seats
 		bit := uint64(1) << (i & 63)
 
 		run++
@@ -138,8 +144,8 @@ func (l *layout) laySeats(p *Plan, at *line) {
 	}
 }
 
-// maxMaskedBanks bounds the masks of a row of more than one word: with more categories than that, masks would take more
-// memory than the chart, and seats are looked at one by one.
+// maxMaskedBanks bounds the masks of a row of more than 64 seats. A mask is the bitmap of one bank's seats. If such a
+// row has more categories than this, its masks would take more memory than the chart, so it gets none: see inBank.
 const maxMaskedBanks = 16
 
 // eachBank calls show with the banks that the rows have if their slots are in these categories, line by line.
@@ -238,12 +244,12 @@ func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
 			l.accessibleBanks = append(l.accessibleBanks, b)
 		}
 		if masked {
-			l.masks[l.banks[b].mask+i>>6] |= 1 << (i & 63)
+			l.masks[l.banks[b].mask+(i>>6)] |= 1 << (i & 63) // sets bit i of the bank's mask
 		}
 	}
 }
 
-// inBank masks a word of a row's bitmap to the seats of bank b.
+// inBank takes word number i of a row's bitmap, and returns it with only the seats of bank b.
 func (l *layout) inBank(b *bank, i int, word uint64) uint64 {
 	if b.mask != none {
 		return word & l.masks[int(b.mask)+i]
@@ -252,7 +258,7 @@ func (l *layout) inBank(b *bank, i int, word uint64) uint64 {
 	// The row has too many categories for masks, so each seat of the word is looked up.
 	first := l.lines[b.line].first + uint32(i)<<6
 	kept := uint64(0)
-	for rest := word; rest != 0; rest &= rest - 1 {
+	for rest := word; rest != 0; rest &= rest - 1 { // each set bit, lowest first
 		if l.category[first+uint32(bits.TrailingZeros64(rest))] == b.category {
 			kept |= rest & -rest // its lowest bit
 		}

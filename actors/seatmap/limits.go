@@ -7,6 +7,10 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file has the limits on the size of an event's state, the check that every operation passes first, and the
+// package's errors. A key is an idempotency key, which the event remembers with a receipt. A payment is a sale or a
+// confirmation. m.changes is the queue of the receipts of requests that changed the state.
+
 // Limits of one event's state. When a limit is reached, a command that would exceed it is refused (lasting.go) and
 // changes nothing, or the oldest record is forgotten.
 const (
@@ -14,13 +18,14 @@ const (
 	KeyLifeMillis = 24 * 60 * 60 * 1000
 	// MaxKeys bounds the remembered keys of commands that changed something. When it is reached, the oldest are
 	// forgotten after BusyKeyLifeMillis. If no key is that old, holds and sales get CodeOverloaded. Other operations
-	// may use a quarter more keys, and payments are always accepted.
+	// may use a quarter more keys, and confirmations all that the index can hold: see keysFor.
 	MaxKeys = 1 << 22
 	// BusyKeyLifeMillis is how long a key is remembered at least where an event has more than MaxKeys keys a day. The
 	// keys of payments still live for KeyLifeMillis.
 	BusyKeyLifeMillis = 60 * 60 * 1000
-	// maxPayments bounds the remembered keys of payments that changed nothing, and maxPaymentBytes their texts. Then a
-	// sale gets CodeOverloaded instead of another refusal. Confirmations may use a quarter more.
+	// maxPayments bounds the remembered keys of payments that changed nothing, and maxPaymentBytes their texts. Beyond
+	// that, a sale that would be refused gets CodeOverloaded, since its refusal could not be remembered. Confirmations
+	// may use a quarter more.
 	maxPayments     = 1 << 20
 	maxPaymentBytes = 64 << 20
 	// MaxRefusals bounds the remembered keys of other commands that changed nothing; the oldest are forgotten.
@@ -33,13 +38,14 @@ const (
 	MaxHolds = 1 << 23
 	// MaxClaims bounds the records of area places, of places that holds had once, and of cancelled tickets.
 	MaxClaims = 1 << 25
-	// MaxPriceBooks bounds how often fees, ticket types and prices that are not live can change.
+	// MaxPriceBooks bounds an event's price lists. Each change of fees, ticket types or prices adds one, except a
+	// change of prices in an event with live prices.
 	MaxPriceBooks = 1_000
 	// forgetPerCommand bounds how many keys and tombstones that are old enough one command clears away.
 	forgetPerCommand = 256
 )
 
-// limits are the limits of one map, so that tests can reach them.
+// limits are the limits of one map. Tests lower them, so that they can reach them.
 type limits struct {
 	keys, payments, paymentBytes, refusals, refusalBytes, tombstones, holds, claims, textBytes, priceBooks int
 }
@@ -52,9 +58,9 @@ func standardLimits() limits {
 	}
 }
 
-// keysFor returns how many keys may already be remembered when an operation starts. A buyer must be able to release
-// places, and a planner must be able to stop the sale. A buyer who has paid must always get the places; there are no
-// more such keys than places.
+// keysFor returns how many keys may already be remembered when an operation starts. Operations that take places are
+// refused first. Most others get a quarter more, so that a buyer can still release places, and the organiser can still
+// stop the sale. A buyer who has paid must always get the places, so only the size of the index bounds a confirmation.
 func (l *limits) keysFor(op Op, level uint8) int {
 	switch {
 	case level < feature.BusyKeys, op == OpHold, op == OpSale, op == OpChange:
@@ -82,13 +88,14 @@ func (m *Map) keyLife(l *ledger) int64 {
 	return KeyLifeMillis
 }
 
-// The reasons of refusals at limits that waiting lifts.
+// The reasons of refusals at limits where room comes by itself, as old keys are forgotten.
 const (
 	tooManyKeys     = "A limit of the event's state is reached. It remembers too many requests: room comes within an hour."
 	tooManyPayments = "The event remembers as many refused payments as it may. Room comes within a day."
 )
 
-// checkLimits refuses an operation that a limit of the state forbids from starting.
+// checkLimits refuses an operation that a limit of the state forbids from starting. keyed says that the request has a
+// key that may have to be remembered.
 func (m *Map) checkLimits(d *decision, keyed bool) Code {
 	if keyed && m.changes.records.Count() >= uint64(m.limits.keysFor(d.req.Op, m.level)) {
 		return d.refuse(CodeOverloaded, tooManyKeys)

@@ -86,9 +86,10 @@ func (r *Records) listed(number uint32) listed {
 
 // Find returns the numbers of the matching holds or orders, in order of creation. Pass them to Read.
 func (r *Records) Find(q *Query) (numbers []uint32, err error) {
-	place := none
+	place := none // any place
 	if q.Place != "" {
 		var known bool
+		// Spell returns the name in the Unicode form that the chart uses.
 		place, known = r.state.plan.place(r.state.plan.Spell(q.Place))
 		if !known {
 			return nil, ErrNoSuchPlace
@@ -125,13 +126,14 @@ func (r *Records) after(q *Query) (l listed, known bool) {
 // firstOf returns the first q.Limit matches after a sort key, in order. The records are not in that order, so it looks
 // at all of them. Whenever it has collected twice the limit, it sorts them and keeps the first half.
 func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed) {
-	limit := cmp.Or(q.Limit, int(r.state.holds.high)+1)
+	limit := cmp.Or(q.Limit, int(r.state.holds.high)+1) // without a limit: more than there are records
 	first := func() []listed {
 		slices.SortFunc(found, listed.compare)
 		return found[:min(len(found), limit)]
 	}
 
-	last := listed{confirmed: math.MaxInt64} // no record after it can be among the first
+	// Records that sort after last are skipped. Until there are enough matches, it is a key beyond every record.
+	last := listed{confirmed: math.MaxInt64}
 	found = make([]listed, 0, min(2*limit, int(r.state.holds.high)))
 	for number := range r.state.holds.high {
 		l := r.listed(number)
@@ -184,7 +186,7 @@ func (q *Query) inTime(h *hold) bool {
 
 func (r *Records) hasMetadata(number uint32, f MetadataField) bool {
 	for e := range MetadataEntries(r.state.metadataOf(number)) {
-		if e == (MetadataEntry{NoTicket, f.Name, f.Value}) {
+		if e == (MetadataEntry{NoTicket, f.Name, f.Value}) { // NoTicket: it belongs to the hold or order itself
 			return true
 		}
 	}
@@ -202,7 +204,7 @@ func (r *Records) has(h *hold, place uint32) bool {
 
 	claims := h.firstClaim
 	if h.state == HoldExpired {
-		claims = m.rosters.at(h.past).first
+		claims = m.rosters.at(h.past).first // its newest roster, which lists slots as claims, too
 	}
 	for number := claims; number != none; number = m.claims.at(number).next {
 		if m.placeOf(m.claims.at(number).place) == place {
@@ -217,7 +219,7 @@ func (r *Records) Read(number uint32, ans *Answer) {
 	m := &r.state
 	h := m.holds.at(number)
 
-	// The answer is built from a receipt that is made up for the present state.
+	// Answers are built from receipts, so make one up for the present state. Its field about is the epoch to show.
 	shown := receipt{
 		revision: m.revision, hold: number, state: h.state, about: h.epoch, extensionsLeft: m.extensionsLeft(h),
 	}
@@ -228,7 +230,7 @@ func (r *Records) Read(number uint32, ans *Answer) {
 	}
 
 	ans.Reset()
-	m.answer(&shown, ans, new(WholeAnswers(1)))
+	m.answer(&shown, ans, new(WholeAnswers(1))) // the limit for one answer that is sent alone, with all its places
 	if !h.ordered() {
 		ans.ExpiresAtMillis = h.deadlineMillis()
 	}

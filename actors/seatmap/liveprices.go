@@ -6,12 +6,17 @@ import (
 	"github.com/parterre/parterre/actors/coder"
 )
 
-// An event with live prices can change its prices as often as it likes: such a change makes no price list (a "book").
-// A place's fare (fares.go) keeps the price and the category at which the place was taken, so the change touches no
-// hold, order, roster or receipt.
+// This file implements live prices, a setting of an event. Normally each change of prices adds a book, and a hold pays
+// the prices of the book that it was made with. With live prices, a place costs the price in force when it joins a
+// hold, and a change of prices adds no book, so it can happen any number of times. m.live has the prices in force, and
+// is nil in other events.
+//
+// A place's fare keeps the price and the category at which it was taken, so a change of prices touches no hold or
+// order. The event stores each distinct fare once, in the table m.fares (fares.go). An argument named is the fare that
+// the request asks for. A price of its own is one that the caller chose.
 
-// maxLiveFares is the number of fares at which an event with live prices refuses new prices and moves of seats. The
-// rest of the table has room for all prices in force, each with and without a category of its own.
+// maxLiveFares is the number of fares at which an event with live prices refuses new prices, and moves of seats to
+// other categories. The rest of the table is a reserve, so that places can still be sold at all prices in force.
 const maxLiveFares = 56_000
 
 // pricesNow returns the prices of places that are taken now.
@@ -77,7 +82,8 @@ func (m *Map) livePricesElement() uint64 {
 	return finish(fold(seedLivePrices, m.live.element(0)))
 }
 
-// fareNow returns the fare with which a place has its present price and category in a hold of any price list.
+// fareNow returns the fare that gives a place its present price and category in a hold with the given book, which may
+// be an older one.
 func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
 	now := m.pricesNow()
 	own := &m.books[book]
@@ -85,17 +91,17 @@ func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
 
 	fare := keptFare{Fare: named, category: m.plan.categoryMark(place, category)}
 	if fare.Type == "" {
-		fare.Type = now.typeKey(0)
+		fare.Type = now.typeKey(0) // the first ticket type is the default
 	}
 
 	// The fare must store the price if the hold's own list lacks the ticket type, or has another price.
 	price := now.priceOf(category, named)
 	if own.typeNumber(fare.Type) < 0 || own.priceOf(category, fare.Fare) != price {
 		fare.Price = AmountOf(price)
-		fare.listed = m.live != nil && !named.Price.Said()
+		fare.listed = m.live != nil && !named.Price.Said() // the price is the one in force, not the caller's
 	}
 
-	fare.Fare = own.plainest(fare.Fare)
+	fare.Fare = own.plainest(fare.Fare) // leaves the default type out, so that equal fares are stored once
 	return fare
 }
 
@@ -107,11 +113,12 @@ func (m *Map) joiningFare(book uint16, place uint32, named Fare) keptFare {
 	return keptFare{Fare: m.books[book].plainest(named)}
 }
 
-// swappedFare returns the new fare of places that stay in a hold. A seat that keeps its ticket type keeps its category
-// and its live price, unless it gives up a price of its own.
+// swappedFare returns the new fare of places that stay in a hold while the request names another fare for them. With
+// live prices, a seat that keeps its ticket type keeps the category in which it was taken. It also keeps its price,
+// unless the request sets a price of its own, or gives up such a price.
 func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	next := m.joiningFare(book, s.place, s.named)
-	if m.live == nil || s.place >= uint32(m.plan.slots) {
+	if m.live == nil || s.place >= uint32(m.plan.slots) { // the numbers after the slots are areas
 		return next
 	}
 
@@ -127,7 +134,8 @@ func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	return next
 }
 
-// lacksLiveFares reports whether prices are live, and the fares of picked places have no room in the table.
+// lacksLiveFares reports whether prices are live, and the table has no room for the fares of the places p that a
+// request takes.
 func (m *Map) lacksLiveFares(p *picks, book uint16) bool {
 	return len(m.fares.table) >= maxLiveFares && m.live != nil && m.exceedsReserve(p, book)
 }
@@ -187,8 +195,9 @@ func withTicketFees(price int64, fees []Fee) int64 {
 	return total
 }
 
-// livePrices writes the ticket types with their prices in force, which no price list has, and the moved slots into a
-// snapshot, or reads them from it.
+// livePrices writes the ticket types with their prices in force, which no book has, and the slots that have changed
+// their category into a snapshot, or reads them from it if s.Reads is set. s.Want marks a snapshot that is being read
+// as damaged unless its condition holds.
 func (s *snapshot) livePrices() {
 	m := s.m
 	types := m.config.TicketTypes
