@@ -8,7 +8,10 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// maxKeptChanges is how much memory for changes is kept for the next entry.
+// This file encodes and reads the changes of a log entry. A change says what one command did to a hold, an order or an
+// event. Each seat map records its own changes, and the partition passes those of the whole entry to Options.OnChange.
+
+// maxKeptChanges is the capacity, in bytes, up to which the buffer of changes is reused for the next entry.
 const maxKeptChanges = 4 << 20
 
 // appendChanges appends one event's changes to those of an entry, in msgpack: the event's key as a string, then its
@@ -35,6 +38,7 @@ func (reader *ChangeReader) Each(
 	r := pack.NewReader(changes)
 	records := pack.NewReader(nil)
 	for r.Remaining() > 0 && r.Err() == nil {
+		// The lengths need no limit of their own: the size of changes bounds them.
 		key := r.String(math.MaxInt32)
 		encoded := r.Bytes(math.MaxInt32)
 		if !wanted(key) {

@@ -2,7 +2,11 @@ package actors
 
 import "sync/atomic"
 
-// completion lets the apply goroutine wait: it has one counter for all messages that were sent together.
+// This file lets the apply goroutine, which applies the log's entries, send messages to several actors and wait until
+// all have handled them. It works like a sync.WaitGroup, but the wait also ends for an actor that has panicked and will
+// never handle its message.
+
+// completion counts the messages that were sent together and are not handled yet.
 type completion struct {
 	pending atomic.Int32
 	all     chan struct{} // one token when pending reaches zero
@@ -25,6 +29,7 @@ type awaitable interface{ message() *pendingMessage }
 
 func (m *pendingMessage) message() *pendingMessage { return m }
 
+// reset prepares the message to be sent to e's actor, and to be counted in group.
 func (m *pendingMessage) reset(e *Event, group *completion) {
 	m.event = e
 	m.group = group

@@ -6,6 +6,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file decides the deletion of events and charts. The partition remembers the name and the last revision of a
+// deleted event, so that a new event of that name continues after that revision.
+
 // deleteEvent deletes an event unless it is still in use. A repeated request succeeds while the name is remembered.
 func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
@@ -19,6 +22,7 @@ func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err 
 	case e == nil:
 		result.Answer.Code = seatmap.CodeUnknownEvent
 		return result, nil
+	// Below this feature level no name is ever forgotten, so a full table of names allows no further deletion.
 	case p.Level() < feature.ForgottenNames && p.state.deleted.byName.Len() >= p.limits.deletedNames:
 		result.Answer = overloaded("The partition has deleted too many events. Finish the upgrade to feature level 7.")
 		return result, nil
@@ -29,6 +33,7 @@ func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err 
 
 	// The seat map decides whether the event is still in use.
 	var results [1]command.Result
+	// The zero ID says that no hold of a group is concerned.
 	if err := p.decideParts([]command.Command{*c}, results[:], seatmap.ID{}); err != nil {
 		return result, err
 	}
@@ -46,7 +51,7 @@ func (p *Partition) forgetEvent(e *Event) {
 	p.registry.Unlock()
 	close(e.gone)
 
-	p.sum.replace(e.term, 0)
+	p.sum.replace(e.term, 0) // takes the event out of the state hash
 	p.rememberName(e)
 	p.state.groupOrders.forget(e)
 
@@ -55,14 +60,14 @@ func (p *Partition) forgetEvent(e *Event) {
 	p.publisher.due.unset(&e.roomViewEntry)
 
 	p.root.Stop(e.pid)
-	p.dropPlan(e.venue.Load().plan)
+	p.dropPlan(e.venue.Load().plan) // unless a chart or another event still uses it
 }
 
 // rememberName keeps the name of a deleted event, if necessary in place of the oldest name.
 func (p *Partition) rememberName(e *Event) {
 	name := deletedName{name: e.key, revision: e.revision.Load()}
 	if p.Level() >= feature.ForgottenNames {
-		name.index = p.entry.index
+		name.index = p.entry.index // the log index gives the name its age
 	}
 
 	p.registry.Lock()
@@ -71,7 +76,8 @@ func (p *Partition) rememberName(e *Event) {
 	p.state.deleted.keepNewest(&p.sum, p.limits.deletedNames)
 }
 
-// deleteChart deletes a chart unless an event of this partition uses it. The other partitions were checked before.
+// deleteChart deletes a chart unless an event of this partition uses it. The other partitions were checked before the
+// command was sent.
 func (p *Partition) deleteChart(name string) seatmap.Answer {
 	stored, found := p.state.charts.Get(name)
 	if !found {
@@ -84,7 +90,7 @@ func (p *Partition) deleteChart(name string) seatmap.Answer {
 	p.registry.Lock()
 	p.state.removeChart(stored)
 	p.registry.Unlock()
-	p.sum.replace(stored.term(), 0)
+	p.sum.replace(stored.term(), 0) // takes the chart out of the state hash
 	p.dropPlan(stored.Plan)
 	return seatmap.Answer{}
 }

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file remembers the names of deleted events, each with its last revision. The names are replicated state. So each
+// has a term, which is its element of the state hash, and every change also updates that sum: sum.replace(old, new)
+// exchanges a term, where 0 stands for none.
+
 // deletedName is all that a partition keeps of a deleted event.
 type deletedName struct {
 	name     string
@@ -24,9 +28,11 @@ func (n deletedName) isOlderThan(other deletedName) bool {
 	return cmp.Or(cmp.Compare(n.index, other.index), cmp.Compare(n.name, other.name)) < 0
 }
 
-// term returns the name's term in the state sum. An unknown index is left out, as it was before feature.ForgottenNames.
+// term returns the name's element of the state hash. An unknown index is left out, so that names from before
+// feature.ForgottenNames keep their hash.
 func (n deletedName) term() uint64 {
-	return mix(deletedSeed, xxhash.Sum64(n.appendFields(nil, n.index != 0)))
+	withIndex := n.index != 0
+	return mix(deletedSeed, xxhash.Sum64(n.appendFields(nil, withIndex)))
 }
 
 func (n deletedName) appendFields(b []byte, withIndex bool) []byte {
@@ -98,14 +104,14 @@ func (d *deletedNames) firstRevisionTerm() uint64 {
 	return mix(firstRevisionSeed, d.firstRevision)
 }
 
-// encodeDeleted writes the names in sorted order, in one record.
+// encodeDeleted writes the names into a snapshot of the given feature level, sorted and in one record.
 func encodeDeleted(out *recordWriter, names *btree.Map[string, deletedName], level uint16) {
 	writeAll(out, frameDeleted, slices.Values(names.Values()), func(n deletedName, b []byte) []byte {
 		return n.appendFields(b, level >= uint16(feature.ForgottenNames))
 	})
 }
 
-// readDeleted reads the record of the names of deleted events, if there is one.
+// readDeleted reads the snapshot's record of the names of deleted events, if there is one.
 func (s *staged) readDeleted() error {
 	s.state.deleted.raiseFirstRevision(&s.sum, s.header.FirstRevision)
 	if s.header.Deleted == 0 {
@@ -120,6 +126,7 @@ func (s *staged) readDeleted() error {
 			n.index = s.in.uint64()
 		}
 
+		// The names must ascend, and no existing event may have one of them.
 		if n.name <= last || s.state.byKey[n.name] != nil {
 			return fmt.Errorf("%w: deleted event %q stands where none may", ErrSnapshotContent, n.name)
 		}

@@ -9,12 +9,14 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// dispatcher chooses the goroutine that runs an event's actor when a message arrives. The apply goroutine waits for the
-// batches that it sends, so it runs those actors itself: waking another goroutine and being woken by it costs more than
-// most decisions. For any other sender, a new goroutine is started.
+// dispatcher chooses the goroutine that runs an event's actor when a message arrives. The apply goroutine, which
+// applies the log's entries, sends each actor its commands as one batch, and then waits for it. So it runs those actors
+// itself: waking another goroutine and being woken by it costs more than most decisions. For any other sender, a new
+// goroutine is started.
 type dispatcher struct {
-	// inline is set before the apply goroutine sends. If another goroutine is running the actor at that moment, it also
-	// decides the batch, and inline stays set for the next sender. The choice of goroutine does not affect the result.
+	// inline asks Schedule to run the actor on the sender's goroutine, once. It is set before the apply goroutine
+	// sends. If another goroutine is running the actor at that moment, it also decides the batch, and inline stays set
+	// for the next sender. The choice of goroutine does not affect the result.
 	inline atomic.Bool
 }
 
@@ -34,6 +36,7 @@ func (t *dispatcher) Throughput() int { return mailboxThroughput }
 
 // dispatch decides the batches on this goroutine or, if there are many commands and cores, on several goroutines.
 func (p *Partition) dispatch(batches []*batch, commands int) {
+	// Each runner gets an equal share of the batches. This goroutine is the last runner.
 	runners := min(runtime.GOMAXPROCS(0), commands/runnerCommands, len(batches))
 	for ; runners > 1; runners-- {
 		share := len(batches) / runners

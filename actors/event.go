@@ -10,6 +10,10 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file is the readers' side of an event. The event's actor owns the seat map, and publishes immutable views of it.
+// A reader takes the newest view, or asks for a newer one and waits. Restoring a snapshot replaces every Event with a
+// new one of the same key, its successor, and a waiting reader continues with that.
+
 // Event is the readers' handle on an event. Any goroutine may call its methods; they never enter the actor.
 type Event struct {
 	key        string
@@ -22,7 +26,8 @@ type Event struct {
 	// venue changes only when the event is moved to another chart.
 	venue atomic.Pointer[venue]
 
-	// Set at creation. Only SetBack changes madeMillis; identity follows it and the venue.
+	// These are set at creation. Later only Partition.SetBack changes madeMillis. identity is computed again whenever
+	// madeMillis or the venue changes.
 	createKey   seatmap.Key // idempotency key of the command that created the event
 	fingerprint [32]byte    // of that command: see creationFingerprint
 	bornAt      uint64      // revision right after creation
@@ -41,15 +46,15 @@ type Event struct {
 	entries      atomic.Uint64             // see Entries
 
 	publishing    publish       // the event's only publish message
-	viewEntry     scheduleEntry // in the publisher's schedule
-	roomViewEntry scheduleEntry // as above
+	viewEntry     scheduleEntry // in the schedule of views that are to be published later
+	roomViewEntry scheduleEntry // the same, for the view of the waiting rooms
 	dispatcher    dispatcher
 
-	// Owned by the apply goroutine.
+	// Owned by the goroutine that applies the log's entries.
 	touched       *batch // collects the event's commands until the next flush; nil = none yet
 	listed        bool   // listed in eventsWithRoom
 	hash          uint64 // of the actor's state
-	term          uint64 // this event's term in the state sum
+	term          uint64 // this event's element of the state hash
 	deadlineEntry scheduleEntry
 }
 
@@ -84,7 +89,7 @@ func (e *Event) Chart() string { return e.venue.Load().chart }
 func (e *Event) Latest() *View { return e.view.Load() }
 
 // View returns the newest published view, never nil. If the view is older than [ViewInterval] and the event has changed
-// since, View requests a newer view but does not wait for it. That happens only if the view was not read before.
+// since, View requests a newer view but does not wait for it. A view gets that old only while nobody reads it.
 func (e *Event) View() *View {
 	v, recent := e.look()
 	if !recent {
@@ -130,8 +135,8 @@ func (e *Event) isRecent(v *View) bool {
 	return v.Revision() >= e.revision.Load() || e.partition.uptime()-v.shownAt < ViewInterval
 }
 
-// interval returns the time between two views that no reader demands. After publishing a view, the actor must copy
-// every page that it changes. For a thousand events without readers, that costs more than their decisions.
+// interval returns the time between two views that no reader demands. It is longer for an event without readers,
+// because views are not free: after publishing one, the actor must copy every page that it changes.
 func (e *Event) interval() time.Duration {
 	if e.looked.Load() {
 		return ViewInterval
@@ -209,7 +214,7 @@ func (e *Event) Fresh(ctx context.Context) (*View, error) {
 // Records returns the holds and orders as they are when the event's actor handles the request. They include everything
 // that was applied before the call. Errors as for ViewAt.
 func (e *Event) Records(ctx context.Context) (*seatmap.Records, error) {
-	l, err := e.askForList(ctx, false)
+	l, err := e.askForList(ctx, false /* withView */)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +223,7 @@ func (e *Event) Records(ctx context.Context) (*seatmap.Records, error) {
 
 // RecordsAndView returns the holds and orders like Records, and the places at the same revision.
 func (e *Event) RecordsAndView(ctx context.Context) (*seatmap.Records, *seatmap.View, error) {
-	l, err := e.askForList(ctx, true)
+	l, err := e.askForList(ctx, true /* withView */)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -248,7 +253,7 @@ func (e *Event) AppliedIndex() uint64 { return e.partition.AppliedIndex() }
 
 // ShownUpTo returns a log index up to which v shows all changes of the event. Later entries continue from v.
 func (e *Event) ShownUpTo(v *View) uint64 {
-	applied := e.partition.AppliedIndex() // read first: a later decision has a revision that v lacks
+	applied := e.partition.AppliedIndex() // read first, so that any change up to it is in e.revision below
 	e.partition.registry.RLock()
 	ended := e.hasEnded()
 	e.partition.registry.RUnlock()
@@ -262,7 +267,7 @@ func (e *Event) ShownUpTo(v *View) uint64 {
 
 // showView replaces the newest view and wakes all readers that wait for it. Only the actor calls it.
 func (e *Event) showView(v *View) {
-	v.Picture = v.View
+	v.Picture = v.View // the deprecated name of the same field
 	v.renewed = make(chan struct{})
 
 	old := e.view.Swap(v)

@@ -6,11 +6,11 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// eventIndex holds the state of a partition outside the events' actors: its events, charts and plans. The apply
-// goroutine changes it under the registry lock. Sorted tables are trees, so that no change costs more in a large
-// partition.
+// eventIndex holds the state of a partition outside the events' actors: its events, charts and plans. Only the apply
+// goroutine, which applies the log's entries, changes it, under the lock Partition.registry. Sorted tables are trees,
+// so that a change stays cheap in a large partition.
 type eventIndex struct {
-	generation     *generation
+	generation     *generation // ends when a snapshot replaces this index
 	byKey          map[string]*Event
 	events         btree.Map[string, *Event]
 	eventsWithRoom btree.Map[string, *Event]
@@ -22,7 +22,7 @@ type eventIndex struct {
 	unusedBytes    int64                          // of unusedPlans
 	deleted        deletedNames
 
-	// Only the apply goroutine uses these, so they need no lock.
+	// These serve commands about groups of events. Only the apply goroutine uses them, so they need no lock.
 	groupHolds  groupHolds
 	groupOrders groupOrders
 	spentKeys   spentKeys
@@ -31,12 +31,12 @@ type eventIndex struct {
 // StoredChart is a named chart. The chart and its bytes must not be changed.
 type StoredChart struct {
 	Name     string
-	Document []byte // canonical JSON, gzip'd
-	Content  [32]byte
+	Document []byte   // canonical JSON, gzip'd
+	Content  [32]byte // hash of the drawing
 	Plan     seatmap.PlanHash
 	PlanCode []byte // gzip'd; shared with all charts and events of that plan
 
-	key seatmap.Key // of the command that gave the chart its name
+	key seatmap.Key // idempotency key of the command that gave the chart its name
 }
 
 func newEventIndex() eventIndex {
@@ -65,7 +65,7 @@ func (x *eventIndex) removeEvent(e *Event) {
 	x.leaveVenue(e)
 }
 
-// enterVenue counts an event as a user of its chart and its plan.
+// enterVenue counts an event as a user of its venue, which is its chart and that chart's plan.
 func (x *eventIndex) enterVenue(e *Event) {
 	in := e.venue.Load()
 	if x.eventsInChart[in.chart] == nil {

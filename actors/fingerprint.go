@@ -11,8 +11,11 @@ import (
 )
 
 // creationFingerprint hashes the content of a request to create an event, so that a retry can be distinguished from a
-// different request. Fields are numbered and zero fields are omitted, so a field that a later version adds does not
-// change existing fingerprints. The order of prices does not matter.
+// different request.
+//
+// Each field is written after a number of its own, and a field with the zero value is omitted. So a field that a later
+// version adds does not change existing fingerprints. Fingerprints are stored, so the numbers must never change. The
+// order of prices does not matter.
 func creationFingerprint(c *command.Create) [32]byte {
 	b := make([]byte, 0, 512)
 	b = appendField(b, 1, c.Chart)
@@ -45,6 +48,7 @@ func creationFingerprint(c *command.Create) [32]byte {
 
 	for i := range f.Fees {
 		b = appendField(b, 20, f.Fees[i].Key)
+		// Stored gives one number for what the fee is charged per, and whether only paid tickets count.
 		b = appendNumber(b, 21, int64(f.Fees[i].Per.Stored(f.Fees[i].PaidOnly)))
 		b = appendNumber(b, 22, f.Fees[i].Amount)
 	}
@@ -71,6 +75,7 @@ func appendNumber(b []byte, number byte, value int64) []byte {
 	return binary.LittleEndian.AppendUint64(append(b, number), uint64(value))
 }
 
+// appendPrices appends the field's number, the count of prices, and then each category with its price, sorted.
 func appendPrices(b []byte, number byte, prices []seatmap.CategoryPrice) []byte {
 	if len(prices) == 0 {
 		return b

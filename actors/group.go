@@ -12,8 +12,12 @@ import (
 )
 
 // This file decides commands about a group: several events whose keys begin with the group's name and a colon. Such a
-// command has a part for each event, and succeeds in all of them or in none. A hold of this kind is a group hold
-// (groupholds.go). A joint command confirms single holds of several events together.
+// command has a part for each event, and succeeds in all of them or in none. So it takes two steps: in the trial
+// (GroupTry) each event answers without changing anything, and only then is each part done (GroupDo).
+//
+// A hold that is made this way is a group hold (groupholds.go). A joint command has no group hold: it confirms holds of
+// several events that were made one by one. "The key" is always the request's idempotency key. A payment's key is spent
+// once it has bought, or has got a refusal after which the shop refunds (grouppayments.go).
 
 // groupStep holds a command about several events while it is decided.
 type groupStep struct {
@@ -24,15 +28,16 @@ type groupStep struct {
 	parts   []command.Command
 	results []command.Result // of the parts
 
-	boughtInEvent bool // the key has an order from the route of a part's event
+	boughtInEvent bool // the key has bought in a request to one of the events alone
 }
 
-// pays reports whether the command is a confirmation under the rule for payments (grouppayments.go).
+// pays reports whether the command is a confirmation under the rule for payments: one key never gets both an order and
+// a refusal after which the shop refunds.
 func (s *groupStep) pays() bool {
 	return s.c.Request.Op == seatmap.OpConfirm && s.p.Level() >= feature.FinalRefusals
 }
 
-// holdsAtTotal reports whether the command is a hold that expects a total.
+// holdsAtTotal reports whether the command asks for a hold, and names the total price that the buyer expects.
 func (s *groupStep) holdsAtTotal() bool {
 	q := &s.c.Request
 	return q.Op == seatmap.OpHold && q.BoxOffice != nil && q.BoxOffice.ExpectedTotal.Said() &&
@@ -46,7 +51,7 @@ func (s *groupStep) holdsAtTotal() bool {
 func (p *Partition) decideGroup(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
 
-	// No timer ends group holds or forgets keys. Each command about a group does some of that work.
+	// No timer ends expired group holds or forgets old keys. Each command about a group does some of that work.
 	p.state.groupHolds.advance(&p.sum, p.entry.nowMillis)
 	p.state.spentKeys.advance(&p.sum, p.entry.nowMillis)
 
@@ -60,13 +65,14 @@ func (p *Partition) decideGroup(c *command.Command) (result command.Result, err 
 // decide tries the command in each event, and then refuses it, repeats its first answer, or applies it.
 func (s *groupStep) decide() (result command.Result, err error) {
 	refusal := s.begin()
-	if refusal.Code == seatmap.CodeUnknownHold && s.pays() {
+	if refusal.Code == seatmap.CodeUnknownHold && s.pays() { // the hold may be forgotten, but have orders
 		return s.confirmForgotten()
 	}
 	if refusal.Code != seatmap.CodeOK {
 		return command.Result{Answer: refusal}, nil
 	}
 
+	// Ask whether the same payment was sent to one of the events alone. This may set s.spent or s.boughtInEvent.
 	if err := s.recallInEvents(); err != nil {
 		return result, err
 	}
@@ -77,7 +83,8 @@ func (s *groupStep) decide() (result command.Result, err error) {
 		s.dropReleased()
 	}
 
-	// A payment's history comes before any refusal of the trial, since a shop refunds a payment that is refused.
+	// If this payment has bought before, answer with that, even if the trial has refused a part: the shop would refund
+	// a refused payment, although its tickets are sold.
 	if s.pays() {
 		earlier, paid, err := s.paidBefore()
 		if err != nil {
@@ -148,7 +155,7 @@ func (s *groupStep) begin() seatmap.Answer {
 	return seatmap.Answer{}
 }
 
-// keyHasSucceeded returns the refusal of a request whose key was used by another request, which was carried out.
+// keyHasSucceeded returns the refusal of a request whose idempotency key a different, successful request has used.
 func (s *groupStep) keyHasSucceeded() seatmap.Answer {
 	refusal := keyWasUsed(seatmap.CodeOK)
 	if s.p.Level() < feature.FreeKeys { // refusals do not name the first answer yet
@@ -157,7 +164,8 @@ func (s *groupStep) keyHasSucceeded() seatmap.Answer {
 	return refusal
 }
 
-// keyWasUsed returns the refusal of a request whose key has given an answer to another request.
+// keyWasUsed returns the refusal of a request whose idempotency key a different request has used. first is the code of
+// the answer to that request.
 func keyWasUsed(first seatmap.Code) seatmap.Answer {
 	return seatmap.Answer{
 		Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used with another request",
@@ -184,7 +192,7 @@ func (s *groupStep) beginHold() seatmap.Answer {
 // need no group hold.
 func (s *groupStep) joint() bool { return s.c.Request.Op == seatmap.OpConfirm && len(s.c.Parts) > 0 }
 
-// addParts adds the command's own parts.
+// addParts builds a part for each event that the command itself lists, or returns a refusal.
 func (s *groupStep) addParts() seatmap.Answer {
 	last := ""
 	for i := range s.c.Parts {
@@ -228,7 +236,7 @@ func (s *groupStep) add(event string, part command.Command, hold seatmap.ID) {
 		q.BoxOffice = &own
 	}
 	if s.holdsAtTotal() {
-		own := *q.WithBoxOffice()
+		own := *q.WithBoxOffice() // the entry's command must not change
 		own.ExpectedTotal = all.BoxOffice.ExpectedTotal
 		q.BoxOffice = &own
 	}
@@ -242,19 +250,21 @@ func (s *groupStep) add(event string, part command.Command, hold seatmap.ID) {
 // the group hold's id.
 func partID(hold seatmap.ID, event string) seatmap.ID {
 	sum := sha256.Sum256(append(hold[:], event...))
+	// The first 8 bytes stay those of the group hold. The last 8 come from the hash, and the id stays a valid UUID.
 	copy(hold[8:], sum[:])
 	hold[8] = hold[8]&0x3f | 0x80 // the variant bits of RFC 9562
 	return hold
 }
 
-// take runs one step in each event. Followers need the results, too: to go on after a trial, and to compare with it.
+// take runs one step, the trial or the real one, in each event, and leaves the answers in s.results. Even a replica on
+// which no caller waits needs them, since it goes on by the answers of the trial.
 func (s *groupStep) take(step seatmap.GroupStep) error {
 	for i := range s.parts {
 		s.parts[i].Request.Group = step
 	}
 	s.results = make([]command.Result, len(s.parts))
 
-	var belongs seatmap.ID // the group hold that is changed; a trial only expires holds
+	var belongs seatmap.ID // the group hold that is changed; a trial changes none
 	if step == seatmap.GroupDo && s.hold != nil {
 		belongs = s.hold.id
 	}
@@ -284,7 +294,7 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 		if e := p.state.byKey[parts[i].Event]; e != nil {
 			w.addToBatch(e, int32(i))
 			e.touched.recorder.GroupHold = belongs
-			e.touched.budget = nil
+			e.touched.budget = nil // the joined result is counted, and not each part
 			e.touched.partLimit = limit
 		} else {
 			w.answer(i, seatmap.Answer{Code: seatmap.CodeUnknownEvent})
@@ -293,8 +303,9 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 	return p.flush(p.applied.Load())
 }
 
-// dropReleased drops the events that have left an open hold. Only a cancelled event releases its part alone. If all
-// events have left, all parts are kept and report that.
+// dropReleased drops the parts of events that have left the group hold, so that the other events can still be sold. An
+// event leaves only if it is cancelled, which releases its part. If all events have left, all parts are kept, so that
+// their refusal becomes the answer.
 func (s *groupStep) dropReleased() {
 	kept := 0
 	for i := range s.results {
@@ -302,7 +313,7 @@ func (s *groupStep) dropReleased() {
 		case seatmap.CodeHoldReleased:
 			continue
 		case seatmap.CodeEventCancelled:
-			if s.c.Request.Op != seatmap.OpHold {
+			if s.c.Request.Op != seatmap.OpHold { // a new hold must be refused instead
 				continue
 			}
 		}
@@ -348,7 +359,7 @@ func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	// after CodeWaitingRoom the caller comes back with a pass, and after CodeInGroup the payment needs its key for the
 	// group's hold.
 	leavesKeyFree := refused.Answer.Code == seatmap.CodeWaitingRoom ||
-		refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments
+		(refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments)
 	if !leavesKeyFree && !refused.Answer.Replayed {
 		if err := s.take(seatmap.GroupDo); err != nil {
 			return refused, err
@@ -361,7 +372,8 @@ func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	return refused, nil
 }
 
-// disagreement returns a refusal if the parts do not form one new hold.
+// disagreement returns a refusal if the parts pass one by one, but not together: their currencies differ, only some
+// records of an earlier attempt are left, or their total is not the expected one.
 func (s *groupStep) disagreement() seatmap.Answer {
 	for i := range s.results {
 		a := &s.results[i].Answer
@@ -369,7 +381,9 @@ func (s *groupStep) disagreement() seatmap.Answer {
 		case s.c.Request.Op != seatmap.OpHold && !s.joint(): // the parts agreed when the hold was made
 		case a.Currency != s.results[0].Answer.Currency:
 			return invalid(s.fieldOfPart(s.parts[i].Event, ""), "has another currency than the first one")
-		case a.Replayed != (s.hold != nil) && !s.joint(): // either the event or the partition has forgotten the key
+		case a.Replayed != (s.hold != nil) && !s.joint():
+			// A retry finds both the event's first answer and the group hold, and a new request finds neither. Here one
+			// of the two is forgotten already.
 			return seatmap.Answer{
 				Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used more than a day ago",
 			}
@@ -453,10 +467,11 @@ func (s *groupStep) earliestDeadline() int64 {
 	return earliest
 }
 
-// keepKnown keeps an ended hold for as long as the events remember this command.
+// keepKnown restarts the day for which the partition remembers an ended group hold. The events remember this command's
+// key for a day from now, and a retry needs the group hold to find them.
 func (s *groupStep) keepKnown() {
 	if s.hold != nil && s.hold.ended {
-		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(s.p.entry.nowMillis, true))
+		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(s.p.entry.nowMillis, true /* ended */))
 	}
 }
 

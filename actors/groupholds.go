@@ -14,16 +14,22 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file keeps the partition's table of group holds. A group hold is one hold over several events: each event has an
+// ordinary hold as its part, and this table records which parts belong together. The table is replicated state. So it
+// is written to snapshots, and each change also updates the state hash: a hold's term is its element of that sum, and
+// sum.replace(old, new) exchanges a term, where 0 stands for none.
+
 // groupHold links holds of several events that are paid, extended and released together. It is immutable: a change
 // replaces it, so that a snapshot can be written meanwhile.
 type groupHold struct {
 	id          seatmap.ID
-	key         seatmap.Key // of the request that made it
-	fingerprint uint64
-	account     string   // the partner that owns it; "" = the organiser
-	events      []string // their keys, in order
-	// untilMillis is the deadline while the hold is open, and afterwards the time of the last request about it. The
-	// events remember keys for a day, so the list of events is kept equally long.
+	key         seatmap.Key // idempotency key of the request that made it
+	fingerprint uint64      // hash of that request, which tells a retry from another request
+	account     string      // the partner that owns it; "" = the organiser
+	events      []string    // their keys, in order
+	// untilMillis is the deadline while the hold is open, and afterwards the time of the last request about it. An
+	// ended hold is kept for a day from then, because the events remember idempotency keys that long, and a retry must
+	// find them.
 	untilMillis int64
 	ended       bool
 
@@ -83,6 +89,7 @@ func (g *groupHolds) put(sum *stateSum, h *groupHold) {
 	g.count(h, 1)
 }
 
+// count adds n to the number of open holds, if h is open.
 func (g *groupHolds) count(h *groupHold, n int) {
 	if !h.ended {
 		g.open += n
@@ -98,7 +105,7 @@ func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
 
 		h := g.queue[0]
 		if !h.ended {
-			g.put(sum, h.until(h.untilMillis, true))
+			g.put(sum, h.until(h.untilMillis, true /* ended */))
 			continue
 		}
 
@@ -109,7 +116,7 @@ func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
 	}
 }
 
-// until returns a copy of the group hold with another untilMillis.
+// until returns a copy of the group hold with the given untilMillis and ended.
 func (h *groupHold) until(millis int64, ended bool) *groupHold {
 	next := *h
 	next.untilMillis = millis
@@ -125,7 +132,7 @@ func (h *groupHold) term() uint64 {
 // The flags of a group hold in a snapshot.
 const (
 	groupHoldHasEnded   = 1 << iota
-	groupHoldHasAccount // it follows the events
+	groupHoldHasAccount // the account's name follows the list of events
 )
 
 // appendFields appends the hold as it stands in a snapshot. The hash uses the same bytes.
@@ -161,11 +168,12 @@ func (r *recordReader) groupHold() *groupHold {
 	h.fingerprint = r.uint64()
 	h.untilMillis = int64(r.uint64())
 
-	numbers := r.uint64() // two numbers of 32 bits
+	numbers := r.uint64() // the flags in the low 32 bits, and the number of events in the high 32 bits
 	flags := uint32(numbers)
 	events := uint32(numbers >> 32)
 	h.ended = flags&groupHoldHasEnded != 0
-	if flags > groupHoldHasEnded|groupHoldHasAccount || events == 0 || events > command.MaxGroupEvents {
+	hasUnknownFlags := flags > groupHoldHasEnded|groupHoldHasAccount
+	if hasUnknownFlags || events == 0 || events > command.MaxGroupEvents {
 		r.refuse(ErrSnapshotContent, "group hold of %d events", events)
 		return h
 	}
@@ -179,7 +187,7 @@ func (r *recordReader) groupHold() *groupHold {
 	return h
 }
 
-// readGroupHolds reads the record of the group holds, if there is one.
+// readGroupHolds reads the snapshot's record of the group holds, if there is one.
 func (s *staged) readGroupHolds() error {
 	if s.header.GroupHolds == 0 {
 		return nil
@@ -189,6 +197,7 @@ func (s *staged) readGroupHolds() error {
 	last := seatmap.ID{}
 	for n := uint32(0); n < s.header.GroupHolds && s.in.err == nil; n++ {
 		h := s.in.groupHold()
+		// The ids must ascend, and no two holds may have the same key.
 		if bytes.Compare(h.id[:], last[:]) <= 0 || s.state.groupHolds.byKey[h.key] != nil {
 			return fmt.Errorf("%w: group hold %s stands where none may", ErrSnapshotContent, h.id)
 		}

@@ -11,7 +11,13 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// spentKey is the key of a group's confirmation that can buy nothing more: it has its orders, or its final refusal.
+// This file remembers the idempotency keys of payments for groups of events. Such a key is spent once it has bought, or
+// has got a refusal after which the shop refunds the money. A retry with a spent key must never buy.
+//
+// The keys are replicated state. So they are written to snapshots, and each change also updates the state hash: a key's
+// term is its element of that sum, and sum.replace(old, new) exchanges a term, where 0 stands for none.
+
+// spentKey records a spent key, and the answer that spent it.
 type spentKey struct {
 	key         seatmap.Key // see keyInGroup
 	fingerprint uint64      // of the request that got the answer; 0 = unknown
@@ -19,7 +25,8 @@ type spentKey struct {
 	code        seatmap.Code // the key's answer; CodeOK = it has bought
 }
 
-// keyInGroup returns another key for each group, since one payment may buy in several groups.
+// keyInGroup returns the name under which a key is remembered for one group. It differs from group to group, since one
+// payment may buy in several groups.
 func keyInGroup(key seatmap.Key, group string) seatmap.Key {
 	sum := sha256.Sum256(append(key[:], group...))
 	return seatmap.Key(sum[:len(key)])
@@ -43,6 +50,7 @@ type spentKeys struct {
 	numbers map[seatmap.Key]uint64 // positions in the queue
 }
 
+// A page of the copy-on-write queue has 1<<spentKeysPageShift keys.
 const spentKeysPageShift = 8
 
 func newSpentKeys() spentKeys {
@@ -101,7 +109,7 @@ func (s *spentKeys) all(yield func(*spentKey) bool) {
 // freeze returns a copy that never changes. It can be listed, but not searched.
 func (s *spentKeys) freeze() spentKeys { return spentKeys{queue: s.queue.Share()} }
 
-// readSpentKeys reads the record of the groups' spent keys, if there is one.
+// readSpentKeys reads the snapshot's record of the spent keys, if there is one.
 func (s *staged) readSpentKeys() error {
 	if s.header.SpentKeys == 0 {
 		return nil

@@ -10,17 +10,22 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// groupOrders finds the events in which a group's hold has become orders, also after the hold is forgotten. It knows a
-// hold by its mark, which is a hash: see markOf.
+// This file finds the orders that a hold over a group of events has become. The partition forgets such a hold a day
+// after it ends, but its confirmation may be repeated later, and must then find its orders. An index gives the few
+// events that may have them, so that not every event of the group has to be asked.
+
+// groupOrders is that index. It knows a hold by its mark, a hash of the group's name and the hold's id: see markOf.
 //
-// It is derived from the events, and is in neither hash nor snapshot. Its candidates differ between replicas, so only
-// eventsWithOrders may read them.
+// It is derived from the events, and is in neither the state hash nor a snapshot. Replicas restore snapshots at
+// different times, so their indexes may name different extra events. Therefore only eventsWithOrders, which checks each
+// event, may call candidates.
 type groupOrders struct {
 	// confirmed has the events of each hold that was confirmed since the last restore, by its mark.
 	confirmed map[uint64][]*Event
 	marks     map[*Event][]uint64 // the marks under which confirmed lists an event
-	// restored has a number for each order that an event of a group had at the last restore, in ascending order: the
-	// order's mark, plus the index of its event in restoredEvents. An order does not say whether a group's hold made it.
+	// restored has a sorted number for each order that an event of a group had at the last restore of a snapshot. The
+	// high 44 bits are the order's mark, and the low 20 bits are the index of its event in restoredEvents. All orders
+	// are listed, since an order does not say whether a group's hold made it.
 	restored       []uint64
 	restoredEvents []string
 }
@@ -28,7 +33,8 @@ type groupOrders struct {
 // eventMask selects the index of an event from a number of groupOrders.restored. It must not be less than MaxEvents.
 const eventMask = 1<<20 - 1
 
-// markOf returns a number that a group's hold shares with its parts, since their ids begin alike (see partID).
+// markOf returns the mark of a hold or order, with the low 20 bits clear. A group's hold and its parts in the events
+// have the same mark, since their ids share the first 8 bytes (see partID).
 func markOf(group string, id seatmap.ID) uint64 {
 	return mix(xxhash.Sum64String(group), binary.BigEndian.Uint64(id[:8])) &^ eventMask
 }
@@ -48,7 +54,7 @@ func (g *groupOrders) restore(events []*Event, seats []*seatmap.Map) {
 	}
 
 	slices.Sort(numbers)
-	g.restored = slices.Clone(slices.Compact(numbers))
+	g.restored = slices.Clone(slices.Compact(numbers)) // the clone frees the spare capacity
 }
 
 // add notes that a hold's part in an event has become an order.
@@ -79,6 +85,7 @@ func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string
 		events = append(events, e.key)
 	}
 
+	// The numbers with this mark stand together, and the mark itself is the lowest that they can be.
 	first, _ := slices.BinarySearch(g.restored, mark)
 	for _, number := range g.restored[first:] {
 		if number&^eventMask != mark {

@@ -8,17 +8,21 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// This file decides the payments of groups. The seat map's rule for payments holds for them, too: a shop gives the
-// money back after a final refusal, so a key that got such a refusal must never buy, and a key that has bought must
-// never get one. Either answer spends the key.
+// This file decides payments, which are confirmations, for groups of events. It keeps the rule for payments: a shop
+// gives the money back after a final refusal, so an idempotency key that got such a refusal must never buy, and a key
+// that has bought must never get one. Either answer spends the key.
 //
-// The events remember the answers, and the partition remembers that a key is spent. The parts of a purchase are
-// forgotten at different times, so a confirmation looks for its orders before it is refused.
+// The events remember the answers, and the partition remembers that a key is spent. Both forget after a day, but not at
+// the same moment, while orders stay. So a confirmation looks for its orders before it is refused. It knows them by its
+// key, or by its reference, which is the shop's own name for the payment. The trial is the first step, in which each
+// event answers without changing anything. Joint holds were made one by one, and are paid together.
 
-// decidePayment decides a confirmation whose key the caller chose. It gives no final refusal that it cannot remember.
+// decidePayment decides a confirmation whose key the caller chose, and records the key if the answer spends it. If the
+// table of spent keys has no room, it answers "overloaded" in place of a final refusal that it could not remember.
 func (s *groupStep) decidePayment() (command.Result, error) {
 	keys := &s.p.state.spentKeys
 	limit := s.p.limits.spentKeys
+	// The key is stored under one or two names (grouproutes.go). The last is its name in requests for the group.
 	names := s.namesOfKey()
 	s.spent = keys.find(names[len(names)-1])
 	if s.spent != nil {
@@ -52,7 +56,7 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 				keys.add(&s.p.sum, spent)
 			}
 		}
-	case spent.code != seatmap.CodeOK:
+	case spent.code != seatmap.CodeOK: // a refusal that cannot be remembered
 		return tooManyPayments(), nil
 	}
 	return result, nil
@@ -63,7 +67,7 @@ func tooManyPayments() command.Result {
 	return command.Result{Answer: overloaded(reason)}
 }
 
-// firstAnswer returns the code that a CodeIdempotencyMismatch names as its key's first answer.
+// firstAnswer returns the code that the key got first. A refusal with CodeIdempotencyMismatch names it in its Labels.
 func firstAnswer(mismatch *seatmap.Answer) seatmap.Code {
 	for code := range seatmap.Code(seatmap.Codes) {
 		if slices.Contains(mismatch.Labels, code.String()) {
@@ -88,7 +92,7 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
 
 	// The orders answer the request that bought them. After a refusal, the request's reference may still have orders.
-	if bought && sameRequest || !bought && s.c.Request.Reference != "" {
+	if (bought && sameRequest) || (!bought && s.c.Request.Reference != "") {
 		result, found, err := s.readOrders(bought)
 		if err != nil {
 			return result, err
@@ -104,12 +108,13 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 	return command.Result{Answer: keyWasUsed(s.spent.code)}, nil
 }
 
-// paidBefore answers a confirmation whose payment has orders, if its trial cannot: because a part was refused, or the
-// events know the key from different requests.
+// paidBefore reports whether this payment has bought before although its trial does not simply repeat that purchase,
+// and then returns the answer. That happens if the trial has refused a part, or if the events know the key from
+// different requests.
 func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 	// The trial shows what the events know about the key.
-	bought := false // under this key
-	sameRequest := false
+	bought := false      // under this key
+	sameRequest := false // an event knows the key from this very request
 	for i := range s.results {
 		a := &s.results[i].Answer
 		repeatsOrder := a.Replayed && a.Code == seatmap.CodeOK
@@ -123,7 +128,8 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 	case passed && (s.repeated() || !bought && s.disagreement().Code == seatmap.CodeOK):
 		return result, false, nil // a plain retry, or a new purchase
 	case bought && !sameRequest: // another request has bought with the key, and this request does not get its orders
-	case bought || !sameRequest || s.c.Request.Reference != "": // without a reference, only the key names the payment
+	// Look for the orders, unless this request repeats a refusal and has no reference by which to find any.
+	case bought || !sameRequest || s.c.Request.Reference != "":
 		result, paid, err = s.readOrders(bought)
 		if err != nil {
 			return result, false, err
@@ -140,9 +146,12 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 	return command.Result{Answer: s.keyHasSucceeded()}, true, nil
 }
 
-// readOrders answers with the orders that the parts have become with the request's reference, or with any reference if
-// the key has bought them. Joint holds must all be such orders. A group's hold needs one, since events may have left.
-// If only some joint holds are such orders, the answer is a mismatch in place of a refund.
+// readOrders looks for the orders that the parts have become, and answers with them. An order counts if it has the
+// request's reference. The caller sets anyReference if the key is known to have bought: then every order counts.
+//
+// For a group's hold one order is enough, since cancelled events may have left the hold. Joint holds must all be
+// orders. If only some are, and the trial's refusal would cause a refund, the answer is CodeIdempotencyMismatch, after
+// which no shop refunds.
 func (s *groupStep) readOrders(anyReference bool) (result command.Result, found bool, err error) {
 	reads := make([]command.Command, len(s.parts))
 	results := make([]command.Result, len(s.parts))
@@ -160,7 +169,7 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 	orders := groupStep{c: s.c, hold: &groupHold{id: s.c.Request.ID}}
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK && (anyReference || a.Reference == s.c.Request.Reference) {
-			a.Replayed = anyReference
+			a.Replayed = anyReference // the answer is a repetition only if this key has bought the order
 			orders.parts = append(orders.parts, reads[i])
 			orders.results = append(orders.results, results[i])
 		}
@@ -176,7 +185,8 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 	return orders.answer(), true, nil
 }
 
-// wouldRefundReference reports whether the trial would give back a payment that its reference names.
+// wouldRefundReference reports whether the request has a reference, and the trial's refusal would make the shop refund
+// it.
 func (s *groupStep) wouldRefundReference() bool {
 	q := &s.c.Request
 	part := s.refusing()
@@ -198,7 +208,7 @@ func (s *groupStep) confirmForgotten() (command.Result, error) {
 	if s.spent != nil {
 		return s.answerSpent()
 	}
-	result, found, err := s.readOrders(false)
+	result, found, err := s.readOrders(false /* anyReference */)
 	if err != nil {
 		return command.Result{}, err
 	}
@@ -208,8 +218,9 @@ func (s *groupStep) confirmForgotten() (command.Result, error) {
 	return result, nil
 }
 
-// eventsToAsk returns the sorted keys of the events that may have orders of a forgotten hold. Holds expire in each event
-// that is asked, so an earlier level must still ask the whole group.
+// eventsToAsk returns the sorted keys of the events that may have orders of a forgotten hold. Below feature.GroupOrders
+// it returns all events of the group, as older versions do. Asking an event also expires its due holds, so all replicas
+// must ask the same events.
 func (s *groupStep) eventsToAsk() (events []string, err error) {
 	group := s.c.Event
 	if s.p.Level() >= feature.GroupOrders {
@@ -226,7 +237,8 @@ func (s *groupStep) eventsToAsk() (events []string, err error) {
 	return events, nil
 }
 
-// refuseTotal lets the first event refuse the total of all parts, and so remember the refusal.
+// refuseTotal refuses a command whose parts do not add up to the expected total. It sends the total of all parts to the
+// first event alone, which refuses it, and so remembers the refusal for a retry.
 func (s *groupStep) refuseTotal() (command.Result, error) {
 	s.keepKnown()
 

@@ -7,12 +7,15 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// A payment can take two routes: the API's route for a group, or its route for a single event. A caller's key has
-// another digest on each route. But a shop whose cart has changed may send one payment to both. So a group's
-// confirmation carries the other digest, too, and each route looks at the other.
+// This file keeps one payment from getting contradicting answers on two routes of the API: the route for a group of
+// events, and the route for a single event. A shop whose cart has changed may send the same payment to both.
+//
+// The caller's idempotency key is hashed differently on each route. So a group's confirmation also carries the hash for
+// the events' route (EventKey), and each route looks up what the key got on the other. A key is spent once it has
+// bought in the group, or has got a final refusal, after which the shop refunds the money.
 
-// namesOfKey returns the names under which the partition remembers the command's key. The group's own name is the last,
-// and so is forgotten last.
+// namesOfKey returns the names under which the partition remembers the command's key: the name for the events' route,
+// if any, and then that for the group's route. Names are forgotten in this order.
 func (s *groupStep) namesOfKey() (names []seatmap.Key) {
 	if key := s.c.Request.EventKey(); key != (seatmap.Key{}) {
 		names = append(names, keyInGroup(key, s.c.Event))
@@ -20,8 +23,9 @@ func (s *groupStep) namesOfKey() (names []seatmap.Key) {
 	return append(names, keyInGroup(s.c.Request.Key, s.c.Event))
 }
 
-// recallInEvents asks the parts' events what the key has got on their own routes. After a final refusal there, the key
-// is spent. After an order there, it may still buy, but is not refunded.
+// recallInEvents asks the parts' events what the key has got on their own routes. If an event gave it a final refusal,
+// it sets s.spent, so that the key buys nothing. If an event sold to it, it sets s.boughtInEvent: the key may still
+// buy, but must not get a refusal that causes a refund.
 func (s *groupStep) recallInEvents() error {
 	key := s.c.Request.EventKey()
 	if s.spent != nil || key == (seatmap.Key{}) {
@@ -41,10 +45,11 @@ func (s *groupStep) recallInEvents() error {
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK {
 			s.boughtInEvent = true
-		} else if a.Replayed {
+		} else if a.Replayed { // the event remembers a final refusal
 			s.spent = &spentKey{code: a.Code}
 		}
 	}
+	// With both a refusal and an order, the key buys no more, but must not be refunded either.
 	if s.spent != nil && s.boughtInEvent {
 		s.spent.code = seatmap.CodeOK
 	}
@@ -67,7 +72,8 @@ func (p *Partition) spentInGroup(c *command.Command) *spentKey {
 	}
 
 	spent := p.state.spentKeys.find(keyInGroup(q.Key, group))
-	if spent == nil || p.entry.nowMillis-spent.atMillis >= seatmap.KeyLifeMillis { // only commands of groups forget keys
+	// An expired key may still be in the table, since only commands about groups remove keys.
+	if spent == nil || p.entry.nowMillis-spent.atMillis >= seatmap.KeyLifeMillis {
 		return nil
 	}
 	return spent
@@ -82,6 +88,7 @@ func (p *Partition) decideAfterGroup(c *command.Command) (command.Result, error)
 	informed.Request.BoxOffice = &box
 
 	results := make([]command.Result, 1)
+	// The zero ID says that no hold of a group is concerned.
 	if err := p.decideParts([]command.Command{informed}, results, seatmap.ID{}); err != nil {
 		return command.Result{}, err
 	}

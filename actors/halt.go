@@ -8,6 +8,9 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
+// This file halts a partition on this node. A replica halts when its state is in doubt: after a panic, an entry that it
+// cannot read, or a state hash that differs from the leader's. The other replicas go on.
+
 // Halt stops the partition on this node permanently: nothing is applied, frozen, encoded or published afterwards. Only
 // the first reason counts; it is logged here. Any goroutine may call it.
 func (p *Partition) Halt(reason error) {
@@ -37,7 +40,8 @@ func (p *Partition) Halted() error {
 	}
 }
 
-// reportHalt calls OnHalt once, on a goroutine of its own: an actor must never wait.
+// reportHalt waits for a halt or for Stop, which closes ended, and calls Options.OnHalt after a halt. It has its own
+// goroutine, because Halt may be called by an actor, which must never wait.
 func (p *Partition) reportHalt(ended <-chan struct{}) {
 	select {
 	case <-p.halted:
@@ -49,9 +53,10 @@ func (p *Partition) reportHalt(ended <-chan struct{}) {
 	}
 }
 
-// haltingSupervisor is the guardian of every event's actor. It gives no directive, so the mailbox, which proto.actor
-// suspends before asking, stays suspended: the default would restart the actor with an empty seat map. The actor has
-// halted the partition by then (see eventActor.fail), with more detail than is known here.
+// haltingSupervisor handles the panic of an event's actor. proto.actor suspends the actor's mailbox, and then asks the
+// supervisor what to do. Its default would restart the actor with an empty seat map. This supervisor does not answer,
+// so the mailbox stays suspended. Usually the actor has already halted the partition, with more detail (see
+// eventActor.fail), and only that first reason counts.
 type haltingSupervisor struct{ partition *Partition }
 
 // HandleFailure runs on the failing actor's goroutine.

@@ -10,7 +10,8 @@ import (
 	"github.com/parterre/parterre/internal/testlimits"
 )
 
-// Limits of a partition. The limits above MaxList are part of the replicated behaviour and must not be set per node.
+// Limits of a partition. Those in the first block decide how commands are answered, so they must be the same on all
+// nodes.
 const (
 	MaxEvents = 100_000
 	MaxCharts = 10_000
@@ -24,7 +25,8 @@ const (
 	MaxGroupHolds = 100_000
 	// maxKnownGroupHolds bounds the open group holds plus those that ended within the last day.
 	maxKnownGroupHolds = 1_000_000
-	// maxSpentKeys bounds the remembered keys of groups' confirmations. Once a quarter is used, only purchases get room.
+	// maxSpentKeys bounds the remembered idempotency keys of payments for groups of events. Once a quarter is used,
+	// only the keys of purchases are added, and not those of refusals.
 	maxSpentKeys = 1 << 24
 	// forgetPerGroupCommand bounds how many group holds, and how many spent keys, one command ends or forgets.
 	forgetPerGroupCommand = 256
@@ -42,7 +44,7 @@ const (
 
 	// runnerCommands is the number of commands in an entry that justifies another goroutine.
 	runnerCommands = 256
-	// mailboxThroughput is proto.actor's default.
+	// mailboxThroughput is how many messages an actor handles before it yields. It is proto.actor's default.
 	mailboxThroughput = 300
 )
 
@@ -67,7 +69,8 @@ func (p *Partition) tooManyCharts() seatmap.Answer {
 	return p.limitReached("has no room for this chart. Delete past events, and then the charts that no event uses.")
 }
 
-// limitReached returns the refusal at a limit that waiting does not lift. The text follows the partition's name.
+// limitReached returns the refusal at a limit that stays reached until somebody deletes events or charts. Its reason is
+// "Partition N", followed by text. Older feature levels answer "overloaded" instead.
 func (p *Partition) limitReached(text string) seatmap.Answer {
 	reason := fmt.Sprintf("Partition %d %s", p.number, text)
 	if p.Level() < feature.LastingLimits {

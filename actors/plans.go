@@ -12,6 +12,11 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file stores a partition's plans. A plan arrives in the log as its code, a compressed encoding, and is known by
+// its hash. The partition counts the charts and events that use each plan. An unused plan stays until it is dropped, at
+// the latest when its room is needed. sum.replace(old, new) keeps the state hash up to date, where 0 stands for no
+// element.
+
 // storedPlan is a compiled chart, stored once for all charts and events with its content hash.
 type storedPlan struct {
 	hash seatmap.PlanHash
@@ -63,7 +68,7 @@ func (p *Partition) HasPlan(h seatmap.PlanHash) bool {
 
 // installPlan keeps a compiled chart for the events of this partition.
 func (p *Partition) installPlan(c *command.Chart) seatmap.Answer {
-	answer, created := p.keepPlan(c, true, 0)
+	answer, created := p.keepPlan(c, true /* keepDecoded */, 0 /* otherBytes */)
 	answer.Created = created
 	return answer
 }
@@ -97,10 +102,12 @@ func (p *Partition) keepPlan(
 	return seatmap.Answer{}, true
 }
 
-// makeRoom reports whether the partition can store more plans and bytes. It drops unused plans for them: a plan is
-// installed before its event is created or moved, and stays if that is refused.
+// makeRoom reports whether the partition can store that many more plans, and size more bytes. If necessary it drops
+// unused plans. Those exist because a plan is installed before its event is created or moved, and stays if that is
+// refused.
 func (p *Partition) makeRoom(plans int, size int64) bool {
 	s := &p.state
+	// fits reports whether the addition would fit if so many plans and bytes were dropped first.
 	fits := func(withoutPlans int, withoutBytes int64) bool {
 		return len(s.plans)+plans-withoutPlans <= p.limits.plans && s.bytes+size-withoutBytes <= p.limits.planBytes
 	}

@@ -2,14 +2,15 @@ package actors
 
 import "time"
 
-// publisher makes sure that an event's last change is shown even if no command follows. An event whose view may not be
-// renewed yet is scheduled for later, and one goroutine per partition then asks its actor. While nothing is scheduled,
-// the goroutine sleeps without a timer, so an idle partition costs nothing.
+// publisher makes sure that an event's last change gets into a view even if no command follows. An actor publishes
+// views only at intervals. If its event changes too soon after the last view, it schedules the next view here, and one
+// goroutine per partition asks the actor for it at that time. While nothing is scheduled, the goroutine sleeps without
+// a timer, so an idle partition costs nothing.
 type publisher struct {
 	started time.Time
 	due     schedule // by uptime in nanoseconds
 	wake    chan struct{}
-	publish func(*Event)
+	publish func(*Event) // asks the event's actor for a view
 }
 
 func newPublisher(publish func(*Event)) *publisher {

@@ -12,13 +12,14 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// The registry is the partition's tables of charts, plans and events (eventIndex). The apply goroutine decides the
-// commands that change them.
+// This file decides the commands that store a chart or create an event. They change the registry, which is the
+// partition's tables of charts, plans and events (eventIndex). So no actor decides them, but the apply goroutine, which
+// applies the log's entries. Each new item also adds its term, which is its element of the state hash, to p.sum.
 
 // decideRegistry decides a command about charts or a new event. A panic halts the partition, as it does in an actor.
 func (p *Partition) decideRegistry(c *command.Command) (answer seatmap.Answer, err error) {
 	defer p.haltAtPanic(c.Event, &err)
-	p.inject("registry", c.Event, c)
+	p.inject("registry", c.Event, c) // a hook for tests
 
 	switch c.Kind {
 	case command.KindPutChart:
@@ -44,10 +45,11 @@ func (p *Partition) haltAtPanic(event string, err *error) {
 // a later version may compile the same drawing differently.
 func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	if old, found := p.state.charts.Get(c.Name); found {
-		if old.Content != c.Content || old.Plan != c.Plan && p.Level() < feature.StandingOrder {
+		// The same drawing with another plan is a conflict only at older feature levels.
+		if old.Content != c.Content || (old.Plan != c.Plan && p.Level() < feature.StandingOrder) {
 			return seatmap.Answer{Code: seatmap.CodeChartExists}
 		}
-		replayed := sameAttempt(old.key, c.Key)
+		replayed := sameAttempt(old.key, c.Key) // a retry gets its first answer, Created, again
 		return seatmap.Answer{Created: replayed, Replayed: replayed}
 	}
 
@@ -62,10 +64,10 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	if p.state.charts.Len() >= p.limits.charts {
 		return p.tooManyCharts()
 	}
-	if fits := p.makeRoom(0, size); !fits {
+	if fits := p.makeRoom(0 /* plans */, size); !fits {
 		return p.tooManyCharts()
 	}
-	if answer, _ := p.keepPlan(c, false, size); answer.Code != seatmap.CodeOK {
+	if answer, _ := p.keepPlan(c, false /* keepDecoded */, size); answer.Code != seatmap.CodeOK {
 		return answer
 	}
 
@@ -108,6 +110,7 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 		return invalid("chart", err.Error())
 	}
 
+	// Later feature levels add a default for the rule about buyers, and spell names with the chart's Unicode forms.
 	config := c.Config
 	if config.Buyers == seatmap.BuyersUnsaid && p.Level() >= feature.BuyerRule {
 		config.Buyers = seatmap.BuyersByLimit
@@ -134,7 +137,8 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 		e.madeMillis = p.entry.nowMillis
 	}
 
-	// Later commands of this entry may be about the event, so its first view cannot claim to show the entry.
+	// Later commands of this entry may be about the event, so its first view claims only the previous entry's index.
+	// The nil arguments say that it has no waiting rooms yet.
 	p.initEvent(e, seats, nil, p.state.generation, p.applied.Load(), p.entry.nowMillis)
 	p.startActor(e, seats, nil)
 
@@ -164,7 +168,8 @@ func createdBefore(old *Event, c *command.Create, fingerprint [32]byte) seatmap.
 	}
 }
 
-// initEvent sets all fields of an event except its identity and its actor.
+// initEvent prepares a new or restored event for use, and publishes its first views. The caller has set the fields that
+// a snapshot stores, such as key and venue, and starts the actor afterwards.
 func (p *Partition) initEvent(
 	e *Event, seats *seatmap.Map, rooms *rooms, in *generation, index uint64, nowMillis int64,
 ) {

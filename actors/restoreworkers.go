@@ -11,13 +11,16 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// maxAheadBytes bounds how much of an event's record is read before its seat map is made. Nearly every record is
-// smaller; the reading goroutine restores a larger record itself, as a stream.
+// This file builds the seat maps of a snapshot on several goroutines. One goroutine reads the snapshot, which has a
+// record for each event. It copies each record into a buffer, and hands that to a worker.
+
+// maxAheadBytes bounds how much of an event's record is copied into a buffer. Nearly every record is smaller. The
+// reading goroutine restores a larger record itself, as a stream.
 const maxAheadBytes = 16 << 20
 
-// Pace limits the load of a restore. It sets the number of workers besides the reading goroutine (at least one). After
-// each event a worker rests Rest times as long as the event took. So a node keeps time for its requests, and the busier
-// it is, the more time it keeps.
+// Pace limits the load of a restore. Workers is the number of goroutines besides the one that reads (at least one).
+// After each event a worker sleeps Rest times as long as the event took. So a node keeps processor time for its
+// requests. On a busy node an event takes longer, and so does the sleep.
 type Pace struct {
 	Workers int
 	Rest    float64
@@ -36,7 +39,7 @@ type restoreWorkers struct {
 
 	mu    sync.Mutex
 	maps  []*seatmap.Map // in the order of the events
-	first int            // number of the first event that was refused
+	first int            // number of the earliest event that failed; err is its error
 	err   error
 }
 
@@ -62,7 +65,8 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 		return err
 	}
 
-	// The record may be longer than the buffer, so this goroutine restores it as a stream.
+	// The buffer is full, so the record may go on. This goroutine restores it from the buffer and the rest of the
+	// stream.
 	if record.Len() == w.ahead {
 		seats, err := seatmap.Restore(plan, io.MultiReader(record, in))
 		if in.err == nil { // otherwise the reader's error is the cause
@@ -82,7 +86,7 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 	return nil
 }
 
-// next returns the number of the next event, or an error if an event was already refused.
+// next reserves the next event's position in maps. It also returns the error of an earlier event, if one has failed.
 func (w *restoreWorkers) next() (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

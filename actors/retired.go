@@ -2,6 +2,8 @@ package actors
 
 import "context"
 
+// This file keeps a deprecated method, so that programs that call it still compile.
+
 // NextRoom waits for a view of the room that is newer than the given one. It returns the event to continue with, which
 // is another one after a restore. Errors as for [Event.ViewAt].
 //
@@ -9,7 +11,7 @@ import "context"
 func (e *Event) NextRoom(ctx context.Context, than *RoomView) (*Event, *RoomView, error) {
 	for {
 		v := e.Rooms()
-		if room := v.Named(""); room != than && room != nil {
+		if room := v.Named(""); room != than && room != nil { // the general room has no name
 			return e, room, nil
 		}
 

@@ -11,15 +11,19 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file keeps the ledger of an event's waiting rooms: their names, and what must outlast a deleted room. Each room
+// stands in a numbered slot, which a later room may take. A draw is the lottery that orders the visitors who came
+// before a room opened. Visitors see the draws of deleted rooms too, so that nobody can repeat a draw in secret.
+
 // maxKeptDraws bounds the draws of deleted rooms that an event lists. Each is part of every answer to a visitor.
 const maxKeptDraws = 8
 
-// roomLedger has the names of an event's rooms, and all that outlives a deleted room. While the event has had only one
-// general room, the ledger is empty, and is in no hash or snapshot.
+// roomLedger is an event's ledger. While the event has had only one general (unnamed) room, the ledger is empty, and is
+// in no hash or snapshot.
 type roomLedger struct {
 	slots            [roomSlots]slotRecord
 	deletions        uint32
-	deletedRevisions uint64          // keeps the rooms' revision rising
+	deletedRevisions uint64          // the deleted rooms' revisions, so that the sum over all rooms never falls
 	deletedDraws     uint32          // counts the deleted rooms that had drawn
 	draws            []waitroom.Draw // the largest of these draws, in the order of deletion; replaced, never changed
 }
@@ -27,26 +31,27 @@ type roomLedger struct {
 // slotRecord is what the ledger knows about one slot.
 type slotRecord struct {
 	name      string           // "" for the general room, and in a vacant slot
-	round     uint32           // the event's deletions before the room was made
-	deleted   waitroom.Serials // of the slot's last deleted room
+	round     uint32           // the event's deletions so far; tells rooms of one name apart
+	deleted   waitroom.Serials // the last numbers of key and visit that a deleted room gave out
 	deletedBy uint64           // hash of the request that deleted that room
 }
 
 func (l *roomLedger) isEmpty() bool { return l.slots == [roomSlots]slotRecord{} }
 
-// noteDeletion makes a slot vacant, and keeps the trace of its room.
+// noteDeletion makes a slot vacant, and keeps what must outlast its room. by is the hash of the deleting request.
 func (l *roomLedger) noteDeletion(nowMillis int64, slot uint8, room *waitroom.Room, by uint64) {
-	if draw := room.Draw(l.slots[slot].name); draw.Numbers > 0 {
+	if draw := room.Draw(l.slots[slot].name); draw.Numbers > 0 { // Numbers counts the visitors in the draw
 		draw.DeletedMillis = nowMillis
 		l.keepDraw(draw)
 	}
 
 	l.slots[slot] = slotRecord{deleted: room.Serials(), deletedBy: by}
 	l.deletions++
-	l.deletedRevisions += room.Revision() + 1
+	l.deletedRevisions += room.Revision() + 1 // the deletion itself is a change
 }
 
-// keepDraw adds a draw. At the limit the smallest draw is dropped, so that trials cannot push a real draw out.
+// keepDraw adds a draw. At the limit the draw with the fewest visitors is dropped, so that small test draws cannot push
+// a real one out.
 func (l *roomLedger) keepDraw(draw waitroom.Draw) {
 	l.deletedDraws++
 	l.draws = append(slices.Clone(l.draws), draw)
@@ -76,7 +81,9 @@ func (l *roomLedger) hash() uint64 {
 // Encode writes the ledger for a snapshot.
 func (l *roomLedger) Encode(w io.Writer) error { return l.code(coder.NewWriter(w)) }
 
-// code lists the fields once, for writing and for reading.
+// code writes or reads the ledger, depending on c, so that one list of fields serves both. The texts name the fields in
+// errors. Words handles numbers of 32 bits, the last argument of Text, Number and List is the largest valid length or
+// value, and Want fails the reading unless its condition holds.
 func (l *roomLedger) code(c *coder.Coder) error {
 	for i := range l.slots {
 		s := &l.slots[i]

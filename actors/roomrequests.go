@@ -15,7 +15,13 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
-// decideRoomRequest decides an operation of a room. A refusal that comes from the event has no answer of the room.
+// This file decides the requests to an event's waiting rooms. The event's actor itself creates and deletes rooms, and
+// passes all other requests to the room. An event may have a general room, whose name is empty, and named rooms that
+// guard certain allotments. Each room stands in a numbered slot. The ledger has the names, and what outlasts a deleted
+// room. A room's stock counts the free, held and sold places behind it.
+
+// decideRoomRequest decides a request to a room. result is nil if no caller waits. result.Room gets the room's own
+// answer, unless the event has refused the request before it reached the room.
 func (a *eventActor) decideRoomRequest(nowMillis int64, q *waitroom.Request, result *command.Result) {
 	if a.rooms == nil {
 		a.rooms = &rooms{}
@@ -51,9 +57,10 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 	switch {
 	case refusal.Code != seatmap.CodeOK:
 	case q.Op == waitroom.OpDelete && a.rooms.hasDeletedFor(q): // a retry succeeds, and deletes nothing
-	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // only whole settings create a room
+	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // q.Set names the settings to change; 0 = all are given
 		return a.createRoom(nowMillis, q, answer)
 	case room == nil, q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round:
+		// A request of another round is about the visitors of a deleted room that had the same name.
 		answer.Code = waitroom.CodeNoRoom
 	case q.Op == waitroom.OpDelete:
 		return a.deleteRoom(nowMillis, slot, q)
@@ -61,7 +68,7 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 		isNewcomer := q.Op == waitroom.OpEnter && !room.IsInside(q)
 		room.Do(nowMillis, q, a.stock(nowMillis, slot, room.Allotments()), answer)
 		if isNewcomer && answer.Session != 0 {
-			a.event.entries.Add(1)
+			a.event.entries.Add(1) // for metrics
 		}
 	}
 	return refusal
@@ -69,7 +76,8 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 
 // checkGuarded checks the allotments that a request gives to a named room.
 func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal seatmap.Answer) {
-	if q.Config == nil || q.Set != 0 && q.Set&waitroom.SetAllotments == 0 { // the allotments stay as they are
+	// The allotments stay as they are if the request has no settings, or if q.Set names only other settings.
+	if q.Config == nil || (q.Set != 0 && q.Set&waitroom.SetAllotments == 0) {
 		return refusal
 	}
 
@@ -91,9 +99,9 @@ func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal
 func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *waitroom.Answer) (refusal seatmap.Answer) {
 	s := a.rooms
 	slot := uint8(waitroom.GeneralSlot)
-	var counted []string // the general room has always begun with the stock of open places
+	var counted []string // the allotments of its stock; nil, for the general room, means the open places
 	if q.Room != "" && q.Config != nil {
-		slot = uint8(bits.TrailingZeros16(^uint16(s.used | generalRoom)))
+		slot = uint8(bits.TrailingZeros16(^uint16(s.used | generalRoom))) // the lowest bit that is not set
 		counted = q.Config.Allotments
 	}
 	if slot == roomSlots {
@@ -102,7 +110,7 @@ func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *wa
 	}
 
 	record := &s.ledger.slots[slot]
-	room := waitroom.NewAfter(record.deleted)
+	room := waitroom.NewAfter(record.deleted) // so that the passes of the slot's deleted room stay invalid
 	room.At(a.level)
 	room.Do(nowMillis, q, a.stock(nowMillis, slot, counted), answer)
 
@@ -132,10 +140,11 @@ func (a *eventActor) deleteRoom(nowMillis int64, slot uint8, q *waitroom.Request
 	return refusal
 }
 
-// noteOtherRooms notes that a room was made or deleted. The next view does not wait, since nodes sign with its keys.
+// noteOtherRooms notes that a room was made or deleted. The next view of the rooms is published at once, since nodes
+// take the keys with which they sign passes from that view.
 func (a *eventActor) noteOtherRooms() {
 	a.rooms.ledgerHash = a.rooms.ledger.hash()
-	a.roomShown = 0
+	a.roomShown = 0 // as if no view had been published yet
 }
 
 // neededByVisitors returns why visitors still need a room, or "".
@@ -162,7 +171,7 @@ func adviceOnVisits(nowMillis int64, room *waitroom.Room) string {
 		". A visitor can leave earlier, with POST …/visitors/me/leave."
 }
 
-// neededByPlaces returns which places on sale would need no pass without a room, or "".
+// neededByPlaces returns a reason to keep the room in a slot, if places on sale would need no pass without it; else "".
 func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
 	with := a.rooms
 	without := *a.rooms
@@ -184,7 +193,7 @@ func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
 	return ""
 }
 
-// hasDeletedFor reports whether a deletion is a retry, which must not delete the room's successor.
+// hasDeletedFor reports whether a deletion is a retry, which must not delete a newer room of the same name.
 func (s *rooms) hasDeletedFor(q *waitroom.Request) bool {
 	isSame := func(r slotRecord) bool { return r.deletedBy == deletionHash(q) }
 	return q.Key != [16]byte{} && slices.ContainsFunc(s.ledger.slots[:], isSame)

@@ -8,6 +8,9 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file holds the set of an event's waiting rooms, and adds them to the event's hash and deadlines. An event may
+// have one general room, and several named rooms that stand before certain allotments.
+
 // roomSlots is the number of rooms that an event can have. Each room stands in a slot, and the general room has its
 // own.
 const roomSlots = 1 + waitroom.MaxNamedRooms
@@ -22,13 +25,13 @@ func (s slotSet) has(slot uint8) bool { return s>>slot&1 != 0 }
 // rooms are the waiting rooms of one event. They are nil until the event gets its first room.
 type rooms struct {
 	inSlot [roomSlots]*waitroom.Room // nil = the slot is vacant
-	used   slotSet
-	ledger roomLedger
+	used   slotSet                   // the slots that have a room
+	ledger roomLedger                // the rooms' names, and what outlasts a deleted room
 	// ledgerHash is the cached hash of ledger.
 	ledgerHash uint64
 }
 
-// in yields the rooms that stand in some slots.
+// in yields the slot and the room for each of the given slots that has a room, in ascending order.
 func (s *rooms) in(slots slotSet) iter.Seq2[uint8, *waitroom.Room] {
 	return func(yield func(uint8, *waitroom.Room) bool) {
 		for left := slots & s.used; left != 0; left &= left - 1 { // clears the lowest bit
@@ -40,6 +43,7 @@ func (s *rooms) in(slots slotSet) iter.Seq2[uint8, *waitroom.Room] {
 	}
 }
 
+// named returns the slots of the named rooms.
 func (s *rooms) named() slotSet { return s.used &^ generalRoom }
 
 // find returns the room of that name, or nil. The general room's name is empty.
@@ -94,7 +98,8 @@ func (s *rooms) mixInto(hash, ledgerHash uint64, hashOf func(*waitroom.Room) uin
 	return hash
 }
 
-// nextDue returns when an event next has work to do without a request.
+// nextDue returns the earliest log time at which the seat map or a room has work to do without a request, such as
+// expiring a hold. ok is false if there is none. s is nil for an event without rooms.
 func nextDue(seats *seatmap.Map, s *rooms) (atMillis int64, ok bool) {
 	atMillis, ok = seats.NextDeadlineMillis()
 	if s == nil {

@@ -8,6 +8,10 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file writes the events' waiting rooms to a snapshot, and reads them back. An event may have a general room, and
+// named rooms, each in a numbered slot. Its ledger has the names, and what outlasts a deleted room. The ledger is
+// empty, and is not written, while the event has had only one general room.
+
 // frozenRooms is the copy-on-write state of an event's rooms.
 type frozenRooms struct {
 	general *waitroom.Frozen   // nil = none
@@ -15,15 +19,16 @@ type frozenRooms struct {
 	named   []*waitroom.Frozen // by slot
 }
 
+// freeze takes a copy-on-write image of the rooms, which can be written while they go on changing.
 func (s *rooms) freeze() (f frozenRooms) {
-	for _, room := range s.in(generalRoom) {
+	for _, room := range s.in(generalRoom) { // at most one
 		f.general = room.Freeze()
 	}
 	for _, room := range s.in(s.named()) {
 		f.named = append(f.named, room.Freeze())
 	}
 	if !s.ledger.isEmpty() {
-		f.ledger = new(s.ledger)
+		f.ledger = new(s.ledger) // a copy
 	}
 	return f
 }
@@ -75,10 +80,10 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 		}
 
 		e := s.state.byKey[key]
-		if e == nil || key <= last {
+		if e == nil || key <= last { // the keys must ascend
 			return fmt.Errorf("%w: the room of event %q stands where none may", ErrSnapshotContent, key)
 		}
-		if !e.listed {
+		if !e.listed { // this is the event's first record about rooms
 			e.listed = true
 			s.rooms[e] = &rooms{}
 			s.state.eventsWithRoom.Set(e.key, e)
@@ -99,6 +104,7 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 
 // readLedger reads the rest of a ledger's record, and a record for each room that it names.
 func (s *staged) readLedger(into *rooms) error {
+	// code writes or reads the ledger's fields; here it reads.
 	if err := into.ledger.code(coder.NewReader(s.in, waitroom.ErrDamaged)); err != nil {
 		return err
 	}
@@ -109,7 +115,7 @@ func (s *staged) readLedger(into *rooms) error {
 	}
 
 	for slot := range uint8(roomSlots) {
-		if into.ledger.slots[slot].name == "" {
+		if into.ledger.slots[slot].name == "" { // the slot is vacant, or has the general room
 			continue
 		}
 		s.in.begin(frameNamedRoom)

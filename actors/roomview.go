@@ -9,6 +9,10 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file publishes immutable views of an event's waiting rooms, for readers outside the actor. An event may have a
+// general room, whose name is empty, and named rooms, each in a numbered slot. The ledger has the names, and what
+// outlasts a deleted room. A draw is the lottery that orders the visitors who came before a room opened.
+
 // RoomView shows a waiting room as it was at one moment. Rooms change with every visitor, so they have
 // separate views, and a seat map's encodings stay cached.
 type RoomView struct {
@@ -20,14 +24,14 @@ type RoomView struct {
 
 	Name string // "" = the general room
 	Slot uint8
-	// Round tells the room from deleted rooms of its name. Requests about visitors must name it.
+	// Round differs between this room and deleted rooms of the same name. A request about visitors must carry it.
 	Round uint32
 
 	among *RoomsView // the view that this view is a part of
 }
 
-// OtherDraws returns the draws of the event's deleted rooms, and then those of its other rooms. The count of deleted
-// draws includes the small draws that have left the list.
+// OtherDraws returns the draws of the event's deleted rooms, and then those of its other rooms. Only the largest draws
+// of deleted rooms are kept, but deleted counts them all.
 func (v *RoomView) OtherDraws() (draws []waitroom.Draw, deleted int) {
 	isOwn := func(d waitroom.Draw) bool { return d.DeletedMillis == 0 && d.Room == v.Name }
 	return slices.DeleteFunc(slices.Clone(v.among.draws), isOwn), int(v.among.deletedDraws)
@@ -35,8 +39,8 @@ func (v *RoomView) OtherDraws() (draws []waitroom.Draw, deleted int) {
 
 // RoomsView shows all waiting rooms of an event as they were at one moment.
 type RoomsView struct {
-	rooms        []*RoomView // by name
-	deletedKeys  [roomSlots]uint32
+	rooms        []*RoomView       // by name
+	deletedKeys  [roomSlots]uint32 // by slot: the number of the last signing key of a deleted room
 	draws        []waitroom.Draw
 	deletedDraws uint32
 	revision     uint64
@@ -100,7 +104,8 @@ func (e *Event) FreshRoom(ctx context.Context) (*RoomView, error) {
 func (e *Event) FreshRooms(ctx context.Context) (*RoomsView, error) {
 	wanted := e.roomRevision.Load()
 	for {
-		// A view that is new enough counts only if e is still the event. Otherwise wait for the next view.
+		// If the view is too old, ask for a newer one and wait. Either way, next is the Event that now has e's key:
+		// restoring a snapshot replaces e, and e's views then no longer count.
 		v := e.Rooms()
 		var next *Event
 		var err error
@@ -158,16 +163,16 @@ func (v *RoomsView) show(s *rooms, index uint64, nowMillis int64) {
 	slices.SortFunc(v.rooms, func(a, b *RoomView) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// showRooms publishes a view of the rooms if they have changed and the view is due. Otherwise it schedules the view for
-// later.
-func (a *eventActor) showRooms(now bool) {
+// showRooms publishes a view of the rooms if they have changed. It does so at once if force is set, if ViewInterval
+// has passed, or if a room was just made or deleted (roomShown is then 0). Otherwise it schedules the view for later.
+func (a *eventActor) showRooms(force bool) {
 	e := a.event
 	if a.rooms == nil || e.roomRevision.Load() == e.Rooms().revision || a.partition.Halted() != nil {
 		return
 	}
 
 	uptime := a.partition.uptime()
-	if !now && a.roomShown != 0 && uptime-a.roomShown < ViewInterval {
+	if !force && a.roomShown != 0 && uptime-a.roomShown < ViewInterval {
 		a.partition.publisher.publishAt(&e.roomViewEntry, a.roomShown+ViewInterval)
 		return
 	}
@@ -184,11 +189,11 @@ func (p *Partition) EventsWithRooms() []*Event {
 	return p.state.eventsWithRoom.Values()
 }
 
-// Steered is a waiting room whose rate of calls depends on the leader's measurements.
+// Steered is a waiting room that lets visitors in more slowly when the leader measures that commits are slow.
 type Steered struct {
 	Event    string
-	Target   time.Duration // propose-to-commit p99
-	Pressure uint32        // thousandths of the rate, as the leader reported last
+	Target   time.Duration // the 99th percentile of the time to commit that the room aims for
+	Pressure uint32        // the share of its full rate that the room may use, in thousandths
 	Room     string        // "" = the general room
 }
 
@@ -201,6 +206,7 @@ func (p *Partition) SteeredRooms(limit int) []Steered {
 		for _, v := range e.Rooms().All() {
 			target := time.Duration(v.Config().TargetCommitMillis) * time.Millisecond
 			count := v.Figures().Inside + v.Figures().Called
+			// A room without a target is not steered. A room without visitors is listed only while there is space.
 			if target > 0 && (count > 0 || len(rooms) < limit) {
 				room := Steered{Event: e.key, Room: v.Name, Target: target, Pressure: v.Pressure()}
 				visitors[room] = count

@@ -6,8 +6,11 @@ import (
 	"sync"
 )
 
-// schedule orders events by their next due time. It is a heap of entries that are embedded in the events, so setting,
-// moving and clearing an entry costs O(log events) and no memory. Its lock is a leaf.
+// schedule orders events by their next due time. A partition has two: one for deadlines, such as the expiry of holds,
+// and one for views that are to be published later.
+//
+// It is a heap of entries that are embedded in the events, so setting, moving and clearing an entry costs O(log events)
+// and no memory. No other lock is taken while its lock is held.
 type schedule struct {
 	mu      sync.Mutex
 	entries scheduleHeap
@@ -24,7 +27,7 @@ type scheduleHeap []*scheduleEntry
 
 func (h scheduleHeap) Len() int { return len(h) }
 
-// Less breaks ties by key, so that the order of Due does not depend on earlier entries.
+// Less breaks ties by the event's key, so that the order does not depend on which event was scheduled first.
 func (h scheduleHeap) Less(i, j int) bool {
 	if h[i].at != h[j].at {
 		return h[i].at < h[j].at

@@ -2,6 +2,10 @@ package actors
 
 import "github.com/parterre/parterre/actors/feature"
 
+// This file serves the recovery of a cluster from a backup. The recovered cluster begins a new history from an earlier
+// state, while clients may still know log indexes and revisions from the lost end of the old history. So the new
+// history skips ahead, and never uses those numbers again. "Apply goroutine only" means the goroutine that calls Apply.
+
 // SkipNumbers starts a new history from this state. It advances the log index by indexes and each event's revision by
 // revisions, so that no number has different meanings in the old and the new history. Apply goroutine only.
 func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
@@ -23,7 +27,7 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	}
 	for i, e := range events {
 		e.hash = skips[i].hash
-		p.countEvent(e)
+		p.countEvent(e) // updates the state hash
 	}
 
 	// Deleted events skip too, since a new event of such a name continues their revisions.
@@ -34,7 +38,7 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 		name.revision += revisions
 		deleted.put(&p.sum, name)
 	}
-	if deleted.firstRevision > 0 {
+	if deleted.firstRevision > 0 { // it is above the revisions of all forgotten names
 		deleted.raiseFirstRevision(&p.sum, deleted.firstRevision+revisions)
 	}
 
@@ -42,7 +46,8 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	return nil
 }
 
-// forgottenNames stands for all forgotten names in a table of revisions. No event has this name.
+// forgottenNames is a key in the result of Revisions. It stands for all deleted events whose names the partition has
+// forgotten, since it keeps only the newest. No event has this name.
 const forgottenNames = ""
 
 // Revisions returns the revisions of all events by name, including deleted events. If names were forgotten, the empty
@@ -72,7 +77,8 @@ func (p *Partition) RememberNames(revisions map[string]uint64) {
 		deleted.raiseFirstRevision(&p.sum, highest+1)
 	}
 
-	// If the other history has forgotten names, the cluster has that level, though this state may be older.
+	// A name that finds no room is forgotten at once, if the feature level allows that. A firstRevision above 0 shows
+	// that the cluster had reached that level, even if this state is from before.
 	mayForget := p.Level() >= feature.ForgottenNames || deleted.firstRevision > 0
 	for name, revision := range revisions {
 		known, isKnown := deleted.byName.Get(name)

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file reads the framing of a snapshot, which snapshotformat.go describes. A snapshot is a sequence of records,
+// such as one for each event, and ends with a trailer record. Each record is cut into frames of at most 64 KiB. A frame
+// has a prefix (kind, flags, length), a payload and a checksum.
+
 // recordReader reads a snapshot record by record: begin, then Read (or the methods for fields) to the record's end,
 // then end. The first error sticks: from then on everything reads as zero, and end returns the error. No byte is
 // returned before its frame's checksum is verified. It holds one frame, however large the record is.
@@ -25,7 +29,7 @@ type recordReader struct {
 	frame   []byte // prefix, payload and checksum of the newest frame
 	payload []byte // the unread part of the payload
 	last    bool   // the newest frame ends the record
-	taken   uint64 // bytes of the record, the newest frame's included
+	taken   uint64 // payload bytes of the record so far, with the newest frame
 	err     error  // the first refusal
 }
 

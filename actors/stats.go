@@ -6,21 +6,24 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file gives the numbers for a partition's metrics: how many places are free, held and sold, and how near the
+// partition and its events are to their limits.
+
 // Stats are numbers for metrics, gathered at scrape time from the views.
 type Stats struct {
 	Events int
 	Counts seatmap.Counts
 }
 
-// LimitUse says how much is used of a limit that waiting does not lift.
+// LimitUse says how much of a limit on stored data is used, such as the number of events. Unlike an overload, such a
+// limit does not pass by itself: somebody has to delete something.
 type LimitUse struct {
 	Name      string
 	Used, Max int64
 }
 
-// Limits returns the use of the partition's limits. Unused plans and deleted names count only below the feature levels
-// from which they are dropped to make room. Any goroutine may call it. (It is no field of Stats, which must stay
-// comparable.)
+// Limits returns the use of the partition's limits. Any goroutine may call it. (The list is no field of Stats, because
+// a slice would keep callers from comparing Stats with ==.)
 func (p *Partition) Limits() []LimitUse {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
@@ -29,6 +32,8 @@ func (p *Partition) Limits() []LimitUse {
 	plans := len(s.plans)
 	bytes := s.bytes
 	names := s.deleted.byName.Len()
+	// From these feature levels on, the partition drops unused plans and the oldest names of deleted events whenever it
+	// needs their room. They can then cause no refusal, so they do not count as used.
 	if p.Level() >= feature.UnusedPlans {
 		plans -= s.unusedPlans.Len()
 		bytes -= s.unusedBytes
@@ -41,7 +46,7 @@ func (p *Partition) Limits() []LimitUse {
 		{Name: "events", Used: int64(s.events.Len()), Max: int64(p.limits.events)},
 		{Name: "charts", Used: int64(s.charts.Len()), Max: int64(p.limits.charts)},
 		{Name: "plans", Used: int64(plans), Max: int64(p.limits.plans)},
-		{Name: "chart_bytes", Used: bytes, Max: p.limits.planBytes},
+		{Name: "chart_bytes", Used: bytes, Max: p.limits.planBytes}, // drawings and plans together
 		{Name: "deleted_names", Used: int64(names), Max: int64(p.limits.deletedNames)},
 	}
 }
@@ -66,7 +71,7 @@ func (p *Partition) Stats() Stats {
 	return s
 }
 
-// FullestEvent is the event that has used most of one of the events' limits.
+// FullestEvent names the event that is nearest to one of the limits that each event has.
 type FullestEvent struct {
 	LimitUse
 	Event string
@@ -94,7 +99,7 @@ func (p *Partition) FullestEvents() (fullest []FullestEvent) {
 	return fullest
 }
 
-// limitUses yields the limits of the seat map, and then the limit of named rooms.
+// limitUses yields the limits of the seat map, and then the limit on the number of named waiting rooms.
 func (e *Event) limitUses(yield func(string, seatmap.LimitUse) bool) {
 	for name, use := range e.view.Load().LimitUses() {
 		if !yield(name, use) {

@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file has the view of an event that readers get, and its cache of encodings. An encoding is the view in one form
+// that the API sends. Many readers ask for the same one, so it is built and compressed only once.
+
 // View shows an event as it was at one moment, and never changes. Encodings are made once per view and shared by
 // all readers.
 type View struct {
@@ -20,14 +23,14 @@ type View struct {
 	Picture *seatmap.View `json:"-"`
 
 	renewed chan struct{} // closed when a newer view is published
-	shownAt time.Duration // the partition's uptime
+	shownAt time.Duration // when it was published, as the partition's uptime
 
 	mu        sync.Mutex
 	encodings []*namedEncoding
 }
 
-// TakingFrom returns the view for requests that name these allotments (see seatmap.View). The view is built on each
-// call, except for open places.
+// TakingFrom returns the view as a buyer sees it who may take places from these allotments (see seatmap.View). It is
+// built on each call, unless it is v itself, as for a buyer of open places.
 func (v *View) TakingFrom(allotments []string) *View {
 	if shown := v.View.TakingFrom(allotments); shown != v.View {
 		return &View{View: shown, Picture: shown, AppliedIndex: v.AppliedIndex, NowMillis: v.NowMillis}
