@@ -6,6 +6,9 @@ import (
 	"sync/atomic"
 )
 
+// This file lets callers wait until this replica has applied the log up to an index (Group.WaitApplied). The goroutine
+// that applies entries calls advance, which wakes them.
+
 // maxApplyWaiters bounds the callers that wait for an index on one group.
 const maxApplyWaiters = 65_536
 
@@ -15,7 +18,7 @@ type waiters struct {
 	mu      sync.Mutex
 	waiting map[*waiter]struct{}
 	ended   error // why no caller may wait any more
-	stalled bool  // see Group.SetStalled
+	stalled bool  // the disk hangs, so no caller may wait for now
 }
 
 type waiter struct {

@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// board publishes the newest value from one writer to any goroutine, and signals changes. The zero board holds the zero
-// value.
+// board holds a value, such as the current leader, like a notice board: one writer publishes it, and any goroutine can
+// read it without a lock, or wait for its next change. The zero board holds the zero value.
 type board[T any] struct {
 	value   atomic.Pointer[T]
 	mu      sync.Mutex // no other lock is taken while it is held
@@ -20,8 +20,8 @@ func (b *board[T]) current() (v T) {
 	return v
 }
 
-// show publishes v, and wakes all goroutines that wait for a change.
-func (b *board[T]) show(v T) {
+// publish sets the value to v, and wakes all goroutines that wait for a change.
+func (b *board[T]) publish(v T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.value.Store(&v)

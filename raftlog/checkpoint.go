@@ -4,32 +4,37 @@ import (
 	"time"
 )
 
+// This file decides when the leader writes two kinds of entries without commands. A checkpoint carries the leader's
+// state hash, which every replica compares with its own. A commit flush is an empty entry that tells the followers that
+// the entry before it is committed. Both are proposed by the proposer, the loop that hands entries to Raft. A draft is
+// the proposer's record of one entry.
+
 // A checkpoint is proposed after this many entries, or this long after the last checkpoint if the state has changed.
 const (
 	checkpointEntries  = 1_024
 	checkpointInterval = 10 * time.Second
 )
 
-// checkpointer decides when the leader proposes a checkpoint. A checkpoint takes two steps: the FSM returns the state
-// hash right after it applies an entry with draft.wantHash, and the very next entry is the checkpoint with that hash.
-// Both steps run in the proposer's loop with one entry in flight, so the hash is exactly that of the state before the
-// checkpoint, without a lock. Only that loop uses the checkpointer.
+// checkpointer decides when the leader proposes a checkpoint. That takes two entries. The first has draft.wantHash set,
+// so the state machine (FSM) puts the state hash into the draft right after applying it. The very next entry is the
+// checkpoint with that hash. No entry comes in between, so the hash is exactly that of the state before the checkpoint.
+// Only the proposer's loop uses the checkpointer, so it needs no lock.
 type checkpointer struct {
-	entries int       // entries with commands since the last checkpoint
-	lastAt  time.Time // time of the last checkpoint, or of the first change after the start
-	pending *checkpoint
+	entries int         // entries with commands since the last checkpoint
+	lastAt  time.Time   // time of the last checkpoint, or of the first change after the start
+	pending *checkpoint // hashed, but not proposed yet
 }
 
 func newCheckpointer() checkpointer { return checkpointer{} }
 
 // due reports whether a checkpoint should be made.
 func (c *checkpointer) due(now time.Time) bool {
-	return c.entries >= checkpointEntries || c.entries > 0 && now.Sub(c.lastAt) >= checkpointInterval
+	return c.entries >= checkpointEntries || (c.entries > 0 && now.Sub(c.lastAt) >= checkpointInterval)
 }
 
 // dueWith reports whether a checkpoint should follow the entry of count commands that is being proposed.
 func (c *checkpointer) dueWith(count int, now time.Time) bool {
-	return c.entries+min(count, 1) >= checkpointEntries || c.due(now)
+	return c.entries+min(count, 1) >= checkpointEntries || c.due(now) // an entry counts only if it has commands
 }
 
 // dueAt returns when due becomes true if no further entry comes; zero = never.
@@ -84,7 +89,7 @@ type commitFlush struct {
 	at time.Time // zero = never
 }
 
-// settled notes that d was applied.
+// settled notes that d was applied. An empty entry needs no flush, or each flush would cause the next.
 func (f *commitFlush) settled(d *draft, now time.Time) {
 	f.at = time.Time{}
 	if d.kind == kindCheckpoint || d.count > 0 {
@@ -96,7 +101,7 @@ func (f *commitFlush) due(now time.Time) bool { return !f.at.IsZero() && !now.Be
 
 // earlier returns the earlier of u and the time at which the flush is due; zero = never.
 func (f *commitFlush) earlier(u time.Time) time.Time {
-	if u.IsZero() || !f.at.IsZero() && f.at.Before(u) {
+	if u.IsZero() || (!f.at.IsZero() && f.at.Before(u)) {
 		return f.at
 	}
 	return u

@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file has the work that a leader starts by the clock. The state machines have no clock, so in an idle event
+// nothing would expire. At each tick, every 100 ms, the leader therefore submits a command for each event with a
+// deadline that has passed. The same tick steers waiting rooms: it slows them down while commits are slow.
+
 // Limits of the expiry tick. Every command first expires the due holds of its event, so the tick matters only for idle
 // events. Work beyond the limits waits for the next tick.
 const (
@@ -22,7 +26,7 @@ const (
 // expiry proposes timed work while this node is a ready leader: expiring holds and advancing waiting rooms.
 type expiry struct {
 	machine  *actors.Partition
-	proposer *proposer
+	proposer *proposer // the queue and loop that turn commands into entries
 	steerer  steerer
 	clock    func() int64
 	batch    Batch
@@ -66,6 +70,7 @@ func (e *expiry) tick() {
 		return // the previous batch is still in flight
 	}
 
+	// Entries are stamped with the later of the clock and the log's time, so that is the time by which holds expire.
 	due := e.machine.Due(max(e.clock(), e.machine.NowMillis()), maxExpiryEvents)
 	e.batch.Commands = e.batch.Commands[:0]
 	for _, event := range due {
@@ -81,7 +86,7 @@ func (e *expiry) tick() {
 		e.decided <- struct{}{}
 		return
 	}
-	if err := e.proposer.submit(&e.batch, true); err != nil {
+	if err := e.proposer.submit(&e.batch, true /* internal: a full queue does not refuse it */); err != nil {
 		e.decided <- struct{}{} // the next tick tries again
 	}
 }
@@ -113,8 +118,9 @@ func (l *latencies) note(took time.Duration) {
 
 // halfOctave returns the bucket of v: twice its binary logarithm, plus one if its second highest bit is set.
 func halfOctave(v uint64) int {
-	octave := min(bits.Len64(v)-1, 31)
-	if octave > 0 && v>>(octave-1)&1 == 1 {
+	octave := min(bits.Len64(v)-1, 31) // the position of the highest bit
+	isUpperHalf := octave > 0 && (v>>(octave-1))&1 == 1
+	if isUpperHalf {
 		return 2*octave + 1
 	}
 	return 2 * octave
@@ -146,7 +152,7 @@ func (l *latencies) p99() time.Duration {
 
 // upperMicros returns the upper bound of a half octave.
 func upperMicros(i int) time.Duration {
-	low := uint64(1) << (i / 2)
+	low := uint64(1) << (i / 2) // bucket i is a half of the octave from low to 2*low
 	if i%2 == 0 {
 		return time.Duration(low+low/2) * time.Microsecond
 	}

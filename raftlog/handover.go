@@ -12,6 +12,9 @@ import (
 	"github.com/parterre/parterre/raftlog/transport"
 )
 
+// This file hands the leadership of a group over to another node, which Raft calls a transfer. That happens on request,
+// and when the leader's replica has halted after a fault and can decide nothing more.
+
 // Limits of leadership transfers.
 const (
 	// handoverPause is the pause before a failed transfer to a follower is retried in the same term. It exceeds the
@@ -25,11 +28,12 @@ const (
 // errHandoverFailed means that a transfer to this follower failed recently.
 var errHandoverFailed = errors.New("raftlog: transfer: a transfer to this node failed recently")
 
-// handovers remembers the followers to which a leadership transfer failed. Raft (v1.7.3, raft.go, leadershipTransfer)
-// signals the follower's replication goroutine with a blocking send on a channel of capacity 1. A second attempt blocks
-// while that goroutine waits for a silent follower. If the leadership ends meanwhile, the attempt blocks for ever, and
-// in every later term Raft reports a transfer in progress and refuses everything. So a second attempt is allowed only
-// after the first signal must have been received.
+// handovers remembers the followers to which a leadership transfer failed, to avoid a fault of the Raft library
+// (v1.7.3, raft.go, leadershipTransfer). A transfer signals the goroutine that replicates to the follower, on a channel
+// of capacity 1. If the follower is silent, that goroutine is busy and the signal stays in the channel, so a second
+// attempt blocks. If the leadership ends meanwhile, it blocks for ever, and in every later term Raft reports a transfer
+// in progress and refuses everything. So a second attempt is allowed only after handoverPause, by when the first signal
+// has been received.
 type handovers struct {
 	mu     sync.Mutex
 	term   uint64
@@ -88,7 +92,7 @@ func (g *Group) transfer(to string) error {
 			return errHandoverFailed
 		}
 
-		in.transport.Hurry(raft.ServerID(to))
+		in.transport.Hurry(raft.ServerID(to)) // stop delaying entries for that peer: the transfer waits for them
 		err := r.LeadershipTransferToServer(raft.ServerID(to), address).Error()
 		switch {
 		case errors.Is(err, raft.ErrNotLeader):
@@ -149,7 +153,7 @@ func (g *Group) resignLoop() {
 
 	g.mu.RLock()
 	if g.instance != nil {
-		g.instance.leadership.show() // publish that it is not ready
+		g.instance.leadership.publish() // so that callers see that this leader is not ready
 	}
 	g.mu.RUnlock()
 

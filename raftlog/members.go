@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file reads and changes the members of a group, which Raft calls its configuration, and writes the first
+// configuration of a new group. A voter counts for the majority. A learner only receives the log.
+
 // Server is a member of the group's Raft configuration.
 type Server struct {
 	Node, Peer string
@@ -57,6 +60,8 @@ const changeEnqueue = 500 * time.Millisecond
 // The following methods change the configuration. Each change is one entry. Raft accepts it only after the previous
 // change is committed and the leader has committed an entry of its own term. Each method returns when its change is
 // committed. After ErrNotLeader nothing was done. After ErrOutcomeUnknown or ctx's error, check Servers.
+//
+// The argument 0 is Raft's prevIndex: the change does not depend on a certain earlier configuration.
 
 // AddLearner adds a node without a vote. An existing voter keeps its vote.
 func (g *Group) AddLearner(ctx context.Context, m Member) error {
@@ -87,9 +92,11 @@ func (g *Group) change(ctx context.Context, f func(*raft.Raft) raft.IndexFuture)
 }
 
 // Confirm returns when this leader's whole log is committed, including its configuration. It returns ErrNotLeader if
-// this node does not lead. It writes an entry that changes nothing instead of Raft's barrier. State machines do not see
-// barriers and would appear to lag until the next write.
+// this node does not lead.
 func (g *Group) Confirm(ctx context.Context) error {
+	// It commits an entry that changes nothing: a conditional write that expects a version which no register has.
+	// Raft's barrier would do too, but state machines do not see barriers, and would appear to lag until the next
+	// write.
 	entry := sealRegister(MembersRegister, neverVersion, nil, g.config.ClockMillis())
 	return g.whileLeading(ctx, func(r *raft.Raft) error { return r.Apply(entry, 0).Error() })
 }

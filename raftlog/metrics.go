@@ -12,7 +12,11 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// commandLabels is the number of values of the label "command": operations of events, then the other kinds.
+// This file has the Prometheus metrics of one Raft group.
+
+// commandLabels is the number of values of the label "command". A command about one event is labelled with its
+// operation, such as hold, and has that operation's number. Any other command is labelled with its kind, and has the
+// number seatmap.Ops plus the kind's.
 const commandLabels = seatmap.Ops + command.Kinds
 
 // metrics holds a group's series, each with the label "partition". Commands are counted only on the leader, where
@@ -23,7 +27,7 @@ type metrics struct {
 	entryBytes     prometheus.Histogram
 	proposeSeconds prometheus.Histogram
 	applySeconds   prometheus.Histogram
-	byKind         [kindCheckpoint + 1]prometheus.Counter // counts entries
+	byKind         [kindCheckpoint + 1]prometheus.Counter // counts proposed entries, by their kind
 	overloaded     prometheus.Counter
 	mismatches     prometheus.Counter
 	restores       prometheus.Counter
@@ -33,7 +37,7 @@ type metrics struct {
 	snapshotTime   prometheus.Gauge
 	reopens        prometheus.Counter
 
-	results [commandLabels][seatmap.Codes]atomic.Uint64 // counts commands
+	results [commandLabels][seatmap.Codes]atomic.Uint64 // counts commands, by label and answer code
 
 	registerer prometheus.Registerer
 }
@@ -80,6 +84,7 @@ func newMetrics(registerer prometheus.Registerer, partition uint32) *metrics {
 	return m
 }
 
+// proposed counts an entry that this node has handed to Raft.
 func (m *metrics) proposed(d *draft) {
 	m.byKind[d.kind].Inc()
 	m.entryBytes.Observe(float64(len(d.data)))

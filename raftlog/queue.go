@@ -6,8 +6,12 @@ import (
 	"github.com/parterre/parterre/actors/command"
 )
 
-// Batch is a group of commands with one completion. A batch may be decided in several entries, always in order, and
-// shares entries with other batches.
+// This file queues commands until they are proposed to Raft. A caller submits a Batch, and its commands are encoded
+// straight into the last draft of the queue. A draft is the bytes of a future log entry. The proposer is the loop that
+// takes the drafts in order and hands them to Raft, and the FSM is the state machine that applies them.
+
+// Batch is a list of commands whose caller is told once, when all are answered. A batch may be decided in several
+// entries, always in order, and shares entries with other batches.
 //
 // From a successful Submit until Done is called, the batch and everything it points to belong to the group. Afterwards
 // the caller owns them again, and the group keeps no reference. Results stay valid as long as the caller keeps them:
@@ -152,7 +156,7 @@ func (q *queue) addCommand(b *Batch, i int) error {
 	d.data = command.AppendCommand(d.data, &b.Commands[i])
 	size := len(d.data) - start
 	if size > MaxLoneCommandBytes {
-		d.data = d.data[:start:start]
+		d.data = d.data[:start:start] // also cuts the capacity, so the next append leaves the huge buffer behind
 		return fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
 	}
 
@@ -220,7 +224,8 @@ func (q *queue) newDraft(data []byte) *draft {
 	d := q.reuse()
 	if data == nil {
 		// A quarter more than the last entry, so that the buffer rarely has to grow.
-		data = make([]byte, entryHeaderBytes, min(max(q.hint+q.hint/4, minDraftBytes), MaxEntryBytes+minDraftBytes))
+		capacity := min(max(q.hint+q.hint/4, minDraftBytes), MaxEntryBytes+minDraftBytes)
+		data = make([]byte, entryHeaderBytes, capacity)
 	}
 
 	d.data = data
@@ -246,7 +251,7 @@ func (q *queue) pop() *draft {
 	}
 
 	d := q.drafts[0]
-	copy(q.drafts, q.drafts[1:]) // at most QueueCommands/1,024 long, and nearly always 1
+	copy(q.drafts, q.drafts[1:]) // the queue is short, and nearly always has one draft
 	q.drafts[len(q.drafts)-1] = nil
 	q.drafts = q.drafts[:len(q.drafts)-1]
 
@@ -256,8 +261,9 @@ func (q *queue) pop() *draft {
 	return d
 }
 
-// recycle empties a settled draft, and keeps it for another use if there is room. Raft's log cache keeps each draft
-// alive as the response of its entry, so no draft may keep its batches and their results.
+// recycle empties a draft whose results are delivered, and keeps it for another use if there is room. It is emptied in
+// any case: Raft's log cache keeps each draft alive as the response of its entry, and would so keep its batches and
+// their results alive too.
 func (q *queue) recycle(d *draft) {
 	clear(d.segments)
 	*d = draft{segments: d.segments[:0]}

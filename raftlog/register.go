@@ -16,6 +16,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file has a group's registers: small values that are replicated through the log, but are no part of the
+// partition's state. Package cluster keeps its list of members in one, and the API keys in the other. The file has
+// their writes, their log entries, and their form in snapshots.
+
 // RegisterNumber identifies a register. The numbers are stored in logs and snapshots: never renumber, only append.
 type RegisterNumber uint8
 
@@ -47,9 +51,9 @@ func (n RegisterNumber) level() uint8 {
 	return feature.First
 }
 
-// Register is a small value that a group keeps beside its state, for the owner of the groups. It is written through the
-// log and stored in snapshots, so every replica has it. A write succeeds only if the register still has the version
-// that the writer saw, so only one of two concurrent writers wins. Version counts the writes; 0 = never written.
+// Register is the value of a register. It is written through the log and stored in snapshots, so every replica has it.
+// A write succeeds only if the register still has the version that the writer saw, so only one of two concurrent
+// writers wins. Version counts the writes; 0 = never written.
 type Register struct {
 	Version uint64
 	Value   []byte // read-only
@@ -99,14 +103,15 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 // neverVersion is a version that no register has: a write that expects it changes nothing.
 const neverVersion = math.MaxUint64
 
-// sealRegister returns an entry that writes value, if the register has that version.
+// sealRegister returns an entry that writes value, if the register has that version. The payload is the version (8
+// bytes) and the value. The header's count has the register's number.
 func sealRegister(n RegisterNumber, version uint64, value []byte, timeMillis int64) []byte {
 	b := make([]byte, entryHeaderBytes, entryHeaderBytes+8+len(value)+entryTrailerBytes)
 	b = binary.LittleEndian.AppendUint64(b, version)
 	return sealEntry(n.level(), append(b, value...), kindRegister, timeMillis, int(n))
 }
 
-// register decodes the write that the entry carries.
+// register decodes the write that sealRegister has encoded. The returned Version is the one that the write expects.
 func (e *entry) register() (RegisterNumber, Register, error) {
 	if e.count >= registers {
 		return 0, Register{}, fmt.Errorf("%w: register %d", ErrUnknownEntry, e.count)
@@ -131,7 +136,7 @@ func (f *fsm) applyRegister(l *raft.Log, e *entry) any {
 	if f.registers[n].current().Version != write.Version {
 		return false
 	}
-	f.registers[n].show(Register{Version: write.Version + 1, Value: bytes.Clone(write.Value)})
+	f.registers[n].publish(Register{Version: write.Version + 1, Value: bytes.Clone(write.Value)})
 	return true
 }
 
@@ -211,7 +216,7 @@ func readRegister(r *bufio.Reader) (RegisterNumber, Register, error) {
 		return 0, Register{}, fmt.Errorf("raftlog: the snapshot's register is truncated: %w", err)
 	}
 
-	number := binary.LittleEndian.Uint16(head[8:])
+	number := binary.LittleEndian.Uint16(head[8:]) // the fields begin at 8 (number), 10 (version) and 18 (length)
 	if number == 0 || number > registers {
 		return 0, Register{}, fmt.Errorf("%w: the snapshot has an unexpected register %d",
 			ErrUnknownEntry, int(number)-1)
@@ -234,8 +239,9 @@ func readRegister(r *bufio.Reader) (RegisterNumber, Register, error) {
 	return n, Register{Version: binary.LittleEndian.Uint64(head[10:]), Value: rest[:length:length]}, nil
 }
 
-// restore reads registers and state. A register never goes back to an older version. A machine that was ahead of its
-// own snapshot sees its entries again, and writes with an outdated version have no effect.
+// restore reads a snapshot's registers and state. A register never goes back to an older version: when Raft is
+// reopened, it restores its last snapshot over newer registers, and then applies the later entries again. Their writes
+// expect an outdated version, and so have no effect.
 func (f *fsm) restore(from io.Reader) error {
 	r := bufio.NewReaderSize(from, snapshotBufferBytes)
 	all, err := readRegisters(r)
@@ -248,7 +254,7 @@ func (f *fsm) restore(from io.Reader) error {
 
 	for n, one := range all {
 		if board := &f.registers[n]; one.Version > board.current().Version {
-			board.show(one)
+			board.publish(one)
 		}
 	}
 	return nil

@@ -14,6 +14,10 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file rebuilds a partition's state outside a running cluster, as for a recovery from the archive, and writes the
+// first files of a new group from that state. Registers are the small values that a group keeps beside its state, such
+// as the members. A checkpoint is an entry with the leader's state hash.
+
 // Replay is a group without Raft. It takes a snapshot and the following entries from any source, and reaches the state
 // that a replica had at the last entry. It is not safe for concurrent use.
 type Replay struct {
@@ -91,7 +95,7 @@ func (r *Replay) Proven() uint64 {
 func (r *Replay) Register(n RegisterNumber) Register { return r.fsm.registers[n].current() }
 
 // SetRegister overwrites a register.
-func (r *Replay) SetRegister(n RegisterNumber, value Register) { r.fsm.registers[n].show(value) }
+func (r *Replay) SetRegister(n RegisterNumber, value Register) { r.fsm.registers[n].publish(value) }
 
 // Bootstrap writes the first files of a new group into an empty directory: a snapshot of the state, and the entries in
 // following. c.Members must hold exactly one voter. After a crash, empty the directory and start again.
@@ -125,7 +129,8 @@ func (r *Replay) Bootstrap(c Config, following []LogEntry) (err error) {
 
 func (r *Replay) writeSnapshot(to raft.SnapshotStore, members []Member, index, term uint64) error {
 	_, addresses := raft.NewInmemTransport("") // only used to encode addresses
-	sink, err := to.Create(raft.SnapshotVersionMax, index, term, votersOf(members), 1, addresses)
+	const configurationIndex = 1               // the members count as set by the log's first entry
+	sink, err := to.Create(raft.SnapshotVersionMax, index, term, votersOf(members), configurationIndex, addresses)
 	if err != nil {
 		return fmt.Errorf("raftlog: snapshot: %w", err)
 	}

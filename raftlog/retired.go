@@ -2,6 +2,8 @@ package raftlog
 
 import "github.com/parterre/parterre/raftlog/disk"
 
+// This file keeps deprecated names, so that programs that use them still compile.
+
 // Deprecated: use Leadership.
 type Lead = Leadership
 

@@ -16,6 +16,10 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
+// This file decides when a group takes a snapshot, and writes it. Once a snapshot is complete, Raft trims the log: it
+// deletes the entries that the snapshot covers. A follower that needs trimmed entries is sent the snapshot, and
+// installs it.
+
 const (
 	snapshotBufferBytes = 256 << 10
 	// snapshotJitter staggers the replicas' snapshots: each raises its limits by a random fraction up to this value.
@@ -39,9 +43,9 @@ const (
 // snapshot streams a frozen state to the disk while later entries are applied.
 type snapshot struct {
 	frozen    *actors.Frozen
-	registers [registers]Register
-	journal   *journal.Journal // nil = no journal
-	abort     <-chan struct{}  // closed when the group closes: a half-written snapshot is worth nothing
+	registers [registers]Register // small values beside the state, such as the members
+	journal   *journal.Journal    // the stored changes of each entry; nil = no journal
+	abort     <-chan struct{}     // closed when the group closes: a half-written snapshot is worth nothing
 	metrics   *metrics
 }
 
@@ -62,7 +66,8 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 		return fmt.Errorf("raftlog: write snapshot: %w", err)
 	}
 
-	if s.journal != nil { // Raft trims the log once the snapshot is complete
+	// The journal must be on disk first: once the log is trimmed, its lost changes could not be made again.
+	if s.journal != nil {
 		if err := s.journal.Sync(); err != nil {
 			_ = sink.Cancel()
 			return err
@@ -77,7 +82,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	return nil
 }
 
-// Release lets the actors write in place again.
+// Release frees the frozen state, so that the actors no longer copy a page before they change it.
 func (s *snapshot) Release() { s.frozen.Release() }
 
 // countingWriter counts the bytes that it passes on. It fails once abort is closed.
@@ -104,7 +109,7 @@ func (w *countingWriter) Write(b []byte) (int, error) {
 type backlog struct {
 	maxBytes, maxEntries float64
 	bytes, entries       float64
-	stretch              float64       // factor by which this round multiplies the limits
+	stretch              float64       // random factor on the limits until the next snapshot
 	due                  chan struct{} // capacity 1
 	// overdue is set when the log has grown so long that a snapshot does not wait for followers.
 	overdue atomic.Bool
@@ -190,7 +195,7 @@ func (g *Group) snapshotLoop() {
 		g.logger.Warn("snapshot failed, trying again", "error", err.Error(), "pause", snapshotRetry)
 		select {
 		case <-time.After(snapshotRetry):
-			g.backlog.ask() // freezing has reset the count
+			g.backlog.ask() // the failed attempt has reset the count, so add would not ask soon
 		case <-g.closing:
 			return
 		}

@@ -1,13 +1,15 @@
 package raftlog
 
-// SetStalled suspends the replica while its disk hangs, or resumes it. Raft's heartbeats do not touch the disk, so a
-// leader would keep its leadership (raft#503), and a transfer needs the disk. A stalled replica
+// SetStalled suspends the replica while its disk hangs, or resumes it. Without this, a leader with a hanging disk would
+// stay the leader and commit nothing: Raft's heartbeats do not touch the disk (hashicorp/raft issue 503), and handing
+// the leadership over needs the disk. A stalled replica
 //
 //   - sends no entries and no heartbeats, so that the others elect a leader. To Raft these are lost messages;
 //   - proposes nothing: the entry in flight ends with ErrOutcomeUnknown, and all other batches with ErrNotLeader;
 //   - fails all waits for an entry to be applied (ErrStalled).
 //
-// One goroutine must call it, and repeatedly while the disk hangs, since the group may be reopened.
+// Only one goroutine may call it. It must repeat the call while the disk hangs, since Raft may be restarted meanwhile
+// with a new transport, which is not muted.
 func (g *Group) SetStalled(stalled bool) {
 	g.proposer.setStalled(stalled)
 	g.waiters.setStalled(stalled)
@@ -16,10 +18,11 @@ func (g *Group) SetStalled(stalled bool) {
 	defer g.mu.RUnlock()
 	if g.instance != nil {
 		g.instance.transport.Mute(stalled)
-		g.instance.leadership.show()
+		g.instance.leadership.publish() // a stalled leader shows as not ready
 	}
 }
 
+// setStalled stops or resumes the loop that proposes entries. Closing p.stall ends its wait for the entry in flight.
 func (p *proposer) setStalled(stalled bool) {
 	p.change(func() {
 		switch {
@@ -39,6 +42,7 @@ func (p *proposer) stalling() <-chan struct{} {
 	return p.stall
 }
 
+// setStalled ends the waits of Group.WaitApplied, and refuses new ones while stalled is set.
 func (w *waiters) setStalled(stalled bool) {
 	w.mu.Lock()
 	w.stalled = stalled

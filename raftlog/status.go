@@ -8,11 +8,12 @@ import (
 type Status struct {
 	Partition  uint32
 	Leadership Leadership
-	// Applied is the newest entry applied by the state machine. It reaches Committed soon, since a leader follows Raft's
-	// internal entries (no-op, barrier) with an entry that the state machine sees.
+	// Applied, Committed and Last are the indexes of the newest entry that is applied, that is committed, and that is
+	// in this node's log. The state machine never sees Raft's internal entries, but a leader follows them with an
+	// ordinary entry, so Applied reaches Committed soon.
 	Applied, Committed, Last uint64
-	HashIndex                uint64 // last checkpoint compared
-	Hash                     uint64
+	HashIndex                uint64 // where the state hash was last compared with the leader's
+	Hash                     uint64 // the state hash at HashIndex
 	QueueCommands            int
 	Voters                   []Member
 	Halted                   string // reason, "" if running

@@ -10,8 +10,11 @@ import (
 	"github.com/parterre/parterre/raftlog/transport"
 )
 
-// streams hands the group's one stream layer to one Raft instance after another. An instance's transport closes its
-// stream layer when it ends, and the peer port gives each group only one.
+// This file lets a group restart Raft without losing its way to the peers. A stream layer is Raft's listener and dialer
+// for connections between nodes. A group gets only one, but Raft closes its stream layer when it stops. So each run of
+// Raft, an instance, gets a lease: a stand-in that it may close.
+
+// streams owns the group's stream layer, and passes its connections to the current lease.
 type streams struct {
 	raft.StreamLayer
 
@@ -30,7 +33,7 @@ func newStreams(layer raft.StreamLayer) *streams {
 // accept passes incoming connections to the running instance. Without an instance it closes them, and the peer redials.
 func (s *streams) accept() {
 	defer close(s.done)
-	const pause = 5 * time.Millisecond
+	const pause = 5 * time.Millisecond // after a failed Accept, so that the loop does not spin
 
 	for {
 		conn, err := s.StreamLayer.Accept()
