@@ -10,9 +10,9 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// Metadata is the caller's own data on a hold, an order or a ticket. It affects no decision. All metadata of a hold or
-// order and of its tickets is one packed text: see MetadataEntries. Receipts do not keep it, so a replayed answer has
-// the current metadata, and never an erased value.
+// This file stores and changes metadata: the caller's own names and values on a hold, an order or a ticket. Metadata
+// affects no decision. All metadata of a hold or order and of its tickets is packed into one text: see MetadataEntries.
+// Receipts do not keep it, so a replayed answer has the current metadata, and never an erased value.
 
 // Limits of metadata.
 const (
@@ -41,12 +41,14 @@ type MetadataEntry struct {
 }
 
 // MetadataEntries yields the entries of packed metadata: first the entries with NoTicket, then by ticket, and each
-// group by name. An entry is packed as its ticket plus one, its name and its value.
+// group by name. An entry is packed as its ticket plus one, its name and its value. NoTicket is the largest uint32, so
+// adding one wraps it around to 0, and subtracting one restores it.
 func MetadataEntries(packed string) iter.Seq[MetadataEntry] {
 	return func(yield func(MetadataEntry) bool) {
 		for packed != "" {
-			var head [binary.MaxVarintLen32]byte
-			number, width := binary.Uvarint(head[:copy(head[:], packed)])
+			var head [binary.MaxVarintLen32]byte // Uvarint needs bytes, not a string
+			copied := copy(head[:], packed)
+			number, width := binary.Uvarint(head[:copied])
 			if width <= 0 {
 				return // only a damaged snapshot or frame has such bytes
 			}
@@ -82,18 +84,19 @@ func metadataWith(packed string, tickets []uint32) string {
 	return packMetadata(slices.DeleteFunc(entries, ofOtherTicket))
 }
 
-// renumberMetadata returns packed metadata in which tickets have passed their entries on to their replacements.
+// renumberMetadata returns packed metadata in which the entries of replaced tickets have the new tickets' numbers.
+// replacements maps each old number to the new one.
 func renumberMetadata(packed string, replacements map[uint32]uint32) string {
-	replacing := make(map[uint32]bool, len(replacements))
+	isNewNumber := make(map[uint32]bool, len(replacements))
 	for _, ticket := range replacements { // the order does not matter for a set
-		replacing[ticket] = true
+		isNewNumber[ticket] = true
 	}
 
 	var entries []MetadataEntry
 	for e := range MetadataEntries(packed) {
 		if ticket, replaced := replacements[e.Ticket]; replaced {
 			e.Ticket = ticket
-		} else if replacing[e.Ticket] {
+		} else if isNewNumber[e.Ticket] {
 			continue // a stale entry: the order had a ticket of that number before
 		}
 		entries = append(entries, e)
@@ -146,6 +149,8 @@ func (m *Map) setMetadata(number uint32, packed string) bool {
 	return true
 }
 
+// metadataElement returns what one hold's metadata adds to the state hash. fold and finish are the steps of the hash
+// function (hash.go).
 func metadataElement(number uint32, packed string) uint64 {
 	if packed == "" {
 		return 0
@@ -160,7 +165,8 @@ func (m *Map) recomputeSumOfMetadata() (sum uint64) {
 	return sum
 }
 
-// metadata codes the metadata of the holds and orders that have some.
+// metadata writes the metadata of the holds and orders to a snapshot, or reads it if s.Reads is set. s.some visits only
+// the holds that have metadata. s.Want makes a reader reject the snapshot as damaged if its condition is false.
 func (s *snapshot) metadata() {
 	m := s.m
 	has := func(i int) bool { return m.metadataOf(uint32(i)) != "" }
@@ -168,19 +174,21 @@ func (s *snapshot) metadata() {
 		packed := m.metadataOf(uint32(i))
 		h := m.holds.at(uint32(i))
 		s.Text("metadata", &packed, MaxMetadataBytes)
-		s.Want("metadata", packed != "" && h.state != 0 && !h.forgotten())
+		isOnRecord := h.state != 0 && !h.forgotten() // state 0 is a free record
+		s.Want("metadata", packed != "" && isOnRecord)
 		if s.Reads && s.OK() {
 			m.setMetadata(uint32(i), packed)
 		}
 	})
-	s.Want("metadata", m.metadata.count > 0)
+	s.Want("metadata", m.metadata.count > 0) // an event without metadata does not write this part
 }
 
-// SetsMetadata reports whether a request changes metadata.
+// SetsMetadata reports whether a request changes metadata. Few requests do, so the field is in BoxOffice.
 func (r *Request) SetsMetadata() bool { return r.BoxOffice != nil && len(r.BoxOffice.Metadata) > 0 }
 
-// decideWithMetadata decides a request that has metadata. The metadata changes only if the operation succeeds. A
-// confirmation that finds its work done sets none, since it would bring erased values back.
+// decideWithMetadata decides a request that has metadata. The metadata changes only if the operation succeeds. An
+// operation that changes nothing, such as the confirmation of a hold that is an order already, sets no metadata: it
+// could bring back values that were erased since.
 func (m *Map) decideWithMetadata(d *decision) Code {
 	// The limits are checked first, since an operation that has succeeded cannot be undone.
 	was := ""
@@ -196,12 +204,14 @@ func (m *Map) decideWithMetadata(d *decision) Code {
 	}
 
 	code := m.decideOne(d)
+	// GroupTry is only the trial of a group's part, and must change nothing.
 	if code != CodeOK || d.hold == none || d.req.Group == GroupTry {
 		return code
 	}
 
 	if d.changed || d.req.Op.onlyMetadata() {
-		packed, _ = d.req.patchMetadata(m.metadataOf(d.hold)) // a swap may have renumbered tickets
+		// The patch is applied again, since a swap of seats may have renumbered tickets. The limits were checked above.
+		packed, _ = d.req.patchMetadata(m.metadataOf(d.hold))
 		differs := m.setMetadata(d.hold, packed)
 		d.changed = d.changed || differs
 	}
@@ -247,7 +257,7 @@ func (r *Request) patchMetadata(packed string) (patched, reason string) {
 // findForMetadata finds the hold, order or ticket whose metadata a request changes. It also finds ended holds and void
 // tickets, so that their metadata can be erased.
 func (m *Map) findForMetadata(d *decision) Code {
-	number, ok := m.findOwn(d.req)
+	number, ok := m.findOwn(d.req) // not another buyer's, if the request names a buyer
 	switch op := d.req.Op; {
 	case op == OpTicketMetadata:
 		return m.getTicket(d)
@@ -263,7 +273,9 @@ func (m *Map) findForMetadata(d *decision) Code {
 	return d.checkVersion(m.version(m.holds.at(number).epoch))
 }
 
-// swapMetadata passes the metadata of an order's tickets on to the places that replace theirs.
+// swapMetadata moves the metadata of tickets to their new numbers, after a change has given an order other seats. A
+// request can ask for that in two ways: swaps name the old seat (Swap), and replaced name the ticket (Replacement). In
+// a replacement, was describes the old ticket, and to is the new slot.
 func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing) {
 	packed := m.metadataOf(number)
 	if packed == "" {
@@ -282,13 +294,14 @@ func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing)
 	m.setMetadata(number, renumberMetadata(packed, replacements))
 }
 
-// moveMetadata gives the orders in the new chart their metadata. The old map keeps none, since nothing could erase it
-// there.
+// moveMetadata copies the orders' metadata to the new map when the event moves to another chart. The old map keeps
+// none, since nothing could erase it there.
 func (t *transfer) moveMetadata() {
 	if t.from.metadata.count == 0 {
 		return
 	}
 
+	// An order that got other places has other ticket numbers: r.was is the old place, and r.is the new place.
 	replacements := map[uint32]map[uint32]uint32{} // by the orders' new numbers
 	for i := range t.reseated {
 		r := &t.reseated[i]
@@ -300,9 +313,10 @@ func (t *transfer) moveMetadata() {
 		}
 	}
 
-	for number, carried := range t.numbers {
-		if packed := t.from.metadataOf(uint32(number)); packed != "" && carried != none {
-			t.to.setMetadata(carried, renumberMetadata(packed, replacements[carried]))
+	// t.numbers has each order's number in the new map, and none for the records that are no orders.
+	for number, newNumber := range t.numbers {
+		if packed := t.from.metadataOf(uint32(number)); packed != "" && newNumber != none {
+			t.to.setMetadata(newNumber, renumberMetadata(packed, replacements[newNumber]))
 		}
 		t.from.setMetadata(uint32(number), "")
 	}

@@ -9,9 +9,13 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// A move never edits the event's map. It builds a new map in the other chart, and carries the orders, categories and
-// allotments over (type transfer). The new map replaces the old one only after every check has passed, so a refusal or
-// a dry run changes nothing. The old map stays for a day to answer retries (moved.go).
+// This file decides a move, which gives an event another chart and keeps its orders. A move never edits the event's
+// map. It builds a new map in the other chart, and carries the orders, categories and allotments over (type transfer).
+// The new map replaces the old one only after every check has passed, so a refusal or a dry run changes nothing. The
+// old map stays for a day to answer retries (moved.go).
+//
+// The heir of a seat is the same seat in the new chart, perhaps under another label (moveheirs.go). A variable called
+// in is the number of an allotment.
 
 // MoveRequest holds the fields of OpMove, which moves the event to another chart.
 type MoveRequest struct {
@@ -83,6 +87,8 @@ func (m *Map) move(d *decision) Code {
 		return d.invalid(e.Field, e.Reason)
 	}
 
+	// Seats may have been put into other categories than the chart draws. Below feature.KeptCategories they keep those
+	// only if the chart stays the same. Later levels use keepCategories.
 	if m.level < feature.KeptCategories && m.staysInChart(q) && !m.plan.isAsDrawn() {
 		to.setCategories(m.plan.category)
 	}
@@ -95,7 +101,7 @@ func (m *Map) move(d *decision) Code {
 		names:      make(map[string]string, len(q.Places)),
 		former:     map[formerPlace]uint32{},
 		changed:    map[uint32]bool{},
-		category:   q.To.categoryKeys().speller(),
+		category:   q.To.categoryKeys().speller(), // finds a key that the new chart has in another Unicode form
 		categories: map[string]int{},
 	}
 	if code := t.run(d); code != CodeOK {
@@ -123,7 +129,8 @@ func (m *Map) staysInChart(q *MoveRequest) bool { return q.OwnChart && q.To.hash
 // maxKeptMaps bounds the maps that an event keeps from before its moves. Each is dropped a day after its move.
 const maxKeptMaps = 8
 
-// nextMoveMillis returns the time from which the event has room for another map; 0 = it has room.
+// nextMoveMillis returns the time from which the event may move again, because the oldest of its maxKeptMaps earlier
+// maps is dropped then. It returns 0 if the event keeps fewer maps.
 func (m *Map) nextMoveMillis() int64 {
 	oldest := int64(math.MaxInt64)
 	v := m.moved
@@ -163,8 +170,8 @@ func (m *Map) lastDeadline() (last int64) {
 	return last
 }
 
-// transfer carries the orders of an event over to a map in another chart. Records keep their order, so all replicas make
-// the same map.
+// transfer carries the orders of an event over to a map in another chart. Records keep their order, so all replicas
+// make the same map.
 type transfer struct {
 	from, to *Map
 	req      *MoveRequest
@@ -183,7 +190,7 @@ type transfer struct {
 
 	// Since feature.KeptCategories:
 	heirs          []uint32 // by old slot: the same seat in the new chart; none = it is not known there
-	otherHeirs     []uint32 // the heirs if entries for sold seats move only buyers; nil = heirs is that reading
+	otherHeirs     []uint32 // the heirs if Places moves only the buyers of sold seats; nil = same as heirs
 	addsSeats      bool     // the new chart has slots that are the heirs of no old slot
 	allottedClaims []allottedClaim
 }
@@ -192,12 +199,12 @@ type transfer struct {
 type reseated struct {
 	order   uint32 // number in the new map
 	book    uint16 // price list in the old map
-	was, is move
+	was, is move   // the old and the new place; this type describes one place (recorder.go)
 }
 
 // unseated is an order with seats that the new chart does not have.
 type unseated struct {
-	was   *hold
+	was   *hold    // its record in the old map
 	order uint32   // number in the new map
 	slots []uint32 // its places there, and none where one is missing
 	old   []uint32 // its old slots
@@ -281,7 +288,8 @@ func (t *transfer) targetArea(area uint32) (target int, ok bool) {
 	return t.to.plan.Area(key)
 }
 
-// chooseSeats fills t.seats. Orders that keep their seat come first, so that no renamed seat takes it from them.
+// chooseSeats gives each sold seat its slot in the new chart, in t.seats. The first pass handles the seats that keep
+// their labels, so that no renamed seat of the second pass takes their slots.
 func (t *transfer) chooseSeats() {
 	t.seats = make([]uint32, t.from.plan.slots)
 	taken := make([]bool, t.to.plan.slots)
@@ -325,11 +333,11 @@ func (t *transfer) keepBlocked() {
 		}
 
 		// An area counts the free places of allotments as blocked, too. keepAllotments carries those over.
-		off := from.areas.At(uint32(i)).Blocked
+		wasBlocked := from.areas.At(uint32(i)).Blocked
 		if from.allotments != nil {
-			off = from.allotments.freeIn(uint32(i), blockedPlaces)
+			wasBlocked = from.allotments.freeIn(uint32(i), blockedPlaces)
 		}
-		if blocked := min(off, to.areas.At(uint32(area)).Free); blocked > 0 {
+		if blocked := min(wasBlocked, to.areas.At(uint32(area)).Free); blocked > 0 {
 			to.moveArea(to.moveOf(uint32(area), StatusFree, StatusBlocked, blocked))
 		}
 	}
@@ -362,14 +370,15 @@ func (t *transfer) keepAllotments() {
 
 	// Each allotment gets its free places in areas, as far as the new area has them. keepBlocked has done that for the
 	// blocked places.
+	// A share is the places of one area in one allotment. The open and the blocked places have the two lowest numbers.
 	for number := range a.high {
-		s := a.shares.At(number)
-		area, ok := t.targetArea(s.area)
-		if !ok || s.in <= blockedPlaces {
+		share := a.shares.At(number)
+		area, ok := t.targetArea(share.area)
+		if !ok || share.in <= blockedPlaces {
 			continue
 		}
-		if free := min(s.free, to.allotments.freeIn(uint32(area), openPlaces)); free > 0 {
-			to.allotArea(uint32(area), openPlaces, s.in, free)
+		if free := min(share.free, to.allotments.freeIn(uint32(area), openPlaces)); free > 0 {
+			to.allotArea(uint32(area), openPlaces, share.in, free)
 		}
 	}
 }
@@ -382,26 +391,27 @@ func (t *transfer) findSeats(u *unseated) {
 	// The first missing seat decides the category for all of them.
 	missing := slices.IndexFunc(u.slots, func(slot uint32) bool { return slot == none })
 	bought := from.takenIn(u.old[missing], from.fareAt(u.old[missing]))
-	w := BestAvailable{Categories: []string{from.plan.categories[bought].Key}}
+	wanted := BestAvailable{Categories: []string{from.plan.categories[bought].Key}}
 	if from.level >= feature.UnicodeForms {
-		w.Categories[0] = t.category(w.Categories[0])
+		wanted.Categories[0] = t.category(wanted.Categories[0])
 	}
 
 	for i, slot := range u.slots {
 		switch {
-		case slot != none:
+		case slot != none: // this seat has its place already
 		case !t.req.BestAvailable, from.plan.IsTable(u.old[i]): // best available chooses no whole tables
 			t.unplaced = append(t.unplaced, from.plan.Label(u.old[i]))
 		default:
-			w.Quantity++
+			wanted.Quantity++
 		}
 	}
 
 	var p picks
-	if w.Quantity > 0 {
-		choice := decision{req: &Request{BestAvailable: w}}
+	if wanted.Quantity > 0 {
+		choice := decision{req: &Request{BestAvailable: wanted}}
 		found := false
-		if to.plan.categoryNumber(w.Categories[0]) >= 0 {
+		// Try the category that was bought, and then all categories.
+		if to.plan.categoryNumber(wanted.Categories[0]) >= 0 {
 			found = to.choose(&choice, OrphansAllow, &p)
 		}
 		if !found {
@@ -416,6 +426,7 @@ func (t *transfer) findSeats(u *unseated) {
 		return // the move will be refused
 	}
 
+	// Fill the gaps with the chosen seats. open and close enclose a change of the order's record.
 	h := to.open(u.order)
 	for i, slot := range u.slots {
 		if slot != none {
@@ -427,15 +438,17 @@ func (t *transfer) findSeats(u *unseated) {
 		t.reseat(u.was, h, u.order, u.old[i], u.slots[i])
 	}
 	to.own(u.order, h, u.slots, StatusSold)
-	to.addPlaces(h, int(w.Quantity))
+	to.addPlaces(h, int(wanted.Quantity))
 	to.close(u.order)
 }
 
+// answer counts the orders, and lists the places that were replaced.
 func (t *transfer) answer() *MoveAnswer {
 	a := &MoveAnswer{Orders: int32(t.to.holds.live())}
 	for i := range t.reseated {
 		r := &t.reseated[i]
 		var was, is Place
+		// Only the labels are needed, so the price list and the fare are 0.
 		t.from.describePlace(&was, r.was.place, 0, 0)
 		t.to.describePlace(&is, r.is.place, 0, 0)
 		a.Reseated = append(a.Reseated, Reseated{Order: t.to.holds.at(r.order).id, From: was.Label, To: is.Label})
@@ -483,6 +496,7 @@ func (t *transfer) end(d *decision) {
 	to.revision = m.revision
 	to.configured = m.configured
 	to.recorder = m.recorder
+	// The new map takes over the count of changes of the settings, also in its state hash. The move is one more change.
 	to.sum += scalarElement(seedConfigured, uint64(to.configured))
 	to.countConfigured()
 	to.moved = &moved{atMillis: d.now, key: d.req.Key, before: &before, answer: d.ans.Moved}
@@ -514,6 +528,7 @@ func (m *Map) recordReseated(before *Map, all []reseated, now int64) {
 	b = pack.AppendUint(b, m.revision)
 	b = pack.AppendArray(b, 2*len(all))
 
+	// The argument true says that the places are an order's, so their ticket numbers are written.
 	for i := range all { // freed places first: the order may get one of them for another place
 		b = before.appendMove(b, &all[i].was, true, all[i].book)
 	}

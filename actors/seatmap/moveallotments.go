@@ -2,8 +2,11 @@ package seatmap
 
 import "slices"
 
-// How a move keeps sold places in their allotments, and warns of lost allotments, since feature.KeptCategories. A
-// seat's heir is the same seat in the new chart (moveheirs.go).
+// When an event moves to another chart, this file keeps its seats and sold places in their allotments, and finds out
+// whether to warn of lost allotments. It applies since feature.KeptCategories.
+//
+// A transfer carries the old map, t.from, over to the new map, t.to. A seat's heir is the same seat in the new chart
+// (moveheirs.go). A variable called in is the number of an allotment, and openPlaces is the number for general sale.
 
 // allottedClaim is a claim in the new map on places of an area that belong to an allotment.
 type allottedClaim struct {
@@ -19,7 +22,8 @@ func (t *transfer) keepAllottedSeats() {
 		}
 	}
 
-	// An order's seat also remembers from which allotment it was sold.
+	// An order's seat also remembers from which allotment it was sold. t.seats has the new slots by the old slots, and
+	// t.unseated has the orders for which best available had to find seats.
 	for slot, seat := range t.seats {
 		t.keepTakenFrom(uint32(slot), seat)
 	}
@@ -30,8 +34,8 @@ func (t *transfer) keepAllottedSeats() {
 	}
 }
 
-// carriedAllotments returns the allotment of each slot in the new map. If two seats get one name, an open seat does not
-// take the other seat out of its allotment.
+// carriedAllotments returns the allotment of each slot in the new map. If two old seats have the same heir, and only
+// one of them is in an allotment, the heir is in that allotment.
 func (t *transfer) carriedAllotments(heirs []uint32) []uint8 {
 	carried := slices.Repeat([]uint8{openPlaces}, t.to.plan.slots)
 	for slot, heir := range heirs {
@@ -43,7 +47,8 @@ func (t *transfer) carriedAllotments(heirs []uint32) []uint8 {
 	return carried
 }
 
-// hasUnclearAllotments reports whether allotments end up elsewhere under the other reading of the request.
+// hasUnclearAllotments reports whether the allotments depend on how the request is understood. "From A to B" for a sold
+// seat may rename the seat (t.heirs), or only move its buyer (t.otherHeirs).
 func (t *transfer) hasUnclearAllotments() bool {
 	return t.from.allotments != nil && t.otherHeirs != nil &&
 		!slices.Equal(t.carriedAllotments(t.heirs), t.carriedAllotments(t.otherHeirs))
@@ -62,7 +67,9 @@ func (t *transfer) noteAllottedClaim(old *claim, number, area uint32) {
 	if a == nil {
 		return
 	}
-	if in := a.shares.At(old.place - uint32(t.from.plan.slots)).in; in != openPlaces {
+	// A share is the places of one area in one allotment. Claims number the shares after the slots.
+	share := a.shares.At(old.place - uint32(t.from.plan.slots))
+	if in := share.in; in != openPlaces {
 		t.allottedClaims = append(t.allottedClaims, allottedClaim{number, area, in})
 	}
 }
@@ -75,8 +82,8 @@ func (t *transfer) keepAllottedClaims() {
 	t.to.countAllotted()
 }
 
-// losesAllotments reports whether places that are off general sale have no counterpart in a chart with new places.
-// These may be the same places, which would then be open to everybody.
+// losesAllotments reports whether the move drops blocked or allotted places while the new chart also has new places.
+// The new places may be the dropped ones under other names, and would then be on sale to everybody.
 func (t *transfer) losesAllotments() bool {
 	from := t.from
 	for slot := range uint32(from.plan.slots) {
@@ -86,13 +93,13 @@ func (t *transfer) losesAllotments() bool {
 	}
 
 	dropsArea := false
-	inherits := make([]bool, len(t.to.plan.areas))
+	isOldArea := make([]bool, len(t.to.plan.areas))
 	for area := range uint32(len(from.plan.areas)) {
 		if target, found := t.targetArea(area); found {
-			inherits[target] = true
+			isOldArea[target] = true
 		} else if from.areas.At(area).Blocked > 0 {
 			dropsArea = true
 		}
 	}
-	return dropsArea && slices.Contains(inherits, false)
+	return dropsArea && slices.Contains(isOldArea, false)
 }

@@ -6,8 +6,12 @@ import (
 	"strings"
 )
 
-// How a move carries over the categories that seats have got during the sale, since feature.KeptCategories. A seat's
-// heir is the same seat in the new chart (moveheirs.go).
+// During a sale, seats can be put into other categories than the chart draws: Plan.drawn has the chart's category, and
+// Plan.category the present one. When the event moves to another chart, this file carries those changes over, or
+// refuses the move if they would be lost. It applies since feature.KeptCategories.
+//
+// A transfer carries the old map, t.from, over to the new map, t.to. A seat's heir is the same seat in the new chart
+// (moveheirs.go).
 
 // acceptCategoryLoss is the name of MoveRequest.AcceptCategoryLoss in refusals.
 const acceptCategoryLoss = "accept_category_loss"
@@ -27,7 +31,7 @@ func (t *transfer) keepCategories(d *decision) Code {
 
 	switch to := t.to; {
 	case slices.Equal(categories, to.plan.category): // no seat differs from the new chart
-	case to.plan.hasBanksFor(categories):
+	case to.plan.hasBanksFor(categories): // the rows are not cut into too many parts of different categories
 		to.setCategories(categories)
 	case !t.req.AcceptCategoryLoss:
 		return d.invalid(acceptCategoryLoss, "must be true, since the categories that seats were moved to would "+
@@ -47,20 +51,20 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 
 		heir := heirs[slot]
 		if heir == none {
-			if t.addsSeats { // one of them may be this seat, which would sell at its chart's price
+			if t.addsSeats { // a new seat may be this seat renamed, and would sell at the chart's price
 				lost = append(lost, slot)
 			}
 			continue
 		}
 
-		// The seat keeps its live category if the new chart gives it that one already, or draws it as the old chart
-		// did.
-		live := t.categoryNumber(from.categories[from.category[slot]].Key)
+		// The seat keeps its present category if the new chart gives it that one already, or draws it as the old chart
+		// did. Both numbers are those of the new chart; -1 = it lacks the category.
+		present := t.categoryNumber(from.categories[from.category[slot]].Key)
 		drawn := t.categoryNumber(from.categories[from.drawn[slot]].Key)
 		switch there := int(categories[heir]); {
-		case there == live:
-		case there == drawn && live >= 0:
-			categories[heir] = uint16(live)
+		case there == present:
+		case there == drawn && present >= 0:
+			categories[heir] = uint16(present)
 		default:
 			lost = append(lost, slot)
 		}
@@ -68,7 +72,8 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 	return categories, lost
 }
 
-// unclearCategories returns the old slots whose categories end up elsewhere under the other reading of the request.
+// unclearCategories returns the old slots whose categories depend on how the request is understood. "From A to B" for a
+// sold seat may rename the seat (t.heirs), or only move its buyer (t.otherHeirs).
 func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 	if t.otherHeirs == nil {
 		return nil
@@ -80,7 +85,8 @@ func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 	from := t.from.plan
 	for slot := range uint32(from.slots) {
 		heir, other := t.heirs[slot], t.otherHeirs[slot]
-		if from.category[slot] != from.drawn[slot] && heir != other && (differs(heir) || differs(other)) {
+		isRecategorized := from.category[slot] != from.drawn[slot]
+		if isRecategorized && heir != other && (differs(heir) || differs(other)) {
 			unclear = append(unclear, slot)
 		}
 	}
@@ -92,7 +98,7 @@ func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 func (t *transfer) categoryNumber(key string) int {
 	number, cached := t.categories[key]
 	if !cached {
-		number = t.to.plan.categoryNumber(t.category(key))
+		number = t.to.plan.categoryNumber(t.category(key)) // t.category adapts the key's Unicode form
 		t.categories[key] = number
 	}
 	return number
@@ -100,7 +106,7 @@ func (t *transfer) categoryNumber(key string) int {
 
 // refuseLoss refuses a move, and names the seats that may lose their categories.
 func (t *transfer) refuseLoss(d *decision, lost, unclear []uint32) Code {
-	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(lost, unclear))))
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(lost, unclear)))) // sorted, each slot once
 
 	from := t.from.plan
 	var keys []string
@@ -113,7 +119,7 @@ func (t *transfer) refuseLoss(d *decision, lost, unclear []uint32) Code {
 	}
 
 	var causes []string
-	if len(all) > len(unclear) {
+	if len(all) > len(unclear) { // some seats are lost, and not only unclear
 		causes = append(causes, "the other chart lacks the category, gives the seat another category, "+
 			"or has no seat that is known to be the same")
 	}

@@ -6,6 +6,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file keeps what remains after an event has moved to another chart. The earlier map stays for a day
+// (KeyLifeMillis), so that a retry of an earlier request gets its first answer. That map may keep a still earlier one,
+// so the moves form a chain, newest first. The places that orders lost in earlier charts stay for good.
+
 // moved holds an event's state from before a move to another chart, for as long as its keys are remembered.
 type moved struct {
 	atMillis int64
@@ -14,13 +18,16 @@ type moved struct {
 	answer   *MoveAnswer
 }
 
+// element returns what the move adds to the state hash. before is the hash of the earlier map. fold and finish are the
+// steps of the hash function (hash.go).
 func (v *moved) element(before uint64) uint64 {
 	x := fold(fold(seedMoved, before), uint64(v.atMillis))
-	x = fold(fold(x, le.Uint64(v.key[:8])), le.Uint64(v.key[8:]))
+	x = fold(fold(x, le.Uint64(v.key[:8])), le.Uint64(v.key[8:])) // the key's 16 bytes, little-endian
 	return finish(fold(x, pair(uint32(v.answer.Orders), uint32(len(v.answer.Reseated)))))
 }
 
-// forgetMoved drops the earlier maps whose keys have all expired. Below feature.KeptMaps it drops all or none.
+// forgetMoved drops the earlier maps whose keys have all expired. Below feature.KeptMaps it waits until the newest move
+// is a day old, and then drops all maps.
 func (m *Map) forgetMoved(now int64) {
 	if m.moved != nil && (m.level >= feature.KeptMaps || now-m.moved.atMillis >= KeyLifeMillis) {
 		m.setMoved(m.moved.after(now - KeyLifeMillis))
@@ -40,12 +47,12 @@ func (v *moved) after(millis int64) *moved {
 	}
 
 	kept := *v
-	kept.before = new(*v.before)
+	kept.before = new(*v.before) // a shallow copy of the map
 	kept.before.setMoved(earlier)
 	return &kept
 }
 
-// setMoved replaces the map's moves with fewer, and keeps the hash right.
+// setMoved replaces the map's chain of moves with a shorter chain, and updates the state hash.
 func (m *Map) setMoved(v *moved) {
 	if v == m.moved {
 		return
@@ -57,8 +64,8 @@ func (m *Map) setMoved(v *moved) {
 	}
 }
 
-// replayBefore answers a request whose key the previous map knows. The answer is the same, except that it has the
-// current state of the hold or order.
+// replayBefore answers a request whose key the previous map knows, and reports whether it did. The answer is the first
+// answer, except that it has the current state of the hold or order.
 func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 	if m.moved == nil {
 		return false
@@ -67,6 +74,7 @@ func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 		return false
 	}
 
+	// A key that is reused with another request gets a new refusal, which must not name the old map's revision.
 	if d.ans.Code == CodeIdempotencyMismatch {
 		d.ans.Revision = m.revision
 	}
@@ -81,8 +89,8 @@ func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 	return true
 }
 
-// endedBefore returns the code for a hold that ended before the event was moved. Its places no longer exist, so it
-// cannot be paid for, and releasing it changes nothing.
+// endedBefore returns the answer's code for a hold that ended before the event was moved. Its places no longer exist,
+// so it cannot be paid for, and releasing it changes nothing.
 func (m *Map) endedBefore(q *Request) Code {
 	if m.moved == nil {
 		return CodeUnknownHold
@@ -100,7 +108,7 @@ func (m *Map) endedBefore(q *Request) Code {
 	return ended(before.holds.at(number).state)
 }
 
-// formerPlaces is the first number for places that are no longer in any chart.
+// formerPlaces is the number of Map.former[0] in records. It is above the numbers of all slots and areas.
 const formerPlaces uint32 = 1 << 31
 
 // formerPlace is a place that an order had in an earlier chart.
@@ -128,8 +136,11 @@ func (t *transfer) formerPlace(p *Place) uint32 {
 	return number
 }
 
+// element returns what Map.former[i] adds to the state hash.
 func (p *formerPlace) element(i int) uint64 {
-	return finish(fold(fold(seedFormer|uint64(p.kind)<<8, uint64(i)), hashText(p.label)^hashText(p.category)*mixFinal))
+	seed := seedFormer | uint64(p.kind)<<8
+	names := hashText(p.label) ^ hashText(p.category)*mixFinal // the factor keeps equal texts from cancelling out
+	return finish(fold(fold(seed, uint64(i)), names))
 }
 
 func (m *Map) recomputeSumOfMoved() (sum uint64) {

@@ -2,43 +2,47 @@ package seatmap
 
 import "slices"
 
-// How a move finds each old seat's heir, which is the same seat in the new chart, since feature.KeptCategories.
-// Categories and allotments both follow that result.
+// When an event moves to another chart, this file finds each old seat's heir: the same seat in the new chart, perhaps
+// under another label. The heir gets the seat's category and allotment. This applies since feature.KeptCategories. A
+// transfer carries the old map, t.from, over to the new map, t.to.
 //
-// An entry of MoveRequest.Places renames an unsold seat. For a sold seat it has two readings: the seat is renamed, or
-// only its buyer moves. Where the charts do not settle that, the move reads it as a new name, but first refuses or
-// warns if the other reading has another result.
+// An entry "from A1 to B1" of MoveRequest.Places renames seat A1 if it is unsold. If A1 is sold, the entry has two
+// readings: A1 is now called B1, or only its buyer moves to the other seat B1. Where the charts do not settle that, the
+// move assumes a new name. It keeps the result of the other reading in t.otherHeirs, in order to refuse or warn if the
+// categories or allotments would differ.
 
 // findHeirs sets t.heirs, t.otherHeirs and t.addsSeats.
 func (t *transfer) findHeirs() {
-	// First read every entry for a sold seat as a move of its buyer. If the charts do not bear that out, it becomes the
-	// other reading.
+	// First assume that every entry for a sold seat only moves its buyer. That is certain if no label changes.
+	// Otherwise assume it only for buyers whose seats were removed, and keep the first result as the other reading.
 	t.heirs = t.heirsIf(t.isSold)
 	if !t.onlyBuyersMove() {
 		t.otherHeirs = t.heirs
 		t.heirs = t.heirsIf(t.leavesRemovedSeat)
 	}
 
-	inherits := make([]bool, t.to.plan.slots)
+	isHeir := make([]bool, t.to.plan.slots)
 	for _, heir := range t.heirs {
 		if heir != none {
-			inherits[heir] = true
+			isHeir[heir] = true
 		}
 	}
-	t.addsSeats = slices.Contains(inherits, false)
+	t.addsSeats = slices.Contains(isHeir, false)
 }
 
-// heirsIf returns each old slot's slot in the new chart, given the entries that move only a buyer.
+// heirsIf returns each old slot's heir, or none. movesBuyer says whether the entry for a slot moves only its buyer.
 func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	heirs := slices.Repeat([]uint32{none}, t.from.plan.slots)
-	inherits := make([]bool, t.to.plan.slots)
+	isHeir := make([]bool, t.to.plan.slots)
 	inherit := func(slot, heir uint32) {
 		if heir != none {
 			heirs[slot] = heir
-			inherits[heir] = true
+			isHeir[heir] = true
 		}
 	}
 
+	// Renamed seats, and sold seats without an entry, get their heirs first. t.target returns the slot with the entry's
+	// new label if the seat has an entry (named), and otherwise the slot with the same label.
 	var unnamed, vacated []uint32
 	for slot := range uint32(t.from.plan.slots) {
 		switch target, named := t.target(slot); {
@@ -53,14 +57,15 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 
 	// The other seats keep their labels, unless a renamed seat has taken them.
 	for _, slot := range slices.Concat(unnamed, vacated) {
-		if namesake := t.namesake(slot); namesake != none && !inherits[namesake] {
+		if namesake := t.namesake(slot); namesake != none && !isHeir[namesake] {
 			inherit(slot, namesake)
 		}
 	}
 
-	// A seat that cannot keep its label is renamed after all, if its buyer's new seat is no other old seat.
+	// If a buyer has left a seat that cannot keep its label, and the buyer's new seat is nobody's heir, then the entry
+	// was a new name after all.
 	for _, slot := range vacated {
-		if target, _ := t.target(slot); heirs[slot] == none && target != none && !inherits[target] {
+		if target, _ := t.target(slot); heirs[slot] == none && target != none && !isHeir[target] {
 			inherit(slot, target)
 		}
 	}
@@ -94,8 +99,9 @@ func (t *transfer) onlyBuyersMove() bool {
 
 // leavesRemovedSeat reports whether a buyer goes from a seat that the new chart lacks to an old seat that stays.
 func (t *transfer) leavesRemovedSeat(slot uint32) bool {
-	name := t.names[t.from.plan.Label(slot)]
-	_, existed := t.from.plan.Slot(name)
+	newLabel := t.names[t.from.plan.Label(slot)]
+	_, existed := t.from.plan.Slot(newLabel)
 
-	return t.isSold(slot) && t.namesake(slot) == none && existed && t.names[name] == ""
+	// A seat without an entry of its own in t.names keeps its label.
+	return t.isSold(slot) && t.namesake(slot) == none && existed && t.names[newLabel] == ""
 }

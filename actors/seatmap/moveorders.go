@@ -2,10 +2,15 @@ package seatmap
 
 import "slices"
 
-// How a move carries orders, with their tickets and prices, over to the new map.
+// When an event moves to another chart, this file copies its orders, with their tickets and prices, from the old map
+// (t.from) to the new map (t.to).
+//
+// Below, was is an order's record in the old map, h is its record in the new map, and number is the number of h. A slot
+// is in the old chart, and a seat in the new chart. In an order, h.position is the head of a chain of the tickets that
+// it has lost, newest first.
 
-// carryOrders creates the records of all orders. References between orders are resolved after all orders have their new
-// numbers.
+// carryOrders creates the records of all orders. All get their new numbers first, since an order that was split refers
+// to the other order by number.
 func (t *transfer) carryOrders() {
 	holds := &t.from.holds
 	t.numbers = make([]uint32, holds.high)
@@ -22,17 +27,17 @@ func (t *transfer) carryOrders() {
 		}
 	}
 
-	t.to.carryPassed(t.from)
+	t.to.carryPassed(t.from) // the counts of places that buyers have passed on to others
 	t.to.lastConfirm = t.from.lastConfirm
 }
 
 // carry creates the record of one order in the new map, under the given number.
 func (t *transfer) carry(was *hold, number uint32) {
 	to := t.to
-	h := to.open(number)
+	h := to.open(number) // open and close keep the state hash right across the change
 	*h = hold{
 		id:         was.id,
-		stamp:      was.stamp,
+		stamp:      was.stamp, // the time of confirmation
 		buyer:      to.joinBuyer(t.from.buyerID(was.buyer)),
 		reference:  to.text.put(t.from.text.get(was.reference)),
 		firstSlot:  none,
@@ -65,6 +70,7 @@ func (t *transfer) book(old uint16) uint16 {
 		}
 	}
 
+	// The new list needs some prices, so it borrows those of the first ticket type from the first list.
 	b := priceBook{prices: to.books[0].prices[:len(to.plan.categories)], fees: fees}
 	to.sum += b.element(len(to.books))
 	to.books = append(to.books, b)
@@ -78,6 +84,7 @@ func (t *transfer) fare(was *hold, place uint32, fare uint16) (Place, uint16) {
 	return p, t.to.fareNumber(p.fare())
 }
 
+// fare returns a fare that fixes the place's ticket type and price, whatever the price list says.
 func (p *Place) fare() keptFare { return keptFare{Fare: Fare{Type: p.Type, Price: AmountOf(p.Price)}} }
 
 // carryFare gives an order's seat in the new map the price of its old slot. With live prices it also keeps the category
@@ -88,7 +95,7 @@ func (t *transfer) carryFare(was *hold, slot, seat uint32) {
 	t.from.describePlace(&p, slot, was.book, t.from.fareAt(slot))
 	fare := p.fare()
 
-	if to.live != nil {
+	if to.live != nil { // the event has live prices
 		if category := t.categoryNumber(p.Category); category >= 0 {
 			fare.category = to.plan.categoryMark(seat, category)
 		}
@@ -101,7 +108,7 @@ func (t *transfer) carryFare(was *hold, slot, seat uint32) {
 func (t *transfer) carrySeats(was, h *hold, number uint32) {
 	from, to := t.from, t.to
 	u := unseated{was: was, order: number}
-	var there []uint32
+	var found []uint32
 	for slot := was.firstSlot; slot != none; slot = *from.next.At(slot) {
 		seat := t.seats[slot]
 		u.old = append(u.old, slot)
@@ -110,16 +117,16 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 			continue
 		}
 
-		there = append(there, seat)
+		found = append(found, seat)
 		t.carryFare(was, slot, seat)
 		if _, named := t.names[from.plan.Label(slot)]; named {
 			t.reseat(was, h, number, slot, seat)
 		}
 	}
 
-	to.own(number, h, there, StatusSold)
-	to.addPlaces(h, len(there))
-	if len(there) < len(u.slots) {
+	to.own(number, h, found, StatusSold)
+	to.addPlaces(h, len(found))
+	if len(found) < len(u.slots) {
 		t.unseated = append(t.unseated, u)
 	}
 }
@@ -129,7 +136,8 @@ func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
 	t.note(was, h, number, t.from.slotMove(slot, StatusSold, StatusFree), t.to.slotMove(seat, StatusFree, StatusSold))
 }
 
-// note records that an order has a different place. The ticket for the old place is void.
+// note records that an order has a different place, and voids the tickets for the old place. Here had is the order's
+// old record, was describes the old place, and is describes the new place.
 func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 	// All new places of an order are one change, and so share one epoch.
 	if !t.changed[number] {
@@ -179,7 +187,7 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 		if named {
 			c.ticket = to.areaTicket(uint32(c.quantity))
 			freed := old.move(StatusSold, StatusFree)
-			freed.place = from.placeOf(freed.place) // the claim may name an allotment's share of the area
+			freed.place = from.placeOf(freed.place) // the area itself, where the claim names an allotment's part
 			t.note(was, h, number, freed, c.move(StatusFree, StatusSold))
 		}
 

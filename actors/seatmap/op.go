@@ -1,5 +1,8 @@
 package seatmap
 
+// This file lists the operations on an event, and passes each request to the function that decides its operation. ID,
+// Add, Remove and similar names in the comments are fields of Request.
+
 // Op is an operation on one event. Numbers are stored in logs: never renumber, only append.
 type Op uint8
 
@@ -78,7 +81,7 @@ func (o Op) needsEvent() bool {
 }
 
 // aboutTicket reports whether o is answered with a ticket.
-func (o Op) aboutTicket() bool { return o >= OpCheckIn && o <= OpGetTicket || o == OpTicketMetadata }
+func (o Op) aboutTicket() bool { return (o >= OpCheckIn && o <= OpGetTicket) || o == OpTicketMetadata }
 
 // scans reports whether o is a scan at a gate.
 func (o Op) scans() bool { return o == OpCheckIn || o == OpCheckOut }
@@ -91,6 +94,7 @@ func (o Op) settles() bool { return o == OpCancel || o == OpChangeOrder }
 
 // operate decides an operation. Package ops declares the other properties of operations.
 func (m *Map) operate(d *decision) Code {
+	// A hold that is part of a group's hold can only be changed together with the other parts.
 	if m.inGroup(d.req) {
 		return CodeInGroup
 	}
@@ -108,7 +112,8 @@ func (m *Map) operate(d *decision) Code {
 		// A move to another chart leaves the ended holds in the earlier map.
 		return m.endedBefore(d.req)
 	case code == CodeUnknownSeat, code == CodeInvalid:
-		// The request may have a name in another Unicode form than the event (respell.go).
+		// The request may write a name in another Unicode form than the event, such as "é" as two characters. respell
+		// then puts the event's form into the request.
 		if m.respell(d) {
 			return m.operate(d) // once only: the names are exact now, or unknown
 		}

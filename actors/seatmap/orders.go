@@ -2,6 +2,10 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/feature"
 
+// This file turns a hold into an order, and keeps each order's history: the tickets that it has lost. The history is a
+// chain of cancelledTicket records, newest first, which begins at hold.position. An opened record is one that is being
+// changed, between Map.open and Map.close.
+
 // An order's moment of confirmation is log time in microseconds. The last three digits distinguish orders of the same
 // millisecond. So the moments of an event's orders are unique and increasing, and a client that knows the orders up to
 // some order finds exactly the new orders after it.
@@ -15,7 +19,7 @@ func (m *Map) becomeOrder(h *hold, reference string, now int64) {
 		m.confirmedParts = append(m.confirmedParts, h.id)
 	}
 
-	h.stamp = 0
+	h.stamp = 0 // it was the hold's deadline, and becomes the moment of confirmation
 	h.grouped = false
 	if m.level >= feature.OrderHistory {
 		m.lastConfirm = max(now*microsPerMilli, m.lastConfirm+1)
@@ -24,18 +28,20 @@ func (m *Map) becomeOrder(h *hold, reference string, now int64) {
 	m.setState(h, HoldConfirmed)
 }
 
-// rememberCancelled notes the tickets that an opened order is about to lose, whose new epoch has begun.
+// rememberCancelled adds the tickets that a request cancels to the history of an opened order. The caller has already
+// begun the order's new epoch.
 func (m *Map) rememberCancelled(h *hold, d *decision) {
 	switch {
-	case m.level < feature.OrderHistory:
-	case len(d.req.Tickets) == 0:
+	case m.level < feature.OrderHistory: // early levels keep no history
+	case len(d.req.Tickets) == 0: // the whole order is cancelled
 		m.rememberAllCancelled(h, d.now)
 	default:
 		m.noteRemoved(h, d.req.Tickets, removal{at: d.now})
 	}
 }
 
-// removal says when and why tickets leave an order, and which order or ticket follows them, if any.
+// removal says when and why tickets leave an order. into is the order that gets them in a split, or the new ticket in a
+// replacement.
 type removal struct {
 	at   int64
 	why  Removal
@@ -76,8 +82,8 @@ func (m *Map) rememberAllCancelled(h *hold, now int64) {
 	}
 }
 
-// noteCancelled adds a ticket of a claim to the history of an opened order, and ends its check-in. A repriced ticket
-// stays valid, and so stays inside.
+// noteCancelled adds a ticket of a claim to the history of an opened order, and ends its check-in. A ticket that only
+// gets another price stays valid, and so stays checked in.
 func (m *Map) noteCancelled(h *hold, c *claim, ticket uint32, r removal) {
 	number := m.cancelled.take()
 	*m.cancelled.edit(number) = cancelledTicket{

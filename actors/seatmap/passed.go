@@ -6,9 +6,12 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// Since feature.GuardedSteps, places that a buyer has passed to another still count towards the giver's limit in a
-// waiting room. Ending the giver's visit is not enough, since an invitation can join again. The count never falls, and
-// keeps the buyer's record alive after the buyer's last hold is forgotten.
+// This file counts the places that a buyer has passed on to other buyers, by splitting a hold or order. Without the
+// count, a buyer could take as many places as a waiting room allows, pass them to a friend, and take as many again.
+// Ending the giver's visit would not prevent that, since the giver's invitation can join the room again.
+//
+// So, since feature.GuardedSteps, such places still count towards the giver's limit in a waiting room. The count never
+// falls, and keeps the buyer's record alive after the buyer's last hold is forgotten.
 
 // notePassed counts places that go from a buyer to another buyer.
 func (m *Map) notePassed(giver buyerID, places uint32) {
@@ -16,10 +19,12 @@ func (m *Map) notePassed(giver buyerID, places uint32) {
 		return
 	}
 
+	// b.holds is the reference count of the buyer's record, and joinBuyer adds one to it. The passed places need
+	// exactly one reference, so it is taken back if an earlier call has added it already.
 	number := m.joinBuyer(giver)
 	b := m.buyers.edit(number)
 	if b.passed > 0 {
-		b.holds-- // the record is kept alive already
+		b.holds--
 	}
 
 	m.sum -= passedElement(number, b.passed)
@@ -27,7 +32,7 @@ func (m *Map) notePassed(giver buyerID, places uint32) {
 	m.sum += passedElement(number, b.passed)
 }
 
-// carryPassed gives the map after a move the counts of the map before it.
+// carryPassed copies the counts from the earlier map when the event moves to another chart.
 func (m *Map) carryPassed(before *Map) {
 	for number := range before.buyers.high {
 		if passed := before.buyers.at(number).passed; passed > 0 {
@@ -36,6 +41,8 @@ func (m *Map) carryPassed(before *Map) {
 	}
 }
 
+// passedElement returns what one buyer's count adds to the state hash, m.sum. pair, fold and finish are the steps of
+// the hash function (hash.go).
 func passedElement(number, passed uint32) uint64 {
 	if passed == 0 {
 		return 0
@@ -61,7 +68,8 @@ func (m *Map) hasGivers() bool {
 	return false
 }
 
-// passed codes the counts of the buyers who have passed places on.
+// passed writes the counts to a snapshot, or reads them from it. s.some visits only the buyers who have a count, and
+// s.Words writes or reads the count. s.Want makes a reader reject the snapshot as damaged if its condition is false.
 func (s *snapshot) passed() {
 	const what = "passed places"
 	s.some(what, int(s.m.buyers.high), s.m.isGiver, func(number int) {
@@ -69,5 +77,5 @@ func (s *snapshot) passed() {
 		s.Words(what, &b.passed)
 		s.Want(what, b.passed > 0 && b.holds > 0)
 	})
-	s.Want(what, s.m.hasGivers())
+	s.Want(what, s.m.hasGivers()) // an event without givers does not write this part
 }

@@ -5,13 +5,16 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// The rule for payments, since feature.FinalRefusals: a refusal that tells a shop to give money back is final for
-// KeyLifeMillis, and is never given while that payment has an order. So the receipts of payments are never forgotten
-// early, and a remembered refusal gives way to the payment's order.
+// This file makes the answers to payments (sales and confirmations) final. A shop refunds the buyer after certain
+// refusals, so a retry must not turn such a refusal into an order. Since feature.FinalRefusals, the refusal is
+// therefore remembered for the full KeyLifeMillis, even in a rush. Nor may a shop refund a payment that has an order,
+// so a retry gets the order in place of a remembered refusal.
+//
+// A ledger is a queue of receipts. Map.kept is the ledger that forgets no receipt early.
 //
 // A caller can mend some refusals of a confirmation: it sends the confirmation again under the same key, as a retake or
-// with the right total. That second request is the mend. It is remembered under the key's successor (keys.go), so the
-// refusal and its mends form a chain of receipts.
+// with the right total. That second request is the mend. It is remembered under the key's successor, a second key that
+// is derived from the first (keys.go). So the refusal and its mends form a chain of receipts.
 
 // maxKeptReceipts bounds the ledger Map.kept where it takes receipts over from other ledgers. The index of a ledger
 // cannot number more than pages.Capacity.
@@ -29,7 +32,7 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 	case CodeUnknownChart:
 		return op == OpMove && level >= feature.UnusedPlans
 	case CodeInvalid:
-		return level >= feature.FreeKeys
+		return level >= feature.FreeKeys // an invalid request may be corrected under the same key
 	case CodeNotOnSale:
 		return level >= feature.FreeKeys && (level < feature.FinalRefusals || !op.pays())
 	}
@@ -78,19 +81,21 @@ func (m *Map) cannotBeFinal(req *Request, code Code) bool {
 		!code.LeavesKeyFree(req.Op, m.level) && !m.hasRoomFor(req.Op)
 }
 
-// keepMended keeps the refusals that lead from a request's key to its mend, if they are in a ledger that may lose them
-// earlier than the mend.
+// keepMended copies the refusals that came before a mend into m.kept, since their own ledger may forget them earlier
+// than the mend. A retry finds the mend only by following them, from the caller's key (d.req.Key) to the mend's
+// (d.key).
 func (m *Map) keepMended(d *decision) {
 	for key := d.req.Key; key != d.key && m.kept.records.Count() < maxKeptReceipts; key = key.successor() {
 		if _, _, kept := m.kept.find(key); kept {
 			continue
 		}
 
-		// The copy is as young as the mend. It needs its own texts, since those of the original are dropped with it.
-		r, in := m.receiptAnywhere(key)
+		// The copy gets the time of the mend. In a refusal, about refers to its texts in the arena. The copy needs its
+		// own texts, since those of the original are dropped with it.
+		r, keeper := m.receiptAnywhere(key)
 		copied := *r
 		copied.atMillis = d.now
-		copied.about = uint32(m.text.put(in.text.get(text(r.about))))
+		copied.about = uint32(m.text.put(keeper.text.get(text(r.about))))
 		m.note(&m.kept, &copied)
 	}
 }
@@ -108,8 +113,9 @@ func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
 	return last, in
 }
 
-// retire forgets the oldest receipt of a ledger, or moves it to the end of the kept receipts if a payment still needs
-// it: a payment of a busy event, and a refusal that leads to a younger mend. It reports whether there was room.
+// retire forgets the oldest receipt of a ledger. If a payment still needs the receipt, retire moves it to the end of
+// m.kept instead. That applies to the receipt of a recent order, and to a refusal whose mend has not expired yet. It
+// returns false, and does nothing, if m.kept has no room.
 func (m *Map) retire(l *ledger, now int64) bool {
 	r := *l.records.At(l.records.Head)
 	if now-r.atMillis < KeyLifeMillis && m.madeOrder(&r) {
@@ -135,8 +141,9 @@ func (m *Map) retire(l *ledger, now int64) bool {
 	return true
 }
 
-// madeOrder reports whether a receipt is as old as the order that it is about. Receipts do not name their operation.
-// An order from before feature.OrderHistory has no time, so any of its receipts may have made it.
+// madeOrder reports whether a receipt may belong to the payment that made its order. Receipts do not name their
+// operation, so it checks that the receipt is no later than the confirmation. An order from before feature.OrderHistory
+// has no time, so any of its receipts may have made it.
 func (m *Map) madeOrder(r *receipt) bool {
 	if r.hold == none || r.state != HoldConfirmed {
 		return false
@@ -145,19 +152,21 @@ func (m *Map) madeOrder(r *receipt) bool {
 	return confirmed == 0 || r.atMillis <= confirmed/microsPerMilli
 }
 
-// preferOrder replaces the remembered refusal of a payment with its order, if there is one by now. It changes nothing.
-// A sale can have one, too: below feature.FinalPayments, a confirmation may mend its CodeTotalMismatch.
+// preferOrder answers with a payment's order in place of its remembered refusal, if there is an order by now. It
+// changes no state. This applies to a refused sale, too: below feature.FinalPayments, a confirmation may mend its
+// CodeTotalMismatch.
 func (m *Map) preferOrder(d *decision) {
 	number, ok := m.orderOfPayment(d)
 	if !ok {
 		return
 	}
 
-	expired := d.ans.Expired
+	expired := d.ans.Expired // the holds that expired before this request are still reported
 	d.ans.Reset()
 	d.ans.Expired = expired
 	d.ans.Replayed = true
 
+	// Answers are built from receipts, so a temporary receipt describes the order.
 	r := receipt{revision: m.revision}
 	m.describe(&r, number)
 	m.answer(&r, d.ans, d.limit)
@@ -183,7 +192,8 @@ func (m *Map) orderOfReference(r *Request) (number uint32, ok bool) {
 	return number, h.ordered() && m.text.get(h.reference) == r.Reference
 }
 
-// spentInGroup reports whether the event's group has given orders or a final refusal to the key of a payment.
+// spentInGroup reports whether a payment's key was already used for a request to the event's whole group, and got
+// orders or a final refusal there.
 func (r *Request) spentInGroup() bool { return r.BoxOffice != nil && r.BoxOffice.GroupAnswer != nil }
 
 // refundedByGroup reports whether the event's group has refused a payment for good, and the payment has no order.

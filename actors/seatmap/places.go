@@ -1,6 +1,7 @@
 package seatmap
 
-// Only the functions in this file write slots and areas. They update the state hash and the counts.
+// This file changes the status and owner of places. Only its functions write slots and areas, and they update the state
+// hash (m.sum) and the counts. Records number an area as plan.slots + area.
 //
 // A move is here a change of status (recorder.go), and has nothing to do with OpMove. A hold is opened while its record
 // is being changed: between Map.open and Map.close (hold.go).
@@ -28,12 +29,12 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 			m.recorder.moves = append(m.recorder.moves, m.slotMove(slot, was, status))
 		}
 		if m.seating != nil && (was == StatusFree || status == StatusFree) {
-			m.seating.change(slot, status == StatusFree)
+			m.seating.change(slot, status == StatusFree) // keeps the search trees of best available current
 		}
 
 		// The fare is cleared last, since the recorded move needs it.
 		if owner == none {
-			m.setFare(slot, 0)
+			m.setFare(slot, 0) // the default fare
 		}
 	}
 
@@ -47,7 +48,8 @@ func (m *Map) slotMove(slot uint32, was, is Status) move {
 	return move{place: slot, quantity: 1, ticket: m.ticketOf(slot), fare: m.fareAt(slot), was: was, is: is}
 }
 
-// moveArea moves places of an area, or of an allotment's share of one, from one status to another.
+// moveArea moves places of an area from one status to another. With allotments, v names a share: one allotment's part
+// of the area. moveShare then counts the change there, and makes v name the area.
 func (m *Map) moveArea(v move) {
 	if m.allotments != nil {
 		m.moveShare(&v)
@@ -91,7 +93,8 @@ func (a *AreaState) places(status Status) *int32 {
 	return &a.Free
 }
 
-// tally counts places in the tallies of the event, of a category, and of a section if they are in one.
+// tally counts places in the tallies of the event, of a category, and of a section if they are in one. m.tallies has
+// the event's tally at index 0, then those of the categories, and then those of the sections.
 func (m *Map) tally(category, section int, status Status, places int32) {
 	m.tallies.Edit(0)[status] += places
 	m.tallies.Edit(uint32(1 + category))[status] += places

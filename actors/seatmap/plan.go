@@ -9,10 +9,13 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file declares the Plan, which is a chart in the form that the seat map works with, and the PlanSpec from which
+// it is compiled (plancompile.go). Its methods look places up by name or by slot.
+
 // PlanSpec describes a chart to NewPlan, already validated as a drawing (package chart does that) and free of floats.
 // Slots are numbered in the order given here: the rows' seats row by row, the seats of tables sold by seat, then the
-// tables sold whole. That order never changes for a given spec. It is also the chart order of the seat map's states,
-// unless Listed says otherwise.
+// tables sold whole. That order never changes for a given spec. Chart order is the order in which the API lists the
+// seats' states. It is the order of the slots, unless Listed says otherwise.
 type PlanSpec struct {
 	Categories []CategorySpec
 	Sections   []SectionSpec
@@ -122,13 +125,16 @@ type Plan struct {
 	areas      []AreaSpec
 
 	layout     *layout // the rows, prepared for best available
-	extraBanks int     // how many more banks the layout has than the chart's
+	extraBanks int     // parts of rows (banks, layout.go) that changes of categories have added
 
 	listed []uint32 // by slot of a row: its number in chart order; nil where that is the slot's own
-	long   bool     // some text has more bytes than it may have characters
+	long   bool     // some text fits its limit in characters, but not in bytes: see Level
 
-	names pages.Index // label → slot; area key → slots + area; key of a table sold by seat → slots + areas + table
-	// composed has the names that differ from their decomposition, by the hash of that decomposition.
+	// names numbers all names in one range. A seat or whole table has its slot, an area has slots + its index, and a
+	// table sold by seat has slots + len(areas) + its index.
+	names pages.Index
+	// Unicode can write "é" as one character, or decomposed as two (spelling.go). composed has the names that differ
+	// from their decomposition, by the hash of that decomposition.
 	composed pages.Index
 	// longestForm counts the characters of the longest decomposition. No form of a name has more.
 	longestForm int
@@ -164,7 +170,7 @@ type PlanHash [32]byte
 // Hash returns the plan's content hash.
 func (p *Plan) Hash() PlanHash { return p.hash }
 
-// Seats returns the number of numbered seats in rows and at tables sold by seat. They are the slots below it.
+// Seats returns the number of numbered seats in rows and at tables sold by seat. They have the slots 0 to Seats()-1.
 func (p *Plan) Seats() int { return p.seats }
 
 // Slots returns the number of seats and whole tables. Tickets for places in areas are numbered from here.
@@ -314,6 +320,7 @@ func (p *Plan) nameText(name uint32) string {
 
 // name finds a label or key; see Plan.names for what the number means.
 func (p *Plan) name(text string) (name uint32, ok bool) {
+	// The index yields candidates by hash, so the text of each is compared.
 	for at := p.names.Start(hashText(text)); ; {
 		name, ok = p.names.Next(&at)
 		if !ok || p.nameText(name) == text {

@@ -5,10 +5,13 @@ import (
 	"fmt"
 )
 
+// This file encodes a Plan as bytes, and decodes it again. Equal plans have equal bytes, since the hash of these bytes
+// identifies the plan.
+
 // A plan's encoding is the chart it was compiled from: magic, version, then categories, sections, rows with their
 // seats, tables and areas, each list with its length first; numbers are uvarints, texts a length and bytes. If the
-// rows' seats are listed in another order, the version differs, and their numbers in chart order follow. Decoding
-// compiles again, so a damaged plan meets every check that a drawing meets.
+// rows' seats have another order in the chart than as slots (Plan.listed), the version differs, and their numbers in
+// chart order follow. Decoding compiles again, so a damaged plan meets every check that a drawing meets.
 const (
 	planMagic         = "PLAN"
 	planVersion       = 1
@@ -62,7 +65,7 @@ func (p *Plan) AppendBinary(b []byte) []byte {
 		b = appendText(b, a.Key)
 		b = appendText(b, a.Name)
 		b = appendNumber(b, a.Category)
-		b = appendNumber(b, a.Section+1)
+		b = appendNumber(b, a.Section+1) // 0 = no section
 		b = appendNumber(b, int(a.Capacity))
 	}
 
@@ -75,7 +78,7 @@ func (p *Plan) AppendBinary(b []byte) []byte {
 func (p *Plan) appendSeats(b []byte, first, count uint32) []byte {
 	for slot := first; slot < first+count; slot++ {
 		b = appendText(b, p.labels.at(slot))
-		b = append(b, byte(p.flags[slot]&^soldAlone)) // compiling derives soldAlone again
+		b = append(b, byte(p.flags[slot]&^soldAlone)) // without this flag, which compiling derives from the others
 		b = appendNumber(b, int(p.drawn[slot]))
 		b = appendNumber(b, int(p.rank[slot]))
 	}
@@ -182,11 +185,15 @@ func (r *planReader) listed(spec *PlanSpec) []uint32 {
 	return listed
 }
 
+// maxRank is the highest rank of a seat or table: any uint32 is allowed.
+const maxRank = 1<<32 - 1
+
 func (r *planReader) table() TableSpec {
-	t := TableSpec{Key: r.text(MaxLabelBytes), Category: r.number(MaxCategories), Rank: uint32(r.number(1<<32 - 1))}
-	t.Whole = r.number(1) == 1
+	t := TableSpec{Key: r.text(MaxLabelBytes), Category: r.number(MaxCategories), Rank: uint32(r.number(maxRank))}
+	t.Whole = r.number(1) == 1 // a flag: 0 or 1
 	chairs := r.number(MaxSeats)
 
+	// Each seat takes at least one byte, so a larger count is damage.
 	if !t.Whole && chairs > len(r.rest) {
 		r.fail()
 	}
@@ -216,7 +223,7 @@ func (r *planReader) seats(count int) []SeatSpec {
 		flags := SeatFlags(r.octet())
 		seats[i] = SeatSpec{
 			Label: label, Flags: flags &^ aisleAfter, AisleAfter: flags&aisleAfter != 0,
-			Category: r.number(MaxCategories), Rank: uint32(r.number(1<<32 - 1)),
+			Category: r.number(MaxCategories), Rank: uint32(r.number(maxRank)),
 		}
 	}
 	return seats
@@ -239,8 +246,9 @@ func (r *planReader) count(limit int) int {
 
 // number reads a uvarint up to a limit. It accepts only the shortest form, so that equal plans have equal bytes.
 func (r *planReader) number(limit int) int {
-	var head [binary.MaxVarintLen64]byte
-	value, width := binary.Uvarint(head[:copy(head[:], r.rest)])
+	var head [binary.MaxVarintLen64]byte // Uvarint needs bytes, not a string
+	copied := copy(head[:], r.rest)
+	value, width := binary.Uvarint(head[:copied])
 	padded := width > 1 && head[width-1] == 0
 	if width <= 0 || value > uint64(limit) || padded {
 		r.fail()

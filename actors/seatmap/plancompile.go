@@ -7,6 +7,10 @@ import (
 	"strings"
 )
 
+// This file compiles a PlanSpec into a Plan: it checks the chart, numbers its seats and whole tables as slots, and
+// builds the indexes of names. Each slot appends one entry to plan.category, so the length of that list is the next
+// slot. A group is here a row, or a table that is sold by seat.
+
 // maxColorChars bounds a category's colour, which the seat map only carries along.
 const (
 	maxColorChars = 64
@@ -25,9 +29,9 @@ func NewPlan(spec *PlanSpec) (*Plan, error) {
 		}
 	}
 
-	c.plan.drawn = c.plan.category
-	c.plan.layout = newLayout(c.plan)
-	c.plan.seal()
+	c.plan.drawn = c.plan.category    // no seat has been put into another category yet
+	c.plan.layout = newLayout(c.plan) // the rows, prepared for best available
+	c.plan.seal()                     // computes the plan's hash
 	return c.plan, nil
 }
 
@@ -107,14 +111,15 @@ func (c *compiler) rows() error {
 func markSoldAlone(row []SeatFlags) {
 	restricted := func(i int) bool { return i >= 0 && i < len(row) && row[i]&SeatRestrictedView != 0 }
 	for i := range row {
-		onlyRestricted := restricted(i) && !restricted(i-1) && !restricted(i+1)
-		if row[i]&(SeatAccessible|SeatCompanion) != 0 || onlyRestricted {
+		isLoneRestricted := restricted(i) && !restricted(i-1) && !restricted(i+1)
+		if row[i]&(SeatAccessible|SeatCompanion) != 0 || isLoneRestricted {
 			row[i] |= soldAlone
 		}
 	}
 }
 
-// order checks the chart order of the rows' seats.
+// order checks and stores spec.Listed, which gives each seat of the rows its position in the API's list of states
+// (chart order). Every position must occur exactly once.
 func (c *compiler) order() error {
 	listed := c.spec.Listed
 	if listed == nil {
@@ -135,7 +140,7 @@ func (c *compiler) order() error {
 		same = same && int(number) == slot
 	}
 
-	// The order of the slots themselves is written as nil, so that equal plans have equal bytes.
+	// If chart order equals the order of the slots, Listed must be nil. Otherwise one plan would have two encodings.
 	if same {
 		return errors.New("a chart order that says nothing")
 	}
@@ -223,14 +228,14 @@ func (c *compiler) table(i int, t *TableSpec) error {
 		category: uint16(t.Category), whole: t.Whole,
 	}
 	if !t.Whole {
-		return c.seats(t.Seats, uint32(len(c.plan.rows)+i))
+		return c.seats(t.Seats, uint32(len(c.plan.rows)+i)) // tables are numbered as groups after the rows
 	}
 
 	c.chairs += len(t.Seats)
 	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
 	}
-	return c.slot(t.Key, t.Category, noGroup, t.Rank, 0)
+	return c.slot(t.Key, t.Category, noGroup, t.Rank, 0) // a whole table has no flags
 }
 
 func (c *compiler) areas() error {
@@ -246,7 +251,8 @@ func (c *compiler) areas() error {
 	return nil
 }
 
-// names fills the index of names. The key of a whole table is in it already, as the label of its slot.
+// names fills the index of names, which numbers the slots first, then the areas, and then the tables. The key of a
+// whole table is added only once, as the label of its slot.
 func (c *compiler) names() error {
 	p := c.plan
 	p.names.Reserve(p.slots + len(p.areas) + len(p.tables))

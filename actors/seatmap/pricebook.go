@@ -7,6 +7,10 @@ import (
 	"strings"
 )
 
+// This file has the event's price lists (books), with their ticket types and fees. It builds and checks them, looks up
+// the price of a place, and computes the amount due after a change of an order. A change of prices adds a book, so that
+// earlier holds keep their prices.
+
 // Amount is an optional amount of money in minor units. The zero value means that no amount was given, so a given
 // amount is stored plus one.
 type Amount int64
@@ -73,6 +77,7 @@ func (b *priceBook) addType(plan *Plan, t *TicketType) {
 // plain reports whether the list has a price for each category and nothing else.
 func (b *priceBook) plain() bool { return len(b.types) == 0 && len(b.fees) == 0 }
 
+// hasTypes reports whether any price list has ticket types or fees.
 func (m *Map) hasTypes() bool {
 	return slices.ContainsFunc(m.books, func(b priceBook) bool { return !b.plain() })
 }
@@ -120,11 +125,11 @@ func (c *Config) book(plan *Plan) priceBook {
 	return newBook(plan, prices, c.TicketTypes, c.Fees)
 }
 
-// fareIn returns the ticket type and the price that a fare means in a price list. If the list lacks the type, the place
-// came from another list and has its own price.
+// fareIn returns the ticket type and the price that the fare with a number means in a price list. If the list lacks the
+// type, the place came from another list and has its own price.
 func (m *Map) fareIn(book uint16, category int, number uint16) (ticketType string, price int64) {
 	b := &m.books[book]
-	if number == 0 {
+	if number == 0 { // the default fare: the first ticket type, at the list's price
 		return b.typeKey(0), b.prices[category]
 	}
 	fare := m.fares.table[number].Fare
@@ -136,13 +141,14 @@ func (b *priceBook) priceOf(category int, fare Fare) int64 {
 	if fare.Price.Said() {
 		return fare.Price.Units()
 	}
-	width := len(b.prices) / max(1, len(b.types)) // the number of categories
-	return b.prices[max(0, b.typeNumber(fare.Type))*width+category]
+	categories := len(b.prices) / max(1, len(b.types))
+	ticketType := max(0, b.typeNumber(fare.Type)) // an unknown type costs as much as the first
+	return b.prices[ticketType*categories+category]
 }
 
 // answerDue sets the amount to be paid or refunded after an order was changed.
 func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
-	if r.code != CodeOK || limit.discards(ans) {
+	if r.code != CodeOK || limit.discards(ans) { // the caller will discard an answer that is too long
 		return
 	}
 	if !r.created { // nothing was changed, so nothing is due
@@ -150,8 +156,8 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 		return
 	}
 
-	// The total before the change comes from the roster of the epoch before the receipt's. Without that roster, the
-	// amount is unknown.
+	// The total before the change comes from the roster of the epoch before the receipt's epoch, r.about. Without that
+	// roster, the amount is unknown.
 	ans.HasDue = false
 	h := m.holds.at(r.hold)
 	for i := h.past; i != none; i = m.rosters.at(i).next {
@@ -172,6 +178,7 @@ func (m *Map) totalOf(h *hold, past *roster) (total int64) {
 		total += place.Price * int64(c.quantity)
 		charged.add(place.Price, int64(c.quantity))
 	}
+	// Some fees apply only to orders with a paid ticket. They stay due after the last such ticket has left the order.
 	charged.hadPaid = charged.paid == 0 && m.owesForPaidTicket(h, past.epoch)
 
 	for _, fee := range m.appendFees(nil, h, charged) {
@@ -240,7 +247,7 @@ func (t *TicketType) check(plan *Plan, first bool, seen map[string]bool) *Config
 	case t.Price < 0 || t.Price.Units() > MaxPriceMinorUnits:
 		return &ConfigError{"price", wantPrice}
 	}
-	return checkPrices(plan, t.Prices, false)
+	return checkPrices(plan, t.Prices, false) // false: a ticket type need not name every category
 }
 
 func (f *Fee) check(seen map[string]bool) *ConfigError {
@@ -274,11 +281,12 @@ func sameType(a, b TicketType) bool {
 	return a.Key == b.Key && a.Price == b.Price && a.BoxOfficeOnly == b.BoxOfficeOnly && slices.Equal(a.Prices, b.Prices)
 }
 
-// element returns the state hash of a price list.
+// element returns what a price list adds to the state hash. fold and finish are the steps of the hash function
+// (hash.go). Where two values share a word, the smaller one has the low 8 bits.
 func (b *priceBook) element(number int) (sum uint64) {
-	width := len(b.prices) / max(1, len(b.types))
-	for category, price := range b.prices[:width] {
-		sum += bookElement(number*width+category, price)
+	categories := len(b.prices) / max(1, len(b.types))
+	for category, price := range b.prices[:categories] {
+		sum += bookElement(number*categories+category, price)
 	}
 	if b.plain() {
 		return sum

@@ -1,5 +1,11 @@
 package seatmap
 
+// This file decides from which allotments a request may take places, and checks its places against them.
+//
+// General sale counts as an allotment, with the number openPlaces. An unsold place of another allotment has the status
+// blocked, until that allotment is released to general sale. A share is the places of one area in one allotment. Picks
+// are the places that a request names, after their names were looked up.
+
 // reach is the set of allotments from which a request may take places. A free place outside the reach counts as taken,
 // also for best available and for the orphan rule. Most requests have no reach and may take only open places.
 //
@@ -10,16 +16,16 @@ type reach struct {
 }
 
 // allotmentSet has a bit for each number of an allotment.
-type allotmentSet [4]uint64
+type allotmentSet [4]uint64 // 256 bits, 64 to a word
 
 func (s *allotmentSet) add(in uint8)      { s[in>>6] |= 1 << (in & 63) }
 func (s *allotmentSet) has(in uint8) bool { return s[in>>6]>>(in&63)&1 != 0 }
 
-// takes reports whether a slot of that status and allotment may be taken. A slot with the status free is open, or its
-// allotment was released.
+// takes reports whether a request with this set may take a slot of that status and allotment. A free slot is on general
+// sale, even if it is still in a released allotment. Any unsold slot may be taken through its own allotment.
 func (s *allotmentSet) takes(status Status, in uint8) bool {
-	return status == StatusFree && s.has(openPlaces) ||
-		(status == StatusFree || status == StatusBlocked) && s.has(in)
+	return (status == StatusFree && s.has(openPlaces)) ||
+		((status == StatusFree || status == StatusBlocked) && s.has(in))
 }
 
 // find returns the number of an allotment.
@@ -32,7 +38,7 @@ func (a *allotments) find(name string) (in uint8, ok bool) {
 	case name == "" || a == nil:
 		return 0, false
 	}
-	at := a.numberOf(name)
+	at := a.numberOf(name) // -1 if the name is unknown
 	return uint8(max(0, at)), at >= 0
 }
 
@@ -57,7 +63,7 @@ func (m *Map) findReach(d *decision, names []string) Code {
 	case len(found.order) == 0:
 		return d.refuse(CodeNotOnSale, reason)
 	case len(found.order) > 1 || found.order[0] != openPlaces: // the open places alone need no reach
-		m.useAllotments()
+		m.useAllotments() // creates m.allotments if the event has none yet
 		d.reach = &found
 	}
 	return CodeOK
@@ -152,8 +158,9 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 	}
 }
 
-// ticketFrom returns the value that an expired hold's roster stores as a slot's ticket. It encodes the allotment that
-// the slot was taken from. For an open slot it is the slot's number, as in events without allotments.
+// ticketFrom returns what an expired hold's roster stores in the ticket field of a slot. The hold has no tickets, so
+// the field remembers the allotment that the slot was taken from, counted down from none. For an open slot it is the
+// slot's number, as in events without allotments.
 func ticketFrom(slot uint32, from uint8) uint32 {
 	if from == openPlaces {
 		return slot
@@ -170,7 +177,7 @@ func (m *Map) takenFrom(slot uint32) uint8 {
 }
 
 // checkReturn checks that a late payment can get the places of a roster back. They must be free, and either open or
-// still in the allotment that they were taken from.
+// still in the allotment that they were taken from. first is the roster's first claim.
 func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	a := m.allotments
 	slots := uint32(m.plan.slots)
@@ -196,10 +203,10 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 
 	for ; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
-		s := a.shares.At(c.place - slots)
-		asked := areaPick{area: s.area, quantity: int32(c.quantity), fare: c.fare}
-		if enough := a.pickShares(p, asked, []uint8{s.in, openPlaces}); !enough {
-			d.ans.Labels = append(d.ans.Labels, m.plan.areas[s.area].Key)
+		share := a.shares.At(c.place - slots)
+		asked := areaPick{area: share.area, quantity: int32(c.quantity), fare: c.fare}
+		if enough := a.pickShares(p, asked, []uint8{share.in, openPlaces}); !enough {
+			d.ans.Labels = append(d.ans.Labels, m.plan.areas[share.area].Key)
 		}
 	}
 	if len(d.ans.Labels) > 0 {

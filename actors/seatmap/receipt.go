@@ -6,10 +6,12 @@ import (
 	"strconv"
 )
 
-// A receipt (records.go) is what the map remembers of a decided request. Every success is answered from its receipt,
-// the first time as well as again: so the two cannot differ.
+// This file builds answers from receipts. A receipt (records.go) is what the map remembers of a decided request. Every
+// success is answered from its receipt, the first time as well as on a retry, so the two answers cannot differ. The end
+// of the file packs the texts of remembered refusals.
 
-// describe writes into r the fields that the answer needs and that may change in the hold later.
+// describe copies into r those facts about a hold that the answer needs and that may change later. number is the hold's
+// number, or none.
 func (m *Map) describe(r *receipt, number uint32) {
 	r.hold = number
 	if number == none {
@@ -48,7 +50,8 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	ans.Created = r.created
 	ans.Revision = r.revision
 	if r.hold == none {
-		// A receipt without a hold uses two of its fields for other values: see receipt.
+		// A receipt without a hold reuses two fields: state says whether a change of settings has left all places
+		// without a price, and extensionsLeft has the warnings.
 		ans.Unpriced = r.state == unpriced
 		if r.code == CodeOK {
 			ans.Warnings = Warnings(r.extensionsLeft)
@@ -83,6 +86,7 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.state == HoldHeld || r.state == HoldConfirmed {
 		m.listPlaces(r, h, ans, limit.places)
 	}
+	// An answer that the caller will discard for its length needs no fees.
 	if len(m.books[h.book].fees) > 0 && r.state != HoldReleased && !limit.discards(ans) {
 		m.addFees(r, h, ans)
 	}
@@ -129,7 +133,7 @@ func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 type lister struct {
 	m     *Map
 	ans   *Answer
-	near  neighbours
+	near  neighbours // finds out whether the listed seats are side by side
 	book  uint16
 	order bool // each place has a ticket
 }
@@ -143,7 +147,7 @@ func (l *lister) slot(slot uint32, fare uint16) {
 // area lists the places of a claim: a hold's as one entry, and an order's one by one, since each has a ticket.
 func (l *lister) area(c *claim, limit int) {
 	if !l.order {
-		l.add(c.place, c.fare, int32(c.quantity), 0)
+		l.add(c.place, c.fare, int32(c.quantity), 0) // a hold has no tickets
 		return
 	}
 	for i := range uint32(min(int(c.quantity), limit-len(l.ans.Places))) {
@@ -151,7 +155,7 @@ func (l *lister) area(c *claim, limit int) {
 	}
 }
 
-// add appends an entry, and adds its price to the total. number is a slot, or Slots + area.
+// add appends an entry, and adds its price to the total. number is a slot, or Plan.Slots() plus an area's index.
 func (l *lister) add(number uint32, fare uint16, quantity int32, ticket uint32) {
 	l.ans.Places = append(l.ans.Places, Place{Quantity: quantity})
 	place := &l.ans.Places[len(l.ans.Places)-1]
@@ -190,7 +194,7 @@ func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
 		place.Kind = former.kind
 		place.Label = former.label
 		place.Category = former.category
-		place.Type, place.Price = m.fareIn(book, 0, fare)
+		place.Type, place.Price = m.fareIn(book, 0, fare) // so the category, 0, does not matter
 		return
 	}
 
@@ -198,7 +202,7 @@ func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
 	if number < uint32(plan.slots) {
 		place.Kind = PlaceSeat
 		place.Label = plan.Label(number)
-		category = m.takenIn(number, fare)
+		category = m.takenIn(number, fare) // the category in which it was bought
 		if plan.IsTable(number) {
 			place.Kind = PlaceTable
 		}
@@ -216,8 +220,8 @@ func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
 // neighbours finds out, slot by slot, whether a choice sits together: at one table, or in one row with no seat and no
 // aisle in between.
 type neighbours struct {
-	group, lowest, highest, count uint32
-	scattered                     bool
+	group, lowest, highest, count uint32 // group is the first slot's row or table
+	scattered                     bool   // some slot is in another group
 }
 
 func (n *neighbours) add(p *Plan, slot uint32) {
@@ -285,8 +289,9 @@ func readRefusal(words string, code Code, ans *Answer) {
 // cutText splits the first text off words. If words is damaged, which only a damaged snapshot causes, it returns the
 // bytes that are there.
 func cutText(words string) (first, rest string) {
-	var head [binary.MaxVarintLen32]byte
-	length, width := binary.Uvarint(head[:copy(head[:], words)])
+	var head [binary.MaxVarintLen32]byte // Uvarint needs bytes, not a string
+	copied := copy(head[:], words)
+	length, width := binary.Uvarint(head[:copied])
 	if width <= 0 || length > uint64(len(words)-width) {
 		return words, ""
 	}

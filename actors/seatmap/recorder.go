@@ -5,9 +5,12 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file writes the records for the journal of changes: one for each change of an event, with the places that it
+// affects. The list at Recorder defines the format, and the array lengths in the code are positions in that list.
+
 // Recorder collects the changes while requests are decided: one record for each revision, in bytes that are the same on
-// every replica. setSlot and moveArea note the places, since nothing else moves any; the record is written where the
-// revision rises. A map without a Recorder pays for a nil check.
+// every replica. setSlot and moveArea note each place whose status changes, and Map.record writes the record when the
+// change gets its revision. A map without a Recorder records nothing.
 //
 // Records are arrays in msgpack, one after the other, with all names in them: they can be read without the chart, and
 // without this program. Empty values at the end of an array are omitted.
@@ -16,8 +19,8 @@ import (
 //	          what the hold was split off from as [id, state], allotment, scan as [gate, time, conflict],
 //	          category as [key, number of slots that have moved to it], replaced tickets as [former place, ticket]]
 //	place     [was, is, kind, label, category, price of one, quantity, ticket, ticket type, allotment]
-//	          a seat of no order, and without a ticket type, ends with its price; an allotment stands only where a
-//	          place is sold from one, which there are since feature.BoxOffice
+//	          a held or free seat without a ticket type ends with its price; the allotment is written only for a
+//	          place that is sold from one (since feature.BoxOffice)
 //	hold      [id, state, buyer, reference, milliseconds from now to its deadline, fees as [key, per, of one, in all],
 //	          packed metadata, currency, total, total before the change, account]
 //	          before an account, the values that would be omitted are nil
@@ -55,8 +58,8 @@ type replacedMove struct {
 	by  uint32
 }
 
-// maxKeptRecords is how much memory for records is kept for the next entry: a full entry about one event takes a
-// quarter of it.
+// maxKeptRecords is how many bytes of the buffer Reset keeps for the next log entry. The records of a full entry about
+// one event take a quarter of that.
 const maxKeptRecords = 512 << 10
 
 // Reset empties r for another use and keeps its memory.
@@ -76,11 +79,11 @@ func (r *Recorder) Bytes() []byte { return r.records }
 
 // Created records the creation of an event and its caller.
 func (r *Recorder) Created(revision uint64, chart string, config *Config, by, requestID string) {
-	b := pack.AppendArray(r.records, 7)
+	b := pack.AppendArray(r.records, 7) // up to the settings
 	b = pack.AppendUint(b, uint64(CauseCreated))
 	b = pack.AppendUint(b, revision)
-	b = pack.AppendArray(b, 0)
-	b = pack.AppendNil(b)
+	b = pack.AppendArray(b, 0) // no places
+	b = pack.AppendNil(b)      // no hold
 	b = pack.AppendString(b, by)
 	b = pack.AppendString(b, requestID)
 	r.records = appendSettings(b, chart, config)
@@ -90,32 +93,33 @@ func (r *Recorder) Created(revision uint64, chart string, config *Config, by, re
 func (m *Map) RecordTo(r *Recorder) { m.recorder = r }
 
 // record writes the record of the change that has just got its revision. number is the hold that it is about, or none.
+// conflict is the refusal that an offline scan would have got online.
 func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Code) {
 	r := m.recorder
 
 	// The record ends with the last value that it needs. length is that value's position in the list at Recorder.
-	length := 3
+	length := 3 // places
 	switch {
 	case cause.scans():
-		length = 11
+		length = 11 // scan
 	case cause == OpCategorize:
-		length = 12
+		length = 12 // category
 	case len(r.replaced) > 0:
-		length = 13
+		length = 13 // replaced tickets
 	case q.BoxOffice != nil && q.BoxOffice.Allotment != nil:
-		length = 10
+		length = 10 // allotment
 	case cause == OpSplit || cause == OpSplitOrder:
-		length = 9
+		length = 9 // what the hold was split off from
 	case !r.GroupHold.IsZero():
-		length = 8
+		length = 8 // id of the group's hold
 	case cause == OpConfigure, cause == OpMove:
-		length = 7
+		length = 7 // settings
 	case q.RequestID != "":
-		length = 6
+		length = 6 // request id
 	case q.By != "":
-		length = 5
+		length = 5 // by
 	case number != none:
-		length = 4
+		length = 4 // hold
 	}
 
 	b := pack.AppendArray(r.records, length)
@@ -192,7 +196,7 @@ func appendScan(b []byte, q *Request, conflict Code) []byte {
 
 // appendFrom appends the hold or order from which a part was split off.
 func (m *Map) appendFrom(b []byte, id ID) []byte {
-	number, _ := m.findHold(id)
+	number, _ := m.findHold(id) // the split has just found it
 	b = pack.AppendBytes(pack.AppendArray(b, 2), id[:])
 	return pack.AppendUint(b, uint64(m.holds.at(number).state))
 }
@@ -214,15 +218,16 @@ func (m *Map) valuesOfHold(h *hold, cause Op, metadata string) int {
 		return 10
 	case money: // up to the total
 		return 9
-	case metadata != "":
+	case metadata != "": // up to the metadata
 		return 7
-	case len(m.books[h.book].fees) > 0:
+	case len(m.books[h.book].fees) > 0: // up to the fees
 		return 6
 	}
-	return 5
+	return 5 // up to the deadline
 }
 
-// appendHold appends a hold or order. tickets has the ticket of a scan.
+// appendHold appends a hold or order. For a scan, tickets has the scanned ticket, and the metadata of the other tickets
+// is left out.
 func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets []uint32) []byte {
 	if number == none {
 		return pack.AppendNil(b)
@@ -348,14 +353,14 @@ func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
 	}
 
 	allotment := m.soldFrom(v)
-	length := 6
+	length := 6 // up to the price
 	switch {
 	case allotment != "":
-		length = 10
+		length = 10 // up to the allotment
 	case ticketType != "":
-		length = 9
+		length = 9 // up to the ticket type
 	case ordered || kind == PlaceArea:
-		length = 8
+		length = 8 // up to the ticket
 	}
 
 	b = pack.AppendArray(b, length)
@@ -378,13 +383,14 @@ func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
 
 func appendSettings(b []byte, chart string, c *Config) []byte {
 	// An optional value is written if it is set, or if a later one is. Ticket types and fees are two values.
+	// octetOf is 1 for true, and 0 for false.
 	zoned := c.LivePrices || c.TimeZone != ""
 	doors := zoned || c.DoorsOpenMillis > 0
 	priced := doors || len(c.TicketTypes)+len(c.Fees) > 0
-	later := 2*octetOf(priced) + octetOf(doors) + octetOf(zoned) + octetOf(c.LivePrices)
+	optional := 2*octetOf(priced) + octetOf(doors) + octetOf(zoned) + octetOf(c.LivePrices)
 
 	numbers := c.numbers()
-	b = pack.AppendArray(b, 4+len(numbers)+int(later))
+	b = pack.AppendArray(b, 4+len(numbers)+int(optional)) // 4: chart, name, currency, prices
 	b = pack.AppendString(b, chart)
 	b = pack.AppendString(b, c.Name)
 	b = pack.AppendString(b, c.Currency)

@@ -1,6 +1,8 @@
 package seatmap
 
-// The records of the state. They hold no pointers: a link is a record's number, or none.
+// This file declares the fixed-size records of an event's state: holds and orders, their places, buyers and receipts.
+// They hold no pointers: a link is a record's number, or none. The type text refers to a string in the arena. A record
+// is free if it is not in use. To save memory, some fields mean different things in different states.
 
 // hold is a hold and the order that it becomes. A live hold (held, confirmed) owns the slots of the chain that begins
 // at firstSlot and continues through Map.next (seats in the order asked, then whole tables), and the area claims of the
@@ -23,9 +25,9 @@ type hold struct {
 	places     uint16 // seats, whole tables and places in areas that the hold owns
 	book       uint16 // price book that was in force when the hold was made
 	state      HoldState
-	extensions uint8 // how often it was extended
-	grouped    bool  // paid, extended and released with holds of other events; never set in an order
-	orderFees  orderFees
+	extensions uint8     // how often it was extended
+	grouped    bool      // paid, extended and released with holds of other events; never set in an order
+	orderFees  orderFees // whether it is an exception from the usual fees per order
 }
 
 // deadlineMillis returns when a hold that is still held expires.
@@ -64,7 +66,7 @@ func (h *hold) tombstone() bool { return h.state == HoldReleased || h.state == H
 // claim is a number of places: in a live hold the places of one area, in a roster also a slot. A free record has
 // quantity 0.
 type claim struct {
-	place    uint32 // slot, or Slots + area
+	place    uint32 // slot, or Plan.Slots() plus an area's index
 	quantity uint16 // of one fare
 	fare     uint16
 	ticket   uint32 // of an order: number of the first place's ticket; the others follow
@@ -84,9 +86,9 @@ type roster struct {
 // the order. Its number is not part of the state: a replica that was restored from a snapshot numbers differently.
 type cancelledTicket struct {
 	atMillis int64
-	place    uint32 // slot, or Slots + area
+	place    uint32 // slot, or Plan.Slots() plus an area's index
 	ticket   uint32
-	epoch    uint32 // of the order's places without it
+	epoch    uint32 // the order's first epoch without this ticket
 	before   uint32 // the ticket that was cancelled before it
 	into     uint32 // for RemovedSplit: the order that has the place now; for RemovedReplaced: the new ticket
 	fare     uint16
@@ -98,7 +100,7 @@ type buyer struct {
 	name    text
 	account text   // of a partner, whose buyer may lack a name
 	places  uint32 // held and sold
-	holds   uint32 // records that name the buyer, and one more if passed is not 0
+	holds   uint32 // reference count: holds that name the buyer, and one more if passed is not 0
 	passed  uint32 // places that went to other buyers: see passed.go
 }
 
@@ -107,13 +109,14 @@ type buyer struct {
 // unpriced is the state in the receipt of a settings change after which all places cost nothing.
 const unpriced = HoldHeld
 
-// beyondMending is the state in the receipt of a refusal that is final, although other refusals with its code are not.
+// beyondMending is the state in the receipt of a final refusal. Other refusals with the same code let the caller
+// correct the confirmation and send it again under the same key (payments.go), but this one does not.
 const beyondMending = HoldReleased
 
 // receipt is a remembered key and the data to rebuild its first answer.
 type receipt struct {
 	key         Key
-	fingerprint uint64
+	fingerprint uint64 // hash of the request, to notice another request with the same key
 	atMillis    int64
 	revision    uint64
 	hold        uint32 // the hold that the answer is about; none for block, unblock, configure and refusals
@@ -123,6 +126,6 @@ type receipt struct {
 	about          uint32
 	code           Code
 	state          HoldState // where hold is none: unpriced, beyondMending, or nothing
-	created        bool
-	extensionsLeft uint8 // where hold is none: Warnings; for an offline scan: the Code of its conflict
+	created        bool      // the request changed something
+	extensionsLeft uint8     // where hold is none: Warnings; for an offline scan: the Code of its conflict
 }

@@ -2,6 +2,9 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/feature"
 
+// This file ends holds that were not paid, and keeps their tombstones. A hold's record is opened while it is being
+// changed: m.open takes it out of the state hash, and m.close adds it again.
+
 // release decides OpRelease: the hold's places are freed, and the hold can never be confirmed. An expired hold also
 // becomes released, since otherwise a late payment could still take its places.
 func (m *Map) release(d *decision) Code {
@@ -14,7 +17,7 @@ func (m *Map) release(d *decision) Code {
 	switch {
 	case h.ordered():
 		return CodeHoldConfirmed
-	case d.req.Group == GroupTry:
+	case d.req.Group == GroupTry: // only the trial of a group's part, which changes nothing
 		return CodeOK
 	}
 
@@ -27,7 +30,7 @@ func (m *Map) release(d *decision) Code {
 			// The places are free already. The roster that was kept for a retake is not needed any more.
 			m.setState(m.open(number), HoldReleased)
 			m.close(number)
-			m.tidy(number)
+			m.tidy(number) // frees that roster, unless a receipt needs it
 			d.changed = true
 		}
 	}
@@ -37,21 +40,22 @@ func (m *Map) release(d *decision) Code {
 
 // end makes a held hold a tombstone and frees its places. An expired hold keeps its list of places, for a retake.
 func (m *Map) end(number uint32, state HoldState, now int64) {
-	m.unschedule(number)
+	m.unschedule(number) // takes it out of the heap of deadlines
 	h := m.open(number)
-	m.saveRoster(h, h.receipts > 0 || state == HoldExpired)
+	keepRoster := h.receipts > 0 || state == HoldExpired // for retries, or for a retake
+	m.saveRoster(h, keepRoster)
 	m.vacate(h, StatusHeld)
 	m.bury(number, h, state, now)
 	m.close(number)
 	m.boundTombstones()
 }
 
-// Tombstones are the holds that ended without being sold, in the order in which they ended.
+// m.tombstones is a queue of the holds that ended without being sold, in the order in which they ended.
 
 // bury makes an opened hold a tombstone.
 func (m *Map) bury(number uint32, h *hold, state HoldState, now int64) {
 	m.setState(h, state)
-	h.stamp = now
+	h.stamp = now // in a tombstone, stamp is the time at which the hold ended
 	h.position = uint32(m.tombstones.Push(number))
 	m.buried++
 }
@@ -60,8 +64,10 @@ func (m *Map) bury(number uint32, h *hold, state HoldState, now int64) {
 // positions.
 func (m *Map) unbury(h *hold) {
 	q := &m.tombstones
-	// h.position has only the low 32 bits of the number in the queue.
-	*q.Edit(q.Head + uint64(h.position-uint32(q.Head))) = none
+	// h.position has only the low 32 bits of the number in the queue. Its distance from the head is right all the
+	// same, since the subtraction wraps around.
+	fromHead := h.position - uint32(q.Head)
+	*q.Edit(q.Head + uint64(fromHead)) = none
 	m.buried--
 	m.skipUnburied()
 }
@@ -80,7 +86,7 @@ func (m *Map) forgetTombstone() {
 	h := m.open(number)
 	m.unbury(h)
 	m.holdIDs.Remove(hashID(h.id), number, m.holdHash)
-	m.setMetadata(number, "")
+	m.setMetadata(number, "") // erases it
 
 	// The record stays as long as a remembered key refers to it. tidy frees it otherwise.
 	m.byState[h.state]--

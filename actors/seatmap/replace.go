@@ -5,6 +5,10 @@ import (
 	"slices"
 )
 
+// This file handles one part of a change of an order (orderchange.go): giving a ticket another seat, ticket type or
+// price. Below, h is the order's record and number is its number. remove and add collect the places that leave and join
+// the order, and at is the field that a refusal names.
+
 // Replacement gives a ticket of an order another place or fare. The ticket keeps its check-in and its metadata. In the
 // same place it keeps its number, too.
 type Replacement struct {
@@ -16,9 +20,9 @@ type Replacement struct {
 
 // replacing is a Replacement that was looked up in its order.
 type replacing struct {
-	was  claim  // of the one ticket
-	to   uint32 // its place afterwards
-	fare keptFare
+	was  claim    // the ticket's place, number and fare before the change
+	to   uint32   // its place afterwards
+	fare keptFare // its fare afterwards
 }
 
 func (r *replacing) moves() bool { return r.to != r.was.place }
@@ -88,25 +92,25 @@ func (m *Map) findSeat(d *decision, number uint32, r *replacing, seat string, ad
 
 // findFare sets the fare that a replaced ticket gets. A ticket may keep a type that the caller could not choose.
 func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string) Code {
-	ownType, _ := m.fareIn(h.book, 0, r.was.fare)
+	ownType, _ := m.fareIn(h.book, 0, r.was.fare) // only the type is needed, so any category will do
 	if named.Type == ownType {
-		named.Type = ""
+		named.Type = "" // unchanged, so it needs no check
 	}
 	if code := m.checkFare(d, m.newestBook(), &named, at); code != CodeOK {
 		return code
 	}
 
 	switch {
-	case named.Type != "":
+	case named.Type != "": // another type costs today's price
 		r.fare = m.fareNow(h.book, r.to, named)
-	case r.moves():
+	case r.moves(): // the price stays if the category stays
 		r.fare = m.fareAfter(h, swapped{r.was.place, r.to})
 	default:
 		r.fare = m.fares.at(r.was.fare)
 	}
 	if named.Price.Said() {
 		r.fare.Price = named.Price
-		r.fare.listed = false
+		r.fare.listed = false // the price is the caller's, and not from a price list
 	}
 	return CodeOK
 }
@@ -116,7 +120,7 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string
 func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uint32, Code) {
 	for i := range replaced {
 		switch at := slices.Index(leaving, replaced[i].was.ticket); {
-		case at < 0:
+		case at < 0: // this ticket is not among the leaving ones
 		case replaced[i].moves(): // pickReplacements has put its old place among the removed ones
 			leaving = slices.Delete(leaving, at, at+1)
 		default:
@@ -136,7 +140,7 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 		case r.moves():
 			ticket = m.ticketOf(r.to)
 			m.passCheckIn(r.was.ticket, ticket)
-			m.noteCancelled(h, &r.was, r.was.ticket, removal{now, RemovedReplaced, ticket})
+			m.noteCancelled(h, &r.was, r.was.ticket, removal{at: now, why: RemovedReplaced, into: ticket})
 		case m.keepsFare(h, r):
 			continue
 		default:
@@ -144,6 +148,7 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 			m.repriceTicket(h, r)
 		}
 
+		// The journal of changes gets the ticket as it was, and its number now.
 		if m.recorder != nil {
 			former := r.was.move(StatusSold, StatusSold)
 			former.place = m.placeOf(former.place)
@@ -172,7 +177,7 @@ func (m *Map) repricesAny(h *hold, replaced []replacing) bool {
 	})
 }
 
-// passCheckIn checks a ticket in at the time and gate of another, if that is inside.
+// passCheckIn checks the ticket to in at the time and gate of the ticket from, if that ticket is checked in.
 func (m *Map) passCheckIn(from, to uint32) {
 	if number, inside := m.findCheckIn(from); inside {
 		record := *m.inside.records.at(number)
@@ -190,5 +195,5 @@ func (m *Map) repriceTicket(h *hold, r *replacing) {
 		m.cutTicket(h, c.ticket)
 		m.appendClaim(&h.firstClaim, m.lastClaim(h), c)
 	}
-	m.noteMove(c.move(StatusSold, StatusSold))
+	m.noteMove(c.move(StatusSold, StatusSold)) // for the journal of changes: the place stays sold
 }

@@ -6,9 +6,12 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// Operations look names up exactly. If one of them refuses a request for a name, the request is decided again with its
-// names as the event writes them (spelling.go). So exact names cost nothing more, and two forms of a name are "named
-// twice" wherever one form is. The request keeps its key and fingerprint. The log's copy of it never changes.
+// Unicode can write a name in several forms: "é" is one character or two. To respell a request is to replace its names
+// with the forms that the event uses (spelling.go).
+//
+// Operations look names up exactly. Only if one of them refuses a request is the request respelled and decided again,
+// so exact names cost nothing more. Two forms of one name then count as the same name. The request keeps its key and
+// fingerprint. Respelling works on copies, since the log's request must never change.
 
 // respell replaces the decision's request if the event has one of its names in another form, and reports that.
 func (m *Map) respell(d *decision) bool {
@@ -48,7 +51,8 @@ func (m *Map) respell(d *decision) bool {
 // maxRespelledBytes bounds the names that a move to a category may look up in their other forms, which is slow.
 const maxRespelledBytes = 32 << 10
 
-// hasTooManyForms reports whether the filter and the unknown names of a move to a category exceed maxRespelledBytes.
+// hasTooManyForms reports whether the filter and the unknown names of an OpCategorize request exceed maxRespelledBytes.
+// Each area counts as a name of the greatest length.
 func (m *Map) hasTooManyForms(r *Request) bool {
 	const bytesPerName = 16 // the fixed cost of a look-up
 	bytes := len(r.Add.Areas) * MaxLabelBytes
@@ -72,7 +76,7 @@ func (m *Map) hasTooManyForms(r *Request) bool {
 // SpellConfig returns settings with the categories of their prices as the chart writes them.
 func (p *Plan) SpellConfig(c Config) Config { return new(respelling).config(c, p) }
 
-// respelling rewrites names in copies of the lists that hold them.
+// respelling rewrites names in copies of the lists that hold them. changed says that some name was rewritten.
 type respelling struct{ changed bool }
 
 // respellEach replaces a list with a copy if the name of an element has another spelling. name returns where an element
@@ -91,6 +95,8 @@ func respellEach[T any](s *respelling, list *[]T, name func(*T) *string, spell f
 		}
 	}
 }
+
+// These functions serve as the argument name of respellEach.
 
 func itself(text *string) *string { return text }
 func swapFrom(s *Swap) *string    { return &s.From }
@@ -136,7 +142,7 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 		b.Allotment = &patch
 	}
 	if b.Category != nil {
-		key := []string{b.Category.Key}
+		key := []string{b.Category.Key} // keys needs a list
 		s.keys(&key, p.categoryKeys())
 		b.Category = &CategoryPatch{Key: key[0], AddWhere: s.where(b.Category.AddWhere, p)}
 	}
@@ -149,9 +155,9 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 		h := m.holds.at(number)
 		held = m.heldTypes(h)
 		switch r.Op {
-		case OpChange:
+		case OpChange: // a change takes types from the price list that is offered to this hold
 			offered = m.books[m.offeredBook(h)].typeKeys()
-		case OpSplit:
+		case OpSplit: // a split can only name types that the hold has
 			offered = held
 		}
 	}
@@ -166,6 +172,7 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 	return &b
 }
 
+// where returns a respelled copy of a filter of places.
 func (s *respelling) where(of *Where, p *Plan) *Where {
 	if of == nil {
 		return nil
@@ -199,8 +206,9 @@ func (m *Map) respellMove(d *decision) {
 	d.req = &r
 }
 
-// inOtherForm returns the places that a move does not name and that the other chart writes in another form. A new name
-// voids a ticket, so sold places are included only if the move may reseat orders.
+// inOtherForm returns a renaming for each place that the other chart writes in another Unicode form, unless the move
+// names the place itself. A new name voids a ticket, so sold places are included only if the move may reseat orders
+// (q.BestAvailable).
 func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
 	named := make(map[string]bool, len(q.Places))
 	for _, p := range q.Places {
@@ -209,14 +217,14 @@ func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
 
 	from := m.plan
 	for place := range uint32(from.slots + len(from.areas)) {
-		was := from.nameText(place)
-		is := q.To.Spell(was)
+		oldName := from.nameText(place)
+		newName := q.To.Spell(oldName)
 		// The last condition skips a new name that the old chart would not read as this very place.
-		if is == was || named[was] || from.Spell(is) != was {
+		if newName == oldName || named[oldName] || from.Spell(newName) != oldName {
 			continue
 		}
-		if _, there := q.To.place(is); there && (q.BestAvailable || !m.isSold(place)) {
-			renamed = append(renamed, Swap{From: was, To: is})
+		if _, there := q.To.place(newName); there && (q.BestAvailable || !m.isSold(place)) {
+			renamed = append(renamed, Swap{From: oldName, To: newName})
 		}
 	}
 	return renamed

@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/actors/coder"
 )
 
+// This file restores a Map from a snapshot. It reads the stored records (snapshot.go), checks them, and rebuilds all
+// that follows from them. Last, it compares the state hash with the hash in the snapshot.
+
 // decodeClaims bounds the numbers of claims and rosters in a snapshot: MaxClaims, plus the records that expiring holds
 // and the last command may have added.
 const decodeClaims = 1 << 28
@@ -15,9 +18,9 @@ const decodeClaims = 1 << 28
 // (lengths, links, counts, the state hash) causes an error that wraps ErrDamaged. No input makes Restore panic, or
 // allocate much more than a fixed multiple of the bytes read.
 func Restore(plan *Plan, r io.Reader) (*Map, error) {
-	m := newMap(plan.asDrawn())
+	m := newMap(plan.asDrawn()) // the snapshot says which seats have other categories
 	var hash uint64
-	if err := m.code(coder.NewReader(r, ErrDamaged), &hash); err != nil {
+	if err := m.code(coder.NewReader(r, ErrDamaged), &hash); err != nil { // with a reader, code fills m and hash
 		return nil, err
 	}
 
@@ -30,9 +33,10 @@ func Restore(plan *Plan, r io.Reader) (*Map, error) {
 	return m, nil
 }
 
-// rebuild computes everything that snapshots omit: counts of places, the heap, the indexes, the sum. It first checks
-// the records, so that it can walk them safely, and then the derived data that damage can affect. It skips the rest of
-// checkDerived, which would only repeat the code that has just built the counts, the arena and the indexes.
+// rebuild computes everything that snapshots omit: counts of places, the heap of deadlines, the indexes, and the sum
+// for the state hash. It first checks the records, so that it can walk them safely, and then the derived data that
+// damage can affect. It skips the rest of checkDerived (the tests' full check), which would only repeat the code that
+// has just built the counts, the arena and the indexes.
 func (m *Map) rebuild() error {
 	if err := m.checkRecords(); err != nil {
 		return err
@@ -45,23 +49,24 @@ func (m *Map) rebuild() error {
 
 	for number := range m.holds.high {
 		h := m.holds.at(number)
-		if h.state == 0 {
+		if h.state == 0 { // a free record
 			continue
 		}
 		if h.state == HoldHeld {
-			m.schedule(number)
+			m.schedule(number) // adds it to the heap of deadlines
 		}
 		if h.tombstone() {
-			m.buried++
+			m.buried++ // the number of tombstones
 		}
 		if h.ordered() {
 			m.lastConfirm = max(m.lastConfirm, h.confirmedMicros())
 		}
-		if !h.forgotten() {
+		if !h.forgotten() { // a forgotten hold is kept only for its receipts
 			m.byState[h.state]++
 		}
 	}
 
+	// A ledger is a queue of receipts. It counts the bytes of its refusals' texts, to which r.about refers.
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
@@ -96,6 +101,7 @@ func (m *Map) fillIndexes() error {
 	}
 
 	for _, l := range m.ledgers() {
+		// The index has short numbers, which l.number turns into positions in the queue.
 		sameKey := func(a, b uint32) bool { return l.records.At(l.number(a)).key == l.records.At(l.number(b)).key }
 		if !l.keys.Fill(l.each, sameKey) {
 			return broken("two receipts have one key")

@@ -9,14 +9,17 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// A retake is a late payment: it makes an expired hold an order. Its refusals are final, so the buyer gets a refund.
+// This file decides a retake: the late payment of an expired hold, which becomes an order if its places are still free.
+// The hold's newest roster, h.past, lists those places. A refusal is final, so the buyer gets a refund.
+//
+// Below, p has the places that are to be taken again, and in is the number of an allotment.
 
 // maxLateAtOldPriceMillis is how long after its deadline a hold can be paid although its places have become dearer.
 const maxLateAtOldPriceMillis = 30 * 60 * 1000
 
-// expiredMillis returns the time from which the age of a hold counts that expires now. That is its deadline, also if no
-// entry came in time. But a long outage must not use up the day for which the hold can be retaken, so the time goes no
-// further back than checkOldPrice needs.
+// expiredMillis returns the time of ending to store for a hold that expires now. That is its deadline, even if the
+// expiry is handled late, as after an outage. But a long outage must not use up the day for which the hold can be
+// retaken. So the time goes back just far enough for checkOldPrice to see a very late payment.
 func (m *Map) expiredMillis(now int64, h *hold) int64 {
 	if m.level < feature.GuardedSteps {
 		return now
@@ -30,23 +33,23 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	if code := m.checkRetake(d, number, p); code != CodeOK {
 		return code
 	}
-	if d.req.Group == GroupTry {
+	if d.req.Group == GroupTry { // only the trial of a group's part, which changes nothing
 		return CodeOK
 	}
 
-	h := m.open(number)
-	m.unbury(h)
-	h.position = none // in an order it is the last cancelled ticket
+	h := m.open(number) // open and close keep the state hash right across the change
+	m.unbury(h)         // it is no tombstone any more
+	h.position = none   // in an order it is the last cancelled ticket
 
 	m.setFares(p)
 	m.own(number, h, p.slots, StatusSold)
 	m.claimAreas(h, p.areas, StatusSold)
 	m.addPlaces(h, int(p.places))
 
-	h.waive(d.req)
+	h.waive(d.req) // drops the fees per order, if the request asks for that
 	m.becomeOrder(h, d.req.Reference, d.now)
 	m.close(number)
-	m.tidy(number) // the roster was kept for this retake
+	m.tidy(number) // frees the roster that was kept for this retake
 	return CodeOK
 }
 
@@ -58,6 +61,7 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 
 	h := m.holds.at(number)
 	m.pickPast(p, h.past)
+	// guard checks the buyer's limits, including the waiting rooms' limit that is set here.
 	if m.terms.Rooms != nil {
 		m.terms.PlacesPerBuyer = m.roomLimitOfRetake(d.now, h)
 	}
@@ -68,7 +72,8 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 		return code
 	}
 
-	// These come before the total, whose refusal invites a correction that could never succeed.
+	// These checks come before the total. A wrong total invites the caller to correct it and try again, which is
+	// useless if one of these checks fails.
 	if m.level >= feature.GuardedSteps {
 		if code := m.checkPartnersRetake(d, h, p); code != CodeOK {
 			return code
@@ -99,8 +104,9 @@ func (m *Map) pickPast(into *picks, number uint32) {
 
 // roomLimitOfRetake returns the limit that the waiting rooms set for the buyer of an expired hold; 0 = none.
 //
-// A hold does not know through which room it came, or when. Alone, it has met one of the limits that guard its places,
-// so the highest must do. With other places, only the lowest keeps a buyer from paying a pile of expired holds.
+// A hold does not know through which room it came, or when. If the buyer has no other places, the highest limit of the
+// rooms applies, since the hold has met one of those limits before. Otherwise the lowest limit applies: only that keeps
+// a buyer from letting many holds expire and then paying them all.
 func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 	past := m.rosters.at(h.past)
 	lowest, highest := int32(math.MaxInt32), int32(0)
@@ -122,7 +128,7 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 	if places+passed == 0 {
 		limit = highest
 	}
-	if limit == math.MaxInt32 {
+	if limit == math.MaxInt32 { // no room has a limit
 		return 0
 	}
 	return limit
@@ -139,7 +145,7 @@ func (m *Map) allotmentOfPast(c *claim) uint8 {
 	case c.ticket == c.place: // for a slot, a roster keeps the allotment in place of the ticket
 		return openPlaces
 	}
-	return uint8(none - c.ticket) // see ticketFrom
+	return uint8(none - c.ticket) // the allotment's number is counted down from none: see ticketFrom
 }
 
 func (m *Map) allotmentName(in uint8) string {
@@ -163,13 +169,13 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 		return d.refuse(CodeNotOnSale, "The hold has expired, and a new hold would need a buyer. Give the payment back.")
 	}
 
-	set := m.partnersAllotments(d)
-	mayTake := set.has(openPlaces)
+	allowed := m.partnersAllotments(d)
+	mayTake := allowed.has(openPlaces)
 	if a := m.allotments; a != nil {
-		isClosedSlot := func(slot uint32) bool { return !set.takes(*m.status.At(slot), a.slots.At(slot).in) }
+		isClosedSlot := func(slot uint32) bool { return !allowed.takes(*m.status.At(slot), a.slots.At(slot).in) }
 		isClosedArea := func(picked areaPick) bool {
-			in := a.shares.At(picked.area).in
-			return !set.takes(a.idle(in), in)
+			in := a.shares.At(picked.area).in     // a share is the places of one area in one allotment
+			return !allowed.takes(a.idle(in), in) // idle is the status of the allotment's unsold places
 		}
 		mayTake = !slices.ContainsFunc(p.slots, isClosedSlot) && !slices.ContainsFunc(p.areas, isClosedArea)
 	}
@@ -185,7 +191,8 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 // partnersAllotments returns the allotments from which the sender of a request could now hold places without a pass.
 func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 	for _, name := range m.SellableAllotments() {
-		in, _ := m.allotments.find(name)
+		in, _ := m.allotments.find(name) // the name is known
+		// The three empty cases leave the allotment out.
 		switch {
 		case !d.req.keyAllows(name):
 		case m.offSale(d, in) != "":
@@ -205,21 +212,21 @@ func (r *Request) keyAllows(name string) bool {
 
 	for pattern := range strings.SplitSeq(r.KeyAllotments, ",") {
 		beginning, isPrefix := strings.CutSuffix(pattern, "*")
-		if pattern == name || isPrefix && strings.HasPrefix(name, beginning) {
+		if pattern == name || (isPrefix && strings.HasPrefix(name, beginning)) {
 			return true
 		}
 	}
 	return false
 }
 
-// checkOldPrice refuses a very late payment for places that cost more now. Otherwise an expired hold would be an option
-// on the old price for a day. The places are never repriced, since the buyer has paid already.
+// checkOldPrice refuses a very late payment for places that cost more now. Otherwise a buyer could let a hold expire,
+// and still buy at the old price for a day. The places are never repriced, since the buyer has paid already.
 func (m *Map) checkOldPrice(d *decision, h *hold) Code {
 	if d.now-h.endedMillis() <= maxLateAtOldPriceMillis {
 		return CodeOK
 	}
 
-	var was, is int64
+	var oldTotal, newTotal int64
 	for i := m.rosters.at(h.past).first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
 		var then Place
@@ -229,13 +236,13 @@ func (m *Map) checkOldPrice(d *decision, h *hold) Code {
 		if fare := m.fares.at(c.fare); !fare.hasOwnPrice() {
 			priceNow = m.pricesNow().priceOf(m.categoryNow(c.place), Fare{Type: then.Type})
 		}
-		was += withTicketFees(then.Price, m.books[h.book].fees) * int64(c.quantity)
-		is += withTicketFees(priceNow, m.config.Fees) * int64(c.quantity)
+		oldTotal += withTicketFees(then.Price, m.books[h.book].fees) * int64(c.quantity)
+		newTotal += withTicketFees(priceNow, m.config.Fees) * int64(c.quantity)
 	}
-	if is <= was {
+	if newTotal <= oldTotal {
 		return CodeOK
 	}
 
 	return d.refuse(CodeHoldExpired, fmt.Sprintf("The hold expired more than 30 minutes ago, "+
-		"and its places now cost %d minor units instead of %d. Give the payment back.", is, was))
+		"and its places now cost %d minor units instead of %d. Give the payment back.", newTotal, oldTotal))
 }

@@ -1,5 +1,7 @@
 package seatmap
 
+// This file keeps the former names of exported things, so that programs which use them still compile.
+
 // Deprecated: use MaxBestAvailableKeys.
 const MaxWishKeys = MaxBestAvailableKeys
 

@@ -5,6 +5,14 @@ import (
 	"slices"
 )
 
+// This file has two ways in which best available chooses seats that need not be neighbours. scatter is the last resort
+// for a party that can sit neither side by side nor in rows behind each other. takeBest serves a party that wants the
+// best seats wherever they are. Both leave their choice in s.scratch.chosen.
+//
+// s.l is the chart's layout (layout.go): a line is a row, and a bank is the seats of one category in one row. A seat's
+// rank says how good it is, 0 best. kind says whether only ordinary seats may be used, or accessible and companion
+// seats, too. Bitmaps have 64 rows or seats in a word, and x &= x - 1 clears the lowest set bit.
+
 // window holds the last free seats of a walk through the hall, one for each member of the party.
 type window struct {
 	slots []uint32 // a ring
@@ -15,8 +23,8 @@ type window struct {
 	first uint32 // its first slot
 }
 
-// scatter runs try 4 of allocation.go: the seats nearest to each other in chart order, in one section if one has
-// enough.
+// scatter chooses the free seats that are nearest to each other in the order of slots, in one section if one has
+// enough. It reports whether there are enough seats. This is try 4 of allocation.go.
 func (s *seating) scatter(m *Map, party, kind int) bool {
 	if cap(s.scratch.window) < party {
 		s.scratch.window = make([]uint32, party)
@@ -40,7 +48,7 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 	if w.best == noScore {
 		w.empty()
 		for _, number := range s.l.lineOf {
-			if number != none {
+			if number != none { // none stands for a table that is sold whole
 				s.slide(w, number, kind)
 			}
 		}
@@ -48,12 +56,14 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 	return w.best != noScore
 }
 
-// slide moves the window over the free seats of a row that fit, and keeps the best window in scratch.chosen.
+// slide moves the window over those free seats of a row that the request allows, and keeps the best window in
+// scratch.chosen.
 func (s *seating) slide(w *window, number uint32, kind int) {
 	l := s.l
-	at := &l.lines[number]
-	first := int(at.word)
-	for i := range at.words() {
+	row := &l.lines[number]
+	first := int(row.word)
+	for i := range row.words() {
+		// fit gets a bit for each allowed free seat in the row's word i.
 		fit := uint64(0)
 		for _, b := range l.ofLine(number) {
 			if s.free[first+i] != 0 && s.allowed(b) {
@@ -65,7 +75,8 @@ func (s *seating) slide(w *window, number uint32, kind int) {
 		}
 
 		for ; fit != 0; fit &= fit - 1 {
-			if w.push(l, at.first+uint32(i<<6+bits.TrailingZeros64(fit))) {
+			slot := row.first + uint32(i<<6+bits.TrailingZeros64(fit))
+			if isBest := w.push(l, slot); isBest {
 				s.scratch.chosen = append(s.scratch.chosen[:0], w.slots...)
 			}
 		}
@@ -97,9 +108,11 @@ func (w *window) push(l *layout, slot uint32) bool {
 		return false
 	}
 
+	// The lowest score wins. The distance is in the high bits, so it counts before the ranks. In a tie the lower first
+	// slot wins.
 	from := w.slots[w.next]
 	score := uint64(slot-from)<<rankBits | w.ranks
-	if score > w.best || score == w.best && from > w.first {
+	if score > w.best || (score == w.best && from > w.first) {
 		return false
 	}
 	w.best = score
@@ -107,25 +120,25 @@ func (w *window) push(l *layout, slot uint32) bool {
 	return true
 }
 
-// allowed reports whether a bank passes the filter.
+// allowed reports whether a bank is in the categories and sections that the request asks for.
 func (s *seating) allowed(number uint32) bool {
-	f := &s.scratch
+	filter := &s.scratch
 	b := &s.l.banks[number]
-	if !f.wanted[b.category] || !f.bySection {
-		return f.wanted[b.category]
+	if !filter.wanted[b.category] || !filter.bySection {
+		return filter.wanted[b.category]
 	}
-	_, ok := slices.BinarySearch(f.sections, s.l.lines[b.line].section)
+	_, ok := slices.BinarySearch(filter.sections, s.l.lines[b.line].section)
 	return ok
 }
 
 // takeBest chooses the best single seats one by one. It removes each seat from the tree before it looks for the next.
 // Afterwards it puts all seats back, since only the hold takes them.
 func (s *seating) takeBest(party, kind int) {
-	c := s.class(kind)
-	c.ask(0) // size 0 is the tree of single seats
+	c := s.class(kind) // the search trees for this kind of seats
+	c.ask(0)           // updates the tree of single seats, which has the index 0
 	for range party {
 		slot := s.bestBlock(&c.blocks[0])
-		s.take(slot, 1)
+		s.take(slot, 1) // adds this one seat to the choice
 		s.flip(c, slot)
 	}
 
@@ -141,6 +154,6 @@ func (s *seating) flip(c *class, slot uint32) {
 	i := slot - at.first
 	s.free[at.word+i>>6] ^= 1 << (i & 63)
 	for _, b := range s.l.ofLine(number) {
-		c.renew(b, 0)
+		c.renew(b, 0) // updates the bank in the tree of single seats
 	}
 }

@@ -6,20 +6,28 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// This file keeps the index with which best available finds seats quickly: bitmaps and counts of the free seats, and
+// search trees over them.
+//
+// A block is free seats of one category side by side, and its size is their number. A single is a free seat without a
+// free neighbour; the orphan rule says whether a choice may leave one. A split seats a party in rows behind each other.
+// Ordinary seats are neither accessible nor companion seats. Bitmaps have 64 seats or rows in a word: i>>6 is the word,
+// and i&63 the bit.
+
 // seating is the state of best available for one event: the free seats, and trees over the best blocks. It is derived
 // from the slots at the event's first best-available request, and is in no snapshot or hash. The decision is the
 // optimum of the score, no matter when or how often seating was built. An event without such requests has no seating.
 //
 // setSlot reports every seat that becomes free or taken. That marks the row; the trees are brought up to date when they
 // are next asked, so that a row that was sold in ten steps is scanned only once.
-//
-// allocation.go defines blocks, singles and splits. layout.go defines lines, banks and cells: a line is a row, a bank
+// allocation.go has the exact rules. layout.go defines lines, banks and cells: a line is a row, a bank is its seats of
+// one category, and a cell is a category within a section.
 // is its seats of one category, and a cell is a category within a section.
 type seating struct {
 	plan    *Plan
 	l       *layout
-	free    []uint64    // in the words of the layout's rows
-	open    []uint64    // by line: some seat is free
+	free    []uint64    // a bit for each free seat; each row begins at its line.word
+	open    []uint64    // a bit for each line that has a free seat
 	counts  [][2]uint32 // by cell: free seats that are ordinary, and that are not
 	totals  [][2]uint32 // the same by category
 	refuse  bool        // the event's orphan rule is OrphansRefuse: trees hold only the blocks that it allows
@@ -35,7 +43,7 @@ const (
 	everyone = 1
 )
 
-// newSeating returns the seating of requests with a reach.
+// newSeating builds the seating for requests that may take from the allotments in r; nil = only open places.
 func newSeating(m *Map, r *reach) *seating {
 	l := m.plan.layout
 	s := &seating{
@@ -44,15 +52,16 @@ func newSeating(m *Map, r *reach) *seating {
 		totals: make([][2]uint32, len(m.plan.categories)),
 	}
 
-	for number, at := range l.lines {
-		for from := uint32(0); from < at.count; from += 64 {
-			if free := m.takableBits(r, at.first+from, min(64, at.count-from)); free != 0 {
-				s.free[at.word+from>>6] = free
+	for number, row := range l.lines {
+		for from := uint32(0); from < row.count; from += 64 {
+			if free := m.takableBits(r, row.first+from, min(64, row.count-from)); free != 0 {
+				s.free[row.word+from>>6] = free
 				s.open[number>>6] |= 1 << (number & 63)
 			}
 		}
 	}
 	s.replan(m.plan)
+	// The scratch memory must hold the longest row.
 
 	words := 0
 	for i := range l.lines {
@@ -62,7 +71,7 @@ func newSeating(m *Map, r *reach) *seating {
 	return s
 }
 
-// takableBits returns a bit for each of up to 64 slots that requests with a reach may take.
+// takableBits returns a bit for each of up to 64 slots that a request for the allotments in r may take.
 func (m *Map) takableBits(r *reach, first, count uint32) (word uint64) {
 	for i := range count {
 		if m.mayTake(r, first+i) {
@@ -83,11 +92,11 @@ func (s *seating) replan(plan *Plan) {
 
 	for i := range l.banks {
 		b := &l.banks[i]
-		at := &l.lines[b.line]
-		for word := range at.words() {
-			free := l.inBank(b, word, s.free[int(at.word)+word])
-			plain := l.ordinary[int(at.word)+word]
-			for kind, seats := range [...]uint64{free & plain, free &^ plain} {
+		row := &l.lines[b.line]
+		for word := range row.words() {
+			free := l.inBank(b, word, s.free[int(row.word)+word])
+			plain := l.ordinary[int(row.word)+word]
+			for kind, seats := range [...]uint64{free & plain, free &^ plain} { // the ordinary seats, and the others
 				s.counts[b.cell][kind] += uint32(bits.OnesCount64(seats))
 				s.totals[b.category][kind] += uint32(bits.OnesCount64(seats))
 			}
@@ -98,9 +107,10 @@ func (s *seating) replan(plan *Plan) {
 // set marks a seat as free or taken. The seat may already be in that state.
 func (s *seating) set(slot uint32, free bool) {
 	if group := s.plan.group[slot]; group != noGroup {
-		at := &s.l.lines[s.l.lineOf[group]]
-		i := slot - at.first
-		if was := s.free[at.word+i>>6]>>(i&63)&1 != 0; was != free {
+		row := &s.l.lines[s.l.lineOf[group]]
+		i := slot - row.first
+		wasFree := s.free[row.word+i>>6]>>(i&63)&1 != 0
+		if wasFree != free {
 			s.change(slot, free)
 		}
 	}
@@ -115,16 +125,17 @@ func (s *seating) change(slot uint32, free bool) {
 	}
 
 	number := s.l.lineOf[group]
-	at := &s.l.lines[number]
-	i := slot - at.first
+	row := &s.l.lines[number]
+	i := slot - row.first
 	kind := 0 // index into counts and totals: 1 for a seat that is not ordinary
 	if p.flags[slot]&(SeatAccessible|SeatCompanion) != 0 {
 		kind = 1
 	}
-	count := &s.counts[s.l.banks[s.l.bankOf(number, p.category[slot])].cell][kind]
+	bank := s.l.bankOf(number, p.category[slot])
+	count := &s.counts[s.l.banks[bank].cell][kind]
 	total := &s.totals[p.category[slot]][kind]
 
-	word := &s.free[at.word+i>>6]
+	word := &s.free[row.word+i>>6]
 	*word ^= 1 << (i & 63)
 	if free {
 		*count++
@@ -133,7 +144,7 @@ func (s *seating) change(slot uint32, free bool) {
 	} else {
 		*count--
 		*total--
-		s.noteFull(number, at)
+		s.noteFull(number, row)
 	}
 
 	for _, c := range s.classes {
@@ -144,8 +155,8 @@ func (s *seating) change(slot uint32, free bool) {
 }
 
 // noteFull takes a row out of open if no seat of it is free any more.
-func (s *seating) noteFull(number uint32, at *line) {
-	for _, word := range s.free[at.word : int(at.word)+at.words()] {
+func (s *seating) noteFull(number uint32, row *line) {
+	for _, word := range s.free[row.word : int(row.word)+row.words()] {
 		if word != 0 {
 			return
 		}
@@ -181,17 +192,17 @@ func (s *seating) setRule(rule OrphanRule, level uint8) {
 // splits have a tree for every party size.
 type class struct {
 	s      *seating
-	kind   int
-	clean  [maxTreeParty + 1]tree
-	blocks [maxTreeParty + 1]tree // index 0 holds single seats, regardless of the orphan rule
+	kind   int                    // ordinary or everyone
+	clean  [maxTreeParty + 1]tree // by size: the blocks that leave no single
+	blocks [maxTreeParty + 1]tree // by size: all blocks that may be taken; index 0 has single seats, without any rule
 	splits [maxTreeParty + 1]tree
-	// dirty[tree][line>>6] has a bit for every row that changed since that tree (blocks by size, then splits by party) was
-	// brought up to date.
+	// dirty has a bitmap for each tree, with a bit for every row that changed since that tree was brought up to date.
+	// The trees of blocks come first, by size, and then the trees of splits, by party.
 	dirty [2*maxTreeParty + 2][]uint64
 	last  uint32 // the row that was marked last, or none if a tree was brought up to date since
 	marks uint64 // how often a row was marked
-	// fresh is, by size, how many marks there were when the trees of blocks were brought up to date; asked has a bit for
-	// each size that was asked for.
+	// fresh is, by size, how many marks there were when the trees of blocks were brought up to date; asked has a bit
+	// for each size that was asked for.
 	fresh [maxTreeParty + 1]uint64
 	asked uint
 }
@@ -202,6 +213,7 @@ const keepUpMarks = 16
 
 func newClass(s *seating, kind int) *class {
 	c := &class{s: s, kind: kind}
+	// All bitmaps share one allocation.
 	words := len(s.open)
 	all := make([]uint64, words*len(c.dirty))
 	for i := range c.dirty {
@@ -258,6 +270,7 @@ func (c *class) refresh(size int) {
 	c.last = none
 	c.fresh[size] = c.marks
 	if c.blocks[size].nodes == nil {
+		// Size 0 stands for single seats. The argument false makes a tree of blocks, not of splits.
 		c.blocks[size] = newTree(c.s.l, max(size, 1), false)
 		if size > 0 {
 			c.clean[size] = newTree(c.s.l, size, false)
@@ -269,20 +282,22 @@ func (c *class) refresh(size int) {
 			continue
 		}
 		c.dirty[size][word] = 0
-		for ; rows != 0; rows &= rows - 1 {
-			for _, number := range c.s.l.ofLine(uint32(word<<6 + bits.TrailingZeros64(rows))) {
+		for ; rows != 0; rows &= rows - 1 { // each turn clears the lowest set bit
+			line := uint32(word<<6 + bits.TrailingZeros64(rows))
+			for _, number := range c.s.l.ofLine(line) {
 				c.renew(number, size)
 			}
 		}
 	}
 }
 
-// renew looks for a bank's best blocks of one size.
+// renew finds the best blocks of one size in the bank with that number, and stores them in the trees.
 func (c *class) renew(number uint32, size int) {
 	s := c.s
-	v := &s.scratch.blocks
-	s.look(v, number, c.kind, max(size, 1), size > 0 && s.refuse)
-	clean, all := s.bestOf(v)
+	found := &s.scratch.blocks
+	obeysOrphanRule := size > 0 && s.refuse
+	s.look(found, number, c.kind, max(size, 1), obeysOrphanRule)
+	clean, all := s.bestOf(found) // first slots of the best block that leaves no single, and of the best of all
 	c.blocks[size].setBlock(s.l, number, all)
 	if size > 0 {
 		c.clean[size].setBlock(s.l, number, clean)

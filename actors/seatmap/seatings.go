@@ -7,9 +7,12 @@ import (
 	"slices"
 )
 
-// Best available needs a seating for each set of allotments that requests name, and there may be any number of sets.
-// An event keeps a few seatings. A further set takes over the most similar one, which costs only the slots in which
-// the two sets differ. The more allotments an event has, the fewer slots these are.
+// This file caches seatings for requests that name allotments. A seating (seating.go) is best available's index of the
+// seats that a request may take. It depends on the request's reach: the set of allotments that it may take from.
+//
+// There may be any number of such sets, so an event keeps only a few seatings. A further set takes over the most
+// similar seating, which only needs updating for the slots in which the two sets differ. A variable called in is the
+// number of an allotment.
 
 const (
 	// maxReachedSeatings bounds the memory, and the work for each slot that changes.
@@ -23,7 +26,7 @@ const (
 // reachedSeatings is the state of best available for requests that name allotments. It is derived.
 type reachedSeatings struct {
 	kept     []reachedSeating
-	requests uint64
+	requests uint64   // counts the requests, as a clock for dropping unused seatings
 	extents  []extent // by allotment; nil after a slot has changed its allotment
 }
 
@@ -42,7 +45,7 @@ type extent struct {
 // slotRun is the slots from..to-1.
 type slotRun struct{ from, to uint32 }
 
-// seatingOf returns the seating for requests with a reach, and creates it if needed.
+// seatingOf returns the seating for a reach, and creates it if needed. A nil reach means the open places.
 func (m *Map) seatingOf(r *reach) *seating {
 	if r == nil {
 		if m.seating == nil {
@@ -73,6 +76,7 @@ func (m *Map) provideSeating(r *reach) int {
 	released := m.allotments.released()
 	wanted := r.set.including(released)
 
+	// Find the kept seating that differs in the fewest slots.
 	nearest := 0
 	least := math.MaxInt
 	for i := range all.kept {
@@ -104,7 +108,7 @@ func (m *Map) provideSeating(r *reach) int {
 	return nearest
 }
 
-// extentOf returns the slots of an allotment.
+// extentOf returns the slots of an allotment. It lists the slots of all allotments anew if the lists are stale.
 func (m *Map) extentOf(in uint8) *extent {
 	a := m.allotments
 	if len(a.seatings.extents) != len(a.list) {
@@ -125,6 +129,7 @@ func (e *extent) add(slot uint32) {
 	e.runs = append(e.runs, slotRun{slot, slot + 1})
 }
 
+// released returns the allotments whose unsold places have gone to general sale.
 func (a *allotments) released() (released allotmentSet) {
 	for in := range a.list {
 		if a.list[in].Released {
@@ -134,7 +139,8 @@ func (a *allotments) released() (released allotmentSet) {
 	return released
 }
 
-// including returns the set with the released allotments, if it has the open places.
+// including adds the released allotments to a set that has the open places, since their places are on general sale,
+// too.
 func (s allotmentSet) including(released allotmentSet) allotmentSet {
 	if s.has(openPlaces) {
 		for i := range s {
@@ -148,7 +154,7 @@ func (s allotmentSet) including(released allotmentSet) allotmentSet {
 func (s allotmentSet) difference(other allotmentSet) iter.Seq[uint8] {
 	return func(yield func(uint8) bool) {
 		for i := range s {
-			for word := s[i] ^ other[i]; word != 0; word &= word - 1 {
+			for word := s[i] ^ other[i]; word != 0; word &= word - 1 { // each turn clears the lowest set bit
 				if !yield(uint8(i<<6 + bits.TrailingZeros64(word))) {
 					return
 				}

@@ -2,12 +2,15 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/pages"
 
+// This file implements the slab: a table of fixed-size records that gives out and takes back their numbers. Its memory
+// is divided into pages, which snapshots share until a page changes.
+
 // Page sizes, as powers of two. Small records get long pages, so that every page is some kilobytes.
 const (
-	octetPageShift  = 12
-	wordPageShift   = 10
+	octetPageShift  = 12 // for values of one byte
+	wordPageShift   = 10 // for values of four bytes
 	recordPageShift = 8
-	tallyPageShift  = 6
+	tallyPageShift  = 6 // for counts of places by status
 )
 
 // none means no record, slot or link.
@@ -20,13 +23,14 @@ type slab[T any] struct {
 	high    uint32              // numbers below it have been given out at some time
 	free    pages.Array[uint32] // stack of the numbers given back
 	idle    uint32              // height of that stack
-	sum     uint64              // state hash of the stack
+	sum     uint64              // what that stack adds to the state hash: one freeElement for each entry
 }
 
 func newSlab[T any]() slab[T] {
 	return slab[T]{records: pages.NewArray[T](recordPageShift), free: pages.NewArray[uint32](wordPageShift)}
 }
 
+// live returns the number of records that are in use.
 func (s *slab[T]) live() uint32 { return s.high - s.idle }
 
 // take allocates a number; its record is zero.
@@ -49,6 +53,7 @@ func (s *slab[T]) give(number uint32) {
 	s.push(number)
 }
 
+// push puts a number on the stack of free numbers.
 func (s *slab[T]) push(number uint32) {
 	s.free.Grow(s.idle)
 	*s.free.Edit(s.idle) = number
@@ -65,9 +70,11 @@ func (s *slab[T]) recomputeSum() uint64 {
 	return sum
 }
 
+// at returns a record for reading. edit returns it for writing, and first copies its page if that is shared.
 func (s *slab[T]) at(number uint32) *T   { return s.records.At(number) }
 func (s *slab[T]) edit(number uint32) *T { return s.records.Edit(number) }
 
+// share returns a read-only copy that shares the slab's pages.
 func (s *slab[T]) share() slab[T] {
 	return slab[T]{records: s.records.Share(), high: s.high, free: s.free.Share(), idle: s.idle, sum: s.sum}
 }

@@ -11,8 +11,11 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file has the format of an event's snapshot. Freeze takes an unchanging copy of the state, Encode writes it, and
+// Restore (restore.go) reads it back. Writing and reading use the same functions: see the type snapshot.
+
 // Frozen is the whole state at one moment. It shares pages with the map, which copies a page before its next change; so
-// freezing costs the page directories only, and another goroutine can write it while the map changes.
+// freezing copies only the lists of pages, and another goroutine can write it while the map changes.
 type Frozen struct {
 	state *Map // never changed; only the fields that Encode reads are set
 	hash  uint64
@@ -78,6 +81,10 @@ const snapshotMagic = "SEATMAP"
 // pages are shared, so every assignment to it stands under Reads. After the first fault all values read as zero, and
 // Close returns that fault: so the functions here return no errors.
 //
+// Each call of the coder names the field for error messages, and most end with the highest value that a reader accepts.
+// Octet codes a byte, Words codes numbers of 32 bits, Link codes a record's number or none, and Mark codes a fixed
+// text. Want makes a reader reject the snapshot as damaged if a condition is false.
+//
 // A map is written in the lowest version that can hold it. From version 2 on each order ends with its cancelled
 // tickets. Version 3 has further parts at the end (snapshotparts.go).
 type snapshot struct {
@@ -108,7 +115,7 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	if s.version < 1 || s.version > 3 {
 		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
 	}
-	plan := m.plan.hash
+	plan := m.plan.hash // a reader overwrites this copy with the stored hash
 	s.Bytes("plan hash", plan[:])
 	s.Want("it is of another plan", plan == m.plan.hash)
 
@@ -148,13 +155,14 @@ func (s *snapshot) long(what string, list ...*int64) {
 
 // text codes a text of the arena.
 func (s *snapshot) text(what string, t *text, maxBytes int) {
-	read := s.Borrowed(what, s.m.text.get(*t), maxBytes)
+	read := s.Borrowed(what, s.m.text.get(*t), maxBytes) // a writer passes the text, and a reader gets its bytes
 	if s.Reads {
 		*t = s.m.text.putBytes(read)
 	}
 }
 
-// codeSlab codes a slab: its high mark, the stack of free numbers, and every record. A free record is one zero.
+// codeSlab codes a slab: how many numbers it has given out, the stack of free numbers, and every record. A record that
+// is not in use takes one zero byte.
 func codeSlab[T any](s *snapshot, what string, slab *slab[T], limit uint64, record func(number uint32, r *T)) {
 	high := slab.high
 	coder.Number(s.Coder, what, &high, limit)
@@ -196,7 +204,7 @@ func codeQueue[T any](s *snapshot, what string, q *pages.Queue[T], limit uint64,
 	}
 }
 
-// buyersShift is the position of the buyer rule in the octet of the orphan rule.
+// buyersShift packs two settings into one byte: the orphan rule has the low four bits, and the buyer rule the others.
 const buyersShift = 4
 
 func (s *snapshot) config() {
@@ -207,7 +215,7 @@ func (s *snapshot) config() {
 	categories := s.m.plan.categories
 
 	s.Text("name", &c.Name, MaxNameBytes)
-	s.Text("currency", &c.Currency, 3)
+	s.Text("currency", &c.Currency, 3) // a code such as EUR
 	s.long("starts at", &c.StartsAtMillis)
 
 	for i, p := range coder.List(s.Coder, "prices", &c.Prices, uint64(len(categories))) {
@@ -261,6 +269,7 @@ func (s *snapshot) books() {
 // places codes the status of each slot, and the blocked places of each area.
 func (s *snapshot) places() {
 	for _, cells := range s.m.status.Pages() {
+		// A Status is one byte, so a whole page is coded as bytes, without a copy.
 		s.Bytes("status", unsafe.Slice((*byte)(&cells[0]), len(cells)))
 		s.Want("status", !s.Reads || slices.Max(cells) <= StatusBlocked)
 	}
@@ -271,13 +280,13 @@ func (s *snapshot) places() {
 
 func (s *snapshot) buyer(_ uint32, b *buyer) {
 	coder.Number(s.Coder, "buyer", &b.holds, MaxHolds)
-	if b.holds > 0 {
+	if b.holds > 0 { // else the record is free
 		s.Words("buyer", &b.places)
 		s.text("buyer", &b.name, MaxBuyerBytes)
 	}
 }
 
-// groupedShift is where the octet of a hold's extensions marks a hold of a group.
+// groupedShift packs two fields of a hold into one byte: extensions has the low seven bits, and grouped the top bit.
 const groupedShift = 7
 
 func (s *snapshot) hold(number uint32, h *hold) {
@@ -299,7 +308,7 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	s.Link("hold", &h.past, decodeClaims)
 	s.Words("hold", &h.epoch, &h.receipts)
 	if h.tombstone() {
-		s.Words("hold", &h.position)
+		s.Words("hold", &h.position) // its place in the queue of tombstones
 	}
 	coder.Number(s.Coder, "hold", &h.places, math.MaxUint16)
 	coder.Number(s.Coder, "hold", &h.book, MaxPriceBooks)
@@ -333,7 +342,8 @@ func (s *snapshot) slots(number uint32, h *hold) {
 	}
 }
 
-// cancelled codes the chain of the tickets that an order has lost. A record without a place ends it.
+// cancelled codes the chain of the tickets that an order has lost, which begins at h.position. A record without a place
+// ends it.
 func (s *snapshot) cancelled(h *hold) {
 	for link := &h.position; ; {
 		c := cancelledTicket{place: none, before: none}
@@ -358,7 +368,7 @@ func (s *snapshot) cancelled(h *hold) {
 
 func (s *snapshot) claim(_ uint32, c *claim) {
 	coder.Number(s.Coder, "claim", &c.quantity, MaxPlacesPerHold)
-	if c.quantity > 0 {
+	if c.quantity > 0 { // else the record is free
 		s.Words("claim", &c.place, &c.ticket)
 		s.Link("claim", &c.next, decodeClaims)
 	}
@@ -366,7 +376,7 @@ func (s *snapshot) claim(_ uint32, c *claim) {
 
 func (s *snapshot) roster(_ uint32, r *roster) {
 	coder.Number(s.Coder, "roster", &r.places, math.MaxUint16)
-	if r.places > 0 {
+	if r.places > 0 { // else the record is free
 		s.Words("roster", &r.epoch)
 		s.Link("roster", &r.first, s.m.claims.high)
 		s.Link("roster", &r.next, decodeClaims)
@@ -380,7 +390,7 @@ func (s *snapshot) receipt(r *receipt) {
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
 	s.receiptCode(r)
 
-	// A refusal has its texts, and no hold.
+	// A refusal has no hold, and r.about refers to its texts.
 	if r.code != CodeOK {
 		s.text("key", (*text)(&r.about), MaxRefusalBytes)
 		if s.Reads {
@@ -389,7 +399,8 @@ func (s *snapshot) receipt(r *receipt) {
 		return
 	}
 
-	// The flags are created, unpriced, and above them the warnings. A receipt about a hold has only the first.
+	// Bit 0 of the flags is created. The other bits are only for a receipt without a hold: bit 1 says that its state is
+	// unpriced, and the bits above have the warnings, which such a receipt keeps in extensionsLeft.
 	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
 	if r.hold == none {
 		flags |= r.extensionsLeft << warningsShift
@@ -397,7 +408,7 @@ func (s *snapshot) receipt(r *receipt) {
 	coder.Octet(s.Coder, "key", &flags, 3|uint8(allWarnings)<<warningsShift)
 	if s.Reads {
 		r.created = flags&1 != 0
-		r.state = HoldState(flags>>1&1) * unpriced
+		r.state = HoldState(flags>>1&1) * unpriced // unpriced if bit 1 is set, else 0
 		r.extensionsLeft = flags >> warningsShift
 	}
 
@@ -413,9 +424,11 @@ func (s *snapshot) receipt(r *receipt) {
 // warningsShift is the position of the Warnings among the flags of a receipt.
 const warningsShift = 2
 
-// beyondMendingBit is added to the code of a receipt in the state beyondMending, since feature.FinalPayments.
+// beyondMendingBit is added to the Code of a receipt in the state beyondMending, since feature.FinalPayments. That
+// state marks a refusal as final, although the caller may correct other refusals with that Code (payments.go).
 const beyondMendingBit Code = 0x80
 
+// receiptCode codes a receipt's Code and its beyondMendingBit in one byte.
 func (s *snapshot) receiptCode(r *receipt) {
 	code := r.code
 	if code != CodeOK && r.state == beyondMending {
@@ -427,7 +440,7 @@ func (s *snapshot) receiptCode(r *receipt) {
 	}
 
 	r.code = code &^ beyondMendingBit
-	s.Want("key", code < Code(Codes) || r.code.mendable())
+	s.Want("key", code < Code(Codes) || r.code.mendable()) // only a mendable Code may have the bit
 	if r.code != code {
 		r.state = beyondMending
 	}

@@ -10,8 +10,15 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file has the optional parts at the end of an event's snapshot, one for each feature that the event uses.
+//
+// To code a value is to write it, or to read it if s.Reads is set: one function does both (snapshot.go). Each call of
+// the coder names the field for error messages, and most end with the highest value that a reader accepts. s.Want makes
+// a reader reject the snapshot as damaged if a condition is false. A reader also rejects what a writer would never
+// write, such as an empty part, so that a restored map encodes to the same bytes.
+
 // snapshotPart is a part of a snapshot that only some events have. An event that uses no part keeps the bytes that it
-// had before the part was added. See the type snapshot for how one function both writes and reads.
+// had before the part was added.
 type snapshotPart struct {
 	used func(*Map) bool
 	code func(*snapshot)
@@ -45,7 +52,7 @@ func (s *snapshot) parts() {
 	s.some("part", len(all), func(i int) bool { return all[i].used(s.m) }, func(i int) { all[i].code(s) })
 }
 
-// some codes the elements that are used, in order, each after its number counted from one. A zero ends them.
+// some codes those of count elements that are used. Each is preceded by its index plus one, and a zero ends the list.
 func (s *snapshot) some(what string, count int, used func(i int) bool, code func(i int)) {
 	for last := 0; ; {
 		// A writer looks for the next used element. A reader takes its number from the snapshot instead.
@@ -57,7 +64,7 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 
 		coder.Number(s.Coder, what, &next, uint64(count))
 		s.Want(what, next == 0 || next > last)
-		if next <= last {
+		if next <= last { // the closing zero, or damage
 			return
 		}
 
@@ -66,8 +73,8 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 	}
 }
 
-// sparse codes the few elements of a long walk that are set, each after its distance from the previous element. A zero
-// ends them.
+// sparse is like some, for elements that have no index. walk visits all elements in a fixed order, and set says which
+// of them are to be coded. Each of these is preceded by its distance from the one before, and a zero ends the list.
 func sparse[T any](s *snapshot, what string, walk func(func(*T)), set func(*T) bool, code func(*T)) {
 	var distance uint64
 	codeDistance := func() { coder.Number(s.Coder, what, &distance, 1<<40) }
@@ -107,13 +114,14 @@ func (s *snapshot) fares() {
 		f.begin(s.m.plan.slots)
 	}
 
-	further := f.table[1:]
+	further := f.table[1:] // fare 0 is the default, and is not stored
 	for _, fare := range coder.List(s.Coder, "fares", &further, maxFares-1) {
 		s.Text("fare", &fare.Type, MaxLabelBytes)
 		packed := fare.packed()
 		coder.Number(s.Coder, "fare", &packed, math.MaxUint64)
 		if s.Reads {
 			fare.unpack(packed)
+			// Both the price and the category are stored plus one, so that 0 means none.
 			s.Want("fare", fare.Price <= MaxPriceMinorUnits+1 && int(fare.category) <= len(s.m.plan.categories))
 			_, twice := f.numbers[*fare]
 			s.Want("fare", !twice)
@@ -139,7 +147,7 @@ func (s *snapshot) types() {
 
 		for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
 			s.Text("fee", &fee.Key, MaxLabelBytes)
-			per := fee.Per.Stored(fee.PaidOnly)
+			per := fee.Per.Stored(fee.PaidOnly) // one byte for both fields
 			coder.Octet(s.Coder, "fee", &per, FeePerTicket.Stored(true))
 			if s.Reads {
 				fee.Per, fee.PaidOnly = readFeePer(per)
@@ -169,7 +177,7 @@ func (s *snapshot) ticketType(t *TicketType) {
 	for _, p := range coder.List(s.Coder, "ticket type", &t.Prices, uint64(len(categories))) {
 		category := s.m.plan.categoryNumber(p.Category)
 		coder.Number(s.Coder, "category", &category, uint64(len(categories)-1))
-		s.Want("category", category > last)
+		s.Want("category", category > last) // the prices are in the chart's order of categories
 		last = category
 		if s.Reads {
 			p.Category = categories[category].Key
@@ -193,12 +201,13 @@ func (s *snapshot) timeZone() {
 	s.Want("time zone", s.m.config.TimeZone != "")
 }
 
+// recent codes the receipts of commands that changed nothing and were no payments.
 func (s *snapshot) recent() {
 	codeQueue(s, "keys", &s.m.recent.records, pages.Capacity-1, s.receipt)
 	s.Want("keys", s.m.recent.records.Tail > 0)
 }
 
-// withOrderFees returns the part that codes which holds have an exception from the usual fees per order.
+// withOrderFees returns the part that lists the holds with one kind of exception from the usual fees per order.
 func withOrderFees(why orderFees) snapshotPart {
 	const what = "hold with special fees"
 	used := func(m *Map) bool {
@@ -218,6 +227,8 @@ func withOrderFees(why orderFees) snapshotPart {
 		}
 		sparse(s, what, holds, func(h *hold) bool { return h.orderFees == why }, func(h *hold) {
 			if s.Reads && h.state != 0 {
+				// A hold has at most one exception. Only feesParted, for a part that was split off, also applies to
+				// unpaid holds.
 				s.Want(what, h.orderFees == feesCharged && (why == feesParted || h.ordered()))
 				h.orderFees = why
 			}
@@ -233,16 +244,17 @@ func (s *snapshot) removals() {
 	sparse(s, what, s.m.eachRemoved, removed, func(c *cancelledTicket) {
 		coder.Octet(s.Coder, what, &c.why, RemovedRepriced)
 		switch c.why {
-		case RemovedReplaced:
+		case RemovedReplaced: // into is the new ticket
 			coder.Number(s.Coder, what, &c.into, uint64(none))
-		case RemovedSplit:
+		case RemovedSplit: // into is the order that has the place now
 			coder.Number(s.Coder, what, &c.into, uint64(holds.high-1))
 			s.Want(what, holds.at(c.into).ordered())
 		}
 	})
 }
 
-// allotments codes the list, the slots, and the shares of areas.
+// allotments codes the list of allotments, the allotment of each slot, and the shares. A share is the places of one
+// area in one allotment. A field called in is the number of an allotment.
 func (s *snapshot) allotments() {
 	if s.Reads {
 		s.m.allotments = s.m.newAllotments()
@@ -256,7 +268,7 @@ func (s *snapshot) allotments() {
 		s.Flag("allotment", &v.Released)
 		s.Words("allotment", &v.Version)
 	}
-	s.Want("allotments", len(a.list) > int(blockedPlaces))
+	s.Want("allotments", len(a.list) > int(blockedPlaces)) // the open and the blocked places are always listed
 
 	maxNumber := uint8(len(a.list) - 1)
 	s.allottedSlots(a, maxNumber)
@@ -274,11 +286,11 @@ func (s *snapshot) allotments() {
 			a.byArea[shareKey{share.area, share.in}] = uint32(number)
 		}
 	}
-	s.Want("shares of areas", a.high >= areas)
+	s.Want("shares of areas", a.high >= areas) // every area has a share of open places
 }
 
-// allottedSlots codes the slots in runs of one allotment, and then the slots that were put elsewhere since they were
-// taken.
+// allottedSlots codes the slots' allotments as runs: a length and an allotment for each. Then it codes the owned slots
+// that are now in another allotment (in) than the one that they were taken from (from).
 func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 	slots := uint32(s.m.plan.slots)
 	last := -1
@@ -291,7 +303,7 @@ func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 
 		coder.Number(s.Coder, "allotted", &length, uint64(slots-slot))
 		coder.Octet(s.Coder, "allotted", &in, maxNumber)
-		s.Want("allotted", length > 0 && int(in) != last)
+		s.Want("allotted", length > 0 && int(in) != last) // neighbouring runs differ
 		for i := uint32(0); s.Reads && i < length; i++ {
 			*a.slots.Edit(slot + i) = allotted{in, in}
 		}
@@ -309,8 +321,8 @@ func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 	})
 }
 
-// checkIns codes the tickets that are inside in the order of their numbers, since the order of the records is not part
-// of the state.
+// checkIns codes the tickets that are checked in. It sorts them by ticket number, since replicas may have the records
+// in different orders.
 func (s *snapshot) checkIns() {
 	var inside []checkIn
 	s.m.eachCheckIn(func(_ uint64, number uint32) { inside = append(inside, *s.m.inside.records.at(number)) })
@@ -328,7 +340,8 @@ func (s *snapshot) checkIns() {
 	}
 }
 
-// moved codes the tickets and former places of an event that has moved, and the map from before the move.
+// moved codes what an event keeps after a move to another chart: the slots' ticket numbers, the places that orders had
+// in earlier charts, and the map from before the move.
 func (s *snapshot) moved() {
 	m := s.m
 	if s.Reads {

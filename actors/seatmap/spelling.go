@@ -5,13 +5,19 @@ import (
 	"unicode/utf8"
 )
 
-// Unicode can write a name in several forms: "é" is one character or two. A text means the name that it equals, or else
-// the only name of which it is a form. Any other text is left as it is, and so stays unknown.
+// This file finds the event's own spelling of a name that a request writes in another Unicode form: "é" is one
+// character, or decomposed into "e" and an accent. Two texts are forms of one name if their decompositions are equal.
+//
+// A text means the name that it equals, or else the only name of which it is a form. Any other text is left as it is,
+// and so stays unknown. A variable called name is a number in the plan's index of names: slots first, then areas, then
+// tables.
 
 // Spell returns the label of a seat, or the key of a table or area, as the chart writes it.
 func (p *Plan) Spell(text string) string {
-	// Decomposing is slow, so it is skipped where no name can match.
-	if p.composed.Len() == 0 && isASCII(text) || isLonger(text, p.longestForm) {
+	// Decomposing is slow, so it is skipped where no name can match. An ASCII text is its own decomposition, so it can
+	// only be another form of a name in p.composed.
+	canOnlyBeExact := p.composed.Len() == 0 && isASCII(text)
+	if canOnlyBeExact || isLonger(text, p.longestForm) {
 		return text
 	}
 
@@ -43,6 +49,7 @@ func (p *Plan) withForm(decomposed string) (name uint32, count int) {
 		count = 1
 	}
 
+	// The index yields candidates by hash, so each is compared.
 	for at := p.composed.Start(hashText(decomposed)); ; {
 		other, ok := p.composed.Next(&at)
 		if !ok {
@@ -55,7 +62,7 @@ func (p *Plan) withForm(decomposed string) (name uint32, count int) {
 	}
 }
 
-// indexForms fills Plan.composed and Plan.longestForm.
+// indexForms fills Plan.composed, the index of the names that differ from their decomposition, and Plan.longestForm.
 func (c *compiler) indexForms() error {
 	p := c.plan
 	type entry struct {
@@ -79,12 +86,12 @@ func (c *compiler) indexForms() error {
 	// The entries were gathered first, since the index needs its size in advance.
 	p.composed.Reserve(len(entries))
 	for _, e := range entries {
-		p.composed.Insert(e.hash, e.name, nil)
+		p.composed.Insert(e.hash, e.name, nil) // nil: the index has room, and need not be rebuilt
 	}
 	return nil
 }
 
-// keyList spells the keys of one kind that has no index, such as the sections of a chart.
+// keyList is a list of keys that are not in the plan's index of names, such as the sections of a chart.
 type keyList struct {
 	count int
 	key   func(i int) string
@@ -138,6 +145,7 @@ func (b *priceBook) typeKeys() keyList { return keyList{len(b.types), b.typeKey}
 func (m *Map) heldTypes(h *hold) keyList {
 	var types []string
 	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
+		// Only the type is needed and not the price, so any category will do.
 		if held, _ := m.fareIn(h.book, 0, m.claims.at(i).fare); !slices.Contains(types, held) {
 			types = append(types, held)
 		}

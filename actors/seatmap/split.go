@@ -2,11 +2,17 @@ package seatmap
 
 import "math/bits"
 
-// Try 3 of allocation.go: a party that finds no block is split into groups, which sit in rows behind each other.
+// This file finds the best split for best available (try 3 of allocation.go). A party that cannot sit side by side in
+// one row is split into groups, which sit in rows behind each other. Each group gets a block: free seats of one
+// category side by side.
+//
+// A seat's rank says how good it is, 0 best; costs and scores are also best when lowest. A bank is the seats of one
+// category in one row, and a span is a range of banks that the request allows. kind says whether accessible and
+// companion seats may be used. A field called group is a row's number in the plan, and no group of the party.
 
 const (
-	splitRankBits = 38 // sum of the ranks of a party that can be split
-	noCost        = uint64(1) << 60
+	splitRankBits = 38              // bits for the sum of the ranks of a party that can be split
+	noCost        = uint64(1) << 60 // the cost of something impossible: above all real costs
 )
 
 // splitTable holds the best blocks of every size in consecutive rows.
@@ -17,7 +23,7 @@ type splitTable struct {
 	// a block. Adding costs therefore counts both.
 	costs   [MaxSplitGroups][MaxSplitParty + 1]uint64
 	largest [MaxSplitGroups]int // largest size that has a block
-	group   uint32              // of the first row
+	group   uint32              // the first row's number in the plan
 	// sizes is the best split, after solve.
 	sizes [MaxSplitGroups]int
 }
@@ -30,7 +36,7 @@ func (t *splitTable) set(l *layout, row, size int, slot uint32) {
 		return
 	}
 
-	t.costs[row][size] = l.sums[slot+uint32(size)] - l.sums[slot]
+	t.costs[row][size] = l.sums[slot+uint32(size)] - l.sums[slot] // l.sums has running sums of the ranks
 	if size == 1 {
 		t.costs[row][size] |= 1 << splitRankBits
 	}
@@ -48,7 +54,8 @@ func (t *splitTable) solve(party int) uint64 {
 		}
 		if cost := t.divide(party, groups); cost < noCost {
 			// From the high bits down, the score has the number of groups, the cost, and the first row.
-			return (uint64(groups-2)<<(splitRankBits+onesBits)|cost)<<groupBits | uint64(t.group)
+			groupsAndCost := uint64(groups-2)<<(splitRankBits+onesBits) | cost
+			return groupsAndCost<<groupBits | uint64(t.group)
 		}
 	}
 	return noScore
@@ -65,7 +72,7 @@ func (t *splitTable) divide(party, groups int) uint64 {
 		least := groups - row // each row from here on takes a seat
 		for seats := range next[:party+1] {
 			next[seats] = noCost
-			if seats < least || row == 0 && seats < party { // the first row needs only the whole party
+			if seats < least || (row == 0 && seats < party) { // the first row needs only the whole party
 				continue
 			}
 			for size := 1; size <= min(t.largest[row], seats-least+1); size++ {
@@ -77,6 +84,7 @@ func (t *splitTable) divide(party, groups int) uint64 {
 		}
 		costs = next
 	}
+	// Follow the choices from the first row on.
 
 	if costs[party] < noCost {
 		left := party
@@ -97,6 +105,7 @@ func (s *seating) split(party, kind int) bool {
 	}
 
 	t := &s.scratch.split
+	// Small parties have search trees, which keep the best split of each span. Larger parties scan all rows.
 	if party > maxTreeParty {
 		if !s.splitByScan(party, kind) {
 			return false
@@ -117,9 +126,9 @@ func (s *seating) split(party, kind int) bool {
 		}
 
 		// The tree keeps only scores, so the split is solved again in the row that the score names.
-		group := best & (1<<groupBits - 1)
+		group := best & (1<<groupBits - 1) // the score's low bits
 		c.lay(t, s.l.bankOf(s.l.lineOf[group], uint16(category)), party)
-		t.solve(party)
+		t.solve(party) // sets t.sizes
 	}
 
 	for row, size := range t.sizes {
@@ -141,7 +150,7 @@ func (c *class) lay(t *splitTable, first uint32, party int) {
 			t.set(l, t.rows, size, c.blocks[size].blocks[number])
 		}
 		t.rows++
-		if t.rows == MaxSplitGroups || !l.behind(number) {
+		if t.rows == MaxSplitGroups || !l.behind(number) { // the next bank is not in the row directly behind
 			return
 		}
 	}
@@ -151,21 +160,23 @@ func (c *class) lay(t *splitTable, first uint32, party int) {
 // three before it.
 func (c *class) refreshSplits(party int) {
 	if c.splits[party].splits == nil {
-		c.splits[party] = newTree(c.s.l, party, true)
+		c.splits[party] = newTree(c.s.l, party, true) // true: a tree of splits
 	}
 	for size := 1; size < party; size++ {
 		c.refresh(size)
 	}
 
 	t := &c.s.scratch.split
-	dirty := c.dirty[maxTreeParty+party]
+	dirty := c.dirty[maxTreeParty+party] // a bit for each row that has changed, 64 to a word
 	for word, rows := range dirty {
+		// Add the rows that are up to three before a changed row: later shifts the bitmap by so many rows.
 		for before := 1; before < MaxSplitGroups; before++ {
 			rows |= later(dirty, word, before)
 		}
 		dirty[word] = 0
-		for ; rows != 0; rows &= rows - 1 {
-			for _, number := range c.s.l.ofLine(uint32(word<<6 + bits.TrailingZeros64(rows))) {
+		for ; rows != 0; rows &= rows - 1 { // each turn clears the lowest set bit
+			line := uint32(word<<6 + bits.TrailingZeros64(rows))
+			for _, number := range c.s.l.ofLine(line) {
 				c.lay(t, number, party)
 				c.splits[party].setSplit(c.s.l, number, t.solve(party))
 			}
@@ -184,7 +195,7 @@ func (s *seating) splitByScan(party, kind int) bool {
 		for number := sp.from; number < sp.to; number++ {
 			// The table slides over the rows, so that each row is scanned only once.
 			t.step()
-			for t.rows == 0 || t.rows < MaxSplitGroups && s.l.behind(number+uint32(t.rows)-1) {
+			for t.rows == 0 || (t.rows < MaxSplitGroups && s.l.behind(number+uint32(t.rows)-1)) {
 				s.layByScan(t, number+uint32(t.rows), party, kind)
 			}
 
@@ -218,6 +229,8 @@ func (s *seating) layByScan(t *splitTable, number uint32, party, kind int) {
 	for size := 1; size < party; size++ {
 		slot := none
 		if size <= count {
+			// look finds the bank's blocks, and bestOf's second result is the best of them. s.refuse excludes blocks
+			// that leave a lone free seat, so with it a larger block may be allowed where a smaller one is not.
 			s.look(&s.scratch.blocks, number, kind, size, s.refuse)
 			_, slot = s.bestOf(&s.scratch.blocks)
 			if slot == none && !s.refuse {

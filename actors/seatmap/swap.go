@@ -6,17 +6,20 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// If a change adds a place that the hold already has, it changes the place's fare. The same applies if a change removes
-// places of one ticket type from an area and adds places of another type, or with a price. Such places are never free
-// in between.
+// This file changes the fares of places that a hold keeps, such as from an adult's ticket to a child's. A request asks
+// for that by adding a seat that the hold already has. For an area, it removes places of one ticket type, and adds
+// places of another type or with a price. Such places are never free in between.
+//
+// Below, remove and add are the places that the request gives back and takes. h is the hold's record, and number is its
+// number.
 
 // swap is a place, or places of an area, that a hold keeps with a different fare.
 type swap struct {
-	place    uint32 // slot, or Slots + area
+	place    uint32 // slot, or Plan.Slots() plus an area's index
 	quantity int32
-	was      string // ticket type, of places of an area
-	named    Fare
-	fare     uint16
+	was      string // the former ticket type, for places of an area
+	named    Fare   // the new fare, as the request names it
+	fare     uint16 // the new fare's number, set after all checks
 }
 
 // swaps reports whether the added places of an area are the removed places with another fare.
@@ -27,9 +30,9 @@ func (m *Map) swaps(h *hold, add, remove *areaPick) bool {
 	return add.area == remove.area && (otherType || ownPrice)
 }
 
-// setSwapsApart takes the places that only change their fare out of remove and add.
+// setSwapsApart takes the places that only change their fare out of remove and add, and lists them in add.swaps.
 func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
-	if len(add.named) == 0 && len(add.areas) == 0 {
+	if len(add.named) == 0 && len(add.areas) == 0 { // the request names no fare for a seat, and adds no area
 		return
 	}
 
@@ -43,17 +46,19 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 
 	for i := range add.areas {
 		for k := range remove.areas {
-			a, r := &add.areas[i], &remove.areas[k]
-			quantity := min(a.quantity, r.quantity)
-			if quantity == 0 || !m.swaps(h, a, r) {
+			added, removed := &add.areas[i], &remove.areas[k]
+			quantity := min(added.quantity, removed.quantity)
+			if quantity == 0 || !m.swaps(h, added, removed) {
 				continue
 			}
 
-			place := uint32(m.plan.slots) + a.area
-			add.swaps = append(add.swaps, swap{place: place, quantity: quantity, was: r.named.Type, named: a.named})
-			a.quantity -= quantity
+			place := uint32(m.plan.slots) + added.area
+			add.swaps = append(add.swaps, swap{
+				place: place, quantity: quantity, was: removed.named.Type, named: added.named,
+			})
+			added.quantity -= quantity
 			add.places -= int64(quantity)
-			r.quantity -= quantity
+			removed.quantity -= quantity
 			remove.places -= int64(quantity)
 		}
 	}
@@ -73,17 +78,18 @@ func (p *picks) drop(i int) {
 	p.places--
 }
 
-// swapFares changes the fares of an opened hold's places.
+// swapFares changes the fares of a hold's places. The caller has opened the hold's record for changes (Map.open).
 func (m *Map) swapFares(h *hold, swaps []swap) {
 	var changed []claim // these join the hold last, so that no later swap takes them again
 	for i := range swaps {
 		s := &swaps[i]
 		if s.place < uint32(m.plan.slots) {
 			m.setFare(s.place, s.fare)
-			m.noteMove(m.slotMove(s.place, StatusHeld, StatusHeld))
+			m.noteMove(m.slotMove(s.place, StatusHeld, StatusHeld)) // for the journal of changes: the place stays held
 			continue
 		}
 
+		// The places may be in several claims. Each part is cut out of the hold, and added again with the new fare.
 		for left := s.quantity; left > 0; {
 			c := m.takeClaimed(h, s.place, s.was, left)
 			left -= int32(c.quantity)
@@ -92,7 +98,7 @@ func (m *Map) swapFares(h *hold, swaps []swap) {
 			if m.level >= feature.AreaPrices {
 				changed = append(changed, c)
 			} else {
-				m.mergeClaim(h, c)
+				m.mergeClaim(h, c) // earlier levels add it at once, and must decide as they did
 			}
 		}
 	}

@@ -7,8 +7,12 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
+// This file checks tickets in and out at the gate, and answers requests about single tickets. A ticket is inside while
+// it is checked in.
+//
 // A ticket is valid as long as its order has its place. Its name is the order's id and a number, so a ticket that was
-// cancelled, changed or split off is void automatically. Only the check-ins are stored.
+// cancelled, changed or split off is void automatically. Only the check-ins are stored. An offline scan is one that a
+// scanner made without a connection, and reports later.
 
 // TicketState is a ticket's state at the gate.
 type TicketState uint8
@@ -44,7 +48,7 @@ type checkIn struct {
 // differently.
 type checkIns struct {
 	records slab[checkIn]
-	tickets pages.Index // (derived)
+	tickets pages.Index // finds a record by its ticket; derived from the records
 }
 
 func (c *checkIns) used() bool { return c.records.live() > 0 }
@@ -55,10 +59,11 @@ func (m *Map) checkInHash(number uint32) uint64 {
 	return hashTicket(m.inside.records.at(number).ticket)
 }
 
-func (m *Map) eachCheckIn(place func(hash uint64, number uint32)) {
+// eachCheckIn calls visit with the number of each check-in's record, and with its hash in the index.
+func (m *Map) eachCheckIn(visit func(hash uint64, number uint32)) {
 	for number := range m.inside.records.high {
 		if m.inside.records.at(number).atMillis != 0 {
-			place(m.checkInHash(number), number)
+			visit(m.checkInHash(number), number)
 		}
 	}
 }
@@ -67,6 +72,7 @@ func (m *Map) findCheckIn(ticket uint32) (number uint32, ok bool) {
 	if !m.inside.used() {
 		return none, false
 	}
+	// The index yields candidates by hash, so each is compared.
 	for at := m.inside.tickets.Start(hashTicket(ticket)); ; {
 		number, ok = m.inside.tickets.Next(&at)
 		if !ok || m.inside.records.at(number).ticket == ticket {
@@ -79,7 +85,7 @@ func (m *Map) findCheckIn(ticket uint32) (number uint32, ok bool) {
 func (m *Map) letIn(ticket uint32, gate string, now int64) {
 	number := m.inside.records.take()
 	*m.inside.records.edit(number) = checkIn{atMillis: now, ticket: ticket, gate: m.text.put(gate)}
-	m.sum += m.checkInElement(number)
+	m.sum += m.checkInElement(number) // m.sum is the state hash
 	m.inside.tickets.Insert(hashTicket(ticket), number, m.eachCheckIn)
 }
 
@@ -99,9 +105,9 @@ func (m *Map) letOut(ticket uint32) bool {
 	return true
 }
 
-// findTicket finds the order of the ticket that a request is about. If the ticket has left the order, left is its
-// cancelledTicket record, else none.
-func (m *Map) findTicket(r *Request) (order, left uint32, ok bool) {
+// findTicket finds the order of the ticket that a request is about. If the ticket has left the order, voided is the
+// number of its cancelledTicket record, else none.
+func (m *Map) findTicket(r *Request) (order, voided uint32, ok bool) {
 	order, ok = m.findNamed(r)
 	if !ok || len(r.Tickets) != 1 || !m.holds.at(order).ordered() {
 		return none, none, false
@@ -113,26 +119,26 @@ func (m *Map) findTicket(r *Request) (order, left uint32, ok bool) {
 	}
 
 	// The record of a repriced ticket does not mean that the ticket has left.
-	for left = h.lastCancelled(); left != none; left = m.cancelled.at(left).before {
-		if c := m.cancelled.at(left); c.ticket == r.Tickets[0] && c.why != RemovedRepriced {
-			return order, left, true
+	for voided = h.lastCancelled(); voided != none; voided = m.cancelled.at(voided).before {
+		if c := m.cancelled.at(voided); c.ticket == r.Tickets[0] && c.why != RemovedRepriced {
+			return order, voided, true
 		}
 	}
 	return none, none, false
 }
 
-// checkIn decides OpCheckIn. An offline scan has already happened, so it is recorded even if it would be refused. The
-// first scan in the log counts.
+// checkIn decides OpCheckIn. After an offline scan the guest is inside already, so the scan succeeds, and reports the
+// refusal that it would have got as a conflict. Of two scans of one ticket, the first in the log is the check-in.
 func (m *Map) checkIn(d *decision) Code {
-	order, left, ok := m.findTicket(d.req)
+	order, voided, ok := m.findTicket(d.req)
 	if !ok {
 		return CodeUnknownTicket
 	}
 
 	scan := d.req.boxOffice()
-	code := m.entry(d, left)
+	code := m.entry(d, voided)
 	if code != CodeOK && !scan.Offline {
-		return m.refuseEntry(d, code, left)
+		return m.refuseEntry(d, code, voided)
 	}
 
 	if code == CodeOK {
@@ -146,10 +152,10 @@ func (m *Map) checkIn(d *decision) Code {
 }
 
 // entry returns CodeOK if a ticket can be checked in now, or else the code of the refusal.
-func (m *Map) entry(d *decision, left uint32) Code {
+func (m *Map) entry(d *decision, voided uint32) Code {
 	_, inside := m.findCheckIn(d.req.Tickets[0])
 	switch {
-	case left != none:
+	case voided != none:
 		return CodeTicketVoid
 	case m.config.State == SaleCancelled:
 		return CodeEventCancelled
@@ -163,10 +169,10 @@ func (m *Map) entry(d *decision, left uint32) Code {
 
 // refuseEntry refuses a check-in with the details that a steward needs. Labels of CodeAlreadyInside are the log time in
 // Unix milliseconds and the gate.
-func (m *Map) refuseEntry(d *decision, code Code, left uint32) Code {
+func (m *Map) refuseEntry(d *decision, code Code, voided uint32) Code {
 	switch code {
 	case CodeTicketVoid:
-		return d.refuse(code, ticketWords[m.cancelled.at(left).why])
+		return d.refuse(code, ticketWords[m.cancelled.at(voided).why])
 	case CodeAlreadyInside:
 		number, _ := m.findCheckIn(d.req.Tickets[0])
 		record := m.inside.records.at(number)
@@ -185,12 +191,12 @@ var ticketWords = [...]string{
 
 // checkOut decides OpCheckOut: the ticket can be checked in again.
 func (m *Map) checkOut(d *decision) Code {
-	order, left, ok := m.findTicket(d.req)
+	order, voided, ok := m.findTicket(d.req)
 	switch {
 	case !ok:
 		return CodeUnknownTicket
-	case left != none:
-		return m.refuseEntry(d, CodeTicketVoid, left)
+	case voided != none:
+		return m.refuseEntry(d, CodeTicketVoid, voided)
 	}
 
 	d.hold = order
@@ -211,7 +217,7 @@ func (m *Map) getTicket(d *decision) Code {
 	return CodeOK
 }
 
-// noteTicket records a ticket's place, whose status does not change.
+// noteTicket adds a ticket's place to the journal's record of a scan. The place stays sold.
 func (m *Map) noteTicket(order, ticket uint32) {
 	if m.recorder == nil {
 		return
@@ -240,7 +246,7 @@ func (m *Map) checkOutside(d *decision, h *hold, tickets []uint32) Code {
 		}
 		if _, inside := m.findCheckIn(ticket); inside {
 			p := Place{}
-			m.describePlace(&p, place, h.book, 0)
+			m.describePlace(&p, place, h.book, 0) // only the label is needed, so any fare will do
 			d.ans.Labels = append(d.ans.Labels, p.Label)
 		}
 	})
@@ -266,15 +272,15 @@ func (m *Map) eachTicket(h *hold, show func(place, ticket uint32)) {
 
 // ticketState returns the current state of the ticket that a request is about.
 func (m *Map) ticketState(r *Request) (TicketState, Removal) {
-	_, left, ok := m.findTicket(r)
-	if left != none {
-		return TicketVoid, m.cancelled.at(left).why
+	_, voided, ok := m.findTicket(r)
+	if voided != none {
+		return TicketVoid, m.cancelled.at(voided).why
 	}
 	if _, inside := m.findCheckIn(r.Tickets[0]); inside {
 		return TicketInside, 0
 	}
 	if !ok {
-		return TicketVoid, 0
+		return TicketVoid, 0 // the order or the ticket is unknown
 	}
 	return TicketValid, 0
 }
@@ -291,7 +297,7 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 
 	h := m.holds.at(r.hold)
 	number := req.Tickets[0]
-	_, left, _ := m.findTicket(req)
+	_, voided, _ := m.findTicket(req) // the receipt is a success, so the ticket is known
 	ans.ID = h.id
 	ans.State = h.state
 
@@ -300,8 +306,8 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 	var place uint32
 	var fare uint16
 	switch claim := m.claimWithTicket(h, number); {
-	case left != none:
-		c := m.cancelled.at(left)
+	case voided != none:
+		c := m.cancelled.at(voided)
 		t.State = TicketVoid
 		t.Why = c.why
 		place = c.place
@@ -318,7 +324,7 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 	t.Place.Price = 0 // a steward need not know
 
 	// A place that was passed on keeps its number. Its check-in belongs to the ticket of the order that has it now.
-	if record, inside := m.findCheckIn(number); inside && left == none {
+	if record, inside := m.findCheckIn(number); inside && voided == none {
 		c := m.inside.records.at(record)
 		t.State = TicketInside
 		t.AtMillis = c.atMillis
@@ -337,6 +343,8 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 	ans.Metadata = metadataWith(m.metadataOf(r.hold), req.Tickets)
 }
 
+// checkInElement returns what a check-in adds to the state hash. fold and finish are the steps of the hash function
+// (hash.go).
 func (m *Map) checkInElement(number uint32) uint64 {
 	c := m.inside.records.at(number)
 	x := fold(fold(seedCheckIn, uint64(c.ticket)), uint64(c.atMillis))

@@ -1,8 +1,8 @@
 package seatmap
 
-// The ticket of a seat or table has the number of its slot. Tickets in areas are numbered after the slots. An event
-// that was moved to another chart uses a lookup table instead: places keep their old numbers, so an old ticket never
-// admits to another buyer's seat.
+// This file numbers tickets. The ticket of a seat or table has the number of its slot, and tickets in areas are
+// numbered after the slots. Another chart has other slots, so an event that was moved uses the table m.tickets instead.
+// There, places keep their old numbers, so that an old ticket never admits to another buyer's seat.
 
 // ticketOf returns the number of a slot's ticket.
 func (m *Map) ticketOf(slot uint32) uint32 {
@@ -12,7 +12,7 @@ func (m *Map) ticketOf(slot uint32) uint32 {
 	return m.tickets[slot]
 }
 
-// slotWithTicket returns the slot of an order that a ticket is for, or none.
+// slotWithTicket returns the slot of an order that a ticket is for, or none. h is the order, and number is its number.
 func (m *Map) slotWithTicket(number uint32, h *hold, ticket uint32) uint32 {
 	if m.tickets == nil {
 		if ticket < uint32(m.plan.slots) && *m.owner.At(ticket) == number {
@@ -30,22 +30,24 @@ func (m *Map) slotWithTicket(number uint32, h *hold, ticket uint32) uint32 {
 
 // keepTickets gives places the ticket numbers that they had in the previous chart, and gives new places new numbers.
 func (m *Map) keepTickets(before *Map) {
-	unused := uint32(before.plan.slots) + before.areaTickets
+	nextNumber := uint32(before.plan.slots) + before.areaTickets
 	m.tickets = make([]uint32, m.plan.slots)
 	for slot := range uint32(m.plan.slots) {
 		if old, ok := before.plan.Slot(m.plan.Label(slot)); ok && before.plan.IsTable(old) == m.plan.IsTable(slot) {
 			m.tickets[slot] = before.ticketOf(old)
 			continue
 		}
-		m.tickets[slot] = unused
-		unused++
+		m.tickets[slot] = nextNumber
+		nextNumber++
 	}
 
 	// areaTicket counts from the number of slots, and must go on after the last number that is in use.
-	m.areaTickets = unused - uint32(m.plan.slots)
+	m.areaTickets = nextNumber - uint32(m.plan.slots)
 	m.sum += m.ticketsElement()
 }
 
+// ticketsElement returns what the table adds to the state hash. fold and finish are the steps of the hash function
+// (hash.go).
 func (m *Map) ticketsElement() uint64 {
 	x := uint64(seedTickets)
 	for _, ticket := range m.tickets {

@@ -6,7 +6,12 @@ import (
 	"strconv"
 )
 
-// A request may name the fares of the places that it takes: see BoxOfficeRequest.
+// A request may name a ticket type or a price for the places that it takes (see BoxOfficeRequest), and the total that
+// it expects to pay. This file checks both.
+//
+// The fares go through three steps. nameFares checks them, and stores them with the picks: the places that the request
+// takes. nameParty does the storing for seats that best available has chosen. After all other checks, numberFares gives
+// each fare its number in the event's table of fares.
 
 // TypeQuantity is a number of tickets of one type.
 type TypeQuantity struct {
@@ -64,7 +69,7 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 	}
 
 	b := d.req.BoxOffice
-	add.named = append(add.named[:0], make([]Fare, len(add.slots))...)
+	add.named = append(add.named[:0], make([]Fare, len(add.slots))...) // one zero Fare for each slot
 	copy(add.named[:add.seats], b.SeatFares)
 	copy(add.named[add.seats:], b.TableFares)
 
@@ -76,8 +81,8 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 		}
 	}
 
-	// pick has compared the fares as the request writes them. But naming the first ticket type is the same as naming
-	// none.
+	// An area may be named twice only with different fares. pick has checked that with the fares as the request writes
+	// them. But naming the first ticket type is the same as naming none, so they are compared again.
 	prices := &m.books[book]
 	for i, a := range add.areas {
 		for _, earlier := range add.areas[:i] {
@@ -130,8 +135,8 @@ func (m *Map) checkParty(d *decision, book uint16) Code {
 	return CodeOK
 }
 
-// nameParty assigns the ticket types of a best-available request, whose seats were chosen: in the order of the price
-// list, to accessible seats first, then in the order of the answer.
+// nameParty assigns the ticket types of a best-available request to the seats that were chosen. It hands the types out
+// in the order of the price list: to accessible seats first, and then in the order of the answer.
 func (m *Map) nameParty(r *Request, p *picks) {
 	if !r.namesFares() {
 		return
@@ -141,6 +146,7 @@ func (m *Map) nameParty(r *Request, p *picks) {
 	seats := p.seats
 	p.named = slices.Insert(p.named, 0, make([]Fare, seats)...)
 
+	// order lists the indexes of the seats, the accessible ones first.
 	order := make([]int, seats)
 	for i := range order {
 		order[i] = i
@@ -164,6 +170,7 @@ func (m *Map) nameParty(r *Request, p *picks) {
 
 // numberFares assigns numbers to the fares of picked places, after all checks have passed.
 func (m *Map) numberFares(r *Request, p *picks, book uint16) {
+	// Without live prices and named fares, every place has the default fare, 0.
 	if m.live == nil && !r.namesFares() {
 		return
 	}
@@ -182,7 +189,7 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 
 // eachPickedFare calls show with the fare that each picked place gets in a hold, and with the field for its number.
 func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, number *uint16)) {
-	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...)
+	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...) // one zero for each slot
 	var fare keptFare
 	for i, slot := range p.slots {
 		// A slot has the fare of the slot before, unless fares are named or their categories differ.
@@ -196,7 +203,7 @@ func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, num
 		a := &p.areas[i]
 		show(m.joiningFare(book, uint32(m.plan.slots)+a.area, a.named), &a.fare)
 	}
-	for i := range p.swaps {
+	for i := range p.swaps { // places that the hold keeps with another fare
 		show(m.swappedFare(book, &p.swaps[i]), &p.swaps[i].fare)
 	}
 }
@@ -243,6 +250,7 @@ func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
 func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 	total := m.totalToPay(number)
 	if confirm.WaivesOrderFees() && !m.holds.at(number).ordered() {
+		// The order will not have the fees per order, so they are subtracted.
 		for _, fee := range m.scratch.priced.Fees {
 			if fee.Per == FeePerOrder {
 				total -= fee.Amount
@@ -256,7 +264,7 @@ func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 func (m *Map) totalToPay(number uint32) int64 {
 	// The total comes from an answer to a made-up receipt, so that it is computed as in every real answer.
 	h := m.holds.at(number)
-	shown := receipt{hold: number, state: HoldHeld, about: h.epoch}
+	shown := receipt{hold: number, state: HoldHeld, about: h.epoch} // about is the epoch whose places are listed
 	if h.state == HoldExpired {
 		shown.about-- // its places are in the roster of the epoch before it expired
 	} else if h.ordered() { // a fee may remain due for tickets that were removed
@@ -265,6 +273,6 @@ func (m *Map) totalToPay(number uint32) int64 {
 
 	priced := &m.scratch.priced
 	priced.Reset()
-	m.answer(&shown, priced, &withoutHistory)
+	m.answer(&shown, priced, &withoutHistory) // a limit that lists no removed tickets
 	return priced.Total
 }

@@ -7,8 +7,11 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// A refused request changes nothing, so an expected total is compared with a quote before any place is taken. The
-// functions here compute what a hold or order would cost, and change no state.
+// A request may state the total that it expects, and is refused if the real total differs. A refused request must
+// change nothing, so the functions here compute what a hold or order would cost before any place is taken.
+//
+// Picks (p, add, remove) are the places that a request names, after their names were looked up. A place is a slot, or
+// plan.slots plus an area's index. A feeBase counts the tickets from which the fees are computed.
 
 // quote is the places that a hold would have after a request, in the order of its claims.
 type quote struct {
@@ -24,8 +27,8 @@ type quoteLine struct {
 	fare     keptFare
 }
 
-// checkNewTotal checks the expected total of a new hold or a sale. For a part of a group's hold, the trial reports the
-// total, and the partition compares the sum.
+// checkNewTotal checks the expected total of a new hold or a sale. A request to a group of events expects one total for
+// all parts. So the trial of a part (GroupTry) only reports its total, and the partition compares the sum.
 func (m *Map) checkNewTotal(d *decision, p *picks) Code {
 	if d.req.Op == OpHold && m.level < feature.LivePrices {
 		return CodeOK
@@ -46,7 +49,8 @@ func (m *Map) checkNewTotal(d *decision, p *picks) Code {
 	return CodeOK
 }
 
-// checkChangedTotal checks the total that a hold has after a change. It takes the steps of applyChange.
+// checkChangedTotal checks the total that a hold would have after a change. It does to a quote what applyChange does to
+// the hold: it removes places, changes fares, and adds places.
 func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	if !d.req.expectsTotal() || m.level < feature.LivePrices {
 		return CodeOK
@@ -92,6 +96,7 @@ func (m *Map) changedOrderTotal(
 	}
 	charged.hadPaid = charged.paid > 0 || m.owesForPaidTicket(h, h.epoch)
 
+	// A quantity of -1 takes a ticket out of the total.
 	for _, ticket := range leaving {
 		c := m.claimOfTicket(h, ticket)
 		count(c.place, m.fares.at(c.fare), -1)
@@ -127,6 +132,7 @@ func (q *quote) swapFares(swaps []swap) {
 		}
 	}
 
+	// The changed places come back last, so that no later swap takes them again.
 	for _, line := range changed {
 		at := slices.IndexFunc(q.lines, func(l quoteLine) bool { return l.place == line.place && l.fare == line.fare })
 		if at < 0 {
@@ -194,10 +200,10 @@ func (q *quote) totalWith(joining *picks) (total int64) {
 func (m *Map) priceWith(book uint16, place uint32, fare keptFare) int64 {
 	b := &m.books[book]
 	switch {
-	case place >= uint32(m.plan.slots):
+	case place >= uint32(m.plan.slots): // an area
 		return b.priceOf(m.categoryNow(place), fare.Fare)
-	case fare.category != 0:
+	case fare.category != 0: // the fare has the category that was bought, plus one
 		return b.priceOf(int(fare.category)-1, fare.Fare)
 	}
-	return b.priceOf(int(m.plan.drawn[place]), fare.Fare)
+	return b.priceOf(int(m.plan.drawn[place]), fare.Fare) // the category that the chart draws
 }

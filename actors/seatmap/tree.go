@@ -1,13 +1,20 @@
 package seatmap
 
+// This file implements the search tree with which best available finds the best seats of a category in logarithmic
+// time.
+//
+// A bank is the seats of one category in one row, and the layout numbers the banks category by category. A span is a
+// range of banks of one category. A block is free seats side by side, and a split is blocks in rows behind each other.
+// A seat's rank says how good it is, 0 best.
+
 // Scores are single numbers, and the smallest is the best. The most important criterion of allocation.go is in the high
 // bits, and the tie-break is in the low bits. Parts never overflow into each other: ranks have 32 bits, parties at most
 // MaxPlacesPerHold < 2^10 seats.
 const (
-	slotBits  = 18 // MaxSeats and MaxTables are less than 2^18 slots
-	groupBits = 17 // MaxRows and MaxTables are less than 2^17 rows
-	rankBits  = 42 // sum of 2^10 ranks
-	onesBits  = 3  // number of a split's groups of one
+	slotBits  = 18 // holds any slot: MaxSeats + MaxTables < 2^18
+	groupBits = 17 // holds the number of any row or table: MaxRows + MaxTables < 2^17
+	rankBits  = 42 // holds the sum of 2^10 ranks
+	onesBits  = 3  // holds how many blocks of a split have only one seat
 
 	noScore = ^uint64(0)
 )
@@ -18,7 +25,7 @@ const (
 	_ = uint(1<<groupBits - MaxRows - MaxTables)
 	_ = uint(1<<(rankBits-32) - MaxPlacesPerHold)
 	_ = uint(64 - slotBits - rankBits)
-	_ = uint(64 - splitRankBits - groupBits - onesBits - 2) // splits: at most 2^6 seats
+	_ = uint(64 - splitRankBits - groupBits - onesBits - 2) // a split's score; 2 bits count its blocks
 )
 
 // blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none.
@@ -26,7 +33,8 @@ func (l *layout) blockScore(slot, size uint32) uint64 {
 	if slot == none {
 		return noScore
 	}
-	return (l.sums[slot+size]-l.sums[slot])<<slotBits | uint64(slot)
+	ranks := l.sums[slot+size] - l.sums[slot] // sums has running sums of the ranks
+	return ranks<<slotBits | uint64(slot)
 }
 
 // blockOf returns the first slot of the block with the given score.
@@ -60,8 +68,10 @@ func treeNodes(leaves uint32) (nodes uint32) {
 	return nodes
 }
 
+// newTree returns an empty tree for blocks of size seats, or for splits if split is set.
 func newTree(l *layout, size int, split bool) tree {
-	t := tree{size: uint32(size), nodes: noScores(int(l.firstNode[len(l.firstNode)-1]))}
+	nodes := l.firstNode[len(l.firstNode)-1] // the end marker: the inner nodes of all categories
+	t := tree{size: uint32(size), nodes: noScores(int(nodes))}
 	if split {
 		t.splits = noScores(len(l.banks))
 		return t
@@ -90,6 +100,7 @@ func (t *tree) score(l *layout, number uint32) uint64 {
 	return l.blockScore(t.blocks[number], t.size)
 }
 
+// setBlock stores the first slot of the best block of the bank with that number.
 func (t *tree) setBlock(l *layout, number, slot uint32) {
 	if was := t.blocks[number]; was != slot {
 		t.blocks[number] = slot
@@ -104,22 +115,23 @@ func (t *tree) setSplit(l *layout, number uint32, score uint64) {
 	}
 }
 
-// climb plays the tournament again above a leaf whose score changed from was to score.
+// climb updates the nodes above the leaf of a bank whose score changed from was to score. It goes up level by level,
+// and stops where a node does not change.
 func (t *tree) climb(l *layout, number uint32, was, score uint64) {
 	category := l.banks[number].category
 	first := l.firstBank[category]
 	width := l.firstBank[category+1] - first // number of nodes in the level below
-	at := number - first
+	at := number - first                     // index within that level
 
 	var below []uint64 // nil while the level below is the leaves
 	for level := t.nodes[l.firstNode[category]:]; width > 1; {
-		at /= treeFan
+		at /= treeFan // the parent
 		node := level[at]
 		switch {
 		case score < node: // a new winner
 		case was != node: // another child wins, as before
 			return
-		default: // the winner lost
+		default: // the winner has become worse, so all children are compared again
 			from, to := at*treeFan, min(at*treeFan+treeFan, width)
 			if below == nil {
 				for child := from; child < to; child++ {

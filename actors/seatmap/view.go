@@ -2,6 +2,9 @@ package seatmap
 
 import "github.com/parterre/parterre/actors/pages"
 
+// This file has the View, from which reads of the seat map are answered without disturbing sales. It also declares the
+// status of a place, and the counts of places by status.
+
 // Status is a place's state.
 type Status uint8
 
@@ -10,7 +13,7 @@ const (
 	StatusFree    Status = 0
 	StatusHeld    Status = 1
 	StatusSold    Status = 2
-	StatusBlocked Status = 3 // without an owner, and not open: see allotments.go
+	StatusBlocked Status = 3 // without an owner, but off sale or kept in an allotment
 )
 
 func (s Status) owned() bool { return s == StatusHeld || s == StatusSold }
@@ -40,9 +43,9 @@ type View struct {
 	version  uint32 // of the settings
 	status   pages.Array[Status]
 	areas    pages.Array[AreaState]
-	tallies  pages.Array[tally]
+	tallies  pages.Array[tally] // counts by status: of the event; then by category; then by section
 	counts   Counts
-	uses     limitUses
+	uses     limitUses // how much of each of its limits the event uses
 	// allotments is nil until a request names an allotment.
 	allotments *allotments
 }
@@ -68,6 +71,7 @@ func (m *Map) Counts() Counts {
 	c := m.tallies.At(0).counts()
 	c.Holds = m.byState[HoldHeld]
 	c.Orders = m.byState[HoldConfirmed]
+	// Each receipt in the three queues has one key.
 	c.Keys = int(m.changes.records.Count() + m.kept.records.Count() + m.recent.records.Count())
 	return c
 }
@@ -93,7 +97,8 @@ func (p *View) Revision() uint64 { return p.revision }
 // Status returns the state of a seat or whole table.
 func (p *View) Status(slot uint32) Status { return *p.status.At(slot) }
 
-// AppendStates appends one letter for each numbered seat, in chart order: f(ree), h(eld), s(old), b(locked).
+// AppendStates appends one letter for each numbered seat: f(ree), h(eld), s(old), b(locked). The letters are in chart
+// order, in which the chart lists the seats.
 func (p *View) AppendStates(b []byte) []byte {
 	first := len(b)
 	left := p.plan.seats // the slots after the seats are whole tables
@@ -114,7 +119,7 @@ func (p *View) AppendStates(b []byte) []byte {
 // Changes calls show for each seat and whole table whose state differs from an older view of the same event. A seat's
 // number is the index of its letter in AppendStates; a table's number is its slot.
 func (p *View) Changes(older *View, show func(number uint32, s Status)) {
-	for first, cells := range p.status.Pages() {
+	for first, cells := range p.status.Pages() { // first is the page's first slot
 		before := older.status.Page(first)
 		if &cells[0] == &before[0] { // a shared page is unchanged
 			continue
@@ -135,7 +140,7 @@ func (p *View) Counts() Counts { return p.counts }
 
 // CategoryCounts counts places by category, in the plan's order.
 func (p *View) CategoryCounts() []Counts {
-	return p.countsFrom(1, len(p.plan.categories))
+	return p.countsFrom(1, len(p.plan.categories)) // tally 0 is the whole event's
 }
 
 // SectionCounts counts places by section, in the plan's order. Places without a section are in none of them.

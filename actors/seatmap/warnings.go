@@ -2,6 +2,10 @@ package seatmap
 
 import "slices"
 
+// This file declares the warnings in the answer to a change of settings, and finds one of them: a reduced ticket type
+// that costs more than the full price. That happens, for example, if the full price is lowered and the child's price is
+// forgotten.
+
 // Warnings is a set of likely oversights in a change that has succeeded. The change's receipt keeps them, so that a
 // retry gets them, too. They are given since feature.KeptCategories.
 type Warnings uint8
@@ -10,14 +14,15 @@ type Warnings uint8
 const (
 	// WarnDearReduction: a reduced ticket type costs more than the full price.
 	WarnDearReduction Warnings = 1 << iota
-	// WarnLostAllotments: a move has dropped blocked or allotted places that the new chart may have under other names,
-	// or has read an entry for a sold seat as a new name, although it may only move the buyer.
+	// WarnLostAllotments: a move to another chart has dropped blocked or allotted places that the new chart may have
+	// under other names. Or it has renamed a sold seat, where the request may have meant to move only the buyer, and
+	// the allotments depend on that.
 	WarnLostAllotments
 
 	allWarnings = WarnDearReduction | WarnLostAllotments
 )
 
-// Warnings returns the warnings about the settings of a new event.
+// Warnings returns the warnings about the settings of a new event, which has no earlier settings or price lists.
 func (c *Config) Warnings() Warnings { return new(Map).priceWarnings(&Config{}, c) }
 
 // markups returns, by category, how much more than the full price a ticket type costs. It is negative for a reduction.
@@ -39,7 +44,7 @@ func (c *Config) markups(t *TicketType) map[string]int64 {
 	return markups
 }
 
-// priceWarnings returns the warnings about a change of the map's prices.
+// priceWarnings returns the warnings about a change of the settings from was to next.
 func (m *Map) priceWarnings(was, next *Config) Warnings {
 	for i := range next.TicketTypes {
 		if m.isDearReduction(was, next, &next.TicketTypes[i]) {
@@ -49,8 +54,9 @@ func (m *Map) priceWarnings(was, next *Config) Warnings {
 	return 0
 }
 
-// isDearReduction reports whether a change leaves a reduced type above the full price of a category that it touches.
-// No setting says which types are reductions, so their prices do. A type that has always cost more is no reduction.
+// isDearReduction reports whether a change makes a reduced ticket type cost more than the full price in some category.
+// No setting says which types are reductions, so that is guessed from their prices. A type that has always cost more,
+// such as a VIP ticket, is no reduction.
 func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
 	var before map[string]int64
 	if i := slices.IndexFunc(was.TicketTypes, func(u TicketType) bool { return u.Key == t.Key }); i >= 0 {
