@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
+// This file connects a node to the archive, its continuous backup. For each partition, an archive.Shipper uploads
+// ("ships") the log. The file starts and stops the shippers, and describes the cluster for a later restore.
+
 // shipLogs copies the partitions' logs to the archive, if there is one.
 func (n *Node) shipLogs() {
 	if n.cfg.Archive.Store == nil {
@@ -29,7 +32,7 @@ func (n *Node) shipLogs() {
 		fatalOnPanic.GoIn(&n.shipping.running, func() { s.Run(ctx) })
 	}
 
-	// Close waits only for n.loops.
+	// Close waits only for n.loops, so one of those goroutines waits for the shippers.
 	fatalOnPanic.GoIn(&n.loops, n.shipping.running.Wait)
 }
 
@@ -62,7 +65,8 @@ func (n *Node) ShipRest() {
 	all.Wait()
 }
 
-// noteArchived records the archive's position from a peer's report, since every replica keeps its log up to there.
+// noteArchived records up to which entry the archive has each log, according to a peer's report. Followers need to know
+// that too, since every replica keeps the entries that are not archived yet.
 func (n *Node) noteArchived(r *report) {
 	for i, part := range n.parts {
 		part.group.SetArchived(r.Partitions[i].Archived)

@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file is the retry loop of a Many: commands of one partition that are submitted together (see many.go). An
+// "attempt" hands the undecided commands to the leader, on this node or over the link to a peer. Its outcome is
+// "unknown" if it may have reached the log but no answer came. It is then repeated with the same idempotency keys.
+
 const (
 	// firstPause and maxPause bound the wait before the next attempt; a change of leader cuts it short. Half of
 	// each pause is random, so that waiting commands do not all come back at once.
@@ -57,7 +61,7 @@ func (m *Many) run(ctx context.Context, cause error) {
 		pause := false
 		if cause != nil {
 			pause = m.classify(cause)
-			if m.full() {
+			if m.full() { // the results that wait for the remaining commands take too much memory
 				m.fail(ErrOverloaded)
 				return
 			}
@@ -161,6 +165,7 @@ func (m *Many) await() error {
 	}
 
 	for range m.batch.Decided {
+		// This is the answer to a retry, and the earlier attempt may have had an effect, or still have one.
 		if m.unknown(m.first) {
 			code := m.Results[m.first].Answer.Code
 			if code == seatmap.CodeOverloaded && len(m.Commands) == 1 {
@@ -176,12 +181,14 @@ func (m *Many) await() error {
 // unknown reports whether an earlier attempt at command i may have changed something, or may still do so.
 func (m *Many) unknown(i int) bool { return i < m.unknownTo && !readOnly(&m.Commands[i]) }
 
-// correctResult corrects a decision that follows an unknown outcome. A refusal that the seat map does not remember
-// under the key proves nothing about the earlier attempt, so the outcome stays unknown.
+// correctResult corrects the result of a retry after an unknown outcome. The seat map does not remember some refusals
+// under the idempotency key, such as "the sale is not open". The first attempt may then still succeed, so the caller
+// gets ErrOutcomeUnknown in place of that refusal.
 func (m *Many) correctResult(i int) {
 	answer := &m.Results[i].Answer
 
-	// The deciding entry had at least unknownLevel. No level leaves more keys free than feature.FreeKeys.
+	// Which refusals are not remembered depends on the feature level. The deciding entry had at least unknownLevel.
+	// Lower levels count as feature.FreeKeys, which remembers fewer refusals, and so is the cautious choice.
 	level := max(m.unknownLevel, feature.FreeKeys)
 	if !answer.Replayed && answer.Code.LeavesKeyFree(m.Commands[i].Request.Op, level) {
 		// The earlier attempt may still find room, an event that was created meanwhile, or a sale that has opened.
@@ -189,7 +196,7 @@ func (m *Many) correctResult(i int) {
 		return
 	}
 
-	// No other caller has a key that the node made, so a replay repeats only this command's own attempt.
+	// If the node made the key, the caller has sent the command only once, and must not be told that it was a replay.
 	answer.Replayed = answer.Replayed && m.callerKeys[i]
 }
 
@@ -301,7 +308,7 @@ func (n *Node) changes(part *partition) changes {
 
 // pause waits before the next attempt: until the leader changes, but not for long.
 func (m *Many) pause(ctx context.Context, c changes) {
-	d := min(firstPause<<min(m.pauses, 16), maxPause)
+	d := min(firstPause<<min(m.pauses, 16), maxPause) // doubles each time; 16 keeps the shift from overflowing
 	m.pauses++
 
 	start := time.Now()

@@ -16,8 +16,9 @@ import (
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
-// Each replica writes its partition's changes into a journal, from which the change feed is served. This file opens the
-// journals, and fills their gaps from the journals of peers.
+// Each replica writes its partition's changes into a journal, from which the change feed is served. A journal has a
+// "gap" where it lacks the changes of some log entries, for example because the replica got a snapshot in their place.
+// This file opens the journals, and fills their gaps from the journals of peers.
 
 const (
 	// fillInterval is the pause between checks for gaps in the journals, and between fetching two parts of a gap. A part
@@ -88,6 +89,7 @@ func (n *Node) fillJournals() {
 			}
 		}
 
+		// The pause doubles while a gap is left and no peer has sent anything.
 		pause = min(2*pause, fillPatience)
 		if filled || !missing {
 			pause = fillInterval
@@ -153,6 +155,7 @@ func (n *Node) serveFill(_ context.Context, conn net.Conn) {
 		return
 	}
 
+	// The request has the partition in bytes 0 to 3, and then the gap's two ends in 8 bytes each.
 	gap := journal.Gap{After: binary.BigEndian.Uint64(request[4:]), To: binary.BigEndian.Uint64(request[12:])}
 	if err := j.Send(conn, gap); err != nil && !n.closing() {
 		n.log.Info("missing changes were not sent", "to", conn.RemoteAddr().String(), "error", err)

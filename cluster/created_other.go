@@ -2,5 +2,6 @@
 
 package cluster
 
-// creationTime leaves it to the other members to notice a copy.
+// creationTime returns "" (unknown): only on Linux does a node read when its data directory was created, to notice that
+// it was started from a copy. Elsewhere, only the other members can notice that (see starts.go).
 func creationTime(string) string { return "" }

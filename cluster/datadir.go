@@ -14,13 +14,17 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file opens a node's data directory: it locks it, reads its metadata (node.json, see meta.go), and refuses a
+// directory that does not fit the settings. The directory's "stage" says how far the node has come in founding or
+// joining its cluster. The "founders" are the members with which the cluster began.
+
 // dataDir is this node's locked data directory and its metadata. For a new directory the metadata is not written yet.
 type dataDir struct {
 	dir    string
 	keys   *disk.Keys
-	meta   *meta // nil if this node has yet to join
-	stage  stage // stageEmpty if there is no file yet
-	starts *starts
+	meta   *meta                 // nil if this node has yet to join
+	stage  stage                 // stageEmpty if there is no file yet
+	starts *starts               // the record of starts, which detects an older copy of the directory
 	moves  atomic.Pointer[moves] // new addresses that the member list does not have yet
 	unlock func()
 
@@ -92,11 +96,11 @@ func (data *dataDir) load(c *Config) error {
 		if err := data.meta.matches(c); err != nil {
 			return err
 		}
-		return data.starts.checkPlace()
+		return data.starts.checkPlace() // refuses a copy of the directory
 	}
 
 	// The directory is new. A joining node gets its metadata later, from a member.
-	if err := data.unclaimed(); err != nil {
+	if err := data.checkNoPartitions(); err != nil {
 		return err
 	}
 	if len(c.Join) > 0 {
@@ -141,8 +145,8 @@ func (data *dataDir) change(alter func(*meta)) error {
 	return nil
 }
 
-// unclaimed refuses a directory that has partitions but no metadata, since the data may belong to another node.
-func (data *dataDir) unclaimed() error {
+// checkNoPartitions refuses a directory that has partitions but no metadata, since the data may belong to another node.
+func (data *dataDir) checkNoPartitions() error {
 	entries, err := os.ReadDir(data.dir)
 	if err != nil {
 		return &StartError{Problem: "the data folder cannot be read", Err: err}
@@ -170,7 +174,7 @@ func newMeta(c *Config) (*meta, error) {
 	}
 
 	partitions := cmp.Or(c.Partitions, DefaultPartitions)
-	id, _ := clusterID(c.Members, partitions, "")
+	id, _ := clusterID(c.Members, partitions, "") // no nonce: only a restored or recovered cluster has one
 	return &meta{
 		Format: metaFormat, Node: c.Node, Cluster: id, Partitions: partitions, Members: slices.Clone(c.Members),
 		LogStore: cmp.Or(c.LogStore, raftlog.DefaultLogStore), Stage: stageFounding,
@@ -201,7 +205,8 @@ func (m *meta) matches(c *Config) error {
 		}
 	}
 
-	// Named members must be the founders, even if the members have changed since.
+	// If the settings name members, they must be the founders, even if the members have changed since. The cluster's id
+	// is a hash of the founders, so it is enough to compare ids.
 	if len(c.Members) == 0 {
 		return nil
 	}

@@ -5,7 +5,12 @@ import (
 	"time"
 )
 
-// A disk is compared with the other voters' disks. A node steps aside only if a majority is faster without it.
+// This file judges whether this node's disk is slow or hangs, by comparing it with the disks in the other voters'
+// reports. If a majority does better without the node, it "steps aside": with a slow disk it "yields" its leaderships,
+// and while a write hangs it "stalls" its replicas, so that the others go on alone. Afterwards it is "shunned" for a
+// while: it gets a leadership only if no other node can take it.
+
+// The limits by which a disk is judged.
 const (
 	// A write counts as hung after hangsAfter. A peer's disk counts as delayed after heldUpAfter. The difference exceeds
 	// the age of a report, so that disks that stop together are recognized as such.
@@ -51,7 +56,7 @@ type diskJudge struct {
 	last    diskVerdict
 	write   uint64        // the oldest running write at the last check
 	writing time.Duration // how long that write has run
-	slowFor time.Duration
+	slowFor time.Duration // how long the disk has been over the limits without a break
 	shunned time.Duration // remaining time without new leaderships
 	lapses  int           // times that the node had to step aside
 }
@@ -69,7 +74,8 @@ func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, 
 	v.UsualMicros = usual.Microseconds()
 	v.WriteMillis = j.writing.Milliseconds()
 
-	// A slow disk must fall below half of the limits, so that the verdict does not flap.
+	// Once a disk is slow, its time counts double. So it must fall below half of the limits to be healthy again, and
+	// the verdict does not flap.
 	measure := usual
 	if j.last.slow {
 		measure *= 2

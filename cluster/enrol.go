@@ -13,7 +13,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// A new host enrols with a join key: it connects before it has a certificate (Config.Enrol), and is added as a learner.
+// This file has the cluster's side of adding a new host. The host "enrols": it connects before it has a certificate
+// (Config.Enrol), and shows a "join key", a short-lived API key that an operator has made for it. It is then added as a
+// "learner", a member that receives the log and has no vote yet.
 
 // PutJoinKey stores a new key of the role join, whose secret comes from k.MakeSecret. The key expires after life. Its
 // bearer may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
@@ -34,14 +36,14 @@ func (n *Node) KnowsJoinKey(text string) bool {
 	return err == nil
 }
 
-// CheckJoinKey works like access.Table.CheckJoining, but reads through the log. So a node that is cut off never accepts
-// a revoked key.
+// CheckJoinKey checks a join key after this node has caught up with partition 0's log, which stores the keys. So a node
+// that is cut off never accepts a revoked key.
 func (n *Node) CheckJoinKey(ctx context.Context, text string) (*access.Grant, error) {
 	if err := n.barrier(ctx, n.parts[0]); err != nil {
 		return nil, err
 	}
 
-	// The table is compiled from the register by another goroutine (followAccess), so it may still be older.
+	// Another goroutine (followAccess) compiles the stored keys into the table, so the table may still be older.
 	version := n.parts[0].group.Register(raftlog.AccessRegister).Version
 	for n.Access().Version < version {
 		if !sleep(ctx, orderPoll) {
@@ -92,7 +94,7 @@ func (list *memberList) nameOfLearner(peer string) (string, error) {
 	for _, m := range list.Members {
 		switch {
 		case m.Peer != peer, m.State == MemberLeaving: // no conflict
-		case m.Role == RoleVoter && m.State.mayStartEmpty():
+		case m.Role == RoleVoter && m.State.mayStartEmpty(): // added to become a voter, and not promoted yet
 			return m.Node, nil
 		default:
 			return "", refused(MemberExists, "the %s %s has the address %s. If its disk is lost, run "+

@@ -10,6 +10,9 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file has the package's errors: those that requests can end with, and StartError, which tells an operator why a
+// node did not start. A "remedy" is the part of such an error that says what to do.
+
 // Errors of Submit and of the reads. All but ErrOutcomeUnknown mean that nothing was changed.
 var (
 	// ErrNoLeader means that no leader took the command before its deadline (HTTP 503 no_leader).
@@ -33,12 +36,12 @@ var (
 	ErrUnknownPartition = errors.New("cluster: unknown partition")
 )
 
-// ErrRemoved is ErrNoLeader's reason where this node was removed from the cluster: it will never serve again.
+// ErrRemoved is wrapped in ErrNoLeader if this node was removed from the cluster: it will never serve again.
 var ErrRemoved = errors.New("cluster: this node was removed from the cluster")
 
 var errRemoved = fmt.Errorf("%w: %w", ErrNoLeader, ErrRemoved)
 
-// ErrClocksDisagree is ErrNoLeader's reason where a log's time cannot be set back yet.
+// ErrClocksDisagree is wrapped in ErrNoLeader when SetTimeBack cannot act, because the voters' clocks do not agree.
 var ErrClocksDisagree = errors.New("most voters' clocks must agree first: `parterre status` shows which are wrong")
 
 // errClosing wraps ErrNoLeader, because the caller's remedy is the same: ask another node.
@@ -72,6 +75,7 @@ func (n *Node) damageRemedy(err error) string {
 	if !slices.ContainsFunc(damages, func(damage error) bool { return errors.Is(err, damage) }) {
 		return ""
 	}
+	// The remedy depends on whether the other voters are a majority without this node.
 	switch others := len(n.members().votersBeside([]raftlog.Member{{Node: n.meta.Node}})); {
 	case others > 1 || n.state() != MemberVoter:
 		return "Keep this folder, and replace the node " + replaceSteps(n.meta.Node)

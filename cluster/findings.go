@@ -12,8 +12,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// A "finding" is a line of `parterre status` that asks for attention: a warning needs action, and a note does not.
-// "Advice" is a finding that is a warning on a strict node, and otherwise a note.
+// This file collects the "findings": the lines of `parterre status` that ask for attention. A warning needs action, and
+// a note does not. "Advice" is a finding that is a warning on a strict node (Facts.Strict), and otherwise a note. Each
+// node sends its own findings to its peers in its status report, so that any node can show them all.
 
 // Facts are what the program around a node knows about its health. Status shows them on all nodes.
 type Facts struct {
@@ -21,7 +22,7 @@ type Facts struct {
 	Strict bool
 	// CertificateRenews means that the node signs certificates for itself.
 	CertificateRenews bool
-	// CertificateEnds is the first end of a certificate that the node does not renew; zero = there is none.
+	// CertificateEnds is the earliest expiry of a certificate that the node does not renew; zero = there is none.
 	CertificateEnds time.Time
 	// Archive identifies the address of the backups, so that nodes can compare theirs; "" = there is none.
 	Archive string
@@ -32,9 +33,10 @@ type Facts struct {
 }
 
 const (
-	// safeVoters is the least number of voters of which one may fail.
+	// safeVoters is the smallest number of voters with which the cluster survives the failure of one.
 	safeVoters = 3
-	// Between voters that are farApart, the resending of one packet can outlast a lease under farLease.
+	// A leader steps down if it does not hear from a majority within its "lease". If a round trip takes farApart or
+	// more, resending one lost packet can take longer than a lease that is shorter than farLease.
 	farApart = 20 * time.Millisecond
 	farLease = 750 * time.Millisecond
 )
@@ -104,7 +106,7 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 
 	for _, voter := range n.members().voters() {
 		s, reachable := n.table.of(voter, now)
-		// Only a full window counts, since the first exchanges also measure new connections.
+		// The peer needs a full set of measurements, since the first ones include the time to connect.
 		if trip := s.trips.shortest(); reachable && s.trips.count >= keptRoundTrips && trip >= farApart {
 			return []Warning{{Check: "distance", Detail: fmt.Sprintf(
 				"a round trip to %s takes %v, so with a lease of %v one lost packet can cause an election: "+

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// A replica that halts alone takes its node out of the load balancer, since other nodes serve better. A command that
-// panics halts every replica. No node is better then, so all stay ready for the other partitions. This file tells the
-// two cases apart, from the peers' reports. It decides nothing that a replica stores.
+// A replica "halts" when it stops applying its log, for example because its state hash differs from the leader's. If it
+// halts alone, its node becomes unready, so that the load balancer uses the others. But a command that panics halts
+// every replica of the partition. No node is better then, so all stay ready for the other partitions, and that
+// partition is "stopped" until an operator acts. This file tells the two cases apart, from the peers' status reports.
 
 // mostHalted reports whether a majority of the voters is within reach and has halted the partition. It also returns the
 // newest entry that one of the halted voters has applied.
@@ -54,7 +55,8 @@ func (n *Node) mayTakeOver(partition uint32, peer string) bool {
 	return reachable && s.report.Partitions[partition].Halted == ""
 }
 
-// checkHalted fails if a replica of this node is halted. The failure is advisory while no other node serves better.
+// checkHalted returns the line of /readyz that fails if a replica of this node is halted. While no other node serves
+// better, the failure is advisory: it does not make the node unready.
 func (n *Node) checkHalted() Check {
 	var halted []string
 	advisory := true
@@ -80,6 +82,7 @@ func (n *Node) othersServeBetter(part *partition) bool {
 		return true
 	}
 
+	// Most voters have halted, but a peer that has not may still lead the partition.
 	leader := n.table.reportedLeader(part.id)
 	if leader == nil {
 		return false
@@ -88,8 +91,8 @@ func (n *Node) othersServeBetter(part *partition) bool {
 	return s.report.Ready // until then, this node must serve the other partitions
 }
 
-// lacksKeys reports whether any peer has reported a newer version of the keys. A halted replica takes keys from the
-// log, but from no snapshot, so it may never get that version.
+// lacksKeys reports whether any peer has reported a newer version of the API keys. A halted replica still takes changes
+// of keys from log entries, but not from a snapshot, so it may never get that version.
 func (n *Node) lacksKeys() bool {
 	for _, p := range n.members().peers {
 		if s, _ := n.table.of(p.member.Node, time.Now()); s.report.Access > n.Access().Version {

@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file has the loop in which a node checks its own health: whether its disk is slow, whether the archive keeps up,
+// and whether the process was paused, as in a frozen virtual machine. The results appear in /readyz and as warnings of
+// `parterre status`. An "advisory" check is shown there, but does not make the node unready.
+
 const (
 	healthInterval = 250 * time.Millisecond
 	// pausedAfter is how late a check must be for the process to count as paused.
@@ -95,6 +99,8 @@ func (n *Node) judgeArchive(waits []archiveWait) {
 		w.waited += healthInterval
 		archived := part.group.Archived()
 		advanced := archived != w.archived
+		// The wait starts again if the archive has advanced, if it has all entries, or if another node is to upload
+		// them.
 		if advanced || archived >= part.machine.AppliedIndex() || !leads(part.group.Leadership()) {
 			*w = archiveWait{archived: archived}
 		}

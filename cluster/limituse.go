@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file exports, as a Prometheus metric, how much of each capacity limit is used: the number of events or of API
+// keys, for example. Unlike a full queue, such a limit does not clear by itself, so operators need an alert before it
+// is reached.
+
 const (
 	// nearLimit is the share of a limit at which the alert ParterreLimitNear fires.
 	nearLimit = 0.8
@@ -23,8 +27,8 @@ var limitUsed = prometheus.NewDesc("parterre_cluster_limit_used_ratio",
 	"The used share of a limit that waiting does not lift. For an event's limit: of the partition's fullest event.",
 	[]string{"limit", "partition"}, nil)
 
-// limitsCollector reports the use of the limits that waiting does not lift, such as the number of events. Events are
-// too many for a label, so it logs the keys of those near a limit.
+// limitsCollector reports the used share of each limit. For the limits of single events it reports only the fullest
+// event of a partition. There are too many events for a label, so the log names those that are near a limit.
 type limitsCollector struct {
 	node *Node
 
@@ -84,7 +88,8 @@ func (c *limitsCollector) logNear(e actors.FullestEvent) {
 // registerLimits returns the use of the limits of members and API keys, which partition 0 stores.
 func (n *Node) registerLimits() []actors.LimitUse {
 	members := n.members()
-	// Expired keys do not count if they give way to new keys. At earlier levels they do not, which the zero time says.
+	// From feature.LastingLimits on, expired keys are dropped to make room for new ones, so they do not count. Before
+	// that level all keys count: now stays zero, at which time no key has expired.
 	var now time.Time
 	if members.inForce() >= feature.LastingLimits {
 		now = time.UnixMilli(n.clock.Millis())

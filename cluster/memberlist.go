@@ -10,6 +10,11 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file defines the member list: the cluster's nodes with their roles and states, the removed names, and the
+// feature level. Its master copy is in a "register", a versioned value that partition 0's log replicates. Each node
+// also keeps a copy in node.json, so that it knows its peers after a restart. A "learner" receives the log but has no
+// vote.
+
 // Role is what a member is for.
 type Role string
 

@@ -11,6 +11,11 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has the operator's calls that add, promote, move, remove and list members. Here an "order" is such a
+// request, not a buyer's order. Any node sends it to the leader of partition 0, which checks it (order.go) and writes
+// it into the member list. The order has then "begun", and is "done" once every partition has carried it out
+// (reconcile.go).
+
 // MemberError is the reason why a membership order was refused. Nothing was changed.
 type MemberError struct {
 	Code   string `json:"code"`
@@ -42,7 +47,7 @@ type NewMember struct {
 
 // Membership is this node's view of the members.
 type Membership struct {
-	Version uint64 // version of the member list; each change raises it by two
+	Version uint64 // version of the member list; a change raises it when it begins, and again when it is done
 	Members []MemberStatus
 	Removed []RemovedMember // at least the newest 128
 }
@@ -72,9 +77,9 @@ type RemovedMember struct {
 }
 
 const (
-	orderPoll    = 25 * time.Millisecond
-	orderResend  = time.Second
-	orderTimeout = 5 * time.Second
+	orderPoll    = 25 * time.Millisecond // between two looks at whether an order has taken effect
+	orderResend  = time.Second           // until an order without effect is sent again
+	orderTimeout = 5 * time.Second       // for the leader to write an order
 )
 
 // AddMember adds a node as a gateway, or as a learner that PromoteMember can make a voter. It returns the member's
@@ -136,8 +141,9 @@ func (n *Node) order(ctx context.Context, o memberOrder) (MemberStatus, error) {
 	return n.orderUntil(ctx, o, (*memberOrder).done)
 }
 
-// orderUntil sends an order to the leader of partition 0 until enough accepts this node's member list, or ctx ends. The
-// leader only starts the work and may fail meanwhile, so the order is repeated after orderResend.
+// orderUntil sends an order to the leader of partition 0 until the function enough returns true for this node's member
+// list, or ctx ends. The leader only starts the work and may fail meanwhile, so the order is repeated after
+// orderResend.
 func (n *Node) orderUntil(
 	ctx context.Context, o memberOrder, enough func(*memberOrder, *memberList) bool,
 ) (MemberStatus, error) {

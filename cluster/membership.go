@@ -16,6 +16,10 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file makes a running node follow the member list. It keeps a "link" to each other member: the connection that
+// carries forwarded commands and status reports. It decides who may connect to the peer port, and stops serving when
+// this node is removed.
+
 // leaveDelay is how long the links of a removed node stay open, so that it gets pending answers and learns of its
 // removal.
 const leaveDelay = 2 * time.Second
@@ -32,8 +36,8 @@ type activeMembers struct {
 type authorizer struct {
 	node       string
 	memberList atomic.Pointer[memberList] // nil while it is not known yet
-	// greeted holds the members whose starts this process knows (see starts.go). While greetingsDemanded is set, Raft
-	// accepts only those members.
+	// greeted holds the members whose greeting has shown that they do not run from an older copy of their data
+	// directory (see starts.go). While greetingsDemanded is set, Raft accepts only those members.
 	greeted           sync.Map
 	greetingsDemanded atomic.Bool
 	reached           atomic.Bool // another member has connected
@@ -85,6 +89,7 @@ func (n *Node) members() *activeMembers { return n.activeMembers.Load() }
 
 // peerOf returns the address at which to dial a member, or "" for a non-member.
 func (n *Node) peerOf(node string) string {
+	// An address that an operator wrote into the data directory overrides the member list's (see moves.go).
 	return n.dataDir.moves.Load().of(node, n.members().peerOf(node))
 }
 
@@ -204,8 +209,9 @@ func (n *Node) dialLink(node string) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
 		conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)}, peerport.KindLink)
 
-		// A member with an older member list admits this node, so this refusal is reliable. The name of a self-joined
-		// gateway is not remembered, so after its removal it is refused as a stranger.
+		// A member whose list is merely outdated would admit this node (see Admit), so a refusal proves the removal.
+		// The name of a gateway that joined by itself is not remembered, so after its removal it is refused as a
+		// stranger.
 		forgotten := errors.Is(err, peerport.ErrStranger) && joinsItself(n.meta.Node)
 		if errors.Is(err, peerport.ErrRemoved) || forgotten {
 			n.leaveCluster(node)

@@ -8,6 +8,9 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 )
 
+// This file defines what nodes send each other beside Raft's traffic and forwarded commands: their regular status
+// reports (gossip.go), and an operator's requests to a leader, which are called "orders".
+
 // message is a request over link.Exchange, with exactly one field set. reply is the answer. Both are JSON: there are
 // only a few per second and peer, and during a rolling upgrade each version skips unknown fields.
 type message struct {
@@ -16,7 +19,7 @@ type message struct {
 	Order    *memberOrder   `json:"order,omitempty"`
 	Time     *timeOrder     `json:"time,omitempty"`
 	Access   *access.Change `json:"access,omitempty"`
-	// Samples is a question to the Sampler.
+	// Samples asks for the peer's live figures: see Sampler.
 	Samples json.RawMessage `json:"samples,omitempty"`
 }
 
@@ -91,7 +94,8 @@ type partitionReport struct {
 	Term      uint64 `json:"term"`
 	Leads     bool   `json:"leads"` // this node leads and takes proposals
 	Halted    string `json:"halted,omitempty"`
-	// Settled is the version of the member list that the partition's configuration matches; 0 if this node does not lead.
+	// Settled is the version of the member list that the partition's Raft configuration matches; 0 if this node does
+	// not lead.
 	Settled uint64 `json:"settled,omitempty"`
 	// Pinned is the node to which an operator moved the leadership, for PinnedMillis more.
 	Pinned       string `json:"pinned,omitempty"`

@@ -14,12 +14,15 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file handles the case that the members' network addresses all change at once. No leader can be elected then to
+// update the member list, so an operator writes the new addresses into each stopped node's data directory. The nodes
+// dial those, and the first leader puts them into the member list. Here a "move" is one such change of address.
+
 // movesFile is separate from node.json, so that older versions ignore it.
 const movesFile = "moves.json"
 
-// moves holds new addresses that an operator gave to a stopped node, because all members moved at once and the cluster
-// could not be updated. Each applies only while the member list has the old address. So a node that returns late never
-// undoes a later change.
+// moves holds the new addresses that the member list does not have yet. Each applies only while the list has the old
+// address. So a node that returns late never undoes a later change.
 type moves []move
 
 type move struct {
@@ -54,7 +57,8 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 	if err != nil {
 		return err
 	}
-	if m == nil || m.Stage != stageFormed && m.Stage != stageJoining {
+	isMember := m != nil && (m.Stage == stageFormed || m.Stage == stageJoining)
+	if !isMember {
 		return &StartError{
 			Problem: "no member of a cluster has its data in " + dir, Remedy: "Name the node's folder with --data",
 		}
@@ -104,7 +108,7 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 
 // KnownAddress returns a node's address among KnownMembers, or "".
 func KnownAddress(dir, node string) string {
-	return foundingMembers(KnownMembers(dir)).peerOf(node)
+	return foundingMembers(KnownMembers(dir)).peerOf(node) // the list is built only for this look-up
 }
 
 // votersBeside returns the voters that are not in some.

@@ -8,6 +8,11 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
+// A restore or a recovery makes a new cluster, with a new id, from the data of a former one. This file records those
+// "ancestors", so that the nodes can recognize their connections and tokens. It also gives the cluster's "history": the
+// short name that positions in the change feed carry, so that a position in an ancestor's feed is not taken for one
+// here.
+
 // origin records that a cluster was made from another cluster's data, by a restore or a recovery. Its log does not
 // continue the former log, so clients and nodes must be able to distinguish the two clusters.
 type origin struct {
@@ -26,14 +31,16 @@ func (o *origin) ancestors() []string {
 	return append([]string{o.Cluster}, o.Earlier...)
 }
 
-// rivals reports whether another cluster shares an ancestor with this cluster without being an ancestor itself.
+// rivals reports whether another cluster, with that id and origin, shares an ancestor with this cluster without being
+// an ancestor itself. That happens when one backup is restored twice.
 func (o *origin) rivals(id string, other *origin) bool {
 	mine := o.ancestors()
 	return !slices.Contains(mine, id) &&
 		slices.ContainsFunc(other.ancestors(), func(id string) bool { return slices.Contains(mine, id) })
 }
 
-// former returns the ancestors' ids in the form that peer connections carry.
+// former returns the ancestors' ids in the form that peer connections carry: their first 8 hexadecimal digits, as a
+// number.
 func (o *origin) former() []uint32 {
 	var numbers []uint32
 	for _, id := range o.ancestors() {
@@ -84,8 +91,8 @@ func (n *Node) History() string {
 	return n.meta.Cluster[:historyLetters]
 }
 
-// HasHistory reports whether a position belongs to this cluster. A position without a name predates names, and so
-// predates any restore.
+// HasHistory reports whether a position in the change feed, with that name, belongs to this cluster. A position without
+// a name comes from a version that could not restore yet, so it never belongs to a restored cluster.
 func (n *Node) HasHistory(name string) bool {
 	if name == "" {
 		return n.meta.Origin == nil

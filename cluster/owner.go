@@ -8,7 +8,8 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
-// giveToOwner gives a file, or a directory with its content, to the owner of a data directory.
+// giveToOwner makes the user who owns the data directory dir the owner of path, and of all that is below it. An
+// operator's command may run as root, and the node must still be able to read what that command writes.
 func giveToOwner(dir, path string) error {
 	owner, err := os.Stat(dir)
 	if err != nil {

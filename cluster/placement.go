@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has the hashes by which all nodes agree without asking each other: on the partition of an event or a chart,
+// on the cluster's id, and on the node that should lead each partition.
+
 // partitionOfEvent returns an event's permanent partition. Events of one group ("group:event") share a partition.
 func partitionOfEvent(key string, partitions int) uint32 {
 	if i := strings.IndexByte(key, ':'); i >= 0 {
@@ -46,23 +49,24 @@ func clusterID(members []raftlog.Member, partitions int, nonce string) (text str
 	return hex.EncodeToString(sum[:16]), binary.BigEndian.Uint32(sum[:4])
 }
 
-// preferredLeaders spreads the partitions over the nodes by rendezvous hashing (Thaler and Ravishankar, 1996), at most
-// ⌈P/N⌉ each. The same nodes always give the same result. When a node leaves, only its own partitions move, as far as
-// the cap allows.
+// preferredLeaders returns, for each partition, the node that should lead it. It uses rendezvous hashing (Thaler and
+// Ravishankar, 1996): the node with the highest hash of partition and name wins, unless it has its share of partitions
+// already. So when a node leaves, only its own partitions move, as far as the shares allow.
 func preferredLeaders(nodes []string, partitions int) []string {
 	leaders := make([]string, partitions)
 	if len(nodes) == 0 {
 		return leaders
 	}
 
-	maxLoad := (partitions + len(nodes) - 1) / len(nodes)
+	maxLoad := (partitions + len(nodes) - 1) / len(nodes) // partitions per node, rounded up
 	load := make(map[string]int, len(nodes))
 	for p := range leaders {
 		var best string
 		var bestScore uint64
 		for _, node := range nodes {
 			score := xxhash.Sum64String(fmt.Sprintf("%d/%s", p, node))
-			better := best == "" || score > bestScore || score == bestScore && node < best
+			winsTie := score == bestScore && node < best
+			better := best == "" || score > bestScore || winsTie
 			if better && load[node] < maxLoad {
 				best = node
 				bestScore = score

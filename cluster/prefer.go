@@ -9,8 +9,10 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// An operator may list the voters that should lead, the best first. The balancer then returns the leaderships to the
-// best of them that is eligible. Each move pauses orders, so a node that keeps losing its leaderships has to wait.
+// An operator may list the voters that should lead, the best first. This file decides to which of them the balancer
+// (balance.go) hands the leaderships: the best one that has been "eligible" (reachable, ready and healthy) for a while
+// is "due". Each transfer briefly pauses sales, so a node that keeps losing its leaderships has to wait. An "offer" is
+// one attempt to transfer a partition to a node.
 
 const (
 	// returnAfter is how long a preferred leader must have been eligible before the leaderships move to it.
@@ -54,7 +56,7 @@ func (list *memberList) withPreferred(nodes []string) (*memberList, error) {
 type standing struct {
 	eligibleSince time.Time // zero while it may not lead
 	leads         bool      // it leads a partition
-	ousted        bool      // it has lost its leaderships since it was listed
+	ousted        bool      // its last loss of the leaderships was not planned
 	returned      time.Time // when it got them back
 	waitsUntil    time.Time // the end of its wait after a failed probation, or after maxOffers
 
@@ -110,7 +112,8 @@ func (p *preference) observe(list []string, view leaderView, now time.Time) {
 		case leads && !s.leads:
 			s.gain(now)
 		case !leads && s.leads && allLed:
-			planned := eligible && betterLeads || slices.Contains(view.excused, node)
+			gaveWayToBetter := eligible && betterLeads
+			planned := gaveWayToBetter || slices.Contains(view.excused, node)
 			s.lose(now, p.probation, planned)
 		}
 		p.standings[node] = s
@@ -202,10 +205,12 @@ func (n *Node) viewLeaders(list []string, now time.Time) leaderView {
 		anyPinned = anyPinned || pinned != ""
 	}
 
-	// A node that drains gives its leaderships up on purpose. While a pin lasts, an operator has moved a leadership.
+	// A node that drains before a stop gives its leaderships up on purpose. A pin means that an operator has recently
+	// moved a leadership by hand, which excuses every eligible node.
 	for _, node := range list {
 		s, _ := n.table.of(node, now)
-		if s.report.Draining || anyPinned && slices.Contains(view.eligible, node) {
+		movedByOperator := anyPinned && slices.Contains(view.eligible, node)
+		if s.report.Draining || movedByOperator {
 			view.excused = append(view.excused, node)
 		}
 	}

@@ -14,6 +14,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
+// This file has the reads. Events and charts are looked up in this node's own replicas, which may be behind the leader.
+// A caller that needs the newest state first calls a "barrier", which waits until the replica has caught up.
+
 // ReadBarrier returns when this node's replica has applied everything that was decided for the event's partition before
 // the call, and the event's overdue holds have expired. It sends an expiry command through the log, which works even if
 // the event does not exist, and waits for its entry. A local check would not suffice, since a paused former leader

@@ -15,6 +15,10 @@ import (
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
+// This file is the last step of a recovery or a restore. The former cluster's data has been opened (Remains) and
+// replayed (Rebuilt), up to the "restore point" if the operator chose one. Found now founds a new cluster of one node:
+// it writes a data directory in which each rebuilt state is the first snapshot of a new log.
+
 // Successor is a new cluster of one node.
 type Successor struct {
 	Dir  string // must be empty or not exist
@@ -62,12 +66,12 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 	m.LogStore = raftlog.DefaultLogStore
 	m.Stage = stageFormed
 	m.MemberList = members
-	m.renew()
+	m.renew() // gives the cluster a new id, and records the former one
 	if err := errors.Join(m.check(), checkMembers("", []raftlog.Member{s.Self})); err != nil {
 		return "", err
 	}
 
-	// After a failed write the mark stays, so that the next attempt accepts the directory.
+	// After a failed write unfinishedFile stays, so that the next attempt accepts the directory.
 	if err := m.write(s.Dir); err != nil {
 		return "", err
 	}
@@ -108,8 +112,8 @@ func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
 		}
 	}
 
-	// No revision may be used twice, not even by an event that existed only after the restore point and is created
-	// again.
+	// No revision may be used twice. So the state learns the revisions that events reached after the restore point, in
+	// case such an event is created again, and then all numbers jump ahead.
 	for _, later := range slices.Backward(r.revisions) {
 		r.Machine.RememberNames(later)
 	}
@@ -183,11 +187,12 @@ func (r *Remains) beginDir(dir string) (unlock func(), err error) {
 	if err != nil {
 		return nil, notEmpty // even a damaged file may be a node's
 	}
-	if m != nil || used && !unfinished {
+	hasOtherFiles := used && !unfinished // not the leftovers of an earlier attempt
+	if m != nil || hasOtherFiles {
 		return nil, notEmpty
 	}
 
-	// The mark comes before all other files, so that a later attempt may delete what a crash has left.
+	// unfinishedFile comes before all other files, so that a later attempt may delete what a crash has left.
 	if err := writeSynced(filepath.Join(dir, unfinishedFile), nil); err != nil {
 		return nil, &StartError{Problem: "the new data folder cannot be written", Err: err}
 	}

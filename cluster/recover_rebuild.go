@@ -10,6 +10,11 @@ import (
 	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
+// This file is the second step of a recovery or a restore: it replays what is left of a cluster (Remains) into each
+// partition's state. An operator may choose a "restore point", the time at which the replay stops. The entries after it
+// are still read once, for the newest API keys, members and revisions, and to report the changes that are given up. A
+// "checkpoint" is a log entry with the leader's state hash, which verifies the replay up to there.
+
 // RebuildOptions say up to when partitions are rebuilt.
 type RebuildOptions struct {
 	UntilMillis int64 // log time; 0 = up to the newest surviving entry
@@ -63,7 +68,7 @@ func (r *Remains) Rebuild(o RebuildOptions) (_ []*Rebuilt, err error) {
 		all = append(all, one)
 	}
 
-	err = r.takeMembers(all[0].members)
+	err = r.takeMembers(all[0].members) // partition 0 stores the member list
 	return all, err
 }
 
@@ -143,11 +148,12 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 
 	// An error after the restore point does not prevent the restore. It is reported in Later.
 	later = true
-	laterErr := s.Advance(math.MaxInt64)
+	laterErr := s.Advance(math.MaxInt64) // no time limit: to the end of the log
 	r.Proven = s.Proven()
 	r.note(s)
 	s.Close() // one state at a time: they may be large
 
+	// If the archive has a gap after the restore point, the newest part must be replayed by itself.
 	if source.newest != nil {
 		o.UntilMillis = 0
 		o.OnChange = nil
@@ -161,7 +167,8 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 	return nil
 }
 
-// lookAtEnd records the state after a gap, which cannot verify anything before the gap.
+// lookAtEnd replays the part of an archive after a gap, for its registers and revisions. Its checkpoints say nothing
+// about the state before the gap, so Proven stays.
 func (r *Rebuilt) lookAtEnd(newest rebuild.Source, o rebuild.Options) error {
 	s, err := rebuild.Run(newest, o)
 	if err != nil {
@@ -172,7 +179,7 @@ func (r *Rebuilt) lookAtEnd(newest rebuild.Source, o rebuild.Options) error {
 	return nil
 }
 
-// note keeps the registers and revisions of a newer state.
+// note keeps the member list, the API keys and the events' revisions of a newer state.
 func (r *Rebuilt) note(s *rebuild.State) {
 	r.members = s.Register(raftlog.MembersRegister)
 	r.access = s.Register(raftlog.AccessRegister)

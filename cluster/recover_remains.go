@@ -22,7 +22,8 @@ import (
 	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
-// A recovery has three steps. This file opens what is left of a cluster, recover_rebuild.go replays it, and
+// A recovery makes a new cluster from what is left of one that has lost its majority, or must go back to an earlier
+// time, the "restore point". It has three steps. This file opens the remaining data, recover_rebuild.go replays it, and
 // recover_found.go writes the new cluster's directory.
 
 // Remains is the surviving data of a cluster: directories of stopped nodes, or an archive. A new cluster of one node
@@ -106,8 +107,8 @@ func (r *Remains) add(dir string) error {
 	return nil
 }
 
-// openDirs opens a partition in all directories and uses the copy with the newest entry, by the same rule as a vote.
-// Different survivors may be the newest in different partitions.
+// openDirs opens a partition in all directories and uses the copy with the newest entry: the highest term, and then the
+// highest index, as in a Raft election. Different survivors may be the newest in different partitions.
 func openDirs(dirs []string, partition uint32, keys *disk.Keys, logger *slog.Logger) (*partitionRemains, error) {
 	var all []*rebuild.Dir
 	closeAll := func() error {
@@ -170,7 +171,8 @@ func CheckArchived(c archive.Cluster) error {
 	return err
 }
 
-// archivedMeta reads an archive's description of its cluster. No key protects it, but it must give the cluster's id.
+// archivedMeta reads an archive's description of its cluster. No encryption key protects that description, but
+// meta.check verifies that its content hashes to the cluster's id.
 func archivedMeta(c archive.Cluster) (*meta, error) {
 	m := &meta{Format: metaFormat, Cluster: c.ID, Partitions: c.Partitions, Members: c.Members, Stage: stageFormed}
 	var originErr error
@@ -183,9 +185,9 @@ func archivedMeta(c archive.Cluster) (*meta, error) {
 	return m, nil
 }
 
-// openSpan opens the gapless part of an archive that contains the restore point.
+// openSpan opens the span of an archive that contains the restore point. A "span" is a run of entries without a gap.
 func openSpan(p *archive.Partition, untilMillis int64) (*partitionRemains, error) {
-	moment := time.UnixMilli(cmp.Or(untilMillis, math.MaxInt64))
+	moment := time.UnixMilli(cmp.Or(untilMillis, math.MaxInt64)) // no restore point = after all entries
 	part, err := p.At(moment)
 	if err != nil {
 		return nil, err
@@ -195,6 +197,7 @@ func openSpan(p *archive.Partition, untilMillis int64) (*partitionRemains, error
 	// The newest span is needed even for an earlier restore point: it has the newest keys and revisions.
 	spans := p.Spans()
 	newest := spans[len(spans)-1]
+	// There is a gap between the restore point and the newest span, or between that span and the archive's last entry.
 	if end, _ := p.End(); moment.Before(newest.From) || newest.Last < end {
 		r.later = fmt.Errorf("%w: the archive has a gap after the restore point", raftlog.ErrLogGap)
 	}

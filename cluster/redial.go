@@ -25,10 +25,11 @@ func (n *Node) redial() {
 		failures = map[string]int{}
 		for _, p := range n.members().peers {
 			node := p.member.Node
-			if _, reachable := n.table.of(node, time.Now()); !reachable { // gossip warns of such a peer
+			if _, reachable := n.table.of(node, time.Now()); !reachable { // the exchange of reports warns of that
 				continue
 			}
 
+			// A greeting opens a new connection. Only its success matters here.
 			_, err := n.founder.greet(n.ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)})
 			if err != nil {
 				failures[node] = before[node] + 1
@@ -39,6 +40,6 @@ func (n *Node) redial() {
 						"correct certificates, names or firewall before any node restarts", node, err)})
 			}
 		}
-		n.health.undialled.Store(&warnings)
+		n.health.undialled.Store(&warnings) // for `parterre status`
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// This file copies this node's "findings", the warnings and notes of `parterre status`, into its log, for operators who
+// watch only the log. Each finding names the check that it comes from, such as "disk".
+
 const (
 	reminderInterval = time.Minute
 	remindAfter      = 24 * time.Hour

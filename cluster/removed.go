@@ -8,13 +8,13 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// A removed name is never forgotten: its data directory and its certificate may still exist. From
-// feature.LastingLimits on, the member list keeps only a short hash of each older name. If a new name has the same hash
-// by chance, it is refused like a used one.
+// This file keeps the names of removed nodes in the member list. Such a name is never forgotten or reused: its data
+// directory and its certificate may still exist. To save room, from feature.LastingLimits on, the list keeps only a
+// short hash of each older name. If a new name has the same hash by chance, it is refused like a used one.
 
 const (
 	// maxRemoved bounds the names in a cluster's life below feature.LastingLimits, and maxNames from that level on.
-	// Both follow from the size of the register.
+	// Both follow from the maximum size of the stored member list.
 	maxRemoved = 1_024
 	maxNames   = 16_384
 	// listedRemoved is how many of the newest removed names stay readable.
@@ -51,7 +51,8 @@ func (list *memberList) wasRemoved(node string) bool {
 	return false
 }
 
-// noteRemoved adds a removed name to a clone.
+// noteRemoved adds a removed name, and replaces the oldest names by their hashes. It changes the list, which must
+// therefore be a clone that is not in use yet.
 func (list *memberList) noteRemoved(node string, now time.Time) {
 	list.Removed = append(list.Removed, removedName{Node: node, AtMillis: now.UnixMilli()})
 	for list.inForce() >= feature.LastingLimits && len(list.Removed) > listedRemoved {

@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// This file measures how far the nodes are apart, for `parterre status`. Each node times its exchanges of status
+// reports with each peer, twice a second, and puts the result into its own reports.
+
 // RoundTrip is the time that a message from one node to another and its answer take.
 type RoundTrip struct {
 	From, To string
@@ -27,7 +30,8 @@ func (r *recentTrips) add(d time.Duration) {
 
 // shortest returns the shortest recent exchange, since longer ones also measure busy processors and new connections.
 func (r *recentTrips) shortest() time.Duration {
-	return slices.Min(r.times[:min(max(r.count, 1), keptRoundTrips)])
+	filled := min(max(r.count, 1), keptRoundTrips) // before the first exchange, one zero
+	return slices.Min(r.times[:filled])
 }
 
 // roundTripsMillis returns this node's round trips to the reachable peers.

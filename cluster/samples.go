@@ -9,6 +9,10 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// This file lets the program around a node collect live figures ("samples") from all nodes. Each node measures its own,
+// outside the log. This package only supplies a tick each second, and carries questions and answers between the nodes
+// without reading them.
+
 // MaxSamplesBytes limits a Sampler's answer. It leaves room for the reply around it.
 const MaxSamplesBytes = maxMessageBytes - 1<<10
 

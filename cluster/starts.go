@@ -21,8 +21,10 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// A node that starts from an older copy of its directory has forgotten votes and acknowledged entries. To detect that,
-// each node counts its starts, and remembers the newest start of every other member. doc.go has the whole argument.
+// A node that starts from an older copy of its data directory has forgotten votes and acknowledged entries, so a seat
+// could be sold twice. This file detects that. Each node records its starts, and sends that history in the "greeting"
+// that precedes every Raft connection. It also remembers the newest start of every other member: a history that lacks
+// that start comes from an older copy. A second check compares the directory's creation time (checkPlace).
 
 const (
 	// startsFile is separate from node.json, so that older versions ignore it.
@@ -57,7 +59,7 @@ func (h *history) has(s start) bool {
 	if s.Number > h.Count {
 		return false
 	}
-	back := h.Count - s.Number
+	back := h.Count - s.Number // how many starts ago it was; 0 = the newest
 	return back >= uint64(len(h.Runs)) || h.Runs[uint64(len(h.Runs))-1-back] == s.Run
 }
 
@@ -66,7 +68,7 @@ func (h *history) next() history {
 	var run [8]byte
 	_, _ = rand.Read(run[:]) // it never fails
 
-	kept := h.Runs[max(0, len(h.Runs)-maxRuns+1):]
+	kept := h.Runs[max(0, len(h.Runs)-maxRuns+1):]                // the newest, with room for one more
 	runs := append(slices.Clip(kept), hex.EncodeToString(run[:])) // Clip makes append copy
 	return history{Count: h.Count + 1, Runs: runs}
 }
@@ -117,7 +119,8 @@ func readStarts(dir string) (*starts, error) {
 
 	// The own history may be empty: a node can record other members' starts before its own first start.
 	neverStarted := r.Own.Count == 0 && len(r.Own.Runs) == 0
-	if r.Format != startsFormat || !neverStarted && !r.Own.valid() {
+	validHistory := neverStarted || r.Own.valid()
+	if r.Format != startsFormat || !validHistory {
 		return nil, damaged(fmt.Errorf("format %d with %d starts", r.Format, r.Own.Count))
 	}
 	if r.Forgot != "" {
@@ -340,6 +343,7 @@ func (n *Node) noteStart(h hello) (forgotten *start, err error) {
 
 	n.dataDir.starts.forgetRemoved(n.members().memberList)
 	m := n.members().member(h.Node)
+	// A node that has never voted has promised nothing, so it may lose its directory.
 	mayForget := m == nil || m.State.mayStartEmpty()
 	forgotten, err = n.dataDir.starts.noteStart(h.Node, h.Starts, mayForget)
 	if err != nil {

@@ -11,12 +11,14 @@ import (
 
 // A successor is a cluster that was restored or recovered from another cluster's data. Operators of other systems are
 // used to restoring a backup on every machine. Here each restore creates a separate cluster, and each of them would
-// sell all seats.
+// sell all seats. This file catches that mistake when a restored node starts.
 
 // checkSuccessors refuses to start a restored or recovered node if another successor of the same cluster serves at a
 // founder's address. It asks only once this node can answer the same question, so of two nodes that start together at
 // least one sees the other. A rehearsal at a different address is allowed.
 func (n *Node) checkSuccessors(ctx context.Context) error {
+	// Only a restored node that is still alone, and has a founder's address, checks. n.meta.Members are the founders:
+	// the first members of the original cluster.
 	own := n.members()
 	self := func(m raftlog.Member) bool { return m.Peer == own.peerOf(n.meta.Node) }
 	loneSuccessor := n.meta.Origin != nil && len(own.Members) <= 1
@@ -49,6 +51,7 @@ func (n *Node) checkSuccessor(ctx context.Context, peer string) error {
 	if err != nil {
 		return nil // no node serves there
 	}
+	// Rivals are clusters that were restored from a common ancestor.
 	if a.Cluster == n.meta.Cluster || !n.meta.Origin.rivals(a.Cluster, a.Origin) {
 		return nil // a node of the former cluster, for example, will stop by itself
 	}

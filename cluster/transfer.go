@@ -9,6 +9,10 @@ import (
 	"time"
 )
 
+// This file hands a partition's leadership to another node: at an operator's request (Transfer), for the balancer,
+// which spreads the leaderships, and before a node stops (Drain). A "proposer" is a partition's queue of commands that
+// wait for a log entry.
+
 const (
 	// transferTimeout bounds one hand-over; Raft itself gives up after an election timeout.
 	transferTimeout = 2 * time.Second
@@ -54,12 +58,13 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 	}
 
 	return n.spawnOnce(&part.transferring, func() {
-		// A transfer to the present leader only pins it.
+		// The pin keeps the balancer from moving the leadership back. A transfer to the present leader only sets the
+		// pin.
 		n.pins.set(partition, to, time.Now())
 		if to != n.meta.Node {
 			n.transfer(n.ctx, part, to, "operator")
 		}
-		n.pokeAll()
+		n.pokeAll() // tells the peers of the pin at once
 	})
 }
 
@@ -113,10 +118,11 @@ func (n *Node) Drain(ctx context.Context) error {
 
 // retired reports whether this node's commands can never be decided: it was removed, or it is alone and drained.
 func (n *Node) retired() bool {
-	return n.removed.Load() != nil || n.drained.Load() && len(n.members().peers) == 0
+	return n.removed.Load() != nil || (n.drained.Load() && len(n.members().peers) == 0)
 }
 
-// exchangeAll exchanges reports with every peer once. Before a drain, that stops peers from moving leaderships here.
+// exchangeAll exchanges status reports with every peer once. Drain uses it to announce the drain, so that peers stop
+// moving leaderships here.
 func (n *Node) exchangeAll(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, p := range n.members().peers {
