@@ -24,16 +24,19 @@ func (p *Purchase) OfTransfer(id string) int64 {
 	return p.Payments.sum(func(m *Payment) bool { return strings.HasPrefix(m.ID, fromFile+id+"/") })
 }
 
-// ThroughBank returns the part of [Purchase.ByHand] that banks' files have shown to leave the account. Mostly the bank
-// has taken a payment back, but a file does not tell that from a refund.
+// ThroughBank returns the money that imported files have shown to leave the seller's account for this purchase. It is a
+// part of [Purchase.ByHand]. Mostly the bank has reversed a payment, but a file does not tell that from a refund.
 func (p *Purchase) ThroughBank() int64 {
 	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && strings.HasPrefix(m.ID, fromFile) })
 }
 
-// BookTransfer books money that a bank's file has listed for some purchases, on the day that m.At has in UTC. Each gets
-// what it lacks, or loses what it has paid by transfer, and the last gets the rest. accept is called first in the same
-// transaction, with the Outstanding and the Payments of the purchases as they are then; after its error nothing is
-// booked. The settling is left to the sweep.
+// BookTransfer books one transfer m from a bank's file, and divides it among the purchases with the given IDs. Of an
+// incoming transfer, each purchase gets at most what it still owes. Of an outgoing one (m.Amount is below 0), each
+// loses at most what it has paid by transfer. The last purchase takes whatever remains. payer is the name in the file,
+// and the day of the transfer is the day that m.At has in UTC.
+//
+// accept lets the caller check the purchases first, in the same transaction. Only their ID, Outstanding and Payments
+// are set. If it returns an error, nothing is booked. The purchases are settled later, by the workers of the queue.
 func (s *Sale) BookTransfer(
 	ctx context.Context, m Payment, payer string, ids []string, accept func(*sql.Tx, []Purchase) error,
 ) error {
@@ -84,6 +87,7 @@ func (s *Sale) BookTransfer(
 
 // lockPayments schedules a purchase for settling, which locks its row, and reads what is paid and outstanding.
 func (s *Sale) lockPayments(tx *sql.Tx, id string, into *Purchase) (err error) {
+	// nil: the purchase's history gets no entry.
 	if err := s.resume(tx, id, nil); err != nil {
 		return err
 	}
@@ -97,8 +101,9 @@ func (s *Sale) lockPayments(tx *sql.Tx, id string, into *Purchase) (err error) {
 // SettleAgain schedules a purchase for settling, as after staff have decided about money that has left the account.
 func SettleAgain(tx *sql.Tx, id string) error { return settleAgain(context.Background(), tx, id, id) }
 
-// mayBeTakenBack reports whether a bank's file has paid for a purchase, and money has left the account with its
-// reference about which staff have not decided yet. Its codes stay withheld until they have.
+// mayBeTakenBack reports whether the bank may have reversed a transfer that paid for a purchase: a bank's file lists an
+// outgoing transfer that names the purchase, and staff have not decided about it yet. Until they have, the buyer does
+// not get the tickets' barcodes.
 func (s *Sale) mayBeTakenBack(ctx context.Context, p *Purchase) (bool, error) {
 	if !slices.ContainsFunc(p.Payments, func(m Payment) bool { return strings.HasPrefix(m.ID, fromFile) }) {
 		return false, nil
@@ -121,7 +126,7 @@ func (s *Sale) mayBePaid(ctx context.Context, p *Purchase) (bool, error) {
 	if credits > 0 {
 		return true, nil
 	}
-	if p.Request.Instead == "" {
+	if p.Request.Instead == "" { // it is no exchange
 		return false, nil
 	}
 

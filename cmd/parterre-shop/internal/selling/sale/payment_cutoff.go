@@ -10,8 +10,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The core keeps and sells a hold whatever the date of its event. So the shop ends the time for paying online with the
-// first performance of a purchase: before it opens a payment, and again before it takes the money.
+// This file works out the cutoff of a purchase: the moment at which admission to its earliest performance ends. After
+// that, nobody can pay for it online. The core sells a hold whatever the date of its event, so the shop checks the
+// cutoff itself: before it opens a payment, and again before it takes the money.
 
 // ReasonEventOver says that a performance was over before the purchase was paid.
 const ReasonEventOver = "event_over"
@@ -32,10 +33,11 @@ func (c cutoff) hasPassed() bool { return c.atMillis <= jobs.Now() }
 // since a car park may open hours before its performance.
 func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
 	var options []client.Option
-	if p.Request.ByStaff { // other carts use the cached event, so that a rush costs the cluster no strong reads
+	if p.Request.ByStaff { // buyers' carts use the cached event, so that a rush costs the cluster no strong reads
 		options = append(options, client.Strong())
 	}
 
+	// No cutoff, unless a performance has a date.
 	first := cutoff{atMillis: math.MaxInt64}
 	for _, l := range p.Chosen() {
 		for _, key := range l.Events() {
@@ -45,7 +47,9 @@ func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
 			case err != nil:
 				return first, err
 			case event.IsCancelled():
-				if p.Request.ByStaff && l.Season.Hold == "" { // a group's hold leaves that event out
+				// A purchase by staff ends at once: the time 0 has always passed. But a subscription that is held as a
+				// group goes on, since the core leaves the cancelled event out of it.
+				if p.Request.ByStaff && l.Season.Hold == "" {
 					return cutoff{line: l, reason: client.CodeEventCancelled}, nil
 				}
 			case event.StartsAt != nil && event.LastAdmission().UnixMilli() < first.atMillis:
@@ -56,18 +60,18 @@ func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
 	return first, nil
 }
 
-// mayBeSoldAlready reports whether a purchase that looks unpaid may have had its tickets before a restore. The end of
-// its performance is then no reason for a refund.
+// mayBeSoldAlready reports whether a purchase whose row says "unpaid" may in truth be sold, because the row comes from
+// an older backup. Its buyer may then have used the tickets, so the end of the performance is no reason for a refund.
 func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Payment) (bool, error) {
 	if money.State != pay.Paid {
 		return false, nil
 	}
-	if p.doubted > 0 {
+	if p.doubted > 0 { // a recovery has marked it as uncertain
 		return true, nil
 	}
 
 	_, err := s.Core.Order(ctx, p.Lines[0].Event, p.Lines[0].Hold, client.Strong())
-	if IsRefusal(err) {
+	if IsRefusal(err) { // the core has no such order
 		return false, nil
 	}
 	if err != nil {
@@ -76,8 +80,8 @@ func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Pay
 	return true, nil
 }
 
-// awaitLink schedules the next poll of a link for paying, which staff have sent to a buyer. The link ends sooner if a
-// performance was moved or cancelled.
+// awaitLink handles a purchase for which staff have sent the buyer a link for paying, and which is not paid yet. It
+// schedules the next read of the payment. If a performance was moved or cancelled, it shortens or ends the time to pay.
 func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
@@ -93,8 +97,8 @@ func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return next, nil
 }
 
-// RefreshLink returns a purchase after its link for paying has followed a performance that was moved or cancelled. It
-// returns any other purchase as it is.
+// RefreshLink shortens or ends a purchase's link for paying if a performance was moved or cancelled, and returns the
+// purchase as it is afterwards. A purchase without such a link is returned unchanged.
 func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) {
 	if p.Step != Pay || !p.Request.ByStaff {
 		return p, nil

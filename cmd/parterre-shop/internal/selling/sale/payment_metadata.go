@@ -9,14 +9,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// The provider keeps a purchase's holds with its payment, so that a row that a backup lacks can be written again.
+// This file writes and reads the metadata that the provider keeps with a payment. The metadata names the purchase's
+// lines and holds. So if the database is restored from a backup that lacks the purchase, its row can be written again
+// from the payment. A part is one hold at one event. A line has one part, or one for each event of a subscription.
 
-// maxMetadataBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
+// maxMetadataBytes bounds the size of the metadata. Stripe allows 50 values of 500 characters. Some of that room is
+// lost, since a long text is divided among values only between words.
 const maxMetadataBytes = 15_000
 
 // lineMetadata is what the provider keeps of a line besides its parts.
 type lineMetadata struct {
-	Others  int    `json:"n,omitempty"` // parts after the first
+	Others  int    `json:"n,omitempty"` // how many parts follow the line's first part
 	Group   string `json:"g,omitempty"` // the hold of a group
 	IsExtra bool   `json:"x,omitempty"`
 	NoFee   bool   `json:"f,omitempty"`
@@ -24,8 +27,8 @@ type lineMetadata struct {
 	Evenings []int64 `json:"e,omitempty"` // the prices that its tickets have from a subscription
 }
 
-// paymentMetadata returns what the provider keeps with the payment. Parts are written as "event hold", one after the
-// other.
+// paymentMetadata returns what the provider keeps with the payment. The first part is in Event and Hold. All further
+// parts are in Extras, as "event hold event hold". Lines has one JSON object for each line, with spaces between them.
 func (p *Purchase) paymentMetadata(shop string) pay.About {
 	var parts, lines []string
 	for _, l := range p.Lines {
@@ -46,6 +49,7 @@ func (p *Purchase) paymentMetadata(shop string) pay.About {
 // readParts parses a text of the form "event hold event hold".
 func readParts(text string) (parts []Part) {
 	for part := range slices.Chunk(strings.Fields(text), 2) {
+		// The hold is not read as part[1], which the last pair lacks if the text is damaged.
 		parts = append(parts, Part{part[0], part[len(part)-1]})
 	}
 	return parts
@@ -54,15 +58,17 @@ func readParts(text string) (parts []Part) {
 // linesOf returns the lines that paymentMetadata wrote. Release 0.3.0 described one line, and all further parts were
 // extras.
 func linesOf(a *pay.About) (lines []*Line) {
+	// Only release 0.3.0 wrote a.Season: the hold of the group, and then the subscription's other parts.
 	group, others, _ := strings.Cut(a.Season, " ")
 	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
 
+	// Each pass makes one line, and takes that line's parts off the front of the list.
 	for words := strings.Fields(a.Lines); len(parts) > 0; {
-		metadata := lineMetadata{IsExtra: true}
+		metadata := lineMetadata{IsExtra: true} // for a part that no JSON object describes
 		if i := len(lines); i < len(words) {
 			metadata = lineMetadata{}
-			_ = json.Unmarshal([]byte(words[i]), &metadata) // a word that staff have spoilt leaves a line of one part
-		} else if i == 0 {
+			_ = json.Unmarshal([]byte(words[i]), &metadata) // if staff have edited it badly, the line has one part
+		} else if i == 0 { // the first line of release 0.3.0
 			metadata = lineMetadata{Others: len(readParts(others)), Group: group}
 		}
 

@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// This file deals with the method by which a buyer has paid at the provider, such as a card or a direct debit. The
+// method matters twice. Some methods take refunds only for a limited time. And an event that limits the tickets for
+// each person must recognise the payer, which not every method allows.
+
 // unknownMethod is stored if the provider does not name a payment's method, so that it is not asked every day.
 const unknownMethod = "unknown"
 
@@ -39,7 +43,8 @@ func isTooOld(refundUntilMillis int64) bool {
 // IsTooOldToRefund reports whether the purchase's payment method has stopped taking refunds.
 func (p *Purchase) IsTooOldToRefund() bool { return isTooOld(p.RefundUntil) }
 
-// payersOf returns what the strictest limit of a purchase demands of its payment.
+// payersOf returns which payment methods a purchase may use. Without a limit for each person, any will do. With a
+// limit, no wallet may hide the card. A show can be stricter, and demand a method that names a card or an account.
 func (s *Sale) payersOf(ctx context.Context, p *Purchase) (pay.Payers, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {
@@ -61,10 +66,11 @@ func (s *Sale) payersOf(ctx context.Context, p *Purchase) (pay.Payers, error) {
 	return pay.UnhiddenCards, nil
 }
 
-// evadesLimit reports whether a limit forbids a payment's method. The payment page leaves such methods out, but it may
-// be older than the limit, or offer a new method. A sale that a backup lacks is not undone for that.
+// evadesLimit reports whether a payment was made by a method that payersOf forbids. The payment page leaves such
+// methods out, but it may have been opened before the limit was set, or offer a new method. evadesLimit reports false
+// if the purchase may have been sold before a backup was restored, since that sale must not be undone.
 func (s *Sale) evadesLimit(ctx context.Context, p *Purchase, money *pay.Payment) (bool, error) {
-	if money.Card != "" {
+	if money.Card != "" { // the payer can be recognised
 		return false, nil
 	}
 
@@ -87,19 +93,22 @@ func (s *Sale) evadesLimit(ctx context.Context, p *Purchase, money *pay.Payment)
 // storing their method.
 const lacksMethod = `provider = $1 and method = '' and captured > 0`
 
-// learnMethods stores the methods of those payments. It reads the provider's list, which takes fewer calls than
-// reading each payment. The method of a payment that the list lacks, as of a former account, stays unknown.
+// learnMethods fills in the method of the purchases that meet lacksMethod. It reads the provider's list of payments,
+// which takes fewer calls than reading each payment. A payment that the list lacks, such as one of a former account at
+// the provider, gets unknownMethod.
 func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 	var oldest int64
 	began := jobs.Now()
 	err := s.Store.QueryRowContext(ctx, `select created from purchases where `+lacksMethod+` order by created limit 1`,
 		provider.Name()).Scan(&oldest)
 	if err != nil {
-		return store.Optional(err)
+		return store.Optional(err) // no row means that there is nothing to do
 	}
 
 	var writes []func(*sql.Tx) error
-	since := time.UnixMilli(oldest).Add(-reconcileBack) // a row that was brought back is younger than its payment
+	// The list begins earlier than the oldest row, since a row that was written again after a restore is younger than
+	// its payment.
+	since := time.UnixMilli(oldest).Add(-reconcileBack)
 	for money, err := range provider.List(ctx, since) {
 		if err != nil {
 			return err
@@ -133,8 +142,9 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 	return nil
 }
 
-// noteMethod returns the function that stores a payment's method. It adds the payer, for limits, while the purchase
-// still has its origin: both expire, and are erased, together.
+// noteMethod returns the function that stores a payment's method. It also fills in the column card, by which limits
+// recognise the payer, but only while the column origin is still set. The two are personal data that expire and are
+// erased together, so an empty origin means that the card must not be stored again.
 func noteMethod(money *pay.Payment) func(*sql.Tx) error {
 	return store.Statement(`update purchases set method = $3, refund_until = $4,
 		card = case when card = '' and origin != '' then $5 else card end

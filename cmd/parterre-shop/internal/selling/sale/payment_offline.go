@@ -14,6 +14,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
+// This file keeps the table payments, which has all money that does not go through the provider: cash, card terminals,
+// bank transfers, gift cards, and credit. Credit is money that moves between two purchases, as when old tickets pay for
+// new ones in an exchange. The old purchase lends it, and the new one borrows it. Each row has a means, which says how
+// the money moved.
+
 // The means by which money moves outside the provider.
 const (
 	Cash     = "cash"
@@ -37,9 +42,9 @@ type Payment struct {
 	Till         string // the drawer; "" = no till took part
 	GiftCard     string // the card's ID, if Means is Gift
 	Who          string
-	Corrects     string // the payment that was booked with the wrong means
+	Corrects     string // the ID of a payment that was booked with the wrong means, which this row corrects
 	Source       string // of an exchange's credit: the purchase whose money it is
-	Closing      string // that has counted it; "" = none yet
+	Closing      string // the ID of the till's closing that has counted this row; "" = none yet
 	sealedNote   []byte // such as the payer's name from a bank's file
 	isBlocked    bool   // it went back to a gift card that was blocked for fraud by then
 	cardState    string // of its gift card, as it was when the row was read
@@ -83,13 +88,14 @@ func (p *Purchase) leftOf(total int64) int64 { return total - p.Payments.Sum() -
 
 // Taken returns all that was paid for a purchase, by any means.
 func (p *Purchase) Taken() int64 {
+	// Corrections do not count, and neither does the purchase's own money when it comes back from an exchange.
 	return p.Captured + p.Payments.sum(func(m *Payment) bool { return m.Amount > 0 && m.Corrects == "" && !m.isLent() })
 }
 
 // ByHand returns what staff have given back: at a till, or by a bank transfer.
 func (p *Purchase) ByHand() int64 {
 	return -p.Payments.sum(func(m *Payment) bool {
-		isRefund := m.Amount < 0 && m.Corrects == "" && m.Source == ""
+		isRefund := m.Amount < 0 && m.Corrects == "" && m.Source == "" // no correction, and no credit of an exchange
 		return isRefund && m.Means != Gift && m.Means != Opening
 	})
 }
@@ -132,7 +138,8 @@ func readPayments(ctx context.Context, db store.Querier, which string, args ...a
 	return all, nil
 }
 
-// paymentsOf returns the payments of a purchase. A transaction passes no context of its own, as in [store.Store.Tx].
+// paymentsOf returns the payments of a purchase. It takes no context, since it runs in transactions that a cancelled
+// request must not interrupt: see [store.Store.Tx].
 func paymentsOf(db store.Querier, purchase string) (Payments, error) {
 	return readPayments(context.Background(), db, `purchase = $1 order by at, payment`, purchase)
 }
@@ -151,7 +158,8 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		id = fmt.Sprintf("%s/%03d", m.Purchase, before)
 	}
 
-	if m.Means == Gift { // the provider's note of a payment may name a code that was replaced since
+	// The caller may know the card by an ID that has been replaced since, as from the metadata of a payment.
+	if m.Means == Gift {
 		if m.GiftCard, err = codes.PresentID(tx, m.GiftCard); err != nil {
 			return false, err
 		}
@@ -160,6 +168,7 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		return false, err
 	}
 
+	// The column booked is the payment's time, or the end of the closed books if that is later.
 	isNew, err = store.Insert(tx, `insert into payments
 		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, blocked, booked)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14,
@@ -173,7 +182,8 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		return isNew, nil
 	}
 
-	// If the card has ended meanwhile, the money may belong to the buyer of the card, whose purchase must settle again.
+	// Charge changes the card's balance. If the card has ended meanwhile, the money may belong to the person who bought
+	// the card. Charge then returns that person's purchase, which must be settled again.
 	cardsPurchase, err := codes.Charge(tx, m.GiftCard, m.Amount)
 	if err != nil {
 		return true, err
@@ -210,7 +220,7 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 	return returnToCardsIn(tx, purchase, amount, cardValid)
 }
 
-// returnToCardsIn works like returnToGiftCards, and begins with the cards in a state.
+// returnToCardsIn works like returnToGiftCards. The cards that are in the given state get their money first.
 func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) error {
 	if amount <= 0 {
 		return nil
@@ -234,25 +244,28 @@ func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) er
 		if _, err := book(tx, &share); err != nil {
 			return err
 		}
-		amount += share.Amount
+		amount += share.Amount // share.Amount is below 0, so less is left to give back
 	}
 	return nil
 }
 
-// giveUp gives back all that a purchase has taken from the shop's own tables. It runs in every transaction that writes
-// the step Failed, which can happen more than once for a purchase.
+// giveUp gives back all that a failed purchase has taken from the shop's own tables: the uses of its promo code, the
+// money of gift cards, and credit. It runs in every transaction that writes the step Failed, which can happen more than
+// once for a purchase.
 func (p *Purchase) giveUp(tx *sql.Tx) error {
-	if p.Request.Instead != "" { // tickets that it has cancelled count as returned
+	// A failed exchange is forgotten. Old tickets that it has already cancelled then count as ordinary returns.
+	if p.Request.Instead != "" {
 		if _, err := tx.Exec(`delete from exchanges where purchase = $1`, p.ID); err != nil {
 			return err
 		}
 	}
 
-	if err := p.keepUses(tx, 0); err != nil {
+	if err := p.keepUses(tx, 0); err != nil { // gives all uses back
 		return err
 	}
 
-	// The shop moves no money that staff have settled by hand. The ledger holds the gift cards' shares back.
+	// If staff have settled the purchase by hand, they may have paid this money out already. So it stays where it is,
+	// and settling opens a case for it.
 	if p.isSettledByHand && p.HasProvider() {
 		return nil
 	}
@@ -274,7 +287,9 @@ func (p *Purchase) writeGiftShares() string {
 
 // readGiftShares parses what writeGiftShares wrote.
 func readGiftShares(text, purchase, currency string) (shares Payments) {
-	for _, pair := range readParts(text) { // the text has pairs of words, as that of parts has
+	// The text has pairs of words, as a list of parts has. So readParts can split it, although the names Event and Hold
+	// do not fit here.
+	for _, pair := range readParts(text) {
 		cardID := pair.Event
 		amount, err := strconv.ParseInt(pair.Hold, 10, 64)
 		if err != nil {

@@ -9,6 +9,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// This file answers questions about the shop's online payments as a whole: whether they are possible, whether a
+// provider still has payments that matter, and which tickets were paid only in its test mode.
+//
+// The column purchases.payment has the provider's ID of the payment, or "", AtTill or ByInvoice if no provider takes
+// part.
+
 // ErrOffline says that something is left to pay, and that the shop takes no money online.
 var ErrOffline = errors.New("sale: the shop takes no online payments")
 
@@ -23,14 +29,15 @@ func (s *Sale) MinPayment(currency string) int64 {
 	return s.Pay.MinPayment(currency)
 }
 
-// LivePayment returns a provider's payment that is under way, or has money for one of some events; "" = there is none.
-// The payments whose IDs begin with testPrefix do not count. A stuck payment is not under way: it may be of a former
-// account.
+// LivePayment returns the ID of a payment for which the shop still needs a provider; "" = there is none. Test payments,
+// whose IDs begin with testPrefix, do not count.
 func (s *Sale) LivePayment(ctx context.Context, provider, testPrefix string, events []string) (string, error) {
 	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
 		and payment not like $4 and `
 	args := []any{provider, AtTill, ByInvoice, testPrefix + "%"}
 
+	// First: a purchase that has a step due, and is not refunded in full. A stuck purchase does not count, since its
+	// payment may belong to a former account at the provider.
 	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded)
 		and not exists (select 1 from money_cases c where c.purchase = purchases.purchase and c.kind = $5) limit 1`,
 		append(args, CaseStuck)...)
@@ -41,6 +48,7 @@ func (s *Sale) LivePayment(ctx context.Context, provider, testPrefix string, eve
 		return found[0], nil
 	}
 
+	// Second: a purchase that has paid for one of the events, and may yet need a refund.
 	for _, event := range events {
 		if err := s.Copier.Await(ctx, event); err != nil { // the table orders is a copy, and may lag
 			return "", err
@@ -80,7 +88,7 @@ func (s *Sale) PaidInTests(ctx context.Context, testPrefix string, events []stri
 	return slices.Compact(all), nil
 }
 
-// CheckKeys returns pay.ErrNoKeys if the shop has online payments, and the keys of no provider.
+// CheckKeys returns pay.ErrNoKeys if some purchase was paid online, but the shop has no provider's API keys.
 func (s *Sale) CheckKeys(ctx context.Context) error {
 	if len(s.Providers()) > 0 {
 		return nil

@@ -14,8 +14,13 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// The shop learns of a payment by reading it at the provider, which is called a look. A webhook is only a hint that
-// a look is due. The shop also looks without a hint, since a webhook may be lost.
+// This file finds out whether a buyer has paid, and decides how the purchase goes on. The shop reads the payment at the
+// provider, which is called a look. A webhook is only a hint that a look is due. The shop also looks without a hint,
+// since a webhook may be lost.
+//
+// In the SQL, busy = 1 means that a worker is running the purchase's step, and due is when the next step runs. stale =
+// 1 tells that worker that news came meanwhile, so that it runs the step again. A mark is one state of a refund or a
+// dispute, and the column marks lists those that the shop has settled.
 
 const (
 	// maxLookPause is the longest pause between two looks at a payment.
@@ -48,11 +53,13 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 	return provider.Read(ctx, p.Payment)
 }
 
-// pay looks at the payment, in the steps Pay and Arriving, and in Back after an outage.
+// pay looks at a purchase's payment, and returns the next step. It runs in the steps Pay and Arriving. It also runs in
+// the step Back if an offer of the waiting list has ended during an outage.
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	money, err := s.readPayment(ctx, p)
 	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) {
 		// The buyer may have paid in time, so the places stay held until the payment can be read.
+		// Only an offer of the waiting list is not kept beyond its end.
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
 	if err != nil {
@@ -63,7 +70,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 	switch {
 	case money.State == pay.Arriving: // the hold may end meanwhile, and is not released: confirm can take it again
 		return s.lookAgain(p, Arriving), nil
-	case money.Bounced || money.State == pay.Cancelled && p.Step == Arriving:
+	case money.Bounced || (money.State == pay.Cancelled && p.Step == Arriving): // the bank has said no
 		next := p.undo(ReasonPaymentFailed)
 		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) })
 		return next, nil
@@ -71,20 +78,21 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 		return jobs.Next{Step: Settle}, nil
 	case money.State != pay.Authorised && money.State != pay.Paid && p.hasEndedInOutage(t):
 		return p.undo(ReasonOfferEnded), nil
-	case money.State == pay.Cancelled || p.isSettledByHand: // the buyer may have the money, or other tickets
+	case money.State == pay.Cancelled || p.isSettledByHand: // staff may have refunded it, or sold other tickets
 		return p.undo(ReasonPaymentLost), nil
 	case money.State == pay.Authorised || money.State == pay.Paid:
 		return s.paid(ctx, p, money)
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
 		return s.undoUnpaid(ctx, p)
-	case p.Request.ByStaff:
+	case p.Request.ByStaff: // the buyer has got a link for paying
 		return s.awaitLink(ctx, p)
 	}
 	return s.lookAgain(p, Pay), nil
 }
 
-// nextLook returns when a payment of some age is looked at: when it is twice as old, and just before its hold ends.
-// While webhooks come, the first look is later: in a rush the provider's reads are needed for those who have paid.
+// nextLook returns how long to wait before the next look at a payment. The wait is as long as the payment is old, so
+// the pauses double. While webhooks are arriving, the shortest wait is longer: in a rush, the provider's limited reads
+// are needed for those who have paid.
 func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 	minWait := s.Look
 	if time.Since(time.UnixMilli(s.lastWebhook.Load())) < hintedLook {
@@ -153,9 +161,10 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.
 	return s.admit(ctx, p, money.Card, jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)})
 }
 
-// paymentFor returns the payment of a purchase for which the provider should have an amount. The provider limits
-// reads, so the read that led to the sale is used again if the amounts agree and no refund or dispute was reported
-// since. Then a capture is the only call left, and the provider refuses it if the payment has changed.
+// paymentFor returns a purchase's payment for settling. amount is what the buyer should have paid online. The provider
+// limits reads, so the payment that the step Pay has just read is used again, if it has that amount and no refund or
+// dispute was reported since. That is safe: the only call left is the capture, which the provider refuses if the
+// payment has changed.
 func (s *Sale) paymentFor(ctx context.Context, p *Purchase, amount int64) (*pay.Payment, error) {
 	if p.justPaid != nil && p.justPaid.Amount == amount && !p.hasMarks {
 		return p.justPaid, nil
@@ -168,15 +177,15 @@ func (s *Sale) LookAtPayment(ctx context.Context, id string) error {
 	return s.change(ctx, id, hurry(id))
 }
 
-// hurry makes a payment the next to be checked. A check that is running is repeated, since it may have read the payment
-// just before it changed.
+// hurry returns the function that makes a look at a purchase's payment due at once. If a worker is looking now, the row
+// becomes stale instead, since the worker may have read the payment just before it changed.
 func hurry(id string) func(*sql.Tx) error {
 	return store.Statement(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
 		where purchase = $1 and step in `+StepsWith(Polled), id, atOnce)
 }
 
-// TakeHint writes down that a payment is to be looked at, and leaves the work to the sweep: the provider's page keeps
-// the buyer waiting until its webhook is answered.
+// TakeHint handles a webhook. It only schedules the purchase, and leaves the work to the queue, since the provider's
+// page keeps the buyer waiting until the webhook is answered.
 func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 	s.lastWebhook.Store(jobs.Now())
 
@@ -230,6 +239,8 @@ const unreadMark = "unread"
 func (s *Sale) reopen(id string) error {
 	mark := store.Statement(`update purchases set marks = $2 where purchase = $1 and step in `+StepsWith(MaybePaid),
 		id, unreadMark)
+	// If a worker has the row, it only becomes stale, and keeps its version so that the worker can still write its
+	// result. Otherwise its version rises and it is due now. A finished row, whose due is null, goes back to Settle.
 	schedule := store.Statement(`update purchases set stale = busy, version = version + 1 - busy,
 		step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
 		where purchase = $1 and (step = $2 or step in `+StepsWith(Finished)+`)`, id, Settle, jobs.Now())

@@ -13,12 +13,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file compares the shop's database with the provider's list of payments, once a day. That finds what a lost
+// webhook or a restored backup has hidden: payments without a purchase, and refunds or disputes that the shop has
+// missed. Such purchases are written again or settled again. Money that belongs to no purchase becomes a case.
+
 const (
 	reconcileEvery = 24 * time.Hour
-	reconcileBack  = 7 * 24 * time.Hour
+	reconcileBack  = 7 * 24 * time.Hour // how far back the daily comparison reads payments
 	// changesBack is how long after its beginning a refund or a dispute is expected to change.
 	changesBack    = 180 * 24 * time.Hour
-	reconcileRetry = time.Minute // at first: a comparison costs many calls
+	reconcileRetry = time.Minute // the first pause after a failure; it doubles, since a comparison costs many calls
 )
 
 // ReconcileDaily compares the books with the provider's now and every day, until ctx ends.
@@ -37,13 +41,13 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 			}
 		}
 
-		_ = jobs.Sleep(ctx, pause)
+		_ = jobs.Sleep(ctx, pause) // it fails only when ctx has ended, which ends the loop
 	}
 }
 
-// Reconcile goes through each provider's payments since then. A purchase that the books lack, as after a restore from a
-// backup, goes on where its payment is looked at; a purchase whose sums differ is settled again. Refunds and disputes
-// are compared however old their payments are.
+// Reconcile compares each provider's payments since a time with the database, and returns how many differed. A purchase
+// that the database lacks, as after a restore, is written again in the step Pay. A purchase whose sums differ is
+// settled again. Refunds and disputes are compared however old their payments are.
 func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err error) {
 	for _, provider := range s.Providers() { // a provider that fails does not hold up the others
 		// Partial result: the purchases that were found before an error are scheduled, and so they count.
@@ -151,14 +155,14 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 	return differed, err
 }
 
-// isKnown reports whether the core knows what a payment was for. If it does not, this may be a copy of the shop, or
-// another cluster: a person has to find out, and nothing is refunded.
+// isKnown reports whether the core knows any of the holds that a payment names. If it knows none, the payment may come
+// from a copy of this shop, or belong to another cluster. A person has to find that out, and nothing is refunded.
 func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
 	for _, part := range (&Purchase{Lines: linesOf(&money.About)}).Parts() {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 		switch code := client.CodeOf(err); {
-		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent:
-		case err == nil, IsRefusal(err): // it may have ended
+		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent: // try the next hold
+		case err == nil, IsRefusal(err): // any other refusal is about a hold that has existed
 			return true, nil
 		default:
 			return false, err
@@ -167,7 +171,7 @@ func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
 	return false, nil
 }
 
-// unknown keeps a case open for as long as the seller has money of a payment that belongs to no purchase.
+// unknown opens a case for a payment that belongs to no purchase. It drops that case once the payment is refunded.
 func (s *Sale) unknown(money *pay.Payment) error {
 	if money.State != pay.Paid && money.State != pay.Authorised {
 		return nil

@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// In a rush, the provider refuses some requests for a payment page as too many. This file then lines the purchases up,
+// so that they ask one after another at a rate that the provider accepts. Their places stay held while they wait.
+
 const (
 	// maxQueueWait bounds the wait for a payment page.
 	maxQueueWait = time.Hour
@@ -46,8 +49,9 @@ func (t *paymentThrottle) count(now time.Time) {
 	t.rate.Count(now)
 }
 
-// join returns the time until the next free turn. If there is no queue, it begins one for a purchase that the provider
-// has refused, and returns 0 for any other purchase.
+// join gives a purchase the next free turn, and returns how long it must wait for it. wasRefused says that the provider
+// has just refused this purchase. Such a refusal begins a queue if there is none. Without a queue or a refusal, the
+// wait is 0.
 func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -58,7 +62,7 @@ func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 
 	wait := t.last.Sub(now)
 	switch {
-	case wait > 0:
+	case wait > 0: // there is a queue, and the purchase joins its end
 		wait = min(wait+t.rate.Gap(), maxQueueWait)
 	case wasRefused:
 		wait = crowdedPause
@@ -69,8 +73,8 @@ func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 	return wait
 }
 
-// putOff repeats a step after a wait that the provider's limit causes. The places stay held during the wait, and for
-// some time after it.
+// putOff returns the result that repeats the present step after a wait. If the purchase's holds would end sooner than
+// wait plus after from now, it extends them to that time.
 func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
 	t.Tries++ // it counts the pauses, and tells the step Open that the purchase has its turn
 	if t.Tries <= maxPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {

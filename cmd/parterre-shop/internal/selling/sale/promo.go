@@ -14,10 +14,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A promo code reduces prices, or opens places and ticket types. Each place that it counts for takes one of its uses.
+// This file applies a promo code to a cart. In this file, "the code" always means that promo code. A code reduces
+// prices, or lets the buyer have places and ticket types that are otherwise closed ("opens" them). A code may have a
+// limited number of uses, and each place that it applies to takes one use.
 //
-// A cart with a code takes two steps. Hold writes the list prices and takes the uses, in one transaction. Price then
-// sets the prices of all places in the core, which it can repeat.
+// A cart with a code takes two steps. The step Hold writes the list prices and takes the uses, in one transaction. The
+// step Price then sets the prices of all places in the core, which is safe to repeat.
+//
+// Two special cases run through the same steps. An exchange is a cart that replaces the tickets of an earlier purchase
+// (Request.Instead), and can borrow their uses. An evening is a new place that keeps the price of an exchanged
+// subscription ticket.
 
 // Reasons why a cart with a code, or without the code that it needs, was not sold.
 const (
@@ -40,7 +46,7 @@ func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
 			return ErrCodeNeeded
 		}
 
-		if err := now.keepUses(tx, 0); err != nil {
+		if err := now.keepUses(tx, 0); err != nil { // gives the old code's uses back
 			return err
 		}
 		return now.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
@@ -82,7 +88,7 @@ type promoClaim struct {
 	needed int64  // places that the buyer may have only with a use
 	wanted int64  // those, and the places that would gain by a use
 	barred *Line  // the code does not open all its places; nil = there is no such line
-	why    string // it is barred
+	why    string // the reason why that line is refused
 }
 
 // The ranks of a place. Places of a higher rank get their uses first.
@@ -110,20 +116,22 @@ func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*promoClaim, error) {
 	return p.claim(code), nil
 }
 
-// claim returns what the places of a cart want of a code. The dearest places of all lines get its uses.
+// claim works out which places of a cart need a use of the code, and which would gain by one. It sorts them so that
+// those who need a use come first, and then the dearest. code may be nil.
 func (p *Purchase) claim(code *codes.Code) *promoClaim {
 	c := &promoClaim{code: code}
 	for _, l := range p.Lines {
 		hasCode := code != nil && l.IsCoded
-		for _, place := range l.carried() {
+		for _, place := range l.carried() { // each single place, at its price before the code
 			switch {
 			case !p.needsCodeIn(l)(place.Place):
 				// A code that allows a bank transfer needs a use for each place, even if it reduces none.
-				if hasCode && (code.Bank || code.Reduces() && place.Price > 0 && !place.isEvening) {
+				if hasCode && (code.Bank || (code.Reduces() && place.Price > 0 && !place.isEvening)) {
 					place.rank = wantsUse
 					c.wanted++
 				}
-			case !hasCode || !p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type):
+			case !hasCode || (!p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type)):
+				// The place needs a code, and the cart has none that opens it.
 				c.barred = l
 				c.why = ReasonCodeNeeded
 			default:
@@ -149,8 +157,8 @@ func (c *promoClaim) sort() {
 	})
 }
 
-// keepToLimit takes the code away from the places of a date beyond its limit, which were chosen without that limit. If
-// such a place needs the code, the newest line of the date that needs it is barred.
+// keepToLimit applies the code's limit of places for each order, which counts for each event separately. Places beyond
+// the limit get no use. If such a place needs one, the newest line of that event that needs the code is refused.
 func (c *promoClaim) keepToLimit(p *Purchase) {
 	counts := map[string]int64{}
 	for i := range c.places {
@@ -171,7 +179,8 @@ func (c *promoClaim) keepToLimit(p *Purchase) {
 	c.sort()
 }
 
-// markCoded notes for which lines the cart's code counts, and returns the code. A line keeps a code that the cart uses.
+// markCoded sets IsCoded in each line that the cart's code applies to, and returns the code. While the cart has uses, a
+// line that is marked already stays marked.
 func (s *Sale) markCoded(ctx context.Context, p *Purchase) (*codes.Code, error) {
 	code, err := codes.Find(ctx, s.Store, p.Code)
 	if err != nil {
@@ -185,6 +194,7 @@ func (s *Sale) markCoded(ctx context.Context, p *Purchase) (*codes.Code, error) 
 
 		isPromo := code != nil && code.Kind == codes.Plain
 		isSingleDate := !l.IsExtra && l.Choice.Season == nil
+		// An event that only accompanies others, such as a car park, takes only a code that was made for it.
 		l.IsCoded = isPromo && isSingleDate && (!l.IsBeside || code.Scope == l.Event)
 		if !l.IsCoded {
 			continue
@@ -224,7 +234,7 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	}
 	wanted := c.wanted
 	switch {
-	case wanted == 0:
+	case wanted == 0: // c.code may be nil
 	case p.CodeLimit != noLimit: // a checkout has counted what the buyer has left
 		wanted = min(wanted, p.CodeLimit)
 	case c.code.PerBuyer > 0:
@@ -248,7 +258,7 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	}}, nil
 }
 
-// price makes the core sell the places for what they cost with the uses that the cart has.
+// price is the step Price. It gives each hold in the core the prices that follow from the cart's uses of its code.
 func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	c, err := s.claimOf(ctx, p)
 	if err != nil {
@@ -257,7 +267,9 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 
 	held := holds{}
 	for _, l := range p.Lines {
-		if l.IsNew || l.IsLeaving { // an extra of release 0.3.0
+		// Only the step Hold can hold or release a line. Such a line gets here only as an extra in a row of release
+		// 0.3.0.
+		if l.IsNew || l.IsLeaving {
 			return jobs.Next{Step: Hold}, nil
 		}
 
@@ -301,7 +313,8 @@ func (s *Sale) afterFailedPrice(p *Purchase, l *Line, err error) (jobs.Next, err
 	return jobs.Next{}, err
 }
 
-// newest returns the newest of some lines, or nil: the last line that is just joining the cart, or else the last line.
+// newest returns the newest of the lines for which counts reports true, or nil. That is the last line that is just
+// joining the cart (its Until is still 0), or else the last line.
 func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	for _, l := range p.Lines {
 		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
@@ -311,8 +324,8 @@ func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	return newest
 }
 
-// lack returns a line that the buyer may not have without the code or more of its uses, and why; nil = there is none.
-// Of several lines, it returns the newest.
+// lack returns a line that the buyer may not have, because the code does not open it or the cart has too few uses, and
+// the reason. It returns nil if all lines are allowed. Of several such lines, it returns the newest.
 func (c *promoClaim) lack(p *Purchase) (lacking *Line, why string) {
 	if c.barred != nil || c.needed <= p.CodeUses {
 		return c.barred, c.why
@@ -411,7 +424,8 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 		return false, err
 	}
 
-	// The uses that an exchange has borrowed from its old purchase count only once.
+	// others is the sum of the code's uses in other purchases with the same mail address. For the purchase that this
+	// one replaces ($3), the uses that this one has borrowed ($4) are taken off, so that they count only once.
 	err = tx.QueryRow(`select cast(coalesce(sum(case when p.purchase != $3 then p.code_uses
 			when p.code_uses > $4 then p.code_uses - $4 else 0 end), 0) as bigint) from people one
 		join people other on other.mail_hash = one.mail_hash join purchases p on p.purchase = other.purchase

@@ -7,8 +7,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// With live prices, equal places of an area can differ in their list price, and a ticket does not say which one it had.
-// So a cart notes what its code takes off each of them, and the sale passes that on to the tickets.
+// This file remembers how much a promo code has taken off standing places. Prices can change during a sale, so two
+// places of one area and ticket type can have different list prices in the same cart. A sold ticket shows only the
+// reduced price, and not which list price it had. So the cart notes a reduction for each such place, and settling
+// matches the reductions with the tickets.
 
 // reduction is what a code takes off one standing place.
 type reduction struct {
@@ -25,7 +27,8 @@ func (l *Line) hasSeveralPrices(place client.Place) bool {
 	})
 }
 
-// assignReductions turns the reductions of a line's cart into the discounts of its tickets.
+// assignReductions matches each of a line's Reductions with one ticket of the same area, type and price, and stores it
+// in Discounts. It then clears Reductions, so it does this only once.
 func (l *Line) assignReductions(orders []*client.Order) {
 	if len(l.Reductions) == 0 {
 		return
@@ -35,6 +38,7 @@ func (l *Line) assignReductions(orders []*client.Order) {
 	discounts := map[string]int64{}
 	for _, o := range orders {
 		for _, t := range EverSold(o) {
+			// The key has the number that the ticket was sold with, so it stays the same if the ticket changes seats.
 			key := discountKey(l.firstNumber(t.Ticket), t.Price)
 			at := slices.IndexFunc(left, func(r reduction) bool {
 				return r.Area == t.Area && r.Type == t.Type && r.Price == t.Price

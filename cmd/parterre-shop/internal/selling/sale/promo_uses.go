@@ -13,11 +13,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Once a cart is sold, each use of its code belongs to a ticket, and ends when that ticket is cancelled. An exchange
-// borrows the uses of tickets that it will cancel: it needs no free use for them, even if the code has ended. The sale
-// of the exchange is undone unless it cancels these tickets.
+// This file tracks the uses of a promo code after the sale. A code may have a limited number of uses. Each use that a
+// purchase has taken belongs to one of its tickets, and goes back to the code when that ticket is cancelled.
+//
+// An exchange is a new purchase that replaces tickets of an old one (Request.Instead). It borrows the uses of the
+// tickets that it will cancel, so it needs no free use for them, even if the code has ended. Its sale is undone unless
+// it does cancel these tickets.
 
-// useOf returns a name of a ticket of the line that stays the same when the ticket moves to another order.
+// useOf returns the name under which a ticket's use is stored: the ticket's number, after the line's ID and a slash
+// unless it is the first line. Unlike the ticket's own name, it stays the same when the ticket moves to another order.
 func (l *Line) useOf(ticket string) string {
 	if l.ID == FirstLine {
 		return TicketNumber(ticket)
@@ -25,8 +29,9 @@ func (l *Line) useOf(ticket string) string {
 	return l.ID + "/" + TicketNumber(ticket)
 }
 
-// codedTickets returns the names of the valid tickets that have a use, among the orders of a line.
-// The use of a seat that was changed without a note goes to a ticket of the same type and price.
+// codedTickets returns the valid tickets that have a use among the orders of a line, as useOf names them. If such a
+// ticket has changed seats and the shop cannot tell which ticket it has become, its use goes to a valid ticket of the
+// same type and price.
 func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []string) {
 	var valid, cancelled []client.Place
 	ended := map[string]*client.RemovedPlace{} // by number
@@ -42,7 +47,9 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 	}
 
 	had := p.codeTickets
-	if had == nil { // at the first settling. A ticket that is cancelled by then takes its use along
+	// This is the first settling. Cancelled tickets take part in the assignment, so that their uses go back to the
+	// code.
+	if had == nil {
 		had = p.assignUses(l, slices.Concat(valid, cancelled))
 	}
 
@@ -68,6 +75,7 @@ func (p *Purchase) assignUses(l *Line, tickets []client.Place) (numbers []string
 		if p.needsCodeIn(l)(t) {
 			return 0
 		}
+		// The ticket counts as reduced if it has a discount, or if the line has no list price for its kind.
 		if l.findKind(t) < 0 || l.discountOf(t) > 0 {
 			return 1
 		}
@@ -97,6 +105,8 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	var discount int64
 	for _, l := range p.Chosen() {
 		if sold.of[l] == nil { // its event is deleted, so it keeps the names that are stored for it
+			// useOf takes the number after a ticket's last dash. So this asks whether the line would give the bare
+			// number the same name.
 			isOfOtherLine := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
 			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOfOtherLine)...)
 		} else if l.IsCoded {
@@ -129,7 +139,8 @@ func (l *Line) discountOf(tickets ...client.Place) (discount int64) {
 	return discount + worth(l.atListPrices(unchanged)) - worth(unchanged)
 }
 
-// discountKey names a ticket at a price, so that the discount of a refused change never counts.
+// discountKey returns a ticket's key in Line.Discounts, from the number that it was sold with and its price. The price
+// is in the key since a discount is noted before a change, and must not count if the core refuses that change.
 func discountKey(firstNumber string, price int64) string { return fmt.Sprint(firstNumber, "@", price) }
 
 // keepUses gives back the uses that a purchase has beyond a number.
@@ -151,7 +162,8 @@ func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 	return p.set(`code_uses = $2`, maxUses)(tx)
 }
 
-// lendable returns the names of the tickets with a use of a cart's code that its exchange would cancel. x may be nil.
+// lendable returns the old tickets whose uses the cart p may borrow, as useOf names them: those that the exchange x
+// would cancel, and that have a use of the cart's code. x is nil if the cart is no exchange.
 func (x *Plan) lendable(p *Purchase) (numbers []string) {
 	if x == nil || x.old.Code != p.Code || x.old.CodeUses == 0 {
 		return nil
@@ -165,8 +177,8 @@ func (x *Plan) lendable(p *Purchase) (numbers []string) {
 	return numbers
 }
 
-// borrow writes which of the lendable tickets lend the cart their uses, and returns how many. All exchanges of a
-// purchase share its tickets.
+// borrow lets the cart borrow up to wanted uses from the lendable tickets, stores which, and returns how many. It skips
+// the tickets whose uses another exchange of the same old purchase has borrowed.
 func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int64, err error) {
 	if p.Request.Instead == "" {
 		return 0, nil

@@ -15,10 +15,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the type Purchase, which is one row of the table purchases, and the functions that read and write that
+// row. An exchange is a purchase that replaces tickets of an earlier one. An offer is a purchase that the shop has
+// begun for a person on a waiting list, or for the winner of a ballot.
+
 // Reasons why a purchase has ended without tickets, besides the codes of the core.
 const (
 	ReasonGone          = "gone"            // another person has taken the tickets that were passed on
-	ReasonNotPaid       = "not_paid"        // in time
+	ReasonNotPaid       = "not_paid"        // the time for paying has run out
 	ReasonPaymentLost   = "payment_lost"    // the bank withdrew its authorisation
 	ReasonPaymentFailed = "payment_failed"  // the money was on its way, and never came
 	ReasonPriceChanged  = "price_changed"   // its places or prices are not the cart's
@@ -29,7 +33,7 @@ const (
 
 // Request is what a buyer asks for.
 type Request struct {
-	// Choice is the first line's. Start makes a line of it for a purchase without lines.
+	// Choice is what the first line asks for. If the purchase has no lines yet, Start makes its first line from this.
 	Choice
 	// ByStaff allows all ticket types.
 	ByStaff bool `json:"staff,omitempty"`
@@ -39,17 +43,19 @@ type Request struct {
 	KeepUntil int64 `json:"keep_until,omitempty"`
 	// Entry is the entry of a ballot whose offer this is.
 	Entry string `json:"entry,omitempty"`
-	// Take are tickets of another order, which passes them on.
+	// Take has the names of the tickets that another buyer transfers to this purchase.
 	Take []string `json:"take,omitempty"`
 	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.MakeExchange].
 	Instead string `json:"instead,omitempty"`
-	// Exchanged is the [Plan.Key] of those tickets. Release 0.3.0 had none: it took all, and credited nothing.
+	// Exchanged is the [Plan.Key] that names the tickets to give back. It is "" in rows of release 0.3.0, where an
+	// exchange replaced all old tickets and got no credit for them.
 	Exchanged string `json:"exchanged,omitempty"`
 	// InsteadEdition is the edition of that purchase's links when the exchange began.
 	InsteadEdition string `json:"instead_edition,omitempty"`
-	// PaidBy is the purchase that paid for those tickets, if they were passed on, or stand for tickets that were.
+	// PaidBy is the purchase that paid for the old tickets, if that is not Instead: they came by a transfer, or replace
+	// tickets that did.
 	PaidBy string `json:"paid_by,omitempty"`
-	// HasEvenings says that some of them have a subscription's price, which the new tickets take over.
+	// HasEvenings says that some old tickets have a subscription's price, which the new tickets take over.
 	HasEvenings bool `json:"evenings,omitempty"`
 	// WaivesSurcharge keeps that price for dearer seats, too.
 	WaivesSurcharge bool `json:"waives_surcharge,omitempty"`
@@ -67,7 +73,7 @@ type Purchase struct {
 	Hold                      string
 	// Refused has the lines that left the cart with its last change, or the line for which the sale was undone.
 	Refused             []Refusal
-	Joined              string // the cart that a choice of this name has joined; such a row is no purchase
+	Joined              string // set if this row's places went into another cart: that cart's ID
 	Bill                Bill   // what it costs
 	Payer               string // the purchase that paid for tickets which were passed on
 	Created, PayUntil   int64  // in milliseconds, as all times here
@@ -78,13 +84,13 @@ type Purchase struct {
 	Currency            string
 	Amount              int64
 	Captured, Refunded  int64
-	Unfunded            int64 // of Refunded: it waits until the seller's balance covers it
-	Owed                int64 // to the buyer: the provider did not send it
-	Outstanding         int64 // outside the provider: above 0 the buyer owes it, below 0 staff do
-	ChargedBack         int64 // by the buyer's bank
-	SoldAt              int64 // 0 = it never came to tickets
-	Reason              string
-	Cancelling          []string // tickets
+	Unfunded            int64    // of Refunded: it waits until the seller's balance covers it
+	Owed                int64    // to the buyer: the provider did not send it
+	Outstanding         int64    // outside the provider: above 0 the buyer owes it, below 0 staff do
+	ChargedBack         int64    // by the buyer's bank
+	SoldAt              int64    // 0 = it never came to tickets
+	Reason              string   // why it has ended without tickets
+	Cancelling          []string // the tickets that the step Cancel is to cancel
 	Origin              string   // a keyed hash of where the buyer's connection came from
 
 	Edition  string     // for which its links are signed
@@ -100,17 +106,17 @@ type Purchase struct {
 
 	Code      string // the key of its row in codes; "" = none
 	CodeUses  int64  // how many places have the code
-	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = enough
-	Discount  int64  // the code takes it off the places, which keep their list prices
-	GiftCard  string // that is to pay at the checkout
+	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = no limit is known
+	Discount  int64  // what the code takes off in all; the lines keep their list prices
+	GiftCard  string // the gift card that is to pay at the checkout
 
-	// Worth is that of the tickets which an exchange gives back. Credit is the part of it that is to pay for the cart,
-	// until it is among the Payments.
+	// Worth is the value of the old tickets that an exchange gives back. Credit is the part of that value which will
+	// pay for this cart. Once the old tickets are cancelled, the credit is among the Payments instead.
 	Worth, Credit int64
-	isSwapped     bool // those tickets are cancelled
+	isSwapped     bool // the exchange has cancelled the old tickets
 
-	codeTickets []string // the tickets that have the uses, as useOf names them; nil = they are not assigned yet
-	borrowed    []string // such names of the tickets of Request.Instead whose uses the cart has, if it has any uses
+	codeTickets []string // the tickets that have the code's uses, as useOf names them; nil = not assigned yet
+	borrowed    []string // the same for the old tickets whose uses an exchange has borrowed
 
 	// ReservedUntil is the deadline of a reservation, also after it is paid or has ended; 0 = it was none.
 	ReservedUntil int64
@@ -118,7 +124,7 @@ type Purchase struct {
 
 	dueFor  int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
 	askedAt int64 // when the payment page was opened
-	round   int   // is part of the core's keys: it rises when the buyer chooses again
+	round   int   // part of the core's idempotency keys; it rises when the buyer chooses again
 
 	isSettledByHand bool        // staff have settled it while it was stuck
 	hasOtherNames   bool        // the core knows its buyer by another name in some of its orders
@@ -133,7 +139,7 @@ type Purchase struct {
 
 	unclaimed int64 // what staff were to give back, and have settled without paying
 
-	IsNew bool // Start has begun it, and not found it under way
+	IsNew bool // Start has just created it, and did not find it from an earlier request
 
 	sealed   sealedPerson  // its buyer
 	hasMarks bool          // the provider has reported a refund or a dispute
@@ -215,9 +221,10 @@ func (p *Purchase) IsPaidToStaff() bool { return p.Payment == AtTill || p.Paymen
 // IsHeld reports whether the time for paying still runs.
 func (p *Purchase) IsHeld() bool { return jobs.Now() < p.PayUntil }
 
-// IsHeldUp reports whether a change of an order may take long, while the codes of its other tickets stay valid.
+// IsHeldUp reports whether a sold purchase is delayed in the middle of a change: an exchange has halted it, or its
+// cancellation or settling has failed and is being retried. Its other tickets stay valid meanwhile.
 func (p *Purchase) IsHeldUp() bool {
-	isBeingRetried := p.isRetried && (p.Step == Cancel || p.Step == Settle && p.Busy)
+	isBeingRetried := p.isRetried && (p.Step == Cancel || (p.Step == Settle && p.Busy))
 	return p.SoldAt > 0 && (p.Step == Halted || isBeingRetried)
 }
 
@@ -232,7 +239,8 @@ func (s *Sale) Await(ctx context.Context, id string, maxWait time.Duration) (*Pu
 		return p, nil
 	}
 
-	// If the links have ended meanwhile, the purchase is still returned, with its new edition.
+	// AwaitProgress returns sql.ErrNoRows if the edition has changed meanwhile. store.Optional ignores that error, so
+	// the purchase is still returned, with its new edition.
 	if _, err := s.AwaitProgress(ctx, p, maxWait); store.Optional(err) != nil {
 		return nil, err
 	}
@@ -245,7 +253,7 @@ type Progress struct{ Step, PaymentURL string }
 // AwaitProgress waits as [Sale.Await] does, and reads only a few columns. It returns sql.ErrNoRows if the links of the
 // purchase have ended since it was read.
 func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, maxWait time.Duration) (now Progress, err error) {
-	const first, last = 20 * time.Millisecond, 200 * time.Millisecond
+	const first, last = 20 * time.Millisecond, 200 * time.Millisecond // the shortest and the longest pause
 	end := time.Now().Add(maxWait)
 	for pause := first; ; pause = min(2*pause, last) {
 		var isBusy bool
@@ -285,7 +293,7 @@ func (j asJSON) Value() (driver.Value, error) {
 	return string(text), err
 }
 
-// set writes columns of a purchase in the transaction that writes its next step.
+// set returns the function that writes columns of the purchase's row. The values begin at $2, since $1 is its ID.
 func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
 	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
 }

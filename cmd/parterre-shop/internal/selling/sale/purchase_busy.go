@@ -11,6 +11,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
+// A purchase is busy while a worker runs one of its steps, and no request may change it then. This file has the helpers
+// that wait and try again. It also has ChangeOrder, for changes that staff make directly in the core.
+
 // ErrBusy says that something else is being done with a purchase.
 var ErrBusy = errors.New("sale: the purchase is being worked on")
 
@@ -35,11 +38,12 @@ func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx
 	return whenFree(ctx, func() error { return s.change(ctx, id, write) })
 }
 
-// ChangeOrder runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
-// crashes in between, Follow schedules the settling.
+// ChangeOrder runs call, which changes an order in the core with the key of a member of staff. It notes the action a in
+// the purchase's history, and then settles the purchase. If the shop crashes before that, [Sale.Follow] sees the change
+// in the core's feed, and schedules the settling.
 func (s *Sale) ChangeOrder(ctx context.Context, p *Purchase, a *orderhistory.Action, call func() error) error {
 	// The history is written first, so that no crash leaves a change without the name of its author.
-	action := rand.Text()
+	action := rand.Text() // the ID of the entry, by which it can be withdrawn
 	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.History().AddAs(tx, action, p.ID, a) }); err != nil {
 		return err
 	}

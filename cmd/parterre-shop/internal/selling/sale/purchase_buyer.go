@@ -13,17 +13,23 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
+// This file stores the buyer of a purchase in the table people. Name and mail address are sealed (encrypted), so hashes
+// are stored beside them: searches use the hashes of the address and of the name's words, and limits for each person
+// use the mailbox. A mailbox is a hash that different spellings of one address share. A buyer may also be linked to a
+// customer's record, which is a row of the table customers.
+
 // Person is a buyer's name and mail address.
 type Person struct {
 	Name, Mail string
 	Customer   string `json:",omitempty"` // the ID of the buyer's record. Writing "" keeps the one that a purchase names
 }
 
-// NoRecord is the Customer of a buyer who must not keep the record that the purchase names.
+// NoRecord is a Customer that removes the purchase's link to a customer's record. No record has this ID.
 const NoRecord = "none"
 
-// correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
-// backup from before has the wrong address.
+// correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. It also raises the serial
+// number of the purchase's record in the cluster (the column recorded). So a recovery can tell that an older backup has
+// the wrong address.
 func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
 	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
 		where purchase = $1 and step in `+StepsWith(Correctable), id))
@@ -55,7 +61,7 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 		return nameindex.AddBuyer(tx, s.Store.Keys, id, who.Name)
 	}
 
-	// The purchase has a buyer already, as after an earlier checkout.
+	// The purchase has a buyer already, as after an earlier checkout. An empty Customer keeps the link to the record.
 	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, wide_mailbox = $6, indexed = 1,
 		customer = case when $7 = '' then customer else (select c.customer from customers c where c.customer = $7) end
 		where purchase = $1`, row...)
@@ -65,13 +71,14 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	return nameindex.ReplaceBuyer(tx, s.Store.Keys, id, who.Name)
 }
 
-// NameRecord lets a purchase name a customer's record, unless it names one already.
+// NameRecord links a purchase to a customer's record, unless it is linked to one already.
 func (s *Sale) NameRecord(purchase, customer string) error {
 	return s.Store.ExecTx(`update people set customer = $2 where purchase = $1 and customer is null`, purchase, customer)
 }
 
-// IndexNames writes name_words and mailboxes for the buyers that earlier versions stored, a few at a time, until all
-// are done or ctx ends. Meanwhile a search reads every name that is not indexed: it finds the same, but is slower.
+// IndexNames adds the hashes that buyers from earlier releases lack: the words of their names, and their mailboxes. It
+// works in small batches, until all are done or ctx ends. Meanwhile a search reads every name that is not indexed, so
+// it finds the same, but is slower.
 func (s *Sale) IndexNames(ctx context.Context) {
 	const atOnce, pause, afterError = 100, 20 * time.Millisecond, time.Minute
 	for {

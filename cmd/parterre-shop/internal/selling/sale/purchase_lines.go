@@ -13,10 +13,17 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the lines of a purchase. A Choice is what the buyer has asked for, and a Line adds what the shop has
+// held for it and what that costs. Both are stored as JSON in the purchase's row.
+//
+// A line has places at one event (a date), or the same places at several events (a season, or subscription), or an
+// extra such as a programme or a donation. "The code" is the purchase's promo code.
+
 // Choice is what one line of a purchase asks for.
 type Choice struct {
 	client.HoldRequest
-	// TypedSeats stand for the Tickets of HoldRequest, which JSON leaves out.
+	// TypedSeats has the seats with their ticket types. HoldRequest.Tickets has the same role, but is not stored as
+	// JSON.
 	TypedSeats []client.SeatTicket `json:"typed_seats,omitempty"`
 	// Pass is the buyer's pass, if the event has a waiting room.
 	Pass string `json:"pass,omitempty"`
@@ -58,10 +65,11 @@ type Line struct {
 	// ID is unique in the purchase, and part of the core's idempotency keys.
 	ID    string `json:"id"`
 	Event string `json:"event"` // of a season, the first one
-	// Hold is also the order's id. A new line names a hold that exists; "" = the shop is to hold its places.
+	// Hold is the ID of the hold, and later of the order. In a new line it is a hold that the browser or a till has
+	// made already; "" = the shop is to hold the places.
 	Hold   string `json:"hold,omitempty"`
 	Choice `json:"choice"`
-	// IsExtra marks what a buyer has added in the cart. It has no code, and keeps no cart alive.
+	// IsExtra marks what a buyer has added on the cart's page. No code applies to it, and a cart with only extras ends.
 	IsExtra bool `json:"extra,omitempty"`
 	// With is the event without which an extra leaves the cart; "" = it goes with any.
 	With string `json:"with,omitempty"`
@@ -78,8 +86,8 @@ type Line struct {
 	// IsNew says that the shop has not seen the hold yet. It may be another buyer's, so it must not be released.
 	IsNew     bool `json:"new,omitempty"`
 	IsLeaving bool `json:"leaving,omitempty"` // the step Hold is to release it
-	// IsSplitOff says that another line has kept its fees per order. The core shows none, but would charge them again
-	// for a new hold or after a recovery.
+	// IsSplitOff says that the hold was split off another hold, which has kept the fees per order. The core shows no
+	// such fees for this one, but would charge them again for a new hold or after a recovery.
 	IsSplitOff bool `json:"split,omitempty"`
 
 	Season   Season         `json:"season,omitzero"`    // what is held at other events with it
@@ -93,11 +101,12 @@ type Line struct {
 	// Reductions are those of standing places with several list prices, until the line is sold.
 	Reductions []reduction `json:"reductions,omitempty"`
 
-	Moved   []MovedTicket `json:"moved,omitempty"`
-	Regular []record.Seat `json:"regular,omitempty"` // of a subscription; nil = the seats of Places
-	// Discounts has what the code takes off the tickets with other seats or types, or with a reduction, by discountKey.
+	Moved   []MovedTicket `json:"moved,omitempty"`   // the tickets that have got other seats since the sale
+	Regular []record.Seat `json:"regular,omitempty"` // the seats that a subscriber may renew; nil = those of Places
+	// Discounts has what the code takes off single tickets, by discountKey. It lists only the tickets for which Places
+	// does not tell: those with other seats or types than at the sale, and those from Reductions.
 	Discounts map[string]int64 `json:"discounts,omitempty"`
-	Intent    intent           `json:"intent,omitzero"` // only the first line has one, for the whole purchase
+	Intent    intent           `json:"intent,omitzero"` // a change under way; only the first line has it
 }
 
 // FirstLine is the ID of the line with which a purchase of a single choice begins.
@@ -145,7 +154,8 @@ func (p *Purchase) Dates() (keys []string) {
 	return keys
 }
 
-// HasDate returns SQL that reports whether an event is among the [Purchase.Dates] of a row p of purchases.
+// HasDate returns an SQL condition: the event is among the [Purchase.Dates] of the row p of purchases. event is an SQL
+// expression, such as "$1". The column season counts for rows of release 0.3.0.
 func HasDate(event string) string {
 	return `(p.event = ` + event + ` or ` + store.Contains(`p.dates`, `' ' || `+event+` || ' '`) +
 		` or ` + store.Contains(`p.season`, `'"event":"' || `+event+` || '"'`) + `)`
@@ -168,13 +178,13 @@ func (p *Purchase) Version() string {
 	for _, l := range p.Lines {
 		seen = append(seen, l.ID, l.Event, l.Places, l.Total)
 	}
-	text, _ := json.Marshal(seen) // of texts and numbers only
+	text, _ := json.Marshal(seen) // texts and numbers cannot fail to be encoded
 	return fmt.Sprintf("%.6x", sha256.Sum256(text))
 }
 
-// arrange puts the extras last, and copies the fields that stand for the first line.
+// arrange puts the extras last. It then copies the first line's event, hold and choice into the purchase's own fields.
 func (p *Purchase) arrange() {
-	rank := map[bool]int{true: 1}
+	rank := map[bool]int{true: 1} // an extra has the rank 1, and any other line 0
 	slices.SortStableFunc(p.Lines, func(a, b *Line) int { return rank[a.IsExtra] - rank[b.IsExtra] })
 
 	first := p.Lines[0]

@@ -12,8 +12,11 @@ import (
 	"unicode/utf8"
 )
 
-// Links are signed for an edition of their purchase. The first edition is "", and each correction of the mail address
-// begins another one. So does the removal of an imported address.
+// This file makes and checks the secret links by which buyers reach their purchases without an account. A long link is
+// the purchase's ID, a dot and a signature. A short link is meant to be read in a mail.
+//
+// The signature covers the purchase's edition. The first edition is "". A correction of the mail address, or the
+// removal of an imported address, begins a new edition, and so ends the links that went to the old address.
 
 // Link returns the secret name of a purchase. Anybody who has it can show and return the tickets.
 func (s *Sale) Link(id, edition string) string { return s.Store.Link("order"+edition, id) }
@@ -43,7 +46,8 @@ func (s *Sale) FindByLink(ctx context.Context, link string, maxWait time.Duratio
 	return p, nil
 }
 
-// FindNamed works like [Sale.Await], for an id in a link whose signature cannot be checked without the purchase.
+// FindNamed works like [Sale.Await], for an id that comes from a link and is not trusted yet. The caller checks the
+// link's signature afterwards, since that needs the purchase's edition.
 func (s *Sale) FindNamed(ctx context.Context, id string, maxWait time.Duration) (*Purchase, error) {
 	if id == "" || !utf8.ValidString(id) || strings.ContainsRune(id, 0) { // PostgreSQL would refuse such a text
 		return nil, sql.ErrNoRows
@@ -81,8 +85,9 @@ func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err e
 		return "", nil
 	}
 
-	// Several IDs may begin with the same letters. The signature tells them apart.
-	const rest = 26 - idLetters
+	// Several IDs may begin with the same letters. The query reads all of them, since Z is the highest character of an
+	// ID, and the signature tells them apart.
+	const rest = 26 - idLetters // an ID has 26 characters
 	for scan := range s.Store.Rows(ctx, `select purchase, edition from purchases where purchase between $1 and $2`,
 		link[:idLetters], link[:idLetters]+strings.Repeat("Z", rest)) {
 		var edition string

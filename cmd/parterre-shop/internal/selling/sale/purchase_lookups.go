@@ -7,6 +7,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
+// This file has small lookups for the pages, so that they need not use the store or package codes themselves.
+
 // ErrNotFound is the error of all services for something that is not stored, or whose link has ended.
 var ErrNotFound = sql.ErrNoRows
 

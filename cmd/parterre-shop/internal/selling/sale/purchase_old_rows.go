@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file reads purchases that release 0.3.0 or an earlier one has stored. Such a row has no lines: it has one main
+// choice in its own columns, and a list of extras, such as programmes. Both are turned into lines when the row is read.
+
 // oldRow has the columns in which release 0.3.0 and earlier ones kept what is now in the column lines.
 type oldRow struct {
 	places []client.Place
@@ -42,7 +45,9 @@ func (old *oldRow) lines(p *Purchase) []*Line {
 		l.Total = e.Total
 		first.Total -= e.Total // the purchase's Amount includes the extras
 
-		if e.Price > 0 { // its key may have been sent with this request
+		// The old release asked for such an extra at its own price. The core may know the idempotency key already, so
+		// the repeated request must be the same.
+		if e.Price > 0 {
 			l.Override = true
 			l.Areas[0].Price = &e.Price
 		}
@@ -52,7 +57,9 @@ func (old *oldRow) lines(p *Purchase) []*Line {
 			l.Places = []client.Place{{Area: e.Area, Quantity: e.Quantity}}
 			l.Until = p.PayUntil
 		}
-		l.IsLeaving = e.Quantity == 0 && e.Area != "" // tickets that were passed on or recovered have no area
+		// The quantity 0 means that the buyer has removed the extra, and that its hold is to be released. But an entry
+		// without an area stands for transferred or recovered tickets, which stay.
+		l.IsLeaving = e.Quantity == 0 && e.Area != ""
 		lines = append(lines, l)
 	}
 	return lines

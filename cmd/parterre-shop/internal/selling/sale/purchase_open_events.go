@@ -63,9 +63,12 @@ func (s *Sale) eventsAround(ctx context.Context, id string) ([]string, error) {
 	return append(p.Events(), old.Events()...), nil
 }
 
-// WhyUnsettled returns why the money of an event's orders is not final; "" = it is. Once the event is deleted, settle
-// trusts the bills, so each bill must have exactly the tickets that are valid.
+// WhyUnsettled returns why the money of an event's orders is not final; "" = it is. A bill is the stored list of what a
+// purchase costs. Once the event is deleted, settling has only the bills to go by, so each bill must have exactly the
+// tickets that are valid.
 func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
+	// The query returns one row for each purchase that has paid for orders of the event, with the price of its valid
+	// tickets. All orders without a purchase share one row.
 	for scan := range s.Store.Rows(ctx, `select min(o.order_id), coalesce(p.purchase, ''), coalesce(p.bill, ''),
 		coalesce(p.sold_at > 0, false),
 		coalesce(p.step in `+StepsWith(Finished)+` and p.owed = 0 and p.outstanding = 0, false),
@@ -84,6 +87,7 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 		// unbilled begins as the price of the valid tickets. Nothing is left of it if the bill has the same places.
 		for i := range bill {
 			l := &bill[i]
+			// The other lines of a bill are fees, or a sum that stands for tickets which were lost before a recovery.
 			isPlace := l.Category != "" && l.Category != restoredSum && !l.Kept
 			if isSold && l.Event == event && isPlace {
 				unbilled -= l.Quantity * l.Price
@@ -105,8 +109,9 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 // readOrder reads an order of a purchase from the cluster. If its event was deleted and a new event has that key, the
 // error says that the event is unknown.
 func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
+	// The step Confirm has just got this order from the core.
 	if o := p.justSold; o != nil && o.Event == part.Event && o.Order == part.Hold {
-		p.justSold = nil // the caller may change it
+		p.justSold = nil // it is used only once, since the caller may change it
 		return o, nil
 	}
 
@@ -115,7 +120,9 @@ func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.O
 		return o, err
 	}
 
-	const keptAfterHold = 24 * time.Hour // so the failed purchases of a rush cost no query
+	// The core knows no such order. That is normal for an unsold purchase, and a young one is not checked for a deleted
+	// event. So the many failed purchases of a rush cost no query.
+	const keptAfterHold = 24 * time.Hour
 	created := time.UnixMilli(p.Created)
 	if p.SoldAt == 0 && time.Since(created) < keptAfterHold {
 		return o, err

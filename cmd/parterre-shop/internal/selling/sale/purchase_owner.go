@@ -6,9 +6,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A line that names an order proves nothing: a browser can send any id as its hold, and a transfer begins with the
-// giver's orders. Such lines stay in the row when the purchase fails. Only the buyer and the reference that the core
-// has for the order count.
+// This file decides whether an order in the core belongs to a purchase. It is not enough that one of the purchase's
+// lines names the order: a browser can send any ID as its hold, and a transfer of tickets begins with lines that name
+// the giver's orders. Such lines stay in the row when the purchase fails. So only the core's own fields count: an
+// order's Buyer, which is its owner, and its Reference, which is the purchase that paid.
 
 // Owns reports whether the tickets of an order belong to the purchase. A purchase that was not sold owns none.
 // [Sale.Tickets] applies this rule for all that shows or sends tickets.

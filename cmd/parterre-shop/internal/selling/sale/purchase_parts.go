@@ -12,13 +12,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file maps the lines of a purchase to holds and orders in the core, and has the calls that extend, sell and
+// release them. A line has one part, or one for each event of a subscription (a season). When its tickets get new
+// barcodes, they move to further orders, which count as parts, too. A ticket's name is its order's ID, a dash and its
+// number.
+
 // Part is what a purchase has in one event: a hold, and later the order of that id.
 type Part struct {
 	Event string `json:"event"`
 	Hold  string `json:"hold"`
 }
 
-// own returns the tickets of a part. Their names begin with its order.
+// own returns those of some tickets that belong to the part's order.
 func (p *Part) own(tickets []string) (own []string) {
 	for _, name := range tickets {
 		if strings.HasPrefix(name, p.Hold+"-") {
@@ -43,7 +48,7 @@ func (p *Purchase) PartsOf(l *Line) []Part {
 	for _, o := range p.Reissued {
 		hasEvent := func(l *Line) bool { return slices.Contains(l.Events(), o.Event) }
 		// Release 0.3.0 named no line, and meant the first line of the order's event.
-		if o.Line == l.ID || o.Line == "" && slices.IndexFunc(p.Lines, hasEvent) == slices.Index(p.Lines, l) {
+		if o.Line == l.ID || (o.Line == "" && slices.IndexFunc(p.Lines, hasEvent) == slices.Index(p.Lines, l)) {
 			parts = append(parts, o.Part)
 		}
 	}
@@ -101,14 +106,15 @@ type holdUnit struct {
 	parts       []Part
 }
 
-// holdUnits returns the calls that a line needs. A line whose hold the shop has not seen needs none.
+// holdUnits returns the holds of a line, in the units in which the core handles them. A new line has none, since the
+// shop has not yet checked that its hold is this buyer's.
 func (l *Line) holdUnits() (all []holdUnit) {
 	if l.IsNew {
 		return nil
 	}
 
 	if l.Season.Hold != "" {
-		group, _, _ := strings.Cut(l.Event, ":")
+		group, _, _ := strings.Cut(l.Event, ":") // the key of an event in a group is "group:name"
 		return []holdUnit{{name: l.ID, group: group, hold: l.Season.Hold, parts: l.Parts()}}
 	}
 
@@ -169,7 +175,9 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, me
 			request.Hold = r.parts[0].Hold
 			err = p.confirmOwn(ctx, core, r.parts[0], request, key)
 		}
-		if IsRefusal(err) && p.mayHaveTickets() { // after a recovery, the line may keep its other dates
+		// After a recovery, the buyer may already have tickets for the line's other events. So those are still
+		// confirmed, and the refusal is returned at the end.
+		if IsRefusal(err) && p.mayHaveTickets() {
 			refusal = err
 		} else if err != nil {
 			return err
@@ -178,10 +186,12 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, me
 	return refusal
 }
 
-// confirmOwn sells a hold that belongs to no group. Staff have chosen their places free of the limits per buyer, which
-// an expired hold meets. After that refusal, and no other, such a hold overrides them, as far as the shop's key may.
+// confirmOwn sells a hold that belongs to no group.
 //
-// Each call has a key of its own, so a step that is repeated gets the same answers again.
+// Staff may exceed the limits per buyer when they hold places. But if their hold has expired, the core takes the places
+// again and does apply those limits. So after that refusal, a purchase by staff tries once more with an override. If
+// the shop's API key may not override, the first refusal stands. Each of the two calls has an idempotency key of its
+// own, so a repeated step gets the same answers again.
 func (p *Purchase) confirmOwn(
 	ctx context.Context, core *client.Client, part Part, request client.ConfirmRequest, key string,
 ) error {

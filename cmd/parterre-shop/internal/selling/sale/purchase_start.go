@@ -8,8 +8,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// Start begins a purchase and holds its places. Its id comes with the buyer's form, so that sending it again does
-// nothing. Without Lines, its Event, Hold and Request.Choice make its only line. It sets IsNew.
+// This file creates the row of a new purchase, when a buyer sends the form with their choice of places.
+
+// Start stores a new purchase, and holds its places. p.ID comes from the buyer's form, so sending that form again does
+// nothing. If p has no Lines, its only line is made of its Event, Hold and Request.Choice. Start sets p.IsNew if it has
+// begun the purchase, and did not find it under way.
 func (s *Sale) Start(ctx context.Context, p *Purchase) error {
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		p.IsNew = false // the transaction may run more than once
@@ -28,12 +31,13 @@ func (s *Sale) Start(ctx context.Context, p *Purchase) error {
 		}
 
 		p.IsNew = true
-		return p.inheritCode(tx)
+		return p.inheritCode(tx) // an exchange takes over the promo code of the purchase that it replaces
 	})
 }
 
-// startAgain restarts a failed purchase for a buyer who goes back and chooses again. It raises the round, so that no
-// idempotency key of the failed attempt is used again.
+// startAgain reuses the row of a failed purchase, for a buyer who goes back and chooses again. isNameFree says which
+// rows may be reused. The column round is part of the idempotency keys, and rises so that no key of the failed attempt
+// is used again.
 func (p *Purchase) startAgain(tx *sql.Tx) (restarted bool, err error) {
 	return store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0, round = round + 1,
 		version = version + 1, event = $4, request = $5, hold = $6, lines = $7, refused = '', joined = '', billing = '',
@@ -52,7 +56,7 @@ func insert(tx *sql.Tx, p *Purchase, step string) (isNew bool, err error) {
 	}
 	if step == Hold {
 		for i, l := range p.Lines {
-			p.Lines[i] = l.begin()
+			p.Lines[i] = l.begin() // in the form in which the step Hold expects a new line
 		}
 	}
 	p.arrange()

@@ -8,6 +8,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 )
 
+// This file lists the steps of a purchase, and the moves between them. It also gives each step traits, such as "the
+// buyer may be paying", so that other code can ask for a trait and need not list steps.
+//
+// An exchange is a purchase that replaces tickets of an old purchase. A reservation is a cart that staff keep until a
+// deadline.
+
 // The steps of a purchase, besides jobs.Done and jobs.Failed. Their names are stored. [Sale.step] carries them out.
 const (
 	Hold     = "hold"     // the core holds places for the buyer
@@ -22,11 +28,11 @@ const (
 	Confirm  = "confirm"  // the core sells the places
 	Settle   = "settle"   // the money is made to agree with what the core has sold
 	Undo     = "undo"     // the core gives the places back, sold or not
-	Owed     = "owed"     // the places are sold, and an invoice waits for a bank transfer; it stands in place of done
+	Owed     = "owed"     // as done, but an invoice still waits for its bank transfer
 	Cancel   = "cancel"   // the core cancels tickets that the buyer returns
 	ClaimOld = "claim"    // an exchange that is sold and paid halts its old purchase
 	Swap     = "swap"     // the core cancels the old tickets, and their money moves to the exchange
-	Halted   = "halted"   // the old purchase waits, so that it never sees its tickets cancelled without their credit
+	Halted   = "halted"   // the old purchase waits for its exchange, so that it does not refund the old tickets
 	MoveIn   = "move_in"  // the core holds the places of an order from another system
 	Take     = "take"     // tickets that somebody passes on become this purchase's
 	Reissue  = "reissue"  // the tickets get new codes, since the mail address was corrected
@@ -66,8 +72,8 @@ const (
 // steps has the allowed moves and the traits of each step. Any step may also be repeated. The steps of a cart
 // lead to Pay only after a restore, when the cart of a backup turns out to be paid.
 //
-// The services' tests and the storm of kills fail on a move that is not listed: see package steptest. A real shop does
-// not check its moves, since a refusal would keep a buyer's money or tickets waiting.
+// Tests fail on a move that is not listed here: see package steptest. A real shop does not check its moves, since a
+// refusal would keep a buyer's money or tickets waiting.
 var steps = map[string]struct {
 	next   []string
 	traits Trait

@@ -12,11 +12,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// A purchase is stuck if its step cannot succeed without a person, as when the provider does not know its payment. This
+// file opens a case for staff, and writes what is known of the money into the journal.
+//
+// p.settling has the purchase's orders as the step Settle has just read them. It is nil if the step got stuck before
+// that, or was another step.
+
 // stuckPause is how long a purchase that needs a person waits until it is tried again by itself.
 const stuckPause = 6 * time.Hour
 
-// stuck opens a case for a purchase that cannot go on, and pauses the purchase. The case is named after the order's
-// cost, so that a settled case does not hide a later refund.
+// stuck opens a case for a purchase that cannot go on, and pauses the purchase. The case's ID includes what the orders
+// cost now. So if staff settle the case and tickets are returned later, the new cost gives a new case.
 func (s *Sale) stuck(ctx context.Context, p *Purchase, why string) (jobs.Next, error) {
 	cost := ""
 	if p.settling != nil {
@@ -46,12 +52,12 @@ func (s *Sale) stuck(ctx context.Context, p *Purchase, why string) (jobs.Next, e
 	return next, nil
 }
 
-// heldRefund returns the case by which staff say how they have paid a refund. Its amount follows from the money as it
-// was last seen, since the provider may never answer again.
+// heldRefund returns a case for the refund that the shop holds back, so that staff can say how they have paid it. known
+// has the purchase's stored cases. The amount follows from the stored sums, since the provider may never answer again.
 func (p *Purchase) heldRefund(known []Case) *Case {
 	last := &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}
 	l := &ledger{p: p, money: last, known: known}
-	back := l.funds().beyond(p.settling.total)
+	back := l.funds().beyond(p.settling.total) // what was paid beyond the cost, by the way in which it goes back
 
 	// Money that another open case already owes the buyer must not be paid twice.
 	for i := range known {
@@ -59,6 +65,7 @@ func (p *Purchase) heldRefund(known []Case) *Case {
 			back.refund -= c.Amount
 		}
 	}
+	// The amount includes what would go back to gift cards, and to the earlier purchase of an exchange.
 	return l.newCase(CaseHeld, l.serial(CaseHeld), max(0, back.refund)+back.toGiftCard+back.toCredit, "")
 }
 
@@ -66,7 +73,7 @@ func (p *Purchase) heldRefund(known []Case) *Case {
 // beside the money as it was last seen. For any other purchase it posts the money that the provider has taken.
 func (p *Purchase) postStuck(tx *sql.Tx) error {
 	sold := p.settling
-	if sold == nil || p.SoldAt == 0 && sold.money == nil {
+	if sold == nil || (p.SoldAt == 0 && sold.money == nil) { // nothing new is known
 		return nil
 	}
 

@@ -15,9 +15,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The worker runs the steps of a purchase. Package jobs writes a step's name before the step begins, and runs it again
-// after a crash or an error. So each call to the core or the provider must be safe to repeat. A step returns its writes
-// in a [jobs.Next], and they are committed together with the name of the next step.
+// This file runs the steps of a purchase, and has the steps Open, Confirm and Undo. Package jobs writes a step's name
+// before the step begins, and runs it again after a crash or an error. So each call to the core or the provider must be
+// safe to repeat. A step returns its writes in a [jobs.Next], and they are committed together with the name of the next
+// step.
+//
+// An exchange is a purchase that replaces tickets of an old one. An offer is a purchase that the shop has begun for a
+// person on a waiting list.
 
 // do runs the step of a purchase, and decides which of its errors are worth another try.
 func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
@@ -28,20 +32,21 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 
 	isOverdue := p.isOverdue() // read first, since the step may move the deadline
 	next, err := s.step(ctx, p, t)
-	t.Found = nil
+	t.Found = nil // what the step before has left for this one is used up
 
-	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
+	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys) // the payment cannot be read
 	switch {
 	case err == nil:
 		// Confirm and Settle follow at once, and can use what was just read from the provider and the core.
-		if next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
+		if next.Step == Confirm || (t.Step == Confirm && next.Step == Settle) {
 			t.Found = p
 		}
-	case isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= maxRefusals:
+	case isOutOfReach || (errors.Is(err, pay.ErrRefused) && t.Tries >= maxRefusals):
 		t.Round++ // under the same idempotency key, the provider would repeat its refusal
 		return s.stuck(ctx, p, pay.Reason(err))
 	case errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t):
-		return jobs.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
+		// The step waits instead of failing, since an offer whose step fails counts as hit by an outage.
+		return jobs.Next{Wait: crowdedPause}, nil
 	case t.Step == Hold && isHopeless(err) && !p.IsReserved():
 		next = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid))
 	case isOverdue:
@@ -147,6 +152,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return p.undoFor(last.line, last.reason), nil
 	}
 
+	// admit checks the limits for each person, and then returns the given step. It gets no card, since nobody pays
+	// online.
 	if p.ToPay() <= 0 {
 		return s.admit(ctx, p, "", jobs.Next{Step: Confirm})
 	}
@@ -202,7 +209,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	// While the provider gets too many calls, a purchase queues for its turn. On a later try, that turn has come.
 	timeToPay := time.Duration(event.HoldTTLSeconds) * time.Second
 	if t.Tries == 0 {
-		if wait := s.throttle.join(time.Now(), false); wait > 0 {
+		const wasRefused = false
+		if wait := s.throttle.join(time.Now(), wasRefused); wait > 0 {
 			return s.putOff(ctx, p, t, wait, timeToPay)
 		}
 	}
@@ -222,7 +230,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		SecondFactor: risk.Decision == AskBank, Payers: payers,
 	})
 	if errors.Is(err, pay.ErrBusy) {
-		wait := s.throttle.join(time.Now(), true)
+		const wasRefused = true
+		wait := s.throttle.join(time.Now(), wasRefused)
 		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
 			wait = crowdedPause
 		}
@@ -252,7 +261,8 @@ const ReasonLateOverLimit = "late_over_limit"
 // confirm sells all lines or none, the line with the earliest deadline first. Where a hold has expired meanwhile, its
 // places are taken again if they are still free, and the core allows that.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	// The old order's address was corrected, so a stranger may have begun this exchange.
+	// An exchange ends if the old purchase's mail address was corrected since it began: a stranger who got the old link
+	// may have begun it.
 	isLost, err := s.HasLostExchange(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -281,14 +291,14 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Until, b.Until) })
 
 	// Each order gets the purchase's record in the call that sells it, so that a recovery can write a lost row again.
-	record, err := s.recordOf(ctx, p, nil)
+	record, err := s.recordOf(ctx, p, nil) // it has no invoices yet
 	if err != nil {
 		return jobs.Next{}, err
 	}
 
 	next := jobs.Next{Step: Settle}
 	for _, l := range lines {
-		record.Own = slices.Index(p.Lines, l)
+		record.Own = slices.Index(p.Lines, l) // tells which line this order is
 		isSent, err := s.sendRecord(record, func(m client.Metadata) error { return l.confirm(ctx, s.Core, p, m) })
 		if err == nil && !isSent { // a record that the cluster cannot keep must stop no sale
 			err = l.confirm(ctx, s.Core, p, nil)
@@ -304,7 +314,7 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return jobs.Next{}, err
 		}
 
-		if why == client.CodeBuyerLimit { // only an expired hold meets it here
+		if why == client.CodeBuyerLimit { // the core checks limits here only when it retakes an expired hold
 			why = ReasonLateOverLimit
 		}
 		undo := p.undoFor(l, why)
@@ -323,7 +333,8 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		next.Write = undo.Write
 	}
 
-	// Places that the buyer has dropped from a season were sold with it. They must end before Settle takes the money.
+	// A place that the buyer has removed from a subscription's cart stayed held, and was just sold with the others. It
+	// must be cancelled before the step Settle takes the money.
 	for _, l := range lines {
 		if err := s.cancelDropped(ctx, l); err != nil {
 			return jobs.Next{}, err
@@ -337,8 +348,8 @@ func (p *Purchase) undoFor(l *Line, why string) jobs.Next {
 	return jobs.Next{Step: Undo, Write: p.set(`reason = $2, refused = $3`, why, asJSON{[]Refusal{l.refusal(why)}})}
 }
 
-// undo gives the places back for good. A confirm that is still on its way finds a released hold, or gets the order's
-// state.
+// undo is the step Undo. It releases the purchase's holds, and cancels those that have become orders. A confirmation
+// that is still on its way to the core can then sell nothing.
 func (s *Sale) undo(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	// Settle finds out what the buyer has, and gives money back. Without a payment it is needed only after a sale.
 	next := jobs.Next{Step: Settle}

@@ -15,8 +15,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// People forward an order's link. So naming the account for its refund also takes a key, which only a mail to the buyer
-// has. The buyer gets a mail about the account, only staff can remove it, and it ends with the order's link.
+// Some payment methods take refunds only for a limited time. After that, staff transfer a refund to a bank account that
+// the buyer names. This file stores that account.
+//
+// People forward the link to their order, so the link alone must not be enough to redirect the money. Naming an account
+// also takes a secret key, which is only mailed to the buyer. The buyer gets a mail about the named account, only staff
+// can remove it, and it stops counting when the purchase's links get a new edition.
 
 // RefundAccount is the bank account to which staff transfer a refund that the provider does not make.
 type RefundAccount struct {
@@ -30,6 +34,7 @@ func (a *RefundAccount) Printed() string { return remittance.InFours(a.IBAN) }
 // Ending returns the last characters of the IBAN, by which its holder knows it.
 func (a *RefundAccount) Ending() string { return a.IBAN[max(0, len(a.IBAN)-4):] }
 
+// sealedAccount names the purpose for which accounts are encrypted, and for which their keys are signed.
 const sealedAccount = "refund account"
 
 // ErrNoAccountWanted says that a purchase has no refund to transfer, or has an account already.
@@ -39,7 +44,7 @@ var ErrNoAccountWanted = errors.New("sale: the purchase takes no bank account")
 // card may be stolen, or the provider may make it at the next try.
 func (c *Case) NeedsAccount() bool { return c.Kind == CaseTooOld }
 
-// AwaitsTransfer reports whether a purchase has such a case, and a buyer with whom an account can be stored.
+// AwaitsTransfer reports whether a purchase has an open case that needs an account, and its buyer is not erased.
 func (s *Sale) AwaitsTransfer(ctx context.Context, p *Purchase) (bool, error) {
 	if p.Owed == 0 || p.sealed.mail == nil {
 		return false, nil
@@ -68,7 +73,7 @@ func (s *Sale) MailAccountKey(ctx context.Context, p *Purchase) error {
 		return nil
 	}
 
-	// The name has the hour, and a name is queued only once.
+	// A mail with the same name is queued only once, and this name includes the present hour.
 	name := fmt.Sprint(p.ID, ".account", p.Edition, ".", jobs.Now()/time.Hour.Milliseconds())
 	return s.Store.Tx(func(tx *sql.Tx) error { return AddMail(tx, name, p.ID, MailAccount) })
 }

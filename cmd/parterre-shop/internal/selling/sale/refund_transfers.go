@@ -8,8 +8,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// Staff download a list of the refunds that they must transfer. The shop cannot see which of them they have paid, so it
-// notes what each list had, and warns of an amount that could be paid twice.
+// Staff must transfer a refund by hand if its payment is too old for the provider to refund. They download a list of
+// these transfers. The shop cannot see which of them they have paid. So it notes each amount that a list has had (the
+// column listed), and later lists warn that it could be paid twice.
 
 // RefundTransfer is a refund that staff transfer, with what they must check first.
 type RefundTransfer struct {
@@ -17,8 +18,9 @@ type RefundTransfer struct {
 	To          *RefundAccount // nil = the buyer has named none
 	Listed      int64          // the largest amount with which an earlier list may have had it
 	IsCorrected bool           // somebody with the order's link has changed its mail address
-	IsDisputed  bool
-	// MayBeRestored says that the account is older than the shop's start, so a backup may have undone its removal.
+	IsDisputed  bool           // the buyer has disputed the payment at the bank
+	// MayBeRestored says that the account was named before the shop last started. Staff may have removed it, and a
+	// restored backup may have brought it back.
 	MayBeRestored bool
 }
 
@@ -42,7 +44,7 @@ func (s *Sale) RefundTransferOf(ctx context.Context, c *Case) (t *RefundTransfer
 
 // ListRefundTransfers returns the oldest transfers, and notes that those with an account are in a list now.
 func (s *Sale) ListRefundTransfers(ctx context.Context, limit int) ([]*RefundTransfer, error) {
-	cases, err := s.OpenCases(ctx, CaseTooOld, 0, limit)
+	cases, err := s.OpenCases(ctx, CaseTooOld, 0, limit) // 0: from the first case on
 	if err != nil {
 		return nil, err
 	}
@@ -66,8 +68,9 @@ func (s *Sale) ListRefundTransfers(ctx context.Context, limit int) ([]*RefundTra
 	return transfers, nil
 }
 
-// noteListed stores the listed amount with the purchase, since a case goes and comes back when its money is held.
-// A case that somebody has listed or settled meanwhile counts as listed before.
+// noteListed stores that a list has had the transfer's amount. It is stored with the purchase, since the case is
+// deleted and opened again when its money is held back for a while. If somebody else has listed or settled the case
+// meanwhile, nothing is stored, and t.Listed is set so that this list warns of it.
 func (t *RefundTransfer) noteListed(tx *sql.Tx) error {
 	isNoted, err := store.Changed(tx.Exec(`update purchases set listed = $2 where purchase = $1 and listed = $3
 		and exists (select 1 from money_cases where id = $4 and settled_at = 0)`, t.Purchase, t.Amount, t.Listed, t.ID))
@@ -80,9 +83,10 @@ func (t *RefundTransfer) noteListed(tx *sql.Tx) error {
 	return nil
 }
 
-// ForgetRefundAccounts removes a backup's bank accounts, since staff may have removed them later, and asks their buyers
-// again. The backup also lacks the later lists. So a payment counts as listed in full if it is too old to refund, or if
-// the backup lacks its method.
+// ForgetRefundAccounts runs after a backup was restored. It removes all bank accounts, since staff may have removed
+// some after the backup, and asks the buyers of open refunds again. The backup also does not know the lists that were
+// downloaded later. So each payment that may have been on one counts as listed in full: those that are too old to
+// refund, and those whose method is unknown.
 func (r *Repair) ForgetRefundAccounts(ctx context.Context) error {
 	purchases, err := r.sale.Store.Texts(ctx, `select purchase from money_cases c where settled_at = 0 and kind = $1
 		and exists (select 1 from refund_accounts a where a.purchase = c.purchase)`, CaseTooOld)

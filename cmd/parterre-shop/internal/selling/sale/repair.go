@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// After the database or the cluster was restored from a backup, the two disagree. Package recovery compares them, and
+// corrects the purchases through a Repair. This file begins and ends a repair, and has its smaller operations. The
+// other files named repair_ have the rest. While the column shop.recovering is not 0, no shop starts.
+
 // Repair has the operations by which package recovery writes to this package's tables. No shop may run meanwhile. Each
 // operation can be repeated, and none moves money.
 type Repair struct {
@@ -19,8 +23,8 @@ type Repair struct {
 	IsUnfinished bool  // an earlier repair has begun, and not ended
 
 	sale  *Sale
-	since int64 // the provider's payments are read from then on
-	kinds eventKinds
+	since int64      // the provider's payments are read from then on
+	kinds eventKinds // which events sell gift cards or take donations
 }
 
 // paymentPageTime is how long a payment page is open at most.
@@ -39,9 +43,9 @@ func (s *Sale) NewRepair(ctx context.Context) (*Repair, error) {
 	}
 
 	r.IsUnfinished = r.since > 0
-	// A repeated recovery keeps the time of its first run, since the purchases that it has restored are newer. A
-	// payment that the backup lacks may have begun before the backup's newest purchase, but not by more than a page's
-	// time.
+	// since is the time of the backup's newest purchase, less the time for which a payment page is open: a payment that
+	// the backup lacks may have begun that much earlier. A repeated recovery keeps the stored time of its first run,
+	// since the purchases that the first run has restored are newer.
 	if !r.IsUnfinished {
 		r.since = max(sinceEver, r.LastPurchase-paymentPageTime.Milliseconds())
 	}
@@ -62,6 +66,7 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 
 	// The case is dated at the time of the backup, so that staff know from when on they must repeat things.
 	c := &Case{ID: lettersCase, Kind: CaseRestored, Detail: whyLetters}
+	// since was set back by paymentPageTime, so this is when the backup's newest purchase began.
 	backedUp := r.since + paymentPageTime.Milliseconds() // roughly
 	if r.since == sinceEver {
 		backedUp = r.Began // no purchase dates the backup
@@ -73,8 +78,8 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 // End lets shops start again.
 func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recovering = 0`) }
 
-// CheckReservations moves each waiting reservation to the step Hold, which compares it with its holds. So none is paid
-// before that.
+// CheckReservations moves each reservation that waits as a cart to the step Hold, which checks that the cluster still
+// has its holds. Nobody can pay for a reservation until that step has run.
 func (r *Repair) CheckReservations(context.Context) error {
 	return r.sale.Store.ExecTx(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
@@ -137,9 +142,10 @@ func (r *Repair) LostOrders(ctx context.Context) (map[string][]Part, error) {
 	return lostIn, nil
 }
 
-// RestartUnsold makes the purchases under way due, since they may have lost their holds or orders. A cart is read
-// again, and a sale is confirmed again. It also marks them as doubted: if such a purchase turns out to have lost its
-// places, money that was taken waits for staff.
+// RestartUnsold schedules all unsold purchases that are under way, since the cluster may have lost their holds or
+// orders. A cart goes back to the step Hold. A purchase that was confirmed, and is not failing, goes back to Confirm.
+// Any other repeats its step. All are marked as doubted: if such a purchase turns out to have lost its places, its
+// money is not refunded automatically, but waits for staff.
 func (r *Repair) RestartUnsold() error {
 	return r.sale.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end,
 		due = $2, busy = 0, version = version + 1,
@@ -147,8 +153,9 @@ func (r *Repair) RestartUnsold() error {
 		where due is not null and sold_at = 0 and payer = ''`, r.Began, jobs.Now(), Cart, Hold, Confirm)
 }
 
-// SettleChanged schedules purchases of an event for settling: those of some changed orders, and those whose rows are
-// ahead of the serials that their records have in the cluster.
+// SettleChanged schedules purchases of an event for settling: the payers and owners of the changed orders, and each
+// purchase whose record in the cluster is out of date. serials has the serial number of each purchase's record in the
+// cluster. The record is out of date if the row's column recorded is higher.
 func (r *Repair) SettleChanged(
 	ctx context.Context, event string, changed []*client.Order, serials map[string]int64,
 ) error {
@@ -172,7 +179,7 @@ func (r *Repair) SettleChanged(
 	})
 }
 
-// EndOffer ends an unsold offer, whatever its step. Its buyer keeps the place in line.
+// EndOffer ends an unsold offer to a person on a waiting list, whatever its step. The person stays on the list.
 func (r *Repair) EndOffer(p *Purchase) error {
 	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
 }

@@ -11,7 +11,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// The reasons of the cases that a recovery opens. Each names the next step.
+// A recovery cannot restore everything. This file has the cases by which it tells staff what is left for them to do,
+// and the texts that they read.
+
+// The texts of the cases that a recovery opens. Each tells staff what to do.
 const (
 	whyLetters = string(i18n.Label(
 		"The database comes from a backup. Repeat the erasures, the unsubscriptions and the blocks of gift " +
@@ -75,8 +78,9 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 	return are, err
 }
 
-// openCase returns the function that opens a case about a purchase, even if staff have settled a case with that ID. An
-// earlier recovery has used the same ID if nobody has bought since.
+// openCase returns the function that opens a case about a purchase. name tells it from the purchase's other cases. The
+// case is opened even if staff have settled one with the same ID: the ID includes r.since, which is the same as in an
+// earlier recovery if nobody has bought anything in between.
 func (r *Repair) openCase(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).reopen
 }

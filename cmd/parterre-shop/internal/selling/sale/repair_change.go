@@ -10,12 +10,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The database may be lost when a change has reached only some of a purchase's orders. So the purchase's record
-// describes such a change from before its first order is changed until it is settled.
+// A change, such as a refund, may affect several orders of a purchase, and the core changes them one at a time. If the
+// database is lost half-way, only the purchase's record in the cluster can tell that the change is unfinished. This
+// file writes the change into the record before the first order is touched, and resumes it in a recovery.
 
-// recordChange brings the record of a purchase up to date before its orders change. If lines share a fee per order, the
-// record already names that fee as kept. A restored purchase has no bill that would show this, and would refund the fee
-// although its other lines still have tickets.
+// recordChange brings the record of a purchase up to date before its orders change.
+//
+// Several lines can share one fee per order: one line is charged it, and the others have NoFee. That fee stays due
+// while any line has tickets, even if the line that was charged is returned. A restored purchase has no bill that would
+// show this, and would refund the fee. So the record names the fee's event in advance (keptFeeOf).
 func (s *Sale) recordChange(ctx context.Context, p *Purchase) error {
 	sold, err := s.sold(ctx, p)
 	if err != nil {
@@ -54,7 +57,7 @@ func (s *Sale) recordSharedFee(ctx context.Context, id string) error {
 	return s.recordChange(ctx, p)
 }
 
-// changeUnderWay returns what the record says of a change of several orders, or nil.
+// changeUnderWay returns the record's entry for an unfinished change of several orders, or nil if there is none.
 func (p *Purchase) changeUnderWay() *record.Change {
 	switch terms := p.accepted; {
 	case p.refundsSeveralOrders():
@@ -62,14 +65,14 @@ func (p *Purchase) changeUnderWay() *record.Change {
 			Refunds: p.Cancelling, Event: terms.First.Event, Order: terms.First.Hold, Version: terms.Version,
 			AllTheSame: terms.AllTheSame,
 		}
-	case p.Lines[0].Intent.orders() > 1:
-		return &record.Change{}
+	case p.Lines[0].Intent.orders() > 1: // a change of seats or ticket types
+		return &record.Change{} // the record says only that there was one
 	}
 	return nil
 }
 
-// restoreChange returns the function that continues a refund, or opens a case about any other change. It returns nil if
-// no change was under way.
+// restoreChange returns the function that deals with the unfinished change c from a purchase's record. A refund goes on
+// in the step Cancel. Any other change becomes a case for staff. It returns nil if no change was under way.
 func (r *Repair) restoreChange(p *Purchase, c *record.Change) func(*sql.Tx) error {
 	switch {
 	case c == nil:

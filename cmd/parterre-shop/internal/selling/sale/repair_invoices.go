@@ -14,8 +14,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 )
 
-// restoreInvoices returns the function that writes the lost invoices of a purchase, each with a case and without a
-// mail. They get a line for each rate of VAT. Settling gives the last of them its own lines: see nextInvoice.
+// This file repairs invoices after the database was restored from an older backup. It writes the lost invoices again
+// from the numbers and sums in the purchases' records, and raises the counters so that no number is used twice.
+//
+// An invoice has two numbers. Number is the shop's own count of all invoices. Printed is the number that people see,
+// such as R2027-0042, which is a series (R2027-) and a count within it.
+
+// restoreInvoices returns the function that writes the invoices which the record kept has and the database lacks. Each
+// gets a case for staff, and no mail. The record has only sums, so each gets one line for each rate of VAT. Settling
+// later gives the last of them its detailed lines: see nextInvoice.
 func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.Record) (func(*sql.Tx) error, error) {
 	known, err := r.sale.readInvoices(ctx, `purchase = $1 order by number`, p.ID)
 	if err != nil {
@@ -32,7 +39,8 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 			continue
 		}
 
-		// A record has no account and no address, so those of the database are the best guess.
+		// A record has neither the seller's bank account nor the buyer's address, so those of the database are the best
+		// guess.
 		i := p.restoredInvoice(&lost)
 		if i.ToPay > 0 {
 			i.PayUntil = kept.PayUntil
@@ -76,8 +84,9 @@ func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 		}
 	}
 	for _, t := range lost.Taxes {
-		i.VAT = append(i.VAT, Tax{int(t[0]), t[1], t[2]})
-		add(int(t[0]), t[1])
+		rate, gross, vat := int(t[0]), t[1], t[2]
+		i.VAT = append(i.VAT, Tax{rate, gross, vat})
+		add(rate, gross)
 	}
 	add(0, lost.Total-i.Total()) // the rest has no VAT
 	return i
@@ -86,8 +95,9 @@ func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 // restoredSum is the category and the name of a line that stands for lost lines.
 const restoredSum = "…"
 
-// ReadNextInvoice returns a typed invoice number as it will be printed, and whether it skips others. Digits alone count
-// in the current series. The number must be above those of the database, and above some lost ones.
+// ReadNextInvoice checks the number that the operator has typed for the next invoice. It returns the number as it will
+// be printed, and whether it skips others. Digits alone mean the current series. The number must be above those of its
+// series in the database, and above those in lost, which has the printed numbers of lost invoices.
 func (r *Repair) ReadNextInvoice(
 	ctx context.Context, typed string, lost []string,
 ) (next string, leavesGap bool, _ error) {
@@ -120,8 +130,9 @@ func (r *Repair) ReadNextInvoice(
 	return printedNumber(series, count), count > issued+1, nil
 }
 
-// InvoicesAhead returns a printed number that lies a distance above the highest known, for the current series and for
-// each series of some lost invoices. A database without invoices skips, too: the first ones may be lost.
+// InvoicesAhead proposes numbers with which to go on, for when it is unknown how many invoices were lost. It returns
+// one for the current series, and one for each series among the lost numbers. Each lies distance above the highest
+// number that is known. It skips numbers even if the database has no invoice, since the first ones may be lost.
 func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []string) (next []string, _ error) {
 	account, err := r.sale.Account(ctx)
 	if err != nil {
@@ -151,9 +162,10 @@ func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []strin
 	return next, nil
 }
 
-// CountInvoices raises the counters of invoices, so that no number comes again: past the restored invoices, past the
-// last invoice that an order notes, and up to the numbers that the operator has named. There are two kinds of counters:
-// the shop's, for keys and references, and one for the printed numbers of each series.
+// CountInvoices raises the counters of invoices, so that no number is used again. They go past the restored invoices,
+// past last, and up to each of skips. last is the newest invoice that an order in the cluster notes, and skips has the
+// next numbers that the operator has chosen. There are two kinds of counters: the shop's, for Number and for payment
+// references, and one for the printed numbers of each series.
 func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips []string) error {
 	restored, err := r.sale.Store.Texts(ctx, `select printed from invoices where number > (select invoices from shop)
 		order by number`)
@@ -168,7 +180,7 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 			return err
 		}
 		for _, printed := range restored {
-			if _, err := countUpTo(tx, printed, 1); err != nil {
+			if _, err := countUpTo(tx, printed, numberIsTaken); err != nil {
 				return err
 			}
 		}
@@ -176,7 +188,7 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 		// Only the number of the noted invoice is known. So it is not restored, and belongs to the gap.
 		if last.Number > 0 {
 			series, count, _ := readNumber(last.Printed)
-			if _, err := countUpTo(tx, printedNumber(series, count+1), 0); err != nil {
+			if _, err := countUpTo(tx, printedNumber(series, count+1), numberIsNext); err != nil {
 				return err
 			}
 			if _, err := tx.Exec(`update shop set invoices = $1 where invoices < $1`, last.Number); err != nil {
@@ -186,7 +198,7 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 
 		// References are made of the shop's counter, so it skips as many numbers as the series does.
 		for _, next := range skips {
-			gap, err := countUpTo(tx, next, 0)
+			gap, err := countUpTo(tx, next, numberIsNext)
 			if err != nil {
 				return err
 			}
@@ -198,8 +210,14 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 	})
 }
 
-// countUpTo raises the counter of a series up to a printed number. It opens a case about the numbers that this skips,
-// and returns how many they are. used is 1 if the printed number itself is taken, and 0 if it comes next.
+// The values of countUpTo's argument used.
+const (
+	numberIsNext  = 0 // the next invoice gets the number
+	numberIsTaken = 1 // an invoice has it already
+)
+
+// countUpTo raises the counter of a series up to a printed number, and includes that number if it is taken. It opens a
+// case about the numbers that this skips, and returns how many they are.
 func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	series, count, _ := readNumber(printed)
 	var issued int64

@@ -11,10 +11,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
-// This file has what the steps of a purchase do after a recovery has found orders lost. Such a purchase is doubted:
-// none of its money goes back until staff have settled its case.
+// This file has what the steps of a purchase do after a recovery has found that some of its orders are lost. Such a
+// purchase is called doubted: p.doubted is the time of that recovery, and none of its money goes back until staff have
+// settled its case.
 
-// mayHaveTickets reports whether a purchase that looks unfinished may have been finished before a recovery.
+// mayHaveTickets reports whether the buyer may have tickets although the row says "unsold", because the row comes from
+// a backup. That applies to a doubted purchase that has an online payment and is no exchange.
 func (p *Purchase) mayHaveTickets() bool {
 	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && p.Request.Instead == ""
 }
@@ -33,13 +35,14 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 	return money.Kept() > 0, nil
 }
 
-// sellWhatIsLeft returns the step that marks such a purchase as sold, and leaves the rest of its money to staff.
+// sellWhatIsLeft returns the step that marks such a purchase as sold with the orders that it still has. Its parts
+// without an order (sold.never) are listed as lost, and their money waits for staff.
 func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	p.leaveOut(sold.never)
 	p.Refused = nil
 	return jobs.Next{Step: Settle, Write: store.InOrder(
 		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.never...)}),
-		p.writeLines, p.doubt(0, whyPartly), p.notifyOfLoss,
+		p.writeLines, p.doubt(0, whyPartly), p.notifyOfLoss, // 0: it is doubted already, and keeps its time
 	)}
 }
 
@@ -69,8 +72,9 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 	return err
 }
 
-// addLost adds what is still charged for orders that the cluster lacks since a recovery: the sum of deleted events, and
-// what was spent of gift cards, which it ends.
+// addLost adds to all what a purchase must still pay for orders that the cluster has lacked since a recovery. That is
+// the single sum that stands for orders of deleted events, and what was spent of gift cards whose orders are lost. It
+// also ends those cards.
 func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error {
 	for _, l := range p.Bill {
 		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(all.over, l.Event) {
@@ -79,7 +83,7 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error 
 		}
 	}
 
-	// If the event is deleted, the old bill still stands for it.
+	// all.over has the deleted events. Their lines were taken from the stored bill already, and must not count twice.
 	for _, part := range p.lost {
 		if !all.kinds.isGiftCard(part.Event) || slices.Contains(all.over, part.Event) {
 			continue

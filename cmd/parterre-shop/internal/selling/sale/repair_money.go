@@ -17,6 +17,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file restores the money of purchases in a recovery: the gift cards that they have bought, their payments outside
+// the provider, their exchanges, and online payments that the backup lacks. kept is always the purchase's record as the
+// cluster has kept it.
+//
+// An exchange is a purchase that cancels (swaps) tickets of an old purchase, and takes their money as credit. A gift
+// card is sold as a ticket, and its code is derived from that ticket's name. Its Losses count how often staff have
+// given it a new code.
+
 // cardOrders returns each order of gift cards that a purchase has paid for, with its family.
 func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.Order) {
 	for _, l := range p.Lines {
@@ -64,15 +72,16 @@ func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Recor
 		}
 	}
 
-	if kept == nil || !kept.HasNewCards && len(kept.Cards) == 0 && kept.CardsLeftOut == nil {
+	// The record may also say that cards were replaced or blocked: by a new edition, one by one, or in a checksum.
+	if kept == nil || (!kept.HasNewCards && len(kept.Cards) == 0 && kept.CardsLeftOut == nil) {
 		return nil
 	}
 	return r.restoreCards(ctx, p, kept)
 }
 
-// restoreCards replaces and blocks the gift cards of a purchase as its record says. A record may have had room only for
-// a checksum of some cards. If that checksum differs, nothing tells which of them has changed. So they are all blocked,
-// and skip each code that they may have had.
+// restoreCards replaces and blocks the gift cards of a purchase as its record says. A record has little room, so it may
+// have only a checksum for some cards. If that checksum does not match the database, nothing tells which of those cards
+// has changed. So they are all blocked, and each is moved past the newest code that any of them can have had.
 func (r *Repair) restoreCards(ctx context.Context, p *Purchase, kept *record.Record) error {
 	s := r.sale
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
@@ -133,12 +142,13 @@ func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kep
 // EndCancelledCards ends the gift cards of a purchase whose tickets are cancelled.
 func (r *Repair) EndCancelledCards(p *Purchase, orders OrderSet) (err error) {
 	for _, family := range r.cardOrders(p, orders) {
-		err = errors.Join(err, r.sale.noteGiftCards(p, &soldOrders{}, family))
+		err = errors.Join(err, r.sale.noteGiftCards(p, &soldOrders{}, family)) // only the ending matters, not the sums
 	}
 	return err
 }
 
-// RefundCardsInCarts gives gift cards their shares in the carts of a backup back. That money may have been spent since.
+// RefundCardsInCarts gives gift cards back what they have paid towards the unfinished carts of a backup. Those carts
+// may have been given up since, and the money spent on something else.
 func (r *Repair) RefundCardsInCarts() error { return r.sale.Store.Tx(refundCardsInCarts) }
 
 func refundCardsInCarts(tx *sql.Tx) error {
@@ -150,6 +160,7 @@ func refundCardsInCarts(tx *sql.Tx) error {
 	}
 
 	for _, id := range carts {
+		// No limit: each card gets its whole share back.
 		if err := returnToGiftCards(tx, id, math.MaxInt64); err != nil {
 			return err
 		}
@@ -206,6 +217,7 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 		}
 	}
 
+	// What is booked is negated, and added to what is wanted. The sums that remain are the missing payments.
 	differences := has.sums()
 	for i := range differences {
 		differences[i].Amount *= -1
@@ -221,14 +233,14 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 			if _, err := book(tx, &m); err != nil {
 				return err
 			}
-		case m.Amount > 0:
+		case m.Amount > 0: // credit that the old purchase has yet to give
 			if err := moveCredit(tx, m, m.Source, p.ID); err != nil {
 				return err
 			}
 			if err := SettleAgain(tx, m.Source); err != nil {
 				return err
 			}
-		default:
+		default: // credit that has to go back
 			if err := p.returnCredit(tx, -m.Amount); err != nil {
 				return err
 			}
@@ -266,8 +278,8 @@ func (r *Repair) restoreExchange(
 	plan.old = old
 	plan.payer = payer
 	plan.events = &eventCache{eventKinds: r.kinds}
-	plan.isReleased = isReleasedKey(x.Key)
-	at := plan.replay(ordersOf[payer.ID])
+	plan.isReleased = isReleasedKey(x.Key) // the exchange is from release 0.4.0 or earlier
+	at := plan.replay(ordersOf[payer.ID])  // when its last old ticket was cancelled
 	isSwapping := at > 0 && x.IsSwapping && p.Step == Settle
 
 	return func(tx *sql.Tx) error {
@@ -294,8 +306,8 @@ func (r *Repair) restoreExchange(
 	}, nil
 }
 
-// replay gives a plan the tickets that its exchange has claimed among the payer's orders, and returns when the last of
-// them was cancelled; 0 = none was.
+// replay works out which old tickets an exchange has taken, from the plan's key and the payer's orders, and stores them
+// in the plan. It returns when the last of them was cancelled; 0 = none was.
 func (pl *Plan) replay(orders OrderSet) (at int64) {
 	for _, l := range pl.payer.Lines {
 		for _, part := range l.Parts() {
@@ -338,8 +350,10 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 		}
 	}
 
-	// The first order decides whether an exchange takes place. So an order whose tickets are cancelled comes first.
-	pl.changeOrders(!pl.isReleased)
+	// The step Swap cancels the orders one by one, and gives the exchange up only if the first is refused. So the
+	// orders whose tickets are cancelled already are sorted to the front.
+	keepsFee := !pl.isReleased
+	pl.changeOrders(keepsFee) // it fills pl.endings; the costs that it returns are not needed
 	slices.SortStableFunc(pl.endings, func(a, b ending) int { return ended[b.Hold] - ended[a.Hold] })
 	return at
 }

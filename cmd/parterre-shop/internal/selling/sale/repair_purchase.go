@@ -16,6 +16,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file writes a purchase's row again in a recovery, when the database lacks the purchase or has an older state of
+// it. The sources are the purchase's orders in the cluster, and the record in them, which the functions call kept.
+//
+// Each record has a serial number, and the row stores the number that it has reached (the column recorded). A record
+// has little room, so that of a large purchase may be shortened, and then lacks some lines. A season is a subscription:
+// one line with an order at each of several events.
+
 // Remains is what the cluster has of a purchase that the database lacks, or has in an older state.
 type Remains struct {
 	Record     *record.Record
@@ -37,8 +44,9 @@ type FoundLine struct {
 // actionRestored is in the history of each purchase that a recovery has restored, also in release 0.4.0.
 const actionRestored = i18n.Label("Restored in a recovery")
 
-// RestorePurchase writes the row of a purchase, with the serial -1. So the row stays behind its record until
-// [Repair.RestoreMoney], and a recovery that is interrupted in between finds the purchase again.
+// RestorePurchase writes the row of a purchase from what the cluster has of it. The row gets the serial number -1, and
+// so counts as older than its record until [Repair.RestoreMoney] has run. A recovery that is interrupted in between
+// therefore finds the purchase again.
 func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	s := r.sale
 	kept := left.Record
@@ -65,17 +73,21 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 
 	// These writes depend on the row as the backup has it, so they are chosen before p takes the record's values.
 	var writes []func(*sql.Tx) error
+	// An imported order that the backup lacks has lost its buyer's name and its old barcodes. Imported reservations are
+	// reported elsewhere.
 	if p.SoldAt == 0 && kept.Import != "" && kept.Old != nil && kept.Old.ReserveUntil == 0 {
 		writes = append(writes, askToImportAgain)
 	}
-	if p.Step == Swap { // restoreExchange halts it again if need be
+	// The backup has this exchange in the middle of cancelling its old tickets, with the old purchase halted. That
+	// purchase goes on without a wait, and restoreExchange halts it again if need be.
+	if p.Step == Swap {
 		writes = append(writes, p.releaseOld(0))
 	}
 
 	// The buyer may have corrected the mail address since the backup, or typed another one. A stranger may have the old
 	// address, so it must get no tickets.
 	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) &&
-		(p.Payment != kept.Payment && p.Step != Open || p.recorded < kept.Serial)
+		((p.Payment != kept.Payment && p.Step != Open) || p.recorded < kept.Serial)
 	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" {
 		writes = append(writes, r.openCase(p, "address", whyAddress),
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
@@ -181,10 +193,10 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	}
 	soldAt := *cmp.Or(first.ConfirmedAt, &first.CreatedAt)
 	age := time.UnixMilli(r.Began).Sub(soldAt)
-	isOld := age > 24*time.Hour
+	isOld := age > 24*time.Hour // too old for a restored cluster to have lost it
 
-	// Orders that are missing may have gone with their events. A record that was shortened cannot name such an event,
-	// but an event can be retired 30 days after its end.
+	// Orders that are missing may have been deleted with their events. A shortened record does not name all its events.
+	// Then the age decides, since an event can be deleted (retired) 30 days after its end.
 	deleted := left.lineOfDeleted(p, isOld)
 	lacksLines := !left.CanConfirm && found.places > 0 && slices.Contains(kept.Lines, nil) // the record was shortened
 	if deleted == nil && lacksLines && age > 30*24*time.Hour {
@@ -195,8 +207,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	// The record that the step Confirm sends does not say yet that the purchase is sold, so the orders must tell. If
 	// some are missing and there is an online payment, that payment tells later: see keepsWhatIsLeft.
 	isKnownAsSold := kept.IsSold || p.isSwapped || p.Payer != ""
-	mayBeSold := left.IsComplete || isOld && lacksLines && !p.HasProvider()
-	looksSold := kept.Reason == "" && (hasDeleted || mayBeSold && kept.Exchange == nil)
+	mayBeSold := left.IsComplete || (isOld && lacksLines && !p.HasProvider())
+	looksSold := kept.Reason == "" && (hasDeleted || (mayBeSold && kept.Exchange == nil))
 
 	step := Settle
 	var reason string
@@ -204,7 +216,7 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	switch {
 	case isKnownAsSold || looksSold:
 		p.SoldAt = soldAt.UnixMilli()
-	case kept.Reason != "" || found.places == 0 || !left.IsComplete && !left.CanConfirm: // it cannot be completed
+	case kept.Reason != "" || found.places == 0 || (!left.IsComplete && !left.CanConfirm): // it cannot be completed
 		step = Undo
 		reason = cmp.Or(kept.Reason, client.CodeHoldExpired)
 		doubted = r.Began
@@ -213,9 +225,9 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 		doubted = r.Began
 	}
 
-	var notify func(*sql.Tx) error // staff or the buyer
+	var notify func(*sql.Tx) error // tells staff or the buyer; nil = nobody is told
 	switch {
-	case p.SoldAt == 0: // its further steps see to that
+	case p.SoldAt == 0: // the steps that are still to come send the mails
 	case !left.IsComplete:
 		p.lost = slices.DeleteFunc(p.Parts(), func(part Part) bool { return left.Orders[part] != nil })
 		notify = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)
@@ -259,7 +271,7 @@ func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 		}
 
 		// Dates of a season that was sold whole can only have been deleted. A group is always sold in one step.
-		wasSoldWhole := l.Season.Hold != "" || isOld && len(first.Places) > 0 || kept.IsSold && !left.IsClusterOlder
+		wasSoldWhole := l.Season.Hold != "" || (isOld && len(first.Places) > 0) || (kept.IsSold && !left.IsClusterOlder)
 		if wasSoldWhole {
 			return l
 		}
@@ -272,7 +284,8 @@ func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill {
 	kept := left.Record
 
-	// The sum is what was paid, less what the other orders cost when they were sold.
+	// The sum is what was paid, less what the other orders cost when they were sold. For that, withBack puts their
+	// cancelled and transferred tickets back, and riseOf is what later changes of ticket types have added.
 	rest := kept.Amount
 	for _, part := range p.Parts() {
 		if o := left.Orders[part]; o != nil {
@@ -329,7 +342,8 @@ func (p *Purchase) restoreLines(found []FoundLine) {
 	p.arrange()
 }
 
-// restoreRegular gives subscriptions the regular seats of their record, and returns the function that writes them.
+// restoreRegular gives subscriptions the seats that their buyers may renew (the regular seats) from the record, and
+// returns the function that writes them.
 func (p *Purchase) restoreRegular(left *Remains) func(*sql.Tx) error {
 	for _, d := range left.Lines {
 		// A line that the newest record lacks comes from the record of the sale, so the backup may know more.
@@ -364,6 +378,7 @@ func (d FoundLine) line(isImported bool) *Line {
 	l.IsBeside = d.IsBeside
 	l.Evenings = eveningsAt(d.Evenings)
 	if d.Season != nil {
+		// The three texts are in the order in which Line.recorded writes them.
 		l.Choice.Season = &SeasonRequest{ID: d.Season[0], Group: d.Season[1], Type: d.Season[2]}
 	}
 

@@ -17,8 +17,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The step Confirm sends a record with each order. Settling rewrites the record of the first order if it differs. A
-// record is written after the rows that it describes, so a database that lacks them is older than the cluster.
+// This file writes and checks a purchase's record: its signed summary in the metadata of its orders, from which a
+// recovery can write the row again. The step Confirm sends a record with each order. Later, settling rewrites the
+// record of the first order whenever it differs, with a higher serial number.
+//
+// The row counts that number in the column recorded, and is always written before the record. So a record with a higher
+// number than its row proves that the database is older than the cluster.
 
 // ErrOlderDatabase says that the cluster has the record of something that the database lacks.
 var ErrOlderDatabase = errors.New("the database is older than the cluster, or is the wrong one")
@@ -106,10 +110,13 @@ func (l *Line) recorded(bill Bill) *record.Line {
 	return r
 }
 
-// sums adds payments up by means and gift card. It leaves out credit for later exchanges, whose own records have it.
+// sums adds payments up by means and gift card. It leaves out the money that this purchase has passed on to later
+// exchanges of its tickets, since their own records have it.
 func (all Payments) sums() (sums []record.Sum) {
 	for i := range all {
 		m := &all[i]
+		// IsOut keeps two kinds apart from the sums that came in: outgoing bank transfers, and refunds to blocked gift
+		// cards.
 		way := record.Sum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
 		if m.Means == Gift {
 			way.Card = m.GiftCard
@@ -153,7 +160,8 @@ func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
 		}
 	}
 
-	// Bought cards can have got other codes only with a new edition.
+	// A gift card that this purchase has bought gets a new code when the buyer's address is corrected. That begins a
+	// new edition, so the first edition has nothing to note.
 	if r.Edition == "" {
 		return nil
 	}
@@ -211,6 +219,7 @@ func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (i
 	case client.CodeOf(err) == client.CodeUpgradePending:
 		s.noRecordsUntil.Store(jobs.Now() + recordPause.Milliseconds())
 	case errors.Is(err, record.ErrTooLarge), problem != nil && problem.Status == http.StatusUnprocessableEntity:
+		// The record does not fit. That is logged below.
 	default:
 		return true, err
 	}
@@ -242,7 +251,8 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 		return err
 	}
 
-	// Without an order there is no place for the record, so another purchase's order notes the number.
+	// A purchase without orders has nowhere to keep its record. So the number of the newest invoice is noted in another
+	// purchase's order.
 	if len(sold.orders) == 0 && len(invoices) > 0 && (invoices.Last().isUnrecorded || len(p.lost) > 0) {
 		if err := s.noteLastInvoice(ctx); err != nil {
 			return err
@@ -262,6 +272,7 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 
 // rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
 func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders, r *record.Record) error {
+	// Own is the line whose first order gets the record.
 	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 })
 	if r.Own < 0 {
 		return nil
@@ -285,7 +296,8 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 
 	r.Serial++
 	_, err = s.sendRecord(r, func(m client.Metadata) error {
-		// The row counts first. A record that was ahead of its row after a crash would look like an older database.
+		// The row's serial number rises first. Otherwise a crash could leave the record ahead of its row, which would
+		// look like an older database.
 		isMine, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
 			where purchase = $1 and recorded = $2`, p.ID, p.recorded)
 		if err != nil {
@@ -295,7 +307,8 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 			return ErrBusy
 		}
 
-		for i := len(m); i < record.MaxNames; i++ { // the old record may be longer, and its rest must go
+		// A record is spread over several names of the metadata. The old one may have used more, and "" deletes those.
+		for i := len(m); i < record.MaxNames; i++ {
 			m[record.Name(i)] = ""
 		}
 		first := sold.of[p.Lines[r.Own]][0]
@@ -328,7 +341,8 @@ func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
 		return false, nil
 	}
 
-	// A record is not rewritten for its stamp alone. r is a copy, so the caller keeps its own stamp.
+	// The stamp has the serial number and the state of the sale. A different stamp alone is no reason to rewrite the
+	// record, so the comparison leaves it out. r is a copy, so the caller keeps its own stamp.
 	r.Stamp = newest.Stamp
 	m, _ := r.Metadata(s.Store.Keys) // sendRecord reports the error
 	return record.Text(m) == text, nil
@@ -345,8 +359,9 @@ func (i *Invoice) publish(tx *sql.Tx) error {
 	return err
 }
 
-// Inspect returns ErrOlderDatabase if the database lacks what a record says. It is a hook for salesdb.Copier, and
-// takes the records out of the metadata, since the copy has no use for them.
+// Inspect checks the metadata of orders before salesdb.Copier writes them into the shop's copy. It returns
+// ErrOlderDatabase if they name an invoice or a state of a purchase that the database lacks. Otherwise it deletes the
+// records from the metadata, since the copy has no use for them.
 func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
 	last, err := s.InvoiceAhead(ctx, all)
 	if err != nil {
@@ -391,7 +406,7 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, recorded, round, step from purchases
 			where purchase`+store.InBatch, batch...) {
-			var row record.Record
+			var row record.Record // only the row's stamp, so that IsNewer can compare it
 			var step string
 			if err := scan(&row.Purchase, &row.Serial, &row.Round, &step); err != nil {
 				return nil, err
@@ -399,7 +414,7 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 
 			// The step Confirm sends its records without raising the serial. So a row with the same stamp is older,
 			// too, if it has not reached that step.
-			if r := ahead[row.Purchase]; row.IsNewer(r) || !r.IsNewer(&row) && !BeforeConfirm.Has(step) {
+			if r := ahead[row.Purchase]; row.IsNewer(r) || (!r.IsNewer(&row) && !BeforeConfirm.Has(step)) {
 				delete(ahead, row.Purchase)
 			}
 		}

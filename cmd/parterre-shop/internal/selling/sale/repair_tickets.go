@@ -16,6 +16,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// When a restored cluster lacks tickets that the shop's copy has, a recovery sells them again. They then have new
+// orders, new names and new barcodes. This file makes the database follow: it changes the purchases, the gift cards and
+// the answers to questions that name the old tickets, and tells the tickets' owners.
+
 // Replacement is an order of the shop's copy, with all that was split off from it, after a recovery has given the
 // cluster its tickets again.
 type Replacement struct {
@@ -26,8 +30,8 @@ type Replacement struct {
 	Resold      string          // the order that was sold in its place; "" = the cluster still has it
 	Orders      []*client.Order // as the cluster has them now, with their owners' purchases as buyers
 	Tickets     []FormerTicket
-	NewNames    map[string]string // of the lost tickets that were issued again
-	LostPlaces  []string          // of the other lost tickets
+	NewNames    map[string]string // the new names of the lost tickets that were issued again, by their old names
+	LostPlaces  []string          // the places of the lost tickets that could not be issued again
 	FormerTotal int64             // what the tickets with new names had cost, with all fees
 }
 
@@ -37,14 +41,14 @@ type FormerTicket struct {
 	IsLost             bool // it is valid, and the cluster did not know that
 }
 
-// ticketRepair is a repair at work on a replacement.
+// ticketRepair joins a Repair with the Replacement that it is working on.
 type ticketRepair struct {
 	*Repair
 	*Replacement
 }
 
-// ReplaceTickets gives the copy and the owners' purchases their new orders and tickets, and tells the owners. endInCopy
-// runs first in the same transaction.
+// ReplaceTickets writes the new orders and tickets into the copy and into the owners' purchases, and tells the owners.
+// endInCopy ends the lost tickets in the copy, and runs first in the same transaction.
 func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCopy func(*sql.Tx) error) error {
 	f := &ticketRepair{r, with}
 	writes := []func(*sql.Tx) error{
@@ -60,7 +64,7 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 
 	for id := range owners {
 		p, err := f.sale.Find(ctx, id)
-		if errors.Is(err, ErrNotFound) { // the box office has split the order in the API
+		if errors.Is(err, ErrNotFound) { // the owner is no purchase: somebody has split the order through the API
 			continue
 		}
 		if err != nil {
@@ -77,7 +81,7 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 
 		// If the payer gets less than it has paid for, or at other fees, its money waits for staff.
 		switch {
-		case id != f.Payer.ID || p.SoldAt == 0:
+		case id != f.Payer.ID || p.SoldAt == 0: // it has paid nothing
 		case len(f.LostPlaces) > 0:
 			lost := &orderhistory.Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(f.LostPlaces, ", ")}}
 			writes = append(writes, p.doubt(f.Began, whySeats),
@@ -116,7 +120,7 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 	}
 	for root := range own.Roots() {
 		l := f.lineFor(p, root)
-		for _, o := range own.Family(root)[1:] {
+		for _, o := range own.Family(root)[1:] { // the orders that were split off from root
 			if o.Buyer == p.ID && !p.IsReissued(o.Event, o.Order) {
 				p.Reissued = append(p.Reissued, NewOrder{Part{o.Event, o.Order}, l.ID})
 			}
@@ -130,7 +134,8 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{notifiedState{IsAll: true}}))
 }
 
-// lineFor returns the line of a purchase that has an order. A new order takes the place of another of the family.
+// lineFor returns the line of a purchase that has an order. If none has it, the order replaces a lost order in its
+// line, or else gets a new line.
 func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 	if l := p.LineOf(order.Hold + "-"); l != nil { // each ticket's name begins with its order and a dash
 		return l
@@ -160,7 +165,7 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 
 // renameTickets returns the function that moves to the new tickets what a purchase has noted about the lost ones.
 func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
-	// The uses of a code name their tickets in another way: see useOf.
+	// p.codeTickets, the tickets that have a promo code's uses, names them as useOf does. So both forms are renamed.
 	renames := maps.Clone(f.NewNames)
 	for old, name := range f.NewNames {
 		renames[f.Line.useOf(old)] = f.Line.useOf(name)
@@ -247,8 +252,9 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 			return err
 		}
 
-		// A backup from before an earlier recovery knew no card for the new ticket. So its restored payments name a
-		// card that does not exist, and have not been taken off the real card's balance.
+		// The second ID is for a rare case. If the backup is from before an earlier recovery, it knew no card for the
+		// new ticket. The restored payments then name an ID that no card has, and were never taken off a balance. They
+		// move to the real card here. For gift cards, the column till has the card's ID.
 		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card,
 			codes.IDOfTicket(f.sale.Store.Keys, name, ""))
 		if err != nil {
@@ -284,10 +290,11 @@ func (f *ticketRepair) notifyOwner(p *Purchase, who Person) func(*sql.Tx) error 
 	var writes []func(*sql.Tx) error
 	for _, t := range f.Tickets {
 		switch name := f.NewNames[t.Name]; {
-		case !t.IsLost || name == t.Name || t.Owner != p.ID || p.SoldAt == 0:
-		case name == "":
+		case !t.IsLost || name == t.Name || t.Owner != p.ID || p.SoldAt == 0: // nothing has changed for this owner
+		case name == "": // it could not be issued again
 			writes = append(writes, mail(MailLost))
-		case p.HidesCodes() || f.kinds[f.Event] != "": // nobody has a code that has ended
+		case p.HidesCodes() || f.kinds[f.Event] != "":
+			// The old barcode was never shown, or is of a gift card or donation.
 		case who.Mail == "":
 			writes = append(writes, f.openCase(p, "tickets", whyNoAddress))
 		default:

@@ -14,8 +14,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A reservation is a cart of the till that is kept for a person until a deadline. It books nothing, and is paid as any
-// cart is. This file has what staff do with it, and reservation_keep.go what the shop does meanwhile.
+// A reservation is a cart of the till that is kept for a person until a deadline. No money is booked for it until it is
+// paid, which works as for any cart. This file has what staff do with it, and reservation_keep.go what the shop does
+// meanwhile.
+//
+// Staff can also send a caller a link for paying online. Such an order waits in the step Pay, and this file lets staff
+// release it, or take it back to the till.
 
 // Reasons why a reservation has ended.
 const (
@@ -95,7 +99,7 @@ func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64
 			return err
 		}
 
-		return returnToGiftCards(tx, p.ID, math.MaxInt64)
+		return returnToGiftCards(tx, p.ID, math.MaxInt64) // no limit: each card gets its whole share
 	})
 }
 
@@ -125,21 +129,23 @@ func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) 
 func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
 	// It tries one overriding extension, on a copy of the first line so that p stays as it is.
 	first := *p.Lines[0]
-	err := first.extend(ctx, s.Core, holdSeconds(max(p.PayUntil, jobs.Now())), true, "")
+	const isOverriding, noKey = true, ""
+	err := first.extend(ctx, s.Core, holdSeconds(max(p.PayUntil, jobs.Now())), isOverriding, noKey)
 	if client.CodeOf(err) == client.CodeNotAllowed {
 		return ErrMayNotReserve
 	}
 	return err
 }
 
-// reserve returns the function that writes a deadline, and the beginning for which it was set. With the beginning 0,
-// the next step Hold fits the deadline to the performances.
+// reserve returns the function that writes a reservation's deadline. begins is when its first performance begins, and
+// is stored so that the deadline can follow if the performance is moved. If it is 0, the next step Hold fits the
+// deadline to the performances.
 func (p *Purchase) reserve(until, begins int64) func(*sql.Tx) error {
 	return p.set(`reserved_until = $2, pay_until = $2, reserved_for = $3`, until, begins)
 }
 
-// seizeCart makes a step of a waiting cart due, and returns the cart. It returns ErrBusy if the purchase will soon wait
-// as a cart, and else ErrNoCart.
+// seizeCart moves a purchase from the step Cart to another step, which may be Cart again, and returns it. That also
+// locks its row. If it is not waiting as a cart, the error is ErrBusy if it soon will be, and else ErrNoCart.
 func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
 	isSeized, err := moveOn(tx, id, Cart, step)
 	if err != nil {
@@ -162,6 +168,7 @@ func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
 // PutBack ends a till's work on a reservation. Gift cards get their shares back, and added places stay reserved.
 func (s *Sale) PutBack(ctx context.Context, id string) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
+		// The move from Cart to Cart makes the reservation due now, so that it is checked.
 		isWaiting, err := store.Changed(tx.Exec(moveOnSQL+` and reserved_until > 0`, id, Cart, Cart, jobs.Now()))
 		if err != nil {
 			return err
@@ -169,7 +176,7 @@ func (s *Sale) PutBack(ctx context.Context, id string) error {
 		if !isWaiting {
 			return nil
 		}
-		return returnToGiftCards(tx, id, math.MaxInt64)
+		return returnToGiftCards(tx, id, math.MaxInt64) // no limit: each card gets its whole share
 	})
 }
 
@@ -197,8 +204,8 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 	return whenFree(ctx, func() error { return s.closeLink(ctx, id, reserve) })
 }
 
-// reserveLink returns the function that keeps the places of a link as a reservation, at least for the time of a cart.
-// It returns nil for an order that can only become a plain cart.
+// reserveLink returns the function that turns an order which waits for its link into a reservation. It returns nil if
+// the order can only become a plain cart: it is an exchange of tickets, or the shop's API key cannot keep places.
 func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
 	err := s.checkMayKeep(ctx, p)
 	if p.Request.Instead != "" || errors.Is(err, ErrMayNotReserve) {
@@ -213,14 +220,15 @@ func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) erro
 		return nil, err
 	}
 
-	// The link's deadline stays, unless the first performance begins before it.
+	// The link's deadline stays, unless the first performance begins before it. But staff get at least a cart's usual
+	// time.
 	until := min(p.PayUntil, cmp.Or(dates.begins, p.PayUntil))
 	until = max(until, jobs.Now()+cartTime.Milliseconds())
 	return p.reserve(until, dates.begins), nil
 }
 
 // closeLink closes the payment page of a purchase from staff, and returns nil if the purchase then waits as a cart.
-// write is as for advance.
+// write, if not nil, runs in the transaction that moves the purchase to the step Back.
 func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	p, err := s.Find(ctx, id)
 	if err != nil {

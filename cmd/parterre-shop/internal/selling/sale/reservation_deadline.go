@@ -11,11 +11,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file works out the deadline of a reservation, which is a cart that staff keep for a customer. The deadline is
+// never after the beginning of its first performance, and moves with that performance. The lead is the time from the
+// deadline to that beginning. Times are in milliseconds, and a beginning of 0 means that no event has a date.
+
 const (
 	// usualLead is how long before its first performance a reservation usually ends.
 	usualLead = 30 * time.Minute
-	// followedLead is the longest lead with which a deadline follows its performance. An earlier deadline is a day that
-	// was agreed with the customer.
+	// followedLead is the longest lead with which a deadline moves when its performance does. An earlier deadline is
+	// taken to be a day that was agreed with the customer, and stays.
 	followedLead = 24 * time.Hour
 	// A reservation of events without a date lasts for usualUndated, and at most for maxUndatedTime.
 	usualUndated   = 7 * 24 * time.Hour
@@ -32,12 +36,13 @@ var (
 
 // schedule is what the core says of a purchase's events now.
 type schedule struct {
-	begins       int64    // the first performance that is not off; 0 = none has a date
-	off          []string // deleted, or cancelled for good
+	begins       int64    // when the first performance begins that is not in off
+	off          []string // the events that are deleted, or cancelled for good
 	isCancelling bool     // an event is cancelled, and staff can still undo that
 }
 
-// readSchedule reads the events of a purchase. The beginnings of add-ons do not count, as in cutoffOf.
+// readSchedule reads the events of a purchase. The beginnings of add-ons do not count, since a car park may open hours
+// before its performance.
 func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _ error) {
 	for _, l := range p.Lines {
 		for _, key := range l.Events() {
@@ -66,6 +71,7 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 			}
 
 			if e.StartsAt != nil && !l.IsExtra && !l.IsBeside {
+				// The earliest beginning counts. 0 means that there is none so far.
 				dates.begins = min(startOf(e.StartsAt), cmp.Or(dates.begins, startOf(e.StartsAt)))
 			}
 		}
@@ -85,7 +91,7 @@ func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (unti
 	now := jobs.Now()
 	until = cmp.Or(wanted, usualDeadline(dates.begins, now))
 	switch {
-	case dates.isCancelling || len(dates.off) > 0 || dates.begins != 0 && dates.begins <= now:
+	case dates.isCancelling || len(dates.off) > 0 || (dates.begins != 0 && dates.begins <= now):
 		err = ErrBegun
 	case until <= now:
 		err = ErrDeadlinePassed
@@ -95,7 +101,8 @@ func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (unti
 	return until, dates.begins, err
 }
 
-// usualDeadline returns the deadline for a beginning. A late caller's places are kept until the beginning itself.
+// usualDeadline returns the deadline that applies if staff name none: usualLead before the beginning. If that would
+// leave less than a cart's usual time, the places are kept until the beginning itself.
 func usualDeadline(begins, now int64) int64 {
 	if begins == 0 {
 		return now + usualUndated.Milliseconds()
@@ -109,6 +116,7 @@ func usualDeadline(begins, now int64) int64 {
 // follow fits the deadline of a reservation to the beginning that its first performance has now.
 func (p *Purchase) follow(begins, now int64) {
 	// A deadline shortly before the old beginning keeps its distance from the new beginning.
+	// reservedFor is the beginning as it was when the deadline was set.
 	if lead := p.reservedFor - p.ReservedUntil; p.reservedFor != 0 && lead <= followedLead.Milliseconds() {
 		p.ReservedUntil = begins - lead
 		if p.ReservedUntil <= now {
@@ -123,8 +131,9 @@ func (p *Purchase) follow(begins, now int64) {
 	p.reservedFor = begins
 }
 
-// checkAddition returns an error if a new line in place of others would move the seats or the deadline of a
-// reservation. Only lines that the till has just chosen may be replaced: see pinSeats.
+// checkAddition returns an error if a till may not put the line l into a reservation in place of the lines old. The
+// seats that were promised to the customer must stay, so only lines that the till has just chosen (they have AtCounter)
+// may be replaced. And the new line must not begin so early that it would move the deadline forward.
 func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *Line) error {
 	if !p.IsReserved() {
 		return nil

@@ -15,14 +15,20 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The core holds places for a day at most. So a reservation goes from the step Cart to Hold twice a day, at its
-// deadline, and when one of its performances is moved or cancelled.
+// This file keeps the places of a reservation held. A reservation is a cart that staff keep for a customer until a
+// deadline, which may be weeks away, while the core holds places for a day at most. So a reservation is woken, and goes
+// from the step Cart to Hold: twice a day, at its deadline, and when one of its performances is moved or cancelled.
+// That step extends its holds, and takes lost holds again.
+//
+// A part is one hold of a line. A subscription (a season) has one part for each event. An event is "off" if it is
+// deleted, or cancelled for good.
 
 // keepEvery is how often the holds of a reservation are extended.
 const keepEvery = maxHoldTime / 2
 
-// wakeReservations makes the reservations due that meet a condition with the value $1. A reservation that a worker has
-// is looked at once more.
+// wakeReservations returns the function that makes reservations due now. which is an SQL condition that selects them,
+// with value as $1. If a worker has one of them (busy = 1), it is marked as stale instead, so that the worker checks it
+// once more.
 func wakeReservations(which, value string) func(*sql.Tx) error {
 	return store.Statement(`update purchases as p set stale = busy, due = case busy when 0 then $2 else due end
 		where `+IsReservedSQL+` and `+which, value, jobs.Now())
@@ -45,11 +51,12 @@ func followChange(tx *sql.Tx, c *client.Change) error {
 // checkAgain returns the step that checks a reservation. Gift cards get their shares back, since a till may have been
 // closed in the middle of a payment.
 func (p *Purchase) checkAgain() jobs.Next {
-	returnShares := func(tx *sql.Tx) error { return returnToGiftCards(tx, p.ID, math.MaxInt64) }
+	returnShares := func(tx *sql.Tx) error { return returnToGiftCards(tx, p.ID, math.MaxInt64) } // all of it
 	return jobs.Next{Step: Hold, Write: store.InOrder(p.pinSeats, returnShares)}
 }
 
-// pinSeats writes the lines so that no button of a till chooses their seats anew.
+// pinSeats clears the mark by which a till knows the lines that it has just chosen, and writes the lines. The till's
+// buttons then no longer replace those seats with others.
 func (p *Purchase) pinSeats(tx *sql.Tx) error {
 	for _, l := range p.Lines {
 		l.AtCounter = ""
@@ -57,7 +64,8 @@ func (p *Purchase) pinSeats(tx *sql.Tx) error {
 	return p.writeLines(tx)
 }
 
-// keepReserved begins the step Hold of a reservation. It returns a step if the deadline or a line has to change first.
+// keepReserved runs first in the step Hold of a reservation. If the deadline or a line has to change, it returns the
+// step that writes the change. Otherwise next.Step is "", and the step Hold goes on.
 func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _ error) {
 	dates, err := s.readSchedule(ctx, p)
 	if err != nil {
@@ -66,7 +74,8 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 
 	switch {
 	case dates.isCancelling:
-		// The core has ended its holds at that event. It is woken when the cancellation is finished, or undone.
+		// The core has ended the holds at that event, but staff may still undo the cancellation. The reservation is
+		// woken when that is decided.
 		return jobs.Next{Step: Hold, Wait: time.Hour, Write: p.hurryIfStale()}, nil
 	case dates.begins != 0 && dates.begins != p.reservedFor:
 		p.follow(dates.begins, jobs.Now())
@@ -101,7 +110,8 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 		return p.turnDown(l, client.CodeEventCancelled), nil
 	}
 
-	// The line takes its new holds even after an error. If it is turned down, it must give those holds back, too.
+	// renewHolds writes the new holds into left. The line takes them even after an error, so that it gives them back if
+	// it is turned down.
 	err = s.renewHolds(ctx, p, l, off, left)
 	l.setParts(left)
 	if isHopeless(err) {
@@ -134,7 +144,7 @@ func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []strin
 // releasePart releases one hold of a line. The holds of a group can only be released together.
 func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) {
 	if l.Season.Hold != "" {
-		group, _, _ := strings.Cut(l.Event, ":")
+		group, _, _ := strings.Cut(l.Event, ":") // the key of an event in a group is "group:name"
 		err = s.Core.ReleaseGroup(ctx, group, l.Season.Hold)
 	} else {
 		err = s.Core.Release(ctx, part.Event, part.Hold)
@@ -194,11 +204,13 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	if l.IsSeason() {
 		places = p.Bill.pricedAt(part.Event, places)
 	}
+	// repricing is used only to turn the places, with their prices, into a selection.
 	request := client.HoldRequest{
 		Buyer: l.BuyerIn(p), Selection: *repricing(places).Add, Allotments: l.Allotments, Override: true,
 	}
 
-	// An earlier key could bring back the answer with the lost hold. After a crash, findHold prevents a second hold.
+	// A new idempotency key is needed, since the old one would return the lost hold again. If the shop crashes after
+	// this call, findHold finds the new hold, so none is made twice.
 	l.Key = rand.Text()
 	h, err := s.holdInAnyAllotment(ctx, l, part.Event, request)
 	if err != nil {
@@ -257,7 +269,8 @@ func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
 		if l.Until >= min(p.ReservedUntil, time.Now().Add(maxHoldTime-slack).UnixMilli()) {
 			continue
 		}
-		if err := l.extend(ctx, s.Core, holdSeconds(p.ReservedUntil), true, ""); err != nil {
+		const isOverriding, noKey = true, ""
+		if err := l.extend(ctx, s.Core, holdSeconds(p.ReservedUntil), isOverriding, noKey); err != nil {
 			return err
 		}
 	}
@@ -269,8 +282,8 @@ func holdSeconds(until int64) int {
 	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHoldTime).Seconds())
 }
 
-// rest makes a reservation wait in the step Cart until its next check. If it was woken meanwhile, that check comes at
-// once.
+// rest shortens the wait of cart, which is the result that leads to the step Cart, so that a reservation is checked
+// again before its holds end. If it was woken while this step ran, that check comes at once.
 func (p *Purchase) rest(cart jobs.Next) jobs.Next {
 	const minWait = time.Second // in case the core's clock is behind
 	cart.Wait = min(cart.Wait, keepEvery, max(minWait, time.Until(time.UnixMilli(p.deadline()))))

@@ -16,9 +16,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Places that are to be paid alone first become a reservation of their own, so no money moves while holds are split.
-// The places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer,
-// and so does a subscription, whose dates cannot be split in one step.
+// This file takes some places out of a reservation, which is a cart that staff keep for a customer. Staff tick the
+// places in a form. They are then released, or split off into a new reservation that can be paid by itself. No money
+// moves during a split.
+//
+// Places that are split off must never be free in between, so the core has to split their hold in one step. That rules
+// out two cases: all places of a hold, since the core cannot give a whole hold another buyer, and the places of a
+// subscription, which has a hold at each of its events.
 
 // CartPlace names one place of a cart: a line, and an index into its Places. A tick is such a place that staff have
 // marked in a form. An area has a tick for each of its places.
@@ -37,9 +41,9 @@ var (
 
 // splitRequest is what the step Split is to do.
 type splitRequest struct {
-	Key   string      `json:"key"`            // for the core
+	Key   string      `json:"key"`            // the idempotency key for the core
 	Into  string      `json:"into,omitempty"` // the new reservation; "" = the places are released
-	Who   string      `json:"who,omitempty"`
+	Who   string      `json:"who,omitempty"`  // the member of staff, for the history
 	Ticks []CartPlace `json:"ticks"`
 }
 
@@ -49,8 +53,8 @@ func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace,
 	const idLength = 26
 	into := base32.StdEncoding.EncodeToString(s.Store.HashCode("split " + id + " " + seen + " " + form))[:idLength]
 
-	// A refusal counts only if the new reservation does not exist: the first of two equal requests has changed the
-	// version, so the second is refused although its work is done.
+	// The error of beginSplit counts only if the new reservation does not exist. If a form is sent twice, the first
+	// request changes the cart's version, so the second is refused although the split has happened.
 	refusal := s.beginSplit(ctx, id, seen, &splitRequest{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
 	p, err := s.Await(ctx, into, tillPatience)
@@ -119,14 +123,14 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 		if err := p.set(`edit = $2, refused = ''`, asJSON{work})(tx); err != nil {
 			return err
 		}
-		return returnToGiftCards(tx, id, math.MaxInt64)
+		return returnToGiftCards(tx, id, math.MaxInt64) // no limit: each card gets its whole share
 	})
 }
 
 // checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than
 // extras.
 func (p *Purchase) checkTicks(work *splitRequest) error {
-	var found, going, staying int
+	var found, going, staying int // the ticks that name a place; the places that go and stay, without extras
 	var inseparable error
 	for _, l := range p.Lines {
 		ticked, others := l.divideByTicks(work.Ticks)
@@ -147,7 +151,7 @@ func (p *Purchase) checkTicks(work *splitRequest) error {
 	switch {
 	case found != len(work.Ticks):
 		return ErrSumChanged
-	case found == 0 || going == 0 && work.Into != "":
+	case found == 0 || (going == 0 && work.Into != ""):
 		return ErrNoneTicked
 	case staying == 0:
 		return ErrAllTicked
@@ -191,6 +195,7 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		}
 
 		if work.Into == "" {
+			// shrinkLine needs the line as it will be afterwards.
 			l.Places = others
 			err = s.shrinkLine(ctx, l, ticked, work.Key)
 		} else {
@@ -223,14 +228,16 @@ func selectionOf(places []client.Place) (some client.Selection) {
 			some.Tables = append(some.Tables, client.Table{Table: place.Table})
 		}
 	}
+	// The Remove of repricing lists the standing places by area and type, without prices, as is needed here.
 	if standing := repricing(places).Remove; standing != nil {
 		some.Areas = standing.Areas
 	}
 	return some
 }
 
-// shrinkLine takes places out of the holds of a line, which has only its other places by now. A subscription whose
-// holds cannot be changed drops them, as in a buyer's cart.
+// shrinkLine takes the places gone out of the holds of a line. l.Places already lacks them. If the core refuses to
+// change a subscription's holds, the places are noted as dropped instead: they stay held, and are cancelled right after
+// the sale.
 func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key string) error {
 	if len(l.Places) == 0 {
 		_, err := l.giveBack(ctx, s.Core)
@@ -298,7 +305,8 @@ func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, in
 	return nil
 }
 
-// writeSplit writes the new reservation. It takes over the uses of a code that its places had.
+// writeSplit writes the new reservation p, which was split off from the reservation from. It takes over the uses of the
+// promo code that its places had.
 func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
 	p.Language = from.Language
 	p.Currency = from.Currency

@@ -16,6 +16,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the type Sale, whose methods are the package's interface, and builds the queue that runs the purchases.
+
 // Sale sells places, and gives money back. Its methods write a purchase's row, and its [Sale.Queue] runs the steps.
 type Sale struct {
 	Store *store.Store
@@ -40,18 +42,18 @@ type Sale struct {
 	Audience  Audience
 	Copier    Copier
 
-	halls       season.Halls
+	halls       season.Halls // finds the seats that are free at all events of a subscription
 	throttle    paymentThrottle
 	lastWebhook atomic.Int64 // when the last webhook came
 
 	noRecordsUntil  atomic.Int64 // until then no record is sent, since the cluster's upgrade is pending
-	hasReplaceLevel atomic.Bool
+	hasReplaceLevel atomic.Bool  // the cluster is known to have the feature level replaceLevel
 }
 
 // workers are enough for 25 purchases a second, if each waits almost two seconds for the provider's three answers.
 const workers = 48
 
-// Queue returns the queue of purchases, for the caller to sweep.
+// Queue returns the queue of purchases. The program sweeps it, which runs the steps that are due.
 func (s *Sale) Queue() *jobs.Queue {
 	return &jobs.Queue{
 		Store: s.Store, Table: "purchases", Key: "purchase", Do: s.do, Workers: workers, Log: s.Log,
@@ -67,5 +69,6 @@ func (s *Sale) History() orderhistory.History { return orderhistory.History{Stor
 func IsRefusal(err error) bool {
 	p, found := errors.AsType[*client.Problem](err)
 	decisions := []int{http.StatusNotFound, http.StatusConflict, http.StatusGone, http.StatusUnprocessableEntity}
+	// From is set if the answer has not come from the core itself.
 	return found && p.From == "" && slices.Contains(decisions, p.Status)
 }

@@ -9,12 +9,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A [Sale] needs four other services, and each has rules of the sale. So none is optional: a program that runs without
-// a service passes an implementation whose name says so.
+// This file has the interfaces of the four services that a [Sale] needs from other packages. Each enforces some rules
+// of the sale, which a nil service would silently skip. So none is optional: a program that runs without a service
+// passes an implementation whose name says so.
 
 // Catalog reads events, and what the cluster allows.
 type Catalog interface {
-	// Event returns an event with its length. It may answer from a cache, unless there are options.
+	// Event returns an event with its duration. It may answer from a cache, unless there are options.
 	Event(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error)
 	// LimitOf returns how many places of an event a person may have; 0 = any number.
 	LimitOf(ctx context.Context, event string) (int, error)
@@ -40,8 +41,9 @@ type Audience interface {
 	// BeforeSale is called for each event of a purchase before its places are sold. After an error the sale is tried
 	// again.
 	BeforeSale(ctx context.Context, event string) error
-	// ClaimEntry reports whether a ballot's entry may buy a purchase, and EndEntry notes that it has. Both may be called
-	// again, and only for a purchase with a [Request.Entry].
+	// ClaimEntry reports whether the winning entry of a ballot may be used for a purchase, since it buys only one.
+	// EndEntry notes that the purchase is sold. Both may be repeated, and are called only for a purchase with a
+	// [Request.Entry].
 	ClaimEntry(entry, purchase string) (bool, error)
 	EndEntry(tx *sql.Tx, entry, purchase string) error
 	// AddressRefused is called with the origin of each refusal by [FraudRules.RefuseAddress].

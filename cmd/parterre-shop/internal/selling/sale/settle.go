@@ -16,6 +16,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the step Settle. It reads what the core has sold to a purchase, works out what that costs (the bill),
+// captures the payment, and writes the result. settle_ledger.go gives back what was paid beyond that.
+//
+// A part is a line's order at one event. An exchange is a purchase that replaces tickets of an old one
+// (Request.Instead). A purchase is doubted if a recovery has left it uncertain, so that staff must decide before money
+// goes back.
+
 // settle makes the money agree with what the core has sold. It works from the present orders and the present payment,
 // and not from the change that led to it. So it may run any number of times, and a crash at any line only repeats it.
 func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
@@ -24,6 +31,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return s.completeIntent(ctx, p, Settle)
 	}
 
+	// After a correction of the buyer's address, the tickets get new barcodes first.
 	canReissue, err := s.canReissue(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -36,7 +44,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	p.adoptRegular(sold.orders)
+	p.adoptRegular(sold.orders) // stores a subscription's new regular seats, if staff have named any
 
 	// A recovery relies on the record in the cluster and on the shop's copy. So both are written before money moves.
 	if err := s.keepRecord(ctx, p, sold); err != nil {
@@ -46,6 +54,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return jobs.Next{}, err
 	}
 
+	// An imported order may need a last write, after which settling begins again.
 	if write := s.endImport(p, sold); write != nil {
 		return jobs.Next{Step: Settle, Write: write}, nil
 	}
@@ -53,7 +62,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	// If the purchase gets stuck from here on, its case and its postings use these orders.
 	p.settling = sold
 
-	// A purchase without a provider has this payment, with which there is nothing to capture or to refund.
+	// This empty payment stands in if no provider takes part. With it, there is nothing to capture or to refund.
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the tickets came by a transfer, and the payer's purchase settles their money
 		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
@@ -204,8 +213,8 @@ func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all
 	return nil
 }
 
-// remember keeps the last known cost of an event that the core has deleted: 0 if all tickets were returned. The other
-// events of a season are not affected.
+// remember takes the cost of a deleted event from the stored bill, since the core no longer has its orders. The bill
+// has no lines for the event if all its tickets were returned.
 func (s *soldOrders) remember(bill Bill, event string) {
 	if s.bill.hasEvent(event) { // several parts are of one event
 		return
@@ -221,11 +230,11 @@ func (s *soldOrders) remember(bill Bill, event string) {
 	}
 }
 
-// family reads an order of a line and the orders that were split off from it, as by a transfer or for new codes. It
-// adds the purchase's own among them to Reissued.
+// family reads the order first of a line, and all orders that were split off from it, as by a transfer or for new
+// barcodes. Those split-off orders that the purchase still owns are added to p.Reissued.
 //
-// The core knows the owner by the name under which the first order was held, such as a seat map's. In the returned
-// orders, the purchase's ID replaces that name.
+// If a seat map has held the places, the core knows their buyer by the seat map's name for it. In the returned orders,
+// the purchase's ID replaces that name.
 func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (orders []*client.Order, err error) {
 	seen := map[Part]bool{}
 	heldAs := "" // the owner's name in the core, if it is not the purchase's ID
@@ -274,8 +283,9 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 	return orders, nil
 }
 
-// add adds an order and those that were split off from it. They have paid fees per order once, which stay due for as
-// long as any ticket is valid. The core gives them back with the last ticket of the order that has them.
+// add adds a family of orders to the sums and the bill. A family pays its fees per order once, and they stay due for as
+// long as any of its tickets is valid. But the core drops them when the order that has them loses its last ticket, even
+// if split-off orders still have tickets. So add charges such dropped fees again, as kept fees.
 func (s *soldOrders) add(family []*client.Order) {
 	places := 0
 	isFeeCharged := false
@@ -360,11 +370,12 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		next.Step = jobs.Failed
 	}
 
-	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	// The writes below run after this step has returned, when its context has ended.
+	ctx = context.WithoutCancel(ctx)
 	money := l.money
 	moves := p.followMoves(sold)
 	_, feesKept := sold.bill.kept()
-	sums := []any{
+	sums := []any{ // the values $8 to $24 of the update below
 		money.Captured, money.Refunded, soldAt,
 		asJSON{sold.bill},
 		feesKept, p.Event, p.Hold,
@@ -374,8 +385,9 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		p.dates(), cmp.Or(methodOf(money), p.Method), cmp.Or(money.RefundUntilMillis, p.RefundUntil),
 	}
 
-	// A row is stale if an order has changed while this step ran: see settleAgain. The update locks the row, so the
-	// answer holds until the transaction ends.
+	// The row is stale if an order has changed while this step ran: see settleAgain. The update locks the row, so
+	// isStale stays true or false until the transaction ends. If the first line's event changes, cart_event keeps the
+	// former one. A first sale ends the doubt of a recovery.
 	var isStale bool
 	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
 		err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,
@@ -389,8 +401,8 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		return driver.RowsAffected(store.Bit(err == nil)), store.Optional(err)
 	}
 
-	// p keeps the sums from before this step, and the writes compare them with the new sums. The tickets come first,
-	// since the answers follow them in the copy.
+	// p still has the sums from before this step, and the writes compare them with the new sums. The orders are written
+	// first, since the buyer's answers to questions are moved according to the tickets in the copy.
 	next.Write = func(tx *sql.Tx) error {
 		err := errors.Join(
 			p.writeOrders(ctx, tx, sold.orders),
@@ -402,7 +414,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 			s.issueGiftCards(tx, p, sold),
 			s.noteRefunds(tx, p, l),
 			notifyBuyer(tx, p, sold, l),
-			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),
+			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0), // is this its first sale?
 		)
 		if err != nil {
 			return err

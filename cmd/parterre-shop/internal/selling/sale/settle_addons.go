@@ -9,8 +9,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An add-on with a date ends with the order's last ticket of that evening. One without a date ends with the order's
-// last ticket, except in an exchange. Gift cards, donations and what was handed out never follow.
+// This file decides which add-ons, such as parking or a programme, are cancelled together with tickets that are
+// refunded or exchanged. Such an add-on "follows" the tickets. An add-on with a date follows the order's last ticket of
+// that evening. One without a date follows the order's last ticket, except in an exchange. Gift cards, donations and
+// what was already handed out never follow.
+//
+// An event's kind (eventKinds) is "" unless it sells gift cards or takes donations.
 
 // eventCache reads each event once.
 type eventCache struct {
@@ -74,7 +78,8 @@ func (c *eventCache) follows(ctx context.Context, addOn *Line, o orderPerformanc
 			return false, err
 		}
 
-		isItsEvening := key == addOn.With || own.StartsAt != nil && e.StartsAt != nil && catalog.IsSameEvening(own, e)
+		// With names the performance for which the add-on was bought. Otherwise the dates decide.
+		isItsEvening := key == addOn.With || (own.StartsAt != nil && e.StartsAt != nil && catalog.IsSameEvening(own, e))
 		if isItsEvening {
 			if slices.Contains(o.staying, key) {
 				return false, nil
@@ -85,7 +90,7 @@ func (c *eventCache) follows(ctx context.Context, addOn *Line, o orderPerformanc
 	return hasEnded, nil
 }
 
-// add adds valid tickets for performances, as a plan would leave them.
+// add sorts the performances of some valid tickets into the three lists, by what the plan does with each ticket.
 func (o *orderPerformances) add(pl *Plan, tickets []Ticket) {
 	for _, t := range tickets {
 		switch {
@@ -104,7 +109,8 @@ func (s *Sale) addFollowers(ctx context.Context, pl *Plan) error {
 	return s.addFollowersOf(ctx, pl, pl)
 }
 
-// addFollowersOf adds to a plan the add-ons of its purchase that follow the tickets of a leading plan.
+// addFollowersOf adds add-ons to the plan pl if they follow the tickets that the plan leading ends. The two plans
+// differ if the add-ons belong to an earlier purchase, whose tickets were exchanged since.
 func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
@@ -112,6 +118,7 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 
 	var o orderPerformances
 	o.add(leading, where(pl.valid, func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }))
+	// Tickets that were got in exchange for this purchase's tickets keep its add-ons, too.
 	if err := s.addLaterTickets(ctx, leading, &o, pl.old); err != nil {
 		return err
 	}
@@ -119,8 +126,8 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	return s.follow(ctx, pl, o)
 }
 
-// follow notes the add-ons that end with the tickets for some performances, and adds those that the request does not
-// keep.
+// follow lists the add-ons that follow the ending tickets in pl.Followers. It also adds them to the plan's tickets,
+// unless the request keeps them, or wants only the tickets that it names (OnlyTicked).
 func (s *Sale) follow(ctx context.Context, pl *Plan, o orderPerformances) error {
 	for _, t := range pl.valid {
 		l := pl.soldIn(t)
@@ -136,7 +143,8 @@ func (s *Sale) follow(ctx context.Context, pl *Plan, o orderPerformances) error 
 		}
 	}
 
-	// IsUsed was read without waiting for the copy, so it may lack the newest scans.
+	// An add-on that was scanned has been handed out. IsUsed above came from a copy that may lack the newest scans, so
+	// they are checked again.
 	handedOut, err := s.scannedOf(ctx, pl, pl.Followers, everScanned)
 	if err != nil {
 		return err

@@ -9,6 +9,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A bill lists what a purchase costs: its places by event, category, type and price, and its fees, each with its rate
+// of VAT. Settling works it out from the orders and stores it. This file builds bills, and computes their sums and
+// taxes.
+
 // BillLine is a part of what a purchase costs: places of one kind, or fees.
 type BillLine struct {
 	Event    string `json:"event"`
@@ -18,7 +22,8 @@ type BillLine struct {
 	Price    int64  `json:"price"`          // of one, in minor units
 	VAT      int    `json:"vat,omitempty"`  // that it contains, in hundredths of a percent
 	Kept     bool   `json:"kept,omitempty"` // these fees stay due, though the core has given them back
-	// IsFee tells a kept fee from what was spent of a cancelled gift card, which is kept, too. Invoices leave it out.
+	// IsFee is set in a kept line that is a real fee. A kept line without it is what was spent of a gift card before
+	// the card was cancelled. Invoices do not store this field.
 	IsFee bool `json:"fee,omitempty"`
 }
 
@@ -42,6 +47,7 @@ func (b *Bill) add(l *BillLine) {
 func (b *Bill) addPlaces(event string, places []client.Place) {
 	for i := range places {
 		p := &places[i]
+		// A seat or a table may have no quantity, and counts as one.
 		b.add(&BillLine{Event: event, Category: p.Category, Type: p.Type, Quantity: int64(max(p.Quantity, 1)), Price: p.Price})
 	}
 }
@@ -69,7 +75,8 @@ func (b Bill) Taxes() (taxes []Tax) {
 	}
 
 	for _, rate := range slices.Sorted(maps.Keys(sums)) {
-		tax := Tax{rate, sums[rate], shows.VATIn(max(sums[rate], -sums[rate]), rate)}
+		absolute := max(sums[rate], -sums[rate])
+		tax := Tax{Rate: rate, Gross: sums[rate], Amount: shows.VATIn(absolute, rate)}
 		if tax.Gross < 0 { // a credit note rounds as its invoice did
 			tax.Amount = -tax.Amount
 		}

@@ -14,6 +14,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
+// This file stores the cases, which staff see as open items, and has the three ways in which staff end one: they pay or
+// take its amount (PayCase), mark it as dealt with (SettleCase), or let the shop ask the provider again (RetryCase). A
+// settled case stays in the table, so that the next settling of its purchase does not open it again.
+
 // The kinds of money that needs a person.
 const (
 	CaseFailed   = "refund_failed"   // the provider took the refund, and it never reached the buyer
@@ -21,7 +25,7 @@ const (
 	CaseTooOld   = "refund_too_old"  // the payment's method takes no refunds any more
 	CaseUnclear  = "refund_unclear"  // the provider failed while it was asked, and may still make it
 	CaseHeld     = "refund_held"     // staff have settled the purchase by hand, and may have paid it already
-	CaseBlocked  = "refund_blocked"  // it is held, and would go to a gift card that is blocked for fraud
+	CaseBlocked  = "refund_blocked"  // a held refund that would go to a gift card which is blocked for fraud
 	CaseUnfunded = "refund_unfunded" // it waits until the seller's balance covers it
 	CasePending  = "refund_pending"  // the provider is working on it
 	CaseDispute  = "dispute"         // the buyer has complained to the bank
@@ -82,6 +86,7 @@ func (c *Case) drop(tx *sql.Tx) error {
 	return err
 }
 
+// cases returns the cases that meet an SQL condition.
 func (s *Sale) cases(ctx context.Context, which string, args ...any) (cases []Case, err error) {
 	const columns = `select id, kind, purchase, event, payment, amount, currency, detail, since, settled_at
 		from money_cases where `
@@ -114,7 +119,7 @@ func (s *Sale) CountCases(ctx context.Context) (map[string]int64, error) {
 // ErrCaseChanged means that a case is closed, or that its amount is not the amount that staff saw.
 var ErrCaseChanged = errors.New("sale: the case has changed")
 
-// OpenCase returns an open case, if it is still about an amount.
+// OpenCase reads an open case. It returns ErrCaseChanged if the case has ended, or no longer has the given amount.
 func (s *Sale) OpenCase(ctx context.Context, id string, amount int64) (*Case, error) {
 	cases, err := s.cases(ctx, `id = $1 and amount = $2 and settled_at = 0`, id, amount)
 	if err != nil {
@@ -155,15 +160,17 @@ func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *orde
 			return nil, err
 		}
 
-		// The listed amount is paid now. A later refund must not look as if a list of transfers had had it.
+		// The column listed has the amount that a downloaded list of bank transfers has had, and warns against paying
+		// it twice. That amount is paid now, so a later refund must not get the warning.
 		if c.NeedsAccount() {
 			if _, err := tx.Exec(`update purchases set listed = 0 where purchase = $1`, c.Purchase); err != nil {
 				return nil, err
 			}
 		}
 
-		// The provider goes on naming a failure, so its case must stay, or settling would open it again. Any other case
-		// has lost its cause with the payment.
+		// The provider's payment will always show a failed refund. So a case about money that the shop owes is kept as
+		// settled, or settling would open it again. Any other case has lost its cause with this payment, and is
+		// deleted.
 		if c.IsOwed() {
 			return c.settle(tx, a.Who, nil)
 		}
@@ -187,10 +194,11 @@ func (c *Case) remove(tx *sql.Tx) (sql.Result, error) {
 // money by itself.
 func (s *Sale) SettleCase(ctx context.Context, c *Case, a *orderhistory.Action) error {
 	if c.IsOwed() {
-		return s.PayCase(ctx, c, Bank, "", a)
+		return s.PayCase(ctx, c, Bank, "", a) // at no till
 	}
 
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, hasPurchase bool) (sql.Result, error) {
+		// If this is the case by which a recovery has held the purchase's money back, that money may move again.
 		if err := c.endDoubt(tx); err != nil {
 			return nil, err
 		}
@@ -204,8 +212,9 @@ func (s *Sale) SettleCase(ctx context.Context, c *Case, a *orderhistory.Action) 
 	})
 }
 
-// RetryCase schedules another request to the provider. The case comes back if the answer is the same. After a
-// held refund, the shop moves the purchase's money by itself again.
+// RetryCase deletes a case, and lets the purchase ask the provider again. The case comes back if the answer is the
+// same. Retrying a held refund also says that staff have not paid it, so the shop moves the purchase's money by itself
+// again.
 func (s *Sale) RetryCase(ctx context.Context, c *Case, a *orderhistory.Action) error {
 	if !c.CanRetry() {
 		return ErrCaseChanged
@@ -256,6 +265,8 @@ func (s *Sale) decideCase(
 // resume makes a purchase due, and records what staff did, if anything. A finished purchase is settled again. It
 // returns ErrBusy while a worker has the purchase, since that worker may be moving the same money.
 func (s *Sale) resume(tx *sql.Tx, id string, a *orderhistory.Action) error {
+	// A purchase that is finished (due is null), or only waits for a bank transfer, goes to Settle. Any other keeps its
+	// step.
 	isFree, err := store.Changed(tx.Exec(`update purchases set step = case when due is null or step = $4 then $2
 		else step end, due = $3, tries = 0, version = version + 1 where purchase = $1 and busy = 0`,
 		id, Settle, jobs.Now(), Owed))

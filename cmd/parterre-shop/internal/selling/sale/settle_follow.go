@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// Orders can change in the core without the shop, as when the box office cancels a ticket through the API. This file
+// watches the core's changes while they are copied into the database, and has the affected purchases settled again.
+
 // Follow schedules purchases for settling whose orders were changed, for example by the box office. It is a hook for
 // salesdb.Copier.
 func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) error {
@@ -18,6 +21,7 @@ func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) 
 		case client.ChangeOrderCancelled, client.ChangeOrderChanged, client.ChangeOrderMoved:
 			err = settleAgain(ctx, tx, c.Reference, c.Buyer) // the payer and the owner of the tickets
 		case client.ChangeEventChanged:
+			// New barcodes, and reservations, may have been waiting for this event to change.
 			err = errors.Join(settleOldCodes(ctx, tx, c.Event), followChange(tx, c))
 		}
 		if err != nil {
@@ -27,8 +31,9 @@ func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) 
 	return nil
 }
 
-// settleAgain schedules purchases for settling. A purchase that a worker has is settled once more, since the worker may
-// have read the order before the change.
+// settleAgain schedules two purchases for settling, which may be the same: the payer and the owner of an order. If a
+// worker has one of them (busy = 1), it is marked as stale instead, and the worker then settles it once more, since it
+// may have read the order before the change.
 func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
 	_, err := tx.ExecContext(ctx, `update purchases set stale = 1 where purchase in ($1, $2) and busy = 1`, payer, owner)
 	if err != nil {

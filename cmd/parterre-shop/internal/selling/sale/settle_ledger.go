@@ -16,6 +16,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// This file is the second half of settling. It compares all that was paid for a purchase (its funds) with what its
+// orders cost, gives the surplus back, and opens cases for the money that needs a person.
+//
+// Credit is money that moves between purchases when tickets are exchanged: the old purchase lends it, and the new one
+// borrows it. "By hand" is money that staff take or give, at a till or by bank transfer.
+
 // undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
 const undecidedFor = 24 * time.Hour
 
@@ -34,12 +40,12 @@ type ledger struct {
 	toGiftCard, toCredit, outstanding int64
 	doubted                           int64 // would go back, and waits for staff after a recovery
 	blocked, undecided                int64 // as in a surplus
-	newlyBlocked                      int64 // what the buyer is told of, whether it is booked or held
+	newlyBlocked                      int64 // the share of blocked cards that the buyer has not been told of yet
 }
 
 // funds are what the shop has of a purchase's money.
 type funds struct {
-	// These have come through the provider, and by all rows of the table payments.
+	// provider is what the provider has kept. outside is the sum of the purchase's rows in the table payments.
 	provider, outside int64
 	// These are parts of outside: from gift cards, from the old tickets of an exchange, and to later exchanges. lent is
 	// not above 0.
@@ -48,7 +54,7 @@ type funds struct {
 	returned, undecided, blocked int64
 }
 
-// funds returns a purchase's funds if the provider has kept a sum.
+// funds returns a purchase's funds. provider is the sum that the provider has captured and not given back.
 func (p *Purchase) funds(provider int64) funds {
 	paid := p.Payments
 	f := funds{
@@ -73,10 +79,10 @@ type surplus struct {
 	blocked                                int64 // goes to gift cards that are blocked for fraud, and so to nobody
 }
 
-// beyond returns how the money beyond a total goes back.
+// beyond returns the surplus of the funds over a total cost, divided by the ways in which it goes back.
 func (f funds) beyond(total int64) (s surplus) {
 	byHand := f.byHand()
-	left := max(0, f.provider+f.outside-total)
+	left := max(0, f.provider+f.outside-total) // the surplus that has no way yet
 
 	// Credit goes back last, so it gets only what all other ways together cannot take.
 	s.toCredit = min(f.borrowed, max(0, left-max(0, f.provider+byHand+f.gifts)))
@@ -92,7 +98,9 @@ func (f funds) beyond(total int64) (s surplus) {
 // shareAmongCards adds money that gift cards have paid to a surplus. Staff pay out the shares of ended cards first,
 // since nobody could spend the money there. Valid cards follow, and cards that are blocked for fraud come last.
 func (f funds) shareAmongCards(s *surplus, amount int64) {
-	// Staff may have paid out more than provider and till have taken. That excess has used up the shares in this order.
+	// Staff may have paid out more than the provider and the tills have taken. That excess was the gift cards' money,
+	// and has used up their shares in the same order. take returns how much of amount a share still covers, and deducts
+	// it.
 	paidOut := max(0, -f.provider-f.byHand())
 	take := func(share int64) int64 {
 		taken := min(amount, max(0, share-paidOut))
@@ -174,11 +182,13 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 	return l
 }
 
-// holdBlocked keeps the share of cards that are blocked for fraud where it is, while the purchase's other money waits
-// for staff. Its case cannot be paid, and settling it lets the share go.
+// holdBlocked deals with a refund that would go to gift cards which are blocked for fraud. While the purchase's other
+// money waits for staff, this share waits too, with a case of its own. Staff cannot pay that case out. Once they settle
+// it, the share is booked to the cards.
 func (l *ledger) holdBlocked() {
 	p := l.p
-	name := fmt.Sprint(p.ToBlockedCards() + l.blocked) // a later refund gets another case
+	// The case is named after all that has gone or is to go to such cards, so a later refund gets a new case.
+	name := fmt.Sprint(p.ToBlockedCards() + l.blocked)
 
 	// The buyer was told of a share when its case was opened, and is not told again.
 	l.newlyBlocked = l.blocked
@@ -193,7 +203,8 @@ func (l *ledger) holdBlocked() {
 	}
 }
 
-// covered returns the cost up to which no sum is missing.
+// covered returns how much of the cost counts as paid: the money that was taken and not refunded, and the missing sums
+// that staff have waived.
 func (l *ledger) covered() int64 {
 	return l.money.Captured - l.money.Refunded + l.p.Payments.Sum() + l.waived(CaseMissing)
 }
@@ -224,9 +235,9 @@ func (l *ledger) newCase(kind, name string, amount int64, detail string) *Case {
 	return c
 }
 
-// serial returns the name for a case that has no name at the provider. The name changes once staff have settled such a
-// case. The name of an unclear refund also changes when a refund appears, since the provider has then made it after
-// all.
+// serial returns the last part of the ID for a case of a kind that has no ID at the provider. It is the number of such
+// cases that staff have settled, so a later case gets a new ID. For an unclear refund it also has the number of the
+// payment's refunds: when another appears, the provider has made it after all, and the old case no longer applies.
 func (l *ledger) serial(kind string) string {
 	settled := 0
 	for i := range l.known {
@@ -258,10 +269,11 @@ func (l *ledger) waived(kind string) (sum int64) {
 	return sum
 }
 
-// add adds a case, and reports whether it has an amount and is not settled.
+// add adds a case to those that apply now, and reports true. It adds nothing, and reports false, if the amount is not
+// above 0 or staff have settled the case already.
 func (l *ledger) add(kind, name string, amount int64, detail string) bool {
 	c := l.newCase(kind, name, amount, detail)
-	if known := l.find(c.ID); amount <= 0 || known != nil && known.SettledAt > 0 {
+	if known := l.find(c.ID); amount <= 0 || (known != nil && known.SettledAt > 0) {
 		return false
 	}
 	l.found = append(l.found, *c)
@@ -422,7 +434,8 @@ func (s *Sale) settleMoney(
 	}
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) }, reverseOldIncome)
 
-	// The record in the cluster must never be ahead of the database. So another settling writes it, after these rows.
+	// If this step books payments or an invoice, the purchase's record in the cluster must be rewritten. The record
+	// must never be ahead of the database, so that is left to another settling, after these rows are committed.
 	booksPayments := l.toGiftCard+l.blocked+l.toCredit > 0
 	if booksPayments || b.invoice != nil || b.isPaid {
 		next.Step = Settle
@@ -431,9 +444,10 @@ func (s *Sale) settleMoney(
 	return next, nil
 }
 
-// refundFailed opens a case for a refund that must not simply be repeated, and schedules another read of the payment.
-// After a failure of the provider a new key could repeat a partial refund. A refund of the whole rest is safe, since
-// the provider refuses a second such refund.
+// refundFailed handles an error from a refund. If the provider has refused it, or has left open whether it was made, it
+// opens a case and schedules another settling. An undecided partial refund must not be sent again with a new
+// idempotency key, since it could be made twice. A refund of all that is left is safe, since the provider refuses a
+// second one. So that error is returned, as any other is, and the step is tried again.
 func (s *Sale) refundFailed(l *ledger, t *jobs.Task, err error) (jobs.Next, error) {
 	kind := CaseRefused
 	switch {

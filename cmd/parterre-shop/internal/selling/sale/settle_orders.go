@@ -7,7 +7,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file computes with orders that are read already. It makes no call, and changes only copies.
+// This file has calculations on orders that were read from the core: which orders belong together, and what an order
+// would cost with more or fewer tickets. It makes no call, and changes only copies. An order's Removed lists the
+// tickets that it has lost. If one was moved to another order, its entry names that order.
 
 // OrderSet has orders of the cluster.
 type OrderSet map[Part]*client.Order
@@ -60,14 +62,15 @@ func withBack(o *client.Order, isBack func(client.RemovedPlace) bool) *client.Or
 		}
 	}
 
-	// This restores the fees per order. without then works out the fees per ticket and the total.
+	// Each fee is set to its single amount, which is right for a fee per order. The function without, told to cancel
+	// nothing, then works out the fees per ticket and the total.
 	for i := range before.Fees {
 		before.Fees[i].Amount = before.Fees[i].Each
 	}
 	return without(&before, func(client.Place) bool { return false })
 }
 
-// riseOf returns what other ticket types have added to the prices of an order's tickets.
+// riseOf returns how much the prices of an order's tickets have risen through changes of their ticket types.
 func riseOf(o *client.Order) (rise int64) {
 	for i, former := range o.Repriced {
 		// Repriced has only the former prices. The new price is in the ticket's next entry, or else in its place.

@@ -13,15 +13,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A subscription, which the code calls a season, is one line with the same places at several events. If the events are
-// in one group, the core holds and sells them in one call. Otherwise the shop does that date by date.
+// This file holds the places of a subscription. A subscription, which the code calls a season, is one line with the
+// same places at several events, also called its dates. If the events are in one group, the core holds and sells them
+// in one call. Otherwise the shop does that date by date. The key of an event in a group is "group:name".
 
 // SeasonRequest asks for the same places at each event of a season: Seats, or whatever else the request names.
 type SeasonRequest struct {
 	ID     string              `json:"id,omitempty"` // of a stored subscription
 	Group  string              `json:"group"`        // "" = the events are in no single group
-	Type   string              `json:"type"`         // by which the season is found
-	Events []string            `json:"events"`       // without the group, the first one first
+	Type   string              `json:"type"`         // the ticket type by which the season is found
+	Events []string            `json:"events"`       // the events' names without the group; the line's own comes first
 	Seats  []client.SeatTicket `json:"seats,omitempty"`
 }
 
@@ -40,7 +41,7 @@ func (r *SeasonRequest) Path() string { return season.Path(r.ID, r.Group, r.Type
 // keys returns the keys of the events.
 func (r *SeasonRequest) keys() (keys []string) {
 	for _, name := range r.Events {
-		keys = append(keys, strings.TrimPrefix(r.Group+":"+name, ":"))
+		keys = append(keys, strings.TrimPrefix(r.Group+":"+name, ":")) // without a group, the colon is cut off
 	}
 	return keys
 }
@@ -49,15 +50,16 @@ func (r *SeasonRequest) keys() (keys []string) {
 type Season struct {
 	Hold    string              `json:"hold,omitempty"`    // of the group; "" = each event has a hold of its own
 	Others  []Part              `json:"others,omitempty"`  // beside the hold in the line's own event
-	Chosen  []client.SeatTicket `json:"chosen,omitempty"`  // for a buyer who wants the best seats: they are held next
+	Chosen  []client.SeatTicket `json:"chosen,omitempty"`  // the best seats, chosen and not held yet
 	Tries   int                 `json:"tries,omitempty"`   // attempts in which another buyer was faster
-	Dropped []client.Place      `json:"dropped,omitempty"` // from the cart: single places that are still held
+	Dropped []client.Place      `json:"dropped,omitempty"` // single places removed from the cart, but still held
 }
 
 // IsSeason reports whether the line has the same places at several events, or is a subscription that was imported with
 // one evening left.
 func (l *Line) IsSeason() bool {
-	return l.Season.Hold != "" || len(l.Season.Others) > 0 || l.Choice.Season != nil && len(l.Choice.Season.Events) == 1
+	return l.Season.Hold != "" || len(l.Season.Others) > 0 ||
+		(l.Choice.Season != nil && len(l.Choice.Season.Events) == 1)
 }
 
 // IsSeason reports whether a season is all that was chosen.
@@ -69,8 +71,9 @@ func (p *Purchase) IsSeason() bool {
 // maxChoiceTries bounds how often seats are chosen again because other buyers were faster.
 const maxChoiceTries = 8
 
-// chooseSeats chooses the best seats that are free at all events. They are written down before they are held. The more
-// often others were faster, the more seats it considers, since all buyers want the same seats.
+// chooseSeats chooses the best seats that are free at all events, and stores them in l.Season.Chosen. They are written
+// to the row before they are held. All buyers want the same best seats, so each time that another buyer was faster, it
+// chooses among twice as many candidates.
 func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
 	best := l.BestAvailable
 	quantity := 0
@@ -99,7 +102,7 @@ func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
 
 // chooseAgain returns the step that chooses other seats, after another buyer was faster.
 func (s *Sale) chooseAgain(ctx context.Context, p *Purchase, l *Line) (jobs.Next, error) {
-	if _, err := l.giveBack(ctx, s.Core); err != nil { // the dates before the refusal
+	if _, err := l.giveBack(ctx, s.Core); err != nil { // the dates that were held before the refusal
 		return jobs.Next{}, err
 	}
 
@@ -143,7 +146,7 @@ func (l *Line) addHold(h *client.Hold) {
 func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
 	r := l.Choice.Season
 	part := client.GroupPart{Selection: l.Selection, Allotments: l.Allotments}
-	part.Tickets = append(r.Seats, l.Season.Chosen...)
+	part.Tickets = append(r.Seats, l.Season.Chosen...) // the buyer's own seats, or those from chooseSeats
 	if r.Group == "" {
 		return s.holdDates(ctx, p, l, part)
 	}
@@ -158,6 +161,7 @@ func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Ho
 		return nil, err
 	}
 
+	// The holds are put in the order of the request's events, whose names lack the prefix "group:".
 	position := func(h *client.Hold) int { return slices.Index(r.Events, h.Event[len(r.Group)+1:]) }
 	slices.SortFunc(held.Holds, func(a, b client.Hold) int { return position(&a) - position(&b) })
 
@@ -185,7 +189,8 @@ func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_
 	return e.State == stateCancelled, nil
 }
 
-// leaveOut forgets events of seasons that were cancelled before anybody paid.
+// leaveOut removes the parts in never from their lines. These are holds that did not become orders, as at an event of a
+// season that was cancelled before anybody paid. A line that would have no part left stays as it is.
 func (p *Purchase) leaveOut(never []Part) {
 	for _, l := range p.Lines {
 		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(never, part) })

@@ -7,22 +7,24 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The core changes no hold of a group, and another buyer could take the places between a release and a new hold. So a
-// place that is dropped from a season's cart stays held. It is sold with the others, and cancelled before money is
-// taken.
+// This file lets a buyer remove one place from a subscription (a season) in the cart. The core cannot change the hold
+// of a group of events, and between a release and a new hold another buyer could take the other places. So the removed
+// place is only noted as dropped, and stays held. It is sold with the others, and cancelled before any money is taken.
 
-// dropFromSeason takes a place out of a season. The last place stays.
+// dropFromSeason notes the place that r names as dropped. It does nothing if that is the line's last place.
 func (l *Line) dropFromSeason(r *client.Selection) {
 	at := slices.IndexFunc(l.Places, func(o client.Place) bool {
 		return slices.Contains(r.Seats, o.Seat) || slices.Contains(r.Tables, client.Table{Table: o.Table}) ||
 			slices.Contains(r.Areas, client.AreaQuantity{Area: o.Area, Quantity: 1, Type: o.Type})
 	})
 	if at >= 0 && l.Count() > 1 {
+		// Of several standing places, only one is dropped.
 		l.Season.Dropped = append(l.Season.Dropped, singles(l.Places[at : at+1])[0])
 	}
 }
 
-// matchDropped returns a function that takes the single places of one event in turn, and reports which were dropped.
+// matchDropped returns a function that reports whether a single place is one of the dropped places. Each dropped place
+// matches only once, so each event needs a new function.
 func (s *Season) matchDropped() func(client.Place) bool {
 	left := slices.Clone(s.Dropped)
 	return func(place client.Place) bool {
@@ -65,7 +67,7 @@ func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
 		// one of several equal standing places.
 		isDropped := l.Season.matchDropped()
 		for i := range o.Removed {
-			isDropped(o.Removed[i].Place)
+			isDropped(o.Removed[i].Place) // only to use the match up
 		}
 		var tickets []string
 		for _, place := range o.Places {
@@ -77,7 +79,8 @@ func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
 			continue
 		}
 
-		// After a refusal the next try reads the order again. A retry is useless only if the guest is inside.
+		// After an error the step is repeated, and reads the order again. But if the guest has already entered with the
+		// ticket, no retry can cancel it, so the sale goes on.
 		_, err = s.Core.CancelTickets(ctx, part.Event, part.Hold, tickets)
 		if err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
 			return err

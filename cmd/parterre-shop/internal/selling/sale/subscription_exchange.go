@@ -11,9 +11,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An evening is a subscription's ticket for one performance. It keeps its price in an exchange. If the new seat's full
-// price is higher than the old seat's, the difference is added. The step Hold works that out, and the step Price sets
-// it in the core.
+// This file prices the exchange of a subscription's tickets for other performances. An exchange is a new cart that
+// replaces tickets of an old purchase, and a Plan (x or pl) lists those old tickets. A subscription is also called a
+// season, and its ticket for one performance is an evening.
+//
+// An evening keeps its subscription price in an exchange: that price is "carried" to the new place. If the new seat's
+// full price is higher than the old seat's, the difference is added as a surcharge. The step Hold works that out, and
+// the step Price sets it in the core.
 
 // Reasons why the exchange of a subscription's tickets was refused.
 const (
@@ -31,9 +35,11 @@ type Evening struct {
 // IsFromSeason reports whether the line has tickets that stand for evenings of a subscription.
 func (l *Line) IsFromSeason() bool { return len(l.Evenings) > 0 }
 
-// IsEvening reports whether a ticket of the line has a subscription's price. A till may have sold further tickets.
+// IsEvening reports whether a ticket of the line has a subscription's price. A till may have added tickets at the usual
+// price to an exchange. In such a line, the ticket's price tells which kind it is.
 func (l *Line) IsEvening(t Ticket) bool {
-	return l.IsSeason() || l.IsFromSeason() && (len(l.Evenings) >= l.Count() || slices.Contains(l.eveningPrices(), t.Price))
+	return l.IsSeason() ||
+		(l.IsFromSeason() && (len(l.Evenings) >= l.Count() || slices.Contains(l.eveningPrices(), t.Price)))
 }
 
 func (l *Line) eveningPrices() (prices []int64) {
@@ -50,12 +56,13 @@ func eveningsAt(prices []int64) (evenings []Evening) {
 	return evenings
 }
 
-// isEvening reports whether an exchange carries a ticket's price over.
+// isEvening reports whether an exchange carries an old ticket's price over. An exchange from 0.4.0 or earlier
+// (isReleased) never does.
 func (pl *Plan) isEvening(t Ticket) bool { return !pl.isReleased && pl.soldIn(t).IsEvening(t) }
 
 // mayCarryPrices reports whether new tickets may get a subscription's price. A buyer must have paid the subscription.
 func (pl *Plan) mayCarryPrices() bool {
-	return pl.Request.ByStaff || pl.payer.Outstanding <= 0 && pl.payer.ChargedBack == 0
+	return pl.Request.ByStaff || (pl.payer.Outstanding <= 0 && pl.payer.ChargedBack == 0)
 }
 
 // Surcharge returns what dearer seats add to the subscription's prices in a cart, or would add if it were not waived.
@@ -113,7 +120,7 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 		return nil
 	}
 
-	var had, gets []valuedPlace
+	var had, gets []valuedPlace // the old evenings, and the new places
 	for _, t := range where(x.Tickets, x.isEvening) {
 		place, err := x.events.value(ctx, t.Event, client.Place{Category: t.Category, Price: t.Price}, nil)
 		if err != nil {
@@ -174,7 +181,7 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 		return ""
 	}
 
-	carried, count := 0, 0
+	carried, count := 0, 0 // new places with a carried price; all new places for performances
 	for _, l := range p.Lines {
 		carried += len(l.Evenings)
 		if x.events.isPerformance(l) {
@@ -185,16 +192,19 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 	switch {
 	case carried > x.Evenings, !x.mayCarryPrices():
 		return ReasonNotExchanged
+	// A buyer must take a new place for each evening, and no more places than tickets are given back.
 	case !p.Request.ByStaff && (carried < x.Evenings || count > len(x.performances())):
 		return ReasonOneForOne
 	}
 	return ""
 }
 
-// allowsSeason reports whether an exchange may be for a subscription. It needs all coming evenings of the old one. A
-// buyer may get money back by it, and so needs the right to return the old one.
+// allowsSeason reports whether the plan's tickets may be exchanged for another subscription. For each place of the old
+// subscription that it touches, the plan must include all evenings that are still to come. A buyer may get money back
+// by such an exchange, and so also needs the right to return the old tickets.
 func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace) (bool, error) {
 	for _, place := range places {
+		// left has the evenings that the exchange leaves out.
 		left := slices.DeleteFunc(slices.Clone(place.Tickets), among(pl.Tickets))
 		if len(left) == len(place.Tickets) { // the exchange has no ticket of this place
 			continue

@@ -9,6 +9,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A subscription (a season) has one ticket for each of its places at each of its events, or evenings. This file groups
+// those tickets by place, since a buyer may return a place only with all its evenings. A ticket belongs to the place
+// that it was sold for (soldSeat), even if it has changed seats since.
+
 // SeasonPlace has the valid tickets of one place of a subscription. Its buyer can return them only together, since the
 // remaining tickets would cost less than single ones.
 type SeasonPlace struct {
@@ -22,7 +26,8 @@ func (s *Sale) SeasonPlaces(ctx context.Context, p *Purchase, valid []Ticket) ([
 	return s.seasonPlaces(ctx, p, valid, nil)
 }
 
-// seasonPlaces works like SeasonPlaces, and prefers the orders that were read from the core.
+// seasonPlaces works like SeasonPlaces. read has orders that were just read from the core, which it prefers to the
+// copy. It may be nil.
 func (s *Sale) seasonPlaces(
 	ctx context.Context, p *Purchase, valid []Ticket, read orderFamilies,
 ) (all []SeasonPlace, _ error) {
@@ -65,8 +70,8 @@ func (s *Sale) seasonPlaces(
 	return all, nil
 }
 
-// lossesOf returns the labels of a subscription's tickets that were passed on or exchanged, and reports whether any
-// ticket has got another seat.
+// lossesOf returns the labels of the places for which a ticket was transferred to somebody else or exchanged. It also
+// reports whether any ticket has got another seat.
 func (s *Sale) lossesOf(
 	ctx context.Context, p *Purchase, l *Line, read orderFamilies,
 ) (broken []string, hasMoved bool, _ error) {
@@ -94,7 +99,8 @@ func (s *Sale) lossesOf(
 		exchanged := strings.Fields(strings.Join(rows, " "))
 
 		for _, r := range removed {
-			hasMoved = hasMoved || r.Why == WhyChanged && !p.HasLost(part)
+			hasMoved = hasMoved || (r.Why == WhyChanged && !p.HasLost(part))
+			// A ticket also leaves its order as "passed on" when it only gets a new barcode. That is no transfer.
 			isPassedOn := r.Why == WhyPassedOn && !p.IsReissued(part.Event, r.Order) && !p.HasLost(part)
 			if isPassedOn || slices.Contains(exchanged, r.Ticket) {
 				broken = append(broken, l.soldSeat(r.Ticket, labelOf(&r.Place)))
@@ -108,7 +114,7 @@ func (s *Sale) lossesOf(
 func (s *Sale) removedOf(
 	ctx context.Context, p *Purchase, part Part, read orderFamilies,
 ) ([]client.RemovedPlace, error) {
-	if _, o := read.find(part.Hold + "-"); o != nil {
+	if _, o := read.find(part.Hold + "-"); o != nil { // find wants a ticket's name, which begins like this
 		return o.Removed, nil
 	}
 	if p.HasLost(part) {
@@ -117,7 +123,8 @@ func (s *Sale) removedOf(
 	return s.removedFrom(ctx, p, part)
 }
 
-// keepPlacesWhole adds to a buyer's return the other evenings of each subscription's place.
+// keepPlacesWhole extends a buyer's return of some tickets to all evenings of their places. It refuses the tickets of a
+// place that is broken.
 func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
@@ -125,6 +132,7 @@ func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 	}
 
 	for _, place := range places {
+		// ticked has the tickets that the buyer has chosen, and may return only with the whole place.
 		ticked := where(place.Tickets, func(t Ticket) bool { return pl.Has(t.Name) && pl.rightTo(t) == ReturnWithPlace })
 		switch {
 		case len(ticked) == 0:

@@ -13,9 +13,11 @@ import (
 )
 
 // A subscription's regular seats are the seats that its buyer can renew for the next season. They are the seats that
-// were sold, until staff name others. subscription_renewal.go says which of them still renew.
+// were sold, until staff name others while they move the subscriber's tickets. In a record.Seat, Sold is the seat as it
+// was sold, and Regular is the one that staff have named instead, if any. This file finds and changes them, and
+// subscription_renewal.go says which of them still renew.
 
-// The obstacles of new regular seats.
+// The reasons for which a new regular seat is refused.
 var (
 	ErrNoSubscription = i18n.NewText("Only the tickets of a subscription have regular seats.")
 	ErrOthersSeat     = i18n.NewText("That is the regular seat of another subscription. Choose another seat, or untick the box.")
@@ -42,8 +44,9 @@ func (l *Line) wasSoldWith(seat string) bool {
 	return slices.ContainsFunc(l.regularSeats(), func(s record.Seat) bool { return s.Sold == seat })
 }
 
-// findSoldSeats gives a subscription its regular seats from the shop's copy if release 0.4.0 has restored it. Its Places
-// are then only those that its first evening still had.
+// findSoldSeats repairs the regular seats of a subscription that a recovery of release 0.4.0 has restored. That release
+// gave the line only the places that its first event still had, so seats may be missing. They are worked out from the
+// tickets in the shop's copy. Any other line is left as it is.
 func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	if l.Regular != nil || !l.IsSeason() || p.Payer != "" {
 		return nil
@@ -80,7 +83,9 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	return nil
 }
 
-// soldSeatsIn returns the seats that most orders of a subscription ever had. Among equals, the line's own come first.
+// soldSeatsIn guesses which seats a subscription was sold with, from its orders, of which it has one for each event. It
+// takes as many seats as the largest order was sold with, and prefers the seats that most orders have ever had. Among
+// equals, those that the line already names come first.
 func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 	times := map[string]int{} // how many orders had each seat
 	count := 0                // the most seats that an order was sold with
@@ -91,7 +96,7 @@ func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 			if place.Seat == "" {
 				continue
 			}
-			times[place.Seat] += store.Bit(!isCounted[place.Seat])
+			times[place.Seat] += store.Bit(!isCounted[place.Seat]) // once for each order
 			isCounted[place.Seat] = true
 
 			// EverSold lists the removed places last. A seat that was changed for another one must not count twice.
@@ -111,7 +116,8 @@ func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 	return seats
 }
 
-// wantedSeat becomes a regular seat of a line as soon as an order has it.
+// wantedSeat is a regular seat that staff have asked for in a change of seats. It is stored with the unfinished change
+// (the Intent of the first line), and counts only once the order has that seat.
 type wantedSeat struct {
 	Part
 	record.Seat
@@ -143,7 +149,8 @@ func (p *Purchase) adoptRegular(orders []*client.Order) {
 	p.Lines[0].Intent.Regular = nil
 }
 
-// planRegular makes the plan's new seats the regular seats of their subscriptions.
+// planRegular notes in a plan for other seats that they are to become the regular seats of their subscriptions. It
+// refuses the tickets for which that is not possible.
 func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 	var tickets []Ticket
 	for _, t := range pl.Tickets {
@@ -153,7 +160,7 @@ func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 			return err
 		}
 		at := slices.IndexFunc(seats, func(seat *subscribedSeat) bool { return seat.has(t.Name) })
-		if at < 0 || pl.payer != pl.old {
+		if at < 0 || pl.payer != pl.old { // it is no subscription's ticket, or it came by a transfer
 			pl.refuse(ErrNoSubscription, t)
 			continue
 		}

@@ -12,8 +12,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A regular seat renews until all its tickets are refunded, or until it is exchanged for another subscription. Past
-// events may be deleted by then, so the tickets come from the shop's copy.
+// This file works out which seats subscribers may renew for the next season. A subscription has one ticket for each
+// seat and performance, and the seat that it renews is called its regular seat. That right lasts until all the seat's
+// tickets are refunded, or until they are exchanged for another subscription. Passing a ticket on, or exchanging it for
+// another date, keeps the right.
+//
+// Past events may be deleted from the cluster by then, so the tickets come from the shop's copy.
 
 // subscribedSeat is a seat of a subscription with its ticket for each performance.
 type subscribedSeat struct {
@@ -24,10 +28,10 @@ type subscribedSeat struct {
 // seasonTicket is a ticket of a subscription under its last name, whoever owns it.
 type seasonTicket struct {
 	name, ticketType string
-	soldSeat         string // or the seat of a move that has left no note
+	soldSeat         string // the seat that it was sold for; its present seat if the line has no note of its move
 	isValid          bool
-	isExchanged      bool // for a single ticket that was not refunded since
-	isGivenUp        bool // for another subscription
+	isExchanged      bool // it was exchanged for a single ticket, which was not refunded since
+	isGivenUp        bool // it was exchanged for another subscription
 }
 
 // keepsRight reports whether the ticket keeps the right to renew its seat.
@@ -69,6 +73,7 @@ func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client
 	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
 }
 
+// an empty plan refunds nothing
 // RegularSeatsAfter works like [Sale.RegularSeats], without the tickets that a plan refunds.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
 	seats, err := s.subscribedSeats(ctx, pl.old, l)
@@ -117,7 +122,8 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 			if err != nil {
 				return nil, err
 			}
-			if err := s.markExchanged(ctx, part, some, !slices.Contains(given, part)); err != nil {
+			isSubscribers := !slices.Contains(given, part)
+			if err := s.markExchanged(ctx, part, some, isSubscribers); err != nil {
 				return nil, err
 			}
 			tickets = append(tickets, some...)
@@ -159,18 +165,20 @@ func (s *Sale) seasonTickets(ctx context.Context, l *Line, part Part) (tickets [
 		}
 
 		t.soldSeat = l.soldSeat(t.name, t.soldSeat)
-		t.name, _, _ = strings.Cut(t.name, "/")
+		t.name, _, _ = strings.Cut(t.name, "/") // the copy adds a suffix to an ended ticket whose name was used again
 		tickets = append(tickets, t)
 	}
 	return tickets, nil
 }
 
-// markExchanged notes which cancelled tickets of an order were exchanged. Only the subscriber can give a seat up.
+// markExchanged sets isExchanged or isGivenUp in those cancelled tickets of an order that were exchanged. isSubscribers
+// says that the order is the subscriber's own, and not a friend's: only the subscriber can give a seat up.
 func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTicket, isSubscribers bool) error {
 	if !slices.ContainsFunc(tickets, func(t seasonTicket) bool { return !t.isValid }) {
 		return nil
 	}
 
+	// names lists the tickets that an exchange has cancelled, and evenings those of them that became single tickets.
 	type exchange struct{ purchase, names, evenings string }
 	const query = `select purchase, names, evenings from exchanges where event = $1 and order_id = $2 and at > 0`
 	all, err := store.All(s.Store.Rows(ctx, query, part.Event, part.Hold), func(x *exchange) []any {
@@ -189,7 +197,7 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 			switch t := &tickets[i]; {
 			case t.isValid || !slices.Contains(strings.Fields(x.names), t.name): // this exchange did not cancel it
 			case slices.Contains(strings.Fields(x.evenings), t.name) || !isSubscribers:
-				_, t.isExchanged = kept[t.name]
+				_, t.isExchanged = kept[t.name] // its new ticket is still valid
 			default:
 				t.isGivenUp = true
 			}
@@ -218,8 +226,8 @@ func (s *Sale) laterExchanges(ctx context.Context, p *Purchase) (all []string, _
 	return slices.Compact(all), nil
 }
 
-// assignTickets gives each seat its ticket for one performance. Tickets that were moved without a note go to the
-// remaining seats.
+// assignTickets gives each seat its ticket among the tickets of one performance. A ticket whose sold seat is unknown,
+// since it was moved and the line has no note of that, goes to a seat that has got none.
 func assignTickets(seats []*subscribedSeat, tickets []seasonTicket) {
 	var remaining []*subscribedSeat
 	for _, seat := range seats {
@@ -237,7 +245,8 @@ func assignTickets(seats []*subscribedSeat, tickets []seasonTicket) {
 	}
 }
 
-// renewal is the right to renew a seat. Another seller's subscription has no purchase.
+// renewal is the right to renew a seat. sold is the seat that the subscription was sold with, and seat is its regular
+// seat now. For another seller's subscription, only seat and ticketType are set.
 type renewal struct{ purchase, line, sold, seat, ticketType string }
 
 // renewalsAt returns the rights of the subscriptions for any of some events. With a seat, it reads only the
@@ -300,8 +309,9 @@ func (s *Sale) renewalsOf(ctx context.Context, id string, events []string) (all 
 	return all, nil
 }
 
-// SeatsToKeep returns the regular seats of the subscriptions for some events whose ticket types count. It also returns
-// those that several subscriptions have, as when a subscriber has left a seat for each performance, and it was sold again.
+// SeatsToKeep returns the seats to keep free for renewals: the regular seats of the subscriptions for some events.
+// counts selects the subscriptions by their ticket type. shared has the seats that several subscriptions claim, as when
+// one subscriber has moved away from a seat at each performance, and it was sold again.
 func (s *Sale) SeatsToKeep(
 	ctx context.Context, events []string, counts func(ticketType string) bool,
 ) (seats, shared []string, _ error) {
@@ -325,8 +335,9 @@ func (s *Sale) SeatsToKeep(
 	return slices.SortedFunc(maps.Keys(owners), CompareLabels), slices.Compact(shared), nil
 }
 
-// SubscribersAt returns the regular seats of the subscriptions for some events whose ticket types count, by their
-// purchases. Other sellers' subscriptions have the purchase "". With a seat, only subscriptions that ever had it are read.
+// SubscribersAt returns the regular seats of the subscriptions for some events, by purchase. counts selects the
+// subscriptions by their ticket type. Other sellers' subscriptions have the purchase "". If seat is not "", only
+// subscriptions that ever had it are read.
 func (s *Sale) SubscribersAt(
 	ctx context.Context, events []string, seat string, counts func(ticketType string) bool,
 ) (map[string][]string, error) {

@@ -13,16 +13,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file reads a purchase's tickets, their scans at the entrance, and its buyer from the shop's database.
+//
+// A ticket's name is its order's ID, a dash and its number. So p.LineOf(order + "-") finds the line that has an order.
+// The name changes when the ticket gets another seat, or moves to another order for a new barcode. Its first number,
+// with which it was sold, identifies it through all that.
+
 // Ticket is a place that a buyer has.
 type Ticket struct {
 	Event    string
-	Name     string // the core's
+	Name     string // as the core names it
 	Place    string
 	Kind     string // seat, table or area
 	Category string
 	Type     string
 	Price    int64
-	IsUsed   bool // at the entrance, or where things are handed out
+	IsUsed   bool // it was scanned: at the entrance, or where things are handed out
 }
 
 // Tickets returns the valid tickets that a purchase owns.
@@ -44,7 +50,7 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 		l := p.LineOf(part.Hold + "-")
 		identity := func(t Ticket) [3]string { return [3]string{l.ID, t.Event, l.firstNumber(t.Name)} }
 
-		first := len(tickets)
+		first := len(tickets) // where this order's tickets begin
 		order := &client.Order{Event: part.Event, Order: part.Hold}
 		for scan := range s.Store.Rows(s.Store.Brief(ctx), query, part.Event, part.Hold) {
 			t := Ticket{Event: part.Event}
@@ -66,7 +72,8 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 			tickets[i].IsUsed = used[identity(tickets[i])]
 		}
 
-		// A line may name an order that is not this purchase's. The rows name its buyer, so this check comes last.
+		// A line may name an order that is not this purchase's, and then its tickets are dropped again. This check
+		// comes last, since the order's buyer was read with the tickets.
 		if !p.Owns(order) {
 			tickets = tickets[:first]
 		}
@@ -119,6 +126,7 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]clien
 
 // endedInCopy returns the tickets of an order that have ended in the shop's copy.
 func (s *Sale) endedInCopy(ctx context.Context, part Part) (removed []client.RemovedPlace, _ error) {
+	// The query returns the place as a seat or as an area, and the time of the ending without fractions and zone.
 	for scan := range s.Store.Rows(ctx, `select ticket, case kind when 'area' then '' else place end,
 		case kind when 'area' then place else '' end, cancelled_why, substr(cast(cancelled_at as text), 1, 19)
 		from tickets where event = $1 and order_id = $2 and cancelled_at is not null`, part.Event, part.Hold) {
@@ -141,8 +149,9 @@ func (s *Sale) endedInCopy(ctx context.Context, part Part) (removed []client.Rem
 // ErrTicketUsed says that a buyer cannot return a ticket, since it was scanned.
 var ErrTicketUsed = errors.New("sale: the ticket was used")
 
-// usedTickets returns the valid tickets of a purchase that were ever scanned. The core forgets a ticket that was
-// checked out, and would cancel it. Only the copy of its changes knows, so usedTickets waits for the copy.
+// usedTickets returns the valid tickets of a purchase that were ever scanned. Once a guest has been scanned out again,
+// the core forgets the scan, and would cancel the ticket. Only the shop's copy has all scans, so usedTickets waits
+// until that is up to date.
 func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
 	ctx, cancel := context.WithTimeout(ctx, busyLimit)
 	defer cancel()
@@ -186,7 +195,8 @@ func (s *Sale) PurchasesOfMail(ctx context.Context, hash []byte) (purchases []*P
 	return purchases, nil
 }
 
-// sealedPerson is a row of the table people. Its fields are nil if there is none.
+// sealedPerson is a row of the table people, with name and mail address still encrypted. Its fields are nil if there is
+// no row.
 type sealedPerson struct {
 	name, mail []byte
 	customer   sql.NullString

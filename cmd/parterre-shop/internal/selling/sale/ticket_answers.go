@@ -14,13 +14,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// Buyers answer the questions of a show, such as the name of a ticket's holder. Answers are stored by the ticket's
-// name, which changes with a move, a new code or an exchange. This file stores them, and makes them follow.
+// Buyers answer the questions of a show, such as the name of a ticket's holder. Answers are stored encrypted (sealed),
+// under the ticket's name: its order's ID, a dash and its number. That name changes when the ticket gets another seat
+// or a new barcode, or is exchanged. This file stores the answers, and moves them to the new names. An heir is a new
+// ticket that has no answers yet, and can take over those of an old one.
 
 // AnswerSubject names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
 type AnswerSubject struct{ Purchase, Event, Ticket string }
 
-// row returns the name for which the answers are sealed.
+// row returns the text that binds the encrypted answers to their row, so that they cannot be read as another row's.
 func (a AnswerSubject) row() string { return a.Purchase + " " + a.Event + " " + a.Ticket }
 
 // Answered are rows of the table answers.
@@ -84,20 +86,23 @@ func (s *Sale) writeAnswers(tx *sql.Tx, a AnswerSubject, answers question.Answer
 	return nameindex.AddHolder(tx, s.Store.Keys, a.Purchase, a.Event, a.Ticket, answers[question.Name])
 }
 
-// Answer stores changed answers; "" deletes one. It queues the mail with the tickets when isComplete becomes true. a is
-// what staff do, or nil.
+// Answer stores changed answers; the answer "" deletes one. If isComplete reports true for the purchase's answers now,
+// and did not before, the mail with the tickets is queued. a is the entry for the history if staff are answering, or
+// nil.
 func (s *Sale) Answer(
 	ctx context.Context, p *Purchase, changes Answered, isComplete func(Answered) bool, a *orderhistory.Action,
 ) error {
-	ctx = context.WithoutCancel(ctx) // on SQLite other requests share the transaction
+	// On SQLite other requests share the transaction, so the end of this request must not interrupt it.
+	ctx = context.WithoutCancel(ctx)
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		var step string
+		// The update changes nothing. It locks the row, as settling does, so that the two do not move answers at once.
 		err := tx.QueryRow(`update purchases set stale = stale where purchase = $1 returning step, reissued`, p.ID).
-			Scan(&step, asJSON{&p.Reissued}) // locks the row, as settling does
+			Scan(&step, asJSON{&p.Reissued})
 		if err != nil {
 			return err
 		}
-		if step == Reissue { // then it is unknown which tickets the purchase has
+		if step == Reissue { // the tickets are moving to new orders, so their names are uncertain
 			return ErrBusy
 		}
 
@@ -125,14 +130,15 @@ func (s *Sale) Answer(
 			return err
 		}
 
-		// A ticket may have ended since the form was read. But only settling knows where tickets have just moved.
+		// A ticket may have ended since the form was shown, so the answers are matched with the tickets again. A
+		// purchase in the step Settle is left to that step, since only it knows where tickets have just moved.
 		if step != Settle {
 			if err := s.followTickets(ctx, tx, p); err != nil {
 				return err
 			}
 		}
 
-		if wasComplete || !isComplete(all) || p.HidesCodes() {
+		if wasComplete || !isComplete(all) || p.HidesCodes() { // withheld tickets are not mailed
 			return nil
 		}
 		return p.mailTicketsAgain(tx)
@@ -204,8 +210,9 @@ func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []answeredTicke
 	return nil
 }
 
-// followTickets moves a purchase's answers from changed or reissued tickets to the new ones, and deletes the answers of
-// all tickets that have ended. The tickets whose first names are known have been through renameAnswers.
+// followTickets moves a purchase's answers from tickets that have got another seat or a new barcode to their
+// successors, and deletes the answers of all tickets that have ended. For another seat it has to guess the successor.
+// Where the shop knows it, renameAnswers has moved the answers before.
 func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error {
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 	if err != nil {
@@ -220,7 +227,8 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return err
 	}
 
-	// A ticket with a new code has the same number in another order.
+	// A ticket with a new barcode has left its order as "passed on", and has the same number in another order. moved
+	// has the answers of such tickets, by event and number.
 	moved := map[[2]string]question.Answers{}
 	for _, one := range seats {
 		if given, has := answers[one.AnswerSubject]; has && one.endedWhy == WhyPassedOn {
@@ -308,6 +316,7 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return err
 	}
 
+	// Answers go from the old tickets that the exchange cancels (p.Cancelling) to the new tickets that are valid.
 	hasEnded := func(one answeredTicket) bool { return one.endedWhy != "" }
 	stays := func(one answeredTicket) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
 	if err := s.handDown(tx, answers, slices.DeleteFunc(old, stays), slices.DeleteFunc(heirs, hasEnded)); err != nil {

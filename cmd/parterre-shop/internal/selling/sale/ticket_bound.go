@@ -7,6 +7,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
+// A show can bind its tickets to their buyer. This file checks that before tickets go to another person or address.
+
 // ErrBound says that tickets stay with their buyer, so that only staff can give them to another person or address.
 var ErrBound = errors.New("sale: the tickets stay with their buyer")
 

@@ -9,18 +9,25 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A recovery sells again what is valid in the shop's copy of orders, and the copier may be behind when the cluster is
-// lost. So the end of a ticket is written before a refund, an exchange or a new owner relies on it, and an
-// exchange's new tickets before the old ones end. That takes a transaction of its own, since a step locks its purchase
-// first, and the copier locks it after the order.
+// This file writes orders into the shop's copy at once, without waiting for the copier, which follows the cluster's
+// changes in the background.
+//
+// If the cluster is lost, a recovery sells again whatever is valid in the copy, and the copier may be behind at that
+// moment. So a ticket's end is written before a refund, an exchange or a new owner relies on it. And an exchange's new
+// tickets are written before the old ones end.
+//
+// These writes get a transaction of their own to avoid a deadlock: a step's transaction locks the purchase first, while
+// the copier locks the order first and then the purchase.
 
-// writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
+// writeOrders brings the shop's copy of some orders up to date. Readers of the copy find an order's owner in its column
+// buyer, so that must be the purchase's ID.
 func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
 	for _, o := range orders {
 		if err := salesdb.WriteOrder(ctx, tx, o); err != nil {
 			return err
 		}
-		if p.hasOtherNames { // the copier may have written the core's name
+		// The core knows this buyer by another name, such as a seat map's, and the copier may have written that name.
+		if p.hasOtherNames {
 			if err := salesdb.WriteBuyer(ctx, tx, o); err != nil {
 				return err
 			}
@@ -40,7 +47,7 @@ func (s *Sale) copyEnded(ctx context.Context, p *Purchase, orders []*client.Orde
 
 // copyOwn writes the orders of a purchase into the copy, before its settling is finished.
 func (s *Sale) copyOwn(ctx context.Context, p *Purchase, orders []*client.Order) error {
-	ctx = context.WithoutCancel(ctx) // others may share the transaction
+	ctx = context.WithoutCancel(ctx) // other requests may share the transaction, so it must not be interrupted
 	return s.Store.Tx(func(tx *sql.Tx) error { return p.writeOrders(ctx, tx, cloneOrders(orders)) })
 }
 
@@ -55,7 +62,7 @@ func (s *Sale) copyOrder(ctx context.Context, part Part) error {
 		return err
 	}
 
-	ctx = context.WithoutCancel(ctx) // others may share the transaction
+	ctx = context.WithoutCancel(ctx) // as in copyOwn
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		for _, o := range cloneOrders(orders) {
 			if err := salesdb.WriteOrder(ctx, tx, o); err != nil {
@@ -66,8 +73,8 @@ func (s *Sale) copyOrder(ctx context.Context, part Part) error {
 	})
 }
 
-// cloneOrders returns copies of orders for salesdb.WriteOrder, which changes its argument: it renames the ended tickets
-// whose places have come back.
+// cloneOrders returns copies of orders for salesdb.WriteOrder, which changes its argument: if an order has got a seat
+// again, it renames the earlier, ended ticket for that seat.
 func cloneOrders(orders []*client.Order) []*client.Order {
 	clones := make([]*client.Order, len(orders))
 	for i, o := range orders {
@@ -80,6 +87,7 @@ func cloneOrders(orders []*client.Order) []*client.Order {
 // readWithSplits reads an order and all orders that were split off from it, whoever owns them.
 func (s *Sale) readWithSplits(ctx context.Context, first Part) ([]*client.Order, error) {
 	var orders []*client.Order
+	// ids grows while it is read, and len(orders) is the index of the next one to read.
 	for ids := []string{first.Hold}; len(orders) < len(ids); {
 		o, err := s.Core.Order(ctx, first.Event, ids[len(orders)])
 		if err != nil {

@@ -10,9 +10,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A ticket's name is its order and its seat, and its code is that name with a signature. So an order that gets a seat
-// again makes the old code valid again. That is harmless only if the same ticket comes back. Another ticket would keep
-// the code valid after the first one is refunded.
+// This file keeps the barcode of an ended ticket from becoming valid again. A ticket's name is made of its order and
+// its seat, and its barcode is that name with a signature. So if an order gets a seat again, the old barcode for that
+// seat works again. That is harmless only if the same ticket comes back. Otherwise a guest could enter with the barcode
+// of a ticket that was refunded.
+//
+// An order's history is its list Removed, oldest first. Each entry is a name that has ended, and says why. After a
+// change of seats (WhyChanged), ReplacedBy has the ticket's next name. A cluster below the feature level replaceLevel
+// does not set ReplacedBy. There, only the shop's note in a ticket's metadata tells its first name.
 
 // endedSeats returns the seats that any ticket of an order has or had. No other ticket of the order may get them.
 func (s *Sale) endedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
@@ -38,7 +43,8 @@ func (s *Sale) endedSeats(ctx context.Context, o *client.Order) (map[string]bool
 	return ended, nil
 }
 
-// MayTakeSeat reports whether no other ticket of a valid ticket's order has ever had a seat.
+// MayTakeSeat reports whether a valid ticket of an order may move to a seat. It may if the order has never had that
+// seat, or if only this same ticket has had it.
 func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat string) (bool, error) {
 	ended, err := s.endedSeats(ctx, o)
 	if err != nil {
@@ -48,7 +54,7 @@ func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat st
 		return true, nil
 	}
 
-	isOwn := false // the copy does not say whose seat it was, so the cluster must know
+	isOwn := false // the copy does not say which ticket had the seat, so the cluster's history must show it
 	for i := range o.Removed {
 		if o.Removed[i].Seat != seat {
 			continue
@@ -96,8 +102,8 @@ func historyTooLong(o *client.Order) error {
 		"It can be changed only through the API.", o.Order).At("")
 }
 
-// followReplacements follows the ticket that left an order's i-th removed place. It returns the ticket's last name, and
-// the index at which that name was removed; -1 = the name is valid.
+// followReplacements follows the ticket of o.Removed[i] through its changes of seats. It returns the ticket's last
+// name, and the index in o.Removed at which that name ended; -1 = the name is still valid.
 func followReplacements(o *client.Order, i int) (name string, end int) {
 	name = o.Removed[i].Ticket
 	for i >= 0 && o.Removed[i].ReplacedBy != "" {
@@ -107,22 +113,26 @@ func followReplacements(o *client.Order, i int) (name string, end int) {
 	return name, i
 }
 
-// livesOnAs returns the valid name of the ticket that left an order's i-th removed place; "" = none is known.
+// livesOnAs returns the name under which the ticket of o.Removed[i] is valid now; "" = it has ended, or that is
+// unknown.
 func livesOnAs(o *client.Order, i int) string {
 	name, end := followReplacements(o, i)
 	if end < 0 {
 		return name
 	}
 
-	// Below replaceLevel, only the notes say which ticket has taken over. A name's note is about its last ticket.
+	// The history names no successor. If the ticket only changed seats, its successor is the valid ticket whose note
+	// has the same first name. But the note under a name is about the last ticket that had that name, so it is of no
+	// use if the name was used again.
 	if o.Removed[end].Why != WhyChanged || endOf(o, name, end+1) >= 0 {
 		return ""
 	}
 	return notedAs(o, cmp.Or(o.TicketMetadata[name][record.FirstName], name))
 }
 
-// RevivedNames returns the valid names of an order that a ticket had at any time before it ended as the end-th removed
-// place. Release 1.0.0 let other tickets take those seats.
+// RevivedNames returns the barcodes of an ended ticket that work again. It takes the ticket that ended at
+// o.Removed[end], and returns those of its names, from any of its seats, that are valid in the order now. Release 1.0.0
+// let other tickets of the order take such seats.
 func RevivedNames(o *client.Order, end int) (names []string) {
 	if o.Removed[end].Why == WhyChanged {
 		return nil
@@ -142,11 +152,14 @@ func RevivedNames(o *client.Order, end int) (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return !hasTicket(o, name) })
 }
 
-// DoubtfulNames returns the valid names of an order that [RevivedNames] cannot judge: the ticket that left such a name
-// cannot be followed, and some ticket has ended since. A change of the hall, and a move below replaceLevel, record only
-// the seat that was left. So a ticket that has come back leaves the same history as another that has taken its seat.
+// DoubtfulNames returns the valid names of an order for which [RevivedNames] cannot tell whether they are revived. An
+// earlier ticket has left such a name without a known successor, and some ticket has ended since, which may have been
+// that one. A change of the chart, and a change of seats below replaceLevel, record only the seat that was left. So a
+// ticket that has come back leaves the same history as another ticket that has taken its seat.
 func DoubtfulNames(o *client.Order) map[string]bool {
-	mayHaveEnded := map[string]bool{} // by the name that the ticket leaves next
+	// The history is read from its end. mayHaveEnded says, for each name, whether the ticket that left it may be one
+	// that has ended since, without the history showing that.
+	mayHaveEnded := map[string]bool{}
 	isLeftInDoubt := map[string]bool{}
 	hasEndedLater := false
 
@@ -156,10 +169,10 @@ func DoubtfulNames(o *client.Order) map[string]bool {
 			continue
 		case gone.Why != WhyChanged:
 			hasEndedLater = true
-			mayHaveEnded[gone.Ticket] = false // that is certain
+			mayHaveEnded[gone.Ticket] = false // this ending is certain, so RevivedNames covers it
 		case gone.ReplacedBy != "":
 			mayHaveEnded[gone.Ticket] = mayHaveEnded[gone.ReplacedBy]
-		default:
+		default: // the successor is unknown
 			mayHaveEnded[gone.Ticket] = hasEndedLater
 		}
 

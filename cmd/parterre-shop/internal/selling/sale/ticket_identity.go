@@ -12,9 +12,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A ticket gets another name with another seat, and with a new code. Its identity is its first name, which the shop
-// notes in its metadata before it moves. Settling lists the moved tickets in their line, so that pages need no call of
-// the core, and carries their answers and their uses of a code along.
+// This file recognises a ticket after its name has changed. A name is the order's ID, a dash and a number that stands
+// for the seat. So it changes when the ticket gets another seat, or moves to another order for a new barcode. A
+// ticket's identity is its first name, which the shop notes in the ticket's metadata before it moves the ticket.
+//
+// Without that note, the order's history tells: o.Removed lists the names that have ended, oldest first. In an entry,
+// ReplacedBy is the ticket's next name in the same order, and Order is the order that it has moved to.
+//
+// Settling lists the moved tickets in their line, so that pages need not ask the core. It also moves the buyer's
+// answers to questions, and the uses of a promo code, to the new names.
 
 // MovedTicket is a ticket that is not for the seat for which it was sold.
 type MovedTicket struct {
@@ -56,12 +62,13 @@ func (g lineage) hasOrderOf(ticket string) bool {
 	return slices.ContainsFunc(g.orders, func(o *client.Order) bool { return o.Order == orderIn(ticket) })
 }
 
-// firstName returns the first name of a ticket that left an order as its n-th removed place, or is valid if there is no
-// such place. Without a note it follows the order's history, as for a move that another program has made. For its new
-// owner, a ticket begins with its transfer.
+// firstName returns the first name of a ticket of the order o. n is the index in o.Removed at which the ticket's name
+// ended, or len(o.Removed) if it is valid. Without a usable note it follows the history, as for a move that another
+// program has made. It does not look beyond the purchase's own orders, so a ticket that came by a transfer has its
+// first name from that transfer.
 func (g lineage) firstName(o *client.Order, ticket string, n int) string {
-	// A name's note is about the last ticket with that name. A note that names a foreign order is from an earlier
-	// owner.
+	// The note under a name is about the last ticket that had this name, so it does not count if the name was used
+	// again later. Nor does a note that names another purchase's order, which is from an earlier owner.
 	isReused := n < len(o.Removed) && (hasTicket(o, ticket) || endOf(o, ticket, n+1) >= 0)
 	noted := o.TicketMetadata[ticket][record.FirstName]
 	if !isReused && noted != "" && (g.hasOrderOf(noted) || g.HasLost(Part{o.Event, orderIn(noted)})) {
@@ -72,7 +79,7 @@ func (g lineage) firstName(o *client.Order, ticket string, n int) string {
 		switch ticket {
 		case gone.ReplacedBy:
 			ticket = gone.Ticket
-		case gone.Ticket: // the seat was added again
+		case gone.Ticket: // an earlier ticket had this name, so ours began after it
 			return ticket
 		}
 	}
@@ -97,7 +104,7 @@ func hasTicket(o *client.Order, ticket string) bool {
 	return slices.ContainsFunc(o.Places, func(p client.Place) bool { return p.Ticket == ticket })
 }
 
-// endOf returns the index of the first removed place of an order, from an index on, that had a ticket; or -1.
+// endOf returns the first index in o.Removed, at or after from, at which a ticket's name ended; or -1.
 func endOf(o *client.Order, ticket string, from int) int {
 	for i := from; i < len(o.Removed); i++ {
 		if o.Removed[i].Ticket == ticket {
@@ -107,11 +114,11 @@ func endOf(o *client.Order, ticket string, from int) int {
 	return -1
 }
 
-// trace returns the tickets of the orders with their first names, the valid tickets first. It leaves out the names that
-// were replaced.
+// trace returns the tickets of the orders with their first names and sold seats, the valid tickets first. It leaves out
+// the names that were replaced. known is the result of the last settling.
 func (g lineage) trace(known []MovedTicket) []MovedTicket {
-	seats := map[string]string{}
-	for _, m := range known { // the cluster may have lost their first orders
+	seats := map[string]string{} // by ticket name
+	for _, m := range known {    // the cluster may have lost their first orders
 		seats[m.First] = m.SoldSeat
 	}
 
@@ -123,18 +130,21 @@ func (g lineage) trace(known []MovedTicket) []MovedTicket {
 
 		for _, place := range o.Places {
 			first := g.firstName(o, place.Ticket, len(o.Removed))
-			valid = append(valid, MovedTicket{place.Ticket, first, seats[first], true})
+			valid = append(valid, MovedTicket{Name: place.Ticket, First: first, SoldSeat: seats[first], IsLast: true})
 		}
 
 		for i, gone := range slices.Backward(o.Removed) {
 			if gone.ReplacedBy == "" && !hasTicket(o, gone.Ticket) {
 				first := g.firstName(o, gone.Ticket, i)
-				ended = append(ended, MovedTicket{gone.Ticket, first, seats[first], gone.Why == WhyCancelled})
+				ended = append(ended, MovedTicket{
+					Name: gone.Ticket, First: first, SoldSeat: seats[first], IsLast: gone.Why == WhyCancelled,
+				})
 			}
 		}
 	}
 
-	// A seat that was added again shares its name with the ticket that has left it. Only the newest is the last.
+	// If an order got a seat again, two tickets have the same first name. Only the newest of them, which comes first in
+	// the list, keeps IsLast.
 	all := append(valid, ended...)
 	isSeen := map[string]bool{}
 	for i := range all {
@@ -152,8 +162,9 @@ type renaming struct {
 	from, to string
 }
 
-// followMoves lists the moved tickets in their lines, and gives the uses of the code their new numbers. The caller
-// writes both, and passes the result to renameAnswers.
+// followMoves updates each line's list of moved tickets, and renames them in p.codeTickets, the tickets that have the
+// uses of a promo code. It returns the moves since the last settling. The caller stores the purchase, and passes the
+// moves to renameAnswers.
 func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 	for _, l := range p.Lines {
 		g := lineage{p, sold.of[l]}
@@ -229,8 +240,10 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 	return nil
 }
 
-// PresentName returns the valid name of a void ticket that was scanned at some time; "" = it has none. A transfer or a
-// new code counts only if it came after the scan, since the old code of a former holder must not lock the owner out.
+// PresentName takes a ticket's name that is no longer valid, and returns the name under which that ticket is valid now;
+// "" = it has none. scanned is when the old name was scanned, or nil. A move to another order, by a transfer or for a
+// new barcode, is followed only if it came after the scan: a former holder who enters with the old barcode must not
+// lock the new owner out.
 func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *time.Time) (string, error) {
 	o, err := s.Core.Order(ctx, event, orderIn(ticket), client.Strong())
 	if err != nil {
@@ -248,7 +261,7 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 		switch gone := o.Removed[at]; {
 		case gone.ReplacedBy != "":
 			ticket = gone.ReplacedBy
-		case gone.Why == WhyChanged:
+		case gone.Why == WhyChanged: // another seat without a known successor, so the notes must tell
 			return notedAs(o, cmp.Or(o.TicketMetadata[ticket][record.FirstName], ticket)), nil
 		case gone.Order != "" && scanned != nil && scanned.Before(gone.At):
 			return s.PresentName(ctx, event, gone.Order+"-"+TicketNumber(ticket), scanned)

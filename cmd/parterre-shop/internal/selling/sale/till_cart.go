@@ -14,9 +14,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A till fills the same cart as a buyer does. Staff hold places with their own key, so the rules for the shop's key do
-// not apply. These calls are no steps, so nothing repeats them after a crash. The cart may then name a released hold,
-// which CheckHolds finds. It may also lack a new hold, which the next choice for that date releases.
+// This file has what staff do with a cart at a till: choose places, give them away, waive fees and use gift cards. It
+// is the same kind of cart as a buyer's. But staff hold places with their own API key (the client staff), so the rules
+// for the shop's key do not apply.
+//
+// These calls are no steps of the purchase, so nothing repeats them after a crash. The cart may then name a released
+// hold, which CheckHolds finds. Or it may lack a hold that was made for it, which the next choice for that event
+// releases.
 
 // tillPatience is how long a till waits for a cart that another request changes.
 const tillPatience = 5 * time.Second
@@ -30,7 +34,8 @@ func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 		return err
 	}
 
-	// After any other error the form comes again, and needs its hold.
+	// Holds that have not reached the cart are released only if the outcome is final. After any other error the form is
+	// sent again, and its idempotency key will return the same hold, which must still exist.
 	err := s.rechoose(ctx, staff, p, old, l)
 	isFinal := err == nil || isHopeless(err) || errors.Is(err, ErrNoCart) || errors.Is(err, ErrCartFull)
 	if isFinal {
@@ -40,12 +45,12 @@ func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 }
 
 func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
-	var gone []string
+	var gone []string // the places of the old lines
 	var had []client.Place
 	for _, o := range old {
 		gone = append(gone, o.ID)
 		had = append(had, o.Places...)
-		if o.IsSeason() {
+		if o.IsSeason() { // the shop holds and releases a subscription in its own steps
 			continue
 		}
 		if err := staff.Release(ctx, o.Event, o.Hold); err != nil && !IsRefusal(err) {
@@ -58,7 +63,8 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 		return refusal
 	}
 
-	// The old places are held again. Their line needs another ID, since the first is the key of the refused hold.
+	// The new line was refused, so the old places are held again. Their line needs another ID, since a line's ID is the
+	// idempotency key of its hold. Any suffix would do.
 	err := s.holdAtTill(ctx, staff, p, gone, old[0].Naming(l.ID+"B", had))
 	if isHopeless(err) { // another buyer was faster, so the cart loses the old lines
 		if err := s.ChangeCart(ctx, p.ID, CartChange{Remove: gone}); err != nil {
@@ -89,7 +95,7 @@ func (s *Sale) releaseStrays(ctx context.Context, staff *client.Client, id, even
 
 	for i := range held.Holds {
 		if hold := held.Holds[i].Hold; !slices.Contains(p.Parts(), Part{event, hold}) {
-			_ = staff.Release(ctx, event, hold)
+			_ = staff.Release(ctx, event, hold) // else it expires by itself
 		}
 	}
 }
@@ -111,7 +117,8 @@ func (l *Line) Naming(id string, places []client.Place) *Line {
 	return n
 }
 
-// holdAtTill holds a line, puts it into the cart, and reads the cart into p. The shop holds a season by itself.
+// holdAtTill holds the places of a line, puts it into the cart in place of the lines whose IDs are in gone, and reads
+// the cart into p. A subscription (a season) is not held here, but by the cart's step Hold.
 func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase, gone []string, l *Line) (err error) {
 	if l.Choice.Season == nil {
 		r := l.HoldRequest
@@ -161,7 +168,7 @@ func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
 	switch {
 	case p.Reason != "":
 		return &client.Problem{Status: http.StatusConflict, Code: p.Reason}
-	case p.Step != Cart: // no node has answered
+	case p.Step != Cart: // its step has not finished, as when no node answers
 		return ErrBusy
 	}
 	return nil
@@ -257,10 +264,11 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 	return true, nil
 }
 
-// FitGiftCards makes the gift cards that have paid for a cart follow its total. The card with the ID without gets all
-// its money back; "" = no card does.
+// FitGiftCards adjusts what gift cards have paid towards a cart after its total has changed: they pay more if they can,
+// or get money back. without is the ID of a card that is removed, and gets all its money back; "" = none is.
 func (s *Sale) FitGiftCards(id, without, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
+		// The update locks the row, and only succeeds for a cart that no worker has.
 		isCart, err := store.Changed(tx.Exec(`update purchases set version = version + 1
 			where purchase = $1 and step = $2 and busy = 0`, id, Cart))
 		if err != nil {

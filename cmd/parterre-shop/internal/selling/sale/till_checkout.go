@@ -11,7 +11,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// AtTill stands in place of a payment's name where staff take the money, and give it back.
+// This file has the ways to check a cart out other than a buyer's online payment: money at the till, a link for paying
+// that staff mail to a caller, an invoice, and money that is left from an earlier purchase. It also has the bank
+// transfer that a promo code can allow a buyer. The billing Withheld means that the buyer gets the barcodes only after
+// paying.
+
+// AtTill is the value of Purchase.Payment if staff take the money at a till, and so also give it back.
 const AtTill = "till"
 
 // ErrSumChanged says that a sum is not what staff saw.
@@ -24,10 +29,11 @@ var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
 const leftToPay = `amount - credit
 	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
 
-// checkMinPayment returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its
-// gift card was charged: the card never makes a rest too small, but may have paid all of it.
+// checkMinPayment returns ErrTooSmall or ErrOffline if what is left of a cart cannot be paid online. before is what was
+// left before a gift card was charged. A card is never charged so that it leaves too little. So the database is asked
+// only if before could not be paid, since the card may have paid all of it.
 func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency string) error {
-	if before <= 0 || s.IsOnline() && before >= s.MinPayment(currency) {
+	if before <= 0 || (s.IsOnline() && before >= s.MinPayment(currency)) {
 		return nil
 	}
 
@@ -45,14 +51,15 @@ func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency str
 	return ErrTooSmall
 }
 
-// CheckoutFor checks a cart out for a buyer who pays at the till, or who calls: a caller has no payment, and is sent a
-// link for paying. The payment names its means and its till, and must be all that is left to pay.
+// CheckoutFor lets staff check a cart out. If the buyer pays at the till, paid names the means and the till, and its
+// amount must be all that is left to pay. If paid is nil, the buyer is a caller, and is mailed a link for paying
+// online.
 func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *Payment, a *orderhistory.Action) error {
 	if paid != nil {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
 	}
 
-	last, err := s.cutoffOf(ctx, p)
+	last, err := s.cutoffOf(ctx, p) // when admission to its first performance ends
 	if err != nil {
 		return err
 	}
@@ -127,8 +134,8 @@ func (s *Sale) payByBank(tx *sql.Tx, id string, to *remittance.Address) error {
 	return s.beginBilling(tx, id, Withheld, to)
 }
 
-// MayPayFor reports whether the money of a case is enough for a cart. A blocked gift card's share does not count,
-// since a return of the new tickets would turn it into cash.
+// MayPayFor reports whether a case of money that staff must give back is enough to pay for a cart instead. What came
+// from a blocked gift card (Undecided) does not count, since a return of the new tickets would turn it into cash.
 func (s *Sale) MayPayFor(ctx context.Context, c *Case, cart *Purchase) (bool, error) {
 	if c.Kind != CaseGiveBack || c.Currency != cart.Currency {
 		return false, nil
@@ -187,9 +194,9 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 	})
 }
 
-// checkOutFor checks a cart out for staff, with the purchase's language and time for paying. pay is called in the
-// transaction that does it, unless the cart is checked out already. A cart that has changed since p was read gives
-// ErrSumChanged.
+// checkOutFor checks a cart out for staff, with the language and the time for paying that p has. payment is AtTill or
+// ByInvoice, which sell the places at once, or "" for a link to pay online. pay is called in the same transaction,
+// unless the cart is checked out already. A cart that has changed since p was read gives ErrSumChanged.
 func (s *Sale) checkOutFor(
 	ctx context.Context, p *Purchase, who Person, payment string, a *orderhistory.Action, pay func(*sql.Tx) error,
 ) error {
@@ -206,20 +213,20 @@ func (s *Sale) checkOutFor(
 		if now.Version() != p.Version() {
 			return ErrSumChanged
 		}
-		if next == Open && now.ReservedUntil > 0 { // an unpaid link would end it within a day
+		if next == Open && now.ReservedUntil > 0 { // a reservation would end within a day if its link were not paid
 			return ErrReserved
 		}
 
 		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}
-		if p.Request.Instead != "" {
+		if p.Request.Instead != "" { // an exchange is also noted in the old purchase
 			if err := s.History().Add(tx, p.Request.Instead, a); err != nil {
 				return err
 			}
 		}
 
-		// A new edition ends the link that the other mailbox has got.
+		// If a link was mailed to another address before, a new edition ends that link.
 		if s.WasMailedToOther(p, who.Mail) {
 			p.Edition = rand.Text()
 		}

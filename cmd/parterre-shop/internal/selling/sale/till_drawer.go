@@ -10,8 +10,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// A drawer has no table of its own. It is the rows of payments that name a till. A closing is such a row, too: it books
-// the difference from the counted cash, and the rows that it has closed name it.
+// This file keeps the cash drawers of the tills. A drawer has no table of its own: it is the rows of the table payments
+// that name a till. At a closing, staff count the cash. The closing is a row of payments, too. Its amount is the
+// difference between the counted and the expected cash, and the rows that it has closed have its ID in their column
+// closing.
 
 // Drawer is what a till has taken in one currency between two closings.
 type Drawer struct {
@@ -21,11 +23,20 @@ type Drawer struct {
 	Closing        *Payment // nil = it is still open
 }
 
-// cash sums up the cash that has come in (sign 1) or gone out (sign -1): that of buyers, or else that of staff.
+// The directions in which cash moves, as the signs of its amounts.
+const (
+	cashIn  = 1
+	cashOut = -1
+)
+
+// cash sums up one kind of cash in the drawer, as a positive number. ofBuyers selects the payments of purchases, and
+// otherwise the cash that staff have put in or taken out. sign is cashIn or cashOut.
 func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
-	return sign * slices.DeleteFunc(d.Payments.Valid(), func(m Payment) bool {
-		return (m.Purchase != "") != ofBuyers || m.Amount*sign < 0
-	}).Handed(Cash)
+	isOtherKind := func(m Payment) bool {
+		isOfBuyer := m.Purchase != ""
+		return isOfBuyer != ofBuyers || m.Amount*sign < 0
+	}
+	return sign * slices.DeleteFunc(d.Payments.Valid(), isOtherKind).Handed(Cash)
 }
 
 // Valid returns the payments without those that were booked with the wrong means, and the rows that undo them.
@@ -41,16 +52,16 @@ func (all Payments) Valid() Payments {
 }
 
 // Taken returns the cash that buyers have paid.
-func (d *Drawer) Taken() int64 { return d.cash(true, 1) }
+func (d *Drawer) Taken() int64 { return d.cash(true, cashIn) }
 
 // GivenBack returns the cash that buyers have got back.
-func (d *Drawer) GivenBack() int64 { return d.cash(true, -1) }
+func (d *Drawer) GivenBack() int64 { return d.cash(true, cashOut) }
 
 // PutIn returns the change that was put into the drawer.
-func (d *Drawer) PutIn() int64 { return d.cash(false, 1) }
+func (d *Drawer) PutIn() int64 { return d.cash(false, cashIn) }
 
 // TakenOut returns the cash that went to the safe.
-func (d *Drawer) TakenOut() int64 { return d.cash(false, -1) }
+func (d *Drawer) TakenOut() int64 { return d.cash(false, cashOut) }
 
 // ByCard returns what the card terminal has taken, less what it has given back.
 func (d *Drawer) ByCard() int64 { return d.Payments.By(Terminal) }
@@ -61,7 +72,8 @@ func (d *Drawer) Expected() int64 { return d.Start + d.Payments.Handed(Cash) }
 // Counted returns the cash that was in the drawer at its closing.
 func (d *Drawer) Counted() int64 { return d.Expected() + d.Closing.Amount }
 
-// ofTill is the condition for the rows of a till $1 in a currency $2.
+// ofTill is the condition for the rows of a till $1 in a currency $2. The means are listed since, for gift cards, the
+// column till has a card's ID.
 const ofTill = `till = $1 and till != '' and currency = $2 and means in ('cash', 'terminal', 'closing')`
 
 // sumOfCash is the beginning of a query for the cash in a till $1, in a currency $2.
@@ -70,11 +82,13 @@ const sumOfCash = `select cast(coalesce(sum(amount + rounding), 0) as bigint) fr
 
 // OpenDrawer returns what a till has taken since its last closing.
 func (s *Sale) OpenDrawer(ctx context.Context, till, currency string) (*Drawer, error) {
-	// An open drawer has the rows of a closing without an ID, which comes after all others.
-	return s.drawer(ctx, &Drawer{Till: till, Currency: currency}, &Payment{At: 1 << 62})
+	// The rows of an open drawer have the closing "". So it is read as a closing with that ID, at a time after all
+	// others.
+	const farFuture = 1 << 62
+	return s.drawer(ctx, &Drawer{Till: till, Currency: currency}, &Payment{At: farFuture})
 }
 
-// ClosedDrawer returns a closing; sql.ErrNoRows = there is none.
+// ClosedDrawer returns the drawer that the closing with an ID has closed; sql.ErrNoRows = there is none.
 func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
 	found, err := readPayments(ctx, s.Store, `payment = $1 and means = $2`, id, Closing)
 	if err != nil {
@@ -206,7 +220,8 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 // ErrClosed says that a payment cannot be corrected any more.
 var ErrClosed = errors.New("sale: the till was closed since the payment")
 
-// The ends of the names of a correction's two rows.
+// A correction adds two rows, whose IDs are the wrong payment's ID with these suffixes. One undoes it, and the other
+// books it with the right means.
 const (
 	undoing = "/wrong"
 	redoing = "/right"
@@ -215,7 +230,8 @@ const (
 // SwapMeans puts right a buyer's payment that was booked as cash and came by card, or the reverse. It adds two rows.
 func (s *Sale) SwapMeans(id, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		// The statement only locks the payment, so that no closing takes it meanwhile.
+		// The statement changes nothing, and only locks the payment, so that no closing takes it meanwhile. It finds no
+		// row if the payment is closed, is no buyer's, or is itself the row that undoes another.
 		isOpen, err := store.Changed(tx.Exec(`update payments set closing = '' where payment = $1 and closing = ''
 			and purchase != '' and means in ('cash', 'terminal') and payment != corrects || $2`, id, undoing))
 		if err != nil {
@@ -232,7 +248,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 
 		// The new rows are named after the payment, so a form that comes twice books nothing more.
 		base := found[0]
-		base.At = 0
+		base.At = 0 // book then takes the present time
 		base.Who = who
 		base.Corrects = id
 		base.sealedNote = nil
@@ -253,7 +269,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 			return err
 		}
 
-		return SettleAgain(tx, base.Purchase) // its record has the means
+		return SettleAgain(tx, base.Purchase) // so that the purchase's record in the cluster gets the right means
 	})
 }
 

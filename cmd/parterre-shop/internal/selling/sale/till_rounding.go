@@ -5,8 +5,10 @@ import (
 	"database/sql"
 )
 
-// Cash is rounded in one place, when its payment is booked. The payment keeps its exact Amount, so what a purchase owes
-// does not depend on coins. Only drawers, receipts and the books add its Rounding.
+// In some currencies the smallest coin is larger than the minor unit, such as five cents, so cash must be rounded. This
+// file does that, when a payment is booked. The payment keeps its exact Amount, so what a purchase owes does not depend
+// on coins. The difference is stored as its Rounding, which only drawers, receipts and the books add. "Handed" is the
+// sum of both: the cash that has really changed hands.
 
 // Handed returns the money that has changed hands.
 func (m Payment) Handed() int64 { return m.Amount + m.Rounding }
@@ -51,25 +53,28 @@ func (all Payments) roundedBack() (sum int64) {
 // cashSoFar is a purchase's cash: the sum of the exact amounts, and the sum of their roundings.
 type cashSoFar struct{ amount, rounding int64 }
 
-// inCoins returns the cash that changes hands for a further amount. Half a coin counts as a whole one. It makes up for
-// earlier roundings, so that several returns add up to no more than a single one, and the last gives back all that is
-// left of what the buyer handed over, whatever the coin is by then.
+// inCoins returns the cash that changes hands for a further amount of the purchase; below 0 = it is given back. coin is
+// the value of the smallest coin, and half a coin is rounded up. The result makes up for the purchase's earlier
+// roundings, so several partial returns give back no more than a single return would. The last return gives back all
+// that is left of what the buyer handed over, even if the smallest coin has changed since.
 func (c cashSoFar) inCoins(amount, coin int64) int64 {
 	sign := int64(1)
 	if amount < 0 {
 		sign = -1
 	}
 
-	due := max(0, sign*(amount-c.rounding))
-	cash := sign * ((due + coin/2) / coin * coin)
+	due := max(0, sign*(amount-c.rounding))       // without its sign, and corrected by the earlier roundings
+	cash := sign * ((due + coin/2) / coin * coin) // to the nearest coin
 	switch {
 	case c.amount+amount == 0: // the last return
 		return sign * due
-	case amount%coin == 0:
+	case amount%coin == 0: // it can be paid exactly
 		cash = amount
 	}
 
-	if amount < 0 && c.amount+amount > 0 { // a part is never more than the whole, also if the coin has changed
+	// A partial return never gives back more than the buyer has left at the till, even if the smallest coin has
+	// changed.
+	if amount < 0 && c.amount+amount > 0 {
 		cash = max(cash, min(0, -c.amount-c.rounding))
 	}
 	return cash
@@ -99,7 +104,8 @@ func (s *Sale) InCash(ctx context.Context, purchase, currency string, amount int
 	return inCash(ctx, s.Store, purchase, currency, amount)
 }
 
-// round sets the rounding of a new payment. A row that undoes another keeps the rounding that it was given.
+// round sets the Rounding of a new cash payment for a purchase. It skips the row by which a correction undoes a wrong
+// payment, since that row already has the opposite of that payment's rounding.
 func (m *Payment) round(tx *sql.Tx) error {
 	if m.Means != Cash || m.Purchase == "" || m.ID == m.Corrects+undoing {
 		return nil
