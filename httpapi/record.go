@@ -9,6 +9,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file has the hooks for recording a sale, so that the load tester can replay it: Recorder is told of each decided
+// request, and Describe returns what is needed to set the same event up on another cluster.
+
 // Recorder records shoppers' requests for a later replay. It is called in every request's path, so it must not block.
 // It must copy what it keeps, since the arguments are reused. If it also has a method DecidedGroup(), that is called
 // for each decided request about several events.
@@ -29,8 +32,10 @@ func (a *api) recordDecision(event string, r *seatmap.Request, result *command.R
 		a.classes[ops.Operations[r.Op].Class].full.Inc()
 	}
 
+	// kinds has the HTTP status of each problem code, and successOf returns that of a success.
 	switch {
 	case a.recorder == nil || ans.Code == seatmap.CodeOverloaded || ans.Code == seatmap.CodeUnknownEvent:
+		// There is nothing to record.
 	case ans.Code != seatmap.CodeOK:
 		a.recorder.Decided(event, r, ans, kinds[problemOf(result).code].status)
 	default:
@@ -82,7 +87,7 @@ func Describe(node Cluster, event string) (*Description, error) {
 	w := &writer{}
 	w.BeginObject()
 	w.Text("name", config.Name)
-	w.Text("state", saleStateWords[seatmap.SaleOn-seatmap.SaleDraft])
+	w.Text("state", saleStateWords[seatmap.SaleOn-seatmap.SaleDraft]) // the list of words begins at SaleDraft
 	encodePrices(w, config)
 	encodeRules(w, config)
 	w.EndObject()
@@ -92,6 +97,7 @@ func Describe(node Cluster, event string) (*Description, error) {
 		HasRooms: len(e.Rooms().All()) > 0,
 	}
 	for _, allotment := range e.Latest().Allotments() {
+		// Blocked places are stored as an allotment with a reserved name.
 		if allotment.Name == seatmap.BlockedPlaces {
 			d.HasBlockedPlaces = allotment.Free > 0
 		} else {

@@ -11,9 +11,11 @@ import (
 // A change of an order may replace tickets: each gets another seat, type or price. This file reads these replacements,
 // and writes what the tickets were before.
 
+// formOfReplace names a replacement's fields. An empty seat or type counts as left out.
 var formOfReplace = form{names: "ticket seat type price", blank: "seat type"}
 
-// replacements reads the list replace of an order's change. numberReplaced fills in the tickets' numbers.
+// replacements reads the field "replace" of an order's change. A ticket's name is its order's ID, a hyphen and a
+// number. The names are kept in d.tickets until numberReplaced turns them into numbers.
 func (d *decoder) replacements() []seatmap.Replacement {
 	d.tickets = nil
 	return list(d, command.MaxSelection, (*decoder).replacement)
@@ -21,15 +23,15 @@ func (d *decoder) replacements() []seatmap.Replacement {
 
 func (d *decoder) replacement(r *seatmap.Replacement) {
 	ticket := ""
-	before := len(d.Errors)
-	there := d.fields(&formOfReplace, func(name string) bool {
+	errorsBefore := len(d.Errors)
+	isObject := d.fields(&formOfReplace, func(name string) bool {
 		switch name {
 		case "ticket":
-			ticket = d.Words(seatmap.MaxLabelChars, true)
+			ticket = d.Words(seatmap.MaxLabelChars, notEmpty)
 		case "seat":
-			r.Seat = d.Words(seatmap.MaxLabelChars, true)
+			r.Seat = d.Words(seatmap.MaxLabelChars, notEmpty)
 		case "type":
-			r.Type = d.Words(seatmap.MaxLabelChars, true)
+			r.Type = d.Words(seatmap.MaxLabelChars, notEmpty)
 		case "price":
 			r.Price = d.amount()
 		default:
@@ -38,15 +40,18 @@ func (d *decoder) replacement(r *seatmap.Replacement) {
 		return true
 	})
 
-	d.Required("ticket", !there || ticket != "")
-	if *r == (seatmap.Replacement{}) && len(d.Errors) == before && !d.Stopped() {
+	// Neither check adds an error if the value as a whole was refused already.
+	d.Required("ticket", !isObject || ticket != "")
+	changesNothing := *r == (seatmap.Replacement{})
+	if changesNothing && len(d.Errors) == errorsBefore && !d.Stopped() {
 		d.Reject("name a seat, a type or a price for the ticket")
 	}
 
 	d.tickets = append(d.tickets, ticket)
 }
 
-// numberReplaced checks the replaced tickets against their order, which may follow them in the body.
+// numberReplaced checks that the tickets to replace belong to the order, and stores their numbers in the request. It
+// runs after the whole body is read, since the order's ID may come after the list.
 func (d *decoder) numberReplaced(r *seatmap.Request) {
 	for i, text := range d.tickets {
 		number, ok := ticketNumber(text, r.ID.String()+"-")
@@ -94,6 +99,7 @@ func encodeReplaced(w *writer, c *seatmap.Change) {
 	w.EndArray()
 }
 
+// encodeReplacedBy writes the name of the ticket that has taken a replaced ticket's place.
 func encodeReplacedBy(w *writer, order seatmap.ID, ticket uint32) {
 	w.Text("replaced_by", order.String()+"-"+string(appendTicketNumber(nil, ticket)))
 }

@@ -10,6 +10,10 @@ import (
 	"github.com/parterre/parterre/httpapi/http1"
 )
 
+// This file has the frame around every handler: serve checks and admits a request, and calls its route's handler, and
+// the other functions send the answer. A problem is the error answer of a refused request. Each route has a class,
+// which limits how many of its requests run at once. A request that is admitted takes one slot of its class.
+
 // request is a request in flight. Its methods read its parts, and set problem if a part is invalid. After that, further
 // reads have no effect, and only the problem is sent. So a handler reads all that it needs, and checks problem once
 // before it acts.
@@ -18,10 +22,10 @@ type request struct {
 	who     identity // not set on public routes
 	body    []byte   // whole
 	problem *problem // set if the request is refused
-	audited bool     // it is a planner's or operator's change
+	audited bool     // it is a planner's or operator's change, which is always logged
 	unread  bool     // its body has not been read yet
-	blamed  string   // see blameEvent
-	// answerBytes is the size of its large answer: see countEventAnswer.
+	blamed  string   // for a group of events: the event in whose statistics a refusal counts
+	// answerBytes is what a large answer counts against the node's memory for answers: see countEventAnswer.
 	answerBytes int64
 }
 
@@ -37,13 +41,14 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 		r := &request{Context: c, unread: true}
 		a.willLog(r, t)
 		if t.is(anyOrigin) {
-			allowPages(c)
+			allowPages(c) // sets the CORS headers
 		}
 		if t.is(tokenInURL) {
 			r.takeTokenFromURL()
 		}
 
 		// The first problem stands. After it, the body is not read, no slot is taken, and the handler does not run.
+		// A route with anyLoad, such as a health check, has no limits. One with readsBody reads and admits by itself.
 		if !t.is(anyLoad) {
 			a.checkHeader(r, t)
 		}
@@ -54,9 +59,11 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 			}
 		}
 
+		// A desk token, which the page for steering a sale uses, may send only the fields that this page has.
 		if r.who.desk != nil {
 			a.checkDeskFields(r)
 		}
+		// A change that has waited while this process was paused might undo a later one.
 		if r.audited {
 			a.refuseAfterPause(r)
 		}

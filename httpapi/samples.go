@@ -14,8 +14,8 @@ import (
 	"github.com/parterre/parterre/httpapi/internal/samples"
 )
 
-// The sampler (internal/samples) keeps recent figures of each event for its on-sale page. This file starts it, and
-// reports refused purchases to it.
+// The sampler (internal/samples) keeps recent figures of each event, for the page on which staff watch a sale. This
+// file starts it, and tells it of refused purchases, each with its event and the code of its problem.
 
 // sampledNode is an optional part of a Cluster. Without it no event is sampled.
 type sampledNode interface {
@@ -28,6 +28,7 @@ var _ sampledNode = (*cluster.Node)(nil)
 // startSamples creates the sampler, which runs until the node closes.
 func (a *api) startSamples(r prometheus.Registerer) {
 	node, isSampled := a.node.(sampledNode)
+	// The keys of kinds are all problem codes. When the sampler drops an event, the page's figures (pulses) go too.
 	a.samples = samples.New(node, a.nodeMillis, slices.Collect(maps.Keys(kinds)))
 	a.samples.OnDrop(a.pulses.Forget)
 
@@ -50,6 +51,7 @@ func (a *api) countRefusedRequest(r *request) {
 		event = "/v1/events/:event"
 		entry = visitorsPart + "/me/enter"
 	)
+	// A request that is served again never sends this problem to its client.
 	if r.Request.Method != http.MethodPost || r.isServedAgain() {
 		return
 	}
@@ -76,6 +78,7 @@ func (a *api) countRefusedOperation(op seatmap.Op, event string, p *problem) {
 // countRefusedBatch counts each operation of a batch that is refused whole.
 func (a *api) countRefusedBatch(b *batchRequest, p *problem) {
 	for i := range b.sources {
+		// A source says where an operation went: into the commands for a partition, or nowhere if it was invalid.
 		if source := &b.sources[i]; source.batch == nil {
 			a.countRefusedOperation(source.refusal.op, source.refusal.event, p)
 		} else {
@@ -85,8 +88,8 @@ func (a *api) countRefusedBatch(b *batchRequest, p *problem) {
 	}
 }
 
-// blameEvent notes for which event the problem of a group's request counts: for the event that the problem names, or else
-// for the request's first event.
+// blameEvent chooses the event for which the refusal of a request for a group of events is counted, and stores it in
+// r.blamed. It is the event that the problem names, or else the request's first event.
 func (r *request) blameEvent(c *command.Command) {
 	if r.problem == nil {
 		return
@@ -97,10 +100,11 @@ func (r *request) blameEvent(c *command.Command) {
 		list, name, _ = strings.Cut(r.problem.errors[0].Field, ".") // as in events.zurich.seats
 	}
 	if list == "events" {
-		r.blamed = c.Event + ":" + name // a hold that is named by its id has no parts
+		r.blamed = c.Event + ":" + name // c.Event is the group; this stands if the request has no parts
 	}
 
-	// A name may have dots, so several parts may match. The longest name sorts last, and wins.
+	// A request that lists its events has them in Parts. The first is the default. A name may have dots, so name may
+	// begin with several of them, such as "zurich" and "zurich.late". The longest sorts last, and wins.
 	for i := range c.Parts {
 		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(name+".", nameInGroup(event)+".") {
 			r.blamed = event

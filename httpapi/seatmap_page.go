@@ -6,6 +6,8 @@ import (
 	"github.com/parterre/parterre/httpapi/seatmap"
 )
 
+// This file serves the seat map for browsers: its script, and a page that shows it. Both are embedded in the program.
+
 // cacheForAll lets browsers and proxies cache public content that is addressed by its hash.
 var cacheForAll = []string{"public, max-age=31536000, immutable"}
 
@@ -13,7 +15,7 @@ var cacheForAll = []string{"public, max-age=31536000, immutable"}
 // version gets this node's script too, but must not cache it under that address.
 func (a *api) getSeatMapScript(r *request) {
 	script := seatmap.Script()
-	cache := cacheControl
+	cache := cacheControl // the browser must revalidate
 	if r.Request.URL.Query().Get("h") == script.Hash {
 		cache = cacheForAll
 	}
@@ -23,7 +25,7 @@ func (a *api) getSeatMapScript(r *request) {
 // getMapPage handles GET /map/{event}, a page with the seat map. Its script checks that the event exists, with the
 // visitor's token.
 func (a *api) getMapPage(r *request) {
-	r.event()
+	r.event() // refuses an invalid event key; the page itself is the same for all events
 	h := r.Writer.Header()
 	h.Set("Content-Security-Policy", seatmap.Policy)
 	h.Set("Referrer-Policy", "no-referrer")

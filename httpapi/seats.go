@@ -7,6 +7,9 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
+// This file answers for a single seat, and encodes an event's seat map and its counts of free, held and sold places.
+// All of it comes from a view. A reader may name allotments, and then sees their places as available too (shownTo).
+
 // getSeat handles GET /v1/events/{event}/seats/{seat}; a table sold whole is found by its key.
 func (a *api) getSeat(r *request) {
 	e, v := a.read(r, paramAllotments)
@@ -16,16 +19,18 @@ func (a *api) getSeat(r *request) {
 	}
 
 	label := r.Param("seat")
-	a.setPosition(r, e.ShownUpTo(v), v.Revision())
-	slot, ok := v.Plan().Slot(v.Plan().Spell(label))
+	a.setPosition(r, e.ShownUpTo(v), v.Revision())   // headers that say from where to follow changes
+	slot, ok := v.Plan().Slot(v.Plan().Spell(label)) // Spell returns the label as the chart writes it
 	if !ok {
 		r.refuse(&problem{code: codeUnknownSeat, seats: []string{label}})
-		a.explain(r.problem, r.Param("event"))
+		a.explain(r.problem, r.Param("event")) // adds what the event's labels look like
 		return
 	}
 
 	msgpack, _ := answersMsgpack(r.Request)
-	if r.notModified(etag(e.Key(), v, cacheKey("seat "+label, allotments), msgpack, false), cacheControl) {
+	const zipped = false
+	tag := etag(e.Key(), v, cacheKey("seat "+label, allotments), msgpack, zipped)
+	if r.notModified(tag, cacheControl) {
 		return
 	}
 	r.answer(http.StatusOK, func(w *writer) { encodeSeat(w, shownTo(v, allotments), slot) })
@@ -63,7 +68,8 @@ var statusWords = []string{
 	seatmap.StatusSold: "sold", seatmap.StatusBlocked: "blocked",
 }
 
-// encodeSeats writes the whole map: a letter for each seat in chart order, then tables, areas and moved seats.
+// encodeSeats writes the whole map: a letter for each seat's state in chart order, then tables and areas, and then the
+// places that the event has moved to another category than the chart's.
 func encodeSeats(w *writer, event string, v *actors.View) {
 	plan := v.Plan()
 	w.BeginObject()

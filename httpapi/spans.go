@@ -8,11 +8,13 @@ import (
 	"github.com/parterre/parterre/internal/tracing"
 )
 
+// This file records requests as OpenTelemetry spans: one for the request, and one inside it for the wait for the log.
+
 // spanKey is the key of a request's span in gin's context.
 const spanKey = "parterre.span"
 
-// traceRequest records a request as a span. The engine has it only if there is a tracer. It leaves out probes, and
-// streams, which may last for days.
+// traceRequest is the middleware that records a request as a span. It is installed only if there is a tracer. It leaves
+// out health checks, and streams, which may last for days. Where it returns early, gin goes on with the next handler.
 func (a *api) traceRequest(c *gin.Context) {
 	route := c.FullPath()
 	if route == "" || route == "/healthz" || route == "/readyz" || isEndless(route) {
@@ -49,6 +51,7 @@ func (a *api) traceDecision(r *request) (end func()) {
 
 	_, span := a.tracer.Start(trace.ContextWithSpan(r.Request.Context(), parent.(trace.Span)), "decide")
 	return func() {
+		// guide knows the partitions' leaders. Not every kind of node has one.
 		if event := r.Param("event"); event != "" && a.guide != nil {
 			if leader := a.guide.LeaderAddress(a.node.PartitionOf(event)); leader != "" {
 				span.SetAttributes(attribute.String("parterre.leader", leader))

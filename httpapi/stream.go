@@ -18,6 +18,11 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
+// A stream is one long request whose body is a sequence of operations, such as holds, each with an id. Their answers
+// flow back in the response as they are decided. This file opens a stream, and has the state that its reader
+// (stream_read.go) and its writer (stream_write.go) share. A batch is some operations for one partition, which are
+// submitted together. It has "ended" when all of them have a result.
+
 // mediaLines is newline-delimited JSON. A stream takes application/json for it, too.
 const mediaLines = "application/x-ndjson"
 
@@ -55,21 +60,22 @@ type stream struct {
 	countedAt time.Time
 
 	// Between reader, writer and node.
-	mu       sync.Mutex    // a leaf; it guards ended
+	mu       sync.Mutex    // guards ended; no other lock is taken while it is held
 	ended    []*batch      // ended batches whose answers are not encoded yet
 	spares   chan *batch   // from writer to reader
 	wake     chan struct{} // capacity 1: to the writer
 	resume   chan struct{} // capacity 1: to the reader
 	stop     chan struct{} // the writer closes it when the reader must stop
 	underWay atomic.Int64  // operations that were submitted and whose answers are not written
-	counted  atomic.Int64  // of these, in api.streamed: until their answers are encoded
+	counted  atomic.Int64  // the part of them that api.streamed, the node's total, still counts
 	lastRead atomic.Int64  // when something was read, Unix ns
 	last     *problem      // the stream's final problem; set before readDone
 	readDone atomic.Bool
 	answers  answerShare
 }
 
-// chunk is a piece of a stream's bytes, which the commands read from it alias.
+// chunk is a buffer of received bytes. The strings of the commands point into it (they alias it), so it cannot be
+// reused while a batch has such commands.
 type chunk struct {
 	bytes []byte       // received bytes
 	read  int          // bytes already read as operations
@@ -142,13 +148,15 @@ func leaveUnread(r *http.Request, raw http.ResponseWriter) {
 	_ = control.Flush()
 	_ = control.SetReadDeadline(time.Unix(1, 0)) // if any of this fails, the connection is gone
 
-	// Only a MaxBytesReader that exceeds its limit makes net/http close in that way.
-	_, _ = http.MaxBytesReader(httpserver.Innermost(raw), io.NopCloser(strings.NewReader("more")), 0).Read(make([]byte, 1))
+	// net/http closes in that way only when a MaxBytesReader exceeds its limit. So make one with a limit of 0 do that.
+	tooLong := http.MaxBytesReader(httpserver.Innermost(raw), io.NopCloser(strings.NewReader("more")), 0)
+	_, _ = tooLong.Read(make([]byte, 1))
 	_ = r.Body.Close()
 }
 
 // streamFormat returns a stream's format. Both directions use it, since ids are echoed byte for byte.
 func streamFormat(r *http.Request) (msgpack bool, p *problem) {
+	// An Idempotency-Key header, however it is spelt, would have no effect on a stream.
 	for name := range r.Header {
 		if resemblesKeyHeader(name) {
 			return false, invalid(name, "a stream's operations have keys of their own")
@@ -164,7 +172,7 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 		forLines = weight(header, mediaLines) > 0 || weight(header, mediaJSON) > 0
 		forMsgpack = weight(header, mediaMsgpack) > 0
 	}
-	if msgpack && !forMsgpack || !msgpack && !forLines {
+	if (msgpack && !forMsgpack) || (!msgpack && !forLines) {
 		return false, &problem{code: codeNotAcceptable, detail: "A stream is answered in the format of its operations."}
 	}
 	return msgpack, nil
@@ -198,6 +206,7 @@ func (a *api) newStream(c *gin.Context, out http.ResponseWriter, msgpack bool) *
 		spares:  make(chan *batch, maxSpareBatches),
 	}
 
+	// These fields belong to the embedded operationReader. ids means that each operation must have an id.
 	s.a = a
 	s.ids = true
 	s.spare = s.emptyBatch
@@ -232,7 +241,7 @@ func (s *stream) begin(c *gin.Context) error {
 	c.Writer.WriteHeader(http.StatusOK)
 	c.Writer.WriteHeaderNow()
 
-	// A full port may cut the stream, but only while no operation is in flight.
+	// A port that is at its limit of connections may close the stream, but only while no operation is in flight.
 	httpserver.Streams(s.out, func() bool { return s.underWay.Load() == 0 })
 
 	never := time.Time{}
@@ -258,13 +267,14 @@ func poke(c chan struct{}) {
 	}
 }
 
+// emptyBatch returns a batch for the reader to fill: a spare one, or else a new one.
 func (s *stream) emptyBatch() (b *batch) {
 	select {
 	case b = <-s.spares:
 	default:
 		made := &batch{}
 		made.many.Done = func(*cluster.Many) {
-			s.answers.keep(made)
+			s.answers.keep(made) // counts its large answers against the node's memory for them
 			s.done(made)
 		}
 		b = made

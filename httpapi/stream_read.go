@@ -11,6 +11,11 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// This file is the reading goroutine of a stream (POST /v1/stream). It receives bytes into buffers called chunks, cuts
+// them into operations, collects these in one batch for each partition, and submits the batches. A batch's strings
+// point into its chunk, so a chunk is reused only when it has no users. Another goroutine writes the answers
+// (stream_write.go). The reader waits for it while too many operations are in flight (underWay), or no chunk is free.
+
 // read reads the stream until its end, and submits what it reads.
 func (s *stream) read() {
 	defer func() {
@@ -19,7 +24,7 @@ func (s *stream) read() {
 	}()
 
 	for {
-		if !s.waitUntil(func() bool { return s.belowLimit() && s.haveChunk() }) {
+		if !s.waitUntil(func() bool { return s.belowLimit() && s.ensureChunk() }) {
 			return
 		}
 
@@ -28,7 +33,7 @@ func (s *stream) read() {
 		if n > 0 {
 			s.lastRead.Store(s.a.now().UnixNano())
 			if p := s.readOperations(); p != nil {
-				s.last = p
+				s.last = p // the writer sends it as the stream's last answer
 				return
 			}
 		}
@@ -70,9 +75,9 @@ func (s *stream) waitUntil(ready func() bool) bool {
 // belowLimit reports whether another operation may start.
 func (s *stream) belowLimit() bool { return s.underWay.Load() < int64(s.a.limits.StreamOperations) }
 
-// haveChunk ensures that the current chunk has room for the rest of an operation and a full read. If needed, it moves
+// ensureChunk ensures that the current chunk has room for the rest of an operation and a full read. If needed, it moves
 // the unread bytes to another chunk. It returns false if all chunks are in use.
-func (s *stream) haveChunk() bool {
+func (s *stream) ensureChunk() bool {
 	const goodRead = 16 << 10
 
 	c := s.chunk
@@ -82,7 +87,7 @@ func (s *stream) haveChunk() bool {
 			c.bytes = c.bytes[:0]
 			c.read = 0
 			if len(s.chunks) > 1 && s.underWay.Load() == 0 {
-				s.chunks = append(s.chunks[:0:0], c) // release the extra chunks of a rush
+				s.chunks = append(s.chunks[:0:0], c) // a new list with only c, so that the others are freed
 			}
 		}
 
@@ -193,7 +198,7 @@ func (s *stream) broken(state int) *problem {
 // operation reads one value. It is put into its batch, or refused alone.
 func (s *stream) operation(value string) {
 	s.d.Reset(value, s.frames.Msgpack)
-	p := s.next()
+	p := s.next()               // decodes the operation, and adds it to its batch
 	if p == nil && !s.d.End() { // something follows the operation
 		p = malformed(s.d.Malformed())
 		s.takeBack()
@@ -215,7 +220,7 @@ func (s *stream) operation(value string) {
 
 // takeBack takes the operation that was read last out of its batch.
 func (s *stream) takeBack() {
-	s.drop()
+	s.drop() // removes its command; the tags have the ids for the answers
 	s.current.batch.tags = s.current.batch.tags[:s.current.number]
 }
 

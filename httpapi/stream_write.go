@@ -7,6 +7,10 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
+// This file is the writing goroutine of a stream (POST /v1/stream). Another goroutine reads operations and submits them
+// in batches (stream_read.go). When a batch is decided, it is put on the list stream.ended, and the writer is woken.
+// The writer encodes and sends the answers, and then lets the reader go on. It also sends keep-alives.
+
 // write writes answers until the input has ended and everything is answered. If the client stops reading, operations in
 // flight are still decided, and their answers are dropped.
 func (s *stream) write() {
@@ -37,7 +41,7 @@ func (s *stream) write() {
 	}
 }
 
-// rescue recovers from a panic of the writer, and ends the stream.
+// rescue recovers from a panic of the writer, and ends the stream. It must be deferred.
 func (o *streamOut) rescue() {
 	cause := recover()
 	if cause == nil {
@@ -46,7 +50,7 @@ func (o *streamOut) rescue() {
 
 	s := o.stream
 	s.a.logger.Error("the writer of a stream panicked", "panic", cause, "stack", string(debug.Stack()))
-	s.a.streamed.Add(-s.counted.Load()) // no other goroutine will release them
+	s.a.streamed.Add(-s.counted.Load()) // take this stream's operations out of the node's total; nobody else will
 	o.stopReading(nil)
 }
 
@@ -54,7 +58,7 @@ func (o *streamOut) rescue() {
 type streamOut struct {
 	stream       *stream
 	w            *writer
-	tally        tally
+	tally        tally     // counts answers by status, for the metrics
 	taken        []*batch  // reused memory for the stream's next list of ended batches
 	encoded      int       // operations whose answers are in w
 	failed       bool      // writing to the client failed
@@ -67,6 +71,7 @@ type streamOut struct {
 // takeEnded writes the answers of all batches that have ended, in the order of their ends.
 func (o *streamOut) takeEnded() {
 	s := o.stream
+	// Two lists take turns, so that neither is allocated again.
 	s.mu.Lock()
 	ended := s.ended
 	s.ended = o.taken[:0]
@@ -96,11 +101,11 @@ func (o *streamOut) batch(b *batch) {
 	}
 
 	n := len(b.refusals) + len(b.many.Commands)
-	s.giveBack(b)
-	s.count(-n)
+	s.giveBack(b) // for the reader to reuse
+	s.count(-n)   // they no longer count against the node's limit for all streams
 }
 
-// answered ends an answer.
+// answered finishes the answer that was just encoded, and sends the buffer if it is full.
 func (o *streamOut) answered() {
 	if !o.w.Msgpack {
 		o.w.Bytes = append(o.w.Bytes, '\n')
@@ -159,7 +164,7 @@ func (o *streamOut) sendOrFail() error {
 	return s.control.Flush()
 }
 
-// stopReading makes the reader stop where it is; the stream then ends with p.
+// stopReading makes the reader stop where it is. The stream then ends with the problem p, or without one if p is nil.
 func (o *streamOut) stopReading(p *problem) {
 	if o.stopping {
 		return
@@ -176,7 +181,7 @@ func (o *streamOut) stopReading(p *problem) {
 func (o *streamOut) keepAlive() {
 	s := o.stream
 	if s.underWay.Load() == 0 && !o.wrote {
-		s.trim()
+		s.trim() // the stream is quiet, so free its spare batches
 	}
 	if s.underWay.Load() == 0 && s.a.now().UnixNano()-s.lastRead.Load() > int64(s.a.limits.StreamIdle) {
 		o.stopReading(nil)
@@ -186,14 +191,15 @@ func (o *streamOut) keepAlive() {
 	if o.wrote {
 		o.wrote = false
 
-		// The next keep-alive may come after the deadline, at which HTTP/2 resets a stream even between writes.
+		// No keep-alive is needed this time. But lift the write deadline: it may pass before the next write, and HTTP/2
+		// resets a stream at its deadline even if nothing is being written.
 		o.deadline = time.Time{}
 		_ = s.control.SetWriteDeadline(o.deadline) // if this fails, so does the next write
 		return
 	}
 
 	if o.w.Msgpack {
-		o.w.Bytes = append(o.w.Bytes, 0xc0) // nil
+		o.w.Bytes = append(o.w.Bytes, 0xc0) // msgpack's nil
 	} else {
 		o.w.Bytes = append(o.w.Bytes, '\n')
 	}
@@ -211,7 +217,8 @@ func (o *streamOut) end() {
 		return
 	}
 
-	beginOutcome(o.w, "", kinds[p.code].status, false)
+	const noID, replayed = "", false
+	beginOutcome(o.w, noID, kinds[p.code].status, replayed)
 	o.w.Boolean("last", true)
 	o.w.ObjectValue("body")
 	p.encode(o.w)

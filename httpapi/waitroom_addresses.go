@@ -10,7 +10,9 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
-// A room can limit the numbers that one network address gets (max_per_address). The log sees only hashes of addresses.
+// A visitor who joins a waiting room gets a number in its queue. A room can limit how many numbers one network address
+// gets (max_per_address). This file finds the address of a join, and lists those with the most numbers for the
+// operator. The log sees only hashes of addresses.
 
 // visitorsAddress returns the address by which a room counts a join, or "" if it is unknown. Behind a proxy, an address
 // that is not public belongs to another proxy, which all visitors share.
@@ -25,8 +27,11 @@ func (a *api) visitorsAddress(r *request) string {
 	return textOf(address)
 }
 
-// originOfJoin returns a join's origin, or the zero value if the room has no limit. An invitation for one buyer counts
-// as an address of its own, so that strangers in the same network cannot keep that buyer out.
+// originOfJoin returns what the room needs for its limit: a hash of the address, and a hash of the buyer and the
+// idempotency key, by which it recognizes a retry. It returns the zero value if the room has no limit.
+//
+// An invitation for one buyer counts as an address of its own, so that strangers in the same network cannot keep that
+// buyer out.
 func (a *api) originOfJoin(
 	r *request, view *actors.RoomView, j *join, key string, invitation *pass.Token,
 ) waitroom.Origin {
@@ -47,13 +52,14 @@ const maxRoomAddresses = 20
 
 // getRoomAddresses handles GET /v1/events/{event}/room/addresses.
 func (a *api) getRoomAddresses(r *request) {
-	r.query()
+	r.query() // refuses any query parameter
 	at := r.roomName()
 	view := a.roomOf(r, at)
 	if view == nil {
 		return
 	}
 
+	// holders are the addresses with several numbers (lots), the largest first.
 	holders, all, unknown := view.Holders()
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()

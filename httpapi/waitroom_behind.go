@@ -10,8 +10,12 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
-// A node that has just started, or was cut off, may lack the room or the key that has signed a pass, a token or an
-// invitation. It must catch up before it judges them, since a refusal sends their visitor to the end of the line.
+// A waiting room signs passes, visitors' tokens and invitations; this file calls them signed texts. A node that has
+// just started, or was cut off, may lack the room or the key that has signed one. It must catch up before it judges the
+// text, since a refusal sends the visitor to the end of the line.
+//
+// The node catches up with a read barrier, a wait until it has applied all that was decided before. Each room of an
+// event has a numbered slot, and a ring, which is its list of signing keys. A text names its slot and its key's number.
 
 // A text that is older than justSigned needs no new read barrier: any barrier of the last recentBarrier has brought its
 // key. The difference between the two durations allows for the signer's clock.
@@ -35,18 +39,20 @@ func (a *api) roomsFor(text, event string) (*actors.RoomsView, *problem) {
 
 // roomsAfterSigning returns an event's rooms after this node has applied all that was decided before a text was signed.
 func (a *api) roomsAfterSigning(text, event string) (*actors.RoomsView, *problem) {
-	// An empty ring verifies nothing, but reads the fields. The time only decides how new the barrier must be.
+	// Checking against an empty ring verifies nothing, but returns the text's fields. The unverified time of signing
+	// only decides how new the barrier must be. The check's own time (0) does not matter.
 	unchecked, _ := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
 
 	moment := time.Now()
 	age := a.millis() - unchecked.IssuedMillis
-	if max(age, -age) > justSigned.Milliseconds() {
+	distance := max(age, -age) // the text may be dated in the future
+	if distance > justSigned.Milliseconds() {
 		moment = moment.Add(-recentBarrier)
 	}
 	return a.roomsAsOf(moment, event)
 }
 
-// roomsAsOf works like eventAsOf, and returns the event's rooms.
+// roomsAsOf returns an event's rooms after this node has applied all that was decided up to a moment.
 func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *problem) {
 	e, p := a.eventAsOf(moment, event)
 	if p != nil {
@@ -57,12 +63,13 @@ func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *pro
 	defer cancel()
 	rooms, err := e.FreshRooms(ctx)
 	if err != nil {
-		return nil, problemOfError(err, false)
+		return nil, problemOfError(err, timeoutNoLeader)
 	}
 	return rooms, nil
 }
 
-// mayBeNewer reports whether a signed text names this event, and a key that comes after all keys of a view.
+// mayBeNewer reports whether a signed text is for this event, and names a key that is newer than all keys in this
+// node's view. Only then can catching up change the verdict.
 func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
 	slotAndLane, key := pass.Peek(text)
 	slot, _ := waitroom.SlotAndLane(slotAndLane)
@@ -73,8 +80,10 @@ func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
 		return false
 	}
 
+	// An empty ring checks all else first, such as the form and the event. So it reports a bad signature only for a
+	// text that the right key might accept.
 	_, err := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
-	return errors.Is(err, pass.ErrBadSignature) // an empty ring finds all other faults first
+	return errors.Is(err, pass.ErrBadSignature)
 }
 
 // hasSeenKey reports whether a view knows a signing key of the room in a slot, or a later key. Keys are numbered by
@@ -88,7 +97,7 @@ func hasSeenKey(rooms *actors.RoomsView, slot uint8, key uint32) bool {
 	return len(ring) > 0 && key <= ring[len(ring)-1].Number
 }
 
-// roomFor works like roomOf, but returns a view that is new enough to judge a signed text.
+// roomFor returns a view of a room that is new enough to judge a signed text, or refuses the request and returns nil.
 func (a *api) roomFor(r *request, at roomName, text string) *actors.RoomView {
 	if r.problem != nil || text == "" {
 		return a.roomOf(r, at)

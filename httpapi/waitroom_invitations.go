@@ -11,14 +11,16 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/pass"
 )
 
-// An invitation is a signed text that lets its bearer join a certain lane of a room.
+// An invitation is a signed text that lets its bearer join a certain lane (queue) of a waiting room. This file issues
+// and checks invitations. Most of it is about their life, the time for which they are valid.
 //
-// An early invitation is one that was made before its room began to call visitors. Its life counts from that moment,
-// which needs both the room and the sale to be open. Either may move, so the end is worked out at each join. A room
-// keeps a retired key for token_life_seconds after it last began to call visitors, so no life may be longer.
+// The life normally counts from the signing. But an invitation is "early" if it is made before the room begins to call
+// visitors in, which needs both the room and the sale to be open. Its life then counts from that beginning. The opening
+// may be postponed, so the end is worked out anew at each join. A room keeps a replaced signing key for
+// token_life_seconds after it last began to call visitors, so no life may be longer than that.
 //
-// An early invitation has its life in Token.Number. Its LifeSeconds also include the planned wait, since nodes of
-// release 1.0.0 count them from the signing.
+// An early invitation stores its life in Token.Number, which is 0 in other invitations. Its LifeSeconds are the life
+// plus the planned wait until the opening, since nodes of release 1.0.0 always count LifeSeconds from the signing.
 
 // invitationSeconds is an invitation's default life, unless the room's tokens have a shorter one.
 const invitationSeconds = 7 * 24 * 3600
@@ -31,8 +33,8 @@ func (a *api) postInvitation(r *request) {
 	var life uint32 // seconds; 0 = the default
 	r.decode(func(d *decoder) {
 		d.Record(map[string]func(){
-			"lane":         func() { lane = d.Line(waitroom.MaxLaneKey, true) },
-			"buyer":        func() { buyer = d.Words(maxRoomBuyerChars, false) },
+			"lane":         func() { lane = d.Line(waitroom.MaxLaneKey, notEmpty) },
+			"buyer":        func() { buyer = d.Words(maxRoomBuyerChars, emptyOK) },
 			"any_buyer":    func() { anyBuyer = d.Boolean() },
 			"life_seconds": func() { life = uint32(d.Number(1, pass.MaxLifeSeconds)) },
 		}, "lane")
@@ -73,7 +75,8 @@ func (a *api) postInvitation(r *request) {
 	})
 }
 
-// roomGranting works like roomOf, but also refuses the request if the room cannot grant an invitation that life.
+// roomGranting returns this node's view of a room. It refuses the request and returns nil if there is no such room, or
+// if the room allows no invitation with so long a life.
 func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.RoomView {
 	view := a.roomOf(r, at)
 	if view == nil || lifeSeconds <= view.Config().TokenLifeSeconds {
@@ -106,11 +109,11 @@ func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32
 
 	// This is an early invitation: see the top of this file.
 	startMillis := max(p.IssuedMillis, room.Config.OpensMillis)
-	if room.Stock.Off {
+	if room.Stock.Off { // the event's sale is closed, and opens at TurnsMillis
 		startMillis = max(startMillis, room.Stock.TurnsMillis)
 	}
 
-	waitSeconds := (startMillis - p.IssuedMillis + 999) / 1000
+	waitSeconds := (startMillis - p.IssuedMillis + 999) / 1000 // rounded up
 	p.Number = uint64(lifeSeconds)
 	p.LifeSeconds = uint32(min(waitSeconds+int64(lifeSeconds), pass.MaxLifeSeconds))
 
@@ -126,8 +129,10 @@ func hasBegunCalling(room *waitroom.Figures) bool {
 func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.Token, *problem) {
 	nowMillis := a.millis()
 	p, wrong := a.checkSigned(text, pass.KindInvitation, event, room, nowMillis)
+	// The signed expiry assumed the planned opening, which may have moved. So check all else as of the time of signing,
+	// and leave the expiry to hasInvitationExpired.
 	if wrong != nil && wrong.code == codeInvitationExpired && p.IssuedMillis <= nowMillis {
-		p, wrong = a.checkSigned(text, pass.KindInvitation, event, room, p.IssuedMillis) // the opening may have moved
+		p, wrong = a.checkSigned(text, pass.KindInvitation, event, room, p.IssuedMillis)
 	}
 	if wrong != nil {
 		return p, wrong
@@ -144,13 +149,14 @@ func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.T
 func hasInvitationExpired(p *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
 	lifeSeconds := int64(p.Number)
 	if lifeSeconds == 0 {
-		if room.Config.OpensMillis <= p.IssuedMillis {
+		if room.Config.OpensMillis <= p.IssuedMillis { // it is not early
 			return nowMillis >= p.ExpiresMillis()
 		}
 		lifeSeconds = int64(p.LifeSeconds) // an early invitation of release 1.0.0
 	}
 
-	// Until its first call a room may still be postponed, so the life counts from its present start.
+	// The life counts from the room's first call. Until then, it counts from when the room began to be ready to call
+	// (CallingMillis), which may still move. While neither is set, the life has not begun.
 	beganMillis := cmp.Or(room.BeganMillis, room.CallingMillis)
 	startMillis := max(p.IssuedMillis, room.Config.OpensMillis, beganMillis)
 

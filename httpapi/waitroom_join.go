@@ -13,21 +13,26 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// This file keeps a crowd in a waiting room from flooding the log. A visitor who joins needs a number in one of the
+// room's lanes (queues). The node collects joins, and asks the log for a block of numbers at once (joiners). In the
+// same way it collects the signs that visitors are still there (attendance).
+
 // maxRecentJoins is how many joins with an idempotency key this node remembers, so that a retry gets the same join.
 const maxRecentJoins = 65_536
 
-// queueLoop starts the loops that empty this file's queues. Each entry that they submit has a guard of its own.
+// queueLoop starts the goroutines that empty this file's queues. A panic in such a loop ends the program, for the
+// reason in the text. A panic while one block or report is submitted is caught separately.
 var queueLoop = guard.Process("a queue would stay locked, or keep its visitors for ever")
 
 // joiners holds the pending joins at this node. The log issues numbers in blocks. While a lane's block is in flight,
 // new joins wait for the next block, so a rush of any size costs a few log entries a second.
 //
-// mu is a leaf. A join's result is written before its done is closed, and never after.
+// No other lock is taken while mu is held. A join's result is written before its done is closed, and never after.
 type joiners struct {
 	mu     sync.Mutex
 	lines  map[lineKey][]*join // joins that wait for the next block; a line is present while a block is in flight
 	recent map[seatmap.Key]*join
-	order  []seatmap.Key // of recent, the oldest at next
+	order  []seatmap.Key // a ring of the keys in recent; the oldest is at index next
 	next   int
 }
 
@@ -44,15 +49,17 @@ type join struct {
 	origin waitroom.Origin
 	done   chan struct{}
 
+	// These are the result.
 	number uint64
-	millis int64 // log time
+	millis int64 // when the log gave the number
 	wrong  *problem
 }
 
 // hasOrigin reports whether the join counts towards the room's limit per address.
 func (j *join) hasOrigin() bool { return j.origin.Request != 0 }
 
-// isNamed reports whether the room must decide the join by itself, and not as a part of a count.
+// isNamed reports whether the room must know who joins: it has a buyer, or counts for an address. For all other joins,
+// the log's entry says only how many they are.
 func (j *join) isNamed() bool { return j.buyer != 0 || j.hasOrigin() }
 
 // hasFailed reports whether the join has ended without a number. Its key may then be used again.
@@ -65,7 +72,8 @@ func (j *join) hasFailed() bool {
 	}
 }
 
-// queueJoin adds a join to the next block. For a reused key it returns the earlier join, if both are the same.
+// queueJoin adds a join to the next block, and returns it. keyed means that the caller has sent an idempotency key. For
+// a retry with that key it returns the earlier join instead, or a problem if lane or buyer differ.
 func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) {
 	l := &a.joiners
 	l.mu.Lock()
@@ -111,7 +119,7 @@ func (a *api) giveNumbers(key lineKey) {
 		l.mu.Lock()
 		waiting := l.lines[key]
 		n := min(len(waiting), waitroom.MaxJoin)
-		// A count takes no room in the entry, but each named visitor does, so such a block is smaller.
+		// Anonymous joins are only a count in the log's entry. Named ones are listed, so fewer fit into a block.
 		if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
 			n = min(n, waitroom.MaxVisitors)
 		}
@@ -153,6 +161,7 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 		for _, j := range block {
 			req.Visitors = append(req.Visitors, waitroom.Visitor{Buyer: j.buyer})
 		}
+		// Permits fails while the cluster's feature level does not allow a list of visitors.
 		if a.node.Permits(&command.Command{Kind: command.KindRoom, Event: key.event, Room: req}) != nil {
 			req.Visitors = nil // during an upgrade each join gets a number of its own
 		}
@@ -170,7 +179,8 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 
 	for i, j := range block {
 		// Numbers are consecutive, unless the room has answered with one for each visitor.
-		j.number, j.millis = result.Room.First+uint64(i), result.NowMillis
+		j.millis = result.NowMillis
+		j.number = result.Room.First + uint64(i)
 		if i < len(result.Room.Numbers) {
 			j.number = result.Room.Numbers[i]
 		}
@@ -179,7 +189,8 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 }
 
 // attendance collects the visitors who have just polled here, for rooms that track presence. While one report is in
-// flight, new visitors wait for the next, so a crowd costs a few log entries a second. mu is a leaf.
+// flight, new visitors wait for the next, so a crowd costs a few log entries a second. No other lock is taken while mu
+// is held.
 type attendance struct {
 	mu    sync.Mutex
 	rooms map[roomRound][]waitroom.Visitor // a room is present while a report is in flight

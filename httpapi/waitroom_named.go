@@ -11,6 +11,8 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// This file says which of an event's waiting rooms a request means, and has the routes that list and delete rooms.
+
 // An event may have one general waiting room, and further rooms with names. Every route of the general room also exists
 // for named rooms.
 const (
@@ -21,7 +23,7 @@ const (
 // roomName names a room of an event. The general room's name is empty.
 type roomName struct{ event, room string }
 
-// roomRound distinguishes a room from deleted rooms that had the same name: each has another round.
+// roomRound names a room, and tells it from deleted rooms that had the same name: each has another round number.
 type roomRound struct {
 	roomName
 	round uint32
@@ -64,7 +66,7 @@ func (a *api) waitForRooms(ctx context.Context, event string) (*actors.RoomsView
 	bound, cancel := context.WithTimeout(ctx, a.limits.RequestTimeout)
 	defer cancel()
 	if err := a.node.ReadBarrier(bound, event); err != nil {
-		return nil, problemOfError(err, false)
+		return nil, problemOfError(err, timeoutNoLeader)
 	}
 
 	e, found := a.node.Event(event)
@@ -73,14 +75,14 @@ func (a *api) waitForRooms(ctx context.Context, event string) (*actors.RoomsView
 	}
 	rooms, err := e.FreshRooms(bound)
 	if err != nil {
-		return nil, problemOfError(err, false)
+		return nil, problemOfError(err, timeoutNoLeader)
 	}
 	return rooms, nil
 }
 
 // listRooms handles GET /v1/events/{event}/rooms.
 func (a *api) listRooms(r *request) {
-	r.query()
+	r.query() // refuses any query parameter
 	event := r.event()
 	if a.node.FeatureLevel().Level < feature.NamedRooms {
 		r.refuse(&problem{code: codeUpgradePending})
@@ -122,7 +124,8 @@ func encodeRound(w *writer, view *actors.RoomView) {
 	}
 }
 
-// encodeOtherDraws writes the event's other draws, if there are any, so that nobody can draw again in secret.
+// encodeOtherDraws writes the draws of the event's other rooms, including deleted ones. A draw is the lottery that
+// orders a room's visitors. Publishing all of them keeps an organiser from repeating it in secret.
 func encodeOtherDraws(w *writer, view *actors.RoomView) {
 	draws, deleted := view.OtherDraws()
 	if len(draws) == 0 {

@@ -6,11 +6,13 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+// A notice is the organiser's message to the visitors of a waiting room, in up to three languages.
+
 // notice reads the notice of a waiting room. A text of only spaces counts as left out.
 func (d *decoder) notice() *waitroom.Notice {
 	n := new(waitroom.Notice)
 	into := func(text *string) func() {
-		return func() { *text = strings.TrimSpace(d.Words(waitroom.MaxNoticeChars, false)) }
+		return func() { *text = strings.TrimSpace(d.Words(waitroom.MaxNoticeChars, emptyOK)) }
 	}
 	d.Record(map[string]func(){"en": into(&n.English), "de": into(&n.German), "fr": into(&n.French)})
 	return n

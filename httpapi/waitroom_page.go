@@ -8,6 +8,8 @@ import (
 	"github.com/parterre/parterre/httpapi/roompage"
 )
 
+// This file serves a waiting room's web page, which package roompage renders, and chooses its language.
+
 var (
 	htmlMedia = []string{"text/html; charset=utf-8"}
 	// pageCache lets proxies cache the page briefly, so that its list of nodes stays current.
@@ -30,7 +32,7 @@ func (a *api) getRoomPage(r *request) {
 	}
 	var page bytes.Buffer
 	if err := roompage.Write(&page, &d); err != nil {
-		r.refuse(a.failed(err, false, "a request failed", r.about()...))
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", r.about()...))
 		return
 	}
 

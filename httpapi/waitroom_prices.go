@@ -8,6 +8,9 @@ import (
 	"github.com/parterre/parterre/actors"
 )
 
+// A waiting room can show its visitors the lowest and the highest price of the places that are still free
+// (show_prices). This file finds that range, caches it and encodes it.
+
 // roomPricesInterval is how long a range of prices is cached. Finding it takes a look at every place.
 const roomPricesInterval = time.Second
 
@@ -16,7 +19,7 @@ type roomPrices struct {
 	currency        string
 	lowest, highest int64
 	anyFree         bool
-	live            bool
+	live            bool // the event has the setting live_prices
 }
 
 // cachedRoomPrices lets one reader find the range while the others wait for it.
@@ -50,8 +53,9 @@ func (a *api) pricesOf(event string, room *actors.RoomView) roomPrices {
 func findRoomPrices(seats *actors.View, room *actors.RoomView) roomPrices {
 	p := roomPrices{currency: seats.Config().Currency, live: seats.Config().LivePrices}
 
-	// A named room sells only its unreleased allotments. Without any it shows no prices, since an empty list would mean
-	// the open places.
+	// A room sells the places of its allotments; for PriceRange, an empty list means the places that are open to all.
+	// An event's general room has no name. A named room sells only those of its allotments that are not yet released to
+	// the public. If none is left it shows no prices, rather than those of the open places.
 	stock := room.Config().Allotments
 	if room.Name != "" {
 		stock = unreleased(seats, stock)

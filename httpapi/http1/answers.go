@@ -9,6 +9,10 @@ import (
 	"time"
 )
 
+// This file writes a connection's answers. Its requests are parsed already (conn.go). begin takes a buffer, the
+// handlers run, reply collects their answers in the buffer, and proceed writes it and goes back to reading. A round is
+// a set of connections whose requests one goroutine serves together (watch.go). It must never wait for one client.
+
 // closing is the value of the header Connection in a connection's last answer. It is shared, and must not be changed.
 var closing = []string{"close"}
 
@@ -18,7 +22,8 @@ var buffers = sync.Pool{New: func() any { return new([]byte) }}
 // serve answers requests until there are none.
 func (c *conn) serve() {
 	for ready := true; ready; ready = c.proceed() {
-		c.begin(false)
+		const shared = false // this goroutine serves no other connection
+		c.begin(shared)
 		served := c.l.serveTogether(c.requests)
 		c.reply(served)
 	}
@@ -45,8 +50,8 @@ func (c *conn) reply(n int) {
 
 // push writes without blocking, and reports whether everything was written.
 func (c *conn) push() bool {
-	n, _ := c.writeSome(c.out) // an error recurs on the next write
-	c.out = append(c.out[:0], c.out[max(n, 0):]...)
+	n, _ := c.writeSome(c.out)                      // an error recurs on the next write
+	c.out = append(c.out[:0], c.out[max(n, 0):]...) // keep the unwritten rest; n is -1 after an error
 	return len(c.out) == 0
 }
 
@@ -58,9 +63,10 @@ func (c *conn) writeSome(b []byte) (int, error) {
 	return syscall.Write(c.fd, b)
 }
 
-// proceed writes the remaining answers, and then reads on as next does, with the same result.
+// proceed writes the remaining answers, and then reads further input. It returns true if new requests are ready. After
+// false, the connection is idle, closed or handed to net/http, and the caller must not use it.
 func (c *conn) proceed() (ready bool) {
-	c.write(nil)
+	c.write(nil) // nil = no further body
 
 	// out may have outgrown the pooled buffer, and then takes its place.
 	*c.buffer = c.out
@@ -110,6 +116,7 @@ func (c *conn) encode(n int) {
 		c.answered++
 		c.mustClose = c.mustClose || x.closes()
 
+		// Old clients send line ends after a POST's body, which the parser must then skip.
 		c.blanks = 0
 		if x.Request.Method == http.MethodPost {
 			c.blanks = maxBlanks

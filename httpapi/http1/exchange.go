@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// This file has what a handler sees of this package: the request, and the writer that buffers its answer. A Together is
+// the hook with which the program serves several requests as a group (listener.go).
+
 // Exchange is one request and its answer, and the handler's http.ResponseWriter. It is reused after the handler
 // returns; only its strings may be kept.
 type Exchange struct {

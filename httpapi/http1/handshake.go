@@ -7,6 +7,8 @@ import (
 	"time"
 )
 
+// This file does the TLS handshake of a new connection, and then decides whether this package or net/http serves it.
+
 // ListenTLS works like Listen, and encrypts all connections unless config is nil. The server must serve the Listener
 // with Serve, not with ServeTLS. As with tls.NewListener, HTTP/2 needs "h2" among the config's NextProtos. The server's
 // ConnState sees a connection only after its handshake, which must end within ReadHeaderTimeout. So set that timeout.
@@ -20,6 +22,7 @@ func ListenTLS(l net.Listener, server *http.Server, together Together, config *t
 func (l *Listener) startHandshake(c net.Conn) {
 	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.goroutines, func() {
 		s := newSession(c, l.tls)
+		// serve returns false if this package cannot take the connection over.
 		if l.handshake(s) && l.serve(c, s) {
 			return
 		}

@@ -18,13 +18,17 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// This file accepts connections, keeps the list of those that this package serves, and shuts them down. "The server" is
+// the program's http.Server. It gets only the connections that this package cannot serve. The loop watch (watch.go)
+// waits for input on all others, with the poller, a wrapper of epoll.
+
 // Limits of this server.
 const (
 	maxHeadBytes   = 16 << 10
 	maxBodyBytes   = 8 << 10
-	maxBlanks      = 4   // as in net/http
-	maxTogether    = 256 // requests answered together; more would take too many slots
-	maxRound       = 32  // connections per round; more would leave other processors idle
+	maxBlanks      = 4   // line ends that are skipped after a POST's body, as in net/http
+	maxTogether    = 256 // pipelined requests answered together; each counts against the handler's limits
+	maxRound       = 32  // connections that one goroutine serves together; more would leave processors idle
 	maxPooledBytes = 1 << 20
 	// maxPooledHeaders is the most headers that a request may have for its memory to be reused.
 	maxPooledHeaders = 64
@@ -154,11 +158,13 @@ func (l *Listener) serve(c net.Conn, s *session) bool {
 		_ = c.Close()
 	}
 
-	// The slot is taken over before the original is closed, which would otherwise free it.
+	// From here on this package uses its own copy of the descriptor. The connection's slot, its place in the port's
+	// limit on connections, is taken over before the original is closed, which would otherwise free it.
 	own.fd = duplicate(file)
 	own.takeOverSlot()
 	_ = c.Close()
 
+	// A full port may have closed (cut) the connection meanwhile.
 	if own.slot.IsCut() || !l.add(own) {
 		_ = unix.Close(own.fd)
 		own.reportGuarded(http.StateClosed)
@@ -222,6 +228,7 @@ func (l *Listener) passToServer(a accepted) bool {
 // Accept returns a connection that net/http has to serve. The first call begins to serve the others.
 func (l *Listener) Accept() (net.Conn, error) {
 	l.begin.Do(func() {
+		// A panic in these loops ends the program. The text says why.
 		loop := guard.Process("no client is served without these loops; each connection has a guard of its own")
 		loop.GoIn(&l.goroutines, l.accept)
 		if l.poller != nil {

@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// This file parses the plain HTTP/1.1 requests that nearly all clients send, with few allocations. Anything else is
+// "unusual", and is left to net/http. A request's head is its request line and its headers.
+
 // state classifies the bytes at the start of a buffer.
 type state uint8
 
@@ -30,8 +33,10 @@ func (x *Exchange) parse(b []byte) (int, state) {
 		return 0, unusual
 	}
 
-	// Copy both separately: names in the path may be kept for long, and must not keep the headers alive.
-	line, headers, _ := bytes.Cut(b[:end], endOfHead[:2])
+	// The line and the headers become separate strings below. A handler may keep a name from the path for long, and
+	// that must not keep the headers in memory.
+	crlf := endOfHead[:2]
+	line, headers, _ := bytes.Cut(b[:end], crlf)
 	length := 0
 	if !x.requestLine(string(line)) || !x.headers(string(headers), &length) {
 		return 0, unusual
@@ -48,7 +53,7 @@ func (x *Exchange) parse(b []byte) (int, state) {
 // classifyHead classifies an incomplete head. Lines that end in LF alone go to net/http without waiting.
 func classifyHead(b []byte) state {
 	lineEnd := bytes.IndexByte(b, '\n')
-	hasBareLF := lineEnd == 0 || lineEnd > 0 && b[lineEnd-1] != '\r'
+	hasBareLF := lineEnd == 0 || (lineEnd > 0 && b[lineEnd-1] != '\r')
 	if len(b) > maxHeadBytes || hasBareLF || b[0] < 'A' || b[0] > 'Z' { // each method begins with a capital
 		return unusual
 	}
@@ -173,8 +178,8 @@ func (x *Exchange) add(name, value string) {
 	header[name] = x.values[n-1 : n : n]
 }
 
-// readLength reads a Content-Length of at most maxBodyBytes. It stops early at a long number, which cannot overflow
-// then.
+// readLength reads a Content-Length of at most maxBodyBytes. It stops as soon as the number exceeds that, so that n
+// cannot overflow.
 func readLength(text string, length *int) bool {
 	n := 0
 	for i := range len(text) {

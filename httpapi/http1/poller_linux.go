@@ -57,7 +57,8 @@ func (p *poller) wait(take func(fd int, ended bool)) error {
 	})
 
 	for _, e := range p.events[:max(n, 0)] { // n is -1 after a signal
-		take(int(e.Fd), e.Events&(unix.EPOLLRDHUP|unix.EPOLLHUP|unix.EPOLLERR) != 0)
+		ended := e.Events&(unix.EPOLLRDHUP|unix.EPOLLHUP|unix.EPOLLERR) != 0
+		take(int(e.Fd), ended)
 	}
 	return err
 }

@@ -7,10 +7,15 @@ import (
 	"syscall"
 )
 
+// This file runs crypto/tls on a socket that never blocks. The session's wire (wire.go) stands between the two: it
+// returns EAGAIN when there is no input, and buffers what cannot be written. A record is TLS's unit of encrypted data.
+// One goroutine reads for many connections, so each gets only a limited turn, which is one call of decrypt.
+
 const (
 	// maxRecords is how many records a goroutine decrypts for one connection before it turns to its other connections.
 	maxRecords = 16
-	// maxTurnBytes is how much it reads in that time. It also bounds the records without data, which Read hides.
+	// maxTurnBytes is how much it reads in one turn. This also stops a flood of records without data, which maxRecords
+	// cannot count, since tls.Conn.Read does not return for them.
 	maxTurnBytes = longBufferBytes
 	// maxSealedBytes is how much of an answer is encrypted before the client has taken it.
 	maxSealedBytes = 32 << 10
@@ -33,14 +38,16 @@ func newSession(c net.Conn, config *tls.Config) *session {
 	return s
 }
 
-// decrypt works like receive for a connection with TLS. crypto/tls keeps a partial record until its rest arrives.
+// decrypt reads and decrypts the available input into c.in. It returns drained if the socket is empty, unread if input
+// may be left, and ended if no more will come. crypto/tls keeps a partial record until its rest arrives.
 func (c *conn) decrypt() input {
 	s := c.session
 	s.wire.drained = false
 	s.wire.allowed = maxTurnBytes
 
 	for records := 0; !s.ended; records++ {
-		// The buffer grows even at the end of a turn, since next hands a full buffer to net/http.
+		// Try to grow a full buffer even if the turn is over. Otherwise the caller would conclude that the request does
+		// not fit, and hand the connection to net/http.
 		isFull := c.end == len(c.in) && !c.grow()
 		if isFull || records == maxRecords || s.wire.allowed <= 0 {
 			return unread
@@ -53,7 +60,8 @@ func (c *conn) decrypt() input {
 		// Reading may have made crypto/tls write, to answer a KeyUpdate: see maxUnsentBytes.
 		flushErr := s.wire.flush()
 		backlogged := flushErr != nil && len(*s.wire.unsent) > maxUnsentBytes
-		s.ended = backlogged || err != nil && !waits
+		hasFailed := err != nil && !waits
+		s.ended = backlogged || hasFailed
 
 		// EAGAIN at the end of a turn does not mean that the socket is empty.
 		if waits && !s.ended && s.wire.allowed > 0 {
@@ -96,7 +104,7 @@ func (s *session) continueOn(socket net.Conn, begun []byte) net.Conn {
 	return &begunSession{begunConn{Conn: s.tls, begun: begun, remote: remote}, s.state}
 }
 
-// begunSession is a begunConn with TLS.
+// begunSession is a TLS connection that was handed to net/http. Reading it first returns the bytes already decrypted.
 type begunSession struct {
 	begunConn
 	state *tls.ConnectionState

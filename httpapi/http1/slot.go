@@ -8,14 +8,15 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
-// A port of package httpserver limits its open connections. Each has a slot there, and a full port cuts connections
-// that only wait for their clients. This file lets it do so with the connections that this package serves.
+// A port of package httpserver limits its open connections. Each has a slot there. To make room, a full port cuts
+// (closes) connections that only wait for their clients. This file lets it do so with those that this package serves.
 
 // takeOverSlot takes over the connection's slot, so that a full port can cut the connection.
 func (c *conn) takeOverSlot() { c.slot = httpserver.Detach(c.Conn, c.cut) }
 
 // stall records that a write waits for the client with so many bytes left, or with 0 that the write has ended. The port
 // measures the wait from the client's last progress.
+// To the port, StateIdle means "waits for its client from now on", even in the middle of an answer.
 func (c *conn) stall(left int) {
 	switch before := c.unsent.Swap(int64(left)); {
 	case left == 0:
@@ -34,6 +35,7 @@ func (c *conn) cut() bool {
 	if blocked {
 		_ = unix.Shutdown(c.fd, unix.SHUT_RDWR) // its owner closes it
 	}
+	// An idle connection has no owner. Setting it to busy makes this goroutine the owner, which may close it.
 	taken := listed && c.state.CompareAndSwap(idle, busy)
 	c.l.mu.Unlock()
 

@@ -8,6 +8,10 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
+// This file has the one goroutine that waits for input on all idle connections, and starts others to answer. Whoever
+// sets a connection's state from idle to busy owns it. Requests that arrive on several connections at once can be
+// served by one goroutine, as a round, so that their handlers share work. Together.Group says which may share a round.
+
 // watch waits for input on idle connections, until the listener and all its connections are closed.
 func (l *Listener) watch() {
 	defer func() { _ = l.poller.Close() }()
@@ -39,7 +43,8 @@ func (l *Listener) sweep() (more bool) {
 		if !c.state.CompareAndSwap(idle, busy) {
 			continue
 		}
-		if now.After(c.deadline) || closed && c.end == 0 {
+		hasNoInput := c.end == 0
+		if now.After(c.deadline) || (closed && hasNoInput) {
 			c.start(c.expire)
 			continue
 		}
@@ -67,7 +72,7 @@ func (l *Listener) takeEvent(fd int, hungUp bool) {
 
 	// A panic must end only this connection, and not the goroutine that watches all.
 	_ = c.guard.Call(func() {
-		if c.next() {
+		if c.next() { // it has read whole requests
 			l.assign(c)
 		}
 	})
@@ -106,14 +111,18 @@ func (l *Listener) round(conns []*conn) {
 
 	requests := make([]*Exchange, 0, len(conns))
 	for _, c := range conns {
-		c.begin(len(conns) > 1)
+		c.begin(len(conns) > 1) // whether the connection shares this goroutine with others
 		requests = append(requests, c.requests...)
 	}
 	served := l.serveTogether(requests)
 
 	for i, c := range conns {
-		// The request of a connection beyond served stays in its input, and is parsed again.
-		c.reply(min(max(served-i, 0), 1))
+		// Each connection has one request here, and the first served of them have an answer. The others stay in their
+		// connections' input, and are parsed again.
+		answers := min(max(served-i, 0), 1) // 1 if i < served, else 0
+		c.reply(answers)
+
+		// push writes without blocking. proceed writes the rest, and reports whether the next request is there.
 		switch {
 		case !c.push(): // the others do not wait until the client takes its answer
 			c.start(func() {
@@ -124,7 +133,7 @@ func (l *Listener) round(conns []*conn) {
 		case c.proceed():
 			c.start(c.serve)
 		}
-		owned = owned[1:]
+		owned = owned[1:] // c is idle, closed or another goroutine's now
 	}
 }
 

@@ -7,8 +7,10 @@ import (
 	"syscall"
 )
 
-// wire carries the records of a session. During the handshake and under net/http it is an ordinary connection. While
-// the Listener serves it, it never waits.
+// wire is the net.Conn on which crypto/tls reads and writes its encrypted records. During the handshake, and after a
+// hand-over to net/http, it passes all calls on to an ordinary connection. In between the socket is "watched": this
+// package's epoll loop serves it, and no call may block. Reading then goes in turns of limited size, so that one client
+// cannot keep the loop from the others.
 type wire struct {
 	net.Conn
 	watched *conn   // nil = Conn is in use
@@ -36,7 +38,8 @@ func (w *wire) Read(b []byte) (int, error) {
 		case n == 0:
 			return 0, io.EOF
 		default:
-			// As in receive, a short read has emptied the socket.
+			// A short read has emptied the socket, which saves the call that would return EAGAIN. But if the client has
+			// hung up, one more read must find the end of the input.
 			w.drained = n < len(b) && !w.watched.hungUp.Load()
 			w.allowed -= n
 			return n, nil

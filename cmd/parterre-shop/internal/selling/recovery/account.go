@@ -10,6 +10,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
+// This file checks that the shop is connected to the same account at the payment provider as before the restore. It
+// asks the provider for a few of the shop's latest payments.
+
 // sampledPayments is how many payments a provider's account may lack before it counts as another account.
 const sampledPayments = 5
 
@@ -42,7 +45,8 @@ func (r *Recovery) UnknownPayment(ctx context.Context) (unknown string, _ error)
 
 type onlinePayment struct{ provider, payment string }
 
-// latestPayments returns some payments that only the records have, or else the newest of the database.
+// latestPayments returns a few recent payments. It prefers those in r.records, the purchases that the cluster knows and
+// the database lacks. If they have none, it returns the newest online payments of the database.
 func (r *Recovery) latestPayments(ctx context.Context) ([]onlinePayment, error) {
 	var latest []onlinePayment
 	for _, kept := range r.records {

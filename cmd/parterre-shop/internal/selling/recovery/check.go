@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the check that a shop makes at each start: do its database and the cluster still belong together, or
+// was one of them restored from a backup? The check reads the cluster's change feed, the list of changes from which the
+// shop keeps its copy of the orders up to date.
+
 // The reasons, besides sale.ErrOlderDatabase, for which the shop must not work before a [Recovery].
 var (
 	ErrOlderCluster = errors.New("the cluster was recovered or restored, or is the wrong one")
@@ -28,7 +32,9 @@ func CheckHistory(ctx context.Context, s *sale.Sale) error {
 		return ErrRecovering
 	}
 
-	missing, err := preview(ctx, s, s.Inspect)
+	// s.Inspect returns sale.ErrOlderDatabase if an order's record describes a purchase that the database lacks, or has
+	// in an older state.
+	missing, err := compareHistories(ctx, s, s.Inspect)
 	if errors.Is(err, salesdb.ErrOtherHistory) {
 		return ErrOlderCluster
 	}
@@ -48,12 +54,13 @@ func newCopier(s *sale.Sale, inspect func(context.Context, []client.Metadata) er
 	return &salesdb.Copier{API: s.Core, DB: s.Store.DB, Log: s.Log, Write: s.Store.Background, Inspect: inspect}
 }
 
-// preview calls inspect with the metadata of the orders that are not copied yet, and stores nothing.
+// compareHistories checks both directions, and stores nothing. To find an older database, it calls inspect with the
+// metadata of the orders that are not copied yet. If it finds an older or a wrong cluster, it returns
+// salesdb.ErrOtherHistory.
 //
-// The positions in the change feed do not reveal every other cluster. So preview also looks for missing events that the
-// feed does not know as deleted. It returns salesdb.ErrOtherHistory if the cluster never had such an event, or is empty
-// while the event is to come. Otherwise it returns the keys of those events: the feed may have dropped their deletion.
-func preview(
+// It also returns the keys of events that have vanished from the cluster without an explanation. They may have been
+// deleted so long ago that the change feed no longer has the deletion.
+func compareHistories(
 	ctx context.Context, s *sale.Sale, inspect func(context.Context, []client.Metadata) error,
 ) (unexplained []string, _ error) {
 	copier := newCopier(s, inspect)
@@ -61,6 +68,8 @@ func preview(
 		return nil, err
 	}
 
+	// Preview has compared the database's positions in the feed with the cluster's. A wrong cluster can pass that test,
+	// so also look for events that the database has and the cluster lacks.
 	missing, isClusterEmpty, err := missingEvents(ctx, s)
 	if err != nil {
 		return nil, err
@@ -80,7 +89,11 @@ func preview(
 		if err := checkMissing(ctx, s, e.key); err != nil {
 			return nil, err
 		}
-		if isFeedComplete || isClusterEmpty && !e.isOverFor(0) {
+
+		// A feed that has dropped nothing names every event that the cluster has ever had. And a cluster without any
+		// event is taken for the wrong one if the shop has tickets for an event that has not ended yet.
+		neverHadEvent := isFeedComplete
+		if neverHadEvent || (isClusterEmpty && !e.hasEnded()) {
 			return nil, salesdb.ErrOtherHistory
 		}
 		unexplained = append(unexplained, e.key)
@@ -88,8 +101,9 @@ func preview(
 	return unexplained, nil
 }
 
-// missingEvents returns the events with valid tickets that the cluster does not list, although the shop's key may see
-// them and they cannot have been retired. It runs at each start of a shop, so it reads nothing of the listed events.
+// missingEvents returns the events for which the shop has valid tickets, and which the cluster does not list. It leaves
+// out events that the shop's API key may not see, and those that ended so long ago that they may have been removed as
+// routine (see retirableAfter). It runs at each start of a shop, so it reads details only of unlisted events.
 func missingEvents(ctx context.Context, s *sale.Sale) (missing []*copiedEvent, isClusterEmpty bool, _ error) {
 	keys, err := copiedKeys(ctx, s)
 	if err != nil {

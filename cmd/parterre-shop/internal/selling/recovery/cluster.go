@@ -16,8 +16,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file compares an older cluster with the shop's copy, event by event, and repairs it. family.go and replace.go
-// have the repair of one order.
+// This file repairs a cluster that was restored from a backup, and so is older than the shop's copy of its orders. It
+// compares both event by event, and makes the cluster catch up. family.go and replace.go repair a single order.
+//
+// A ticket is lost if it is valid in the copy, and the cluster lacks its sale. A ticket ends when it is cancelled,
+// changed or passed on. Its name is its ID in the cluster. An order's reference is the ID of the purchase that has
+// paid.
 
 // copiedTicket is a ticket of the shop's copy.
 type copiedTicket struct {
@@ -29,12 +33,12 @@ type copiedTicket struct {
 	fees, orderFees         int64
 	isOthers                bool // another seller has sold it
 
-	// steps counts the sales and the ends of this ticket's name in the copy, and inCluster those in the cluster. Sales
-	// and ends alternate, so an odd count means that the ticket is valid. The side with the higher count has the newer
-	// state.
+	// The same ticket name can be sold and end several times, as when its fare changes. steps counts these sales and
+	// ends in the copy, and inCluster those in the cluster: 1 = sold, 2 = ended, 3 = sold again. So an odd count means
+	// that the ticket is valid, and the side with the higher count has the newer state.
 	steps, inCluster int
 	earlier          []client.Place // its earlier sales, oldest first
-	isRepriced       bool           // the repair has repeated their fares
+	isRepriced       bool           // the repair has repeated its changes of fare: see repriceAgain
 }
 
 // isValid reports whether the ticket is valid in the copy.
@@ -48,7 +52,8 @@ func (t *copiedTicket) hasEnded() bool {
 	return t.steps > t.inCluster && t.steps%2 == 0 && t.inCluster%2 == 1
 }
 
-// isOlderThan reports whether the ticket was sold before another. The copier sees an event's sales in their order.
+// isOlderThan reports whether the ticket was sold before another. Sales are copied in the order in which they happened,
+// so one that is not copied yet is later than any that is.
 func (t *copiedTicket) isOlderThan(other *copiedTicket) bool {
 	if t.isUncopied != other.isUncopied {
 		return other.isUncopied
@@ -86,6 +91,7 @@ func (c *comparison) void(ctx context.Context, core *client.Client, order, ticke
 
 // isTaken reports whether another reference has bought the seat of a ticket.
 func (c *comparison) isTaken(t *copiedTicket, reference string) bool {
+	// A ticket has only one of Seat, Table and Area. So joining them, here and below, gives the one that is set.
 	by, isSold := c.taken[t.Seat+t.Table]
 	return isSold && by != reference
 }
@@ -99,6 +105,8 @@ func (c *comparison) findTaken(byName map[string]*copiedTicket) {
 	for _, o := range c.orders {
 		for _, place := range o.Places {
 			t := byName[place.Ticket]
+			// A standing place that the copy does not know, while the same purchase has lost one in that area, was sold
+			// by an interrupted repair. The lost ticket stands for it, so it is not counted here.
 			isLostHere := func(own *copiedTicket) bool { return own.isLost() && !own.isOthers && own.Area == place.Area }
 			switch {
 			case t != nil && t.hasEnded() && !t.isOthers: // the repair will void it
@@ -186,6 +194,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 		}
 	}
 
+	// Keep only the references of which the copy knows more than the cluster.
 	maps.DeleteFunc(c.ahead, func(_ string, tickets []*copiedTicket) bool {
 		return !slices.ContainsFunc(tickets, func(t *copiedTicket) bool { return t.steps > t.inCluster })
 	})
@@ -201,6 +210,8 @@ func (r *Recovery) readCopy(
 	ctx context.Context, event string, byName map[string]*copiedTicket,
 ) (map[string][]*copiedTicket, error) {
 	all := map[string][]*copiedTicket{}
+	// A negative t.counted marks a ticket that only the shop has written. An order whose reference is no purchase of
+	// this shop is another seller's.
 	for scan := range r.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.buyer, o.fees, t.ticket, t.kind, t.place,
 		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null, t.sold_at,
 		t.counted < 0, not exists (select 1 from purchases where purchase = o.reference)
@@ -289,6 +300,7 @@ func (r *Recovery) repairCluster(ctx context.Context) error {
 		return err
 	}
 
+	// The copy forgets the events that the cluster no longer has.
 	for _, event := range r.deleted {
 		if err := r.sale.Store.Tx(func(tx *sql.Tx) error { return salesdb.ForgetEvent(ctx, tx, event) }); err != nil {
 			return err
@@ -340,6 +352,7 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 		}
 	}
 
+	// A resort says how far a repair may go to get its places, from waiting for other orders to giving some places up.
 	// A round without any success goes on to the next resort. The last resort never gives errTaken, so the loop ends.
 	for resort := waitForOthers; len(left) > 0; {
 		var refusedNow []*lostFamily
@@ -364,7 +377,8 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 	return r.settleChanged(ctx, c)
 }
 
-// markUnknown marks the ended tickets as lost whose sales the cluster lacks, so that their seats can come back.
+// markUnknown deals with tickets that were both sold and ended after the cluster's backup, so that the cluster knows
+// nothing of them. The copy marks them as lost, so that it can take a new sale of the same seat under the same name.
 func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
 	for _, tickets := range c.ahead {
 		for _, t := range tickets {
@@ -372,7 +386,8 @@ func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
 				continue
 			}
 			err := r.sale.Store.Tx(func(tx *sql.Tx) error {
-				return salesdb.EndTicket(ctx, tx, c.event, t.order, t.Ticket, false)
+				const isReplaced = false
+				return salesdb.EndTicket(ctx, tx, c.event, t.order, t.Ticket, isReplaced)
 			})
 			if err != nil {
 				return err
@@ -382,12 +397,13 @@ func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
 	return nil
 }
 
-// settleChanged schedules the purchases for settling whose orders have changed unseen, or whose records were lost.
+// settleChanged schedules purchases for settling: those whose orders have changed without the copy seeing it, and those
+// whose records in the cluster are out of date. A record's serial is its version number.
 func (r *Recovery) settleChanged(ctx context.Context, c *comparison) error {
 	serials := map[string]int64{}
 	for _, o := range c.orders {
-		// The error is not needed, since findRecords has read this record. Settling rewrites only the record of a
-		// purchase's first order, so the serials in its other orders are stale.
+		// The error is not needed, since findRecords has read this record. Settling rewrites only the record in the
+		// order of a purchase's first line (Own is 0), so the serials in its other orders are stale.
 		if kept, _ := record.Read(r.sale.Store.Keys, o.Metadata); kept != nil && kept.Own == 0 {
 			serials[kept.Purchase] = max(serials[kept.Purchase], kept.Serial)
 		}
@@ -409,8 +425,8 @@ func endInCopy(ctx context.Context, tx *sql.Tx, event string, tickets []*copiedT
 	return nil
 }
 
-// voidGivenUp cancels the orders that a second restore has brought back after their purchases gave them up as lost.
-// Their money has gone back, or waits for that.
+// voidGivenUp cancels orders that have come back: an earlier restore lost the order, its purchase gave it up, and now
+// the cluster was restored from a backup that has it. The buyer's money has been refunded, or will be.
 func (r *Recovery) voidGivenUp(ctx context.Context, c *comparison) error {
 	for _, back := range c.behind {
 		// For another seller's order, Find returns an empty purchase, which has lost nothing.

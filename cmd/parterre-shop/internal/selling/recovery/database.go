@@ -14,7 +14,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file finds the purchases that an older database lacks, and restores them from their records.
+// This file repairs a database that was restored from a backup. The cluster's orders carry a record of each purchase. A
+// record is "ahead" if the database lacks its purchase, or has an older state of it. The file finds these records, and
+// restores the purchases and their money from them. An order's Reference is the ID of the purchase that has paid for
+// it, and its Buyer names the owner of the tickets.
 
 // list reads all orders of an event. It returns an empty set if the cluster lacks the event.
 func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error) {
@@ -77,9 +80,11 @@ func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error
 	return nil
 }
 
-// findOrders fills ordersOf. It reads the lists once more, so that only the orders that are needed stay in memory.
+// findOrders fills r.ordersOf with the cluster's orders of each purchase that must be restored. It reads the lists of
+// orders a second time, so that only the orders that are needed stay in memory.
 func (r *Recovery) findOrders(ctx context.Context) error {
-	// An empty set marks a purchase whose orders are needed. An exchange needs those of its old purchase, too.
+	// An empty set marks a purchase whose orders are needed. A purchase that came from an exchange of tickets also
+	// needs those of the purchase that it replaces (Instead), and of the one that has paid for that.
 	for id, found := range r.records {
 		r.ordersOf[id] = sale.OrderSet{}
 		if found.Exchange != nil {
@@ -98,8 +103,9 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 		// restoreMoney), and payers of an order that was split off and has no record yet (see findOwners).
 		roots := orders.Roots()
 		for part, o := range orders {
-			isUnclaimed := roots[part] == nil && record.Text(o.Metadata) == ""
-			if r.ordersOf[o.Reference] == nil && (r.repair.SellsGiftCards(event) || isUnclaimed) {
+			isSplitOff := roots[part] == nil
+			isSplitOffWithoutRecord := isSplitOff && record.Text(o.Metadata) == ""
+			if r.ordersOf[o.Reference] == nil && (r.repair.SellsGiftCards(event) || isSplitOffWithoutRecord) {
 				r.ordersOf[o.Reference] = sale.OrderSet{}
 			}
 		}
@@ -116,8 +122,8 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 	return nil
 }
 
-// restorePurchases writes the rows of purchases. They stay behind their records until their money is restored, too, so
-// a recovery that is interrupted in between finds them again.
+// restorePurchases writes the rows of the purchases in r.records. The records still count as ahead of these rows until
+// restoreMoney has run, so a recovery that is interrupted in between finds them again.
 func (r *Recovery) restorePurchases(ctx context.Context) error {
 	for id, kept := range r.records {
 		if err := r.repair.RestorePurchase(ctx, r.remainsOf(kept)); err != nil {
@@ -127,7 +133,7 @@ func (r *Recovery) restorePurchases(ctx context.Context) error {
 	return r.eachPurchase(ctx, r.findOwners)
 }
 
-// eachPurchase calls a function for each purchase of the shop whose orders were kept.
+// eachPurchase calls do for each purchase in r.ordersOf that belongs to this shop.
 func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *sale.Purchase) error) error {
 	for _, id := range slices.Sorted(maps.Keys(r.ordersOf)) {
 		p, err := r.sale.Find(ctx, id)
@@ -151,7 +157,7 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 	for _, part := range p.Parts() {
 		family := r.ordersOf[p.ID].Family(part)
 		for _, o := range family {
-			if o.Buyer == family[0].Buyer || len(o.Places) == 0 {
+			if o.Buyer == family[0].Buyer || len(o.Places) == 0 { // it was not passed on, or has no tickets left
 				continue
 			}
 

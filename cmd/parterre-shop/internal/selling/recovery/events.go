@@ -13,10 +13,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file reads what the shop's copy knows of events, and finds the events that a restored cluster lacks or has in an
+// older state.
+
 const stateCancelled = "cancelled"
 
-// retirableAfter is how long after its end an event can be retired at the earliest. A database from a backup may not
-// know that it was.
+// retirableAfter is how long after its end an event can be retired at the earliest, that is, removed from the cluster
+// as routine. So it is no loss if the cluster lacks such an old event, even if a restored database still has it.
 const retirableAfter = 30 * 24 * time.Hour
 
 // copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, it has no settings.
@@ -32,11 +35,16 @@ func (e *copiedEvent) isOverFor(long time.Duration) bool {
 	return e.begins.Valid && time.Since(e.begins.V.Time) >= e.lasts+long
 }
 
+// hasEnded reports whether the event is over.
+func (e *copiedEvent) hasEnded() bool { return e.isOverFor(0) }
+
+// hasOtherDate reports whether the event begins at another time in the cluster than in the copy.
 func (e *copiedEvent) hasOtherDate(now *client.Event) bool {
 	return e.begins.Valid && beginningOf(now) != e.begins.V.UnixMilli()
 }
 
-// isAtStake reports whether the event has valid tickets, and cannot have been retired.
+// isAtStake reports whether it would be a loss if the cluster lacked the event: it has valid tickets, and is too recent
+// to have been retired.
 func (e *copiedEvent) isAtStake() bool { return e.hasTickets && !e.isOverFor(retirableAfter) }
 
 // copiedKeys returns the keys of the copy's events that are not deleted. Orders can be copied before their event, so it
@@ -105,13 +113,14 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 	hasAny := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
 	for _, was := range r.copied {
 		switch e := r.events[was.key]; {
-		case !r.visible.Has(was.key): // checkKey has found nothing at stake
-		case e == nil:
+		case !r.visible.Has(was.key): // the shop's key cannot see it, and checkKey has found that it is not at stake
+		case e == nil: // the cluster does not list it
 			if err := checkMissing(ctx, r.sale, was.key); err != nil {
 				return err
 			}
 
 			r.deleted = append(r.deleted, was.key)
+			// LostEvents lists only the events that are still ahead, or have ended within a day.
 			if !was.isOverFor(24 * time.Hour) {
 				r.LostEvents = append(r.LostEvents, was.key)
 			}
@@ -123,6 +132,7 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 				r.Losses = append(r.Losses, Loss{Event: was.key, Tickets: tickets, Why: lossMissing})
 			}
 		case was.state == "": // there are no settings to compare
+		// The chart, the cancellation or the date differs.
 		case e.Chart != was.chart, (e.State == stateCancelled) != (was.state == stateCancelled), was.hasOtherDate(e):
 			r.OlderEvents = append(r.OlderEvents, was.key)
 		}

@@ -14,6 +14,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file repairs one order in a cluster that was restored from a backup. The shop's copy says which tickets should
+// be valid. A ticket is lost if it is valid there, and the cluster lacks its sale. The repair sells lost tickets again,
+// cancels those that have ended since the backup, and splits orders to give tickets to their present owners.
+//
+// A ticket's name is its order's ID and a number, so a ticket that is sold again may get a new name. The repair ends by
+// writing these names to the database. restore has the steps in their order.
+
 // lostFamily is an order of the copy with all that was split off from it, of which the cluster has lost something.
 // Each call to the cluster is worked out from what the cluster has at that moment. So an interrupted repair can be
 // repeated.
@@ -49,6 +56,7 @@ func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found 
 		})
 	}
 
+	// The list grows while it is walked: each order adds the orders to which it has passed tickets on.
 	orders := []string{root}
 	for i := 0; i < len(orders); i++ {
 		passed := map[string]bool{}
@@ -68,7 +76,8 @@ func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found 
 	return found
 }
 
-// needsRepair reports whether the cluster has an older state of a ticket, or lacks its order without the payer knowing.
+// needsRepair reports whether the cluster has an older state of a ticket, or lacks its order. A missing order needs no
+// repair if an earlier recovery has already noted it as lost in the payer's purchase.
 func (f *lostFamily) needsRepair(t *copiedTicket) bool {
 	part := sale.Part{Event: f.event, Hold: t.order}
 	return t.isLost() || t.hasEnded() || f.orders[part] == nil && !f.payer.HasLost(part)
@@ -76,6 +85,7 @@ func (f *lostFamily) needsRepair(t *copiedTicket) bool {
 
 // inCluster returns the family's orders in the cluster, beginning with the order from which the others were split off.
 func (f *lostFamily) inCluster() []*client.Order {
+	// If a recovery has sold the root order again, the family begins with that new order.
 	return f.orders.Family(sale.Part{Event: f.event, Hold: cmp.Or(f.resold[f.root], f.root)})
 }
 
@@ -93,10 +103,11 @@ type clusterTicket struct {
 	order *client.Order
 }
 
-// match finds for each lost ticket a ticket of the cluster with the same place, which is new or has ended in the copy.
-// It also returns the lost tickets without one, and the tickets that have ended for good.
+// match compares the family's tickets on both sides, and changes nothing. pairs has, for each lost ticket, a valid
+// ticket of the cluster with the same place that can stand in for it. missing has the lost tickets without one, which
+// must be sold again. ended has the tickets that are valid only in the cluster, and must be cancelled.
 func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*copiedTicket, ended []clusterTicket) {
-	// A ticket of the cluster is spare unless the copy knows it in the same state.
+	// A ticket of the cluster is spare, and so can stand in for a lost one, unless the copy knows it in the same state.
 	var spare []clusterTicket
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
@@ -121,6 +132,7 @@ func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*
 	pairs = map[*copiedTicket]clusterTicket{}
 	missing = slices.Clone(f.tickets)
 	for _, isAlike := range likenesses {
+		// Each pass removes from missing the tickets that are not lost, and those for which it finds a pair.
 		missing = slices.DeleteFunc(missing, func(t *copiedTicket) bool {
 			if !t.isLost() {
 				return true
@@ -143,8 +155,9 @@ func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*
 	return pairs, missing, ended
 }
 
-// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of another order has its seat. The
-// repair may then make the ended name valid for a moment, until split gives that seat a new order.
+// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of the family has its seat. When the
+// repair sells that seat again, the cluster may give it the ended ticket's name. That name is only borrowed: split then
+// moves the seat to a new order, where it gets a new name.
 func (f *lostFamily) isBorrowed(ended *copiedTicket) bool {
 	hasItsSeat := func(t *copiedTicket) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
 	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)
@@ -158,7 +171,8 @@ func (f *lostFamily) copyOf(ticket string) *copiedTicket {
 	return nil
 }
 
-// The resorts by which a repair deals with places that are not free, the mildest first. Each includes those before it.
+// A resort says how far a repair may go if the places that it needs are not free. The mildest comes first, and each
+// includes those before it.
 const (
 	waitForOthers = iota // the repair of another order may free them
 	cancelFirst          // two orders may have swapped their seats
@@ -166,12 +180,19 @@ const (
 	giveUpPlaces         // the buyer keeps the places that can be had
 )
 
+// These are the values of the argument evicts of sell.
+const (
+	evictHolds = true
+	keepHolds  = false
+)
+
 var errTaken = errors.New("recovery: the places cannot be sold again")
 
 // restore sells, cancels and splits until the cluster has the family's valid tickets, and then writes their new names.
 // It returns errTaken if the cluster refuses the places, unless the resort is giveUpPlaces.
 func (f *lostFamily) restore(ctx context.Context, resort int) error {
-	// Lost changes are repeated before anything is sold, so that their tickets keep their check-ins.
+	// Lost changes of seat or fare are repeated before anything is sold, so that their tickets keep their check-ins
+	// (see replace.go).
 	if f.maySellIn(f.event) {
 		if err := runInOrder(ctx, f.vacateAgain, f.repriceAgain, f.moveAgain); err != nil {
 			return err
@@ -185,14 +206,15 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 		}
 	}
 
+	// Sell what is still missing, except for seats that another buyer has bought since.
 	_, missing, _ := f.match()
 	missing = slices.DeleteFunc(missing, func(t *copiedTicket) bool { return f.isTaken(t, f.payer.ID) })
 	if len(missing) > 0 && f.maySellIn(f.event) {
-		err := f.sell(ctx, missing, false)
+		err := f.sell(ctx, missing, keepHolds)
 		code := client.CodeOf(err)
 		areUnavailable := code == client.CodeSeatUnavailable || code == client.CodeNotEnoughSeats
 		if areUnavailable && resort >= releaseHolds {
-			err = f.sell(ctx, missing, true)
+			err = f.sell(ctx, missing, evictHolds)
 		}
 
 		switch {
@@ -201,7 +223,7 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 		case sale.IsRefusal(err):
 			f.sale.Log.Warn("not all lost tickets can be sold again", "purchase", f.payer.ID, "event", f.event, "error", err)
 			for _, t := range missing { // one by one, so that a refused place does not cost the others
-				if err := f.sell(ctx, []*copiedTicket{t}, false); err != nil && !sale.IsRefusal(err) {
+				if err := f.sell(ctx, []*copiedTicket{t}, keepHolds); err != nil && !sale.IsRefusal(err) {
 					return err
 				}
 			}
@@ -239,7 +261,8 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copiedTicket, evicts b
 		return err
 	}
 
-	// The tickets need not go into their owner's order at once, since split moves them afterwards.
+	// Add the places to the first lost ticket's own order if that has tickets, or else to the family's largest order.
+	// They need not go into their owner's order at once, since split moves them afterwards.
 	if slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Places) > 0 }) {
 		into := slices.MaxFunc(orders, func(a, b *client.Order) int { return len(a.Places) - len(b.Places) })
 		if own := f.orders[sale.Part{Event: f.event, Hold: missing[0].order}]; own != nil && len(own.Places) > 0 {
@@ -305,12 +328,13 @@ func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (clie
 		return r, err
 	}
 
-	// A request can name only so many allotments. So those that the tickets came from go before the guesses.
+	// A request can name only so many allotments. So the first pass adds those that the tickets came from. The second
+	// adds all others as guesses, unless each ticket is a standing place whose allotment is known.
 	const maxAllotments = 16
 	for _, isGuess := range []bool{false, true} {
 		for _, a := range all.Allotments {
 			has := func(t *copiedTicket) bool {
-				return t.allotment == a.Allotment || isGuess && (t.Area == "" || t.allotment == "")
+				return t.allotment == a.Allotment || (isGuess && (t.Area == "" || t.allotment == ""))
 			}
 			if slices.ContainsFunc(missing, has) && !slices.Contains(r.Allotments, a.Allotment) {
 				r.Allotments = append(r.Allotments, a.Allotment)
@@ -417,6 +441,7 @@ func (f *lostFamily) write(ctx context.Context) error {
 		former := sale.FormerTicket{Name: t.Ticket, Order: t.order, Owner: f.owner(t.owner), IsLost: t.isLost()}
 		with.Tickets = append(with.Tickets, former)
 	}
+	// The database gets copies of the cluster's orders, with the ID of a purchase as each buyer.
 	for _, o := range f.inCluster() {
 		own := *o
 		own.Buyer = f.owner(o.Buyer)

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file releases and renews holds in a cluster that was restored from a backup. Such a cluster has holds that had
+// ended since, and lacks newer ones. That matters most for reservations, the unpaid purchases whose seats staff keep
+// for a customer.
+
 // keepReservations gives an older cluster the holds of all reservations, before a shop can sell their seats. It frees
 // all seats first, since the older hold of one reservation may have the seats of another.
 func (r *Recovery) keepReservations(ctx context.Context) error {
@@ -20,7 +24,8 @@ func (r *Recovery) keepReservations(ctx context.Context) error {
 		return nil
 	}
 
-	ids, err := r.sale.ReservationIDs(ctx, "", "", math.MaxInt32)
+	const allEvents, fromStart, noLimit = "", "", math.MaxInt32
+	ids, err := r.sale.ReservationIDs(ctx, allEvents, fromStart, noLimit)
 	if err != nil {
 		return err
 	}
@@ -59,8 +64,9 @@ func (r *Recovery) freeReservedSeats(ctx context.Context, id string) error {
 	return nil
 }
 
-// freeSeatsOf frees the seats of a line at one event, if the cluster lacks its hold there, or has it with earlier
-// seats. With an older database, the cluster's seats may be the later ones, so the hold stays.
+// freeSeatsOf frees the seats of a reservation's line at one event, so that they can be held again. That is needed if
+// the cluster lacks the line's hold, or has it with other seats than the database. But if the database was restored
+// too, the cluster's seats may be the newer ones, so the hold then stays.
 func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part) error {
 	h, err := r.sale.Core.GetHold(ctx, part.Event, part.Hold)
 	switch {
@@ -71,7 +77,7 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 		return err
 	case l.HasPlacesOf(h) || r.IsDatabaseOlder():
 		return nil
-	default:
+	default: // the hold has the seats from before a change
 		if err := r.releaseHold(ctx, part.Event, h); err != nil {
 			return unlessTaken(err)
 		}
@@ -136,7 +142,7 @@ func (r *Recovery) releaseGroupOf(ctx context.Context, event string, h *client.H
 
 	for _, l := range p.Lines {
 		if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {
-			group, _, _ := strings.Cut(l.Event, ":")
+			group, _, _ := strings.Cut(l.Event, ":") // the key of a group's event is "group:name"
 			return r.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
 		}
 	}

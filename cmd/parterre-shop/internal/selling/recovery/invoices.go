@@ -7,7 +7,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// findInvoices lists the printed numbers that only the records have.
+// This file makes sure that no invoice number is used twice after the database was restored from a backup. The records
+// in the cluster's orders name invoices that the database has lost. The operator may know of still later ones, and can
+// make the numbering skip ahead.
+
+// findInvoices fills r.Invoices with the printed numbers of the invoices that the records have and the database lacks.
 func (r *Recovery) findInvoices(ctx context.Context) error {
 	for _, kept := range r.records {
 		for _, i := range kept.Invoices {
@@ -26,7 +30,7 @@ func (r *Recovery) findInvoices(ctx context.Context) error {
 	return nil
 }
 
-// SkipTo makes the recovery go on with a printed invoice number that the operator has typed.
+// SkipTo makes the shop's next invoice have a number that the operator has typed. It must be above all lost numbers.
 func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
 	lost := append([]string{r.lastInvoice.Printed}, r.Invoices...)
 	printed, leavesGap, err := r.repair.ReadNextInvoice(ctx, typed, lost)
@@ -41,7 +45,7 @@ func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
 	return nil
 }
 
-// SkipAhead makes the recovery go on a distance above the highest invoice that database or cluster know.
+// SkipAhead makes the numbering continue at a distance above the highest invoice that database or cluster know.
 func (r *Recovery) SkipAhead(ctx context.Context, distance int64) (err error) {
 	r.skips, err = r.repair.InvoicesAhead(ctx, distance, append([]string{r.lastInvoice.Printed}, r.Invoices...))
 	return err
@@ -50,6 +54,7 @@ func (r *Recovery) SkipAhead(ctx context.Context, distance int64) (err error) {
 // Skips returns the numbers of [Recovery.SkipTo], as invoices will have them.
 func (r *Recovery) Skips() []string { return r.skips }
 
+// countInvoices raises the database's invoice counters past all lost and skipped numbers.
 func (r *Recovery) countInvoices(ctx context.Context) error {
 	return r.repair.CountInvoices(ctx, &r.lastInvoice, r.skips)
 }

@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file checks the API key with which the shop calls the cluster. A key may be limited to some events, and a
+// recovery would take the events that it cannot see for lost. An event is "at stake" if it is recent or still ahead,
+// and has valid tickets.
+
 // ownKey returns the name of the shop's key, and the events that it sees.
 func ownKey(ctx context.Context, s *sale.Sale) (name string, visible scope.Names, _ error) {
 	me, err := s.Core.Me(ctx)
@@ -49,7 +53,8 @@ func explainUnknownKey(ctx context.Context, s *sale.Sale) error {
 		"See docs/how-to/shop/recover.md", client.CodeKeyUnknown, &atStake)
 }
 
-// checkKey returns an error if the shop's key cannot see events with valid tickets, which would look lost.
+// checkKey returns an error if the shop's key cannot see events with valid tickets, which would look lost. It also
+// notes in r.visible which events the key sees.
 func (r *Recovery) checkKey(ctx context.Context) error {
 	name, visible, err := ownKey(ctx, r.sale)
 	if err != nil {
@@ -57,6 +62,7 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 	}
 	r.visible = visible
 
+	// Look at the events of the shop's copy first.
 	var hidden []string
 	for _, e := range r.copied {
 		if !r.visible.Has(e.key) && e.isAtStake() {
@@ -64,8 +70,10 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 		}
 	}
 
-	for _, kept := range r.records {
-		for _, l := range kept.Lines {
+	// r.records describes the purchases that a restored database lacks, whose events may not be in the copy. A line is
+	// nil if the record had no room for it.
+	for _, purchase := range r.records {
+		for _, l := range purchase.Lines {
 			if l != nil && !r.visible.Has(l.Event) && !slices.Contains(hidden, l.Event) {
 				hidden = append(hidden, l.Event)
 			}

@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file matches the lines of a purchase's record with the cluster's orders, so that a restored database can get the
+// purchase back. Each order carries a record of the whole purchase, in which Own is the index of that order's line.
+// kept is the newest of these records. A record's size is limited, so it may have nil in place of other lines.
+
 // remainsOf returns what the cluster has of a record's purchase.
 func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 	left := &sale.Remains{
@@ -29,9 +33,10 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 			continue
 		}
 
-		// A line has one order, and one more for each further date of a season.
+		// A line has one order, and a season ticket has one more for each further date (Others).
 		if lacks := 1 + d.Others - len(orders[i]); lacks > 0 && !r.hasSkipped(d, orders[i], kept) {
 			missing += lacks
+			// CanConfirm means that the holds of all lines are known, and a line names only the hold of one date.
 			left.CanConfirm = left.CanConfirm && d.Others == 0
 		}
 		left.Lines = append(left.Lines, sale.FoundLine{Line: d, Orders: orders[i]})
@@ -58,16 +63,18 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 			line = own.Lines[own.Own]
 		}
 
+		// Find the order's line by its hold, or by the group's hold that it is a part of.
 		at := slices.IndexFunc(lines, func(l *record.Line) bool {
-			return l != nil && (l.Hold == o.Order || l.Hold == line.Hold || l.Group != "" && l.Group == line.Group)
+			return l != nil && (l.Hold == o.Order || l.Hold == line.Hold || (l.Group != "" && l.Group == line.Group))
 		})
 		switch {
-		case at >= 0:
-		case own == nil && (kept.IsSold || kept.Payer != ""):
+		case at >= 0: // the record has its line
+		case own == nil && (kept.IsSold || kept.Payer != ""): // no record describes it, so it gets a further line
 			at = len(lines)
 			lines = append(lines, line)
 		case own != nil && own.Own < len(lines) && lines[own.Own] == nil && (len(o.Places) > 0 || own.Round == kept.Round):
-			// The newest record had no room for this line, so the order's own record describes it.
+			// The newest record had no room for this line, so the order's own record describes it. An order without
+			// tickets counts only if it is from the same round, that is, the same attempt to complete the purchase.
 			at = own.Own
 			lines[at] = line
 		default: // an earlier round of the purchase has undone this order
@@ -78,13 +85,14 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 	return lines, orders
 }
 
-// hasSkipped reports whether a group's sale lacks dates only because their events are cancelled. The record of a sold
-// purchase no longer counts such dates.
+// hasSkipped reports whether a season ticket's line lacks orders only because the events of those dates are cancelled.
+// Such orders were never made, so they are not lost. Once a purchase is sold, its record no longer counts those dates.
 func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *record.Record) bool {
 	if d.Group == "" || len(orders) == 0 || kept.IsSold {
 		return false
 	}
 
+	// Count the dates with an order, and the group's cancelled events without one. Their keys are "group:name".
 	group, _, _ := strings.Cut(d.Event, ":")
 	dates := len(orders)
 	for key, e := range r.events {
@@ -93,6 +101,7 @@ func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *reco
 			dates++
 		}
 	}
+	// The line has 1 + d.Others dates.
 	return dates > d.Others && r.events[d.Event] != nil
 }
 

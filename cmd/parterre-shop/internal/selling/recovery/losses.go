@@ -11,6 +11,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file finds the tickets that a recovery cannot keep, so that the operator can agree before anything changes. A
+// ticket is lost if it is valid in the shop's copy, and the restored cluster lacks its sale. Most lost tickets are sold
+// again. They become a Loss only if that is impossible, as when their event or seat is gone.
+//
+// A second restore can also bring back what an earlier one had lost. Whole orders that come back are called revived,
+// and single tickets disputed.
+
 // Loss is an event whose valid tickets a recovery cannot keep. The operator must agree to each with [Recovery.GiveUp].
 type Loss struct {
 	Event    string
@@ -34,7 +41,8 @@ const (
 // IsRevived reports whether an earlier recovery has given the tickets up, and the cluster has them again.
 func (l Loss) IsRevived() bool { return l.Why == lossRevived }
 
-// GiveUp notes that the operator agrees to the losses of an event. The event may have none, as in a repeated command.
+// GiveUp notes that the operator agrees to the losses of an event. An event without losses is accepted too, so that the
+// operator can repeat the same command.
 func (r *Recovery) GiveUp(ctx context.Context, event string) error {
 	var isKnown bool
 	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from events where event = $1)
@@ -65,7 +73,8 @@ func (r *Recovery) maySellIn(event string) bool {
 	return r.events[event] != nil && (!isAnother || !slices.Contains(r.givenUp, event))
 }
 
-// lossIn returns how many of an event's lost tickets do not fit the event that the cluster has under its key.
+// lossIn returns how many of an event's lost tickets cannot be sold again, and why. All are affected if the cluster's
+// event is cancelled or seems to be another performance. Otherwise only those are that have no place any more.
 func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copiedTicket) (loss Loss, err error) {
 	loss = Loss{Event: c.event, Tickets: len(lost)}
 	now := r.events[c.event]
@@ -160,9 +169,9 @@ func (t *copiedTicket) isReplacedBy(other *copiedTicket) bool {
 	return t.why != sale.WhyCancelled && isSamePlace && other.isLost()
 }
 
-// findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring
-// orders back that were sold again since, and repairCluster voids those. But if a purchase would end with fewer
-// tickets, an earlier recovery may have run against the wrong cluster.
+// findRevived finds the valid orders of the cluster that their purchases list as lost. That is harmless if an earlier
+// recovery has sold their tickets again: repairCluster then cancels the old orders. But if cancelling would leave a
+// purchase with fewer tickets, the earlier recovery may have run against the wrong cluster, so it counts as a Loss.
 func (r *Recovery) findRevived(ctx context.Context) error {
 	lostIn, err := r.repair.LostOrders(ctx)
 	if err != nil {

@@ -8,12 +8,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An offer is a cart that the shop holds for a person on a waiting list.
+// An offer is a cart that the shop holds for a person on a waiting list. After a restore, the database may have offers
+// whose holds the cluster does not have. This file ends them.
 
 // endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
 // It runs after AdoptPayments has found the paid ones, and after repairCluster, which may release holds.
 func (r *Recovery) endStaleOffers(ctx context.Context) error {
 	for event := range r.events {
+		// Read the event's offers that have a hold, and are neither ended (they would have a reason) nor sold.
 		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
 			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
 			and p.reason = '' and p.sold_at = 0`, event),
@@ -33,6 +35,7 @@ func (r *Recovery) endStaleOffers(ctx context.Context) error {
 
 // endIfStale ends an offer whose hold is gone, unless its sale has been decided or a payment can still complete it.
 func (r *Recovery) endIfStale(ctx context.Context, event string, p *sale.Purchase) error {
+	// MaybePaid and BeforeConfirm are sets of steps. At any other step, the purchase's outcome is already decided.
 	mayBePaid := sale.MaybePaid.Has(p.Step)
 	if !mayBePaid && !sale.BeforeConfirm.Has(p.Step) {
 		return nil

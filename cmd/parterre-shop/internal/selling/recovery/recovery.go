@@ -11,6 +11,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// A recovery makes the shop's database and the cluster agree again after one of them was restored from a backup, and so
+// is "older". This file has its two phases: Plan finds the differences, and CarryOut repairs them. An older database
+// gets its purchases back from the records in the cluster's orders. An older cluster gets its orders back from the
+// copy.
+
 // Recovery is what [Plan] has found, and can be carried out.
 type Recovery struct {
 	IsClusterOlder bool  // the cluster was restored from a backup, or is the wrong one
@@ -37,11 +42,11 @@ type Recovery struct {
 	repair  *sale.Repair
 	events  map[string]*client.Event  // all that the cluster has
 	deleted []string                  // events that only the copy has
-	records map[string]*record.Record // that are ahead of the database, by purchase
+	records map[string]*record.Record // the records that are newer than the database, by purchase ID
 	// ordersOf has the orders of those purchases, of the purchases that they have exchanged, and of gift cards, by payer
 	// and by owner.
 	ordersOf    map[string]sale.OrderSet
-	skips       []string       // the invoice numbers with which the operator goes on
+	skips       []string       // the invoice numbers at which the operator wants numbering to continue
 	lastInvoice record.Invoice // the highest that an order notes, if the database has not counted that far
 
 	copied     []*copiedEvent // the events of the copy
@@ -63,7 +68,7 @@ func Plan(ctx context.Context, s *sale.Sale) (*Recovery, error) {
 	}
 
 	// The change feed also has the records of events that were deleted since, which no list of orders shows.
-	missing, err := preview(ctx, s, r.noteRecords)
+	missing, err := compareHistories(ctx, s, r.noteRecords)
 	isOtherHistory := errors.Is(err, salesdb.ErrOtherHistory)
 	if err != nil && !isOtherHistory {
 		return nil, err
@@ -101,8 +106,9 @@ func (r *Recovery) IsNeeded() bool {
 	return r.IsClusterOlder || r.IsUnfinished || r.IsDatabaseOlder() || len(r.Losses) > 0
 }
 
-// IsDatabaseUnused reports whether a shop has sold on the cluster, but not with this database. A backup from before the
-// first sale has events, and its keys read the records.
+// IsDatabaseUnused reports whether a shop has sold on the cluster, but not with this database, as when the operator has
+// named an empty or a wrong one. A real backup from before the first sale has no purchases either. But it has events,
+// and its signing keys can read the cluster's records, so that r.Purchases is above 0.
 func (r *Recovery) IsDatabaseUnused() bool {
 	return r.LastPurchase == 0 && r.hasRecords && (len(r.copied) == 0 || r.Purchases == 0)
 }

@@ -10,11 +10,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A lost change of seat or type is made again, so that the ticket keeps its code and its check-in. If the cluster
-// refuses that, the repair sells the new ticket and cancels the old one. Staff hear of a check-in that stays behind.
+// This file repeats the changes of seat or fare that a cluster has lost when it was restored from a backup. A ticket
+// that is changed again keeps its barcode and its check-in. If the cluster refuses the change, the repair sells the new
+// ticket and cancels the old one instead (family.go). Staff are then told of a check-in that stays with the old ticket.
+//
+// In these functions, t is a ticket as the shop's copy has it, and s is a valid ticket of the cluster. t.steps counts a
+// ticket's sales and ends in the copy, and t.inCluster those in the cluster. An odd count means that it is valid.
 
-// vacateAgain repeats the lost moves of tickets whose old seats other tickets of the family have taken since. A ticket
-// that stayed on such a seat would be matched with the seat's next ticket, and leave it a check-in that is not its own.
+// vacateAgain repeats a lost move first if another ticket of the family has taken the old seat since. Say A moved from
+// seat 1 to seat 2, and then B got seat 1. If A stayed on seat 1 in the cluster, the repair would take it for B, and B
+// would inherit A's check-in.
 func (f *lostFamily) vacateAgain(ctx context.Context) error {
 	_, missing, _ := f.match()
 	for _, t := range missing {
@@ -36,12 +41,15 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 	return nil
 }
 
-// displaced returns a moved ticket as the cluster has it, if it is still on a seat that another ticket needs; or nil.
+// displaced returns the cluster's ticket that has since moved to t's seat, if it is still on its old seat and a lost
+// ticket needs that seat. Otherwise it returns nil.
 func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
 			s := clusterTicket{place, o}
 			was := f.copyOf(place.Ticket)
+			// Untouched: it is valid in the cluster, the copy knows later changes, and the repair has not repeated
+			// them.
 			isUntouched := was != nil && was.steps > was.inCluster && was.inCluster%2 == 1 && !was.isRepriced
 			needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
 			if isUntouched && f.hasMoved(s, t) && slices.ContainsFunc(f.tickets, needsSeat) {
@@ -52,7 +60,8 @@ func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 	return nil
 }
 
-// hasMoved reports whether a copied ticket is a ticket of the cluster on another seat.
+// hasMoved reports whether s and t are the same ticket on different seats. A move changes a ticket's name, so it
+// compares the names with which both were first sold.
 func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
 	first := cmp.Or(f.line.MoveOf(t.Ticket).First, t.Ticket)
 	noted := f.payer.FirstName(f.inCluster(), s.order, s.Ticket)
@@ -62,6 +71,7 @@ func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
 // repriceAgain gives the cluster's valid tickets each later fare of the copy, so that both count the same sales.
 func (f *lostFamily) repriceAgain(ctx context.Context) error {
 	for _, t := range f.tickets {
+		// Skip a ticket that is up to date or not valid in the cluster, or that was dealt with already.
 		if t.steps <= t.inCluster || t.inCluster%2 == 0 || t.isRepriced {
 			continue
 		}
@@ -113,7 +123,8 @@ func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copi
 	return nil
 }
 
-// reportCheckIns opens a case for the guests inside whose tickets could not be moved, as when two have swapped seats.
+// reportCheckIns opens a case for each guest who has checked in with a ticket that could not be moved, as when two
+// tickets have swapped seats. The old ticket is about to be cancelled, and the new one lacks the check-in.
 func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {

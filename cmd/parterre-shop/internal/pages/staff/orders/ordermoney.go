@@ -91,8 +91,9 @@ func readMoney(v *frame.Visit, o *ticket.Order) (m *orderMoney, err error) {
 // IsUnpaidInvoice reports whether the buyer has yet to pay an invoice.
 func (m *orderMoney) IsUnpaidInvoice() bool { return m.Payment == sale.ByInvoice && m.Outstanding > 0 }
 
-// WaitsForDebit reports whether the order is paid and settled, and its tickets' codes are still withheld. That happens
-// when a bank statement shows that money with the invoice's reference has left the account again.
+// WaitsForDebit reports whether the order's tickets are held back because of a debit: a bank statement shows that money
+// with the invoice's reference has left the account again. The shop's books then show nothing owed and no step left to
+// do, but the tickets' barcodes stay hidden. An order without tickets has nothing to hold back.
 func (m *orderMoney) WaitsForDebit() bool {
 	return m.HidesCodes() && m.Outstanding <= 0 && m.Step == jobs.Done && len(m.Tickets) > 0
 }
@@ -105,13 +106,13 @@ func moveMoney(v *frame.Visit, o *ticket.Order) error {
 	var message string
 	var err error
 	switch v.Field("do") {
-	case "case":
+	case "case": // staff have given back a case's money, or taken it in
 		message, err = payCaseOf(v, o)
-	case "paid":
+	case "paid": // the customer has paid the invoice, or a part of it
 		message, err = payInvoice(v, o)
-	case "longer":
+	case "longer": // move the invoice's due date
 		message, err = waitLonger(v, o)
-	case "codes":
+	case "codes": // release the tickets' barcodes, although the invoice is unpaid
 		if !v.IsSure() {
 			return v.Ask(v.T("Send the tickets before they are paid?"), v.T("Yes, send them"),
 				v.T("%s are still owed. The seats are then never cancelled by themselves.", v.Money(o.Outstanding, o.Currency)))
@@ -145,12 +146,14 @@ func payCaseOf(v *frame.Visit, o *ticket.Order) (message string, err error) {
 	if c.Purchase != o.ID {
 		return "", frame.ErrIncomplete
 	}
-	// A refund that the provider has not made needs a note, which only the page Open items asks for.
+	// IsOwed is true only for refunds that the payment provider should have made and has not, such as a failed one. To
+	// book such a refund, staff must write a note, and only the page Open items has a field for it.
 	if c.IsOwed() {
 		return "", frame.ErrIncomplete
 	}
 
-	return payCase(v, c, frame.UsualMeans(o.Purchase), "")
+	const noNote = ""
+	return payCase(v, c, frame.UsualMeans(o.Purchase), noNote)
 }
 
 // payCase books the money of a case, by the means that the form names, or else by the usual means. The note goes into
