@@ -12,7 +12,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
 )
 
-// closeAfter is how long after its end a day can be closed. What was under way at midnight then counts on its own day.
+// The books are the shop's double-entry journal. Staff close them up to a day, so that the figures of that day and of
+// all earlier days never change again. The column closed_until has the first moment that is still open.
+
+// closeAfter is how long after its end a day can be closed. A sale that was under way at midnight has been booked by
+// then, and so still counts on its own day.
 const closeAfter = time.Hour
 
 // Reasons why the books were not closed.
@@ -28,7 +32,8 @@ func (s *Sale) CheckClosing(ctx context.Context, day time.Time) error {
 	return err
 }
 
-// endOfPeriod returns the first moment that stays open if the books are closed up to a day.
+// endOfPeriod returns the first moment that stays open if the books are closed up to a day, and the calendar that says
+// where the books' days begin.
 func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Calendar, until time.Time, err error) {
 	zone := cmp.Or(s.Zone, time.UTC)
 	if days, err = journal.ReadCalendar(ctx, s.Store, zone); err != nil {
@@ -50,15 +55,16 @@ func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Ca
 	return days, until, nil
 }
 
-// CloseBooks closes the books up to the end of a day in the shop's zone, for good. Only the date of day counts. What is
-// booked later for a closed day counts at the first open moment. Closing the same day again changes nothing. Further
-// writes are part of the same transaction.
+// CloseBooks closes the books up to the end of a day in the shop's zone, for good. The time of day in the argument is
+// ignored. What is booked later for a closed day counts at the first open moment. Closing the same day again changes
+// nothing. The writes in also are made in the same transaction.
 func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
 	ctx := context.Background()
 	days, until, err := s.endOfPeriod(ctx, day)
 	if err != nil {
 		return err
 	}
+	// keep is the write that stores the period's time zone and the days of its events, so that its files stay the same.
 	keep, err := days.Keep(ctx, s.Store, until)
 	if err != nil {
 		return err

@@ -14,6 +14,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
 )
 
+// The books are the shop's double-entry journal, which earlier releases did not keep. This file fills it once, after an
+// upgrade. To "open" a purchase or a code (a row of the table codes, such as a gift card) is to write its first
+// entries. The column opening has the position that this work has reached.
+
 const (
 	// maxOpenedAtOnce is how many purchases or codes one transaction opens.
 	maxOpenedAtOnce = 200
@@ -98,20 +102,22 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 	if err != nil {
 		return err
 	}
-	some, err := readPurchaseTotals(tx, `purchase > $1 order by purchase limit $2`, after, maxOpenedAtOnce)
+	portion, err := readPurchaseTotals(tx, `purchase > $1 order by purchase limit $2`, after, maxOpenedAtOnce)
 	if err != nil {
 		return err
 	}
 
 	var lines []journal.Line
 	position := journal.OfCard // if no purchase is left, the codes come next
-	for i := range some {
-		t := &some[i]
+	for i := range portion {
+		t := &portion[i]
 		for _, row := range t.rows(k) {
 			lines = append(lines, journal.Line{Subject: t.purchase, At: t.at, Row: row})
 		}
 		position = t.purchase
-		if t.outstanding == 0 && t.due() > t.waived { // release 0.2.0 only logged a missing sum, and settling lists it
+
+		// Release 0.2.0 only logged that a buyer had paid too little. Settling the purchase again lists that for staff.
+		if t.outstanding == 0 && t.due() > t.waived {
 			if err := settleAgain(ctx, tx, t.purchase, t.purchase); err != nil {
 				return err
 			}

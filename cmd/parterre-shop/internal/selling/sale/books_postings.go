@@ -37,8 +37,9 @@ func (k eventKinds) isGiftCard(event string) bool { return k[event] == shows.Gif
 // account returns the account that a line of a bill is credited to. A line without a category is a fee, unless it is
 // the spent part of a cancelled gift card.
 func (k eventKinds) account(l *BillLine) string {
+	isSpentPart := l.Kept && !l.IsFee
 	switch {
-	case k.isGiftCard(l.Event) && (l.Category != "" || l.Kept && !l.IsFee):
+	case k.isGiftCard(l.Event) && (l.Category != "" || isSpentPart):
 		return journal.GiftCards
 	case l.Category == "":
 		return journal.Fees
@@ -51,12 +52,12 @@ func (k eventKinds) account(l *BillLine) string {
 // purchaseTotals is all that the books need to know of a purchase. Its payments are in the journal by themselves.
 type purchaseTotals struct {
 	purchase, currency                        string
-	at                                        int64 // when a change counts
+	at                                        int64 // the time at which new postings count
 	bill                                      Bill  // empty = nothing is sold
-	captured, refunded, unfunded, chargedBack int64
-	outside                                   int64 // the sum of its payments
-	waived, unclaimed                         int64 // the settled cases of a missing sum, and of money to give back
-	outstanding                               int64 // as last settled; it has no row
+	captured, refunded, unfunded, chargedBack int64 // the provider's sums
+	outside                                   int64 // paid without the provider: cash, terminal, bank, gift cards
+	waived, unclaimed                         int64 // staff have closed a case: of a missing sum; of money to give back
+	outstanding                               int64 // still to pay when it was last settled; nothing is posted for it
 }
 
 // due returns what the buyer has yet to pay, with what was waived; below 0 = to get back.
@@ -68,12 +69,14 @@ func (t *purchaseTotals) due() int64 {
 	return due
 }
 
-// post brings the purchase's postings up to date when the ledger is written. If an invoice or a credit note was
-// written with it, the entry gets that paper's time, by which [journal.Lines] finds the paper.
+// post brings the purchase's postings up to date, at the end of settling. The ledger has the sums that settling has
+// worked out. If an invoice or a credit note (paper) was written with it, the entry gets that paper's time, by which
+// [journal.Lines] finds the paper.
 func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
 	sold := l.p.settling
 	now := purchaseTotals{
 		purchase: l.p.ID, currency: l.p.Currency, at: jobs.Now(), bill: sold.bill,
+		// The three sums that are taken off go back with this settling, and are not among the Payments yet.
 		outside: l.p.Payments.Sum() - l.toGiftCard - l.blocked - l.toCredit,
 		waived:  l.waived(CaseMissing), unclaimed: l.waived(CaseGiveBack),
 	}
@@ -93,8 +96,9 @@ func (t *purchaseTotals) takeProviderSums(money *pay.Payment) {
 	t.chargedBack = money.ChargedBack
 }
 
-// readPurchaseTotals returns purchases as they were last settled, with the time of their sale. Tickets that were passed
-// on are on the payer's bill only.
+// readPurchaseTotals returns the purchases that meet the SQL condition which, as they were last settled, with the time
+// of their sale. A purchase that is not sold has an empty bill. So has a transfer, since its tickets are on the payer's
+// bill.
 func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals, error) {
 	const (
 		sum     = `(select cast(coalesce(sum(amount), 0) as bigint) from `
@@ -136,8 +140,8 @@ func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
 	return rows
 }
 
-// sales returns a row for each account, event and rate. The VAT of a rate is rounded once, as on the receipt, and is
-// spread over the rows by running totals.
+// sales returns a row for each account, event and VAT rate. The VAT of a rate is rounded once, as on the receipt. So
+// each row gets the VAT of the rate's total up to and including that row, less the VAT of the total before it.
 func (t *purchaseTotals) sales(k eventKinds) (rows []journal.Row) {
 	order := func(a, b journal.Row) int {
 		return cmp.Or(cmp.Compare(a.Credit, b.Credit), cmp.Compare(a.Event, b.Event), a.Rate-b.Rate)

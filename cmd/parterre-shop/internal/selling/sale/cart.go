@@ -10,6 +10,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file is the end of the step Hold: once the core holds the places of all lines, it checks the limits of a cart,
+// decides which line pays the fee per order, and writes the bill. A "date" is one performance, and an "extra" is a line
+// that a buyer adds to tickets, such as parking. A "code" is a promo code.
+
 // Reasons why a line does not fit into its cart.
 const (
 	ReasonCurrency = "other_currency"
@@ -39,7 +43,10 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 		return p.turnDown(wrong, why), nil
 	}
 
-	choices := p.newChoices() // counted now, since shareDeadline makes the new lines look like the others
+	// The fraud rules count the lines that a buyer has chosen. The new ones are counted now, since shareDeadline gives
+	// them a deadline, after which they look like the others.
+	choices := p.newChoices()
+
 	if err := s.addVAT(ctx, p.Bill, nil); err != nil {
 		return jobs.Next{}, err
 	}
@@ -50,6 +57,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 		return jobs.Next{}, err
 	}
 
+	// $1 to $7 belong to the step itself: see withStep.
 	next := jobs.Next{
 		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
 		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
@@ -72,7 +80,7 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 
 	for _, l := range p.Lines {
 		l.Total = 0
-		l.Discount = l.Price() - worth(placesOf(held[l])) // the line has the list prices, and its holds the code's
+		l.Discount = l.Price() - worth(placesOf(held[l])) // the line has the list prices, and its holds the reduced ones
 
 		for i := range held[l] {
 			h := &held[l][i]
@@ -112,7 +120,7 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			}
 
 			counts[event] += l.Count()
-			if counts[event] == l.Count() { // the core has checked a single hold
+			if counts[event] == l.Count() { // the event's first line: the core has checked that hold against the limit
 				continue
 			}
 			limit, err := s.maxPlaces(ctx, p, l, event)
@@ -125,14 +133,16 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 		}
 	}
 
-	// All holds must fit into the payment's metadata, from which a lost row is written again.
+	// The provider's payment names all holds in its metadata, so that a purchase can be rebuilt if the database loses
+	// it. A cart must not grow beyond what fits there.
 	if about := p.paymentMetadata(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxMetadataBytes {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
 	return nil, "", nil
 }
 
-// maxPlaces returns how many places of an event a cart may have with a line, which may have the limit of a code.
+// maxPlaces returns how many places of an event a cart may have when it gets a line. A promo code may have given that
+// line its own limit.
 func (s *Sale) maxPlaces(ctx context.Context, p *Purchase, l *Line, event string) (int, error) {
 	if p.Request.ByStaff {
 		return maxStaffPlaces, nil
@@ -158,9 +168,11 @@ func orderFees(h *client.Hold) (sum int64) {
 	return sum
 }
 
-// shareFee decides which lines are sold without their fees per order. Seasons keep theirs. Otherwise the line with the
-// highest fee bears it, and of equal lines the first.
+// shareFee makes a cart pay the fee per order only once, although the core charges it for each hold. One line, the
+// bearer, keeps its fee, and the others get NoFee. A season (a subscription) always keeps its fee, and so is the
+// bearer. Otherwise the bearer is the line with the highest fee, and of equal lines the first.
 func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
+	// An exchange pays no fee if the credit for its old tickets includes none.
 	hasFee, err := s.noteWorth(ctx, p)
 	if err != nil {
 		return err
@@ -172,14 +184,16 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 		for i := range held[l] {
 			fees[l] += orderFees(&held[l][i])
 		}
-		comesFirst := bearer == nil || !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])
+		beatsBearer := bearer != nil && !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])
+		comesFirst := bearer == nil || beatsBearer
 		if hasFee && fees[l] > 0 && comesFirst {
 			bearer = l
 		}
 	}
 
 	for _, l := range p.Lines {
-		isWaived := fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason())
+		isBorneByOther := l != bearer && !l.IsSeason()
+		isWaived := fees[l] > 0 && (p.Request.WaivesFee || isBorneByOther)
 		l.NoFee = isWaived || l.IsSplitOff
 		if l.NoFee { // if the shop may not waive a fee, the cart must show it, since the core will charge it
 			if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {

@@ -9,17 +9,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// The seat map in a buyer's browser has a token with which it can change its hold in the core, until that hold is sold.
+// So the shop cannot trust a hold. This file compares the core's places with the cart and with what the buyer may have.
+// A "part" is one hold or order of a line, and a "code" is a promo code.
+
 // judge returns a line whose places the buyer may not have, and why; nil = there is none. got has the places that the
-// core has for the parts of the purchase. The seat map's token can change a hold until it is sold. So judge runs
-// whenever the cart is filled, and again on the orders before money is taken.
+// core has for the parts of the purchase. It runs whenever the cart is filled, and again on the orders before money is
+// taken.
 //
 // The core does not tell the allotment of a place. A line whose token or request reaches an allotment says so in its
 // Choice, and the right to it is then needed for every place of that line.
 func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Place) (_ *Line, why string, _ error) {
 	if !slices.ContainsFunc(p.Bill, func(l BillLine) bool { return l.Quantity > 0 }) {
-		return nil, "", nil // the row was lost and found, so only its payment says what was bought
+		return nil, "", nil // a purchase that was rebuilt from its payment has no bill to compare with
 	}
 
+	// A line may need the code, or more uses of it than the cart has got.
 	c, err := s.claimOf(ctx, p)
 	if err != nil {
 		return nil, "", err
@@ -28,6 +33,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 		return l, why, nil
 	}
 
+	// Each hold or order must have the places and prices that the cart shows.
 	for _, l := range p.Lines {
 		cart, _, _ := c.priced(p, l)
 		for _, part := range l.Parts() {
@@ -86,21 +92,22 @@ func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 	return got
 }
 
-// notePlaces gives a line the places of its holds, with the prices that the buyer owes without a code. wasNamed says that
-// the shop has not just made the hold, so that a browser could reach it. Such a hold is not trusted: a place costs what
-// the cart says of its kind, or else at least what the event says. With live prices only the hold knows what a
-// place cost when it joined, and no node that has them lets a browser name a price.
+// notePlaces copies the places of a line's holds into the line, with the prices that the buyer owes without a code.
 //
-// Only the seat map that a line came from may add places to it. The purchase's name may have tokens for other events,
-// which open places that a line there has no right to.
+// wasNamed says that the hold existed before this step, so that a browser may have changed it. Its prices are then not
+// trusted: see pricesFromMap.
+//
+// Only a line that came from a seat map may have gained places. The buyer may have a token for another event's map,
+// with the same buyer's name, which opens places that this line has no right to.
 func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []client.Hold, wasNamed bool) error {
 	places := placesOf(held)
-	isOnMap := l.ID == FirstLine || l.ID == l.Hold // as the page of an event names it
+	isOnMap := l.ID == FirstLine || l.ID == l.Hold // the IDs that an event's page gives to the line of its seat map
 	if !isOnMap && !p.Request.ByStaff && len(l.Places) > 0 && !isAmong(places, l.Places) {
 		return &client.Problem{Status: http.StatusConflict, Code: ReasonPriceChanged}
 	}
 
-	if l.IsSeason() || p.Request.ByStaff && !l.IsExtra && !p.hasCodePrices() { // no browser can change these holds
+	isStaffChoice := p.Request.ByStaff && !l.IsExtra && !p.hasCodePrices()
+	if l.IsSeason() || isStaffChoice { // no browser can change these holds
 		l.Places = places
 		return nil
 	}
@@ -121,7 +128,11 @@ func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []clie
 	return nil
 }
 
-// pricesFromMap returns the places of a hold that a seat map may have changed, with their prices before any code.
+// pricesFromMap returns the places of a hold that a seat map may have changed, with their prices before any code. A new
+// place costs what the line already has for the same category and type, or else at least what the event says.
+//
+// With live prices, which change during a sale, only the hold knows what a place cost when it was taken. That price can
+// be trusted, since no node that has live prices lets a browser name a price.
 func (p *Purchase) pricesFromMap(l *Line, places []client.Place, e *catalog.Event) []client.Place {
 	if e.LivePrices && !p.hasCodePrices() {
 		return merged(places)

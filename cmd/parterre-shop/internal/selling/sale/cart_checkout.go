@@ -10,6 +10,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
+// The checkout moves a purchase from the step Cart to the step Open, in which the payment is asked for. A "code" is a
+// promo code. A reservation is a cart that staff keep until a deadline; it is not paid in this way.
+
 // Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
 // is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
 // ErrTooSmall, if the provider would refuse its sum, and with ErrReserved if it is a reservation.
@@ -17,7 +20,8 @@ func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 	return s.checkOut(ctx, id, who, nil)
 }
 
-// checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
+// checkOut does the work of Checkout. If invoice has a billing address, the cart is paid by bank transfer; nil = it is
+// paid through the provider.
 func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *remittance.Address) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		// All of this is one transaction. After an error the purchase is still a cart, and its gift card is not

@@ -9,6 +9,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// Each line of a cart has its own hold, with its own expiry (Line.Until), but the buyer sees one deadline (PayUntil).
+// This file extends the holds to keep them together. A "date" is a line for a performance, and an "extra" is a line
+// such as parking. An event allows a hold only a few extensions, but an overriding extension, which needs the role
+// box_office, does not count against those.
+
 // maxHoldTime is the longest extension that the core allows.
 const maxHoldTime = 24 * time.Hour
 
@@ -19,7 +24,7 @@ const maxCartAge = 30*time.Minute - 2*time.Second // an extension is in whole se
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
 // deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline.
 func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error {
-	var wanted int64
+	var wanted int64 // the latest expiry of a new date, to which the older lines are extended; 0 = there is none
 	isNew := map[*Line]bool{}
 	for _, l := range p.Lines {
 		isNew[l] = l.Until == 0
@@ -27,7 +32,7 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 		for i := range held[l] {
 			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
 		}
-		if isNew[l] && !l.IsExtra && p.PayUntil > 0 {
+		if isNew[l] && !l.IsExtra && p.PayUntil > 0 { // PayUntil is 0 while the cart is filled for the first time
 			wanted = max(wanted, min(l.Until, p.Created+maxCartAge.Milliseconds()))
 		}
 	}
@@ -52,8 +57,9 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 	return nil
 }
 
-// keepUntil extends a line without using up the extension that its checkout needs. A line from a waiting room is left
-// alone, so that no cart gets round a room. The room is asked for, since a form can leave out its pass.
+// keepUntil extends a line without using up the extension that its checkout needs. A line whose event has a waiting
+// room is left alone, so that no buyer keeps places for longer than the room allows. The core is asked whether there is
+// a room, since a form can leave out its pass.
 func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 	if until-l.Until < time.Second.Milliseconds() || l.Pass != "" {
 		return nil
@@ -61,7 +67,7 @@ func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 
 	for _, event := range l.Events() {
 		_, err := s.Core.Room(ctx, event)
-		if err == nil {
+		if err == nil { // the event has a room
 			return nil
 		}
 		if !IsRefusal(err) { // a refusal says that the event has no room
@@ -70,27 +76,27 @@ func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 	}
 
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(until)).Seconds()))
-	err := l.extend(ctx, s.Core, seconds, true, "")
+	err := l.extend(ctx, s.Core, seconds, overridingExtension, "")
 	if client.CodeOf(err) == client.CodeNotAllowed { // the shop's key lacks the role box_office
 		return nil
 	}
 	return err
 }
 
-// deadline returns when the earliest hold ends. An extra does not shorten an offer or a link for paying: it is taken
-// again with the payment.
+// deadline returns when the earliest hold ends. Extras do not count in an offer from the waiting list, or in a cart
+// that staff have filled: an extra whose hold has ended is taken again with the payment.
 func (p *Purchase) deadline() int64 {
 	until := p.Lines[0].Until
 	for _, l := range p.Lines {
-		if !l.IsExtra || !p.IsOffer() && !p.Request.ByStaff {
+		if !l.IsExtra || (!p.IsOffer() && !p.Request.ByStaff) {
 			until = min(until, l.Until)
 		}
 	}
 	return until
 }
 
-// extendForPaying gives the buyer the whole time again, to pay, where the events allow it. events has the first event
-// of each chosen line.
+// extendForPaying gives the buyer the event's full hold time again, to pay, where the events allow it. events has the
+// first event of each line that is no extra.
 func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Line]*client.Event) error {
 	for _, l := range p.Lines {
 		event := events[l]
@@ -104,7 +110,8 @@ func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Lin
 			continue
 		}
 		// With its idempotency key, a repeated step uses up no further extension.
-		if err := l.extend(ctx, s.Core, event.HoldTTLSeconds, false, fmt.Sprintf("%s/extend/", p.ID)); err != nil {
+		keyPrefix := fmt.Sprintf("%s/extend/", p.ID)
+		if err := l.extend(ctx, s.Core, event.HoldTTLSeconds, countedExtension, keyPrefix); err != nil {
 			return err
 		}
 	}
@@ -122,9 +129,9 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration)
 
 	seconds := int(math.Ceil(min(duration, maxHoldTime).Seconds()))
 	for _, l := range p.Lines {
-		err := l.extend(ctx, s.Core, seconds, true, "")
+		err := l.extend(ctx, s.Core, seconds, overridingExtension, "")
 		if client.CodeOf(err) == client.CodeNotAllowed {
-			err = l.extend(ctx, s.Core, seconds, false, "")
+			err = l.extend(ctx, s.Core, seconds, countedExtension, "")
 		}
 		if err != nil {
 			return err
@@ -135,12 +142,20 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration)
 	return nil
 }
 
+// The values of extend's argument isOverriding.
+const (
+	overridingExtension = true
+	countedExtension    = false
+)
+
 // extend keeps the places of a line for a time from now, and notes that in Until. Unless it is overriding, it uses up
 // one of the extensions that the event allows. keyPrefix begins the idempotency keys; "" = the call needs none.
 func (l *Line) extend(
 	ctx context.Context, core *client.Client, seconds int, isOverriding bool, keyPrefix string,
 ) error {
 	until := int64(math.MaxInt64) // the end of the earliest hold; 0 = one hold was not extended
+
+	// A unit is a hold, or the holds of a subscription that the core extends with one call.
 	for _, r := range l.holdUnits() {
 		options := l.showPass()
 		if keyPrefix != "" { // the key names the hold, since a line that is chosen again has its old ID
@@ -161,7 +176,7 @@ func (l *Line) extend(
 	}
 
 	// A repeated key gets its first answer, which may be stale. So with keys the deadline only moves later.
-	if until > l.Until || until > 0 && keyPrefix == "" {
+	if until > l.Until || (until > 0 && keyPrefix == "") {
 		l.Until = until
 	}
 	return nil

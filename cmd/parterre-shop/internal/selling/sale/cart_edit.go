@@ -12,9 +12,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file changes the places within one line of a cart, and takes a buyer back from the payment page to the cart. A
+// request only stores the change and a step. The step (edit or back) then calls the core or the provider, so it can be
+// repeated after a crash. cart_join.go adds and removes whole lines.
+
 // CartEdit is a change of the places in a cart.
 type CartEdit struct {
-	Key    string              `json:"key"`            // for the core
+	Key    string              `json:"key"`            // the idempotency key for the core
 	Line   string              `json:"line,omitempty"` // its ID; "" = the first line
 	Remove client.Selection    `json:"remove"`
 	Types  []client.SeatTicket `json:"types,omitempty"` // seats of the cart that get another ticket type
@@ -80,8 +84,9 @@ func (s *Sale) BackToCart(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Pay, Back, nil)
 }
 
-// FollowMap brings a purchase up to date whose seat map may have changed a hold, as in a second tab. A payment page
-// for other places or prices is closed, since that sale would be undone.
+// FollowMap brings a purchase up to date after the seat map in a browser may have changed one of its holds, as in a
+// second tab. If the buyer is on the payment page and the hold now has other places or prices, that page is closed,
+// since the sale would be undone after the payment.
 func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
 	if p.Step != Pay {
 		return s.ReadCartAgain(ctx, p.ID)
@@ -123,9 +128,9 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		}
 	}
 
-	t.Round++ // the next payment needs another key
+	t.Round++ // the round is part of the provider's idempotency keys, and the next payment needs another key
 	next := jobs.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}
-	if p.ReservedUntil > 0 { // staff have taken its link to a till
+	if p.ReservedUntil > 0 { // a reservation goes back to a till, whose buttons must not choose its seats anew
 		next.Write = store.InOrder(next.Write, p.pinSeats)
 	}
 	return next, nil

@@ -8,6 +8,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// An extra is something that a buyer adds to the tickets in a cart, such as parking or a donation. The core sells it as
+// places in an area of another event, and the purchase has it as a line with IsExtra.
+
 // Extra is a number of places in an area of another event, such as the car park, that are paid with the other places.
 type Extra struct {
 	Event    string `json:"event"`
@@ -16,7 +19,7 @@ type Extra struct {
 	Total    int64  `json:"total"` // in minor units
 	// Price is what the buyer gives for one place of a donation; 0 = the place costs what its event says.
 	Price int64  `json:"price,omitempty"`
-	With  string `json:"-"` // as in Line
+	With  string `json:"-"` // the event without which it leaves the cart; "" = it goes with any
 }
 
 // line returns a new line of a purchase that asks for the extra.
@@ -84,7 +87,7 @@ func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
 			c.Add = []*Line{e.line(p)}
 		}
 		return c
-	}, nil)
+	}, nil) // nil: it is no error if the purchase is not a cart now
 }
 
 // mayAdd reports whether an extra may have a ticket type. Buyers add extras by themselves, also to a cart from staff.

@@ -15,18 +15,24 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
+// The fraud rules count the recent purchases of the same buyer, card and client address. Beyond a bound, the shop asks
+// the bank to check the buyer, or refuses. The "origin" of a purchase or form stands for its client's address. A
+// "choice" is a line that a buyer has chosen, which is any line but an extra such as parking.
+
 // FraudRules say when a purchase looks like fraud. A rule without a bound is off.
 type FraudRules struct {
 	// Window is how far back purchases count.
 	Window time.Duration
 	// AskBank and Refuse are how many purchases of the same buyer, or with the same card, are too many.
 	AskBank, Refuse int
-	// RefuseAddress is how many choices from one client address are too many, paid or not: each holds places.
+	// RefuseAddress is how many choices from one client address are too many. Unpaid ones count, since each holds
+	// places.
 	RefuseAddress int
 }
 
-// AdmitsForm reports whether RefuseAddress lets a client send a form, and counts it. A form with a known mail address
-// counts, too: otherwise the first refusal would tell who has signed up. Forms with the same device count once.
+// AdmitsForm counts a form that a client sends, such as a sign-up, and reports whether the client is still within
+// RefuseAddress. A form counts even if its mail address has signed up before: otherwise the first refusal would tell
+// who has. Forms with the same device count once.
 func (s *Sale) AdmitsForm(tx *sql.Tx, form, origin, device string, now time.Time) (bool, error) {
 	if origin == "" || s.Rules.RefuseAddress == 0 {
 		return true, nil
@@ -67,15 +73,15 @@ type risk struct {
 	facts    string
 }
 
-// newChoices returns how many chosen lines the column choices does not count yet. It counts a purchase's first line
-// from the start.
+// newChoices returns how many of the purchase's choices the column choices does not count yet: the lines that have no
+// deadline so far.
 func (p *Purchase) newChoices() (count int) {
 	for _, l := range p.Chosen() {
 		if l.Until == 0 {
 			count++
 		}
 	}
-	if p.PayUntil == 0 {
+	if p.PayUntil == 0 { // the cart is filled for the first time, and the column counts its first line from the start
 		count--
 	}
 	return max(0, count)
@@ -115,8 +121,10 @@ func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 		since, until = min(since, p.Created), math.MaxInt64
 	}
 
+	// The query counts the sold purchases with the same mail address, and this one; then the purchases from the same
+	// origin, and their choices.
 	var ofBuyer, ofConnection, choices int
-	// The partial index purchases_origin is used only if the query states its condition for same.
+	// The condition that same.origin is not empty lets the database use the partial index purchases_origin.
 	err := s.Store.QueryRowContext(ctx, `select
 		(select count(*) from people one join people other on other.mail_hash = one.mail_hash
 			join purchases p on p.purchase = other.purchase where one.purchase = $1 and p.created >= $2
@@ -182,7 +190,8 @@ func (r *risk) apply(rules *FraudRules, rule string, purchases, refuse int) {
 	}
 }
 
-// write records the decision and its reason. Its time is part of the key, and so is later than the last decision's.
+// write records the decision and its reason. Its time is part of the table's key. So if the last decision has the same
+// time or a later one, the statement takes the millisecond after that.
 func (r *risk) write(p *Purchase) func(*sql.Tx) error {
 	return store.Statement(`insert into risk_checks (purchase, at, decision, rule, facts) values ($1,
 		coalesce((select max(at) + 1 from risk_checks where purchase = $1 and at >= $2), $2), $3, $4, $5)`,

@@ -13,6 +13,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file is the step Hold, which runs whenever a cart begins or changes. It makes the core's holds match the
+// purchase's lines, and then has the cart priced. A line that cannot be had is "turned down": it leaves the cart, and
+// the buyer is told why. A "season" is a line with the same places at several events, and a "code" is a promo code.
+
 // Refusal says why a line could not be had.
 type Refusal struct {
 	Line    string `json:"line"`
@@ -87,6 +91,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return p.turnDown(wrong, why), nil
 	}
 
+	// With a code, the cart first takes the code's uses, which changes the prices.
 	if p.hasCodePrices() || slices.ContainsFunc(p.Lines, p.needsCode) {
 		return s.takeUses(ctx, p)
 	}
@@ -96,7 +101,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 // afterFailedHold returns the step that follows when a line could not be held. If another try may help, it returns err.
 func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l *Line, err error) (jobs.Next, error) {
 	why := cmp.Or(client.CodeOf(err), client.CodeInvalid)
-	isJoining := l.Until == 0 && p.PayUntil > 0
+	isJoining := l.Until == 0 && p.PayUntil > 0 // a new line in a cart that exists
 
 	switch {
 	case why == client.CodeLimitReached: // the cart stores only the error's code, so its remedy goes to the log
@@ -105,7 +110,7 @@ func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l
 	case lacksPass(err):
 		return p.turnDown(l, client.CodePassRequired), nil
 	case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < maxChoiceTries:
-		return s.chooseAgain(ctx, p, l)
+		return s.chooseAgain(ctx, p, l) // somebody has taken one of the best seats that the shop chose for a season
 	case isHopeless(err), isJoining && t.Tries >= maxJoinTries:
 		return p.turnDown(l, why), nil
 	}
@@ -116,7 +121,7 @@ func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l
 func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
 	dates := p.Dates()
 	for _, l := range p.Lines {
-		l.IsLeaving = l.IsLeaving || l.With != "" && !slices.Contains(dates, l.With)
+		l.IsLeaving = l.IsLeaving || (l.With != "" && !slices.Contains(dates, l.With)) // With is an extra's performance
 		if l.IsLeaving {
 			if _, err := l.giveBack(ctx, s.Core); err != nil {
 				return err
@@ -183,12 +188,13 @@ func (s *Sale) newHold(ctx context.Context, p *Purchase, l *Line) ([]client.Hold
 		return nil, err
 	}
 
-	if h, err = s.keepLonger(ctx, p, h); err != nil {
+	if h, err = s.keepLonger(ctx, p, h); err != nil { // only for an offer from the waiting list
 		return nil, err
 	}
 
-	// The buyer's own amount is set by a second call, since a request with a price overrides the waiting room and all
-	// limits. The line takes the hold first, so that the hold is released if the price is refused.
+	// An amount that the buyer has chosen, as for a donation, is set by a second call, since a request with a price
+	// overrides the waiting room and all limits. The line notes the hold first, so that the hold is released if the
+	// price is refused.
 	if l.Amount > 0 && isHeld(h, p.ID) {
 		l.Hold = h.Hold
 		l.IsNew = false
@@ -225,7 +231,8 @@ func isHopeless(err error) bool {
 	return isFinal || p.Code == client.CodeTooManyHolds || lacksPass(err)
 }
 
-// turnDown returns the step that takes a line out of a cart. The purchase ends with its last chosen line.
+// turnDown returns the step that takes a line out of a cart. If at most extras, such as parking, would be left, the
+// whole purchase ends.
 func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 	p.Refused = append(p.Refused, l.refusal(why))
 

@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
+// This file adds lines to a cart, and removes them. A "choice" is what a buyer has picked on an event's page. That page
+// has its own "name": the ID of the purchase that it would begin, under which its seat map holds places. If the buyer
+// has a cart already, the choice joins that cart instead, and the name is kept from further use.
+
 // MaxLines is how many lines a cart may have.
 const MaxLines = 20
 
@@ -27,13 +31,14 @@ var (
 type CartChange struct {
 	// Remove has IDs. These lines are released first.
 	Remove []string
-	// Add takes the place of the first line that is removed. A line whose ID or hold the cart has is left out, since a
-	// form may be sent twice.
+	// Add has the new lines, which go where the first removed line was. A line whose ID or hold the cart has already is
+	// left out, since a form may be sent twice.
 	Add []*Line
 
 	// Name is the purchase that the buyer's page would have begun. Its seat map holds places under that name.
 	Name string
-	// Code and GiftCard came with the choice. They count unless the cart has its own, or another currency.
+	// Code (a promo code) and GiftCard came with the choice. They are ignored if the cart has its own, and so is a gift
+	// card in another currency.
 	Code, GiftCard string
 }
 
@@ -66,7 +71,7 @@ func (p *Purchase) isDoneBy(c *CartChange) bool {
 
 // Has reports whether the purchase has a line with the ID or the hold of a new line.
 func (p *Purchase) Has(l *Line) bool {
-	return p.Line(l.ID) != nil || l.Hold != "" && slices.Contains(p.Parts(), Part{l.Event, l.Hold})
+	return p.Line(l.ID) != nil || (l.Hold != "" && slices.Contains(p.Parts(), Part{l.Event, l.Hold}))
 }
 
 // IsCart reports whether a purchase is a cart, or can become one again.
@@ -74,8 +79,9 @@ func (p *Purchase) IsCart() bool {
 	return Changeable.Has(p.Step) && p.Reason == ""
 }
 
-// changeLines makes the change that plan returns for a cart. If the purchase does not wait in the step Cart, it returns
-// notNow, or ErrBusy in its place if the purchase may soon do so.
+// changeLines makes the change that plan returns for a cart. That needs a purchase that waits in the step Cart. For any
+// other it returns notNow, or ErrBusy if the purchase may soon be back in that step. If notNow is nil, it then does
+// nothing and returns nil.
 func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) CartChange, notNow error) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		// The row is locked before it is read, so that two tabs which change the cart at once lose no line.
@@ -88,7 +94,7 @@ func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) 
 		}
 
 		if p.Step != Cart || p.Busy {
-			maySoonWait := p.IsCart() || p.Step == Open && p.Busy
+			maySoonWait := p.IsCart() || (p.Step == Open && p.Busy)
 			if notNow != nil && maySoonWait {
 				return ErrBusy
 			}
@@ -136,7 +142,7 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 			return "", ErrCartFull
 		case l.HasCodeRights && c.Code != p.Code: // the uses of the cart's code must not pay for another code's places
 			return "", ErrOtherCode
-		case l.Hold != "" && c.Name != p.ID:
+		case l.Hold != "" && c.Name != p.ID: // its places are held under the page's name
 			l.Buyer = c.Name
 		}
 		p.Lines = slices.Insert(p.Lines, at, l)
@@ -144,7 +150,7 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		staying++
 	}
 
-	if len(p.Chosen()) == 0 {
+	if len(p.Chosen()) == 0 { // at most extras, such as parking, are left
 		return Undo, nil
 	}
 
@@ -165,15 +171,17 @@ func (l *Line) begin() *Line {
 	}
 }
 
-// isNameFree is SQL that reports whether a row may begin again, or join a cart. A purchase with a payment may not, since
-// the state of its money may be unknown. Nor may an exchange that has moved the money of its old tickets, or a reservation.
+// isNameFree is SQL that reports whether the ID of a row may be used again, for a new purchase or for a choice that
+// joins a cart. The row must have failed, and so must the cart that it has joined, if any. These rows are never used
+// again: one with a payment, since the state of its money may be unknown; a transfer (payer); an exchange that has
+// moved the money of its old tickets (swapped); and a reservation.
 const isNameFree = `purchases.step = 'failed' and purchases.payment = '' and purchases.payer = ''
 	and purchases.swapped = 0 and purchases.reserved_until = 0
 	and (purchases.joined = '' or exists (select 1 from purchases cart
 		where cart.purchase = purchases.joined and cart.step = 'failed'))`
 
-// takeName writes a row for the name of a choice that joins the cart. No other purchase can then get the holds that
-// were made under this name.
+// takeName writes a placeholder row for the name of a choice that joins the cart. No other purchase can then get the
+// holds that were made under this name. The row has the step failed, so that no worker takes it.
 func (p *Purchase) takeName(tx *sql.Tx, name string) error {
 	if name == "" || name == p.ID {
 		return nil

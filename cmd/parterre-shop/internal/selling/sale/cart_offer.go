@@ -11,13 +11,15 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An offer is a purchase that the shop begins for a person on a waiting list. If an outage kept the person from paying,
-// the offer ends with ReasonOfferEnded, and not as unpaid.
+// An offer is a purchase that the shop begins for a person on a waiting list, or for the winner of a ballot. It keeps
+// places for that person until a deadline, and then ends as unpaid. But if an outage kept the person from paying, it
+// ends with ReasonOfferEnded instead.
 
 // ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place on the waiting list.
 const ReasonOfferEnded = "offer_ended"
 
-// OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
+// OutageAfter is how long after an offer's deadline the shop may get round to ending it. If it takes longer, the shop
+// counts as having been down, so that nobody could pay.
 const OutageAfter = 2 * time.Minute
 
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
@@ -48,7 +50,8 @@ func (s *Sale) undoUnpaid(ctx context.Context, p *Purchase) (jobs.Next, error) {
 }
 
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
-// the transaction that begins it, and reports whether the person still waits. It sets IsNew.
+// the transaction that begins it, and reports whether the person still waits. Afterwards p.IsNew says whether this call
+// has begun the purchase.
 func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		p.IsNew = false // the transaction may run more than once
@@ -81,7 +84,8 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
 }
 
-// endEntry ends the ballot's entry of a sold purchase, if it has one.
+// endEntry ends a person's entry in a ballot, once the offer that it has won is sold. It does nothing for other
+// purchases.
 func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
 	if p.Request.Entry == "" || soldAt == 0 {
 		return nil

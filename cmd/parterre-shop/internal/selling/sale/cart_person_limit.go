@@ -13,9 +13,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The core takes each purchase for a new buyer, so the shop holds an event's limit for each person. It counts bills:
-// a bill has the places that a purchase pays for, with those that were passed on, and without returned ones. A bill
-// counts from the step Confirm on, since anybody can type an address into a cart.
+// An event may limit how many places one person gets. The core cannot check that, since it takes each purchase for a
+// new buyer. So the shop does, and knows a person by two kinds of "identity": the mailbox, and the payment card.
+//
+// It counts the places on bills. A bill has those that a purchase pays for, with tickets that were passed on, and
+// without returned ones. A bill counts only from the step Confirm on, since anybody can type an address into a cart.
+// The table counted_as has the identities that a purchase has been counted against.
 
 // ErrOverLimit says that a person would have more places than an event allows.
 var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each person")
@@ -30,7 +33,9 @@ type personLimit struct {
 
 // identity is a mailbox or a card.
 type identity struct {
-	mailbox, wide []byte // keyed hashes, by the narrow rules and by all
+	// mailbox and wide are keyed hashes of an address without the parts that do not change its mailbox, such as a
+	// +suffix. wide knows the rules of more providers: see [mailaddr.NarrowMailbox] and [mailaddr.Mailbox].
+	mailbox, wide []byte
 	card          string
 }
 
@@ -48,13 +53,13 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 	for _, l := range p.Lines {
 		for _, event := range l.Events() {
 			isKnown := slices.ContainsFunc(limits, func(known personLimit) bool { return known.event == event })
-			isExempt := p.Payer != "" || p.Request.ByStaff && !l.IsExtra // a transfer counts for its payer
+			isExempt := p.Payer != "" || (p.Request.ByStaff && !l.IsExtra) // a transfer counts for its payer
 			if isKnown || isExempt {
 				continue
 			}
 
 			maxPlaces, err := s.Catalog.LimitOf(ctx, event)
-			if err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
+			if err != nil && !IsRefusal(err) { // a deleted event has no limit, and its sale fails later
 				return nil, err
 			}
 			if maxPlaces > 0 {
@@ -66,6 +71,7 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 		return limits, nil
 	}
 
+	// The purchase is an exchange, so the places that it gives back are taken off.
 	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return nil, err
@@ -91,9 +97,9 @@ func (s *Sale) CheckLimit(ctx context.Context, p *Purchase, address string) erro
 	return p.checkLimits(ctx, s.Store, limits, []identity{s.mailboxOf(address)})
 }
 
-// admit returns the step that sells a purchase, or refuses it if it exceeds a limit. The step's transaction counts
-// again, under a lock for each mailbox and card. If another purchase was faster, the step fails, and its next try
-// refuses.
+// admit checks the limits before a purchase is sold. It returns next if they are kept, and else the step that undoes
+// the purchase. The transaction that writes next counts again, under a lock for each mailbox and card. If another
+// purchase was faster, the step fails, and its next try refuses.
 func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {
@@ -117,7 +123,7 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 		return next, err
 	}
 
-	ctx = context.WithoutCancel(ctx) // the step's context has ended when this is written
+	ctx = context.WithoutCancel(ctx) // Write runs after the step has returned, when its context is cancelled
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
 		all, err := p.identities(ctx, tx, card) // the buyer may have corrected the address meanwhile
 		if err != nil {
@@ -156,7 +162,7 @@ func (p *Purchase) countAs(tx *sql.Tx, who identity) error {
 	return err
 }
 
-// excess is an ErrOverLimit with its line, and with what staff read about it.
+// excess is an ErrOverLimit with its line, and with the rule and the numbers that staff see.
 type excess struct {
 	risk
 	line *Line
@@ -168,7 +174,8 @@ func (e *excess) Unwrap() error { return ErrOverLimit }
 // checkLimits returns an excess if a purchase would take an identity beyond a limit. An order that is larger than the
 // limit, as from before it was set, can still be exchanged place for place.
 func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []personLimit, all []identity) error {
-	// mail_hash finds the plain addresses among the rows that have no mailbox yet.
+	// The query finds the identity's other purchases that are sold or being sold, and whose bills name the event.
+	// Transfers (payer) do not count. mail_hash finds the plain addresses among the rows that have no mailbox yet.
 	query := `select purchase, bill from purchases where purchase in (
 			select purchase from people where mailbox in ($2, $5) union select purchase from people where mail_hash = $2
 			union select purchase from people where wide_mailbox = $5
@@ -218,8 +225,9 @@ func (b Bill) placesAt(event string) (places int64) {
 	return places
 }
 
-// limitCorrection returns the function that keeps a sold purchase counting against its old mailbox, and refuses a new
-// mailbox that would have too many places. It is nil if there is nothing to do.
+// limitCorrection returns the write for a sold purchase whose mail address is corrected. It refuses a new mailbox that
+// would have too many places, and keeps the purchase counting against its old mailbox, too. It is nil if there is
+// nothing to do.
 func (s *Sale) limitCorrection(ctx context.Context, p *Purchase, from, to string) (func(*sql.Tx) error, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {

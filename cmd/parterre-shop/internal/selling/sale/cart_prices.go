@@ -7,8 +7,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A code changes the prices in a hold, and the core does not remember the earlier ones. So a line keeps its places at
-// their list prices. The functions here match the places of a hold or an order with those of its line.
+// A promo code lowers the prices in a hold, and the core does not remember the earlier ones. So a line keeps its places
+// at their list prices, which are those without any code. The functions here match the places of a hold or an order
+// with those of its line. A place's "kind" is its category and ticket type. One entry of a list is a seat, a table, or
+// a quantity of equal places in a standing area.
 
 // findKind returns the index of a place in the line, or else of a place with its category and ticket type, or -1.
 func (l *Line) findKind(place client.Place) int {
@@ -32,7 +34,8 @@ func (l *Line) atListPrices(places []client.Place) []client.Place {
 }
 
 // withKnownPrices gives each single place its price in the line, or else the result of priceOfNew. With live prices,
-// equal places of an area can differ in price: each gets the lowest of these that is not below its own.
+// which change during a sale, the line may have equal places of an area at several list prices. A code only lowers a
+// price, so each place gets the lowest list price that is not below its own.
 func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Place) int64) (listed []client.Place) {
 	known := singles(l.Places)
 	slices.SortStableFunc(known, func(a, b client.Place) int { return cmp.Compare(a.Price, b.Price) })
@@ -62,7 +65,7 @@ func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Pla
 func singles(places []client.Place) (all []client.Place) {
 	for _, place := range places {
 		quantity := max(1, place.Quantity)
-		place.Quantity = min(1, place.Quantity)
+		place.Quantity = min(1, place.Quantity) // seats and tables keep their 0
 		all = append(all, slices.Repeat([]client.Place{place}, quantity)...)
 	}
 	return all

@@ -9,10 +9,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// One line of a cart bears the fee per order for the others. The core gives that fee back with the line's last ticket,
-// but it stays due until the last ticket of those other lines ends. A subscription's evening has a fee of its own.
+// A purchase with several lines pays the fee per order only once: one line bears it, and the others have NoFee. When
+// that line's last ticket is cancelled, the core gives the fee back. But the buyer still owes it while the other lines
+// have tickets. This file finds such a fee, and keeps it on the bill as a "kept" line. A subscription does not share in
+// this: each of its evenings has its own fee.
 
-// sharesFee reports whether a bill has tickets of a line whose fee another line bears.
+// sharesFee reports whether a line for a performance has tickets, and has its fee borne by another line.
 func (p *Purchase) sharesFee(k eventKinds, hasTickets func(*Line) bool) bool {
 	return slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.NoFee && k.isPerformance(l) && hasTickets(l) })
 }
@@ -20,12 +22,13 @@ func (p *Purchase) sharesFee(k eventKinds, hasTickets func(*Line) bool) bool {
 // mayBearFee reports whether a line's fee per order, if it has one, is for the whole purchase.
 func (l *Line) mayBearFee() bool { return !l.NoFee && !l.IsSeason() }
 
-// sharedFee returns the fee that stays due although its own line has no tickets left. A fee that the stored bill has
-// lost is never charged again.
+// sharedFee returns the fee that stays due although its own line has no tickets left, or nil. A fee that is no longer
+// on the stored bill is never charged again.
 func (s *soldOrders) sharedFee(p *Purchase) Bill {
+	// s.of has each line's orders. s.over has the events that the core has deleted, for which only the bill tells.
 	hasTickets := func(l *Line) bool {
 		return slices.ContainsFunc(s.of[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
-			slices.Contains(s.over, l.Event) && p.Bill.hasPlacesOf(l.Event)
+			(slices.Contains(s.over, l.Event) && p.Bill.hasPlacesOf(l.Event))
 	}
 	if !p.sharesFee(s.kinds, hasTickets) {
 		return nil
@@ -72,7 +75,8 @@ func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 	return fees
 }
 
-// chargesOrderFee reports whether the bill has a fee per order. A fee per ticket of the same amount shares its line.
+// chargesOrderFee reports whether the bill charges an order's fee per order of this amount. The bill adds up fees of
+// the same amount in one line, so a fee per ticket may be in that line, too.
 func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
 	// count becomes the number of fees of this amount, less those that the tickets' own fees explain.
 	var count int64
@@ -95,7 +99,8 @@ func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
 }
 
 // wasFeeCredited reports whether an exchange of release 0.4.0 or earlier has ended the last ticket of a fee's line.
-// Such an exchange has credited the fee, and its new tickets bear one.
+// Such an exchange has counted the fee into its credit, and has charged a new one with its tickets. So the old fee must
+// not stay due.
 func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool, error) {
 	if fee == nil {
 		return false, nil

@@ -15,11 +15,17 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file carries out a plan: a refund, a transfer, other seats or other ticket types. It makes the plan again,
+// checks that it is the one that the user has seen, starts the steps that do it, and reads what they have done. An
+// "obstacle" is a reason why a plan is refused. A plan's "digest" is a hash of its tickets and sums, and its "endings"
+// are its changes, one for each order.
+
 // Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With
 // ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange is
 // accepted by its cart.
 func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c Consent) (r *Result, err error) {
-	// Without a digest nobody has seen a plan, so nothing may end that the request does not name.
+	// Without a digest nobody has seen a plan, so only the tickets that the request names may end, and no add-on such
+	// as parking.
 	request.OnlyTicked = request.OnlyTicked || c.Digest == ""
 
 	err = whenFree(ctx, func() error {
@@ -37,7 +43,7 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 	if err != nil {
 		return nil, err
 	}
-	if Returning.Has(seen.step) || request.Kind == ToRefund && !seen.isFree {
+	if Returning.Has(seen.step) || (request.Kind == ToRefund && !seen.isFree) {
 		return nil, ErrBusy
 	}
 
@@ -93,7 +99,7 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 type rowState struct {
 	id, step string
 	version  int64
-	isFree   bool // its tickets can be changed, or it has none
+	isFree   bool // it is not sold, or no worker has it and no step is under way: its tickets can be changed
 }
 
 func (s *Sale) readState(ctx context.Context, id string) (rowState, error) {
@@ -103,7 +109,8 @@ func (s *Sale) readState(ctx context.Context, id string) (rowState, error) {
 	return r, err
 }
 
-// seize moves the purchase to a step. It returns ErrBusy if the row has changed, or if tickets are being passed on.
+// seize moves the purchase to a step, which is due after wait. It returns ErrBusy if the row has changed since it was
+// read, or if tickets are being passed on.
 func (r rowState) seize(tx *sql.Tx, step string, wait time.Duration) error {
 	isSame, err := store.Changed(tx.Exec(`update purchases set step = $3, due = $4, tries = 0, version = version + 1
 		where purchase = $1 and version = $2`, r.id, r.version, step, jobs.Now()+wait.Milliseconds()))
@@ -128,7 +135,8 @@ func (r rowState) seize(tx *sql.Tx, step string, wait time.Duration) error {
 	return nil
 }
 
-// refund writes the step Cancel, and works on it.
+// refund moves the purchase to the step Cancel, and runs that step. The first ending is the order whose refusal stops
+// the whole refund: see change_end_tickets.go.
 func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhistory.Action) error {
 	first := pl.endings[0]
 	terms := acceptedPlan{
@@ -168,6 +176,8 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 	if err != nil {
 		return underWay()
 	}
+
+	// An intent with orders is a change of seats or types that is not finished.
 	if p.Step == Cancel || p.Step == Take || p.Lines[0].Intent.orders() > 0 {
 		return underWay()
 	}
@@ -186,7 +196,9 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 	if pl, err = s.Plan(ctx, pl.old, pl.Request); err != nil {
 		return nil, err
 	}
-	if pl.Err() == nil && p.Reason == client.CodeAlreadyInside { // the copy is behind, or the key cannot override
+
+	// The new plan may miss a check-in that the core knows: the copy is behind, or the shop's key cannot override it.
+	if pl.Err() == nil && p.Reason == client.CodeAlreadyInside {
 		pl.refuse(pl.errScanned())
 	}
 	return &Result{Plan: pl, Payer: pl.payer}, cmp.Or(pl.Err(), ErrPlanChanged)
@@ -234,13 +246,17 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 		return nil
 	}
 
-	if pl.payer != pl.old { // Follow would schedule it a moment later, too late for the result
+	// If the tickets were passed on, the money is another purchase's. Follow would have it settled a moment later,
+	// which is too late for the result.
+	if pl.payer != pl.old {
 		if err := s.Store.Tx(func(tx *sql.Tx) error { return SettleAgain(tx, pl.Payer) }); err != nil {
 			return err
 		}
 	}
 
-	// Credit returns from purchase to purchase, so they are settled in that order.
+	// pl.funding has the payer, and then the earlier purchases whose exchanged tickets have paid for it. Money goes
+	// back along that chain, so they are settled in that order. source.of is a purchase as the plan has read it, and
+	// now is the same purchase after settling.
 	var refunded, toCards, byHand int64
 	for i, source := range pl.funding {
 		s.Queue().Run(ctx, source.of.ID)
@@ -266,10 +282,11 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 	r.Back.ByBank = min(pl.Back.ByBank, max(0, byHand))
 	r.Back.AtTill = min(pl.Back.AtTill, max(0, byHand-r.Back.ByBank))
 
-	// A refund that is too old is among the owed sums, but has its own line in the result.
+	// Money whose payment is too old for a refund through the provider is among the owed sums. The result shows it
+	// apart.
 	r.Back.TooOld = min(pl.Back.TooOld, r.Waiting)
 	r.Waiting -= r.Back.TooOld
-	if pl.IsHeld {
+	if pl.IsHeld { // staff must decide, so all that has not gone back waits
 		r.Back.TooOld = 0
 		r.Waiting = pl.Back.Total() - r.Back.Total()
 	}

@@ -16,11 +16,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A stranger may have got the mails of a wrong address. So one transaction writes the right address, and ends the
-// purchase's links and the codes of its gift cards. Links are signed for an edition, so a new edition ends them. The
-// step Reissue then ends the codes of its tickets as a transfer does: the core moves the tickets to new orders, which
-// have the same buyer. The core moves no ticket of a cancelled event, so the step is repeated if that event takes place
-// after all.
+// This file corrects the mail address of a purchase, and sends its tickets again.
+//
+// The mails to the wrong address may have reached a stranger, so all that they contain must stop working. One
+// transaction writes the right address, gives the purchase's gift cards new codes, and begins a new edition, which ends
+// its links. The step Reissue then gives the tickets new codes: the core moves them to new orders with the same buyer.
+// The core moves no ticket of a cancelled event, so the step is repeated if that event takes place after all.
 
 // maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
 // may type.
@@ -40,7 +41,8 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 		return nil
 	}
 
-	// Another address could give the tickets to another person, so the rules for transfers and the limits apply.
+	// Another address could give the tickets to another person. So it is refused if a ticket is bound to its buyer, or
+	// if the new mailbox would get more places than an event allows for one person.
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return err
@@ -48,12 +50,13 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	if err := s.checkUnbound(ctx, p, namesOf(tickets)); err != nil {
 		return err
 	}
-	keepLimit, err := s.limitCorrection(ctx, p, who.Mail, address)
+	checkPersonLimit, err := s.limitCorrection(ctx, p, who.Mail, address)
 	if err != nil {
 		return err
 	}
 
-	edition, err := s.sendTo(ctx, p.ID, address, next, Author{}, store.InOrder(p.countCorrection, keepLimit))
+	byBuyer := Author{}
+	edition, err := s.sendTo(ctx, p.ID, address, next, byBuyer, store.InOrder(p.countCorrection, checkPersonLimit))
 	if err != nil {
 		return err
 	}
@@ -114,8 +117,8 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next st
 	})
 }
 
-// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times. The
-// author answers for the new codes of its gift cards.
+// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times. If its gift
+// cards get new codes, their history says that the author has done that.
 func (s *Sale) SendAgain(ctx context.Context, id, address string, a *orderhistory.Action, by Author) error {
 	_, err := s.sendTo(ctx, id, address, rand.Text(), by, func(tx *sql.Tx) error { return s.History().Add(tx, id, a) })
 	return err
@@ -148,8 +151,9 @@ func (s *Sale) sendTo(
 		}
 
 		return s.change(ctx, id, func(tx *sql.Tx) error {
-			// The statement locks the row. A new edition writes the step Reissue, which must not replace the step of a
-			// worker, or a cancellation that is under way.
+			// "stale = stale" changes nothing, and only locks the row. The row is free if its edition is still the one
+			// that was read. For a new mailbox ($3), no worker may have it and no cancellation may be under way either,
+			// since the step Reissue would replace their step.
 			var isFree bool
 			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
 				returning edition = $2 and (not $3 or busy = 0 and step not in `+StepsWith(Returning)+`)`,
@@ -177,7 +181,8 @@ func (s *Sale) sendTo(
 	return edition, err
 }
 
-// beginEdition ends all that the old address got from the shop's own tables, and schedules the step Reissue.
+// beginEdition replaces the codes of the purchase's gift cards, ends its links, and schedules the step Reissue. The
+// column old_codes lists the events whose tickets have yet to get new codes.
 func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code, by Author) error {
 	for _, card := range cards {
 		_, err := s.replaceCard(tx, *card, edition)
@@ -196,7 +201,8 @@ func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*co
 		edition, strings.Join(p.Events(), " "), Reissue, jobs.Now())(tx)
 }
 
-// mailAgain queues a mail with the tickets, or with the invoice that withholds them.
+// mailAgain queues a mail with the tickets. If they are withheld until an invoice is paid, it sends that invoice
+// instead. An invoice is unrecorded, and must not be shown, until the cluster has its number.
 func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 	var unpaid News
 	err := tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
@@ -214,7 +220,9 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 
 // reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
 func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	if p.Lines[0].Intent.orders() > 0 { // it names the orders that are about to be emptied
+	// An interrupted change of seats or types (the purchase's intent, which its first line stores) names the present
+	// orders. It must be finished before the tickets leave them.
+	if p.Lines[0].Intent.orders() > 0 {
 		return s.completeIntent(ctx, p, Reissue)
 	}
 
@@ -241,9 +249,9 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	moves := p.followMoves(sold)
+	moves := p.followMoves(sold) // the old and new names of the tickets
 
-	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	ctx = context.WithoutCancel(ctx) // Write runs after the step has returned, when its context is cancelled
 	return jobs.Next{Step: Settle, Write: func(tx *sql.Tx) error {
 		if err := p.writeOrders(ctx, tx, sold.orders); err != nil {
 			return err
@@ -254,6 +262,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return err
 		}
 
+		// What the buyer has answered to an event's questions is stored by ticket, and must follow the new names.
 		if err := s.renameAnswers(ctx, tx, p, moves); err != nil {
 			return err
 		}
@@ -283,8 +292,9 @@ func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
 	return false, nil
 }
 
-// settleOldCodes schedules the purchases for settling whose tickets for an event have kept their old codes. It
-// treats a busy purchase as settleAgain does.
+// settleOldCodes schedules the purchases for settling whose tickets for an event have kept their old codes. The column
+// busy is 1 while a worker has the row, and else 0. A busy row is only marked as stale, so that it is settled again
+// afterwards. Any other row gets the step Settle, and a new version.
 func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
 	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
 		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
@@ -356,21 +366,22 @@ func (s *Sale) splitOffOutside(ctx context.Context, o *client.Order, inside []st
 	return nil
 }
 
-// HasLostExchange reports whether the address of the exchanged purchase was corrected since the exchange began. An
-// exchange by staff goes on if it has the right address, too: its link has then ended or never reached the stranger.
-func (s *Sale) HasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
+// HasLostExchange reports whether p is an exchange that must not go on, because the address of the old purchase was
+// corrected after it began. The stranger with the wrong address may have begun it. An exchange by staff goes on if it
+// has the corrected address, too, since no stranger then has a valid link to it.
+func (s *Sale) HasLostExchange(ctx context.Context, p *Purchase) (bool, error) {
 	r := &p.Request
-	if r.Instead == "" {
+	if r.Instead == "" { // Instead is the old purchase of an exchange
 		return false, nil
 	}
 
-	var hasSameAddress bool
-	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2),
+	var hasNewEdition, hasSameAddress bool
+	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2),
 		exists (select 1 from people where purchase = $1
 			and mail_hash = (select mail_hash from people where purchase = $3))`,
-		r.Instead, r.InsteadEdition, p.ID).Scan(&isLost, &hasSameAddress)
+		r.Instead, r.InsteadEdition, p.ID).Scan(&hasNewEdition, &hasSameAddress)
 	if err != nil {
 		return false, err
 	}
-	return isLost && (!r.ByStaff || !hasSameAddress), nil
+	return hasNewEdition && (!r.ByStaff || !hasSameAddress), nil
 }

@@ -10,8 +10,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// An exchange leaves add-ons on the earlier purchase. For them the new tickets count as that purchase's own, so a
-// refund of the last one ends them, too.
+// An add-on, such as parking, is bought with tickets, and ends when the last of them is refunded. If the tickets are
+// exchanged, the new ones belong to a new purchase, but the add-on stays on the earlier one. This file makes a refund
+// of the new tickets end such add-ons, too: they "follow" it. Request.Instead leads from an exchange to the purchase
+// before it.
 
 // EarlierAddOns are the unused add-ons of a purchase whose tickets were exchanged for those of a plan.
 type EarlierAddOns struct {
@@ -30,8 +32,8 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 	return all, nil
 }
 
-// addLaterTickets adds to some performances the valid tickets for which those of a purchase were exchanged, in any
-// number of steps.
+// addLaterTickets adds to o the performances of the valid tickets that a purchase's tickets were exchanged for, also
+// through several exchanges.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
 	if err != nil {
@@ -132,10 +134,12 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 	return may, err
 }
 
-// joinPlan adds the tickets and the money of an earlier purchase's plan to another. Both may draw on the same payments.
+// joinPlan adds the tickets and the money of an earlier purchase's plan to pl. Both may draw on the same payments.
 func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
+	// pl.funding lists the purchases whose money has paid for pl's tickets, the newest first. It stops at an exchange
+	// that has used no credit, so it may have to be extended as far as the payer of the add-ons.
 	isPayers := func(source fundingSource) bool { return source.of.ID == earlier.Payer }
-	for !slices.ContainsFunc(pl.funding, isPayers) { // an exchange on the way has no credit
+	for !slices.ContainsFunc(pl.funding, isPayers) {
 		p, err := s.Find(ctx, cmp.Or(pl.funding[len(pl.funding)-1].of.CreditFrom(), earlier.Payer))
 		if err != nil {
 			return err
@@ -145,7 +149,7 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 			return err
 		}
 
-		more[0].cost = p.Bill.total()
+		more[0].cost = p.Bill.total() // fundingOf has cut the first cost down to what is paid
 		if err := s.refreshCosts(ctx, more); err != nil {
 			return err
 		}
@@ -164,8 +168,9 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	return nil
 }
 
-// cancelEarlier ends the add-ons of earlier purchases that an accepted refund names. It returns the function that
-// schedules their owners and payers for settling, and opens an item for what has stayed.
+// cancelEarlier ends the add-ons of earlier purchases that an accepted refund names. It returns the write that
+// schedules their owners and payers for settling, and opens a case for staff about any add-on that the core has refused
+// to cancel.
 func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.Tx) error, _ error) {
 	all, err := s.earlierPurchases(ctx, p)
 	if err != nil {

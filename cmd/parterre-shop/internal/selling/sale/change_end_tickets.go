@@ -13,16 +13,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file is the step Cancel, which ends the tickets that a purchase lists in Cancelling. Settling then refunds them.
+//
 // The core cancels one order at a time. So the first order of a plan decides: it is cancelled only as it was planned,
 // and its refusal stops everything. After that there is no way back, since a cancelled seat may be sold at once. The
 // other orders follow even if a ticket is scanned meanwhile, and also after a crash.
 
 // acceptedPlan says how the step Cancel carries out a plan.
 type acceptedPlan struct {
-	First      Part   `json:"first"`   // the order that decides
-	Version    uint32 `json:"version"` // of that order, as the plan has read it
-	AllTheSame bool   `json:"all_the_same,omitempty"`
-	Action     string `json:"action,omitempty"` // the ID of its line in the history
+	First      Part   `json:"first"`                  // the order that decides
+	Version    uint32 `json:"version"`                // of that order, as the plan has read it
+	AllTheSame bool   `json:"all_the_same,omitempty"` // staff cancel even if a ticket's holder is inside
+	Action     string `json:"action,omitempty"`       // the ID of its line in the history
 }
 
 // cancel cancels the tickets of an accepted plan. Without one, as for a lapsed invoice, it cancels what the core allows.
@@ -33,14 +35,16 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	// If the database is lost now, the orders alone do not tell of a refund that is half done, of a shared fee that
-	// stays due, or of an import that is taken back. So the record tells of these first.
+	// If the database is lost now, a recovery has only the orders. They do not show a refund that is half done, a fee
+	// per order that stays due for other lines, or an import that is taken back. So these are first written into the
+	// record.
 	if p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack() {
 		if err := s.recordChange(ctx, p); err != nil {
 			return jobs.Next{}, err
 		}
 	}
 
+	// An exchange that release 0.3.0 began comes here without a list of tickets.
 	if len(p.Cancelling) == 0 {
 		if p.Cancelling, err = s.ticketsOfKeylessExchange(ctx, p); err != nil {
 			return jobs.Next{}, err
@@ -68,6 +72,7 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+	// Add-ons, such as parking, may belong to a purchase whose tickets were exchanged for these.
 	var settleEarlier func(*sql.Tx) error
 	if terms != nil {
 		if settleEarlier, err = s.cancelEarlier(ctx, p); err != nil {
@@ -80,12 +85,13 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return next, nil
 }
 
-// cancelIn cancels the tickets of p.Cancelling in some orders of an owner. It returns the function that opens the
-// owner's items for those that stay against an accepted plan.
+// cancelIn cancels the tickets of p.Cancelling in some orders, which belong to the purchase owner. It returns the write
+// that opens a case for staff about the tickets of an accepted plan that the core has refused to cancel.
 func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []Part) (open func(*sql.Tx) error, _ error) {
 	for _, part := range parts {
 		tickets := part.own(p.Cancelling)
-		if err := s.cancelFollowing(ctx, part, tickets, p.accepted != nil); err != nil {
+		overridesCheckIn := p.accepted != nil
+		if err := s.cancelFollowing(ctx, part, tickets, overridesCheckIn); err != nil {
 			return nil, err
 		}
 
@@ -121,7 +127,8 @@ func (s *Sale) notCancelled(ctx context.Context, part Part, tickets []string) (p
 	return places, nil
 }
 
-// afterCancel returns the step that follows Cancel. It stores a check-in as the reason of a refusal, for resultOf.
+// afterCancel returns the step that follows Cancel. If the core has refused because a holder is inside, it stores that
+// reason, so that resultOf can tell the user.
 func (p *Purchase) afterCancel(refusal error) jobs.Next {
 	reason := ""
 	if client.CodeOf(refusal) == client.CodeAlreadyInside {
@@ -174,7 +181,8 @@ func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []s
 	return at, nil
 }
 
-// lastEnd returns how a ticket has left its order; zero = it has not. A seat that comes back has its old name again.
+// lastEnd returns how a ticket has left its order; zero = it has not. A seat that leaves an order and comes back gets
+// its old ticket's name again, so a name can be both among the removed places and valid.
 func lastEnd(o *client.Order, ticket string) client.RemovedPlace {
 	isValid := slices.ContainsFunc(o.Places, func(p client.Place) bool { return p.Ticket == ticket })
 	for _, gone := range slices.Backward(o.Removed) {

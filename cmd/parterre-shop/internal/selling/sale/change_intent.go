@@ -16,9 +16,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Staff give tickets other seats or types with their own key, so no step does it. Their request writes its intent into
-// the payer's lines, and claims that purchase as a worker would. After a crash the claim expires, and settling
-// completes a change that has begun.
+// This file carries out a change of seats or ticket types. The core is called with the API key of the staff, which no
+// worker has, so the staff's request makes the calls itself.
+//
+// To survive a crash, it first stores what it is about to do, its "intent", in the first line of the payer's purchase.
+// It also "claims" that purchase: it marks the row as busy for a time, as a worker would. After a crash the claim
+// expires, and a worker completes a change that has begun, with the shop's key.
 
 // How long a request may call the core, and when its claim expires. The claim lasts longer, so that no worker begins
 // while the request is still calling.
@@ -32,7 +35,7 @@ var errUnfinished = errors.New("sale: the change is not finished")
 
 // intent is an accepted change of seats or types.
 type intent struct {
-	Regular []wantedSeat `json:"regular,omitempty"`
+	Regular []wantedSeat `json:"regular,omitempty"` // new seats that a subscription is to keep when it is renewed
 	Seats   []seatMove   `json:"seats,omitempty"`
 	Types   []typeChange `json:"types,omitempty"`
 	Owner   string       `json:"owner,omitempty"`  // the purchase that has the tickets
@@ -57,7 +60,7 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	}
 
 	// The intent is stored before the core is called, so that settling finds it after a crash.
-	var claim int64
+	var claim int64 // the row's version, by which endClaim knows that the claim is still this request's
 	err := s.Store.Tx(func(tx *sql.Tx) (err error) {
 		if claim, err = pl.noteIntent(ctx, tx, in); err != nil {
 			return err
@@ -77,7 +80,7 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	switch {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
-	case client.CodeOf(outcome) == client.CodeLimitReached: // the core's remedy is for programs
+	case client.CodeOf(outcome) == client.CodeLimitReached: // the core's advice is for programs, so staff get their own
 		return i18n.NewText("Nothing was changed, since a limit is reached. If it is the order’s limit, use Exchange or "+
 			"Transfer, which make a new order. The cluster says: %s", outcome.Error()).At("")
 	case errors.Is(outcome, errUnfinished): // the result says what has happened to the other orders
@@ -109,10 +112,11 @@ func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim in
 		return 0, ErrBusy
 	}
 
-	// The new intent replaces the regular seats that an earlier one wanted, so those are adopted now.
+	// An earlier intent may still list regular seats. They go into their lines now, since the new intent replaces it.
 	p.adoptRegular(pl.families.orders())
 	p.Lines[0].Intent = in
 
+	// A line with a promo code notes what the code takes off each changed ticket.
 	for _, t := range pl.Tickets {
 		if l := p.Line(pl.soldIn(t).ID); l.IsCoded {
 			key := discountKey(TicketNumber(pl.firstNameOf(t)), pl.Becomes[t.Name].Price)
@@ -151,8 +155,8 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 	return changeTypes(ctx, core, in.Types)
 }
 
-// endClaim settles the payer's purchase and the owner's, given the error of sendIntent. If the first order got no
-// answer, the claim is left to expire, since that request may still arrive.
+// endClaim frees the payer's purchase, and has it and the owner's purchase settled. outcome is the error of sendIntent.
+// If the first order got no answer, the claim is left to expire, since that request may still arrive.
 func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in intent, outcome error) error {
 	isPartial := errors.Is(outcome, errUnfinished) || errors.Is(outcome, ErrPartlyMoved)
 	if isDenied(outcome) {
@@ -196,11 +200,14 @@ func (p *Purchase) endIntent(tx *sql.Tx) error {
 	return p.set(`lines = $2`, asJSON{p.Lines})(tx)
 }
 
-// orderChange is what an intent does with one order. Its version keeps it from being made twice.
+// orderChange is what an intent does with one order. It names the order's version, so that it is not made twice.
 type orderChange interface {
 	order() Part
+	// isMadeIn reports whether the order shows the change already.
 	isMadeIn(o *client.Order) bool
+	// send asks the core to make the change.
 	send(ctx context.Context, core *client.Client, o *client.Order) (*client.Order, error)
+	// describe returns a text for each changed ticket, for staff.
 	describe(o *client.Order) []string
 }
 
@@ -217,8 +224,8 @@ func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 	return kind, all
 }
 
-// completeIntent changes the remaining orders with the shop's key, and opens an item for each order that the core
-// refuses. It drops an intent that has changed no order. The step is then repeated.
+// completeIntent changes the remaining orders with the shop's key, and opens a case for staff for each order that the
+// core refuses. It drops an intent that has changed no order. The caller's step is then repeated.
 func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jobs.Next, error) {
 	in := p.Lines[0].Intent
 	kind, all := in.changes()

@@ -12,7 +12,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The obstacles of other seats, besides the core's refusals of an unknown or taken seat.
+// This file lets staff give sold tickets other seats, at the same price. It plans the moves, and sends them to the
+// core, one order at a time. From the feature level replaceLevel on, the core replaces a ticket's seat. Below it, the
+// shop removes the old seat and adds the new one. A ticket's name changes with its seat, so its "first name", with
+// which it was sold, is noted in its metadata.
+
+// Reasons why a plan for other seats is refused, besides the core's refusals of an unknown or taken seat.
 var (
 	ErrNoSeat  = i18n.NewText("Only a ticket for a single seat can get another seat. Exchange it instead.")
 	ErrOwnSeat = i18n.NewText("Another ticket of this order has that seat, or is to get it. Choose a free seat. " +
@@ -26,8 +31,8 @@ var (
 // ErrPartlyMoved says that a refused change of seats could not be taken back.
 var ErrPartlyMoved = i18n.NewText("Only some of the seats were changed. Open the order to see its seats.").At("")
 
-// planSeats gives the plan's tickets their new seats, at their old prices. A ticket that has its seat already leaves
-// the plan, unless that seat is to become a regular seat.
+// planSeats notes the new seats of the plan's tickets in pl.Becomes. A ticket that has its seat already leaves the
+// plan, unless that seat is to become a regular seat, which a subscription keeps when it is renewed.
 func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	for i, t := range pl.Tickets {
 		next := t
@@ -70,7 +75,8 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 // moves reports whether the plan gives a ticket another seat.
 func (pl *Plan) moves(t Ticket) bool { return pl.Becomes[t.Name].Place != t.Place }
 
-// findSeat completes the new seat of the plan's i-th ticket, or refuses it. The core decides about allotted seats.
+// findSeat looks up the new seat of the plan's i-th ticket, and fills in next. It adds an obstacle to the plan if the
+// ticket cannot have that seat. Whether an allotment allows the seat is left to the core.
 func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) error {
 	t := pl.Tickets[i]
 	refuse := func(status int, code string) {
@@ -97,8 +103,8 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	isThere := func(other Ticket) bool { return other.Event == t.Event && other.Place == next.Place }
 	switch {
 	case slices.ContainsFunc(pl.Tickets[:i], func(other Ticket) bool { return isThere(pl.Becomes[other.Name]) }):
-		pl.refuse(ErrOwnSeat, t)
-	case !isVacated && slices.ContainsFunc(pl.valid, isThere):
+		pl.refuse(ErrOwnSeat, t) // an earlier ticket of the plan is to get the seat
+	case !isVacated && slices.ContainsFunc(pl.valid, isThere): // another ticket of the purchase has it
 		pl.refuse(ErrOwnSeat, t)
 	case !isVacated && (seat.State == "held" || seat.State == "sold"):
 		refuse(http.StatusConflict, client.CodeSeatUnavailable)
@@ -139,7 +145,7 @@ func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMo
 
 	var moved []*client.Order
 	for _, m := range all {
-		o, err := m.send(ctx, core, pl.orderOf(m.Hold+"-"))
+		o, err := m.send(ctx, core, pl.orderOf(m.Hold+"-")) // the names of an order's tickets begin like this
 		switch {
 		case err == nil:
 			moved = append(moved, o)
@@ -224,7 +230,8 @@ func (m seatMove) order() Part { return m.Part }
 func (m seatMove) isMadeIn(o *client.Order) bool {
 	wanted := slices.Collect(maps.Values(m.Seats))
 	for i, gone := range o.Removed {
-		// Positions shift in a truncated list. The plan has made sure that no wanted seat had ended before.
+		// Only places that were removed after the plan count. The core may have truncated a long list, which shifts the
+		// positions. Then all count: the plan has made sure that no wanted seat had ended before.
 		isNew := i >= m.Removed || o.Truncated
 		if isNew && gone.Why != WhyChanged && slices.Contains(wanted, gone.Seat) {
 			return true
@@ -276,7 +283,7 @@ func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order
 	}
 
 	if !m.CanReplace {
-		_ = m.noteFirstNames(ctx, core, o) // without notes, settling pairs the tickets by their types
+		_ = m.noteFirstNames(ctx, core, o) // the move is made; without notes, settling pairs the tickets by their types
 	}
 	return o, nil
 }

@@ -17,9 +17,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A plan is the preview of a change of sold tickets. This file chooses its tickets and finds its obstacles,
-// change_plan_money.go works out its sums, and change_accept.go carries it out. "The copy" is the shop's copy of the
-// cluster's orders and scans, which may be behind.
+// A plan is the preview of a change of sold tickets. This file chooses its tickets and finds its "obstacles", the
+// reasons why it is refused. change_plan_money.go works out its sums, and change_accept.go carries it out.
+//
+// The "ticked" tickets are those that the user has selected on the form. Add-ons, such as parking, may "follow" them.
+// The core changes one order at a time, and only the first can still refuse the whole change: that order "decides". The
+// copy, which has the scans at the door, may be behind the cluster.
 
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
@@ -28,11 +31,11 @@ type planState struct {
 	events     *eventCache
 	families   orderFamilies // the payer's orders as they are now
 	valid      []Ticket      // from which the request chooses
-	endings    []ending      // the order that decides comes first
-	funding    fundingChain
+	endings    []ending      // what changes in each order; the order that decides comes first
+	funding    fundingChain  // the payer's money, and that of earlier purchases whose exchanged tickets paid for it
 	replacements
 	key        string // see [Plan.Key]
-	isReleased bool   // it is the exchange of a cart that release 0.4.0 or an earlier one began, and keeps their rules
+	isReleased bool   // it is an exchange that release 0.4.0 or an earlier one began, and keeps the old rules
 	lacksScans bool   // the copy has not caught up in time
 }
 
@@ -110,8 +113,8 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 	return pl, nil
 }
 
-// readValid notes the tickets that the purchase owns according to the core. A cancelled performance also ends the
-// tickets that were passed on.
+// readValid notes the valid tickets that the purchase owns according to the core. For a cancelled performance it
+// includes those that were passed on, since they end, too.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	copied, err := s.Tickets(ctx, pl.old)
 	if err != nil {
@@ -152,7 +155,7 @@ func kindOf(place *client.Place) string {
 	return "seat"
 }
 
-// tick gives the plan the tickets that its request names.
+// tick gives the plan the tickets that its request names: one by one, by their event, or by the key of an exchange.
 func (pl *Plan) tick() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
@@ -229,6 +232,7 @@ func (pl *Plan) soldIn(t Ticket) *Line {
 
 // planRefund adds what ends together with the ticked tickets, and finds the obstacles of a refund.
 func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
+	// A buyer may have to return a subscription's place with all its evenings. Staff may return single evenings.
 	if !pl.Request.ByStaff {
 		if err := s.keepPlacesWhole(ctx, pl); err != nil {
 			return err
@@ -261,7 +265,8 @@ func (pl *Plan) rightTo(t Ticket) Right {
 	return ReturnWithPlace
 }
 
-// planTransfer finds the obstacles of a transfer.
+// planTransfer finds the obstacles of a transfer. Tickets cannot be passed on while they wait for an invoice to be
+// paid, and a buyer cannot pass on tickets that are bound to that buyer.
 func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
 	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
 		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
@@ -310,7 +315,7 @@ func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 		}
 		pl.refuseIf(ErrTicketUsed, among(used))
 		return nil
-	case pl.Request.AllTheSame:
+	case pl.Request.AllTheSame: // staff have chosen to override check-ins
 		return nil
 	}
 	return s.refuseInside(ctx, pl)
@@ -375,8 +380,8 @@ func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which 
 	return scanned, nil
 }
 
-// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. A cancellation fails, and its step
-// is tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
+// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. The cancellation of a performance
+// fails, and its step is tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
 func (pl *Plan) refuseUnchecked() error {
 	if !pl.lacksScans || !pl.reliesOnCopy() {
 		return nil
@@ -440,7 +445,7 @@ func (pl *Plan) sortEndings(ctx context.Context) error {
 		}
 		switch {
 		case !pl.events.isPerformance(e.line):
-			distance[e.Part] = math.MaxInt64
+			distance[e.Part] = math.MaxInt64 // add-ons, gift cards and donations come last
 		case event.StartsAt != nil:
 			distance[e.Part] = time.Until(*event.StartsAt).Abs()
 		}
@@ -458,6 +463,6 @@ func (pl *Plan) Digest() string {
 		seen = append(seen, t.Name, t.Type, t.Price, next.Place, next.Type, next.Price)
 	}
 
-	text, _ := json.Marshal(seen) // of texts and numbers only
+	text, _ := json.Marshal(seen) // cannot fail, since it has only texts and numbers
 	return fmt.Sprintf("%.8x", sha256.Sum256(text))
 }

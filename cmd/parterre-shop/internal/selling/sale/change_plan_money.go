@@ -10,8 +10,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A plan changes copies of the payer's orders, and works out what they then cost with the arithmetic of settle. So the
-// preview has the same sums as the money that moves later.
+// This file works out the money of a plan. It makes the change in copies of the payer's orders, and adds up what they
+// then cost, with the same functions as settling. So the preview has the same sums as the money that moves later.
+//
+// A plan's "worth" is the paid money that it sets free. "Credit" is the worth of exchanged tickets that has paid for a
+// later purchase; a refund goes back the same way. A "shared fee" is the one fee per order that a line pays for all
+// lines.
 
 // orderFamilies has the orders that a purchase pays for.
 type orderFamilies []orderFamily
@@ -70,8 +74,9 @@ func (families orderFamilies) find(ticket string) (*Line, *client.Order) {
 	return nil, nil
 }
 
-// addUp returns what the orders cost, without a shared fee that the core has given back. The stored bill has what no
-// order tells: deleted events, and the spent parts of cancelled gift cards.
+// addUp returns what the orders cost, without a shared fee that the core has given back. It takes from the stored bill
+// what no order tells: deleted events, the spent parts of cancelled gift cards, and a sum that a recovery wrote in
+// place of lost lines (restoredSum).
 func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 	all := &soldOrders{kinds: k, of: map[*Line][]*client.Order{}}
 	for _, f := range families {
@@ -151,7 +156,7 @@ func (pl *Plan) changed(o *client.Order) *client.Order {
 	return without(&next, func(place client.Place) bool { return ends && pl.Has(place.Ticket) })
 }
 
-// costs works like changeOrders, and finds out whether a shared fee stays.
+// costs finds out whether a shared fee stays due, and then calls changeOrders.
 func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, _ error) {
 	fee := pl.families.addUp(pl.payer.Bill, pl.events.eventKinds).sharedFee(pl.payer)
 	isCredited, err := s.wasFeeCredited(ctx, pl.payer, fee)
@@ -173,6 +178,7 @@ func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
 			continue
 		}
 
+		// A plan without tickets only reads what the orders cost now.
 		unchanged, err := s.beginPlan(ctx, source.of, ChangeRequest{Kind: ToRefund})
 		if err != nil {
 			return err

@@ -3,7 +3,7 @@ package sale
 // RefundSplit says where money goes back to.
 type RefundSplit struct {
 	ByProvider, ToGiftCards int64
-	AtTill, ByBank          int64 // by the hands of staff
+	AtTill, ByBank          int64 // staff hand it out, or transfer it
 	// TooOld was paid by a method that takes no refunds any more. Staff transfer it to an account that the buyer names.
 	TooOld int64
 	// Blocked was paid with gift cards that are blocked for fraud, and goes to nobody. Undecided was paid with cards that
@@ -16,7 +16,8 @@ func (split RefundSplit) Total() int64 {
 	return split.ByProvider + split.ToGiftCards + split.AtTill + split.ByBank + split.TooOld
 }
 
-// add adds what a change makes go back for a purchase: the difference between its surplus before and after the change.
+// add adds what a change makes go back for a purchase. A surplus is the money that the purchase has beyond its cost, by
+// where it goes back to. So the change's share is the surplus after it, less the surplus before.
 func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	if p.IsTooOldToRefund() {
 		split.TooOld += after.refund - before.refund

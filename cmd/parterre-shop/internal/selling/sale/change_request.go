@@ -9,6 +9,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file has the types for changing sold tickets. [Sale.Plan] turns a [ChangeRequest] into a [Plan], which a page
+// shows. [Sale.Accept] carries that out with the user's [Consent], and returns a [Result].
+//
+// "Ticked" tickets are those that the user has selected on the form. An add-on, such as parking, "follows" if it ends
+// together with them. An "evening" is one performance of a subscription. An "open item" is a case for staff.
+
 // ChangeKind names a way to change sold tickets.
 type ChangeKind string
 
@@ -48,7 +54,7 @@ type ChangeRequest struct {
 
 	// To has the new seat or the new ticket type of each ticket.
 	To map[string]string
-	// AreRegular makes the new seats a subscription's regular seats.
+	// AreRegular makes the new seats a subscription's regular seats, which it keeps when it is renewed.
 	AreRegular bool
 	Allotments []string // that the new seats may come from
 }
@@ -70,7 +76,7 @@ type Plan struct {
 	Stays   []Ticket // the purchase's other valid tickets
 	// Followers are the add-ons that go with the tickets. They are among Tickets, unless the request keeps them.
 	Followers []Ticket
-	Earlier   []EarlierAddOns
+	Earlier   []EarlierAddOns   // add-ons that an exchange has left on an earlier purchase
 	Becomes   map[string]Ticket // the tickets with their other seats or types, by their present names
 	Obstacles []Obstacle
 
@@ -82,7 +88,7 @@ type Plan struct {
 	Worth    int64
 	Back     RefundSplit
 	ToPay    int64 // by the customer, for a dearer ticket type
-	OwesLess int64 // the part of the tickets' cost that is not paid
+	OwesLess int64 // the part of the tickets' cost that was never paid, and so only lowers the buyer's debt
 	// EarlierWorth is the money that add-ons of earlier purchases set free. It is in Back, and not in Worth.
 	EarlierWorth int64
 	// ToGiveBack is what staff then have to hand out on the payer's purchase, with the sum that waits already.

@@ -11,7 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The obstacles of other ticket types.
+// This file lets staff give sold tickets another ticket type, as from full price to concession. It lists the types that
+// a ticket can get, plans the new prices and fees, and sends the change to the core, one order at a time.
+
+// Reasons why a plan for other ticket types is refused.
 var (
 	ErrNoSuchType = i18n.NewText("The ticket cannot get that ticket type. Choose one from the list.")
 	ErrNoTypesYet = i18n.NewText("Ticket types can be changed once all nodes are upgraded.")
@@ -61,7 +64,8 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 
 	all := map[string][]TypeOffer{}
 	for _, t := range pl.Tickets {
-		if l := pl.soldIn(t); !l.IsSeason() && l.IsEvening(t) { // it would lose the subscription's price
+		// A ticket that a subscription's evening was exchanged for has that subscription's price, and would lose it.
+		if l := pl.soldIn(t); !l.IsSeason() && l.IsEvening(t) {
 			continue
 		}
 
@@ -80,7 +84,8 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 			// cards and donations get no other type.
 			isOfItsKind := catalog.IsSeason(other.Key) == catalog.IsSeason(t.Type) &&
 				stored.Owner(other.Key) == stored.Owner(t.Type)
-			if other.Key == t.Type || !isOfItsKind || pl.events.eventKinds[t.Event] != "" {
+			isCardOrDonation := pl.events.eventKinds[t.Event] != ""
+			if other.Key == t.Type || !isOfItsKind || isCardOrDonation {
 				continue
 			}
 
@@ -95,14 +100,15 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 	return all, nil
 }
 
-// hasUse reports whether a ticket has a use of its payer's code.
+// hasUse reports whether its payer's promo code counts for a ticket, which then has one of that code's uses.
 func (pl *Plan) hasUse(t Ticket) bool {
 	l := pl.soldIn(t)
 	return l.IsCoded && pl.payer.CodeUses > 0 &&
 		slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
 }
 
-// categoryNow returns the category that a ticket's place has today.
+// categoryNow returns the category that a ticket's place has today. With live prices, a seat's category may have
+// changed since its sale.
 func (s *Sale) categoryNow(ctx context.Context, event *catalog.Event, t Ticket) (string, error) {
 	if !event.LivePrices || t.Kind == "area" {
 		return t.Category, nil
@@ -179,10 +185,11 @@ func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
 	return nil
 }
 
-// paysOrderFees reports whether the core charges a line's fees per order to an order. They go along with a split that
-// leaves no ticket behind, as when all tickets get new codes.
+// paysOrderFees reports whether the core charges a line's fees per order to an order. When tickets are split off into a
+// new order, the fees stay with the old one, unless it is left empty, as when all tickets get new codes.
 func (families orderFamilies) paysOrderFees(l *Line, o *client.Order) bool {
 	for _, from := range families.of(l) {
+		// from is the parent of o if it has lost a place to o.
 		split := slices.IndexFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
 		if split < 0 {
 			continue
@@ -238,8 +245,8 @@ func (c typeChange) describe(o *client.Order) (all []string) {
 	return all
 }
 
-// changeTypes changes several orders. The first order decides. If a later order fails, the others are still changed,
-// and the error is errUnfinished.
+// changeTypes changes several orders. If the first order fails, nothing else is tried. If a later order fails, the
+// others are still changed, and the error is errUnfinished.
 func changeTypes(ctx context.Context, core *client.Client, all []typeChange) (outcome error) {
 	for i, c := range all {
 		_, err := c.send(ctx, core, nil)

@@ -14,14 +14,17 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A transfer is a new purchase that costs nothing. Its step Take splits the tickets off into orders of their own, which
-// gives them new names and codes. The money stays with the giver's purchase, which the new one has as its Payer.
+// A transfer passes tickets on to another person. It is a new purchase that costs nothing. Its step Take splits the
+// tickets off into orders of their own, which gives them new names and codes. The money stays with the giver's
+// purchase, which the new one has as its Payer.
+//
+// The core splits one order at a time. The first order "decides": if it is refused, the whole transfer fails.
 
 // give begins the purchase of the new owner of a plan's tickets. Their old codes end with it.
 func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 	from := pl.old
 	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, from.Language), Payer: from.ID}
-	// Take keeps the order of the plan's endings, by which takeOver finds the order that decides.
+	// pl.endings has the plan's tickets order by order, with the order that decides first. Take keeps that sequence.
 	for _, e := range pl.endings {
 		p.Request.Take = append(p.Request.Take, namesOf(e.tickets)...)
 	}
@@ -30,8 +33,9 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 	for _, l := range from.Lines {
 		for _, part := range from.PartsOf(l) {
 			if len(part.own(p.Request.Take)) > 0 {
+				isExtra := l.IsExtra && len(p.Lines) > 0 // a purchase's first line is never an extra
 				p.Lines = append(p.Lines, &Line{
-					ID: strconv.Itoa(len(p.Lines)), Event: part.Event, Hold: part.Hold, IsExtra: l.IsExtra && len(p.Lines) > 0,
+					ID: strconv.Itoa(len(p.Lines)), Event: part.Event, Hold: part.Hold, IsExtra: isExtra,
 				})
 			}
 		}
@@ -81,10 +85,11 @@ func (s *Sale) hasGiven(ctx context.Context, giver, id string) (has bool, err er
 	return has, err
 }
 
-// takeOver moves tickets of another purchase into orders of their own: one in each event. The order of the first
-// ticket decides. No later order overrides a check-in, since the new code would admit a second person: such
-// a ticket stays with the giver, and gets an open item.
+// takeOver is the step Take. It moves the giver's tickets into new orders, beginning with the order that decides. A
+// ticket of a later order stays with the giver if its holder is inside, since a new code would admit a second person.
+// Staff then get a case about it.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	// A line's rank is the position of its order's first ticket in Take. A ticket's name begins with its order.
 	lines := slices.Clone(p.Lines)
 	rank := func(l *Line) int {
 		return slices.IndexFunc(p.Request.Take, func(name string) bool { return strings.HasPrefix(name, l.Hold+"-") })
@@ -132,7 +137,7 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	}
 
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return !slices.Contains(taken, l) })
-	p.Lines[0].IsExtra = false
+	p.Lines[0].IsExtra = false // a purchase's first line is never an extra
 	return jobs.Next{Step: Settle, Write: write}, nil
 }
 
@@ -144,7 +149,7 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 	}
 
 	o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, request, key)
-	if IsRefusal(err) { // another person was faster, or the call succeeded and its key has expired
+	if IsRefusal(err) { // another person was faster, or an earlier try succeeded and its idempotency key has expired
 		return s.takenBefore(ctx, p, from)
 	}
 	return o, err

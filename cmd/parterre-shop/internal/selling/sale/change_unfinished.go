@@ -9,16 +9,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The core may refuse a later order of a change when there is no way back. After a crash nobody sees the result, and a
-// customer can do nothing about it. So an open item names the places that have stayed.
+// A change of tickets may concern several orders, which the core changes one by one. Once the first is changed, there
+// is no way back, but the core may still refuse a later one. After a crash nobody sees that result, and a customer can
+// do nothing about it. So staff get a case, on the page Open items, that names the places which have stayed unchanged.
 
-// unfinished returns the function that opens the item for places of an event, or nil if there are none.
+// unfinished returns the write that opens this case for places of an event, or nil if there are none.
 func unfinished(purchase string, kind ChangeKind, event string, places []string) func(*sql.Tx) error {
 	if len(places) == 0 {
 		return nil
 	}
+
+	const noAmount = 0
 	p := &Purchase{ID: purchase, Event: event}
-	return p.newCase(CaseUnfinished, rand.Text(), 0, string(kind)+": "+strings.Join(places, ", ")).open
+	return p.newCase(CaseUnfinished, rand.Text(), noAmount, string(kind)+": "+strings.Join(places, ", ")).open
 }
 
 // Unfinished returns the change that a case of the kind CaseUnfinished is about, and the places that have stayed.

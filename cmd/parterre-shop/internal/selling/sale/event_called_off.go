@@ -8,11 +8,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// The core has one word for a returned ticket, and for a ticket that has ended with its performance or with an unpaid
-// invoice. Pages must tell them apart. So a purchase notes the latter as "called off", with the add-ons that have
-// followed.
+// The core calls a ticket "cancelled" whether its buyer has returned it, its performance was cancelled, or its invoice
+// was not paid. Pages must tell the first from the other two. So a purchase notes the tickets of those two as "called
+// off", together with add-ons, such as parking, that have ended with them. The column called_off has their names, each
+// followed by a space.
 
-// noteCalledOff returns the function that notes tickets of the purchase, each once.
+// noteCalledOff returns the write that adds tickets to the purchase's list, unless they are in it.
 func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
 	for _, name := range tickets {
 		note = store.InOrder(note, store.Statement(`update purchases set called_off = called_off || $2
@@ -38,7 +39,8 @@ func (p *Purchase) noteCancellations(tx *sql.Tx, ended []EndedTicket) error {
 	return nil
 }
 
-// isCalledOff reports whether an event is cancelled, even if the copy does not know it yet: see endCancellation.
+// isCalledOff reports whether an event is cancelled. The copy (the table events) may not know that yet, so a pending
+// job that cancels the event's orders counts, too: see endCancellation.
 func isCalledOff(tx *sql.Tx, event string) (is bool, _ error) {
 	err := tx.QueryRow(`select exists (select 1 from events where event = $1 and state = $2)
 		or exists (select 1 from cancelled_events where event = $1 and step = $3 and due is not null)`,
@@ -46,7 +48,7 @@ func isCalledOff(tx *sql.Tx, event string) (is bool, _ error) {
 	return is, err
 }
 
-// CalledOff returns the names of the tickets that a purchase or its giver has noted.
+// CalledOff returns the names of the tickets that a purchase has noted, or the purchase that passed them on to it.
 func (s *Sale) CalledOff(ctx context.Context, p *Purchase) ([]string, error) {
 	lists, err := s.Store.Texts(ctx, `select called_off from purchases where purchase in ($1, $2)`, p.ID, p.Payer)
 	if err != nil {

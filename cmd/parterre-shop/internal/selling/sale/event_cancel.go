@@ -12,8 +12,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// CancelEvent cancels an event in a user's name, and its orders after a delay. The refunds are scheduled first, so that
-// a crash cannot lose them.
+// This file cancels a performance, and ends the add-ons, such as parking, that "follow" it: they are of no use without
+// it. An add-on may stay if its buyer has tickets for another performance, also after an exchange, so the functions
+// here follow exchanges and transfers. The job in event_refunds.go cancels the performance's own orders.
+
+// CancelEvent cancels an event with a user's client of the core, and its orders after a delay. The job that cancels the
+// orders is written first, so that a crash cannot lose the refunds.
 func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event string, delay time.Duration) error {
 	// The time is taken before the read, so that KeepOrders drops no request that another user makes meanwhile.
 	now := time.Now()
@@ -44,8 +48,9 @@ func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 		return nil
 	}
 
+	const mayHaveExchanges = true
 	var o orderPerformances
-	if err := pl.events.addPerformancesOf(ctx, &o, pl.payer, pl.Request.Event, true); err != nil {
+	if err := pl.events.addPerformancesOf(ctx, &o, pl.payer, pl.Request.Event, mayHaveExchanges); err != nil {
 		return err
 	}
 	return s.follow(ctx, pl, o)
@@ -105,7 +110,7 @@ func (c *eventCache) addPerformancesOf(
 		if err != nil {
 			return err
 		}
-		if err := c.addPerformancesOf(ctx, o, next, cancelled, true); err != nil {
+		if err := c.addPerformancesOf(ctx, o, next, cancelled, mayHaveExchanges); err != nil {
 			return err
 		}
 	}
@@ -125,11 +130,12 @@ func (s *Sale) CancellationOf(ctx context.Context, p *Purchase, event string) (R
 	return pl.Payees()[0].RefundSplit, nil
 }
 
-// deductOthers takes out of an exchange's funding what the same cancellation gives back for the purchases before it. A
-// purchase and its exchanges draw on the same payments, so they count in a fixed order, from the first purchase on.
+// deductOthers keeps the same money from being promised twice. A purchase and its exchanges draw on the same payments
+// (pl.funding), and the cancellation may refund several of them. So they count in a fixed order, from the oldest
+// purchase on, and what those before the plan's payer get is taken out of its funding.
 func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
-	freed := map[string]int64{}
-	ids := []string{pl.funding[len(pl.funding)-1].of.ID}
+	freed := map[string]int64{}                          // by purchase: what the plans so far have taken of its money
+	ids := []string{pl.funding[len(pl.funding)-1].of.ID} // the oldest purchase; the loop appends its exchanges
 	for i := 0; i < len(ids) && ids[i] != pl.Payer; i++ {
 		p, err := s.Find(ctx, ids[i])
 		if errors.Is(err, ErrNotFound) { // a recovery has found nothing of it
@@ -143,7 +149,7 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 		if err != nil {
 			return err
 		}
-		other.funding.free(other.Worth+other.OwesLess, freed, &RefundSplit{})
+		other.funding.free(other.Worth+other.OwesLess, freed, &RefundSplit{}) // only freed is needed
 
 		later, err := s.laterExchanges(ctx, p)
 		if err != nil {
@@ -165,11 +171,12 @@ const visitedSQL = `with recursive visited (purchase) as (
 	union select o.reference from visited cross join exchanges x cross join orders o
 		where x.purchase = visited.purchase and o.event = x.event and o.order_id = x.order_id)`
 
-// cancelAddOns ends the add-ons of the purchases that follow the purchase after. It returns the last purchase that it
-// has finished; "" = none is left. The oldest come first, since a purchase's plan reads the bills of its later
-// exchanges.
+// cancelAddOns ends the add-ons of the next few purchases, beginning behind the one with the ID after. It returns the
+// last purchase that it has finished; "" = none is left. The oldest come first, since a purchase's plan reads the bills
+// of its later exchanges.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {
-	// "+ 0" keeps PostgreSQL from walking all purchases in the order of their index.
+	// The patterns find the purchases with add-ons in the stored JSON. "+ 0" keeps PostgreSQL from walking all
+	// purchases in the order of their index.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select p.purchase from visited cross join purchases p
 		where p.purchase = visited.purchase
 		and (p.created + 0, p.purchase) > (coalesce((select created from purchases where purchase = $2), 0), $2)
@@ -193,8 +200,8 @@ func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last stri
 	return last, nil
 }
 
-// cancelAddOnsOf ends the add-ons that follow a cancelled performance. A resting purchase ends them together with its
-// tickets, so that its buyer gets one refund and one mail.
+// cancelAddOnsOf ends a purchase's add-ons that follow a cancelled performance. If no step of the purchase is under
+// way, its step Cancel ends them together with its tickets, so that the buyer gets one refund and one mail.
 func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 	seen, err := s.readState(ctx, id)
 	if err != nil {
@@ -205,7 +212,7 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		return err
 	}
 	if p.SoldAt == 0 && Selling.Has(p.Step) { // it has its orders, and is about to pay for them
-		p.SoldAt = jobs.Now() // only here, so that the plan reads those orders
+		p.SoldAt = jobs.Now() // not stored: it only makes the plan read those orders
 		seen.isFree = false
 	}
 
@@ -234,12 +241,16 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		}
 	}
 
-	// The purchase is busy, or has passed add-ons on. So the core is called from here, and Follow has it settled.
+	// The purchase is busy, or has passed add-ons on to another person. So the core is called from here, and
+	// [Sale.Follow] has the purchase settled when the copy sees the change.
 	if err := s.Store.Tx(note); err != nil {
 		return err
 	}
-	for _, e := range slices.Backward(pl.endings) { // the tickets go last: after a crash they tell what follows
-		if err := s.cancelFollowing(ctx, e.Part, namesOf(e.tickets), false); err != nil {
+
+	// The performance's tickets end last: after a crash, the next plan needs them to find the add-ons.
+	const overridesCheckIn = false
+	for _, e := range slices.Backward(pl.endings) {
+		if err := s.cancelFollowing(ctx, e.Part, namesOf(e.tickets), overridesCheckIn); err != nil {
 			return err
 		}
 	}

@@ -7,8 +7,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// The page that cancels a performance adds up the plans of all its purchases. It takes them from the stored bills and
-// the shop's copy, and reads no order from the core.
+// Before staff cancel a performance, a page shows what that would cost. This file works that out for all purchases at
+// once, from the stored bills and the copy, and reads no order from the core. It includes the add-ons, such as parking,
+// that "follow": they end with the performance, unless they were used.
 
 // CancellationImpact has the valid orders and tickets of an event, and the money that goes back if it is cancelled.
 // Nothing goes back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
@@ -16,14 +17,14 @@ type CancellationImpact struct {
 	Orders, Tickets int64
 	AddOns          int64 // that end with the tickets
 	RefundSplit
-	TooOldOrders int64 // that have a share in TooOld
+	TooOldOrders int64 // orders with a payment that is too old for a refund through the provider
 	Elsewhere    int64 // the prices of what other sellers have sold
 }
 
 // holding is what the copy has of a purchase's valid tickets for one event.
 type holding struct {
 	orders, tickets, prices, ticketFees int64
-	unused, unusedCost                  int64 // the tickets that were never scanned
+	unused, unusedCost                  int64 // the number and the cost of the tickets that were never scanned
 	orderFees                           int64
 }
 
@@ -84,7 +85,7 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 	}
 
 	all := map[string]holding{}
-	isCounted := map[string]bool{} // by order, whose fees come with each of its tickets
+	isCounted := map[string]bool{} // by order: each ticket's row repeats the order's fees, which count once
 	for scan := range t.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.fees, t.price, t.fees,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
@@ -148,7 +149,7 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 			return nil, err
 		}
 
-		if len(p.Lines) == 0 {
+		if len(p.Lines) == 0 { // release 0.3.0 wrote the row
 			p.Lines = old.lines(p.Purchase)
 		}
 		p.Payments = paid[p.ID]
@@ -179,6 +180,7 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 		}
 	}
 
+	// What goes back is the bill, less all that the buyer still has to pay for.
 	money, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
 	if err != nil {
 		return err
@@ -193,8 +195,9 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 	return nil
 }
 
-// free adds to a split where an amount would go. freed has the sums that earlier plans have taken from each purchase,
-// and gets this amount, too: a purchase and its exchanges draw on the same payments.
+// free works out where an amount would go back to, and adds that to split. The chain has a purchase, and then the
+// earlier ones whose exchanged tickets have paid for it. They draw on the same payments, so freed has what earlier
+// calls have taken from each purchase, and gets this amount, too.
 func (all fundingChain) free(amount int64, freed map[string]int64, split *RefundSplit) {
 	for _, source := range all {
 		source.cost = source.of.Bill.total() - freed[source.of.ID]

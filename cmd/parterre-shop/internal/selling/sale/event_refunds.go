@@ -12,22 +12,32 @@ import (
 )
 
 // The orders of a cancelled event are cancelled by a job, a row of cancelled_events. It goes through them page by page,
-// and stores how far it has come. It moves no money: Follow has each purchase settled whose order has changed.
+// and stores how far it has come. It moves no money: [Sale.Follow] sees each changed order, and has its purchase
+// settled, which refunds it.
 
 const (
-	cancelOrders    = "cancel_orders" // the step of a cancelled event
-	giveUp          = "give_up"       // checks once more that the event is not cancelled
-	stateCancelled  = "cancelled"
-	stateConfirmed  = "confirmed"
-	ordersPerStep   = 100
+	// The job's steps.
+	cancelOrders = "cancel_orders"
+	giveUp       = "give_up" // checks once more that the event is not cancelled, and then fails
+
+	// The core's states of a cancelled event and of a valid order.
+	stateCancelled = "cancelled"
+	stateConfirmed = "confirmed"
+
+	ordersPerStep = 100
+
+	// A job that finds its event not cancelled asks again after lookAgain, until cancelledWithin has passed since the
+	// request. A later cancellation needs a request of its own.
 	lookAgain       = 2 * time.Second
-	cancelledWithin = time.Minute // after the request; a later cancellation is a separate one
+	cancelledWithin = time.Minute
 )
 
 // RefundEvent schedules the cancellation of all orders of an event. It happens only if the event itself is cancelled by
 // that time. The money goes back as for any order that the box office cancels. Of several requests the earliest time
 // counts, until KeepOrders. Each request begins with the first order again, since more may have been sold.
 func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
+	// since is when the first request came, and stays unless that request was given up. due and created are those of
+	// the request that is due first.
 	return store.Statement(`insert into cancelled_events as c (event, step, due, created, since) values ($1, $2, $3, $4, $4)
 		on conflict (event) do update set step = excluded.step, last_order = '', last_purchase = '',
 		version = c.version + 1,
@@ -37,16 +47,17 @@ func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
 		event, cancelOrders, at.UnixMilli(), jobs.Now(), giveUp, jobs.Failed)
 }
 
-// RefundAgain renews a request of RefundEvent that is given up, because the event was not cancelled when it was due.
-// Call it after seeing the event cancelled: a request that it leaves alone will read the event again before it fails.
+// RefundAgain renews a request of RefundEvent that was given up, because the event was not cancelled when it was due.
+// Call it after seeing the event cancelled. A request that is still waiting needs no help, since it reads the event
+// again before it fails.
 func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 	return store.Statement(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
 		tries = 0, last_purchase = '', since = $4, version = version + 1 where event = $1 and step in ($5, $6)`,
 		event, cancelOrders, at.UnixMilli(), jobs.Now(), giveUp, jobs.Failed)
 }
 
-// KeepOrders deletes the requests of RefundEvent up to a moment at which the event was not cancelled. If the event is
-// cancelled again, the full delay applies again.
+// KeepOrders drops the requests of RefundEvent that were made up to a moment at which the event was not cancelled, so
+// that its orders stay. If the event is cancelled again, the full delay applies again.
 func KeepOrders(event string, until time.Time) func(*sql.Tx) error {
 	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, tries = 0, since = 0,
 		version = version + 1 where event = $1 and created <= $2`, event, until.UnixMilli(), jobs.Done)
@@ -57,10 +68,11 @@ func (s *Sale) CancelledEvents() *jobs.Queue {
 	return &jobs.Queue{Store: s.Store, Table: "cancelled_events", Key: "event", Do: s.cancelOrders, Log: s.Log}
 }
 
-// cancelOrders cancels the next orders of an event. The purchases with add-ons come first.
+// cancelOrders is one step of the job. It first ends the add-ons, such as parking, that go with the event's tickets, a
+// few purchases at a time. Then it cancels one page of orders in each step.
 func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	var last, lastPurchase string
-	var created int64 // or when it was asked for again
+	var created int64 // when the cancellation was asked for, or asked for again
 	err := s.Store.QueryRowContext(ctx, `select last_order, last_purchase, created from cancelled_events
 		where event = $1`, t.ID).Scan(&last, &lastPurchase, &created)
 	if err != nil {
@@ -126,8 +138,8 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 	return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
 }
 
-// endCancellation ends the job of a cancelled event once the copy says that it is cancelled. Until then, only the job
-// tells isCalledOff so, and a purchase may be settled at any moment.
+// endCancellation ends the job once the copy says that the event is cancelled. A purchase may be settled at any moment,
+// and then asks isCalledOff. Until the copy has caught up, that knows of the cancellation only by this job.
 func (s *Sale) endCancellation(ctx context.Context, event string) (jobs.Next, error) {
 	if err := s.Copier.Await(ctx, event); err != nil {
 		return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)

@@ -10,8 +10,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An exchange is a cart with a negative line: tickets of an earlier purchase, whose [Plan.Worth] pays for the new ones.
-// This file says what it may give back, and for how much. exchange_swap.go carries it out.
+// An exchange is a cart that gives back tickets of an earlier purchase. What was paid for those is their "worth". The
+// part of it that pays for the new tickets is the "credit", and the rest is refunded. This file says what an exchange
+// may give back, and for how much. exchange_swap.go carries it out.
+//
+// "Ticked" tickets are those that the user has selected, and a "key" is a short text that lists them (exchange_key.go).
+// An "evening" is a ticket at a subscription's price, which its new ticket may take over.
 
 // Reasons why an exchange came to nothing.
 const (
@@ -31,6 +35,7 @@ func (p *Purchase) FirstLineFor(event string) *Line {
 
 // planExchange adds what ends together with the ticked tickets, gives the plan its key, and finds its obstacles.
 func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
+	// Staff may override check-ins (AllTheSame). A cart remembers that by a signature in its key.
 	request := &pl.Request
 	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.isForced(pl.old.ID, request.Key))
 	if err := s.addFollowers(ctx, pl); err != nil {
@@ -39,10 +44,12 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 
 	pl.key = s.keyOf(pl)
 	pl.Evenings = len(where(pl.Tickets, pl.isEvening))
-	if pl.isReleased {
+	if pl.isReleased { // release 0.4.0 or an earlier one began the cart, which keeps its key and its rules
 		pl.key = request.Key
 	}
 
+	// A subscription's place is broken if one of its evenings was passed on or exchanged. Only the old rules refuse
+	// that.
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
 		return err
@@ -91,7 +98,8 @@ func (pl *Plan) performances() []Ticket {
 func (pl *Plan) refuseMixture() {
 	shown := pl.performances()
 	pl.refuseIf(ErrNoExchange, func(t Ticket) bool {
-		return pl.events.eventKinds[t.Event] != "" || len(shown) == 0 && pl.soldIn(t).IsExtra
+		isCardOrDonation := pl.events.eventKinds[t.Event] != ""
+		return isCardOrDonation || (len(shown) == 0 && pl.soldIn(t).IsExtra)
 	})
 
 	hasSeveral := slices.ContainsFunc(shown, func(t Ticket) bool { return t.Event != shown[0].Event })
@@ -112,7 +120,8 @@ func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
-// refuseOver refuses tickets that nobody has ticked, if their performance was over when the exchange began.
+// refuseOver refuses tickets whose performance was over when the exchange began, unless a person has ticked them one by
+// one.
 func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
 	if len(pl.Request.Tickets) > 0 || readKey(pl.old, pl.Request.Key).isTicked {
 		return nil
@@ -165,6 +174,7 @@ func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
 	p.Request.Exchanged = x.Key()
 	p.Request.HasEvenings = x.Evenings > 0
 
+	// PaidBy is set only if the old tickets were passed on, or stand for tickets that were.
 	if x.Payer != old.ID || old.Request.PaidBy != "" {
 		p.Request.PaidBy = x.Payer
 	}
@@ -220,8 +230,9 @@ func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err err
 	return !x.WaivesFee, nil
 }
 
-// noteCredit works out how much of that worth pays for a cart. Like a gift card, it leaves the provider no sum that is
-// too small, and pays nothing of a cart with a gift card: once the rest is returned, it would have paid for that card.
+// noteCredit works out how much of the old tickets' worth pays for a cart. Like a gift card, it leaves the provider no
+// sum that is too small. It pays nothing of a cart that buys a gift card: if the cart's other tickets were returned
+// later, the credit would have paid for that card.
 func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	p.Credit = 0
 	if p.Worth == 0 {
@@ -250,7 +261,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	if !p.isSwapDue() {
 		return nil, "", nil
 	}
-	if p.Reason != "" { // it could not be undone, and must not go on either
+	if p.Reason != "" { // it was refused before, but could not be undone; it must not go on either
 		return nil, p.Reason, nil
 	}
 
@@ -277,7 +288,8 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 		return nil, why, nil
 	}
 
-	// The cart may have borrowed uses of its code from old tickets. It keeps them only if it still cancels those.
+	// The cart may have taken over uses of its promo code from old tickets. It keeps them only if it still cancels
+	// those.
 	lendable := x.lendable(p)
 	if p.CodeUses > 0 && slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) {
 		return nil, ReasonCodeKept, nil

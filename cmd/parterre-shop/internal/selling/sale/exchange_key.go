@@ -9,12 +9,17 @@ import (
 	"strings"
 )
 
-// A key names the tickets of an exchange in addresses, in the cart and in its record. It outlasts new codes:
+// A key is a short text that names the old tickets of an exchange: in URLs, in the cart and in its record. It stays
+// valid when the tickets get new codes. For example:
 //
 //	~,3fa9c1.17.18,77b0e2-2,_.signature
 //
-// Each group has a hash of a line and an event. Then come the tickets' numbers, or the count of all its tickets. The
-// signature stands for [ChangeRequest.AllTheSame]. Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing.
+// After the prefix come "groups", with commas between them. A group begins with a hash of a line and an event. Then
+// come either the tickets' numbers (".17.18") or, if it means all tickets, their count ("-2"). The last word is
+// optional: a signature by which staff "force" the exchange of scanned tickets ([ChangeRequest.AllTheSame]).
+//
+// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing. The code calls such a key "released".
+
 const (
 	keyPrefix = "~"
 	forceMark = "_"
@@ -49,7 +54,8 @@ func (s *Sale) keyOf(pl *Plan) string {
 			}
 
 			key += "," + groupOf(l, event)
-			if len(ticked) == len(where(pl.valid, isHere)) && (l.IsSeason() || len(ticked) > maxNumbers) {
+			isAll := len(ticked) == len(where(pl.valid, isHere))
+			if isAll && (l.IsSeason() || len(ticked) > maxNumbers) {
 				key += "-" + strconv.Itoa(len(ticked))
 				continue
 			}
@@ -97,11 +103,12 @@ func readKey(old *Purchase, key string) exchangeKey {
 		if strings.HasPrefix(word, forceMark) {
 			break
 		}
-		word, all, _ := strings.Cut(word, "-")
-		count, _ := strconv.Atoi(all)
-		parts := strings.Split(word, ".")
-		k.numbers[parts[0]] = parts[1:]
-		k.count += max(1, count, len(parts)-1)
+		group, countText, _ := strings.Cut(word, "-")
+		count, _ := strconv.Atoi(countText) // 0 if the group lists numbers instead
+		parts := strings.Split(group, ".")
+		hash, numbers := parts[0], parts[1:]
+		k.numbers[hash] = numbers
+		k.count += max(1, count, len(numbers))
 	}
 	return k
 }
@@ -111,7 +118,7 @@ func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) 
 	if slices.Equal(numbers, []string{"all"}) {
 		numbers = nil
 	}
-	if line == nil || line.IsExtra || line.IsSeason() && len(numbers) > 0 {
+	if line == nil || line.IsExtra || (line.IsSeason() && len(numbers) > 0) { // a wrong key, which names nothing
 		return
 	}
 
@@ -134,7 +141,7 @@ func (k *exchangeKey) names(l *Line, event, ticket string) bool {
 // tickKey gives the plan the tickets that the key of its request names.
 func (pl *Plan) tickKey() {
 	k := readKey(pl.old, pl.Request.Key)
-	pl.Request.OnlyTicked = true
+	pl.Request.OnlyTicked = true // the key lists the add-ons, too, so no others are added
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.old.LineOf(t.Name), t.Event, t.Name) })
 
 	hasOtherCount := k.count > 0 && k.count != len(pl.Tickets)
@@ -156,5 +163,5 @@ func (pl *Plan) sellsAgain() bool {
 // goesWith reports whether a key of release 0.4.0 for one line names another line, too, as after seats were added to a
 // cart's date.
 func (l *Line) goesWith(other *Line) bool {
-	return l == other || l.Event == other.Event && !l.IsSeason() && !other.IsSeason() && !l.IsExtra && !other.IsExtra
+	return l == other || (l.Event == other.Event && !l.IsSeason() && !other.IsSeason() && !l.IsExtra && !other.IsExtra)
 }

@@ -10,8 +10,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// Each old ticket of an exchange lives on in at most one new ticket. They are paired in an order that later changes
-// leave alone: a subscription's evenings first, from the dearest down, and then by performance and by the seat as sold.
+// An exchange gives tickets back and buys others, and does not store which new ticket stands for which old one. This
+// file works that out: it sorts both lists in the same way, and pairs them by position. The sorting uses only facts
+// that later changes leave alone. Tickets at a subscription's price ("evenings") come first, from the dearest down; the
+// others follow by performance, and by the seat with which they were sold.
 
 // NewTicket is the valid ticket that stands for an exchanged one.
 type NewTicket struct {
@@ -101,8 +103,10 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 		return nil, err
 	}
 
+	// The tickets are in the purchase's own orders, in those that it has passed on, and in those that a restored
+	// cluster has lost.
 	for _, part := range slices.Concat(p.Parts(), given, p.lost) {
-		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event))
+		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event)) // an order's tickets have names like this
 		if l == nil || !k.isPerformance(l) {
 			continue
 		}

@@ -12,8 +12,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An exchange ends its old tickets after its new ones are sold and paid, in two steps. ClaimOld halts the old purchase,
-// which would otherwise refund the tickets as soon as they are cancelled. Swap cancels them, and moves their money.
+// An exchange is a purchase that gives back tickets of an old purchase, whose money ("credit") pays for the new ones.
+// It ends the old tickets after the new ones are sold and paid, in two steps. ClaimOld halts the old purchase, which
+// would otherwise refund the tickets as soon as they are cancelled. Swap cancels them, and moves their money.
+//
+// The credit is a pair of [Payment] rows, one in each purchase. The Source of both is the old purchase: it has "lent"
+// the money, and the exchange has "borrowed" it.
 
 // maxClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
 const maxClaims = 24
@@ -41,7 +45,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if isLost {
+	if isLost { // the old purchase's address was corrected, so a stranger may have begun this exchange
 		return p.undo(client.CodeHoldExpired), nil
 	}
 
@@ -91,7 +95,7 @@ func (p *Purchase) noteExchanged(x *Plan) func(*sql.Tx) error {
 	}
 }
 
-// releaseOld lets the purchases that an exchange has halted go on after some milliseconds.
+// releaseOld lets the purchases that an exchange has halted go on, after wait milliseconds.
 func (p *Purchase) releaseOld(wait int64) func(*sql.Tx) error {
 	return store.Statement(`update purchases set step = $4, due = $5, busy = 0, tries = 0, version = version + 1
 		where purchase in ($1, $2) and step = $3`, p.CreditFrom(), p.Request.Instead, Halted, Settle, jobs.Now()+wait)
@@ -170,8 +174,8 @@ func (p *Purchase) undoSwap(reason string) jobs.Next {
 	return next
 }
 
-// cancelExchanged cancels an exchange's tickets in an order that follows the first. If the key names all its tickets, a
-// seat that the box office has changed since goes, too.
+// cancelExchanged cancels an exchange's tickets in an order that follows the first. If the exchange's key (its list of
+// old tickets) means all tickets of the order, a seat that the box office has changed since goes, too.
 func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) error {
 	old, err := s.Find(ctx, p.Request.Instead)
 	if err != nil {
@@ -187,13 +191,15 @@ func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) erro
 
 	var tickets []string
 	key := readKey(old, p.Request.Exchanged)
-	l := old.LineOf(part.Hold + "-")
+	l := old.LineOf(part.Hold + "-") // the names of an order's tickets begin like this
 	for _, place := range o.Places {
-		if slices.Contains(p.Cancelling, place.Ticket) || l != nil && key.names(l, o.Event, place.Ticket) {
+		if slices.Contains(p.Cancelling, place.Ticket) || (l != nil && key.names(l, o.Event, place.Ticket)) {
 			tickets = append(tickets, place.Ticket)
 		}
 	}
-	return s.cancelFollowing(ctx, part, tickets, true)
+
+	const overridesCheckIn = true // the first order is cancelled, so there is no way back
+	return s.cancelFollowing(ctx, part, tickets, overridesCheckIn)
 }
 
 // moveCredit books an amount from one purchase to another. The caller has locked the rows of both.
@@ -239,7 +245,7 @@ func (p *Purchase) returnCredit(tx *sql.Tx, amount int64) error {
 	return SettleAgain(tx, source)
 }
 
-// lockRow keeps other transactions from changing a purchase.
+// lockRow keeps other transactions from changing a purchase, by an update that changes nothing.
 func lockRow(tx *sql.Tx, id string) error {
 	_, err := tx.Exec(`update purchases set stale = stale where purchase = $1`, id)
 	return err
@@ -283,7 +289,7 @@ func (s *Sale) ExchangedFor(ctx context.Context, p *Purchase) (map[string]string
 			join purchases p on p.purchase = x.purchase where x.event = $1 and x.order_id = $2 and x.at > 0`,
 			part.Event, part.Hold) {
 			var exchange, names string
-			var released []string // release 0.4.0 kept them only there, until the exchange's first return
+			var released []string // release 0.4.0 had the names only in cancelling, until the exchange's first refund
 			if err := scan(&exchange, &names, asJSON{&released}); err != nil {
 				return nil, err
 			}

@@ -20,10 +20,15 @@ var (
 	ErrCardEmpty   = errors.New("sale: the gift card has no money in this currency, or has ended")
 	ErrCardUsed    = errors.New("sale: a gift card that was used cannot be returned")
 	ErrCardBlocked = errors.New("sale: only staff can return a gift card that is blocked")
-	ErrCardKept    = errors.New("sale: a gift card is passed on by its code")
+	// ErrCardKept says that a transfer of tickets cannot include a gift card. The card stays with its purchase, and its
+	// buyer gives it away by handing over its code.
+	ErrCardKept = errors.New("sale: a gift card is passed on by its code")
 	// ErrCardForCard keeps a finder from moving a balance to a new card before the lost card is blocked.
 	ErrCardForCard = errors.New("sale: a gift card cannot pay for a cart with a gift card")
 )
+
+// allThatCardsPaid is the amount that makes returnToGiftCards give everything back.
+const allThatCardsPaid = math.MaxInt64
 
 // UseGiftCard names the gift card that is to pay for a cart at its checkout. "" removes the card. An earlier card gets
 // its money back if the buyer has come back from the payment page.
@@ -38,7 +43,7 @@ func (s *Sale) UseGiftCard(purchase, cardID string) error {
 			return nil
 		}
 
-		return returnToGiftCards(tx, purchase, math.MaxInt64)
+		return returnToGiftCards(tx, purchase, allThatCardsPaid)
 	})
 }
 
@@ -157,7 +162,7 @@ func (p *Purchase) refuseCardForCard(tx *sql.Tx) error {
 	if !buysCard {
 		return nil
 	}
-	return returnToGiftCards(tx, p.ID, math.MaxInt64)
+	return returnToGiftCards(tx, p.ID, allThatCardsPaid)
 }
 
 // PaidByCard returns the payments of a gift card, the oldest first.

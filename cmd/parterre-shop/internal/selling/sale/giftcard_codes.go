@@ -11,8 +11,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
-// A gift card's code is money. Staff get to see a code only when they make it, and each new code has its maker's name
-// in the card's history and in the security log.
+// Whoever knows a gift card's code can spend it. So a member of staff sees a code only for a short time after making
+// it: by selling the card, giving it away or replacing it. This file decides who has just made a code, and records who
+// changes a card. A "key" here identifies a member of staff.
 
 // MaxHandOver is how long the maker of a gift card's code can print it. That leaves time to refill the printer.
 const MaxHandOver = 15 * time.Minute
@@ -57,12 +58,12 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 			return false, nil
 		}
 
-		last := history[0]
+		last := history[0] // the newest comes first
 		return last.What == codes.Replaced && last.Who == key && last.At > since, nil
 	}
 
 	switch {
-	case card.Created <= since || card.Import != "":
+	case card.Created <= since || card.Import != "": // it is too old, or another system has made its code
 		return false, nil
 	case card.Purchase == "": // it was given away
 		return card.Who == key, nil
@@ -88,7 +89,7 @@ func (s *Sale) HasCheckedOut(ctx context.Context, key string, p *Purchase) (bool
 		return false, nil
 	}
 
-	// A later exchange writes its line into the history of the old purchase, too.
+	// A later exchange writes its line into the history of the old purchase, too. So lines after the sale do not count.
 	last, err := s.Store.Texts(ctx, `select a.who from staff_actions a join purchases p using (purchase)
 		where a.purchase = $1 and a.what in ($2, $3) and (p.sold_at = 0 or a.at <= p.sold_at) order by a.at desc limit 1`,
 		p.ID, string(ActionChosen), string(ActionExchanged))

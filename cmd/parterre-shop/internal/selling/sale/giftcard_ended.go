@@ -11,8 +11,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// A gift card ends when staff block it, or when the ticket that bought it is cancelled. The reason decides where a
-// refund of its earlier payments goes. So each change of a card makes the purchases that wait for it settle again.
+// This file blocks and replaces gift cards. A card ends when staff block it, or when the ticket that bought it is
+// cancelled ("returned").
+//
+// An ended card may have paid for tickets that are refunded later. Where that money goes depends on why the card has
+// ended. After fraud nobody gets it; for a returned card staff pay it out; and for a card that was blocked without a
+// reason it is "undecided". So each change of a card makes the purchases that wait for it settle again.
 
 // The states of a gift card that has paid, besides codes.Fraud and codes.Returned. A card that a restored database
 // lacks counts as returned.
@@ -21,7 +25,9 @@ const (
 	cardUndecided = "" // it was blocked without a reason
 )
 
-// cardColumns is SQL for the gift card of a row of payments: its state and its first ID.
+// cardColumns is SQL for two columns about the gift card of a row of payments, whose column till has the card's ID: the
+// card's state, and the ID that it had before any new code. A card is valid while until is 0, and else its state is why
+// it has ended. Both are "" for other means of payment.
 const cardColumns = `case means when 'gift' then coalesce((select case when until = 0 then '` + cardValid + `'
 		when ended_why = '` + codes.ReturnedWhileBlocked + `' then '` + cardUndecided + `'
 		else ended_why end from codes where code = payments.till), '` + codes.Returned + `') else '' end,
@@ -40,7 +46,8 @@ func (p *Purchase) ToBlockedCards() int64 {
 // Undecided returns the part of [Purchase.ToGiveBack] that is not promised, since it was paid with a gift card that is
 // blocked without a reason.
 func (p *Purchase) Undecided() int64 {
-	f := p.funds(0)
+	// Staff first give back what they took by hand. Of the rest, as much is undecided as such cards have paid.
+	f := p.funds(0) // the provider's share does not matter here
 	f.outside -= p.unclaimed
 	return max(0, min(p.ToGiveBack()-max(0, f.byHand()), f.undecided))
 }
@@ -144,8 +151,8 @@ func (s *Sale) changeCard(
 	})
 }
 
-// lockPaidBy locks the purchases that a gift card has paid for. It returns those that have money to give back, or are
-// being worked on.
+// lockPaidBy locks the purchases that a gift card has paid for, by an update that changes nothing. It returns those
+// that have money to give back, or are being worked on. The statement returns "" for the others.
 func lockPaidBy(tx *sql.Tx, card string) (waiting []string, err error) {
 	waiting, err = store.All(store.RowsIn(context.Background(), tx, `update purchases set stale = stale
 		where purchase in (select purchase from payments where till = $1 and till != '')

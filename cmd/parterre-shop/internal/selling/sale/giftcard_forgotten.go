@@ -7,15 +7,18 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
-// The buyer of a cancelled gift card still pays for what was spent of it. That sum falls if a ticket that the card has
-// paid for is refunded. This can happen after the core has deleted the cards' event, so that its orders cannot be read.
-// The bill is then worked out from the shop's own tables.
+// The shop sells a gift card as a ticket of a special event. If that ticket is cancelled, the card ends, but its buyer
+// still pays for what was spent of it: the bill has a "kept" line for that. This sum falls if something that the card
+// has paid for is refunded.
+//
+// That can happen after the core has deleted ("forgotten") the cards' event, so that its orders cannot be read. This
+// file then works the bill out from the shop's own tables.
 
 // forgottenCards are a purchase's gift cards of an event that the core has deleted, as the shop's own tables have them.
 type forgottenCards struct {
 	valid        int64    // how many the buyer has to pay for in full
 	ended        []string // the tickets of those that were ended and cancelled
-	hasUnsettled bool     // a valid one was cancelled too late to be settled
+	hasUnsettled bool     // the ticket of a valid card was cancelled, but the event was deleted before that was settled
 	// fee is the fee per order that the core has given back. It stays due while a card is valid.
 	fee int64
 }
@@ -38,14 +41,15 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 	}
 
 	for _, c := range cards {
-		// A card keeps the first name of a ticket that was split off. The line of another buyer's order is unknown, so its
-		// ticket counts for each line. If that ends a valid card, the bill does not add up and is in doubt.
+		// A ticket that was split off into another order has a new name, but its card keeps the first one. So tickets
+		// are compared by number and line. The line of an order that was passed on is unknown, so its ticket counts for
+		// each line. If that ends a valid card, the bill does not add up and is in doubt.
 		isCancelled := isHeld(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
 			l := p.LineOf(ticket)
 			return TicketNumber(ticket) == TicketNumber(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
 		})
 		switch {
-		case isCancelled && c.Until > 0:
+		case isCancelled && c.Until > 0: // Until is when the card has ended
 			f.ended = append(f.ended, c.Ticket)
 		case isHeld(c.Ticket):
 			f.valid++
@@ -68,7 +72,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
 	// rest is the bill without its lines for money that was spent of ended cards. Those are worked out again below.
 	var rest Bill
-	var billed, spentBefore int64
+	var billed, spentBefore int64 // the number of cards on the bill; the sum of its lines for spent money
 	var hasFee bool
 	for _, l := range p.Bill {
 		switch {
@@ -95,7 +99,8 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 
 	// Earlier versions wrote a fee that stays due like money that was spent, so rest lacks it.
 	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee
-	if billed != f.valid || hasHiddenFee && (f.hasUnsettled || len(holds) > 1) {
+	isFeeUncertain := hasHiddenFee && (f.hasUnsettled || len(holds) > 1)
+	if billed != f.valid || isFeeUncertain {
 		return p.Bill, true, nil
 	}
 	if hasHiddenFee {

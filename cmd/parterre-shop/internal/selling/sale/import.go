@@ -15,8 +15,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An order of another system is a sale at the till that is paid by the means Opening. It begins in the step MoveIn, so
-// the queue finishes or undoes it after a crash. Its row has the import's name until it is refused or taken back.
+// This file imports orders from the ticket system that a house has used before ("old orders"). Each becomes a purchase
+// like a sale at the till. The old system has taken its money, so it is booked with the means of payment Opening. An
+// unpaid order becomes a reservation.
+//
+// The purchase begins in the step MoveIn, so the queue finishes or undoes it after a crash. Purchase.Import (the column
+// imported) has the name of the import. It is emptied when the order is refused, or when staff take the import back:
+// the purchase has then "left its import".
 
 // ImportedOrder is an old order that the shop has.
 type ImportedOrder struct {
@@ -59,8 +64,9 @@ func (r *ImportRefusal) Error() string {
 // MaxImports is how often one order can be imported and taken back. Each time it gets another purchase.
 const MaxImports = 16
 
-// Import sells or reserves all places of an old order, or none. An order that the shop has only gets what its buyer
-// lacks. It returns an [ImportRefusal] if the order cannot be had, and ErrBusy if the order is still under way.
+// Import sells or reserves all places of an old order, or none. If the order was imported before, it only fills in the
+// details that its buyer lacks. It returns an [ImportRefusal] if the order cannot be had, and ErrBusy if the order is
+// still under way.
 func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
 	id, exists, err := s.purchaseFor(ctx, o.Key)
 	if err != nil {
@@ -105,7 +111,7 @@ func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists b
 	const idLength = 26
 	ids := make([]string, MaxImports)
 	for i := range ids {
-		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // no typed code has a space
+		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // with its spaces, this equals no promo code
 		ids[i] = base32.StdEncoding.EncodeToString(hash)[:idLength]
 	}
 
@@ -186,7 +192,7 @@ func (s *Sale) writeImport(tx *sql.Tx, p *Purchase, o *OldOrder) (err error) {
 		return s.writePerson(tx, p.ID, o.buyer())
 	}
 
-	// The row of a refused import is used again. Its next round gives it new keys for the core.
+	// The row of a refused import is used again. Raising its round gives it new idempotency keys for the core.
 	p.IsNew, err = store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0,
 		round = round + 1, version = version + 1, event = $4, hold = '', request = $5, lines = $6, language = $7,
 		imported = $8, refused = '', reason = '', currency = '' where purchase = $1 and `+wasRefused,
@@ -210,7 +216,7 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 	// A paid order is finished when it is sold, and a reservation when it has its deadline.
 	isUnfinished := p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0)
 	switch {
-	case p.Import == "": // it has no places, though the copier may have it settled once more
+	case p.Import == "": // it has ended and has no places, even if it is due to be settled once more
 	case p.IsTakenBack(), isUnfinished:
 		return nil, ErrBusy
 	}

@@ -14,6 +14,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// Staff can take an import back, for example after loading a wrong file. That ends each order from the other system
+// that nobody has touched since, without a mail or a refund. A paid order ([Purchase.IsPaidBefore]) has its tickets
+// cancelled, and a reservation is released. The purchase then "leaves its import": Purchase.Import becomes "".
+
 // ErrTouched says that an order stays, since it was changed, scanned, refunded or paid after its import.
 var ErrTouched = errors.New("sale: the order was changed or used after its import")
 
@@ -41,7 +45,7 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 
 // beginTakingBack writes the step that ends an imported order, and works on it.
 func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
-	s.Queue().Run(ctx, id)
+	s.Queue().Run(ctx, id) // finishes any step that is due
 
 	// The row's version is read before the purchase. So any change after this read makes the write fail with ErrBusy.
 	seen, err := s.readState(ctx, id)
@@ -71,6 +75,7 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 
 // cancelImported cancels all tickets of an imported order, as a refund does.
 func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
+	// An invoice, an open sum, a doubt after a recovery, or any payment but the imported one means that it was touched.
 	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
 	if p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney) {
 		return ErrTouched
@@ -114,11 +119,11 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
 	next := Undo
 	switch {
-	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places: // it has only to leave its import
+	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places: // it has ended, and need only leave its import
 		next = Settle
-	case p.PayUntil == 0 && p.SoldAt == 0, Holding.Has(p.Step), p.Step == Undo:
+	case p.PayUntil == 0 && p.SoldAt == 0, Holding.Has(p.Step), p.Step == Undo: // it is taking or releasing its places
 		return ErrBusy
-	case p.Step != Cart || p.Payments.Sum() != 0 || p.PlaceCount() != p.Request.Old.Places:
+	case p.Step != Cart || p.Payments.Sum() != 0 || p.PlaceCount() != p.Request.Old.Places: // it was paid or changed
 		return ErrTouched
 	}
 
@@ -129,8 +134,9 @@ func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, 
 	))
 }
 
-// endImport returns the function that must be written before an imported order is settled, or nil. An order that has
-// ended without a refund loses its payment. An order whose tickets the core has kept is not taken back after all.
+// endImport returns the write that must be made before a paid, imported order is settled, or nil. If the order was
+// never sold or is taken back, and has no tickets, it loses its payment, so that settling refunds nothing. If the core
+// has refused to cancel its tickets, it is not taken back after all.
 func (s *Sale) endImport(p *Purchase, sold *soldOrders) func(*sql.Tx) error {
 	switch {
 	case !p.IsPaidBefore() || p.Import == "":
@@ -146,7 +152,8 @@ func (s *Sale) endImport(p *Purchase, sold *soldOrders) func(*sql.Tx) error {
 // forgetFailedImport works like forgetImport for a purchase that fails. A reservation that has lapsed or was released
 // stays in its import, so that the same file does not bring it back.
 func (s *Sale) forgetFailedImport(p *Purchase) func(*sql.Tx) error {
-	if p.Import == "" || !p.IsPaidBefore() && !p.IsTakenBack() && p.PayUntil > 0 {
+	isEndedReservation := !p.IsPaidBefore() && !p.IsTakenBack() && p.PayUntil > 0
+	if p.Import == "" || isEndedReservation {
 		return nil
 	}
 	return s.forgetImport(p)

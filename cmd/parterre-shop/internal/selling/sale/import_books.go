@@ -9,8 +9,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The old system has booked the income of an imported order. So its sale is posted as usual, and one entry reverses
-// that against the account for the opening. This entry stays as it is, and a later refund lowers income and VAT.
+// This file keeps an order that was imported from another ticket system out of the income in the shop's books, since
+// the old system has booked that income. The sale is posted as usual, and one further entry reverses it against the
+// account for opening balances. A later refund leaves this entry alone, and so lowers income and VAT as any other does.
 
 // reverseOldIncome returns the function that posts that entry, or nil if the purchase has it or needs none. It works
 // from the orders as they were sold, since a recovery may come after a refund. Taking the import back undoes it.
@@ -34,6 +35,7 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 		return nil, nil
 	}
 
+	// first is the purchase as it was sold: withBack puts the cancelled tickets back into an order.
 	first := purchaseTotals{currency: p.Currency}
 	for _, o := range sold.orders {
 		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })

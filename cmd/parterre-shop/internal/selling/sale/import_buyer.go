@@ -9,7 +9,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// BuyerDetails names some details of a buyer.
+// This file removes details that an import from another ticket system has given to a buyer. If the mail address goes,
+// the purchase's links must end, so a new edition begins. Its name tells it from the edition of a corrected address.
+
+// BuyerDetails selects details of a buyer. Record is the link to the buyer's customer record.
 type BuyerDetails struct{ Name, Mail, Record bool }
 
 // removedMail begins the name of an edition that has begun because an imported email was removed.

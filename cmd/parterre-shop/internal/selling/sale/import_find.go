@@ -11,6 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file reads what imports from another ticket system have brought. Staff may load a file again, or a later export
+// of the same orders. So an "old order" from a file is compared with the purchase that it has become, and its places
+// are matched with that purchase's tickets. An "evening" is one event of a subscription.
+
 // FindImported compares an old order with its purchase, and writes nothing. It returns nil if the order is not
 // imported, or is taken back.
 func (s *Sale) FindImported(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
@@ -174,7 +178,9 @@ func (pl *OldPlace) findTicket(tickets []soldTicket, evening int) int {
 	bestLikeness := -1
 	for i, t := range tickets {
 		// The same price counts more than the same type.
-		likeness := 2*store.Bit(t.total == pl.PriceAt(evening)) + store.Bit(t.ticketType == cmp.Or(pl.Type, t.ticketType))
+		hasSamePrice := t.total == pl.PriceAt(evening)
+		hasSameType := t.ticketType == cmp.Or(pl.Type, t.ticketType) // a place without a type matches any
+		likeness := 2*store.Bit(hasSamePrice) + store.Bit(hasSameType)
 		if t.label == pl.label() && likeness > bestLikeness {
 			best = i
 			bestLikeness = likeness

@@ -15,6 +15,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file is the step MoveIn, which takes the places of an order from another ticket system (an "old order"). It
+// holds them in the core and fills a cart. An order that was paid there goes on to be confirmed at its old prices. An
+// unpaid order becomes a reservation, a cart that is kept until a deadline.
+
 // moveIn holds all places of an old order, and pays or reserves them. One refusal undoes the whole order.
 func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	next, err := s.fillOldCart(ctx, p)
@@ -32,7 +36,7 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	// next would let the cart wait for a buyer. An import goes on at once instead.
 	next.Wait = 0
 	if !p.IsPaidBefore() {
-		next.Write = p.reserve(p.Request.Old.ReserveUntil, 0)
+		next.Write = p.reserve(p.Request.Old.ReserveUntil, 0) // 0: the step Hold fits the deadline to the performances
 		return next, nil
 	}
 
@@ -60,6 +64,8 @@ func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, er
 		for i := range l.Old {
 			paid += l.Old[i].Price
 		}
+
+		// From here on it is an ordinary line, which asks for exactly the places that it has got.
 		l.Places = placesOf(held[l])
 		l.Old = nil
 		l.Choice = l.Naming(l.ID, l.Places).Choice
@@ -72,7 +78,7 @@ func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, er
 	}
 
 	// An order is imported whole or not at all, and a paid order must be worth exactly what was paid for it.
-	if next.Step != Cart || p.IsPaidBefore() && p.Amount != paid {
+	if next.Step != Cart || (p.IsPaidBefore() && p.Amount != paid) {
 		return next, &ImportRefusal{Reason: ReasonPriceChanged}
 	}
 	return next, nil
@@ -81,7 +87,7 @@ func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, er
 // holdOldLine holds the old places of a line at each of its events. After an error the line has the holds that were
 // made, and must give them back.
 func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []client.Hold, _ error) {
-	if l.Choice.Season != nil {
+	if l.Choice.Season != nil { // a subscription
 		l.Buyer = p.seasonBuyer()
 	}
 
@@ -103,7 +109,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 		if err != nil {
 			return nil, asRefusal(event, err)
 		}
-		if !isHeld(h, request.Buyer) { // a key that comes again may find that its hold has expired
+		if !isHeld(h, request.Buyer) { // a repeated idempotency key may return a hold that has expired since
 			return nil, &ImportRefusal{event, client.CodeHoldExpired}
 		}
 
@@ -122,7 +128,8 @@ func (s *Sale) holdInAnyAllotment(
 	ctx context.Context, l *Line, event string, r client.HoldRequest,
 ) (*client.Hold, error) {
 	hold := func() (*client.Hold, error) {
-		body, _ := json.Marshal([]any{event, r, r.Tickets}) // a key belongs to one body
+		// An idempotency key must not come again with another body, so the key has a hash of the body.
+		body, _ := json.Marshal([]any{event, r, r.Tickets})
 		return s.Core.Hold(ctx, event, r, client.WithKey(fmt.Sprintf("%s/%.8x", l.Key, sha256.Sum256(body))))
 	}
 

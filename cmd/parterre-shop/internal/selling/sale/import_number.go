@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// KeyOfOldNumber returns the key of an old order with a number, or "". A spreadsheet drops leading zeros, and some
-// systems give the number 0 to all sales without an order. Purchases are stored under its hash, so it must never
-// change.
+// KeyOfOldNumber returns the key that identifies an order from another ticket system by its number there, or "" if it
+// has no number. Leading zeros do not count, since a spreadsheet drops them. The number 0 counts as none, since some
+// systems give it to all sales without an order. The IDs of imported purchases are hashes of this key, so its form must
+// never change.
 func KeyOfOldNumber(number string) string {
 	number = strings.TrimLeft(number, "0")
 	if number == "" {

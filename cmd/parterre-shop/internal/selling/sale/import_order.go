@@ -12,6 +12,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file describes an order from another ticket system, as an import reads it from a file. It checks such an order,
+// and turns it into the lines of a purchase and into requests for the core. An "evening" is one event of a
+// subscription.
+
 // OldOrder is an order of the system that a house has used before.
 type OldOrder struct {
 	Key      string // tells it from all other old orders; only a keyed hash is stored
@@ -19,7 +23,7 @@ type OldOrder struct {
 	Buyer    Person
 	Customer string // the ID of the buyer's record; "" = there is none
 	Language string
-	Who      string // imports it
+	Who      string // the member of staff who imports it
 	Places   []OldPlace
 	// ReserveUntil is in milliseconds. Above 0, nothing is paid yet, and the places are reserved at today's prices.
 	ReserveUntil int64
@@ -45,7 +49,8 @@ type OldPlace struct {
 	Shares []int64 `json:"shares,omitempty"`
 }
 
-// PriceAt returns the share of the price for one of the place's events. The first events bear the remainder.
+// PriceAt returns the share of the price for the place's i-th event. If the price does not divide evenly, the first
+// events get one minor unit more: 100 for three events is 34, 33 and 33.
 func (pl *OldPlace) PriceAt(i int) int64 {
 	if i < len(pl.Shares) {
 		return pl.Shares[i]
@@ -57,8 +62,9 @@ func (pl *OldPlace) PriceAt(i int) int64 {
 func (pl *OldPlace) label() string { return pl.Seat + pl.Table + pl.Area }
 
 func (pl *OldPlace) isValid() bool {
-	hasEvents := len(pl.Events) == 1 || len(pl.Events) > 1 && pl.Subscription != ""
-	return hasEvents && pl.Price >= 0 && pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area)
+	hasEvents := len(pl.Events) == 1 || (len(pl.Events) > 1 && pl.Subscription != "")
+	hasOneLabel := pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area)
+	return hasEvents && pl.Price >= 0 && hasOneLabel
 }
 
 // MaxOldLines is how many performances and subscriptions a paid old order may have.
@@ -101,7 +107,8 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 	return lines, nil
 }
 
-// nameSubscriptions gives the lines of subscriptions their requests, by which they are renewed.
+// nameSubscriptions links each line of a subscription to that subscription in the shop, so that it can be renewed. A
+// place without a ticket type gets the subscription's.
 func (s *Sale) nameSubscriptions(ctx context.Context, lines []*Line) error {
 	for _, l := range lines {
 		first := l.Old[0]
@@ -184,7 +191,7 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 		places = AddPlace(places, place)
 	}
 	if arePaid {
-		return *repricing(places).Add, nil
+		return *repricing(places).Add, nil // that part of a change names each place with its price
 	}
 
 	// A reservation names no prices, so it gets those of today.
@@ -196,8 +203,9 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 	return listed.Selection, nil
 }
 
-// lessFees returns the price with which a ticket costs a total, and reports whether there is such a price. A free
-// ticket bears only some of the fees per ticket, and a paid ticket all of them, so no price gives a total in between.
+// lessFees returns the price that, with the fees per ticket, comes to a total, and reports whether there is such a
+// price. A free ticket bears only some of those fees, and a paid ticket all of them, so no price gives a total in
+// between.
 func lessFees(total int64, fees []client.Fee) (price int64, exists bool) {
 	var ofFree, ofPaid int64
 	for _, fee := range fees {

@@ -13,6 +13,13 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
+// This file writes and reads invoices. An invoice never changes: whenever settling finds that a purchase's bill differs
+// from all that was invoiced so far, it writes a further invoice or a credit note about the difference.
+//
+// A new invoice is hidden ("unrecorded") until the purchase's record in the cluster has its number. So a database that
+// is restored from a backup cannot give out a number again that somebody has seen. A "restored" invoice is one that a
+// recovery has rebuilt from such a record.
+
 // ByInvoice stands in place of a payment's name where the buyer pays by bank transfer.
 const ByInvoice = "invoice"
 
@@ -30,12 +37,12 @@ func (p *Purchase) HidesCodes() bool { return p.Billing == Withheld || p.Billing
 type Invoice struct {
 	Number    int64  // its key, which people never see
 	Printed   string // its number on paper
-	Reference string // that pays it, as programs write it
+	Reference string // the payment reference for a bank transfer, as programs write it
 	Purchase  string
 	At        int64
 	Currency  string
-	Lines     []InvoiceLine // that differ since the purchase's invoice before
-	VAT       []Tax         // that it states; nil = that of its lines alone: see Taxes
+	Lines     []InvoiceLine // what differs since the purchase's previous invoice
+	VAT       []Tax         // the VAT that it states; nil = it follows from its lines alone: see Taxes
 	ToPay     int64         // for the whole purchase, when the invoice was written; below 0 = to get back
 	PayUntil  int64
 	Account   remittance.Account
@@ -77,7 +84,8 @@ func (i *Invoice) IsCredit() bool { return i.Total() < 0 }
 // Invoices are those of one purchase, the oldest first.
 type Invoices []Invoice
 
-// Payable returns the invoice whose reference a buyer is to name: the last one up to a number that is no credit note.
+// Payable returns the invoice whose reference a buyer is to name in a transfer: the newest one that is no credit note,
+// and whose Number is at most upTo.
 func (all Invoices) Payable(upTo int64) *Invoice {
 	for i := len(all) - 1; i > 0; i-- {
 		if all[i].Number <= upTo && !all[i].IsCredit() {
@@ -134,6 +142,7 @@ func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all
 	return all, nil
 }
 
+// sealJSON encrypts a value for one column of one row.
 func (s *Sale) sealJSON(value any, column, row string) []byte {
 	text, _ := json.Marshal(value) // cannot fail, since the values have only texts
 	return s.Store.Seal(string(text), column, row)
@@ -179,8 +188,9 @@ func (s *Sale) writeAddress(tx *sql.Tx, id string, to *remittance.Address) error
 // ErrNoInvoice says that a purchase cannot get an invoice.
 var ErrNoInvoice = errors.New("sale: nothing was sold to this buyer")
 
-// CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice. The old system has stated the VAT of an
-// imported order, and VAT that is stated twice may be owed twice.
+// CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice. The purchase must have none yet, be sold,
+// be no transfer, and have been paid something. An imported order gets none: the old system has stated its VAT, and VAT
+// that is stated twice may be owed twice.
 func (p *Purchase) CanGetInvoice() bool {
 	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0 && !p.IsPaidBefore()
 }
@@ -226,7 +236,7 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	// The difference is the bill less all that was invoiced so far.
 	var differs Bill
 	for _, line := range bill {
-		line.IsFee = false // earlier versions' invoices lack it
+		line.IsFee = false // invoices of earlier versions lack this mark, and equal lines must compare as equal
 		differs.add(&line)
 	}
 	for _, billed := range earlier.net() {
@@ -243,9 +253,9 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 		return nil, err
 	}
 
-	// A restored invoice has only sums. If the real lines come to the same total and VAT, they are its lines, and no
-	// new invoice is due. The sum for deleted events has only one of their rates, and must not correct the VAT that was
-	// stated.
+	// A restored invoice has only sums. If the real lines come to the same total and VAT, they become its lines, and no
+	// new invoice is due. A bill may itself have a restored sum in place of the lines of deleted events. That sum has
+	// only one of their VAT rates, so the VAT is not compared then.
 	isVATRight := len(next.VAT) == 0 ||
 		slices.ContainsFunc(bill, func(l BillLine) bool { return l.Category == restoredSum })
 	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight {
@@ -282,7 +292,8 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	return next, nil
 }
 
-// linesOf returns the lines of a bill that have a quantity, as they last stood on the invoices.
+// linesOf turns the lines of a bill into lines of an invoice, with the names that they had on the last invoice that
+// lists them. It leaves out lines whose quantity is 0.
 func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
 	known := map[BillLine]InvoiceLine{} // by the line without its quantity
 	for i := range all {
@@ -317,7 +328,7 @@ func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language stri
 // writeInvoice gives an invoice the next number, and writes it. The number rises in the same transaction, so none is
 // skipped. The purchase's next settling publishes it.
 func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
-	i.Account = remittance.Account{} // the transaction may be repeated
+	i.Account = remittance.Account{} // a repeated transaction must not scan into the values of its first try
 	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).
 		Scan(&i.Number, asJSON{&i.Account})
 	if err != nil {

@@ -13,17 +13,21 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
+// This file is the part of settling that concerns invoices, and the step Owed, in which a purchase waits for a bank
+// transfer. The buyer is reminded before the due day. The tickets' codes may be withheld until the money has come
+// ([Purchase.HidesCodes]), and such tickets are cancelled if it never does.
+
 // billingUpdate is what settle changes for a purchase that gets invoices.
 type billingUpdate struct {
-	invoice  *Invoice // nil = nothing differs
-	payUntil int64    // 0 = no transfer is awaited
-	dueFor   int64    // the beginning of the event, for which payUntil holds
-	isMoved  bool     // payUntil has just followed the event
+	invoice  *Invoice // the next invoice; nil = the bill has not changed
+	payUntil int64    // when the transfer is due; 0 = none is awaited
+	dueFor   int64    // the event's start from which payUntil was worked out
+	isMoved  bool     // payUntil has just changed, because the event has moved
 	isPaid   bool     // just now: the codes are shown from here on
 }
 
-// planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger then has no case for
-// the sum that is awaited.
+// planBilling works out a purchase's next invoice, and whether it waits for a transfer. If it does, the ledger, which
+// has the sums of this settling, opens no case for staff about the missing money.
 func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) (b billingUpdate, err error) {
 	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
@@ -114,9 +118,9 @@ func (s *Sale) untilNextLook(payUntil int64) time.Duration {
 	return max(time.Second, time.Until(lapsesAt(due)))
 }
 
-// owed reminds a buyer of an invoice, and later ends the wait. The places are cancelled then, unless somebody has to
-// decide: a part was paid, a payment is on the bank's list, the buyer has the codes, the event has begun, or a
-// recovery has restored the invoice.
+// owed is the step Owed. It reminds a buyer of an invoice, and later ends the wait. The places are cancelled then,
+// unless staff have to decide: a part was paid, a bank statement has a payment that may be this one, the buyer has the
+// codes, the event has begun, or a recovery has restored the invoice.
 func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	begins, err := s.begins(ctx, p)
 	if err != nil {

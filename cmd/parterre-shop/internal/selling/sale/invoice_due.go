@@ -15,15 +15,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// This file works out when an invoice is due, when its buyer is reminded, and when the shop stops waiting for the bank
+// transfer. The due day depends on when the event begins ("begins"; nil = it has no date), and moves if the event does.
+
 // The terms of an invoice, in days.
 const (
 	daysToPay       = 14
-	daysBeforeEvent = 3 // it is due so long before the event at the latest
-	daysToRemind    = 3 // before it is due
-	daysMore        = 7 // that staff add at least, unless the event is nearer
-	// workingDaysOfGrace pass until its places are cancelled, since banks and their files are slow.
+	daysBeforeEvent = 3 // an invoice is due at least this long before its event
+	daysToRemind    = 3 // the reminder comes this long before the due day
+	daysMore        = 7 // staff who give more time add at least this, unless the event is nearer
+	// workingDaysOfGrace is how long after the due day places are cancelled, since banks and their files are slow.
 	workingDaysOfGrace = 3
-	// workingDaysToArrive pass until a transfer is on the account, and staff have read the bank's file.
+	// workingDaysToArrive is how long it takes until a transfer is on the account, and staff have read the bank's file.
 	workingDaysToArrive = 2
 )
 
@@ -61,9 +64,10 @@ func dueDay(now time.Time, begins *time.Time) time.Time {
 	return lastSecond(later(now, beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)))
 }
 
-// followedDay returns when an invoice is due after its event has moved from one beginning to another. If the event is
-// put off, the buyer gets back the time to pay that its old date had cut off. If it comes earlier, so may the due day,
-// but never by more than the event: time that staff have given stays. The day never moves into the past.
+// followedDay returns when an invoice is due after its event's start has moved from was to begins. written is when the
+// invoice was written, and due is its due day so far. If the event is put off, the buyer gets back the time to pay that
+// its old date had cut off. If it comes earlier, so may the due day, but never by more than the event: time that staff
+// have given stays. The day never moves into the past.
 func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time {
 	isPutOff := begins == nil || was != nil && begins.After(*was)
 	if isPutOff {
@@ -77,7 +81,8 @@ func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time 
 	days := daysBeforeEvent
 	if was != nil {
 		const day = 24 * time.Hour
-		days = min(days, int(lastSecond(was.In(due.Location())).Sub(due).Round(day)/day))
+		daysFromDueToEvent := int(lastSecond(was.In(due.Location())).Sub(due).Round(day) / day)
+		days = min(days, daysFromDueToEvent)
 	}
 	if earlier := lastSecond(later(now, beforeEvent(due, begins, days))); earlier.Before(due) {
 		return earlier
@@ -130,7 +135,7 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 			return false, err
 		}
 
-		if latest != nil && latest.Before(now) {
+		if latest != nil && latest.Before(now) { // it has begun, so its end counts
 			show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, key)
 			if err != nil {
 				return false, err
@@ -204,8 +209,11 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 	return followedDay(s.local(jobs.Now()), written, s.local(p.PayUntil), was, begins).UnixMilli(), nil
 }
 
-// FollowEvent schedules the unpaid invoices of an event for settling, since its date has changed. It treats a busy
-// purchase as settleAgain does. The deadlines of reservations follow, too.
+// FollowEvent schedules the unpaid invoices of an event for settling, since its date has changed. The deadlines of
+// reservations follow, too.
+//
+// The column busy is 1 while a worker has the row, and else 0. A busy row is only marked as stale, so that it is
+// settled again afterwards. Any other row gets the step Settle, and a new version.
 func FollowEvent(event string) func(*sql.Tx) error {
 	invoices := store.Statement(`update purchases as p set stale = busy, version = version + 1 - busy,
 		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end

@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// An invoice must read the same whenever it is shown. So it stores the facts that its text needs, as they were when it
+// was written: what was paid and how, what goes back, and which invoices a credit note corrects. A "means" is a way of
+// paying, such as cash or a gift card.
+
 // Online is the means of the money that went through the provider.
 const Online = "online"
 
@@ -22,7 +26,8 @@ func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 	for i := range all {
 		// A correction counts if the payment that it corrects does. That payment comes earlier in the list.
 		m := &all[i]
-		isIncoming[m.ID] = m.Amount > 0 && m.Corrects == "" && !m.isLent() || isIncoming[m.Corrects]
+		isPlainPayment := m.Amount > 0 && m.Corrects == "" && !m.isLent() // lent: its own money, back from an exchange
+		isIncoming[m.ID] = isPlainPayment || isIncoming[m.Corrects]
 		if isIncoming[m.ID] {
 			sums[m.Means] += m.Amount
 		}
@@ -89,6 +94,7 @@ func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
 				continue
 			}
 
+			// The quantity is below 0: that many units go back, from the end of the list.
 			left := max(0, len(charged[l])+quantity)
 			numbers = append(numbers, charged[l][left:]...)
 			charged[l] = charged[l][:left]

@@ -9,8 +9,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A purchase whose orders were all deleted or lost has no place for a record. So that its invoices' numbers never come
-// again, the order of another purchase notes the shop's last invoice, as a signed key and printed number.
+// An invoice's number must never be given out twice, even if the database is restored from an older backup. So the
+// purchase's record in the cluster has it. But a purchase whose orders were all deleted or lost has no place for a
+// record. This file then notes the shop's last invoice on the order of another purchase, where a recovery finds it.
+
+// lastInvoiceName is the key of that note in an order's metadata. Its value is signed, and has the invoice's Number and
+// its printed number.
 const lastInvoiceName = "shop.last_invoice"
 
 // noteLastInvoice writes that note on a recent order. If no order takes it, it only logs a warning.
@@ -37,7 +41,7 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 		if client.CodeOf(err) == client.CodeUpgradePending { // this cluster keeps no records at all
 			return nil
 		}
-		if !IsRefusal(err) {
+		if !IsRefusal(err) { // the note is written (nil), or the core cannot be reached
 			return err
 		}
 	}
@@ -46,7 +50,8 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 	return nil
 }
 
-// InvoiceAhead returns the highest invoice in such notes if the database has not counted that far, or else nil.
+// InvoiceAhead looks for such notes in the metadata of orders. It returns their highest invoice if the database has not
+// counted that far, as after a restore, or else nil.
 func (s *Sale) InvoiceAhead(ctx context.Context, all []client.Metadata) (last *record.Invoice, err error) {
 	for _, m := range all {
 		if m[lastInvoiceName] == "" {

@@ -15,18 +15,22 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
-// A printed number is a series and a count. No series ends with a digit, so two series never share a number. Each
-// series counts on where it stopped, so no change of the prefix leaves a gap or brings a number back.
+// This file makes the numbers that are printed on invoices, such as "R2027-0042". Staff choose a prefix, such as
+// "R{year}-". With the year filled in, that is the "series", and a count follows it. (Invoice.Number is something else:
+// the row's key, which nobody sees.)
+//
+// No series ends with a digit, so two series never share a number. Each series counts on where it stopped, so no change
+// of the prefix leaves a gap or brings a number back.
 
 const (
 	yearMark = "{year}" // in a prefix
 	// MaxPrefix is how many characters the prefix of invoices' numbers may have.
 	MaxPrefix = 20
-	maxFirst  = 999_999_999
+	maxFirst  = 999_999_999 // the highest count with which staff may begin a series
 )
 
-// A series begins with no sign, which spreadsheets would take for a formula, and has no word that begins as a payment's
-// reference does.
+// A series must not begin with a sign such as "-", which spreadsheets would take for a formula. No word in it may begin
+// with "RF", as the reference of a bank transfer does.
 var (
 	goodSeries    = regexp.MustCompile(`^([A-Z]|[A-Z0-9][A-Z0-9/.-]*[A-Z/.-])?$`)
 	likeReference = regexp.MustCompile(`(^|[^A-Z])RF`)
@@ -39,7 +43,8 @@ var (
 	ErrSeriesBegun  = errors.New("sale: another first number would leave a gap, or bring a number back")
 )
 
-// ReadNumbering returns the numbering with a typed prefix and a first number, which may be 0, in place of an old one.
+// ReadNumbering checks the prefix and the first count that staff have typed, and returns them as a numbering. first is
+// 0 if they have typed none. old is the numbering so far.
 func (s *Sale) ReadNumbering(
 	ctx context.Context, prefix string, first int64, old *remittance.Numbering,
 ) (n remittance.Numbering, err error) {

@@ -9,6 +9,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
+// This file corrects the recipient of a purchase's invoices, as when a buyer needs them in a company's name.
+
 // net returns the lines of all invoices, less those of the credit notes.
 func (all Invoices) net() []InvoiceLine {
 	var sum Bill
@@ -54,7 +56,8 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address,
 	})
 }
 
-// replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
+// replaceInvoices writes a credit note for all invoices so far, and a new invoice with the given lines. It returns
+// ErrBusy if the purchase or its invoices have changed since they were read.
 func (s *Sale) replaceInvoices(
 	tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *remittance.Address,
 ) error {

@@ -13,6 +13,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
+// This file stores what invoices say about the seller: address, IBAN, numbering and logo. Together these are the
+// "account", which the shop's one row has as JSON.
+
 // ErrNoAccount says that staff have not entered the seller's address and IBAN yet.
 var ErrNoAccount = errors.New("sale: the shop has no bank account")
 
@@ -70,8 +73,8 @@ func (s *Sale) Logo(ctx context.Context, account *remittance.Account) (picture [
 	return picture, err
 }
 
-// IsExempt reports whether a chosen place of a purchase costs money and has no VAT, though it is no gift card and no
-// donation. Its invoice then needs a reason.
+// IsExempt reports whether a purchase has a place, other than an extra such as parking, that costs money and has no
+// VAT, though it is no gift card and no donation. Its invoice must then state the reason for the exemption.
 func (s *Sale) IsExempt(ctx context.Context, p *Purchase) (bool, error) {
 	var bill Bill
 	for _, l := range p.Chosen() {

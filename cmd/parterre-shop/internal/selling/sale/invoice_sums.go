@@ -6,6 +6,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
+// Prices in the shop include VAT, but an invoice also shows the amounts before VAT. This file works those out, and
+// rounds them so that the lines add up to the totals.
+
 // Sums are the figures of an invoice, for every form in which it is shown. Those of a credit note are below 0, except
 // the prices.
 type Sums struct {
@@ -28,9 +31,10 @@ type PricedLine struct {
 // Sums returns the figures of an invoice.
 func (i *Invoice) Sums() *Sums {
 	s := &Sums{Taxes: i.Taxes(), Total: i.Total()}
-	s.Due = min(max(i.ToPay, min(s.Total, 0)), max(s.Total, 0)) // ToPay, but between 0 and the total
+	lowest, highest := min(s.Total, 0), max(s.Total, 0) // a credit note's total is below 0
+	s.Due = min(max(i.ToPay, lowest), highest)
 
-	// A line's VAT is what it adds to the running total of its rate. So the roundings of the lines do not add up.
+	// A line's VAT is what it adds to the VAT of its rate's running total. So rounding errors do not pile up.
 	gross := map[int]int64{}
 	vat := map[int]int64{}
 	for _, l := range i.Lines {

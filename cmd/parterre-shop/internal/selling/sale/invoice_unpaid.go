@@ -4,11 +4,11 @@ import "context"
 
 // Unpaid is an invoice of which something is outstanding.
 type Unpaid struct {
-	Invoice            // whose reference the buyer is to name
-	Outstanding int64  // of the whole purchase, now
-	Due         int64  // now; 0 = the wait has ended, and staff have to decide
+	Invoice            // the one whose reference the buyer is to name in the transfer
+	Outstanding int64  // what the whole purchase still has to pay now
+	Due         int64  // the due day as it is now; 0 = the wait has ended, and staff have to decide
 	Instead     string // the purchase that was exchanged for this one; "" = none
-	IsTakenBack bool   // it has a [Purchase.ThroughBank]
+	IsTakenBack bool   // a bank statement shows that money for it has gone back: see [Purchase.ThroughBank]
 }
 
 // UnpaidInvoices returns the invoices that wait for money, the most urgent first.
@@ -23,6 +23,7 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 		of[invoices[i].Purchase] = append(of[invoices[i].Purchase], invoices[i])
 	}
 
+	// The ID of a payment begins with fromFile if it was read from a bank statement.
 	const columns = `select purchase, outstanding, pay_until, request, exists (select 1 from payments m
 		where m.purchase = purchases.purchase and m.amount < 0 and m.payment like '` + fromFile + `%') `
 	for scan := range s.Store.Rows(ctx, columns+waiting+` order by pay_until, created`) {
@@ -32,7 +33,7 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 		if err := scan(&id, &u.Outstanding, &u.Due, asJSON{&request}, &u.IsTakenBack); err != nil {
 			return nil, err
 		}
-		if all := of[id]; all != nil { // else its invoice is not published yet
+		if all := of[id]; all != nil { // else its invoice is hidden until the cluster has its number
 			u.Invoice = *all.Payable(all.Last().Number)
 			u.Instead = request.Instead
 			unpaid = append(unpaid, u)

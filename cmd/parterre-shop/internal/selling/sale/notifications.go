@@ -15,8 +15,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Settling decides which mail a buyer gets: it compares the orders with what the buyer was told last. A mail is a row
-// of the table mails, written in the same transaction, and package mailer sends it. Its name makes a repeat harmless.
+// This file decides which mail a buyer gets. Settling compares the orders with what the buyer was told last (the column
+// told), and the difference is the "news". A mail is a row of the table mails, written in the same transaction, and
+// package mailer sends it. Each mail has a unique name, so a step that is repeated queues no second mail.
 
 // The mails that a purchase leads to.
 const (
@@ -92,10 +93,10 @@ func ReadNews(column string) (*News, error) {
 type notifiedState struct {
 	Changes uint32   `json:"changes"`         // the sum of the versions of the buyer's own orders
 	Ended   []string `json:"ended,omitempty"` // names of tickets
-	IsAll   bool     `json:"all,omitempty"`   // a recovery has only repeated changes, which are no news
+	IsAll   bool     `json:"all,omitempty"`   // set by a recovery: the buyer knows all that the orders show now
 
-	Repriced   map[string]int `json:"repriced,omitempty"` // by order: how often a ticket has got another type or price
-	CreditBack int64          `json:"credit_back,omitempty"`
+	Repriced   map[string]int `json:"repriced,omitempty"`    // by order: how often a ticket has got another type or price
+	CreditBack int64          `json:"credit_back,omitempty"` // the money that has come back from later exchanges
 }
 
 // DueForTypes returns what a buyer has yet to pay after a change of ticket types, unless an invoice asks for it. Other
@@ -141,10 +142,10 @@ func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 // notifyBuyer queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
 func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	money := l.money
-	if len(sold.orders) == 0 && len(sold.over) > 0 { // the events are long over, and only the bank had news
+	if len(sold.orders) == 0 && len(sold.over) > 0 { // the core has deleted all its events, so only the bank had news
 		return nil
 	}
-	if p.SoldAt == 0 && sold.places == 0 {
+	if p.SoldAt == 0 && sold.places == 0 { // the sale came to nothing
 		if money.Captured == 0 {
 			return nil
 		}
@@ -156,7 +157,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	if err != nil {
 		return err
 	}
-	if before.IsAll {
+	if before.IsAll { // the present state counts as known
 		_, before = p.newsSince(before, sold)
 	}
 	news, now := p.newsSince(before, sold)
@@ -168,10 +169,11 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		return err
 	}
 
-	if p.HidesCodes() { // its invoices tell of it
+	if p.HidesCodes() { // the tickets are withheld until an invoice is paid, and the invoices tell of any change
 		return nil
 	}
-	if p.IsTakenBack() || p.IsPaidBefore() && p.SoldAt == 0 { // the buyer has the old system's tickets
+	isBeingImported := p.IsPaidBefore() && p.SoldAt == 0
+	if p.IsTakenBack() || isBeingImported { // the buyer has the tickets of the system from which the order was imported
 		return nil
 	}
 	if p.SoldAt == 0 {
@@ -225,7 +227,8 @@ func (n *News) markExchanged(tx *sql.Tx) error {
 	return nil
 }
 
-// mailName returns the name of the mail about a state of the orders. Orders count their changes, so each is told once.
+// mailName returns the name of the mail about a state of the orders. It has the sum of their versions, which rises with
+// each change, so each state is told once.
 func (p *Purchase) mailName(sold *soldOrders) string {
 	changes := uint32(0)
 	for _, o := range sold.orders {
@@ -233,10 +236,10 @@ func (p *Purchase) mailName(sold *soldOrders) string {
 	}
 
 	name := fmt.Sprintf("%s.%d", p.ID, changes)
-	if len(sold.over) > 0 { // their changes are missing from the count
+	if len(sold.over) > 0 { // the versions of deleted events' orders are missing from the sum
 		name += fmt.Sprintf("-%d", len(sold.over))
 	}
-	if len(p.lost) > 0 { // the count has begun again
+	if len(p.lost) > 0 { // a recovery has made orders anew, whose versions begin again
 		name += fmt.Sprintf("+%d", len(p.lost))
 	}
 	return name
@@ -297,7 +300,8 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			}
 		}
 
-		if p.IsReissued(o.Event, o.Order) { // a version of this order and one of the old order are no news
+		// New codes move the tickets from an old order to this one. That adds a version to each, and is no news.
+		if p.IsReissued(o.Event, o.Order) {
 			now.Changes -= 2
 		}
 
@@ -305,19 +309,22 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			r := &o.Removed[i]
 			isRefundedHere := r.Why == WhyCancelled && p.Payer == ""
 			hasOnlyNewCode := p.IsReissued(o.Event, r.Order)
-			if !isOwn && !isRefundedHere || hasOnlyNewCode {
+			concernsBuyer := isOwn || isRefundedHere
+			if !concernsBuyer || hasOnlyNewCode {
 				continue
 			}
 
 			now.Ended = append(now.Ended, r.Ticket)
-			hasComeBack := r.Why == WhyChanged && strings.Contains(r.Ticket, "/") // so writeOrders has renamed it
+
+			// writeOrders adds a suffix with "/" to an ended ticket's name if its seat has come back to the order.
+			hasComeBack := r.Why == WhyChanged && strings.Contains(r.Ticket, "/")
 			if !slices.Contains(before.Ended, r.Ticket) && !hasComeBack {
 				news.Ended = append(news.Ended, endedOf(o.Event, r, !isOwn))
 			}
 		}
 	}
 
-	if len(sold.over) > 0 { // the changes of a forgotten event are missing from the count
+	if len(sold.over) > 0 { // the versions of deleted events' orders are missing from the sum
 		now.Changes = before.Changes
 	}
 	return news, now
@@ -341,7 +348,7 @@ func (p *Purchase) notifyOfTickets(tx *sql.Tx, name string) error {
 	if err := AddMail(tx, name, p.ID, MailTickets); err != nil {
 		return err
 	}
-	if len(p.Cancelling) == 0 {
+	if len(p.Cancelling) == 0 { // it is no exchange, or has given no tickets back
 		return nil
 	}
 
@@ -457,7 +464,8 @@ func addNews(tx *sql.Tx, mail, purchase, template string, news *News) (isNew boo
 // MailQueue returns the queue of the table mails, for the sender to complete.
 func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table: "mails", Key: "mail"} }
 
-// Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
+// Claimed is the template of the rows in mails that are no mails. Where several mails could tell a buyer the same fact,
+// such a row notes which of them does: see ClaimFact.
 const Claimed = "claimed"
 
 // ClaimFact stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another

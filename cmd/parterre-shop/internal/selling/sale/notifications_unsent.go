@@ -11,7 +11,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// A mail fails when the sender gives it up. This file finds the failed mails that are worth another try.
+// When the sender gives a mail up, the mail's step is "failed". This file finds the failed mails that are worth another
+// try, so that they can be queued again. A failed mail that is not worth one is "closed".
 
 // CloseMail notes that a failed mail is not worth another try: it is outdated, or has no mailbox.
 func CloseMail(mail string) func(*sql.Tx) error {
@@ -41,6 +42,9 @@ func (s *Sale) CloseMailsWithoutAddress(ctx context.Context) error {
 // UnsentMails returns the mails about coming events or open debts that were given up although their addresses may be
 // right. It leaves out short-lived links and reminders, and each mail that a later mail repeats.
 func (s *Sale) UnsentMails(ctx context.Context, isComing func(event string) bool) (mails []string, _ error) {
+	// The second column says whether the mail is about a refund that is still owed. The third has the keys of the
+	// purchase's events among its words. A later mail repeats one if it has the same template and news, or if both
+	// carry the tickets ($4 to $6).
 	for scan := range s.Store.Rows(ctx, `select m.mail, m.template in ($7, $8) and p.owed > 0,
 		p.event || ' ' || p.dates || replace(p.season, '"', ' ')
 		from mails m cross join people cross join purchases p
