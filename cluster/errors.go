@@ -36,12 +36,12 @@ var (
 	ErrUnknownPartition = errors.New("cluster: unknown partition")
 )
 
-// ErrRemoved is wrapped in ErrNoLeader if this node was removed from the cluster: it will never serve again.
+// ErrRemoved comes together with ErrNoLeader if this node was removed from the cluster: it will never serve again.
 var ErrRemoved = errors.New("cluster: this node was removed from the cluster")
 
 var errRemoved = fmt.Errorf("%w: %w", ErrNoLeader, ErrRemoved)
 
-// ErrClocksDisagree is wrapped in ErrNoLeader when SetTimeBack cannot act, because the voters' clocks do not agree.
+// ErrClocksDisagree comes together with ErrNoLeader if SetTimeBack cannot act, because the voters' clocks disagree.
 var ErrClocksDisagree = errors.New("most voters' clocks must agree first: `parterre status` shows which are wrong")
 
 // errClosing wraps ErrNoLeader, because the caller's remedy is the same: ask another node.

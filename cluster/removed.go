@@ -10,7 +10,8 @@ import (
 
 // This file keeps the names of removed nodes in the member list. Such a name is never forgotten or reused: its data
 // directory and its certificate may still exist. To save room, from feature.LastingLimits on, the list keeps only a
-// short hash of each older name. If a new name has the same hash by chance, it is refused like a used one.
+// short hash of each older name. If a new name has the same hash by chance, it is refused like a used one. Only
+// the random names of gateways that joined by themselves are not kept (see gateway.go).
 
 const (
 	// maxRemoved bounds the names in a cluster's life below feature.LastingLimits, and maxNames from that level on.

@@ -11,9 +11,10 @@ import (
 )
 
 // This file decides which web pages may call the API from a browser (CORS). "Page" always means such a web page, and
-// its origin is the site that it came from. A waiting room's routes are open to all pages. A buyer token works from the
-// origins that its API key lists, and a desk token (for the organiser's dashboard) from the nodes' own pages. Writes
-// from all other foreign pages are refused. A "preflight" is the OPTIONS request with which a browser asks first.
+// its origin is the site that it came from. The routes for a waiting room's visitors are open to all pages. A buyer
+// token works from the origins that its API key lists, and a desk token (for the organiser's dashboard) from the nodes'
+// own pages. Writes from all other foreign pages are refused. A "preflight" is the OPTIONS request with which a browser
+// asks first.
 
 // visitorsPart follows a room's route in the routes that a visitor's browser may call from another node's page.
 const visitorsPart = "/visitors"
