@@ -23,7 +23,7 @@ func (m *Map) cancel(d *decision) Code {
 			return d.invalid(field("", "tickets", i), "is not part of the order, or not any more")
 		}
 	}
-	// A ticket that is checked in cannot be cancelled.
+	// A ticket that is checked in is cancelled only with an override, or if the event is cancelled.
 	if code := m.checkOutside(d, h, d.req.Tickets); code != CodeOK {
 		return code
 	}

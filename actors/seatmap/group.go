@@ -15,7 +15,7 @@ type GroupStep uint8
 const (
 	GroupNone   GroupStep = iota // it is about this event alone
 	GroupTry                     // a trial: nothing is changed or remembered
-	GroupDo                      // the real decision, after every event has passed its trial
+	GroupDo                      // the real decision; also sent to an event that must remember its refusal
 	GroupRecall                  // asks what has become of a payment's key in this event; nothing is decided
 )
 

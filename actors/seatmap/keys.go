@@ -175,8 +175,8 @@ func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 		}
 	}
 
-	// A refusal makes a shop give the money back. So if a later mend has got an order, a retry of the refused request
-	// gets that order instead. d.first is the first answer's code after a mismatch.
+	// A refusal can make a shop give the money back. So if a later mend has got an order, a retry of the refused
+	// request gets that order instead. d.first is the first answer's code after a mismatch.
 	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
 	if refused && wantsAnswer && d.req.Op.pays() && m.level >= feature.FinalRefusals {
 		m.preferOrder(d)

@@ -58,9 +58,10 @@ func standardLimits() limits {
 	}
 }
 
-// keysFor returns how many keys may already be remembered when an operation starts. Operations that take places are
-// refused first. Most others get a quarter more, so that a buyer can still release places, and the organiser can still
-// stop the sale. A buyer who has paid must always get the places, so only the size of the index bounds a confirmation.
+// keysFor returns how many keys may already be remembered when an operation starts. Holds, sales and changes of holds
+// are refused first. Most others get a quarter more, so that a buyer can still release places, and the organiser can
+// still stop the sale. A buyer who has paid must always get the places, so only the size of the index bounds a
+// confirmation.
 func (l *limits) keysFor(op Op, level uint8) int {
 	switch {
 	case level < feature.BusyKeys, op == OpHold, op == OpSale, op == OpChange:

@@ -282,7 +282,7 @@ func sameType(a, b TicketType) bool {
 }
 
 // element returns what a price list adds to the state hash. fold and finish are the steps of the hash function
-// (hash.go). Where two values share a word, the smaller one has the low 8 bits.
+// (hash.go). Where two values share a word, the one that fits into a byte has the low 8 bits.
 func (b *priceBook) element(number int) (sum uint64) {
 	categories := len(b.prices) / max(1, len(b.types))
 	for category, price := range b.prices[:categories] {

@@ -10,7 +10,8 @@ import (
 )
 
 // This file decides a retake: the late payment of an expired hold, which becomes an order if its places are still free.
-// The hold's newest roster, h.past, lists those places. A refusal is final, so the buyer gets a refund.
+// The hold's newest roster, h.past, lists those places. A refusal is final, and the buyer gets a refund, except that
+// a wrong total can be corrected.
 //
 // Below, p has the places that are to be taken again, and in is the number of an allotment.
 

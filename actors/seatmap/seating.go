@@ -20,9 +20,9 @@ import (
 //
 // setSlot reports every seat that becomes free or taken. That marks the row; the trees are brought up to date when they
 // are next asked, so that a row that was sold in ten steps is scanned only once.
+//
 // allocation.go has the exact rules. layout.go defines lines, banks and cells: a line is a row, a bank is its seats of
 // one category, and a cell is a category within a section.
-// is its seats of one category, and a cell is a category within a section.
 type seating struct {
 	plan    *Plan
 	l       *layout

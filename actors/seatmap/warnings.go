@@ -2,9 +2,9 @@ package seatmap
 
 import "slices"
 
-// This file declares the warnings in the answer to a change of settings, and finds one of them: a reduced ticket type
-// that costs more than the full price. That happens, for example, if the full price is lowered and the child's price is
-// forgotten.
+// This file declares the warnings in the answer to a change of settings or a move, and finds one of them: a reduced
+// ticket type that costs more than the full price. That happens, for example, if the full price is lowered and the
+// child's price is forgotten.
 
 // Warnings is a set of likely oversights in a change that has succeeded. The change's receipt keeps them, so that a
 // retry gets them, too. They are given since feature.KeptCategories.
