@@ -5,6 +5,7 @@
 //
 // An older database gets its purchases back from their records (database.go, lines.go and invoices.go). An older
 // cluster gets its orders back from the shop's copy (cluster.go and family.go). With both, the database comes first.
+//
 // Some words come up in all files. The copy is the database's copy of the cluster's events, orders and tickets. A
 // record is the signed summary of a purchase in the metadata of its orders. A family is an order with all orders that
 // were split off from it. An order's reference is the ID of the purchase that has paid for it. A ticket is lost if the

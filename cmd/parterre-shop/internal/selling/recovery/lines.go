@@ -74,7 +74,8 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 			lines = append(lines, line)
 		case own != nil && own.Own < len(lines) && lines[own.Own] == nil && (len(o.Places) > 0 || own.Round == kept.Round):
 			// The newest record had no room for this line, so the order's own record describes it. An order without
-			// tickets counts only if it is from the same round, that is, the same attempt to complete the purchase.
+			// tickets counts only if both records have the same round. The round rises whenever the purchase needs new
+			// idempotency keys, as when it begins again after it was undone.
 			at = own.Own
 			lines[at] = line
 		default: // an earlier round of the purchase has undone this order

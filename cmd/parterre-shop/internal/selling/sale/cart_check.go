@@ -94,14 +94,14 @@ func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 
 // notePlaces copies the places of a line's holds into the line, with the prices that the buyer owes without a code.
 //
-// wasNamed says that the hold existed before this step, so that a browser may have changed it. Its prices are then not
-// trusted: see pricesFromMap.
+// wasNamed says that the hold existed before this step, so that a browser may have changed it. If it has changed, its
+// prices are not simply trusted: see pricesFromMap.
 //
-// Only a line that came from a seat map may have gained places. The buyer may have a token for another event's map,
-// with the same buyer's name, which opens places that this line has no right to.
+// In a buyer's cart, a line may gain places only if it can have come from a seat map. The buyer may have a map's token
+// for the event of any other line, too, and that token may open places that the line has no right to.
 func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []client.Hold, wasNamed bool) error {
 	places := placesOf(held)
-	isOnMap := l.ID == FirstLine || l.ID == l.Hold // the IDs that an event's page gives to the line of its seat map
+	isOnMap := l.ID == FirstLine || l.ID == l.Hold // a seat map's line has one of these IDs
 	if !isOnMap && !p.Request.ByStaff && len(l.Places) > 0 && !isAmong(places, l.Places) {
 		return &client.Problem{Status: http.StatusConflict, Code: ReasonPriceChanged}
 	}

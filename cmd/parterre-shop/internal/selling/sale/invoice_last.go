@@ -33,7 +33,7 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 		return err
 	}
 
-	// The first order that takes the note is enough. An order may refuse it, as when it is lost or deleted, too.
+	// The first order that takes the note is enough. An order that is lost or deleted refuses it.
 	text := fmt.Sprintf("%d-%x", last.Number, last.Printed)
 	note := client.Metadata{lastInvoiceName: s.Store.Link(lastInvoiceName, text)}
 	for _, order := range recent {

@@ -18,9 +18,9 @@ import (
 // provider, which is called a look. A webhook is only a hint that a look is due. The shop also looks without a hint,
 // since a webhook may be lost.
 //
-// In the SQL, busy = 1 means that a worker is running the purchase's step, and due is when the next step runs. stale =
-// 1 tells that worker that news came meanwhile, so that it runs the step again. A mark is one state of a refund or a
-// dispute, and the column marks lists those that the shop has settled.
+// In the SQL, busy = 1 means that a worker is running the purchase's step, and due is when the next step runs.
+// stale = 1 tells that worker that news came meanwhile, so that it runs the step again. A mark is one state of a refund
+// or a dispute, and the column marks lists those that the shop has settled.
 
 const (
 	// maxLookPause is the longest pause between two looks at a payment.

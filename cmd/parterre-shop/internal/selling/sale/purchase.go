@@ -52,7 +52,7 @@ type Request struct {
 	Exchanged string `json:"exchanged,omitempty"`
 	// InsteadEdition is the edition of that purchase's links when the exchange began.
 	InsteadEdition string `json:"instead_edition,omitempty"`
-	// PaidBy is the purchase that paid for the old tickets, if that is not Instead: they came by a transfer, or replace
+	// PaidBy is the purchase that paid for the old tickets. It is set only if they came by a transfer, or replace
 	// tickets that did.
 	PaidBy string `json:"paid_by,omitempty"`
 	// HasEvenings says that some old tickets have a subscription's price, which the new tickets take over.
@@ -89,8 +89,8 @@ type Purchase struct {
 	Outstanding         int64    // outside the provider: above 0 the buyer owes it, below 0 staff do
 	ChargedBack         int64    // by the buyer's bank
 	SoldAt              int64    // 0 = it never came to tickets
-	Reason              string   // why it has ended without tickets
-	Cancelling          []string // the tickets that the step Cancel is to cancel
+	Reason              string   // why it has ended without tickets, or why its last change was refused
+	Cancelling          []string // the tickets that the step Cancel or Swap is to cancel
 	Origin              string   // a keyed hash of where the buyer's connection came from
 
 	Edition  string     // for which its links are signed
@@ -124,7 +124,7 @@ type Purchase struct {
 
 	dueFor  int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
 	askedAt int64 // when the payment page was opened
-	round   int   // part of the core's idempotency keys; it rises when the buyer chooses again
+	round   int   // part of the idempotency keys; it rises when new keys are needed, as for a new choice
 
 	isSettledByHand bool        // staff have settled it while it was stuck
 	hasOtherNames   bool        // the core knows its buyer by another name in some of its orders

@@ -22,8 +22,8 @@ import (
 // cluster has kept it.
 //
 // An exchange is a purchase that cancels (swaps) tickets of an old purchase, and takes their money as credit. A gift
-// card is sold as a ticket, and its code is derived from that ticket's name. Its Losses count how often staff have
-// given it a new code.
+// card is sold as a ticket, and its code is derived from that ticket's name. Its Losses count its new codes since
+// it was first lost.
 
 // cardOrders returns each order of gift cards that a purchase has paid for, with its family.
 func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.Order) {

@@ -227,7 +227,7 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 
 	var notify func(*sql.Tx) error // tells staff or the buyer; nil = nobody is told
 	switch {
-	case p.SoldAt == 0: // the steps that are still to come send the mails
+	case p.SoldAt == 0: // it is not sold yet, so its further steps send the mails and open the cases
 	case !left.IsComplete:
 		p.lost = slices.DeleteFunc(p.Parts(), func(part Part) bool { return left.Orders[part] != nil })
 		notify = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)

@@ -160,8 +160,8 @@ func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
 		}
 	}
 
-	// A gift card that this purchase has bought gets a new code when the buyer's address is corrected. That begins a
-	// new edition, so the first edition has nothing to note.
+	// A corrected address gives bought cards the codes of its edition. recordEndedCards notes those that staff have
+	// replaced.
 	if r.Edition == "" {
 		return nil
 	}

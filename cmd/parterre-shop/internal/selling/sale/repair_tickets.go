@@ -16,9 +16,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// When a restored cluster lacks tickets that the shop's copy has, a recovery sells them again. They then have new
-// orders, new names and new barcodes. This file makes the database follow: it changes the purchases, the gift cards and
-// the answers to questions that name the old tickets, and tells the tickets' owners.
+// When a restored cluster lacks tickets that the shop's copy has, a recovery sells them again. They may then have
+// new orders, new names and new barcodes. This file makes the database follow: it changes the purchases, the gift cards
+// and the answers to questions that name the old tickets, and tells the tickets' owners.
 
 // Replacement is an order of the shop's copy, with all that was split off from it, after a recovery has given the
 // cluster its tickets again.

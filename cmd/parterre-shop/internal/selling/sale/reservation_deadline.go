@@ -133,7 +133,7 @@ func (p *Purchase) follow(begins, now int64) {
 
 // checkAddition returns an error if a till may not put the line l into a reservation in place of the lines old. The
 // seats that were promised to the customer must stay, so only lines that the till has just chosen (they have AtCounter)
-// may be replaced. And the new line must not begin so early that it would move the deadline forward.
+// may be replaced. And the new line must not begin so early that the deadline would have to be earlier.
 func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *Line) error {
 	if !p.IsReserved() {
 		return nil

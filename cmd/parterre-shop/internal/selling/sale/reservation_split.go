@@ -201,7 +201,7 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		} else {
 			err = s.splitLine(ctx, l, ticked, into, work.Key)
 		}
-		if isHopeless(err) { // this line and the later ones keep their places
+		if isHopeless(err) { // the later lines keep their places, and the step Hold reads what this line's hold has
 			break
 		}
 		if err != nil {

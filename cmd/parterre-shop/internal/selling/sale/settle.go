@@ -387,7 +387,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 
 	// The row is stale if an order has changed while this step ran: see settleAgain. The update locks the row, so
 	// isStale stays true or false until the transaction ends. If the first line's event changes, cart_event keeps the
-	// former one. A first sale ends the doubt of a recovery.
+	// former one. The doubt of a recovery ends if the purchase was unsold so far, whether it is now sold or fails.
 	var isStale bool
 	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
 		err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,

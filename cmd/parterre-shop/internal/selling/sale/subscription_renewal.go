@@ -73,7 +73,6 @@ func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client
 	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
 }
 
-// an empty plan refunds nothing
 // RegularSeatsAfter works like [Sale.RegularSeats], without the tickets that a plan refunds.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
 	seats, err := s.subscribedSeats(ctx, pl.old, l)
