@@ -90,13 +90,16 @@ func Read(file []byte, format Format, focal *chart.Point) (d *chart.Document, no
 }
 
 func readPretix(text []byte, focal *chart.Point) (*chart.Document, []string, error) {
-	// Partial result: the notes are passed on beside an error, too.
 	d, notes, err := pretix.Read(text, pretix.Options{Focal: focal})
+	if err != nil {
+		return nil, nil, err
+	}
+
 	texts := make([]string, len(notes))
 	for i, n := range notes {
 		texts[i] = n.String()
 	}
-	return d, texts, err
+	return d, texts, nil
 }
 
 // RefuseOthers returns an error that says how to import a text, if another program has drawn it.
