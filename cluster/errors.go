@@ -24,7 +24,8 @@ var (
 	// ErrOutcomeUnknown means that the command may or may not be decided, now or later. A retry with the same key reveals
 	// the outcome (HTTP 504 outcome_unknown).
 	ErrOutcomeUnknown = errors.New("cluster: outcome unknown")
-	// ErrAnswerDropped is ErrOutcomeUnknown for a write that was decided, but whose large answer found no room.
+	// ErrAnswerDropped is ErrOutcomeUnknown for a write that was decided, but whose large answer was dropped, because
+	// too many large answers were in memory at once.
 	ErrAnswerDropped = fmt.Errorf("%w: too many large answers at once", ErrOutcomeUnknown)
 	// ErrBehind means that this node did not catch up before the read's deadline (HTTP 503 no_leader).
 	ErrBehind = errors.New("cluster: this node has not caught up")
@@ -58,7 +59,7 @@ type StartError struct {
 const replaceRemedy = "If its data is lost, replace the node under a new name (`parterre member`). " +
 	"Do not put an older copy in its place: a copy lacks recent votes and orders, and a seat could be sold twice"
 
-// replaceSteps returns the commands that replace a node.
+// replaceSteps returns the commands that replace a node. Its text continues a sentence such as "replace the node ".
 func replaceSteps(node string) string {
 	return "under a new name, while the others go on serving. On a machine whose node runs: " +
 		"`parterre member remove " + node + "`, `parterre member add NEW --peer HOST:PORT`. " +
@@ -76,7 +77,8 @@ func (n *Node) damageRemedy(err error) string {
 		return ""
 	}
 	// The remedy depends on whether the other voters are a majority without this node.
-	switch others := len(n.members().votersBeside([]raftlog.Member{{Node: n.meta.Node}})); {
+	self := []raftlog.Member{{Node: n.meta.Node}}
+	switch others := len(n.members().votersBeside(self)); {
 	case others > 1 || n.state() != MemberVoter:
 		return "Keep this folder, and replace the node " + replaceSteps(n.meta.Node)
 	case others == 1:

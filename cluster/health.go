@@ -33,9 +33,9 @@ type health struct {
 	archive   atomic.Pointer[string]    // why the archive is stuck; nil = it is not
 	full      atomic.Pointer[[]Warning] // the partitions that are near their limit on events
 	undialled atomic.Pointer[[]Warning] // the peers that only old connections reach
-	looks     atomic.Int64              // the number of checks so far
-	looked    atomic.Pointer[time.Time] // the last check
-	resumed   atomic.Pointer[time.Time] // the first check after the last pause
+	looks     atomic.Int64              // how many rounds watchHealth has made
+	looked    atomic.Pointer[time.Time] // the time of its last round
+	resumed   atomic.Pointer[time.Time] // the time of its first round after the last pause
 }
 
 // watchHealth checks disk and archive four times a second. It measures time by counting checks, so that a pause of the
@@ -67,8 +67,10 @@ func (n *Node) watchHealth() {
 // JustResumed reports whether the process was paused until a moment ago. If so, a request that the node reads now may
 // be stale: its sender may have switched to another node long ago.
 func (n *Node) JustResumed() bool {
+	// The process was paused, but watchHealth has not run since, and so has not noticed. On a closing node that loop
+	// has ended, so its silence proves no pause.
 	if looked := n.health.looked.Load(); looked != nil && time.Since(*looked) >= healthInterval+pausedAfter {
-		return !n.closing() // the health loop has not seen it yet
+		return !n.closing()
 	}
 	resumed := n.health.resumed.Load()
 	return resumed != nil && time.Since(*resumed) < resumedFor
@@ -89,8 +91,8 @@ func (n *Node) judgeArchive(waits []archiveWait) {
 		return
 	}
 
-	patience := max(cmp.Or(n.cfg.Limits.archivePatience, archivePatience),
-		2*cmp.Or(n.cfg.Archive.Interval, archive.DefaultInterval))
+	interval := cmp.Or(n.cfg.Archive.Interval, archive.DefaultInterval)
+	patience := max(cmp.Or(n.cfg.Limits.archivePatience, archivePatience), 2*interval)
 
 	var stuck []string
 	var longest time.Duration

@@ -57,7 +57,7 @@ type standing struct {
 	eligibleSince time.Time // zero while it may not lead
 	leads         bool      // it leads a partition
 	ousted        bool      // its last loss of the leaderships was not planned
-	returned      time.Time // when it got them back
+	returned      time.Time // when it got them back after an unplanned loss, which began its probation
 	waitsUntil    time.Time // the end of its wait after a failed probation, or after maxOffers
 
 	offers [MaxPartitions]uint8 // by partition: this node's transfers to it since it last led there
@@ -128,7 +128,8 @@ func (s *standing) gain(now time.Time) {
 	}
 }
 
-// lose records that the node leads no partition any more. A planned loss is not held against it.
+// lose records that the node leads no partition any more. A planned loss is not held against it. After an unplanned
+// loss it must be eligible for returnAfter again, and if that loss came during its probation, it also has to wait.
 func (s *standing) lose(now time.Time, probation time.Duration, planned bool) {
 	if !planned && now.Sub(s.returned) < probation {
 		s.waitsUntil = now.Add(probation)
@@ -151,7 +152,7 @@ func (p *preference) due(now time.Time) string {
 		s := p.standings[node]
 		steady := now.Sub(s.eligibleSince) >= p.returnAfter && !now.Before(s.waitsUntil)
 		switch {
-		case s.eligibleSince.IsZero(): // the next node may be due
+		case s.eligibleSince.IsZero(): // this node is not eligible, so the next in the list is tried
 		case steady:
 			return node
 		case s.leads:

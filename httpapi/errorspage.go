@@ -30,7 +30,8 @@ type errorRow struct {
 	Cases []string
 }
 
-// paymentWords say what becomes of a payment whose confirmation or sale is refused, by the word in problems.txt.
+// paymentWords say what becomes of a payment whose confirmation or sale is refused. The keys are the words that
+// problems.txt, the source of the table kinds, uses for that. With "-" the page says nothing about payments.
 var paymentWords = map[string]string{
 	"keep": "keep it, and ask again", "refund": "give it back", "depends": "see what to do", "-": "",
 }

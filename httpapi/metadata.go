@@ -43,7 +43,7 @@ func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 	return fields
 }
 
-// dropNullMetadata takes "metadata": null as left out.
+// dropNullMetadata treats "metadata": null as if the request had no such field, so that it erases nothing.
 func dropNullMetadata(r *seatmap.Request) {
 	if r.SetsMetadata() && r.BoxOffice.Metadata[0].Name == "" {
 		r.BoxOffice.Metadata = nil
@@ -122,11 +122,13 @@ func encodeAllMetadata(w *writer, order seatmap.ID, packed string) {
 	}
 }
 
+// ticketName returns the name of a ticket in the API: its order's id, a hyphen, and its number.
 func ticketName(order seatmap.ID, number uint32) string {
 	return string(appendTicketNumber(append(order.AppendText(nil), '-'), number))
 }
 
-// metadataCells returns metadata as JSON objects for the cells of a file, by ticket or seatmap.NoTicket.
+// metadataCells returns metadata for the cells of a CSV file: one JSON object for each ticket, and the order's own
+// under seatmap.NoTicket.
 func metadataCells(packed string) map[uint32]string {
 	if packed == "" {
 		return nil
@@ -134,10 +136,10 @@ func metadataCells(packed string) map[uint32]string {
 
 	cells := map[uint32]string{}
 	for e := range seatmap.MetadataEntries(packed) {
-		// Each entry reopens its ticket's object, and closes it again.
+		// An entry is added to its ticket's object so far: the closing brace is cut off, and put back behind the entry.
 		w := writer{Bytes: []byte("{")}
-		if open, there := strings.CutSuffix(cells[e.Ticket], "}"); there {
-			w.Bytes = []byte(open)
+		if unclosed, hasEntries := strings.CutSuffix(cells[e.Ticket], "}"); hasEntries {
+			w.Bytes = []byte(unclosed)
 		}
 		w.KeyedText(e.Name, e.Value)
 		cells[e.Ticket] = string(w.Bytes) + "}"

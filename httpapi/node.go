@@ -59,11 +59,13 @@ type Feed interface {
 	Changes(partition uint32) *journal.Journal // nil = this node keeps no journal
 	// Reached reports whether a partition's log has come as far as the index. Its errors are those of ReadBarrier.
 	Reached(ctx context.Context, partition uint32, index uint64) (bool, error)
-	History() string             // the cluster's name in the positions of changes
-	HasHistory(name string) bool // whether a position with that name belongs to this cluster
+	// A position tells a client where it is in the feed. History returns the name that this cluster writes into its
+	// positions, and HasHistory reports whether a position with the given name belongs to this cluster.
+	History() string
+	HasHistory(name string) bool
 }
 
-// Keyring keeps the API keys. A change returns the members that have not applied it yet. It fails with an
+// Keyring keeps the API keys. A change returns in waits the members that have not applied it yet. It fails with an
 // *access.Error for a bad field, or with the errors of Operator.AddMember.
 type Keyring interface {
 	Access() *access.Table        // never nil

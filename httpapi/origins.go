@@ -16,10 +16,11 @@ import (
 // own pages. Writes from all other foreign pages are refused. A "preflight" is the OPTIONS request with which a browser
 // asks first.
 
-// visitorsPart follows a room's route in the routes that a visitor's browser may call from another node's page.
+// visitorsPart follows a room's route in the routes that a visitor's browser may call from any page, as in
+// /v1/events/{event}/room/visitors.
 const visitorsPart = "/visitors"
 
-// visitorsPaths matches these routes, and a room's figures.
+// visitorsPaths matches these routes, and the path of the room itself, which returns its figures.
 var visitorsPaths = regexp.MustCompile(`^/v1/events/[^/]*/(room|rooms/[^/]+)(/visitors.*)?$`)
 
 func isForVisitors(route string) bool {
@@ -36,7 +37,9 @@ func allowPages(c *gin.Context) {
 // node could buy and cancel. Routes for a waiting room's visitors are exempt.
 func (a *api) refusePages(c *gin.Context) {
 	switch {
-	case a.admitDeskPage(c), !a.fromOtherOrigin(c), isForVisitors(c.FullPath()): // allowed
+	// Allowed are a desk token from a node's page, any request that is not a write from a foreign page, and the
+	// visitors' routes.
+	case a.admitDeskPage(c), !a.fromOtherOrigin(c), isForVisitors(c.FullPath()):
 	case hasDeskToken(c.Request):
 		const advice = "A desk token works only for pages of this node, and of the addresses in its --public-urls."
 		refuseUnread(c, &problem{code: codeCrossOrigin, detail: advice})
@@ -51,6 +54,8 @@ func (a *api) refusePages(c *gin.Context) {
 // and does not list the origin, or nil if no key is known.
 func unlistedOrigin(c *gin.Context, issuer *access.Grant) string {
 	origin := c.GetHeader("Origin")
+	// The refusal repeats the client's header, so it is cut to a limit. The cut may split a character, which is then
+	// dropped.
 	origin = strings.ToValidUTF8(origin[:min(len(origin), maxKeyText)], "")
 	if issuer == nil {
 		return "No key allows pages of " + origin + ". List it in the key that makes the buyer tokens: " +
@@ -96,8 +101,9 @@ var buyersPaths = regexp.MustCompile(
 // buyersHeaders are the headers that pages may send with a buyer token.
 const buyersHeaders = "Authorization, Content-Type, If-None-Match, " + headerKey + ", " + headerPass + ", " + headerRequestID
 
-// preflightForBuyers answers a CORS preflight for buyer tokens. It returns false for other requests. Browsers show
-// a refusal only among their tools for developers.
+// preflightForBuyers answers a CORS preflight for buyer tokens. It returns false for other requests. A preflight has no
+// token, so it is enough that any key lists the origin. The page cannot read a refusal: browsers show it only in their
+// tools for developers.
 func (a *api) preflightForBuyers(c *gin.Context) bool {
 	r, origin := c.Request, c.GetHeader("Origin")
 	switch {

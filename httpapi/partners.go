@@ -8,12 +8,13 @@ import (
 )
 
 // A partner is an outside seller, such as an agency, with a key and an account of its own. It reaches only its own
-// holds and orders. The log decides that for commands, by the account that check puts into them. Lists and feeds are
-// read outside the log, so this file confines them.
+// holds and orders. For commands, the function check puts the account into the command, and the event's actor enforces
+// it. Lists and feeds are read outside the log, so this file confines them.
 
 // listedAccount returns the account whose holds or orders a list shows, or "" for all. A partner always gets its own.
 func (r *request) listedAccount(values url.Values) string {
 	named := values.Get("account")
+	// An account's name follows the same rules as an event's key.
 	if reason := eventKeyReason(named); named != "" && reason != "" {
 		r.refuse(invalid("account", reason))
 	}
@@ -49,7 +50,8 @@ func (f *changeReader) shows(event string, c *seatmap.Change) bool {
 	return f.allowed(event) && (f.partner == "" || c.Account == f.partner || strings.HasPrefix(typeOfChange(c), "event."))
 }
 
-// buyerName returns a name for a token's buyer that differs between accounts. No account has a slash.
+// buyerName returns the name under which limits count the buyer of a token: "account/buyer". So buyers of the same name
+// at two partners are kept apart. The name is unambiguous, since no account has a slash.
 func (who *identity) buyerName() string { return who.partner + "/" + string(who.buyer.Buyer) }
 
 // encodeAccount writes the account of a partner's hold or order.

@@ -24,7 +24,9 @@ func (s *stream) write() {
 	draining := s.a.draining
 
 	for {
-		done := s.readDone.Load() // read it before the list, so that no batch is missed
+		// done is read before the list of ended batches, so that the reader's last batch is not missed. underWay counts
+		// the operations whose answers are not sent yet.
+		done := s.readDone.Load()
 		out.takeEnded()
 		if done && s.underWay.Load() == 0 {
 			out.end()
@@ -63,9 +65,9 @@ type streamOut struct {
 	encoded      int       // operations whose answers are in w
 	failed       bool      // writing to the client failed
 	stopping     bool      // the reader was told to stop
-	wrote        bool      // since the last keep-alive check
-	deadline     time.Time // for writes
-	finalProblem *problem  // ends the stream, in place of the reader's problem
+	wrote        bool      // something was sent since the last call of keepAlive
+	deadline     time.Time // the connection's present deadline for writes
+	finalProblem *problem  // ends the stream, in place of the reader's problem (stream.last)
 }
 
 // takeEnded writes the answers of all batches that have ended, in the order of their ends.
@@ -183,6 +185,7 @@ func (o *streamOut) keepAlive() {
 	if s.underWay.Load() == 0 && !o.wrote {
 		s.trim() // the stream is quiet, so free its spare batches
 	}
+	// lastRead is when the client last sent something, in Unix nanoseconds.
 	if s.underWay.Load() == 0 && s.a.now().UnixNano()-s.lastRead.Load() > int64(s.a.limits.StreamIdle) {
 		o.stopReading(nil)
 		return

@@ -62,6 +62,8 @@ func (a *api) postInvitation(r *request) {
 		r.refuse(invalid("lane", "is not a lane of this room that takes invitations"))
 	}
 
+	// After a refusal the handler goes on. That is harmless: r.refuse ignores nil and keeps the first problem, and
+	// r.answer then sends no invitation.
 	text, p := a.signToken(token, at.event, view)
 	r.refuse(p)
 	r.answer(http.StatusCreated, func(w *writer) {
@@ -109,7 +111,7 @@ func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32
 
 	// This is an early invitation: see the top of this file.
 	startMillis := max(p.IssuedMillis, room.Config.OpensMillis)
-	if room.Stock.Off { // the event's sale is closed, and opens at TurnsMillis
+	if room.Stock.Off { // the event's sale is closed; it opens at TurnsMillis, which is 0 if that is unknown
 		startMillis = max(startMillis, room.Stock.TurnsMillis)
 	}
 

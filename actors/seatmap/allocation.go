@@ -18,8 +18,9 @@ package seatmap
 // a full view. A party of n is given n seats that are free and pass the filter: category, section and price of one
 // place (in force now) as asked. Whole tables, and areas, are given by name only.
 //
-// A block of k is k neighbours, all of one category. It leaves no single if, on neither side, exactly one seat of its
-// free run is left over that would be a single. Blocks are ordered by the sum of their ranks, then by their first slot.
+// A block of k is k neighbours, all of one category. It leaves a single if, on its left or on its right, exactly one
+// seat of its free run is left over, and that seat would be a single. Blocks are ordered by the sum of their ranks,
+// then by their first slot.
 //
 // The event's orphan rule decides which blocks may be taken. With allow and avoid: all. With refuse: blocks that leave
 // no single, and blocks whose free run has k+1 seats, where every choice of k leaves a single.
@@ -77,8 +78,8 @@ package seatmap
 // For parties of up to maxTreeParty, tries 1 to 3, best ranks and refusals take time logarithmic in the number of rows,
 // plus a look at each row that changed since the last party of that size asked. Try 4 takes time linear in the rows
 // that have a free seat. Parties that need accessible seats take time linear in the rows that have free accessible
-// seats, and the rows around them. Larger parties take time linear in all rows: at 100,000 seats up to 0.15 ms
-// together, 4 ms split; an event that allows eight places in a hold never meets them.
+// seats, and the rows around them. Larger parties take time linear in all rows: at 100,000 seats, up to 0.15 ms for a
+// block and 4 ms for a split. An event that allows only eight places in a hold has no such parties.
 
 const (
 	// MaxSplitGroups bounds the rows over which a party is split.
@@ -87,6 +88,7 @@ const (
 	MaxSplitParty = 32
 	// MaxBestAvailableKeys bounds the categories, and the sections, that one request names.
 	MaxBestAvailableKeys = 100
-	// maxTreeParty is the largest party for which trees are kept. Larger parties are searched row by row.
+	// maxTreeParty is the largest party for which search trees over the rows are kept. Larger parties are searched row
+	// by row.
 	maxTreeParty = 8
 )

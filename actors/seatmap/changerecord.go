@@ -35,7 +35,7 @@ type Change struct {
 	Buyer     string
 	Reference string
 	Account   string // the partner that owns the hold or order; "" = the organiser
-	TTLMillis int64  // from the log's time to the hold's deadline
+	TTLMillis int64  // how long after the change, in log time, the hold's deadline is
 	Fees      []Charge
 	Metadata  string // after the change; see MetadataEntries
 	// Total is an order's total after the change, since feature.MoneyInChanges. TotalBefore is set if the change
@@ -153,7 +153,7 @@ func (c *Change) readReplaced(r *pack.Reader) {
 		r.Array(2)
 		former := readChangedPlace(r)
 		ticket := uint32(r.Uint(math.MaxUint32))
-		c.Replaced = append(c.Replaced, ReplacedPlace{former.Place, ticket})
+		c.Replaced = append(c.Replaced, ReplacedPlace{Place: former.Place, ReplacedBy: ticket})
 	}
 }
 
@@ -166,6 +166,7 @@ func readChangedPlace(r *pack.Reader) (p ChangedPlace) {
 	p.Category = r.String(math.MaxInt32)
 	p.Price = r.Int(0, math.MaxInt64)
 
+	// The quantity (index 6) and the ticket (index 7) are there together, or not at all.
 	p.Quantity = 1
 	if length > 6 {
 		p.Quantity = int32(r.Uint(math.MaxInt32))
@@ -225,7 +226,8 @@ func (c *Change) readFees(r *pack.Reader) {
 func (c *Change) readSettings(r *pack.Reader) {
 	s := &Config{}
 	c.Settings = s
-	// Four values come before the numbers, and up to five after them.
+	// Four values come before the numbers, and up to five after them: ticket types, fees, the opening of the doors, the
+	// time zone, and LivePrices.
 	length := r.Array(9 + len(s.numbers()))
 	c.Chart = r.String(math.MaxInt32)
 	s.Name = r.String(math.MaxInt32)

@@ -33,10 +33,11 @@ func (m *Map) dueOf(number uint32) due {
 	}
 }
 
-// NextDeadlineMillis returns when the first hold expires or the first allotment is released, in log time.
+// NextDeadlineMillis returns when the first hold expires or the first allotment is released, in log time. ok is false
+// if neither is ahead.
 func (m *Map) NextDeadlineMillis() (deadlineMillis int64, ok bool) {
 	if m.allotments != nil {
-		deadlineMillis = m.allotments.nextRelease()
+		deadlineMillis = m.allotments.nextRelease() // 0 = none is to be released
 	}
 	if m.deadlines.count == 0 {
 		return deadlineMillis, deadlineMillis != 0

@@ -40,8 +40,8 @@ func (m *Map) rememberCancelled(h *hold, d *decision) {
 	}
 }
 
-// removal says when and why tickets leave an order. into is the order that gets them in a split, or the new ticket in a
-// replacement.
+// removal says when and why tickets leave an order. Its zero reason is RemovedCancelled. In a split, into is the number
+// of the order that gets the tickets. In a replacement, it is the number of the new ticket.
 type removal struct {
 	at   int64
 	why  Removal
@@ -63,13 +63,17 @@ func (m *Map) claimOfTicket(h *hold, ticket uint32) claim {
 		c.place = m.claims.at(number).place
 		c.fare = m.claims.at(number).fare
 	} else {
-		// The ticket is for a slot, so the order has a first slot, whose owner is the order's number.
-		c.place = m.slotWithTicket(*m.owner.At(h.firstSlot), h, ticket)
+		// The ticket is for a slot. slotWithTicket needs the order's number, which h does not have. But the order has a
+		// first slot, and the owner of that slot is this number.
+		orderNumber := *m.owner.At(h.firstSlot)
+		c.place = m.slotWithTicket(orderNumber, h, ticket)
 		c.fare = m.fareAt(c.place)
 	}
 	return c
 }
 
+// rememberAllCancelled adds all tickets of an opened order to its history: first those of its slots, and then those of
+// its claims. The tickets of one claim have consecutive numbers, from c.ticket on.
 func (m *Map) rememberAllCancelled(h *hold, now int64) {
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		m.noteCancelled(h, &claim{place: slot, fare: m.fareAt(slot)}, m.ticketOf(slot), removal{at: now})

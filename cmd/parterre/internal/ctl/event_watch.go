@@ -83,7 +83,7 @@ func (w *saleWatch) watch(ctx context.Context) error {
 func (w *saleWatch) read(ctx context.Context) (pulse *salePulse, err error) {
 	var query client.PulseQuery
 	if w.last != nil {
-		query.After = w.last.At // a line needs no history
+		query.After = w.last.At // keeps the answer short: a line does not use the series of earlier figures
 	}
 
 	err = w.Run(ctx, func(ctx context.Context, api *client.Client) error {

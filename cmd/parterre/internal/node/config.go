@@ -98,8 +98,9 @@ type Config struct {
 	LogFormat    string        `yaml:"log-format"`
 
 	settingsFile string // the file of --config; "" = there is none
-	joinsItself  bool   // a gateway that has no name of its own
-	// awaitsServiceData means that systemd has yet to give serviceData to the user who checks the settings.
+	joinsItself  bool   // it is a gateway without --node, which joins the cluster by itself under gatewayName
+	// awaitsServiceData means that the directory serviceData is missing, or does not belong to the service's user yet.
+	// That is no fault, since systemd hands it over when the service starts.
 	awaitsServiceData bool
 
 	// FaultDisk and FaultClock are hidden: files that make this node's disk and clock bad (see package bench/chaos).
@@ -107,7 +108,8 @@ type Config struct {
 	FaultClock string `yaml:"-"`
 }
 
-// gatewayName stays the same while this process runs, however often its settings are read.
+// gatewayName returns the name of a gateway without --node. It stays the same while this process runs, however often
+// its settings are read.
 var gatewayName = sync.OnceValue(cluster.NewGatewayName)
 
 // DefaultConfig returns the settings that apply where no flag, variable or file sets them.
@@ -325,7 +327,7 @@ func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 
 // resolve fills in unset flags from the environment and the file. f must have been parsed into c.
 func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (string, bool)) error {
-	cli.ReadAsTyped(f)
+	cli.ReadAsTyped(f) // lets the flags accept numbers, durations and paths as people write them
 
 	if value, ok := getenv(EnvName("config")); ok && file == "" {
 		file = value

@@ -37,7 +37,7 @@ func newFence() *cobra.Command {
 
 			select {
 			case err := <-done:
-				return cli.Fail(cli.ExitFailure, err)
+				return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 			case <-time.After(fenceTimeout + time.Second):
 				return cli.Fail(cli.ExitFailure, errors.New("the backup address hangs: check its mount"))
 			}
@@ -74,7 +74,8 @@ func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Setting
 		return nil
 	}
 
-	own, err := cluster.ArchivedCluster(node.Data(), "")
+	const noVersion = "" // only the cluster's ID is used
+	own, err := cluster.ArchivedCluster(node.Data(), noVersion)
 	if err != nil {
 		return err
 	}

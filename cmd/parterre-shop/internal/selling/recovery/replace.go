@@ -14,8 +14,10 @@ import (
 // that is changed again keeps its barcode and its check-in. If the cluster refuses the change, the repair sells the new
 // ticket and cancels the old one instead (family.go). Staff are then told of a check-in that stays with the old ticket.
 //
-// In these functions, t is a ticket as the shop's copy has it, and s is a valid ticket of the cluster. t.steps counts a
-// ticket's sales and ends in the copy, and t.inCluster those in the cluster. An odd count means that it is valid.
+// In these functions, t is a ticket as the shop's copy has it, and s is a valid ticket of the cluster. t.steps counts
+// how often a ticket was sold and has ended in the copy, and t.inCluster counts the same in the cluster: 1 = sold,
+// 2 = ended, 3 = sold again. So an odd count means that it is valid. A ticket is "lost" if only the copy knows that it
+// is valid.
 
 // vacateAgain repeats a lost move first if another ticket of the family has taken the old seat since. Say A moved from
 // seat 1 to seat 2, and then B got seat 1. If A stayed on seat 1 in the cluster, the repair would take it for B, and B
@@ -34,15 +36,16 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 
 		// If the cluster has accepted the move, the matches have changed. So the search begins again.
 		if f.displaced(t) == nil {
-			f.copyOf(s.Ticket).isRepriced = true // the seat's next ticket brings its own fare
+			// repriceAgain must skip the old ticket: the next ticket on that seat brings its own fare.
+			f.copyOf(s.Ticket).isRepriced = true
 			return f.vacateAgain(ctx)
 		}
 	}
 	return nil
 }
 
-// displaced returns the cluster's ticket that has since moved to t's seat, if it is still on its old seat and a lost
-// ticket needs that seat. Otherwise it returns nil.
+// displaced returns the ticket of the cluster that, according to the copy, has moved to t's seat, but is still on its
+// old seat in the cluster. It returns nil if there is none, or if no lost ticket needs that old seat.
 func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
@@ -63,9 +66,9 @@ func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 // hasMoved reports whether s and t are the same ticket on different seats. A move changes a ticket's name, so it
 // compares the names with which both were first sold.
 func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
-	first := cmp.Or(f.line.MoveOf(t.Ticket).First, t.Ticket)
-	noted := f.payer.FirstName(f.inCluster(), s.order, s.Ticket)
-	return s.Seat != t.Seat && sale.TicketNumber(noted) == sale.TicketNumber(first)
+	firstInCopy := cmp.Or(f.line.MoveOf(t.Ticket).First, t.Ticket)
+	firstInCluster := f.payer.FirstName(f.inCluster(), s.order, s.Ticket)
+	return s.Seat != t.Seat && sale.TicketNumber(firstInCluster) == sale.TicketNumber(firstInCopy)
 }
 
 // repriceAgain gives the cluster's valid tickets each later fare of the copy, so that both count the same sales.
@@ -108,6 +111,7 @@ func (f *lostFamily) moveAgain(ctx context.Context) error {
 
 // replace gives a ticket of the cluster the seat and the fare of a copied ticket, unless the cluster refuses.
 func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copiedTicket) error {
+	// No hold is made. The request for one is built only to learn which allotments the seat needs.
 	hold, err := f.request(ctx, []*copiedTicket{to})
 	if err != nil {
 		return err

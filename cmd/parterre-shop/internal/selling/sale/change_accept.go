@@ -21,8 +21,8 @@ import (
 // are its changes, one for each order.
 
 // Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With
-// ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange is
-// accepted by its cart.
+// ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange does
+// not come here: it is carried out when its cart is paid.
 func (s *Sale) Accept(ctx context.Context, p *Purchase, request ChangeRequest, c Consent) (r *Result, err error) {
 	// Without a digest nobody has seen a plan, so only the tickets that the request names may end, and no add-on such
 	// as parking.
@@ -145,7 +145,8 @@ func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhist
 
 	// The tickets are stored before the core is called, so that the step can go on after a crash.
 	return s.change(ctx, seen.id, func(tx *sql.Tx) error {
-		if err := seen.seize(tx, Cancel, 0); err != nil {
+		const noWait = 0
+		if err := seen.seize(tx, Cancel, noWait); err != nil {
 			return err
 		}
 
@@ -177,7 +178,8 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 		return underWay()
 	}
 
-	// An intent with orders is a change of seats or types that is not finished.
+	// The steps Cancel and Take carry out a refund and a transfer. A change of seats or types is stored as the Intent
+	// of the first line, and is not finished while that names orders.
 	if p.Step == Cancel || p.Step == Take || p.Lines[0].Intent.orders() > 0 {
 		return underWay()
 	}
@@ -268,6 +270,8 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 			r.Payer = now
 		}
 
+		// Unfunded is the part of Refunded that waits until the seller's balance covers it. So it counts as waiting,
+		// and not as refunded.
 		refunded += now.Refunded - now.Unfunded - (source.of.Refunded - source.of.Unfunded)
 		toCards += now.ToGiftCard() - source.of.ToGiftCard()
 		byHand += now.ToGiveBack() - source.of.ToGiveBack()

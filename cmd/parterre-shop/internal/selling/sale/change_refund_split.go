@@ -16,8 +16,9 @@ func (split RefundSplit) Total() int64 {
 	return split.ByProvider + split.ToGiftCards + split.AtTill + split.ByBank + split.TooOld
 }
 
-// add adds what a change makes go back for a purchase. A surplus is the money that the purchase has beyond its cost, by
-// where it goes back to. So the change's share is the surplus after it, less the surplus before.
+// add adds the money that goes back for a purchase because of a change. A surplus is the money that the purchase has
+// beyond its cost, divided by where it goes back to. So the change's share is the surplus after it, less the surplus
+// before.
 func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	if p.IsTooOldToRefund() {
 		split.TooOld += after.refund - before.refund
@@ -30,7 +31,8 @@ func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	split.Blocked += after.blocked - before.blocked
 	split.Undecided += undecided
 
-	// Staff transfer as much as came by bank, and hand out the rest at a till.
+	// giveBack includes the undecided money, which is counted above. Of the rest, staff transfer as much as came by
+	// bank, and hand out the remainder at a till.
 	byHand := after.giveBack - before.giveBack - undecided
 	byBank := min(byHand, max(0, p.Payments.By(Bank)))
 	split.ByBank += byBank

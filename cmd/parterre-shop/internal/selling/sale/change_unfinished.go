@@ -21,7 +21,8 @@ func unfinished(purchase string, kind ChangeKind, event string, places []string)
 
 	const noAmount = 0
 	p := &Purchase{ID: purchase, Event: event}
-	return p.newCase(CaseUnfinished, rand.Text(), noAmount, string(kind)+": "+strings.Join(places, ", ")).open
+	detail := string(kind) + ": " + strings.Join(places, ", ") // Case.Unfinished parses it
+	return p.newCase(CaseUnfinished, rand.Text(), noAmount, detail).open
 }
 
 // Unfinished returns the change that a case of the kind CaseUnfinished is about, and the places that have stayed.

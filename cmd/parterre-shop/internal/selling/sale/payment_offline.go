@@ -62,7 +62,7 @@ func (m *Payment) tillColumn() string {
 // Payments are rows of payments, the oldest first.
 type Payments []Payment
 
-// sum adds up some of the payments.
+// sum adds up the amounts of the payments for which counts reports true.
 func (all Payments) sum(counts func(*Payment) bool) (sum int64) {
 	for i := range all {
 		if counts(&all[i]) {
@@ -75,7 +75,7 @@ func (all Payments) sum(counts func(*Payment) bool) (sum int64) {
 // Sum returns what was paid, less what was given back.
 func (all Payments) Sum() int64 { return all.sum(func(*Payment) bool { return true }) }
 
-// By returns the same for one means.
+// By returns what was paid by one means, less what was given back by it.
 func (all Payments) By(means string) int64 {
 	return all.sum(func(m *Payment) bool { return m.Means == means })
 }
@@ -114,7 +114,7 @@ func (p *Purchase) GivenBack() int64 {
 // ToGiveBack returns what staff have yet to give back.
 func (p *Purchase) ToGiveBack() int64 { return max(0, -p.Outstanding) }
 
-// readPayments returns the payments that meet a condition.
+// readPayments returns the payments that meet the SQL condition which.
 func readPayments(ctx context.Context, db store.Querier, which string, args ...any) (all Payments, err error) {
 	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about,
 		rounding, source, blocked = 1, ` + cardColumns + ` from payments where `
@@ -220,7 +220,8 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 	return returnToCardsIn(tx, purchase, amount, cardValid)
 }
 
-// returnToCardsIn works like returnToGiftCards. The cards that are in the given state get their money first.
+// returnToCardsIn works like returnToGiftCards. The cards that are in the given state, such as cardValid, get their
+// money first, and the other cards get what is left.
 func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) error {
 	if amount <= 0 {
 		return nil
@@ -275,8 +276,8 @@ func (p *Purchase) giveUp(tx *sql.Tx) error {
 	return p.returnCredit(tx, p.Payments.borrowed())
 }
 
-// writeGiftShares returns the gift cards' shares as "card amount", one after the other. It names each card by its
-// first ID, since a backup may lack the later ones.
+// writeGiftShares returns the gift cards' shares as one text: "card amount card amount …". A card that is replaced
+// gets a new ID. The text names each card by its first ID, since a backup may lack the later ones.
 func (p *Purchase) writeGiftShares() string {
 	var words []string
 	for _, share := range p.Payments.GiftShares() {

@@ -32,7 +32,7 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 
 	isOverdue := p.isOverdue() // read first, since the step may move the deadline
 	next, err := s.step(ctx, p, t)
-	t.Found = nil // what the step before has left for this one is used up
+	t.Found = nil // Found carries the purchase from one step to the next, and findFor has used it now
 
 	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys) // the payment cannot be read
 	switch {
@@ -129,7 +129,7 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return s.claimOld(ctx, p, t)
 	case Swap:
 		return s.swap(ctx, p)
-	case Halted: // its exchange lets it go on
+	case Halted: // it waits until the exchange that replaces its tickets lets it go on
 		return jobs.Next{Wait: stuckPause}, nil
 	case Reissue:
 		return s.reissue(ctx, p)
@@ -144,6 +144,7 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 // open asks the provider for a payment of what gift cards and credit have not paid. A purchase that needs no online
 // payment goes straight to the step Confirm.
 func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	// last is the moment after which the purchase cannot be sold, as when its first performance is over.
 	last, err := s.cutoffOf(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -152,8 +153,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return p.undoFor(last.line, last.reason), nil
 	}
 
-	// admit checks the limits for each person, and then returns the given step. It gets no card, since nobody pays
-	// online.
+	// admit checks the limits for each person, and then returns the given step. Its argument "" says that there is no
+	// payment card, since nobody pays online.
 	if p.ToPay() <= 0 {
 		return s.admit(ctx, p, "", jobs.Next{Step: Confirm})
 	}
@@ -178,7 +179,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if p.Payment == ByInvoice { // the places are sold first, and the bank transfer comes later
 		return s.admit(ctx, p, "", jobs.Next{Step: Confirm, Write: risk.write(p)})
 	}
-	if s.Pay == nil {
+	if s.Pay == nil { // this process has no keys for the provider
 		if jobs.Now() < p.PayUntil { // another process may have the keys already, and gets the next try
 			return jobs.Next{}, ErrOffline
 		}
@@ -202,6 +203,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 
 	event := events[p.Lines[0]]
 	title := cmp.Or(event.Name, p.Event)
+	// A purchase for three dates gets a title such as "Hamlet + 2".
 	if others := len(p.Dates()) - 1; others > 0 {
 		title = fmt.Sprintf("%s + %d", title, others)
 	}
@@ -247,8 +249,9 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	}
 
 	s.throttle.count(time.Now())
+	const paymentAge = 0 // it was just made
 	return jobs.Next{
-		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
+		Step: Pay, Wait: s.nextLook(paymentAge, p.PayUntil), Write: risk.write(p),
 		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11, provider = $12`,
 			made.ID, made.URL, p.PayUntil, jobs.Now(), s.Pay.Name()),
 	}, nil

@@ -47,7 +47,8 @@ func (p *Purchase) AwaitsLink() bool {
 	return p.Request.ByStaff && p.Reason == "" && (PageOpen.Has(p.Step) || p.Step == Open && p.Payment == "")
 }
 
-// ReservationIDs returns the next reservations for an event after an ID. The event "" stands for all events.
+// ReservationIDs returns the IDs of up to limit open reservations for an event, in order, beginning behind the ID
+// after. The event "" stands for all events.
 func (s *Sale) ReservationIDs(ctx context.Context, event, after string, limit int) ([]string, error) {
 	return s.Store.Texts(ctx, `select purchase from purchases p where `+IsReservedSQL+`
 		and ($1 = '' or `+HasDate("$1")+`) and purchase > $2 order by purchase limit $3`, event, after, limit)
@@ -61,8 +62,8 @@ func (s *Sale) ReservedFor(ctx context.Context, event string) ([]string, error) 
 }
 
 // Reserve keeps a cart of the till for a person, or gives a reservation another person and deadline. until is in
-// milliseconds; 0 = the usual deadline. Gift cards get their shares back. A cart that has changed since p was read
-// gives ErrSumChanged.
+// milliseconds; 0 = the usual deadline. Gift cards get back what they have paid of the cart (their "shares"). A cart
+// that has changed since p was read gives ErrSumChanged. a is the entry for the order's history.
 func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64, a *orderhistory.Action) error {
 	until, begins, err := s.checkReservation(ctx, p, until)
 	if err != nil {
@@ -191,7 +192,7 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 
 	var reserve func(*sql.Tx) error
 	switch {
-	case p.IsReserved(): // it is compared with its holds before anybody pays
+	case p.IsReserved(): // waking it makes a worker compare it with its holds before anybody pays
 		if err := s.change(ctx, id, wakeReservations(`purchase = $1`, id)); err != nil {
 			return err
 		}
@@ -235,7 +236,8 @@ func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) err
 		return err
 	}
 
-	// The buyer may be paying at this moment, so only the purchase after the step Back tells who was faster.
+	// The step Back closes the provider's page. The buyer may be paying at this moment, so the purchase is read again
+	// after that step, to see who was faster.
 	if p.AwaitsLink() {
 		if err := s.advance(ctx, id, Pay, Back, write); err != nil {
 			return err
@@ -287,7 +289,8 @@ func (s *Sale) Release(ctx context.Context, id string, a *orderhistory.Action) e
 				return ErrBusy
 			}
 
-			if err := (&Purchase{ID: id}).set(`reason = $2`, ReasonReleased)(tx); err != nil {
+			row := &Purchase{ID: id} // set needs only the ID
+			if err := row.set(`reason = $2`, ReasonReleased)(tx); err != nil {
 				return err
 			}
 			return s.History().Add(tx, id, a)

@@ -11,7 +11,7 @@ import (
 // would cost with more or fewer tickets. It makes no call, and changes only copies. An order's Removed lists the
 // tickets that it has lost. If one was moved to another order, its entry names that order.
 
-// OrderSet has orders of the cluster.
+// OrderSet has orders of the cluster. Its key, a Part, is an order's event and ID.
 type OrderSet map[Part]*client.Order
 
 // Family returns an order and the orders that were split off from it, or nothing if the set lacks it.
