@@ -51,7 +51,7 @@ func (p *Partition) forgetEvent(e *Event) {
 	p.registry.Unlock()
 	close(e.gone)
 
-	p.sum.replace(e.term, 0) // takes the event out of the state hash
+	p.sum.replace(e.term, 0) // takes the event's element (term) out of the state hash
 	p.rememberName(e)
 	p.state.groupOrders.forget(e)
 

@@ -54,7 +54,7 @@ func creationFingerprint(c *command.Create) [32]byte {
 	}
 
 	b = appendNumber(b, 23, f.DoorsOpenMillis)
-	b = appendField(b, 25, f.TimeZone)
+	b = appendField(b, 25, f.TimeZone) // no field has the number 24
 	if f.LivePrices {
 		b = appendNumber(b, 26, 1)
 	}

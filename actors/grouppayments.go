@@ -42,7 +42,9 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	}
 
 	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
-	if answer.Code == seatmap.CodeIdempotencyMismatch { // only an event knew that the key is spent
+	// Here only an event knew that another request has spent the key. That request's fingerprint is unknown, and the
+	// event's refusal names the answer that it got.
+	if answer.Code == seatmap.CodeIdempotencyMismatch {
 		spent.fingerprint = 0
 		spent.code = firstAnswer(answer)
 	}
@@ -123,11 +125,13 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 		bought = bought || repeatsOrder || boughtForOther
 	}
 
-	passed := s.refusing() < 0
+	passed := s.refusing() < 0 // no part was refused in the trial
 	switch {
-	case passed && (s.repeated() || !bought && s.disagreement().Code == seatmap.CodeOK):
+	case passed && (s.repeated() || (!bought && s.disagreement().Code == seatmap.CodeOK)):
 		return result, false, nil // a plain retry, or a new purchase
-	case bought && !sameRequest: // another request has bought with the key, and this request does not get its orders
+	case bought && !sameRequest:
+		// Another request has bought with the key. This request does not get its orders, and is refused below.
+
 	// Look for the orders, unless this request repeats a refusal and has no reference by which to find any.
 	case bought || !sameRequest || s.c.Request.Reference != "":
 		result, paid, err = s.readOrders(bought)
@@ -161,6 +165,7 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 			Op: seatmap.OpGetOrder, ID: s.parts[i].Request.ID, Account: s.c.Request.Account, Group: seatmap.GroupDo,
 		}
 	}
+	// The zero ID says that these reads concern no hold of a group.
 	if err := s.p.decideParts(reads, results, seatmap.ID{}); err != nil {
 		return result, false, err
 	}
@@ -181,7 +186,7 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 	if s.joint() && len(orders.parts) < len(s.parts) {
 		return command.Result{Answer: s.keyHasSucceeded()}, s.wouldRefundReference(), nil
 	}
-	s.keepKnown()
+	s.keepKnown() // the partition remembers an ended hold for another day, so that a retry finds it
 	return orders.answer(), true, nil
 }
 

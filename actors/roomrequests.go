@@ -60,7 +60,8 @@ func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *w
 	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // q.Set names the settings to change; 0 = all are given
 		return a.createRoom(nowMillis, q, answer)
 	case room == nil, q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round:
-		// A request of another round is about the visitors of a deleted room that had the same name.
+		// A room's round is how many rooms the event had deleted when the room was made. So a request of another round
+		// is about the visitors of a deleted room that had the same name.
 		answer.Code = waitroom.CodeNoRoom
 	case q.Op == waitroom.OpDelete:
 		return a.deleteRoom(nowMillis, slot, q)
@@ -128,7 +129,7 @@ func (a *eventActor) deleteRoom(nowMillis int64, slot uint8, q *waitroom.Request
 	s := a.rooms
 	room := s.inSlot[slot]
 
-	a.advanceRooms(nowMillis, 1<<slot) // visits that have expired must not count
+	a.advanceRooms(nowMillis, 1<<slot) // for this slot alone (a bit set), so that expired visits do not count
 	if reason := cmp.Or(neededByVisitors(nowMillis, slot, room), a.neededByPlaces(nowMillis, slot)); reason != "" {
 		return inUse(reason)
 	}
@@ -154,7 +155,7 @@ func neededByVisitors(nowMillis int64, slot uint8, room *waitroom.Room) string {
 		return "Visitors wait in this room. Close it first: that ends their wait."
 	case room.HasVisitorsInside():
 		return adviceOnVisits(nowMillis, room)
-	case isNamedQueue(nowMillis, slot, room):
+	case isNamedQueue(nowMillis, slot, room): // a named room that is neither closed nor in the mode "open"
 		return "Visitors may still come to this room. Close it first."
 	}
 	return ""
@@ -173,6 +174,7 @@ func adviceOnVisits(nowMillis int64, room *waitroom.Room) string {
 
 // neededByPlaces returns a reason to keep the room in a slot, if places on sale would need no pass without it; else "".
 func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
+	// Compare the rooms as they are with a copy in which this room's slot is vacant.
 	with := a.rooms
 	without := *a.rooms
 	without.used &^= 1 << slot

@@ -18,6 +18,7 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 
 	events := p.state.events.Values()
 	skips := make([]*skip, len(events))
+	// Each event's actor gets a skip, which raises its revision and brings back its new hash.
 	for i, e := range events {
 		skips[i] = &skip{revisions: revisions}
 		skips[i].reset(e, p.entry.group)

@@ -81,7 +81,8 @@ func newEncoded(plain []byte) *Encoded {
 // Gzip returns Plain compressed. It compresses once, on the first call.
 func (e *Encoded) Gzip() []byte { return e.gzip() }
 
-// compressors favour speed, since a view is compressed up to 20 times a second. Each has over a megabyte of tables.
+// compressors is a pool of gzip writers, since each has over a megabyte of tables. They favour speed, since a view is
+// compressed up to 20 times a second.
 var compressors = sync.Pool{New: func() any {
 	w, err := gzip.NewWriterLevel(nil, gzip.BestSpeed)
 	if err != nil {

@@ -66,8 +66,8 @@ func (m *meta) lineage() []uint32 {
 	return append([]uint32{own}, m.Origin.former()...)
 }
 
-// renew makes m describe a new cluster with the same founders. When a directory is built from an older one, m must be
-// written last.
+// renew makes m describe a new cluster with the same founders. It changes m only in memory. A caller that builds a
+// directory from an older one must write m after all other files.
 func (m *meta) renew() {
 	next := &origin{Nonce: rand.Text(), Cluster: m.Cluster}
 	if m.Origin != nil {

@@ -34,8 +34,8 @@ const (
 	maxRuns = 64
 )
 
-// start identifies one start of a node by a count and a random word. The count alone is not enough, because a copy of
-// the directory counts up to the same numbers.
+// start identifies one start of a node by a count (Number) and a random id (Run). The count alone is not enough,
+// because a copy of the directory counts up to the same numbers.
 type start struct {
 	Number uint64 `json:"number"`
 	Run    string `json:"run"`
@@ -52,7 +52,7 @@ func (h *history) valid() bool {
 	return len(h.Runs) > 0 && uint64(len(h.Runs)) <= h.Count && h.Count < math.MaxUint64
 }
 
-func (h *history) last() start { return start{h.Count, h.Runs[len(h.Runs)-1]} }
+func (h *history) last() start { return start{Number: h.Count, Run: h.Runs[len(h.Runs)-1]} }
 
 // has reports whether the history contains a start. For a start older than Runs it compares only the count.
 func (h *history) has(s start) bool {
@@ -180,6 +180,7 @@ func Moved(dir string) error {
 	return s.change(func(r *startsRecord) { r.Created = "" })
 }
 
+// change does what replace does, and takes the lock for it.
 func (s *starts) change(alter func(*startsRecord)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -244,8 +245,8 @@ func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *
 	})
 }
 
-// forgetRemoved drops the starts of removed nodes, which are refused by their names. The file follows at its next
-// change.
+// forgetRemoved drops the starts of removed nodes. They are no longer needed, since such a node is refused by its name.
+// It changes only the record in memory, which is written to the file with the next change.
 func (s *starts) forgetRemoved(list *memberList) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -320,6 +321,8 @@ func (n *Node) serveHello(ctx context.Context, conn net.Conn) {
 	}
 }
 
+// answerHello records the starts in a member's greeting (a hello), and returns this node's greeting. That tells the
+// member if it has forgotten one of its starts.
 func (n *Node) answerHello(theirs hello) (hello, error) {
 	own := n.founder.hello()
 	forgotten, err := n.noteStart(theirs)
@@ -336,7 +339,8 @@ func (n *Node) noteStart(h hello) (forgotten *start, err error) {
 	if h.Starts == nil || !h.Starts.valid() || h.Node == n.meta.Node {
 		return nil, nil
 	}
-	if joinsItself(h.Node) { // such a gateway gets a new name for each run
+	// A gateway that joins by itself gets a new name each time it starts, so it has no earlier start to compare.
+	if joinsItself(h.Node) {
 		n.authorizer.greeted.Store(h.Node, true)
 		return nil, nil
 	}

@@ -26,7 +26,7 @@ type sharedBarrier struct {
 	passed atomic.Pointer[time.Time] // when the last successful barrier began
 
 	turn   sync.Mutex // held during a barrier; guards failed
-	failed time.Time
+	failed time.Time  // when a barrier last failed
 }
 
 // covers reports whether the last successful barrier began after a moment.

@@ -37,8 +37,8 @@ var deskRoutes = map[string]string{
 
 const newDeskLink = " Get a new link with: parterre event desk EVENT"
 
-// identifyDesk checks a desk token, which has its limits in every mode and on every listener. A token that was made
-// without a key works only where no key is needed.
+// identifyDesk checks the desk token in text, and fills in who. If the token is refused, who.wrong says why. A token
+// that was made without a key works only where no key is needed.
 func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, text string) {
 	needsKey := who.mode == access.On && !who.free
 
@@ -98,11 +98,11 @@ func (a *api) usesChart(events, chart string) bool {
 	}
 
 	const pageSize = 256
-	page := a.eventsOf(group, "", pageSize)
+	page := a.eventsOf(group, "" /* after */, pageSize)
 	for len(page) > 0 && !slices.ContainsFunc(page, hasChart) {
 		page = a.eventsOf(group, page[len(page)-1].Key(), pageSize)
 	}
-	return len(page) > 0
+	return len(page) > 0 // the loop has stopped at a page that has the chart, or at the empty page after the last
 }
 
 // checkDeskFields refuses a body with a field that no control of the desk sends, whatever its value is.

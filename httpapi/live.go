@@ -97,10 +97,10 @@ type follower struct {
 	versions priceVersions // of the prices that it was sent
 }
 
-// follower reads the revision that the client has. A reconnecting browser sends the last message's id with its original
-// URL.
+// follower reads the revision that the client has, from the parameter "after" or the header Last-Event-ID. The header
+// wins, since a browser that reconnects sends the last message's id there, but repeats its original URL.
 func (r *request) follower() (f follower) {
-	values := r.query("after", paramAllotments)
+	values := r.query("after", paramAllotments) // the arguments are the parameters that this route knows
 	name := "after"
 	text := values.Get(name)
 	if last := r.GetHeader(headerLastEvent); last != "" {
@@ -299,8 +299,9 @@ type liveState struct {
 	changed  []chan struct{} // each is closed for one group of followers when there is a newer state
 }
 
+// liveMessage is one encoded message with the changes of a seat map.
 type liveMessage struct {
-	revision uint64 // that it leads to
+	revision uint64 // the revision that a follower has after this message
 	text     []byte
 }
 
@@ -327,7 +328,7 @@ func (s *liveState) next(view *actors.View, signals int) *liveState {
 		return n
 	}
 
-	n.messages = append(n.messages, liveMessage{view.Revision(), encodeChanges(s.view, view)})
+	n.messages = append(n.messages, liveMessage{revision: view.Revision(), text: encodeChanges(s.view, view)})
 
 	// Drop the oldest messages. For a follower that far behind, the whole map is shorter.
 	length := 0
@@ -357,6 +358,7 @@ func (s *liveState) missedBy(f *follower, event string) []byte {
 	}
 
 	f.revision = now
+	// Find the oldest message that the follower has missed. There is one, since its revision is below the newest.
 	first := len(s.messages) - 1
 	for first > 0 && s.messages[first-1].revision > had.revision {
 		first--
@@ -378,8 +380,10 @@ func encodeMap(event string, v *actors.View) []byte {
 	}).Plain
 }
 
-func encodeMessage(name string, revision uint64, data []byte) []byte {
-	text := fmt.Appendf(nil, "%sid: %d\ndata: %s\n\n", name, revision, data)
+// encodeMessage returns a server-sent event whose id is the revision. eventLine is the whole line that names its type,
+// such as "event: map\n". A message with changes has no such line.
+func encodeMessage(eventLine string, revision uint64, data []byte) []byte {
+	text := fmt.Appendf(nil, "%sid: %d\ndata: %s\n\n", eventLine, revision, data)
 	return slices.Clip(text) // followers share it, so an append must copy
 }
 
@@ -416,7 +420,7 @@ func encodeChanges(from, to *actors.View) []byte {
 
 	encodeChangedAreas(w, from, to)
 	w.EndObject()
-	return encodeMessage("", to.Revision(), w.Bytes)
+	return encodeMessage("" /* eventLine */, to.Revision(), w.Bytes)
 }
 
 func encodeChangedAreas(w *writer, from, to *actors.View) {

@@ -17,8 +17,8 @@ var (
 	varyLang  = []string{"Accept-Language"}
 )
 
-// getRoomPage handles GET /room/{event} and /rooms/{event}/{room}: the page on which shoppers see their place. It
-// differs only by language.
+// getRoomPage handles GET /room/{event} and /rooms/{event}/{room}: the page on which shoppers see their place in the
+// queue. All visitors of a room get the same page, except for its language.
 func (a *api) getRoomPage(r *request) {
 	at := r.roomName()
 	view := a.roomOf(r, at)
@@ -53,7 +53,8 @@ func (a *api) eventName(event string) string {
 	return ""
 }
 
-// languageOf returns the supported language that the client prefers.
+// languageOf returns the supported language that the client prefers, or else the first of roompage.Languages. The
+// client gives each language a weight, its "quality", as in "de;q=0.8".
 func languageOf(r *http.Request) string {
 	header := strings.ToLower(strings.Join(r.Header["Accept-Language"], ","))
 

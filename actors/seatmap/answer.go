@@ -80,10 +80,10 @@ type Answer struct {
 	// payment gets its order instead, once there is one.
 	Replayed bool
 	// Created is true if the request changed the state, and false if it succeeded without a change, such as a second
-	// confirmation with the same reference (201 against 200).
+	// confirmation with the same reference. Over HTTP, that is the difference between 201 and 200.
 	Created bool
-	// Together says that all seats and whole tables are neighbours in one row, or one table; without any, that all
-	// places are in one area.
+	// Together says that all seats and whole tables are neighbours in one row, or belong to one table. If the answer
+	// has neither seats nor tables, it says that all places are in one area.
 	Together bool
 	// State is the current state of the hold or order, even if Replayed.
 	State HoldState
@@ -105,8 +105,8 @@ type Answer struct {
 	Version uint32
 	// Moved is the result of OpMove.
 	Moved *MoveAnswer
-	// Cancelled are the order's tickets that were cancelled, in this order, since feature.OrderHistory. See
-	// Truncated.
+	// Cancelled lists the order's tickets that were cancelled or changed, the oldest record first, since
+	// feature.OrderHistory. A long list may lack its oldest records: see Truncated.
 	Cancelled []Cancelled
 	// Total is the sum over Places of price × quantity, and of Fees, in minor units. It is also set with
 	// CodeTotalMismatch.

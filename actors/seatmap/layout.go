@@ -13,15 +13,15 @@ import (
 
 // layout is a plan as best available sees it. Its rows are the rows of the plan and the tables sold by seat, ordered by
 // section (rows without a section first), within a section as in the plan. It is compiled with the plan and shared by
-// its events. Bitmaps have whole words for every row: bit i is the row's seat i.
+// its events. In a bitmap, each row begins with a new 64-bit word, and the row's bit i stands for its seat i.
 //
 // A line is a row in this order. A bank is the seats of one category in one line, and a cell is the banks of one
 // category in one section. A group is a row or table by its number in the plan.
 type layout struct {
 	rowLayout
 	banks           []bank   // by category, then line
-	masks           []uint64 // seats of the bank's category, in words of its own
-	category        []uint16 // by slot: the plan's
+	masks           []uint64 // the bitmaps of the banks' seats, one after another; see bank.mask
+	category        []uint16 // by slot; the same slice as Plan.category
 	accessibleBanks []uint32 // banks that have accessible seats
 	firstBank       []uint32 // by category, plus an end marker
 	firstNode       []uint32 // by category, plus an end marker: tree nodes over its banks
@@ -35,7 +35,7 @@ type layout struct {
 type rowLayout struct {
 	lines      []line
 	lineOf     []uint32 // by group; none for a whole table
-	linked     []uint64 // the next seat is a neighbour: no aisle, not the end of the row
+	linked     []uint64 // a bit is set if the next seat is a neighbour: no aisle or end of the row is between them
 	ordinary   []uint64 // neither accessible nor companion
 	accessible []uint64
 	soldAlone  []uint64 // seats, such as accessible ones, that may be left without a free neighbour
@@ -121,7 +121,7 @@ func (l *layout) laySeats(p *Plan, at *line) {
 	run := uint32(0) // seats since the last aisle
 	for i := range at.count {
 		flags := p.flags[at.first+i]
-		word := at.word + i>>6 // a word has 64 seats
+		word := at.word + (i >> 6) // a word has 64 seats
 		bit := uint64(1) << (i & 63)
 
 		run++
@@ -148,7 +148,8 @@ func (l *layout) laySeats(p *Plan, at *line) {
 // row has more categories than this, its masks would take more memory than the chart, so it gets none: see inBank.
 const maxMaskedBanks = 16
 
-// eachBank calls show with the banks that the rows have if their slots are in these categories, line by line.
+// eachBank calls show with each bank of each line. bySlot has the category of each slot, and categories is the number
+// of categories.
 func (l *rowLayout) eachBank(bySlot []uint16, categories int, show func(bank)) {
 	seen := make([]uint32, categories) // by category: the last line that has it, plus one
 	for i, at := range l.lines {

@@ -8,17 +8,21 @@ import (
 // This file encodes a Plan as bytes, and decodes it again. Equal plans have equal bytes, since the hash of these bytes
 // identifies the plan.
 
-// A plan's encoding is the chart it was compiled from: magic, version, then categories, sections, rows with their
-// seats, tables and areas, each list with its length first; numbers are uvarints, texts a length and bytes. If the
-// rows' seats have another order in the chart than as slots (Plan.listed), the version differs, and their numbers in
-// chart order follow. Decoding compiles again, so a damaged plan meets every check that a drawing meets.
+// A plan's encoding is the chart that it was compiled from. It begins with planMagic and a version. Then come the lists
+// of categories, sections, rows with their seats, tables and areas, each with its length first. A number is a uvarint,
+// and a text is its length and its bytes.
+//
+// The chart may list the seats of the rows in another order than their slots have (Plan.listed). Then the version is
+// planVersionListed, and the encoding ends with each seat's position in the chart.
+//
+// Decoding compiles the chart again, so a damaged plan must pass the same checks as a new drawing.
 const (
 	planMagic         = "PLAN"
 	planVersion       = 1
 	planVersionListed = 2
 )
 
-// AppendBinary appends the plan's encoding: equal plans, equal bytes.
+// AppendBinary appends the plan's encoding to b.
 func (p *Plan) AppendBinary(b []byte) []byte {
 	version := byte(planVersion)
 	if p.listed != nil {
@@ -79,7 +83,7 @@ func (p *Plan) appendSeats(b []byte, first, count uint32) []byte {
 	for slot := first; slot < first+count; slot++ {
 		b = appendText(b, p.labels.at(slot))
 		b = append(b, byte(p.flags[slot]&^soldAlone)) // without this flag, which compiling derives from the others
-		b = appendNumber(b, int(p.drawn[slot]))
+		b = appendNumber(b, int(p.drawn[slot]))       // the category in the chart, even if an event has changed it
 		b = appendNumber(b, int(p.rank[slot]))
 	}
 	return b
@@ -170,7 +174,7 @@ func (r *planReader) spec() *PlanSpec {
 	return spec
 }
 
-// listed reads the numbers in chart order of the rows' seats.
+// listed reads, for each seat of the rows, its position in the chart.
 func (r *planReader) listed(spec *PlanSpec) []uint32 {
 	seats := 0
 	for i := range spec.Rows {

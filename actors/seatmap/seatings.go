@@ -19,11 +19,12 @@ const (
 	maxReachedSeatings = 32
 	// fewSlots is a difference between two sets that is not worth another seating.
 	fewSlots = 256
-	// idleRequests is after how many requests for other sets a seating is dropped.
+	// idleRequests is how many requests for other sets may pass before an unused seating is dropped.
 	idleRequests = 8_192
 )
 
-// reachedSeatings is the state of best available for requests that name allotments. It is derived.
+// reachedSeatings is the state of best available for requests that name allotments. It is only a cache, which can be
+// built again from the seat map.
 type reachedSeatings struct {
 	kept     []reachedSeating
 	requests uint64   // counts the requests, as a clock for dropping unused seatings
@@ -126,7 +127,7 @@ func (e *extent) add(slot uint32) {
 		e.runs[last].to++
 		return
 	}
-	e.runs = append(e.runs, slotRun{slot, slot + 1})
+	e.runs = append(e.runs, slotRun{from: slot, to: slot + 1})
 }
 
 // released returns the allotments whose unsold places have gone to general sale.
@@ -155,7 +156,7 @@ func (s allotmentSet) difference(other allotmentSet) iter.Seq[uint8] {
 	return func(yield func(uint8) bool) {
 		for i := range s {
 			for word := s[i] ^ other[i]; word != 0; word &= word - 1 { // each turn clears the lowest set bit
-				if !yield(uint8(i<<6 + bits.TrailingZeros64(word))) {
+				if !yield(uint8(i*64 + bits.TrailingZeros64(word))) {
 					return
 				}
 			}

@@ -32,7 +32,7 @@ func (r *Request) NamesPrices() bool {
 		return false
 	}
 
-	priced := func(f Fare) bool { return f.Price.Said() }
+	priced := func(f Fare) bool { return f.Price.Said() } // Said means that the request gives an amount, which may be 0
 	return slices.ContainsFunc(b.SeatFares, priced) ||
 		slices.ContainsFunc(b.TableFares, priced) ||
 		slices.ContainsFunc(b.AreaFares, priced) ||
@@ -46,7 +46,8 @@ const (
 	ReasonMissingPrice = "missing: prices must name every category"
 )
 
-// fareOfArea returns the fare that a request names for the i-th area of one of its selections.
+// fareOfArea returns the fare that a request names for an area. a must point to element i of r.Add.Areas or of
+// r.Remove.Areas, and not to a copy.
 func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
 	b := r.BoxOffice
 	switch {
@@ -62,7 +63,7 @@ func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
 }
 
 // nameFares checks the fares of the places in Add against a price list, and stores them. All places must have been
-// found.
+// found. prefix begins the name of the field that a refusal is about.
 func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Code {
 	if !d.req.namesFares() {
 		return CodeOK
@@ -199,6 +200,7 @@ func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, num
 		show(fare, &p.fares[i])
 	}
 
+	// Areas are numbered after the slots here, so that one number can name a slot or an area.
 	for i := range p.areas {
 		a := &p.areas[i]
 		show(m.joiningFare(book, uint32(m.plan.slots)+a.area, a.named), &a.fare)
@@ -250,7 +252,7 @@ func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
 func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 	total := m.totalToPay(number)
 	if confirm.WaivesOrderFees() && !m.holds.at(number).ordered() {
-		// The order will not have the fees per order, so they are subtracted.
+		// The order will not have the fees per order, so they are subtracted. totalToPay has just listed all fees.
 		for _, fee := range m.scratch.priced.Fees {
 			if fee.Per == FeePerOrder {
 				total -= fee.Amount

@@ -122,7 +122,9 @@ func newPastMap(d *chart.Document, s *svg.State) *pastMap {
 			continue
 		}
 		for seat := range table.Seats {
-			p.number[chart.Label(table.Key, "", strconv.FormatInt(seat+1, 10))] = len(p.number)
+			// A table's seats are numbered from 1, and their labels have no row.
+			label := chart.Label(table.Key, "", strconv.FormatInt(seat+1, 10))
+			p.number[label] = len(p.number)
 		}
 	}
 	return p
@@ -267,7 +269,7 @@ func (p *pastMap) move(place *client.ChangedPlace, from, to string) {
 		p.state.Tables[place.Table] = to[0]
 		return
 	}
-	if place.Area == "" {
+	if place.Area == "" { // it is a seat
 		if number, known := p.number[place.Seat]; known && number < len(p.seats) {
 			p.seats[number] = to[0]
 		}
@@ -328,7 +330,7 @@ func (p *pastMap) counts(at time.Time) *pastCounts {
 		c.Places = append(c.Places, tables)
 	}
 	for _, area := range slices.Sorted(maps.Keys(p.state.Areas)) {
-		c.Places = append(c.Places, placeCounts{area, client.Counts(p.state.Areas[area])})
+		c.Places = append(c.Places, placeCounts{Of: area, Counts: client.Counts(p.state.Areas[area])})
 	}
 	return c
 }

@@ -48,7 +48,7 @@ func newChartEdit(std cli.Streams) *cobra.Command {
 			}
 
 			err = serveUntil(cmd.Context(), listener, e)
-			return cli.Fail(cli.ExitFailure, err)
+			return cli.Fail(cli.ExitFailure, err) // Fail returns nil if err is nil, as after Ctrl-C
 		},
 	}
 
@@ -93,7 +93,7 @@ func openPage(page string) {
 	if err := cmd.Start(); err != nil {
 		return
 	}
-	guard.Task(nil, "waiting for the browser").Go(func() { _ = cmd.Wait() })
+	guard.Task(nil /* log */, "waiting for the browser").Go(func() { _ = cmd.Wait() })
 }
 
 // serveUntil serves until ctx ends.

@@ -40,8 +40,8 @@ var (
 	}
 )
 
-// RedactLog removes callers and their requests from a log. In the rare text format, the end of an attribute is
-// ambiguous, so the whole line is removed.
+// RedactLog removes callers and their requests from a log. A JSON line about a request keeps only keptOfRequests. In
+// the rare text format, the end of an attribute is ambiguous, so such a line is removed whole.
 func RedactLog(log []byte) []byte {
 	var kept bytes.Buffer
 	for line := range bytes.Lines(log) {

@@ -68,7 +68,7 @@ func (s *settingUp) roster(ctx context.Context) (roster, error) {
 	return rosterOf(list.Members), nil
 }
 
-// resume starts a member that has its files, and settles the rest.
+// resume starts a node that already has its files, and then does the last steps of the setup.
 func (s *settingUp) resume(ctx context.Context) error {
 	if err := s.startNode(ctx); err != nil {
 		return err
@@ -76,7 +76,8 @@ func (s *settingUp) resume(ctx context.Context) error {
 	return s.settle(ctx)
 }
 
-// settle does all that is due: promotions, the end of the tokens, and new addresses for the host's node and shop.
+// settle does the last steps of the setup. It promotes learners, revokes the tokens for joining when that is due, and
+// gives the host's node and shop the addresses of the members.
 func (s *settingUp) settle(ctx context.Context) error {
 	members, hasPromoted, err := s.promote(ctx)
 	if err != nil {
@@ -106,7 +107,7 @@ func (s *settingUp) settle(ctx context.Context) error {
 	if endsTokens {
 		fmt.Fprintln(s.out, "The token has ended.")
 	}
-	if s.token != nil {
+	if s.token != nil { // only a setup that was started without a token invites further hosts
 		return nil
 	}
 	return s.invite(ctx)
@@ -160,7 +161,8 @@ func (s *settingUp) revokeTokens(ctx context.Context) error {
 	return nil
 }
 
-// updateJoin names the other voters in the node's `join`, if there are any.
+// updateJoin writes the addresses of the other voters into the node's setting `join`. If this node is the only voter,
+// it writes its own address.
 func (s *settingUp) updateJoin(members roster) error {
 	var peers []string
 	for _, m := range members.voters {

@@ -59,7 +59,7 @@ func newRecover(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// registerNode defines the flags of the first node. otherwise describes the default of --node.
+// registerNode defines the flags of the new cluster's first node. The help of --node shows otherwise as its default.
 func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
 	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+otherwise+")")
 	node.RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
@@ -175,7 +175,7 @@ func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (
 	return self, nil
 }
 
-// found writes the new cluster's data directory, and tells the operator how to start its nodes.
+// found founds the new cluster: it writes its data directory, and tells the operator how to start its nodes.
 func (c *successorConfig) found(
 	out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, s cluster.Successor,
 ) error {
@@ -214,9 +214,10 @@ func printRebuilt(out io.Writer, all []*cluster.Rebuilt) error {
 	fmt.Fprintln(table, "PARTITION\tUP TO\tENTRY\tTERM\tSTATE HASH\tPROVEN UP TO ENTRY\tEVENTS")
 	for p, r := range all {
 		index, term := r.Position()
+		proven := min(index, r.Proven) // the checkpoint that verified the state may lie after this entry
 		fmt.Fprintf(table, "%d\t%s\t%d\t%d\t%016x\t%d\t%d\n",
 			p, formatMoment(r.Machine.NowMillis()), index, term, r.Machine.Hash(),
-			min(index, r.Proven), r.Machine.Stats().Events)
+			proven, r.Machine.Stats().Events)
 	}
 	return table.Flush()
 }

@@ -53,7 +53,7 @@ func (r *Recovery) findRecords(ctx context.Context) error {
 		}
 	}
 
-	r.Purchases = len(r.records)
+	r.Purchases = len(r.records) // how many purchases must be restored
 	return nil
 }
 
@@ -137,7 +137,7 @@ func (r *Recovery) restorePurchases(ctx context.Context) error {
 func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *sale.Purchase) error) error {
 	for _, id := range slices.Sorted(maps.Keys(r.ordersOf)) {
 		p, err := r.sale.Find(ctx, id)
-		if errors.Is(err, sale.ErrNotFound) { // another seller's
+		if errors.Is(err, sale.ErrNotFound) { // the order is another seller's
 			continue
 		}
 		if err != nil {
@@ -155,7 +155,7 @@ func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *s
 // between a transfer's split of the order and the new owner's record.
 func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 	for _, part := range p.Parts() {
-		family := r.ordersOf[p.ID].Family(part)
+		family := r.ordersOf[p.ID].Family(part) // the order of part comes first
 		for _, o := range family {
 			if o.Buyer == family[0].Buyer || len(o.Places) == 0 { // it was not passed on, or has no tickets left
 				continue
@@ -180,7 +180,8 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 }
 
 // restoreOwner opens a case about an order whose owner has neither record nor address. It also restores the owner's
-// purchase, so that its link works, unless the box office has split the order in the API.
+// purchase, so that its link works. If the box office has split the order through the API, the order's buyer is no
+// purchase of the shop, and there is none to restore.
 func (r *Recovery) restoreOwner(
 	ctx context.Context, payer *sale.Purchase, o *client.Order, family []*client.Order,
 ) error {

@@ -16,10 +16,10 @@ import (
 func (r *Recovery) endStaleOffers(ctx context.Context) error {
 	for event := range r.events {
 		// Read the event's offers that have a hold, and are neither ended (they would have a reason) nor sold.
-		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
+		rows := r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
 			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
-			and p.reason = '' and p.sold_at = 0`, event),
-			func(p *sale.Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
+			and p.reason = '' and p.sold_at = 0`, event)
+		open, err := store.All(rows, func(p *sale.Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 		return nil, "", nil // a purchase that was rebuilt from its payment has no bill to compare with
 	}
 
-	// A line may need the code, or more uses of it than the cart has got.
+	// A line may need the code, or more uses of it than the cart has got. c says which places want a use of the code.
 	c, err := s.claimOf(ctx, p)
 	if err != nil {
 		return nil, "", err
@@ -35,7 +35,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 
 	// Each hold or order must have the places and prices that the cart shows.
 	for _, l := range p.Lines {
-		cart, _, _ := c.priced(p, l)
+		cart, _, _ := c.priced(p, l) // the line's places, at their prices with the code
 		for _, part := range l.Parts() {
 			if places, has := got[part]; has && !l.fits(p.Bill, part.Event, places, cart) {
 				return l, ReasonPriceChanged, nil
@@ -75,7 +75,7 @@ func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 	for _, o := range s.orders {
 		isChanged := len(o.Repriced) > 0 ||
 			slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Why == WhyChanged })
-		part := Part{o.Event, o.Order}
+		part := Part{Event: o.Event, Hold: o.Order}
 		wasSoldItself := slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) // it was not split off
 		if isChanged || !wasSoldItself {
 			continue
@@ -112,7 +112,7 @@ func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []clie
 		return nil
 	}
 
-	listed := l.atListPrices(places)
+	listed := l.atListPrices(places) // the same places, at their prices before any code
 	isUnchanged := samePlaces(listed, l.Places) && (p.hasCodePrices() || samePlaces(places, listed))
 	if !wasNamed || p.Request.ByStaff || l.IsExtra || isUnchanged {
 		l.Places = listed
@@ -139,6 +139,7 @@ func (p *Purchase) pricesFromMap(l *Line, places []client.Place, e *catalog.Even
 	}
 
 	return l.withKnownPrices(places, func(place client.Place) int64 {
+		// at is the index in l.Places of a place with this category and type; -1 = there is none.
 		at := l.findKind(place)
 		mayBeReduced := place.Area != "" && at >= 0 // a hold does not say which places of an area are the new ones
 		switch {

@@ -15,32 +15,37 @@
 // season. The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line
 // that cannot be held leaves the cart. Rows of release 0.3.0 are read as lines (purchase_old_rows.go).
 //
-// Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
-// reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and
-// any number of times: after a crash, after the box office has changed an order, or because a row was lost and found
-// again. Only the first settling of a purchase that went well uses the read of the step pay, which saves a call.
+// Two rules keep places and money in agreement. First, the core decides about places, and every change of them is made
+// there before anywhere else. Second, settle reads the core and the provider, and captures, gives up or refunds the
+// difference. So it can run at any time and any number of times: after a crash, after the box office has changed an
+// order, or because a row was lost and found again. There is one shortcut: if all went well, the first settling of a
+// purchase uses what the step pay has read, which saves a call.
 //
 // A browser can change a hold until it is sold. So one function, judge, compares every place with the buyer's rights
-// and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
-// a ticket, and an exchange borrows it only from a ticket that it cancels.
+// and with the cart: when the cart is filled, and again on the orders before money is taken. Each use of a promo code
+// belongs to one ticket. An exchange may take such a use over only from a ticket that it cancels.
 //
 // [Sale.Plan] says what a [ChangeRequest] for sold tickets would do, and [Sale.Accept] carries a plan out, whole or not
 // at all. The plan of an exchange is accepted by its cart.
 //
 // A line may name an order that is not its purchase's. [Purchase.Owns] decides whose a ticket is.
 //
-// A ticket stays the same ticket with another seat, type or code (ticket_identity.go). A subscription renews its
-// regular seats, whatever happens on one evening (subscription_regular_seats.go, subscription_renewal.go).
+// A ticket stays the same ticket with another seat, type or barcode (ticket_identity.go). A subscription renews its
+// regular seats, even if the subscriber sat elsewhere on one evening (subscription_regular_seats.go,
+// subscription_renewal.go).
 //
-// An order from another system begins in the step move_in, and is paid by the means [Opening] (import.go).
+// An order from another system begins in the step move_in. Its payment is booked with the means of payment [Opening]
+// (import.go).
 //
 // A reservation is a cart that is kept until a deadline, for longer than the core holds places (reservation.go).
 //
-// A limit for each person is counted in the transaction that writes confirm (cart_person_limit.go).
+// A limit for each person is counted in the transaction that moves the purchase to the step confirm
+// (cart_person_limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
-// asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables
-// is taken in the transaction that writes a step, and given back in the transaction that writes failed.
+// asked for the total less that list, and what a purchase owes follows from it. What the shop keeps in its own tables,
+// such as the money on a gift card, is taken in the transaction that writes a step. It is given back in the transaction
+// that writes the step failed.
 //
 // Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
 // charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its

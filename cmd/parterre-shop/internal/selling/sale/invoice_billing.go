@@ -23,11 +23,11 @@ type billingUpdate struct {
 	payUntil int64    // when the transfer is due; 0 = none is awaited
 	dueFor   int64    // the event's start from which payUntil was worked out
 	isMoved  bool     // payUntil has just changed, because the event has moved
-	isPaid   bool     // just now: the codes are shown from here on
+	isPaid   bool     // the invoice has just been paid, so the withheld codes are shown from now on
 }
 
-// planBilling works out a purchase's next invoice, and whether it waits for a transfer. If it does, the ledger, which
-// has the sums of this settling, opens no case for staff about the missing money.
+// planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger l has the sums of
+// this settling. If a transfer is awaited, l is told so, and opens no case for staff about the missing money.
 func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) (b billingUpdate, err error) {
 	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
@@ -147,7 +147,7 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	isListed, err := s.mayBePaid(ctx, p)
+	isListed, err := s.mayBePaid(ctx, p) // a bank's file has money for it, about which staff have not decided yet
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -156,7 +156,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff.
+	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff. What gift cards
+	// have paid does not count as a part payment here.
 	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
 	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
 	hasBegun := begins != nil && begins.Before(now)
@@ -168,6 +169,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	for i := range tickets {
 		names[i] = tickets[i].Name
 	}
+	// The column cancelling names the tickets for the step Cancel. The column accepted would have the terms of a
+	// refund, and there are none here.
 	lapse := p.set(`pay_until = 0, billing = $2, cancelling = $3, accepted = ''`, Lapsed, asJSON{names})
 	return jobs.Next{Step: Cancel, Write: store.InOrder(lapse, p.noteCalledOff(names...))}, nil
 }

@@ -26,16 +26,20 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 		return err
 	}
 
-	recent, err := store.All(s.Store.Rows(ctx, `select event, hold from purchases p where sold_at > 0
+	// Read the first orders of the 50 newest sold purchases whose events still exist. An order has the ID of its hold.
+	rows := s.Store.Rows(ctx, `select event, hold from purchases p where sold_at > 0
 		and not exists (select 1 from events e where e.event = p.event and e.state = 'deleted')
-		order by created desc limit 50`), func(p *Part) []any { return []any{&p.Event, &p.Hold} })
+		order by created desc limit 50`)
+	recent, err := store.All(rows, func(p *Part) []any { return []any{&p.Event, &p.Hold} })
 	if err != nil {
 		return err
 	}
 
-	// The first order that takes the note is enough. An order that is lost or deleted refuses it.
+	// Printed is a text, which %x writes in hexadecimal, so that InvoiceAhead can read it back even if it has spaces.
 	text := fmt.Sprintf("%d-%x", last.Number, last.Printed)
-	note := client.Metadata{lastInvoiceName: s.Store.Link(lastInvoiceName, text)}
+	note := client.Metadata{lastInvoiceName: s.Store.Link(lastInvoiceName, text)} // Link appends the signature
+
+	// The first order that takes the note is enough. An order that is lost or deleted refuses it.
 	for _, order := range recent {
 		_, err := s.Core.SetOrderMetadata(ctx, order.Event, order.Hold, note)
 		if client.CodeOf(err) == client.CodeUpgradePending { // this cluster keeps no records at all

@@ -42,9 +42,10 @@ func (s *Sale) CloseMailsWithoutAddress(ctx context.Context) error {
 // UnsentMails returns the mails about coming events or open debts that were given up although their addresses may be
 // right. It leaves out short-lived links and reminders, and each mail that a later mail repeats.
 func (s *Sale) UnsentMails(ctx context.Context, isComing func(event string) bool) (mails []string, _ error) {
-	// The second column says whether the mail is about a refund that is still owed. The third has the keys of the
-	// purchase's events among its words. A later mail repeats one if it has the same template and news, or if both
-	// carry the tickets ($4 to $6).
+	// The second column says whether the mail is about a refund that is still owed. The third is a text in which each
+	// event of the purchase appears as a word: the quotes in the JSON of p.season are replaced with spaces for that.
+	//
+	// A later mail repeats a mail if it has the same template and news, or if both carry the tickets ($4 to $6).
 	for scan := range s.Store.Rows(ctx, `select m.mail, m.template in ($7, $8) and p.owed > 0,
 		p.event || ' ' || p.dates || replace(p.season, '"', ' ')
 		from mails m cross join people cross join purchases p

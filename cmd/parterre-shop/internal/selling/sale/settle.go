@@ -75,8 +75,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	}
 
 	// A browser can change a hold until it is sold. So the sold places are checked again before money is taken.
-	var reason string
-	var wrong *Line
+	var reason string // why the sale must be undone; "" = it stands
+	var wrong *Line   // the line whose places the buyer may not have, if that is the reason
 	if p.mayBeUndone() && sold.places > 0 {
 		if wrong, reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
 			return jobs.Next{}, err
@@ -98,6 +98,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case isUnsoldInDoubt && (sold.places == 0 || lacksOrders) && (hasMoney || p.isSwapped):
 		// The buyer has paid, with money or with old tickets, and a recovery could not sell the seats. Staff decide.
+		// The purchase is doubted already, so doubt keeps that time and ignores the 0.
 		return jobs.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.notifyOfLoss)}, nil
 	case sold.hasCardInDoubt && !p.isSettledByHand:
 		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
@@ -132,7 +133,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 // soldOrders is what the buyer has paid for, or is to pay.
 type soldOrders struct {
 	orders []*client.Order
-	of     map[*Line][]*client.Order // the same by their lines
+	of     map[*Line][]*client.Order // the same orders, grouped by their lines
 	places int
 	total  int64
 	fees   int64 // the part of the total that is fees per order
@@ -141,7 +142,7 @@ type soldOrders struct {
 	cards  []codes.Code // the valid gift cards among the places
 	over   []string     // events that the core has forgotten, since they are long over
 	kinds  eventKinds
-	money  *pay.Payment // as it was read before anything was captured or refunded; nil = it was not
+	money  *pay.Payment // the payment before anything was captured or refunded; nil = it was not read
 
 	keptFeeOf       string // the event whose fee stays due for the other lines; "" = there is none
 	hasCardInDoubt  bool   // the bill may still charge a cancelled gift card whose event is deleted
@@ -225,13 +226,13 @@ func (s *soldOrders) remember(bill Bill, event string) {
 		if l := &bill[i]; l.Event == event {
 			s.bill.add(l)
 			s.total += l.Quantity * l.Price
-			s.places++
+			s.places++ // counts lines of the bill, not their quantities
 		}
 	}
 }
 
-// family reads the order first of a line, and all orders that were split off from it, as by a transfer or for new
-// barcodes. Those split-off orders that the purchase still owns are added to p.Reissued.
+// family reads first, which is an order of the line l, and all orders that were split off from it, as by a transfer or
+// for new barcodes. Those split-off orders that the purchase still owns are added to p.Reissued.
 //
 // If a seat map has held the places, the core knows their buyer by the seat map's name for it. In the returned orders,
 // the purchase's ID replaces that name.
@@ -247,8 +248,9 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 		seen[next] = true
 
 		o, err := s.readOrder(ctx, p, next)
+		// Before the sale an order may be missing. After it, that is an error, since it must not cause a refund.
 		if client.CodeOf(err) == client.CodeUnknownOrder && p.SoldAt == 0 {
-			continue // a sold order that is missing is an error, and must not cause a refund
+			continue
 		}
 		if err != nil {
 			return nil, err
@@ -276,7 +278,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 		orders = append(orders, o)
 		for i := range o.Removed {
 			if other := o.Removed[i].Order; other != "" {
-				left = append(left, Part{next.Event, other})
+				left = append(left, Part{Event: next.Event, Hold: other})
 			}
 		}
 	}
@@ -324,7 +326,8 @@ func wasPassedOn(o *client.Order) bool {
 	return len(o.Removed) > 0 && o.Removed[len(o.Removed)-1].Order != ""
 }
 
-// unpaid returns why an order that was never settled cannot be paid; "" = it can.
+// unpaid returns why the provider's payment cannot pay for an order that was never settled. It returns "" if the
+// payment can, or if none is needed.
 func unpaid(p *Purchase, sold *soldOrders, money *pay.Payment) string {
 	left := p.leftOf(sold.total)
 	switch {
@@ -397,7 +400,8 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 			doubted = case sold_at when 0 then 0 else doubted end
 			where purchase = $1 and `+jobs.IfClaimed+` returning stale = 1`, append(step, sums...)...).Scan(&isStale)
 
-		// No row means that another worker has claimed the purchase, which package jobs learns from the count.
+		// The query returns no row if another worker has claimed the purchase. Package jobs expects a count of changed
+		// rows, so it gets 0 then, and otherwise 1.
 		return driver.RowsAffected(store.Bit(err == nil)), store.Optional(err)
 	}
 
@@ -435,7 +439,8 @@ func (p *Purchase) repeatIfStale(tx *sql.Tx) error {
 	return err
 }
 
-// affectOthers updates the related purchase once this purchase has tickets: the exchanged purchase, or the payer's.
+// affectOthers makes related purchases settle again: the exchanged purchase and the one that gave the credit, or the
+// payer's. It does so only if isSold, which says that this settling has sold the purchase for the first time.
 func (p *Purchase) affectOthers(ctx context.Context, tx *sql.Tx, isSold bool) error {
 	switch {
 	case isSold && p.Request.Instead != "":

@@ -82,7 +82,8 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 	return tickets, nil
 }
 
-// CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost.
+// CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost. If
+// the copy lacks the order, the result has only its event and ID.
 func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
 	o := &client.Order{Event: part.Event, Order: part.Hold}
 	err := s.Store.QueryRowContext(ctx, `select buyer, reference from orders where event = $1 and order_id = $2`,
@@ -227,8 +228,8 @@ func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
 	return who, err
 }
 
-// ScanTimes returns when some valid tickets of a purchase were let in, by their names. A ticket may have been scanned
-// under an earlier name.
+// ScanTimes returns the times at which the given valid tickets of a purchase were let in, by the tickets' names. A
+// ticket may have been scanned under an earlier name. Of several scans in one order, the last counts.
 func (s *Sale) ScanTimes(ctx context.Context, p *Purchase, tickets []Ticket) (map[string]time.Time, error) {
 	all := map[string]time.Time{}
 	for _, part := range p.Parts() {
