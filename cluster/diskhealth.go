@@ -12,8 +12,9 @@ import (
 
 // The limits by which a disk is judged.
 const (
-	// A write counts as hung after hangsAfter. A peer's disk counts as delayed after heldUpAfter. The difference exceeds
-	// the age of a report, so that disks that stop together are recognized as such.
+	// A write counts as hung after hangsAfter. A peer's disk counts as delayed after heldUpAfter. The difference is more
+	// than the age of a peer's report. So if all disks stop together, this node sees that the others are delayed before
+	// it counts its own write as hung, and does not step aside.
 	hangsAfter  = 1500 * time.Millisecond
 	heldUpAfter = 500 * time.Millisecond
 	// A disk is slow once its usual write has taken at least slowWrite, and slowTimes as long as a peer's, for slowAfter.
@@ -122,7 +123,8 @@ func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, 
 	return v
 }
 
-// check returns the disk's line of /readyz. The line is advisory unless the node has stepped aside.
+// check returns the disk's line of /readyz. A failed line makes the node unready only while its replicas are stalled.
+// Otherwise it is advisory.
 func (v *diskVerdict) check() Check {
 	c := Check{Name: "disk", Advisory: !v.stalled}
 	usual := v.usual().Round(10 * time.Microsecond)
@@ -177,7 +179,7 @@ func (n *Node) judgeDisk(j *diskJudge, now time.Time) {
 	if v.hangs == was.hangs && v.stalled == was.stalled && v.slow == was.slow {
 		return
 	}
-	n.pokeAll()
+	n.pokeAll() // the peers get a new report at once
 	if c := v.check(); c.OK {
 		n.log.Info("the disk is healthy again", "detail", c.Detail)
 	} else {

@@ -65,7 +65,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 // observe counts and times every request, logs it at debug level, and turns a panic into a 500.
 func (a *api) observe(c *gin.Context) {
 	start := a.now()
-	adoptIDs(c)
+	adoptIDs(c) // puts the request's id and traceparent into the answer's header
 	defer func() {
 		if cause := recover(); cause != nil {
 			a.panicked(c, cause)
@@ -145,7 +145,7 @@ func (t *tally) count(op seatmap.Op, status int) {
 	if *t == nil {
 		*t = tally{}
 	}
-	(*t)[operationAnswer{op, status}]++
+	(*t)[operationAnswer{op: op, status: status}]++
 }
 
 // flush adds what was counted to the requests' series.

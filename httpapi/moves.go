@@ -21,15 +21,16 @@ func (a *api) postMove(r *request) {
 	event := r.event()
 	move := &seatmap.MoveRequest{}
 	r.decode(func(d *decoder) { d.readMove(move) })
-	// The body names the chart, so the key's right to that chart can be checked only now.
+	// The body names the chart, so the API key's right to that chart can be checked only now. refuse does nothing if
+	// authorize returns nil.
 	r.refuse(a.authorize(&r.who, need{route: r.FullPath(), role: ops.Planner, event: event, chart: move.Chart}))
 
 	c := &command.Command{Kind: command.KindEvent, Event: event}
 	c.Request.Op = seatmap.OpMove
 	c.Request.BoxOffice = &seatmap.BoxOfficeRequest{Move: move}
-	key := r.key()
+	key := r.key() // the idempotency key
 	c.Request.Key = key.digest
-	c.Request.CallerKey = key.callers
+	c.Request.CallerKey = key.callers // true if the caller chose the key, and false if this node made it
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if r.problem == nil && a.node.FeatureLevel().Level < feature.KeptCategories {
@@ -73,12 +74,14 @@ func (a *api) checkCategoryLoss(r *request, event string, move *seatmap.MoveRequ
 		r.refuse(p)
 		return
 	}
+	// MovedRuns is not about moves to another chart: it lists the seats that were given another category.
 	if e.Chart() != move.Chart && view.Plan().MovedRuns() != nil {
 		r.refuse(invalid("accept_category_loss", "must be true, since all seats would lose the categories that they "+
 			"were moved to: a move keeps them only from feature level 8"))
 	}
 }
 
+// readMove reads the body of a move. The last argument of Record names the field that is required.
 func (d *decoder) readMove(q *seatmap.MoveRequest) {
 	d.Record(map[string]func(){
 		"chart":   func() { q.Chart = d.chartName() },

@@ -28,7 +28,7 @@ type pulseAnswer struct {
 	*pulse.Reading
 	events  []pulseEvent
 	sampled *samples.Reading // nil = the nodes take no samples of some event
-	leader  string           // a group's events share a partition
+	leader  string           // the node that leads the events' partition, which is the same for all; "" = none is known
 	isGroup bool
 }
 
@@ -42,8 +42,9 @@ type pulseEvent struct {
 // getPulse handles GET /v1/events/{event}/pulse.
 func (a *api) getPulse(r *request) {
 	q := a.pulseQuery(r, r.query("step", "after", "consistency", "min_revision"))
+	// read follows consistency and min_revision itself. It is given the names of the other allowed parameters.
 	e, v := a.read(r, "step", "after")
-	if v == nil {
+	if v == nil { // the request is refused
 		return
 	}
 
@@ -150,7 +151,8 @@ func (a *api) eventsOnSale(r *request, group string, strong bool) (sources []pul
 		}
 	}
 
-	events := a.eventsFrom(group, group+":", math.MaxInt) // all of them, from the first on
+	// The key of a group's event is the group's name, a colon and more. So this gets all events, from the first on.
+	events := a.eventsFrom(group, group+":", math.MaxInt)
 	for _, e := range events {
 		e.View() // asks for a newer view, so that the waits below overlap
 	}
@@ -211,7 +213,7 @@ func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, erro
 				return nil, err
 			}
 		}
-		p.events = append(p.events, pulseEvent{&reading.Sales[i], keys[i], rooms.All()})
+		p.events = append(p.events, pulseEvent{Sale: &reading.Sales[i], key: keys[i], rooms: rooms.All()})
 	}
 
 	if followed {
@@ -225,7 +227,7 @@ func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, erro
 type pulseMark struct {
 	atMillis    int64
 	kind, event string
-	details     func(*writer)
+	details     func(*writer) // writes the fields that only this kind of mark has
 }
 
 // maxPulseMarks bounds the marks of an answer.
@@ -235,12 +237,14 @@ const maxPulseMarks = 512
 func (p *pulseAnswer) marks() (marks []pulseMark) {
 	for _, e := range p.events {
 		for _, m := range e.Marks {
-			marks = append(marks, pulseMark{m.AtMillis, m.Type, e.key, func(w *writer) { encodeSaleMark(w, &m) }})
+			details := func(w *writer) { encodeSaleMark(w, &m) }
+			marks = append(marks, pulseMark{atMillis: m.AtMillis, kind: m.Type, event: e.key, details: details})
 		}
 	}
 	if p.sampled != nil {
 		for _, m := range p.sampled.Marks {
-			marks = append(marks, pulseMark{m.AtMillis, m.Type, m.Event, func(w *writer) { encodeSampledMark(w, &m) }})
+			details := func(w *writer) { encodeSampledMark(w, &m) }
+			marks = append(marks, pulseMark{atMillis: m.AtMillis, kind: m.Type, event: m.Event, details: details})
 		}
 	}
 

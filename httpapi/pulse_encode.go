@@ -31,6 +31,7 @@ func (p *pulseAnswer) encodeEvent(w *writer, e pulseEvent) {
 	w.Moment("starts_at", config.StartsAtMillis)
 	w.Text("time_zone", config.TimeZone)
 	w.Text("currency", config.Currency)
+	// The list of words begins with that of SaleDraft, whose number is 1.
 	w.Text("state", wordOf(saleStateWords, int(config.State-seatmap.SaleDraft)))
 	w.Version(e.View.SettingsVersion())
 	w.Revision(e.View.Revision())
@@ -46,6 +47,7 @@ func (p *pulseAnswer) encodeEvent(w *writer, e pulseEvent) {
 		w.Text("phase", wordOf(phaseWords, int(figures.Phase)))
 		w.Integer("waiting", samples.Waiting(figures))
 		w.Integer("inside", int64(figures.Inside))
+		// Visitors who were called and may still enter count like those inside.
 		w.Boolean("full", figures.Inside+figures.Called >= figures.Config.MaxInside)
 		w.Integer("free", int64(figures.Stock.Free))
 		w.Integer("admit_per_minute", int64(figures.Config.AdmitPerMinute))
@@ -64,6 +66,7 @@ func (p *pulseAnswer) sellOutOf(e pulseEvent, room *actors.RoomView) pulse.SellO
 	if p.sampled == nil || !p.KnowsPace || !isSelling {
 		return pulse.SellOut{}
 	}
+	// A room for the whole event, or only for the places that are in no allotment, takes the event's estimate.
 	if allotments := figures.Config.Allotments; len(allotments) == 0 || slices.Equal(allotments, openPlaces) {
 		return e.SellOut
 	}

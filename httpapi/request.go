@@ -20,7 +20,7 @@ import (
 type request struct {
 	*gin.Context
 	who     identity // not set on public routes
-	body    []byte   // whole
+	body    []byte   // the whole body, once it has been read
 	problem *problem // set if the request is refused
 	audited bool     // it is a planner's or operator's change, which is always logged
 	unread  bool     // its body has not been read yet
@@ -39,7 +39,7 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 		}
 
 		r := &request{Context: c, unread: true}
-		a.willLog(r, t)
+		a.willLog(r, t) // sets r.audited, and keeps r for the log line that is written after the answer
 		if t.is(anyOrigin) {
 			allowPages(c) // sets the CORS headers
 		}
@@ -63,7 +63,8 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 		if r.who.desk != nil {
 			a.checkDeskFields(r)
 		}
-		// A change that has waited while this process was paused might undo a later one.
+		// A planner's or operator's change is refused if it may have waited while this process was paused. Another
+		// node may have taken a newer change meanwhile, which this one would undo.
 		if r.audited {
 			a.refuseAfterPause(r)
 		}
@@ -153,7 +154,7 @@ func sendNothing(c *gin.Context) {
 
 // refuse writes p as the request's answer and ends the chain of handlers.
 func refuse(c *gin.Context, p *problem) {
-	w := body.NewWriter(false)
+	w := body.NewWriter(false) // false: a problem is always JSON, never msgpack
 	defer w.Free()
 	p.encodeFor(w, requestIDOf(c))
 
@@ -181,7 +182,8 @@ func refuse(c *gin.Context, p *problem) {
 func refuseUnread(c *gin.Context, p *problem) {
 	server := http.NewResponseController(c.Writer)
 
-	// A client that waits for 100 Continue sends no body now, and net/http closes its connection.
+	// A client that waits for 100 Continue sends no body now, and net/http closes its connection. So it gets a plain
+	// refusal, as does a client whose connection has no full duplex.
 	if c.Request.Header.Get("Expect") != "" || server.EnableFullDuplex() != nil {
 		refuse(c, p)
 		return
@@ -190,8 +192,8 @@ func refuseUnread(c *gin.Context, p *problem) {
 	refuse(c, p)
 	_ = server.Flush() // fails only if the client has disconnected
 
-	// Close reads the body, up to a limit, and discards it. If the server did that, it would panic on the connection's
-	// next request (golang/go#68560).
+	// Close reads the body, up to a limit, and discards it. If that were left to net/http, it would panic on the
+	// connection's next request (golang/go#68560).
 	_ = c.Request.Body.Close()
 }
 

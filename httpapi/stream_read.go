@@ -20,7 +20,7 @@ import (
 func (s *stream) read() {
 	defer func() {
 		s.readDone.Store(true)
-		poke(s.wake)
+		poke(s.wake) // wakes the writer
 	}()
 
 	for {
@@ -39,7 +39,7 @@ func (s *stream) read() {
 		}
 
 		if err != nil {
-			s.whole = errors.Is(err, io.EOF)
+			s.whole = errors.Is(err, io.EOF) // the stream was read to its end
 			if !s.stopped() {
 				s.last = s.endOf(err)
 			}
@@ -78,7 +78,7 @@ func (s *stream) belowLimit() bool { return s.underWay.Load() < int64(s.a.limits
 // ensureChunk ensures that the current chunk has room for the rest of an operation and a full read. If needed, it moves
 // the unread bytes to another chunk. It returns false if all chunks are in use.
 func (s *stream) ensureChunk() bool {
-	const goodRead = 16 << 10
+	const goodRead = 16 << 10 // the least room, in bytes, that one read should have
 
 	c := s.chunk
 	if c != nil {
@@ -93,7 +93,8 @@ func (s *stream) ensureChunk() bool {
 
 		unread := len(c.bytes) - c.read
 		room := cap(c.bytes) - len(c.bytes)
-		if room >= max(goodRead, s.frames.Limit-unread) {
+		restOfOperation := s.frames.Limit - unread // Limit is the size of the largest operation
+		if room >= max(goodRead, restOfOperation) {
 			return true
 		}
 	}
@@ -145,6 +146,7 @@ func (s *stream) readOperations() *problem {
 	s.deadline = now.Add(s.a.limits.RequestTimeout)
 	s.who = s.identify()
 	s.countedAt = s.a.now()
+	// Each class of operations (admission.go) has its own rate limits, which are token buckets.
 	for _, number := range batchClasses {
 		s.buckets[number] = s.a.bucketsOf(s.client, &s.who, number)
 	}
@@ -161,11 +163,11 @@ func (s *stream) readOperations() *problem {
 		if s.blank(value) {
 			continue
 		}
-		s.operation(unsafe.String(unsafe.SliceData(value), len(value)))
+		s.operation(unsafe.String(unsafe.SliceData(value), len(value))) // a string without a copy of the bytes
 
 		// Operations are collected until they are many, or until the stream is at its limit.
 		room := int64(s.a.limits.StreamOperations) - s.underWay.Load()
-		if int64(s.pending) < min(maxSubmittedTogether, room) {
+		if int64(s.pending) < min(maxSubmittedTogether, room) { // pending counts those read and not yet submitted
 			continue
 		}
 		s.submit()
@@ -220,15 +222,16 @@ func (s *stream) operation(value string) {
 
 // takeBack takes the operation that was read last out of its batch.
 func (s *stream) takeBack() {
-	s.drop() // removes its command; the tags have the ids for the answers
+	s.drop() // removes its command
+	// A batch also has a tag for each operation, with the id for its answer. The last tag goes, too.
 	s.current.batch.tags = s.current.batch.tags[:s.current.number]
 }
 
 // admitOperation counts the operation that was read last against the limits, or takes it back.
 func (s *stream) admitOperation() *problem {
 	number := ops.Operations[s.current.op].Class
-	limit := int64(s.a.limits.StreamedOperations)
-	if number == classNew { // the last quarter is reserved for existing holds and orders
+	limit := int64(s.a.limits.StreamedOperations) // for all streams of the node, unlike StreamOperations
+	if number == classNew {                       // the last quarter is reserved for existing holds and orders
 		limit -= limit / 4
 	}
 
@@ -250,7 +253,8 @@ func (s *stream) admitOperation() *problem {
 	return p
 }
 
-// count adds n, which may be negative, to the operations of all streams.
+// count adds n, which may be negative, to the node's count of operations in all streams, and to this stream's part of
+// that count.
 func (s *stream) count(n int) {
 	s.counted.Add(int64(n))
 	s.a.streamed.Add(int64(n))
@@ -270,7 +274,7 @@ func (s *stream) submit() {
 
 	if b := s.refused; b != nil {
 		s.refused = nil
-		s.done(b)
+		s.done(b) // a batch of refusals needs no decision, and goes straight to the writer
 	}
 
 	for i, b := range s.filling {

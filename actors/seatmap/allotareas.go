@@ -12,7 +12,8 @@ func (w *Where) namesAreasOnly() bool {
 	return len(w.Areas) > 0 && len(w.Sections)+len(w.Categories)+len(w.Rows) == 0 && !w.Accessible
 }
 
-// wholeAreas marks the areas that w names. It returns nil if w names no area.
+// wholeAreas returns, for each area of the plan, whether w names it. It returns nil if w names no area. prefix begins
+// the name of the field that a refusal reports.
 func (m *Map) wholeAreas(d *decision, w *Where, prefix string) (marks []bool, code Code) {
 	if w == nil {
 		return nil, CodeOK
@@ -42,9 +43,10 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 			continue
 		}
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
-			s := *m.allotments.shares.At(m.claims.at(i).place - uint32(m.plan.slots))
-			if s.in == from && marks[s.area] {
-				m.moveClaim(i, s.area, to)
+			shareNumber := m.claims.at(i).place - uint32(m.plan.slots)
+			share := *m.allotments.shares.At(shareNumber)
+			if share.in == from && marks[share.area] {
+				m.moveClaim(i, share.area, to)
 				changed = true
 			}
 		}

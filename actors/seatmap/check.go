@@ -10,7 +10,7 @@ import "fmt"
 // given out, and a hold of state 0 is an unused record. A forgotten hold is an ended hold that is kept only because
 // receipts still refer to it.
 
-// visit is a walk over all records that must each be met exactly once.
+// visit is a walk over all records that must each be met exactly once. It has nothing to do with a waiting room.
 type visit struct {
 	m                      *Map
 	claims, rosters, slots []bool   // by number: it was met
@@ -42,6 +42,7 @@ func (m *Map) checkRecords() error {
 		}
 	}
 
+	// checkTombstones follows the queue's numbers later, so they must lie within the table of holds.
 	for at := m.tombstones.Head; at < m.tombstones.Tail; at++ {
 		if number := *m.tombstones.At(at); number != none && number >= m.holds.high {
 			return broken("tombstone %d is of no hold", at)
@@ -59,6 +60,7 @@ func (v *visit) hold(number uint32, h *hold) error {
 	if int(h.book) >= len(m.books) {
 		return broken("hold %d: price book %d", number, h.book)
 	}
+	// Only a hold can be tied to the holds of other events in its group. An order never is.
 	if h.grouped && h.ordered() {
 		return broken("order %d goes with other events", number)
 	}
@@ -79,11 +81,13 @@ func (v *visit) hold(number uint32, h *hold) error {
 		return err
 	}
 	lowest := uint32(m.plan.slots) // a hold's own claims are on areas, which are numbered after the slots
-	claimed, err := v.claimChain(h.firstClaim, lowest, h.state == HoldConfirmed)
+	sold := h.state == HoldConfirmed
+	claimed, err := v.claimChain(h.firstClaim, lowest, sold)
 	if err != nil {
 		return err
 	}
 	places += claimed
+	// A live record (held or confirmed) has places, and an ended record has none.
 	if places != uint64(h.places) || (places > 0) != h.live() {
 		return broken("hold %d, %s: %d places, counted %d", number, h.state, h.places, places)
 	}
@@ -107,7 +111,7 @@ func (v *visit) chain(number uint32, h *hold) (places uint64, err error) {
 		status = StatusSold
 	}
 
-	table := false
+	table := false // whether the previous slot was a table
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		isNew := slot < uint32(m.plan.slots) && !v.slots[slot]
 		if !isNew || *m.owner.At(slot) != number || *m.status.At(slot) != status {
@@ -129,7 +133,7 @@ func (v *visit) chain(number uint32, h *hold) (places uint64, err error) {
 func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err error) {
 	m := v.m
 	slots := uint32(m.plan.slots)
-	end := slots + m.areaShares()
+	end := slots + m.areaShares() // a claim names a slot, or after the slots one allotment's share of an area
 	for number := first; number != none; number = m.claims.at(number).next {
 		if number >= m.claims.high || v.claims[number] {
 			return 0, broken("claim %d does not exist, or stands in two chains", number)
@@ -137,6 +141,7 @@ func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err 
 		v.claims[number] = true
 
 		c := m.claims.at(number)
+		// A claim on a slot is for exactly one place. A claim on an area must fit into that area.
 		if c.quantity == 0 || c.place < lowest || c.place >= end || (c.place < slots && c.quantity != 1) {
 			return 0, broken("claim %d: %d of place %d", number, c.quantity, c.place)
 		}
@@ -161,7 +166,8 @@ func (v *visit) claimChain(first, lowest uint32, sold bool) (places uint64, err 
 func (v *visit) past(number uint32, h *hold) error {
 	m := v.m
 
-	// A retake needs the places that the hold had when it expired.
+	// A retake needs the places that the hold had when it expired. So the newest roster, h.past, must be that of the
+	// epoch before the present one.
 	if h.state == HoldExpired && (h.past >= m.rosters.high || m.rosters.at(h.past).epoch+1 != h.epoch) {
 		return broken("hold %d lapsed and its places are not known", number)
 	}
@@ -249,7 +255,7 @@ func (v *visit) free() error {
 func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint32) bool) error {
 	var zero T
 	free := make([]bool, s.high)
-	for i := range s.idle {
+	for i := range s.idle { // idle is the height of the stack s.free
 		number := *s.free.At(i)
 		if number >= s.high || free[number] || used(number) || *s.at(number) != zero {
 			return broken("%s %d is free twice, or not free", what, number)
@@ -269,7 +275,8 @@ func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint
 func (v *visit) buyers() error {
 	for number := range v.m.buyers.high {
 		b := v.m.buyers.at(number)
-		v.buyerHolds[number] += min(b.passed, 1) // places that were passed on keep the record alive like a hold
+		// A buyer who has passed places on to others counts one hold more, which keeps the buyer's record in use.
+		v.buyerHolds[number] += min(b.passed, 1)
 		nameless := b.holds > 0 && b.name == 0 && b.account == 0
 		if b.holds != v.buyerHolds[number] || uint64(b.places) != v.buyerPlaces[number] || nameless {
 			return broken("buyer %d: %d holds and %d places, counted %d and %d", number,
@@ -384,6 +391,7 @@ func (m *Map) checkTombstones() error {
 		found++
 	}
 
+	// m.buried is the stored count of the tombstones in the queue.
 	if found != m.buried || found != m.byState[HoldReleased]+m.byState[HoldExpired] {
 		return broken("%d tombstones, counted %d", m.buried, found)
 	}

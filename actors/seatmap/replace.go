@@ -40,7 +40,7 @@ func (r *Request) Replacements() []Replacement {
 func (m *Map) pickReplacements(d *decision, number uint32, remove, add *picks) (all []replacing, _ Code) {
 	h := m.holds.at(number)
 	for i, named := range d.req.Replacements() {
-		at := field("", "replace", i)
+		at := field("", "replace", i) // such as "replace[2]"
 		if !m.hasTicket(number, h, named.Ticket) {
 			return nil, d.invalid(at+".ticket", "is not part of the order, or not any more")
 		}
@@ -130,8 +130,8 @@ func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uin
 	return leaving, CodeOK
 }
 
-// replaceTickets adds the replaced tickets to the history of an opened order. A ticket that moves passes its check-in
-// on to its new number. A ticket that stays gets its new fare.
+// replaceTickets adds the replaced tickets to the history of an order that is being changed. A ticket that moves passes
+// its check-in on to its new number. A ticket that stays gets its new fare.
 func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 	for i := range replaced {
 		r := &replaced[i]
@@ -150,8 +150,8 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 
 		// The journal of changes gets the ticket as it was, and its number now.
 		if m.recorder != nil {
-			former := r.was.move(StatusSold, StatusSold)
-			former.place = m.placeOf(former.place)
+			former := r.was.move(StatusSold, StatusSold) // from sold to sold, since the status does not change
+			former.place = m.placeOf(former.place)       // turns an allotment's share of an area into that area
 			m.recorder.replaced = append(m.recorder.replaced, replacedMove{former, ticket})
 		}
 	}
@@ -169,7 +169,7 @@ func (m *Map) keepsFare(h *hold, r *replacing) bool {
 // repricesAny reports whether any of the tickets, which stay in their places, gets another type or price. Unlike
 // keepsFare, it adds no fare to the table.
 func (m *Map) repricesAny(h *hold, replaced []replacing) bool {
-	defaultType := m.books[h.book].typeKey(0)
+	defaultType := m.books[h.book].typeKey(0) // a fare without a type has the book's first type
 	return slices.ContainsFunc(replaced, func(r replacing) bool {
 		was := m.fares.at(r.was.fare)
 		return cmp.Or(r.fare.Type, defaultType) != cmp.Or(was.Type, defaultType) ||
@@ -177,7 +177,8 @@ func (m *Map) repricesAny(h *hold, replaced []replacing) bool {
 	})
 }
 
-// passCheckIn checks the ticket to in at the time and gate of the ticket from, if that ticket is checked in.
+// passCheckIn copies a check-in, with its time and gate, from one ticket to another. It does nothing if the first
+// ticket is not checked in.
 func (m *Map) passCheckIn(from, to uint32) {
 	if number, inside := m.findCheckIn(from); inside {
 		record := *m.inside.records.at(number)
@@ -185,7 +186,8 @@ func (m *Map) passCheckIn(from, to uint32) {
 	}
 }
 
-// repriceTicket gives a ticket of an opened order its new fare. A ticket for an area becomes the order's last ticket.
+// repriceTicket gives a ticket its new fare. A ticket for an area is cut out of its claim, and gets a claim of its own
+// at the end of the order.
 func (m *Map) repriceTicket(h *hold, r *replacing) {
 	c := r.was
 	c.fare = m.fareNumber(r.fare)

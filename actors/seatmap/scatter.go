@@ -24,14 +24,15 @@ type window struct {
 }
 
 // scatter chooses the free seats that are nearest to each other in the order of slots, in one section if one has
-// enough. It reports whether there are enough seats. This is try 4 of allocation.go.
+// enough. It reports whether there are enough seats. allocation.go lists the ways that are tried, and this is the
+// fourth.
 func (s *seating) scatter(m *Map, party, kind int) bool {
 	if cap(s.scratch.window) < party {
 		s.scratch.window = make([]uint32, party)
 	}
 	w := &window{slots: s.scratch.window[:party], best: noScore}
 
-	// First walk section by section, over the rows that have a free seat.
+	// First walk section by section, over the rows that have a free seat. s.open is the bitmap of these rows.
 	section := int32(-2) // no row has this section: -1 means none
 	for word, rows := range s.open {
 		for ; rows != 0; rows &= rows - 1 {
@@ -61,7 +62,7 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 func (s *seating) slide(w *window, number uint32, kind int) {
 	l := s.l
 	row := &l.lines[number]
-	first := int(row.word)
+	first := int(row.word) // where the row's words begin in the bitmaps of seats
 	for i := range row.words() {
 		// fit gets a bit for each allowed free seat in the row's word i.
 		fit := uint64(0)
@@ -124,7 +125,7 @@ func (w *window) push(l *layout, slot uint32) bool {
 func (s *seating) allowed(number uint32) bool {
 	filter := &s.scratch
 	b := &s.l.banks[number]
-	if !filter.wanted[b.category] || !filter.bySection {
+	if !filter.wanted[b.category] || !filter.bySection { // then the category alone decides
 		return filter.wanted[b.category]
 	}
 	_, ok := slices.BinarySearch(filter.sections, s.l.lines[b.line].section)
@@ -149,10 +150,11 @@ func (s *seating) takeBest(party, kind int) {
 
 // flip takes a seat temporarily, for the choice of best ranks, or puts it back.
 func (s *seating) flip(c *class, slot uint32) {
-	number := s.l.lineOf[s.plan.group[slot]]
-	at := &s.l.lines[number]
-	i := slot - at.first
-	s.free[at.word+i>>6] ^= 1 << (i & 63)
+	number := s.l.lineOf[s.plan.group[slot]] // plan.group has the plan's number of the seat's row
+	row := &s.l.lines[number]
+	i := slot - row.first // the seat's position in its row
+	word := row.word + i>>6
+	s.free[word] ^= 1 << (i & 63)
 	for _, b := range s.l.ofLine(number) {
 		c.renew(b, 0) // updates the bank in the tree of single seats
 	}

@@ -84,8 +84,8 @@ func (t *splitTable) divide(party, groups int) uint64 {
 		}
 		costs = next
 	}
-	// Follow the choices from the first row on.
 
+	// Follow the choices from the first row on.
 	if costs[party] < noCost {
 		left := party
 		for row := range groups - 1 {
@@ -167,6 +167,7 @@ func (c *class) refreshSplits(party int) {
 	}
 
 	t := &c.s.scratch.split
+	// c.dirty has the bitmaps for the trees of blocks first, and then those for the trees of splits.
 	dirty := c.dirty[maxTreeParty+party] // a bit for each row that has changed, 64 to a word
 	for word, rows := range dirty {
 		// Add the rows that are up to three before a changed row: later shifts the bitmap by so many rows.
@@ -195,6 +196,7 @@ func (s *seating) splitByScan(party, kind int) bool {
 		for number := sp.from; number < sp.to; number++ {
 			// The table slides over the rows, so that each row is scanned only once.
 			t.step()
+			// Rows are added until the table is full, or the next bank is not in the row directly behind.
 			for t.rows == 0 || (t.rows < MaxSplitGroups && s.l.behind(number+uint32(t.rows)-1)) {
 				s.layByScan(t, number+uint32(t.rows), party, kind)
 			}
@@ -225,7 +227,7 @@ func (t *splitTable) step() {
 // layByScan adds the row of a bank to the table.
 func (s *seating) layByScan(t *splitTable, number uint32, party, kind int) {
 	t.largest[t.rows] = 0
-	count := int(s.l.lines[s.l.banks[number].line].count)
+	count := int(s.l.lines[s.l.banks[number].line].count) // the seats in the row: no block can be larger
 	for size := 1; size < party; size++ {
 		slot := none
 		if size <= count {

@@ -19,7 +19,8 @@ type wire struct {
 	unsent  *[]byte // a pooled buffer with records that the socket has not taken; nil = none
 }
 
-// NetConn lets the port find the connection's slot.
+// NetConn returns the wrapped connection, as tls.Conn does. Package httpserver unwraps connections in this way, to find
+// the slot that each takes among the port's connections.
 func (w *wire) NetConn() net.Conn { return w.Conn }
 
 // Read returns EAGAIN if a watched socket has no input, or its turn is over. That error is temporary, so crypto/tls can
@@ -32,7 +33,7 @@ func (w *wire) Read(b []byte) (int, error) {
 	for !w.drained && w.allowed > 0 {
 		n, err := syscall.Read(w.watched.fd, b)
 		switch {
-		case errors.Is(err, syscall.EINTR):
+		case errors.Is(err, syscall.EINTR): // a signal has interrupted the call, so it is repeated
 		case err != nil:
 			return 0, err
 		case n == 0:
@@ -48,7 +49,8 @@ func (w *wire) Read(b []byte) (int, error) {
 	return 0, syscall.EAGAIN
 }
 
-// Write only buffers the records for a watched socket, since crypto/tls never writes again after an error.
+// Write does not send on a watched socket: it only buffers the records, and flush sends them. A full socket would
+// return EAGAIN, and crypto/tls never writes again after an error.
 func (w *wire) Write(b []byte) (int, error) {
 	if w.watched == nil {
 		return w.writeWaiting(b)

@@ -88,7 +88,8 @@ func (c *AskConfig) askedSocket() string {
 	}
 	socket := c.runningSocket()
 	if socket == "" && c.flags.Changed("data") {
-		return filepath.Join(c.Data, node.OwnerSocket) // the error says what is wrong with it
+		// The caller has named this directory, so its socket is tried anyway. The error then says what is wrong.
+		return filepath.Join(c.Data, node.OwnerSocket)
 	}
 	return socket
 }
@@ -203,7 +204,9 @@ func (c *AskConfig) client(ctx context.Context) (*client.Client, error) {
 		return nil, err
 	}
 
-	if socket := c.askedSocket(); socket != "" { // on the socket, a key only identifies the caller
+	// The socket needs no key, and a key only names the caller there. The host "owner" is never looked up, since
+	// overSocket always dials the socket.
+	if socket := c.askedSocket(); socket != "" {
 		return client.New(client.Options{
 			Endpoints: []string{"http://owner"}, Attempts: 2, AttemptTimeout: c.timeout, Key: key,
 			HTTP: overSocket(socket),
@@ -213,7 +216,7 @@ func (c *AskConfig) client(ctx context.Context) (*client.Client, error) {
 	if key == "" && c.keyFile == "" {
 		key = signedIn(ctx) // the token of `parterre login`
 	}
-	c.preferService()
+	c.preferService() // may replace the default endpoints by the address of this machine's service
 	trusted, err := cli.Trusted(c.ca)
 	if err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ func newBallotVerify(std cli.Streams) *cobra.Command {
 		default:
 			b.describe(std.Out)
 		}
-		return cli.Fail(cli.ExitFailure, err)
+		return cli.Fail(cli.ExitFailure, err) // Fail returns nil if err is nil
 	}
 	return cmd
 }

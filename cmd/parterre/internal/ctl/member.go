@@ -163,6 +163,7 @@ func (c *memberConfig) add(ctx context.Context, api *client.Client, args []strin
 		return err
 	}
 
+	// Repeating the request is harmless, and returns the member's present state.
 	for c.wait && !m.Ready {
 		if err := awaitNextPoll(ctx, m); err != nil {
 			return err
@@ -229,7 +230,7 @@ func (c *memberConfig) printMember(out io.Writer, m *client.Member) error {
 }
 
 func printMembers(w io.Writer, m *client.Members) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0) // two spaces between columns
 	fmt.Fprint(table, "NODE\tROLE\tSTATE\tPEER\tHTTP\tREACHABLE\tREADY")
 	if len(m.Members) > 0 {
 		for _, p := range m.Members[0].Partitions {
@@ -257,6 +258,7 @@ func printMembers(w io.Writer, m *client.Members) error {
 	return table.Flush()
 }
 
+// yesNo writes "NO" in capitals, so that it stands out in a table.
 func yesNo(yes bool) string {
 	if yes {
 		return "yes"

@@ -17,12 +17,14 @@ import (
 // limit on each buyer's places does not hold if a visitor can use many names, or buy from several partners. A room
 // "guards" the places that only its visitors may buy.
 
-// warnOfRoom prints the warnings about a room.
+// warnOfRoom prints the warnings about a room on standard error (c.remarks). r.Room is "" for the event's general room.
 func (c *roomConfig) warnOfRoom(ctx context.Context, api *client.Client, r *client.Room) {
 	if r.Room != "" && opensBeforeItsSale(r) {
 		fmt.Fprintln(c.remarks, "This room lets nobody in until one of its allotments is on sale. The event must be on_sale,\n"+
 			`and an allotment opens with the event unless "parterre allotment put --opens" gives it a time.`)
 	}
+	// The other warnings are about the limit for each buyer. They are left out if the room has no such limit, or lets
+	// everybody through.
 	if r.MaxPlacesPerBuyer == 0 || r.Mode == "open" {
 		return
 	}

@@ -20,7 +20,7 @@ import (
 // its own name at an address that only its visitor reaches, and then read the answers, but the browser sends that name
 // as Host. IP addresses are allowed, since they cannot be rebound.
 func guardHosts(listener net.Addr, names []string, next http.Handler) http.Handler {
-	own, _ := os.Hostname()
+	own, _ := os.Hostname()                                  // after an error it is "", which is allowed anyway
 	names = append([]string{"", "localhost", own}, names...) // browsers always send a Host; some health checks do not
 	address, isTCP := listener.(*net.TCPAddr)
 	onLoopback := isTCP && address.IP.IsLoopback()

@@ -34,7 +34,8 @@ func (c *Config) AsService(file string, check func() error) error {
 		return check() // the package is not installed
 	}
 
-	// The service's user may not own its data directory yet: systemd hands it over at the service's start.
+	// The service's user may not own its data directory yet: systemd hands it over at the service's start. Until then,
+	// writable does not check that directory.
 	if data, err := os.Stat(serviceData); err != nil {
 		c.awaitsServiceData = true
 	} else {

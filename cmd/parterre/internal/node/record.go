@@ -58,7 +58,7 @@ func describeEvent(node *cluster.Node, event string) (trace.Chart, trace.Event, 
 func hadSalesBefore(node *cluster.Node, event string, at time.Time) (bool, error) {
 	const (
 		patience    = 10 * time.Second
-		firstOrders = 1_000 // orders are listed by time of payment, so the oldest hold may come later
+		firstOrders = 1_000 // orders are listed by time of payment, so the first need not come from the oldest hold
 	)
 
 	e, ok := node.Event(event)

@@ -36,11 +36,12 @@ func (s *settingUp) willEncrypt(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 
+	// A node without data has no archive to continue, and a node that encrypts already goes on doing so.
 	if !cluster.HasData(s.node.Data()) || s.node.EncryptsArchive() {
 		return true, nil
 	}
 
-	own, err := cluster.ArchivedCluster(s.node.Data(), "")
+	own, err := cluster.ArchivedCluster(s.node.Data(), "") // "": the program's version is not needed here
 	if err != nil {
 		return false, err
 	}
@@ -84,6 +85,8 @@ func (s *settingUp) checkEncryption(ctx context.Context) error {
 	if err != nil { // if the node does not answer, the others' versions cannot be checked
 		return nil
 	}
+	// From this feature level on, all members can continue an encrypted archive. Below it, only those that run this
+	// node's version are known to.
 	if seen.FeatureLevel >= int(feature.ArchiveKeys) {
 		return nil
 	}
@@ -103,7 +106,7 @@ func (s *settingUp) checkCanContinueArchive(ctx context.Context) error {
 		return nil
 	}
 
-	own, err := cluster.ArchivedCluster(s.node.Data(), "")
+	own, err := cluster.ArchivedCluster(s.node.Data(), "") // "": the program's version is not needed here
 	if err != nil {
 		return err
 	}
@@ -210,7 +213,8 @@ func (s *settingUp) keepFormerKey(next string) error {
 	}
 
 	kept := server.ArchiveKey + ".until-" + time.Now().UTC().Format("2006-01-02T150405Z")
-	if err := server.Write(kept, string(former), osuser.User{}, 0o600); err != nil {
+	root := osuser.User{} // the zero value has the user and group 0
+	if err := server.Write(kept, string(former), root, 0o600); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.out, "The archive gets a new key. The former key is kept in %s: with --%s, it opens the former "+
@@ -235,7 +239,7 @@ func (s *settingUp) checkKeyIsCopied(ctx context.Context, sent *serverCopy) (str
 	stored := *sent
 	checked := "was read back unchanged. It was not opened: this host has no recovery key"
 	if key != nil {
-		stored.content, err = sent.place.Read(ctx, sent.name, key, nil)
+		stored.content, err = sent.place.Read(ctx, sent.name, key, nil) // nil: the shop's database is not kept
 		if err != nil {
 			return "", err
 		}
@@ -246,7 +250,9 @@ func (s *settingUp) checkKeyIsCopied(ctx context.Context, sent *serverCopy) (str
 	if err != nil {
 		return "", err
 	}
-	own, _ := cluster.ArchivedCluster(s.node.Data(), "") // a node that waits to be added has no partitions
+	// The error is ignored, since a node that waits to be added belongs to no cluster yet. own then has no partitions,
+	// and no archive is found.
+	own, _ := cluster.ArchivedCluster(s.node.Data(), "")
 	hasObjects, err := checkKeysFit(ctx, sent.place.Store, own, disk.JoinKeys(keys))
 	if err != nil {
 		return "", fmt.Errorf("%w\nGive the node the keys with which that archive was begun, or name another path with "+

@@ -57,7 +57,8 @@ func newSend(std cli.Streams) *cobra.Command {
 				return cli.Fail(cli.ExitFailure, errors.New("only root can read all files of a copy: run this with sudo"))
 			}
 
-			// A replaced server that is never booted again learns of the restore here, within an hour.
+			// fence asks the backup address whether a restore has replaced this server. So a replaced server that
+			// keeps running learns of the restore within an hour, and stops its shop and node.
 			if err := fence(cmd.Context()); errors.Is(err, server.ErrReplaced) { // sending reports all other errors
 				stopping := server.Systemctl(cmd.Context(), "stop", server.ShopUnit, server.NodeUnit)
 				return cli.Fail(cli.ExitFailure, errors.Join(err, stopping))
@@ -115,7 +116,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 
 	recordErr := recordCopy(ctx, settings, name.At)
 	pruneErr := pruneCopies(ctx, place, name, content)
-	return &serverCopy{place, name, content}, errors.Join(recordErr, pruneErr)
+	return &serverCopy{place: place, name: name, content: content}, errors.Join(recordErr, pruneErr)
 }
 
 // warnOfLinks names the directories whose files a copy lacks.
@@ -144,7 +145,8 @@ func recordCopy(ctx context.Context, settings server.Settings, at time.Time) err
 		}
 	}
 
-	return server.Write(lastcopy.File, at.UTC().Format(time.RFC3339)+"\n", osuser.User{}, 0o644)
+	root := osuser.User{} // the zero value has the user and group 0
+	return server.Write(lastcopy.File, at.UTC().Format(time.RFC3339)+"\n", root, 0o644)
 }
 
 // pruneCopies deletes old copies, which are kept for as many days as the node keeps its archive.
@@ -161,6 +163,7 @@ func pruneCopies(ctx context.Context, place offsite.Place, name offsite.Name, co
 
 // readSetting returns a setting of a node, read as the node reads it.
 func readSetting(settings server.Settings, name string) (string, error) {
+	// The command is never run. It only gives the node's flags, with their defaults and their ways to parse a value.
 	serve := &cobra.Command{}
 	node.ServeFlags(serve)
 	flags := serve.Flags()
@@ -196,6 +199,7 @@ func lockSending(ctx context.Context) (io.Closer, error) {
 
 	for {
 		lock, err := disk.Lock(dir)
+		// The lock is tried again only while another process has it. Sleep returns false if ctx has ended.
 		if !errors.Is(err, disk.ErrLocked) || !ctl.Sleep(ctx, sendPoll) {
 			return lock, err
 		}
@@ -233,6 +237,7 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 	// The function says which files to leave out. The live database may lie among the settings, and the copy gets its
 	// backup instead.
 	err = c.AddSettings(filepath.Dir(server.NodeSettings), func(file string) bool {
+		// SQLite keeps further files beside the database, with names such as shop.db-wal.
 		isOfDatabase := shop.Database != "" && (file == shop.Database || strings.HasPrefix(file, shop.Database+"-"))
 		return isOfDatabase || isWorkFile(file)
 	})
@@ -262,7 +267,7 @@ func gatherShop(ctx context.Context, c *offsite.Copy) (server.ShopFiles, error) 
 		return shop, err
 	}
 
-	// After the database, so that the file has all keys of that backup.
+	// The key file is read after the database's backup, so that it has all keys that the backup needs.
 	err = c.AddAs(server.ShopUser, offsite.ShopKeys, shop.Keys)
 	return shop, err
 }

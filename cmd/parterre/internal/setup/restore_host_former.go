@@ -18,7 +18,8 @@ import (
 // This file hands over from the former cluster to the one that `parterre setup --restore` has made. The two cannot talk
 // to each other, so they use marks: small files at the backup address (r.restore). A restore is "overtaken" if the
 // former cluster has run again, or another restore has replaced it, since this restore read the archive. r.progress is
-// stored on this host, and survives an interrupted run. Its Joins means that the cluster has survived.
+// stored on this host, and survives an interrupted run. r.progress.Joins is set if the cluster has survived, and this
+// host only joins it with a token. There is then no former cluster to replace, but only the shop's former host.
 
 // errOvertaken ends a restore for good.
 var errOvertaken = errors.New("a former server or another restore has run since this restore began, and this host lacks " +
@@ -29,8 +30,8 @@ var errOvertaken = errors.New("a former server or another restore has run since 
 // an archive, the restore takes that mark away, and marks the former cluster as replaced.
 type succession struct {
 	offsite.Place
-	key *age.X25519Recipient
-	own archive.Cluster
+	key *age.X25519Recipient // the public half of the recovery key
+	own archive.Cluster      // the cluster that this host's node belongs to now
 }
 
 func (r *restoring) openSuccession() (s succession, err error) {
@@ -42,7 +43,7 @@ func (r *restoring) openSuccession() (s succession, err error) {
 		return s, errors.New("put the recovery key back into " + server.RecoveryKey)
 	}
 
-	if s.own, err = cluster.ArchivedCluster(r.node.Data(), ""); err != nil {
+	if s.own, err = cluster.ArchivedCluster(r.node.Data(), ""); err != nil { // "": the program's version is not needed
 		return s, err
 	}
 	s.Place, err = r.restore.open()
@@ -151,8 +152,8 @@ func (r *restoring) succeedFormer(ctx context.Context) error {
 	return r.saveProgress()
 }
 
-// succeedShopsHost records that the shop's former host is replaced, since its shop could go on using the survivors. A
-// host that still votes is left alone.
+// succeedShopsHost records that the shop's former host is replaced, since its shop could go on selling through the
+// nodes that have survived. A host whose node is a reachable voter is left alone.
 func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
 	if r.progress.FormerCluster != s.own.ID { // in this cluster, the copy's node name may be another host's
 		fmt.Fprintln(r.out, "The copy is of an earlier cluster, so the shop's former host will not stop itself: erase it.")
@@ -164,7 +165,7 @@ func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
 	if err != nil {
 		return err
 	}
-	if former == r.node["node"] {
+	if former == r.node["node"] { // this host has that name now, and would stop itself
 		return nil
 	}
 

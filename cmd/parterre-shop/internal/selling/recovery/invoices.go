@@ -32,6 +32,7 @@ func (r *Recovery) findInvoices(ctx context.Context) error {
 
 // SkipTo makes the shop's next invoice have a number that the operator has typed. It must be above all lost numbers.
 func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
+	// r.lastInvoice is the highest invoice that an order notes, if the database has not counted that far.
 	lost := append([]string{r.lastInvoice.Printed}, r.Invoices...)
 	printed, leavesGap, err := r.repair.ReadNextInvoice(ctx, typed, lost)
 	if err != nil {
@@ -47,11 +48,13 @@ func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
 
 // SkipAhead makes the numbering continue at a distance above the highest invoice that database or cluster know.
 func (r *Recovery) SkipAhead(ctx context.Context, distance int64) (err error) {
-	r.skips, err = r.repair.InvoicesAhead(ctx, distance, append([]string{r.lastInvoice.Printed}, r.Invoices...))
+	lost := append([]string{r.lastInvoice.Printed}, r.Invoices...)
+	r.skips, err = r.repair.InvoicesAhead(ctx, distance, lost)
 	return err
 }
 
-// Skips returns the numbers of [Recovery.SkipTo], as invoices will have them.
+// Skips returns the numbers at which the numbering will continue, as they will be printed on invoices.
+// [Recovery.SkipTo] and [Recovery.SkipAhead] set them.
 func (r *Recovery) Skips() []string { return r.skips }
 
 // countInvoices raises the database's invoice counters past all lost and skipped numbers.

@@ -15,7 +15,8 @@ import (
 // recovery would take the events that it cannot see for lost. An event is "at stake" if it is recent or still ahead,
 // and has valid tickets.
 
-// ownKey returns the name of the shop's key, and the events that it sees.
+// ownKey returns the name of the shop's key, and the events that it sees. If the cluster needs no key, it returns ""
+// and nil, which stands for all events.
 func ownKey(ctx context.Context, s *sale.Sale) (name string, visible scope.Names, _ error) {
 	me, err := s.Core.Me(ctx)
 	if client.CodeOf(err) == client.CodeKeyRequired { // the cluster needs no key

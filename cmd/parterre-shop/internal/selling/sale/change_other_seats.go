@@ -28,7 +28,8 @@ var (
 		"valid again. Use Exchange instead, which makes a new order.")
 )
 
-// ErrPartlyMoved says that a refused change of seats could not be taken back.
+// ErrPartlyMoved says that a refused change of seats could not be taken back. At("") makes the text a refusal that is
+// about no single field of the form.
 var ErrPartlyMoved = i18n.NewText("Only some of the seats were changed. Open the order to see its seats.").At("")
 
 // planSeats notes the new seats of the plan's tickets in pl.Becomes. A ticket that has its seat already leaves the
@@ -114,7 +115,8 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	return nil
 }
 
-// isVacated reports whether an order that is changed before the plan's i-th ticket gives a seat up.
+// isVacated reports whether a seat will be free by the time that the plan's i-th ticket moves. That is so if an earlier
+// ticket of the plan has it now, and belongs to another order, since the orders are changed one after the other.
 func (pl *Plan) isVacated(i int, seat string) bool {
 	t := pl.Tickets[i]
 	return slices.ContainsFunc(pl.Tickets[:i], func(other Ticket) bool {
@@ -149,7 +151,9 @@ func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMo
 		switch {
 		case err == nil:
 			moved = append(moved, o)
-		case len(moved) > 0 && !isDenied(err): // this order may have moved, too, so settling goes on from here
+		case len(moved) > 0 && !isDenied(err):
+			// The core has not refused, so this order may have moved, too. Nothing is taken back: the worker that
+			// settles the purchase finishes the change.
 			return errUnfinished
 		default:
 			if backErr := moveBack(ctx, core, all, moved); backErr != nil {
@@ -183,7 +187,8 @@ func moveBack(ctx context.Context, core *client.Client, all []seatMove, moved []
 func (pl *Plan) seatMoves() (all []seatMove) {
 	for _, t := range where(pl.Tickets, pl.moves) {
 		o := pl.orderOf(t.Name)
-		if part := (Part{o.Event, o.Order}); len(all) == 0 || all[len(all)-1].Part != part { // they come order by order
+		// The tickets come order by order, so a new move begins whenever the order differs from the last move's.
+		if part := (Part{o.Event, o.Order}); len(all) == 0 || all[len(all)-1].Part != part {
 			all = append(all, seatMove{
 				Part: part, Version: o.Version, Removed: len(o.Removed),
 				Seats: map[string]string{}, First: map[string]string{},
@@ -226,7 +231,8 @@ func (pl *Plan) trySeats(ctx context.Context, core *client.Client) error {
 
 func (m seatMove) order() Part { return m.Part }
 
-// isMadeIn reports whether an order has a new seat, or has cancelled or passed it on since the move.
+// isMadeIn reports whether an order shows that the move was made. It does if it has one of the new seats, or has
+// cancelled or passed on one of them since the plan.
 func (m seatMove) isMadeIn(o *client.Order) bool {
 	wanted := slices.Collect(maps.Values(m.Seats))
 	for i, gone := range o.Removed {

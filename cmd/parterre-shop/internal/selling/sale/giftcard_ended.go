@@ -26,8 +26,10 @@ const (
 )
 
 // cardColumns is SQL for two columns about the gift card of a row of payments, whose column till has the card's ID: the
-// card's state, and the ID that it had before any new code. A card is valid while until is 0, and else its state is why
-// it has ended. Both are "" for other means of payment.
+// card's state, and the ID that it had before any new code. Both are "" for other means of payment.
+//
+// A card is valid while its column until is 0, and else its state is why it has ended. A card that was blocked without
+// a reason stays undecided if its ticket is cancelled later (codes.ReturnedWhileBlocked).
 const cardColumns = `case means when 'gift' then coalesce((select case when until = 0 then '` + cardValid + `'
 		when ended_why = '` + codes.ReturnedWhileBlocked + `' then '` + cardUndecided + `'
 		else ended_why end from codes where code = payments.till), '` + codes.Returned + `') else '' end,
@@ -48,8 +50,10 @@ func (p *Purchase) ToBlockedCards() int64 {
 func (p *Purchase) Undecided() int64 {
 	// Staff first give back what they took by hand. Of the rest, as much is undecided as such cards have paid.
 	f := p.funds(0) // the provider's share does not matter here
+	// f.outside was paid without the provider. p.unclaimed was to be given back, but staff closed its case unpaid.
 	f.outside -= p.unclaimed
-	return max(0, min(p.ToGiveBack()-max(0, f.byHand()), f.undecided))
+	rest := p.ToGiveBack() - max(0, f.byHand())
+	return max(0, min(rest, f.undecided))
 }
 
 // EndedCardsOf returns the gift cards whose shares of a purchase staff would have to pay out.
@@ -98,7 +102,7 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
 		}
-		successor, err = s.replaceCard(tx, *card, "")
+		successor, err = s.replaceCard(tx, *card, "") // no edition, since the card was lost
 		if err != nil {
 			return err
 		}
@@ -124,6 +128,7 @@ func (s *Sale) changeCard(
 			return err
 		}
 		for _, id := range waiting {
+			// settleAgain takes an order's payer and its owner. Here one purchase is named as both.
 			if err := settleAgain(context.Background(), tx, id, id); err != nil {
 				return err
 			}
@@ -138,6 +143,7 @@ func (s *Sale) changeCard(
 		return s.Store.Tx(change)
 	}
 
+	// A card that was bought also gets a line in the history of the purchase that bought it.
 	text := (&codes.Action{What: what, Name: card.Name}).Text()
 	a := &orderhistory.Action{Who: by.Key, What: text.Key, Values: text.Values}
 	return s.change(ctx, card.Purchase, func(tx *sql.Tx) error {
@@ -165,7 +171,8 @@ func lockPaidBy(tx *sql.Tx, card string) (waiting []string, err error) {
 }
 
 // replaceCard returns a gift card with another code, as [codes.Code.Replace] makes it. Its payments follow it, so that
-// their refunds go to the new code.
+// their refunds go to the new code. edition is the purchase's new edition after its address was corrected, or "" if the
+// card was lost.
 func (s *Sale) replaceCard(tx *sql.Tx, card codes.Code, edition string) (*codes.Code, error) {
 	old := card.ID
 	if _, err := lockPaidBy(tx, old); err != nil {

@@ -41,8 +41,8 @@ type schedule struct {
 	isCancelling bool     // an event is cancelled, and staff can still undo that
 }
 
-// readSchedule reads the events of a purchase. The beginnings of add-ons do not count, since a car park may open hours
-// before its performance.
+// readSchedule reads the events of a purchase. The beginnings of add-ons (IsExtra) and of events that only accompany
+// others (IsBeside) do not count, since a car park may open hours before its performance.
 func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _ error) {
 	for _, l := range p.Lines {
 		for _, key := range l.Events() {
@@ -55,7 +55,8 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 				return dates, err
 			}
 
-			// Staff can undo a cancellation until the event's orders are cancelled.
+			// Staff can undo a cancellation until the event's orders are cancelled. A job in cancelled_events does
+			// that, and its column due is null once it has no more to do.
 			if e.State == stateCancelled {
 				var isFinal bool
 				err := s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
@@ -72,7 +73,8 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 
 			if e.StartsAt != nil && !l.IsExtra && !l.IsBeside {
 				// The earliest beginning counts. 0 means that there is none so far.
-				dates.begins = min(startOf(e.StartsAt), cmp.Or(dates.begins, startOf(e.StartsAt)))
+				begins := startOf(e.StartsAt)
+				dates.begins = min(begins, cmp.Or(dates.begins, begins))
 			}
 		}
 	}
@@ -146,6 +148,8 @@ func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *L
 	if err != nil {
 		return err
 	}
+	// The addition must not begin before the reservation's first performance, or, if that has no date, before the
+	// deadline.
 	if added.begins != 0 && added.begins < cmp.Or(p.reservedFor, p.ReservedUntil) {
 		return ErrEarlierDate
 	}
