@@ -12,9 +12,9 @@ import (
 
 // The limits by which a disk is judged.
 const (
-	// A write counts as hung after hangsAfter. A peer's disk counts as delayed after heldUpAfter. The difference is more
-	// than the age of a peer's report. So if all disks stop together, this node sees that the others are delayed before
-	// it counts its own write as hung, and does not step aside.
+	// A write counts as hung after hangsAfter. A peer's disk counts as delayed after heldUpAfter. The difference is
+	// more than the age of a peer's report. So if all disks stop together, this node sees that the others are delayed
+	// before it counts its own write as hung, and does not step aside.
 	hangsAfter  = 1500 * time.Millisecond
 	heldUpAfter = 500 * time.Millisecond
 	// A disk is slow once its usual write has taken at least slowWrite, and slowTimes as long as a peer's, for slowAfter.
