@@ -30,7 +30,8 @@ type groupOrders struct {
 	restoredEvents []string
 }
 
-// eventMask selects the index of an event from a number of groupOrders.restored. It must not be less than MaxEvents.
+// eventMask selects the index of an event from a number of groupOrders.restored. The mask must not be less than
+// MaxEvents, so that every index fits.
 const eventMask = 1<<20 - 1
 
 // markOf returns the mark of a hold or order, with the low 20 bits clear. A group's hold and its parts in the events

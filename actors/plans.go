@@ -14,14 +14,15 @@ import (
 
 // This file stores a partition's plans. A plan arrives in the log as its code, a compressed encoding, and is known by
 // its hash. The partition counts the charts and events that use each plan. An unused plan stays until it is dropped, at
-// the latest when its room is needed. sum.replace(old, new) keeps the state hash up to date, where 0 stands for no
-// element.
+// the latest when its room is needed. A plan's term is its element of the state hash: p.sum.replace(0, term) adds it to
+// that hash, and p.sum.replace(term, 0) takes it out.
 
 // storedPlan is a compiled chart, stored once for all charts and events with its content hash.
 type storedPlan struct {
 	hash seatmap.PlanHash
 	code []byte // gzip'd, as it stood in the log: snapshots carry these bytes
-	// plan is decoded when the first event needs it, and then shared. Apply goroutine only.
+	// plan is decoded when the first event needs it, and then shared. Only the goroutine that applies the log uses this
+	// field.
 	plan  *seatmap.Plan
 	users int // charts and events of this partition
 }
@@ -82,7 +83,7 @@ func (p *Partition) keepPlan(
 		return seatmap.Answer{}, false
 	}
 
-	if fits := p.makeRoom(1, int64(len(c.PlanCode))+otherBytes); !fits {
+	if fits := p.makeRoom(1 /* plans */, int64(len(c.PlanCode))+otherBytes); !fits {
 		return p.tooManyCharts(), false
 	}
 	plan, err := decodePlan(c.PlanCode, c.Plan)

@@ -49,7 +49,8 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 		if old.Content != c.Content || (old.Plan != c.Plan && p.Level() < feature.StandingOrder) {
 			return seatmap.Answer{Code: seatmap.CodeChartExists}
 		}
-		replayed := sameAttempt(old.key, c.Key) // a retry gets its first answer, Created, again
+		// A retry gets its first answer again, which said that the chart was created.
+		replayed := sameAttempt(old.key, c.Key)
 		return seatmap.Answer{Created: replayed, Replayed: replayed}
 	}
 
@@ -138,9 +139,8 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	}
 
 	// Later commands of this entry may be about the event, so its first view claims only the previous entry's index.
-	// The nil arguments say that it has no waiting rooms yet.
-	p.initEvent(e, seats, nil, p.state.generation, p.applied.Load(), p.entry.nowMillis)
-	p.startActor(e, seats, nil)
+	p.initEvent(e, seats, nil /* rooms */, p.state.generation, p.applied.Load(), p.entry.nowMillis)
+	p.startActor(e, seats, nil /* rooms */)
 
 	p.registry.Lock()
 	p.state.addEvent(e)

@@ -9,8 +9,8 @@ import (
 )
 
 // This file writes the events' waiting rooms to a snapshot, and reads them back. An event may have a general room, and
-// named rooms, each in a numbered slot. Its ledger has the names, and what outlasts a deleted room. The ledger is
-// empty, and is not written, while the event has had only one general room.
+// named rooms, each in a numbered slot. The event's roomLedger has the rooms' names, and what must be remembered of
+// deleted rooms. That ledger is empty, and is not written, while the event has had only one general room.
 
 // frozenRooms is the copy-on-write state of an event's rooms.
 type frozenRooms struct {
@@ -104,7 +104,7 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 
 // readLedger reads the rest of a ledger's record, and a record for each room that it names.
 func (s *staged) readLedger(into *rooms) error {
-	// code writes or reads the ledger's fields; here it reads.
+	// The ledger's method named code both writes and reads its fields. It reads here, since it is given a reader.
 	if err := into.ledger.code(coder.NewReader(s.in, waitroom.ErrDamaged)); err != nil {
 		return err
 	}

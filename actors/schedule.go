@@ -20,7 +20,7 @@ type schedule struct {
 type scheduleEntry struct {
 	event    *Event
 	at       int64
-	position int // in the heap plus one; 0 = not listed
+	position int // the entry's index in the heap plus one; 0 = it is not scheduled
 }
 
 type scheduleHeap []*scheduleEntry
@@ -88,7 +88,7 @@ func (s *schedule) clear() {
 	s.entries = nil
 }
 
-// next returns the earliest scheduled time, or false.
+// next returns the earliest scheduled time. If nothing is scheduled, it returns math.MaxInt64 and false.
 func (s *schedule) next() (int64, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

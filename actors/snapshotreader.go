@@ -18,12 +18,12 @@ import (
 // has a prefix (kind, flags, length), a payload and a checksum.
 
 // recordReader reads a snapshot record by record: begin, then Read (or the methods for fields) to the record's end,
-// then end. The first error sticks: from then on everything reads as zero, and end returns the error. No byte is
-// returned before its frame's checksum is verified. It holds one frame, however large the record is.
+// then end. The first error is kept: from then on everything reads as zero, and end returns the error. No byte is
+// returned before its frame's checksum is verified. The reader holds only one frame, however large the record is.
 type recordReader struct {
 	r       *bufio.Reader
 	digest  hash.Hash // of every byte before the trailer
-	records uint64
+	records uint64    // how many records were begun, without the trailer
 
 	kind    byte
 	frame   []byte // prefix, payload and checksum of the newest frame
@@ -41,7 +41,8 @@ func newRecordReader(r io.Reader) *recordReader {
 	}
 }
 
-// preamble checks magic and version. The version is the state's feature level.
+// preamble reads the snapshot's first bytes: the fixed text snapshotMagic, and the state's feature level, which it
+// returns. A problem is left in r.err.
 func (r *recordReader) preamble() (level uint16) {
 	var b [len(snapshotMagic) + 2]byte
 	if err := r.fill(b[:]); err != nil {

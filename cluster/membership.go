@@ -54,7 +54,8 @@ func (a *authorizer) Introduce() (node string, version uint64) {
 }
 
 // Admit accepts members, and nodes with a newer member list, which may be members that this node does not know yet. It
-// always refuses removed nodes. A node without a name runs a version that predates membership changes.
+// refuses removed nodes, unless they ask to join. from is the connecting node's name, and version is that of its member
+// list. from is "" if that node runs a release from before members could change.
 func (a *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 	known := a.memberList.Load()
 	// A member that connects proves that this node can be reached at its address (see checkOwnAddress).
@@ -73,7 +74,7 @@ func (a *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
 		return nil
 	case from != "" && version > known.Version:
 		return nil
-	case from == "" && known.Version == 0: // the members are still the founders, as that version expects
+	case from == "" && known.Version == 0: // the members are still the founders, as that old release expects
 		return nil
 	}
 	return peerport.ErrStranger
@@ -161,7 +162,7 @@ func (n *Node) disconnect(p *peer) {
 		n.port.SeverFrom(p.member.Node)
 		if n.opened.Load() {
 			for _, part := range n.parts {
-				part.group.RenewConnections()
+				part.group.RenewConnections() // closes Raft's pooled connections, also those to the removed node
 			}
 		}
 
@@ -192,8 +193,8 @@ const abandonAfter = 100 * time.Millisecond
 type peer struct {
 	member raftlog.Member // has no address, since a member can move: see Node.peerOf
 	link   *link.Client
-	poke   chan struct{}   // asks for an exchange now
-	apart  time.Duration   // added to this peer's pauses; only in a simulator, see gossipApart
+	poke   chan struct{}   // asks for an exchange of status reports now
+	apart  time.Duration   // added to the pause after a poke; set only in a simulator, see gossipApart
 	ctx    context.Context // ends when the peer is removed or the node closes
 	cancel context.CancelFunc
 }
@@ -253,7 +254,7 @@ func (n *Node) serveLink(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// submitter is the interface that this node offers to its peers.
+// submitter takes the commands that peers forward to this node.
 type submitter struct{ node *Node }
 
 // SubmitLocal submits forwarded commands to this node's group. It never forwards them again.

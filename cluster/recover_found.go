@@ -17,7 +17,8 @@ import (
 
 // This file is the last step of a recovery or a restore. The former cluster's data has been opened (Remains) and
 // replayed (Rebuilt), up to the "restore point" if the operator chose one. Found now founds a new cluster of one node:
-// it writes a data directory in which each rebuilt state is the first snapshot of a new log.
+// it writes a data directory in which each rebuilt state is the first snapshot of a new log. In this file, "found" is
+// the verb "to found", and not the past of "to find".
 
 // Successor is a new cluster of one node.
 type Successor struct {
@@ -56,6 +57,7 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 			return "", fmt.Errorf("partition %d: %w", p, err)
 		}
 	}
+	// The command may run as root, so all new files are given to the owner of the directory.
 	if err := errors.Join(giveToOwner(s.Dir, s.Dir), disk.SyncDir(filepath.Join(s.Dir, partitionsDir))); err != nil {
 		return "", err
 	}
@@ -67,7 +69,7 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 	m.Stage = stageFormed
 	m.MemberList = members
 	m.renew() // gives the cluster a new id, and records the former one
-	if err := errors.Join(m.check(), checkMembers("", []raftlog.Member{s.Self})); err != nil {
+	if err := errors.Join(m.check(), checkMembers("" /* self */, []raftlog.Member{s.Self})); err != nil {
 		return "", err
 	}
 
@@ -90,8 +92,8 @@ func (list *memberList) succeededBy(self raftlog.Member) *memberList {
 	return next
 }
 
-// replaceRegisters gives partition 0 the new member list and the newest keys, so that a key that was revoked after the
-// restore point stays revoked.
+// replaceRegisters gives partition 0 the new member list and the newest API keys, so that a key that was revoked after
+// the restore point stays revoked. Each of the two is stored in a register, a value with a version.
 func (r *Rebuilt) replaceRegisters(members *memberList) error {
 	value, err := members.value()
 	if err != nil {
@@ -117,7 +119,7 @@ func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
 	for _, later := range slices.Backward(r.revisions) {
 		r.Machine.RememberNames(later)
 	}
-	if err := r.Machine.SkipNumbers(skippedNumbers, skippedNumbers); err != nil {
+	if err := r.Machine.SkipNumbers(skippedNumbers /* indexes */, skippedNumbers /* revisions */); err != nil {
 		return err
 	}
 

@@ -38,16 +38,18 @@
 // route (outcome.go). Only here do strings point into reused memory: a batch's body and a stream's buffers are reused
 // only after all their operations have ended. See the type stream for a stream's costs and limits.
 //
-// Live seat maps. While an event has followers, one goroutine compares its views and encodes the differences, once for
-// all followers (live.go). Each follower has a goroutine that writes. These are woken in small groups, and less often
-// as their number grows, so that processors stay free for holds.
+// Live seat maps. A follower is a client that receives a seat map's changes as they happen. While an event has
+// followers, one goroutine compares its views and encodes the differences, once for all followers (live.go). Each
+// follower has a goroutine that writes. These are woken in small groups, and less often as their number grows, so that
+// processors stay free for holds.
 //
-// Classes. New demand (holds, sales) has its own limit, so that a rush cannot starve readers, or buyers who already
-// hold or bought something. Reads of single holds and orders cannot be starved by any of these. Waiting rooms have
-// their own classes for joining, polling and events, and followers of seat maps have one too. Large bodies (charts,
-// blocks) have few slots, which bounds their memory; so do batches, streams and lists. Each operation of a batch counts
-// in its class. Operations of streams have a separate limit, a quarter of which is closed to new demand. Limits lists
-// every bound.
+// Classes. Each route belongs to a class, and each class has a number of slots, which is how many of its requests may
+// be under way at once. (These are not the slots of a seat map.) New demand (holds, sales) has its own class, so that a
+// rush cannot starve readers, or buyers who already hold or bought something. Reads of single holds and orders have
+// another. Waiting rooms have their own classes for joining, polling and events, and followers of seat maps have one
+// too. Large bodies (charts, blocks) have few slots, which bounds their memory; so do batches, streams and lists. Each
+// operation of a batch counts in its class. Operations of streams have a separate limit, a quarter of which is closed
+// to new demand. The type Limits lists every bound.
 //
 // Lock order: no lock of this package is held while another is taken.
 package httpapi

@@ -23,11 +23,12 @@ func resemblesKeyHeader(name string) bool {
 	const maxName = 64
 	switch name {
 	case "Accept", "Accept-Encoding", "Authorization", "Content-Length", "Content-Type", "User-Agent", headerPass:
-		return false // this saves usual requests the search
+		return false // these headers are in most requests, so they are spared the slow comparison below
 	case headerReplayed: // a real header with that word, which is not meant as the key
 		return false
 	}
-	return shortKeyHeader.MatchString(name) || len(name) <= maxName && slipsFromKeyStem(name) <= 2
+	const maxTypos = 2
+	return shortKeyHeader.MatchString(name) || (len(name) <= maxName && slipsFromKeyStem(name) <= maxTypos)
 }
 
 // slipsFromKeyStem returns the fewest typos (letters added, left out or replaced) with which "idempoten" occurs

@@ -25,7 +25,7 @@ type clientRates struct {
 	key, buyer, buyersAddresses *rates
 }
 
-// setRates applies the rates of l. Limits that did not change keep their counters.
+// setRates applies the rates of l. A limit whose rate has not changed keeps its clients' buckets.
 func (a *api) setRates(l *Limits) {
 	old := a.rates.Load()
 	if old == nil {
@@ -71,7 +71,7 @@ type rateShard struct {
 // bucket is one client's token bucket.
 type bucket struct {
 	*rate.Limiter
-	of *rates
+	of *rates // the limit that the bucket belongs to
 }
 
 // newRates creates a rate limit, or returns nil if r is unlimited.
@@ -103,7 +103,8 @@ func (rs *rates) bucket(client string) *bucket {
 		if len(s.clients) >= rs.perShard {
 			s.forgetFullest(rs.now())
 		}
-		b = &bucket{rate.NewLimiter(rate.Limit(rs.rate.PerSecond), rs.rate.Burst), rs}
+		limiter := rate.NewLimiter(rate.Limit(rs.rate.PerSecond), rs.rate.Burst)
+		b = &bucket{Limiter: limiter, of: rs}
 		s.clients[client] = b
 	}
 	return b
@@ -136,8 +137,9 @@ func (s *rateShard) forgetFullest(now time.Time) {
 // for its address. An entry without a limit is nil.
 type buckets [2]*bucket
 
-// bucketsOf returns a client's buckets for a class. Batches and streams are charged per operation, and waiting rooms'
-// visitors not at all.
+// bucketsOf returns a client's buckets for a class. The request of a batch or stream has none, since each of its
+// operations is charged instead. Waiting rooms' visitors are not charged at all. A request with an invalid key or token
+// (who.wrong) counts as anonymous.
 func (a *api) bucketsOf(c *gin.Context, who *identity, class ops.Class) (b buckets) {
 	limits := a.rates.Load()
 	switch {
@@ -147,7 +149,7 @@ func (a *api) bucketsOf(c *gin.Context, who *identity, class ops.Class) (b bucke
 		if limits.buyersAddresses != nil && !a.behindUnnamedProxy(c) {
 			b[1] = limits.buyersAddresses.bucket(clientOf(c))
 		}
-	case who.wrong == nil && who.desk != nil: // open desks must not slow down a shop with the same key
+	case who.wrong == nil && who.desk != nil: // desks get their own bucket, so as not to slow down the key's shop
 		b[0] = limits.key.bucket("desk " + who.key.Name)
 	case who.wrong == nil && who.key != nil:
 		b[0] = limits.key.bucket(who.key.Name)
@@ -169,7 +171,8 @@ func (b *buckets) lacks(now time.Time, n int) *problem {
 
 // take takes n tokens from each bucket, or returns the problem. A refusal costs no tokens.
 func (b *buckets) take(now time.Time, n int) *problem {
-	if b[1] != nil { // with one bucket, a refusal takes nothing anyway
+	// With two buckets, both are checked first. Otherwise the first would lose tokens when the second refuses.
+	if b[1] != nil {
 		if p := b.lacks(now, n); p != nil {
 			return p
 		}

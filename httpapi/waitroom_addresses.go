@@ -14,14 +14,15 @@ import (
 // gets (max_per_address). This file finds the address of a join, and lists those with the most numbers for the
 // operator. The log sees only hashes of addresses.
 
-// visitorsAddress returns the address by which a room counts a join, or "" if it is unknown. Behind a proxy, an address
-// that is not public belongs to another proxy, which all visitors share.
+// visitorsAddress returns the address by which a room counts a join, or "" if it is unknown. It counts as unknown
+// behind a proxy that hides the clients' addresses, since all visitors would then share the proxy's address.
 func (a *api) visitorsAddress(r *request) string {
 	address := addressOf(r.Context)
 	if a.behindUnnamedProxy(r.Context) {
 		return ""
 	}
-	if address.Is6() { // providers often give a home a /56, which has 256 networks
+	// Providers often give one home a whole /56, which is 256 networks of size /64. So a /56 counts as one address.
+	if address.Is6() {
 		address = netip.PrefixFrom(address, 56).Masked().Addr()
 	}
 	return textOf(address)
@@ -59,7 +60,7 @@ func (a *api) getRoomAddresses(r *request) {
 		return
 	}
 
-	// holders are the addresses with several numbers (lots), the largest first.
+	// holders are the addresses with several numbers, the one with most first. The room calls such numbers "lots".
 	holders, all, unknown := view.Holders()
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()

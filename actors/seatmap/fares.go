@@ -50,7 +50,7 @@ func (f *keptFare) unpack(packed uint64) {
 // zero, the struct is empty.
 type fares struct {
 	table   []keptFare          // by number, the zero Fare first; appended to only
-	numbers map[keptFare]uint16 // (derived)
+	numbers map[keptFare]uint16 // the reverse of table, from which it is derived
 	slots   pages.Array[uint16] // by slot; a free slot has fare zero
 }
 
@@ -158,19 +158,19 @@ func (m *Map) checkFares() error {
 	return nil
 }
 
-// eachFare calls show with the fare of every slot, claim and cancelled ticket, always in the same order.
-func (m *Map) eachFare(show func(fare *uint16)) {
+// eachFare calls visit with the fare of every slot, claim and cancelled ticket, always in the same order.
+func (m *Map) eachFare(visit func(fare *uint16)) {
 	for slot := range uint32(m.plan.slots) {
-		show(m.fares.slots.At(slot))
+		visit(m.fares.slots.At(slot))
 	}
 	for number := range m.claims.high {
 		if c := m.claims.at(number); c.quantity > 0 { // else the record is not in use
-			show(&c.fare)
+			visit(&c.fare)
 		}
 	}
 	for number := range m.holds.high {
 		for i := m.holds.at(number).lastCancelled(); i != none; i = m.cancelled.at(i).before {
-			show(&m.cancelled.at(i).fare)
+			visit(&m.cancelled.at(i).fare)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 // again. receipt.go builds that answer. Receipts are kept in three queues, called ledgers: m.changes for requests that
 // changed the state, m.kept for payments that did not, and m.recent for other requests that did not.
 //
-// A payment is a sale or a confirmation, and has stricter rules (payments.go). In the receipt of a refusal, the field
-// about points to the refusal's texts in the arena. A fingerprint is the hash of a request's content.
+// A payment is a sale or a confirmation, and has stricter rules (payments.go). A refusal's texts are stored in the
+// arena, and the field named "about" of its receipt points to them. A fingerprint is the hash of a request's content.
 
 // ledger remembers keys in the order in which they were used, and so forgets the oldest first.
 type ledger struct {
@@ -130,7 +130,8 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 	}
 
 	d.ans.Replayed = true
-	if m.moved != nil && m.moved.key == r.key { // a receipt has no room for the answer to a move
+	// A receipt has no room for the answer to a move to another chart, so m.moved keeps that answer.
+	if m.moved != nil && m.moved.key == r.key {
 		d.ans.Moved = m.moved.answer
 	}
 
@@ -176,7 +177,8 @@ func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 	}
 
 	// A refusal can make a shop give the money back. So if a later mend has got an order, a retry of the refused
-	// request gets that order instead. d.first is the first answer's code after a mismatch.
+	// request gets that order instead. A request counts as refused if a refusal was replayed, or if it met a mismatch
+	// under a key whose first answer (d.first) was a refusal.
 	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
 	if refused && wantsAnswer && d.req.Op.pays() && m.level >= feature.FinalRefusals {
 		m.preferOrder(d)
@@ -211,7 +213,7 @@ func (m *Map) remember(r *receipt, d *decision) {
 	case !d.req.CallerKey || r.code.LeavesKeyFree(d.req.Op, m.level):
 		// The key stays unknown, so another attempt is decided anew.
 	case m.level < feature.FinalRefusals:
-		m.noteAmongNewest(&m.kept, r, d.ans)
+		m.noteAmongNewest(&m.kept, r, d.ans) // earlier levels keep all such receipts in one ledger
 	case !d.req.Op.pays():
 		// A ledger of their own keeps a rush of refused holds from pushing a payment's receipt out.
 		m.noteAmongNewest(&m.recent, r, d.ans)

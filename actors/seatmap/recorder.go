@@ -145,13 +145,23 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 		}
 		b = appendSettings(b, chart, m.config)
 	case 8:
-		b = pack.AppendBytes(pack.AppendNil(b), r.GroupHold[:])
+		b = pack.AppendNil(b) // settings
+		b = pack.AppendBytes(b, r.GroupHold[:])
 	case 9:
-		b = m.appendFrom(pack.AppendNil(pack.AppendNil(b)), q.ID)
+		b = pack.AppendNil(b) // settings
+		b = pack.AppendNil(b) // id of the group's hold
+		b = m.appendFrom(b, q.ID)
 	case 10:
-		b = m.appendAllotment(pack.AppendNil(pack.AppendNil(pack.AppendNil(b))), q.BoxOffice.Allotment.Name)
+		b = pack.AppendNil(b) // settings
+		b = pack.AppendNil(b) // id of the group's hold
+		b = pack.AppendNil(b) // what the hold was split off from
+		b = m.appendAllotment(b, q.BoxOffice.Allotment.Name)
 	case 11:
-		b = appendScan(pack.AppendNil(pack.AppendNil(pack.AppendNil(pack.AppendNil(b)))), q, conflict)
+		b = pack.AppendNil(b) // settings
+		b = pack.AppendNil(b) // id of the group's hold
+		b = pack.AppendNil(b) // what the hold was split off from
+		b = pack.AppendNil(b) // allotment
+		b = appendScan(b, q, conflict)
 	case 12:
 		b = r.appendCategory(b, q.BoxOffice.Category.Key)
 	case 13:
@@ -163,7 +173,7 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 	r.moves = r.moves[:0]
 }
 
-// appendCategory appends the values of a move to a category that follow the request's id.
+// appendCategory ends the record of a change that gives slots another category. b has the record up to the request id.
 func (r *Recorder) appendCategory(b []byte, key string) []byte {
 	for range 5 { // from the settings to the scan
 		b = pack.AppendNil(b)
@@ -173,7 +183,7 @@ func (r *Recorder) appendCategory(b []byte, key string) []byte {
 	return pack.AppendUint(b, uint64(r.categorized))
 }
 
-// appendReplaced appends the values of a change with replaced tickets that follow the request's id.
+// appendReplaced ends the record of a change that has replaced tickets. b has the record up to the request id.
 func (m *Map) appendReplaced(b []byte, replaced []replacedMove, book uint16) []byte {
 	for range 6 { // from the settings to the category
 		b = pack.AppendNil(b)
@@ -181,7 +191,8 @@ func (m *Map) appendReplaced(b []byte, replaced []replacedMove, book uint16) []b
 
 	b = pack.AppendArray(b, len(replaced))
 	for i := range replaced {
-		b = m.appendMove(pack.AppendArray(b, 2), &replaced[i].was, true, book)
+		b = pack.AppendArray(b, 2)
+		b = m.appendMove(b, &replaced[i].was, true /* ordered */, book)
 		b = pack.AppendUint(b, uint64(replaced[i].by))
 	}
 	return b
@@ -384,10 +395,10 @@ func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
 func appendSettings(b []byte, chart string, c *Config) []byte {
 	// An optional value is written if it is set, or if a later one is. Ticket types and fees are two values.
 	// octetOf is 1 for true, and 0 for false.
-	zoned := c.LivePrices || c.TimeZone != ""
-	doors := zoned || c.DoorsOpenMillis > 0
-	priced := doors || len(c.TicketTypes)+len(c.Fees) > 0
-	optional := 2*octetOf(priced) + octetOf(doors) + octetOf(zoned) + octetOf(c.LivePrices)
+	writesZone := c.LivePrices || c.TimeZone != ""
+	writesDoors := writesZone || c.DoorsOpenMillis > 0
+	writesTypes := writesDoors || len(c.TicketTypes)+len(c.Fees) > 0
+	optional := 2*octetOf(writesTypes) + octetOf(writesDoors) + octetOf(writesZone) + octetOf(c.LivePrices)
 
 	numbers := c.numbers()
 	b = pack.AppendArray(b, 4+len(numbers)+int(optional)) // 4: chart, name, currency, prices
@@ -399,13 +410,13 @@ func appendSettings(b []byte, chart string, c *Config) []byte {
 		b = pack.AppendUint(b, uint64(n))
 	}
 
-	if priced {
+	if writesTypes {
 		b = appendTypes(b, c)
 	}
-	if doors {
+	if writesDoors {
 		b = pack.AppendUint(b, uint64(c.DoorsOpenMillis))
 	}
-	if zoned {
+	if writesZone {
 		b = pack.AppendString(b, c.TimeZone)
 	}
 	if c.LivePrices {

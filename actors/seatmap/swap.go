@@ -24,9 +24,9 @@ type swap struct {
 
 // swaps reports whether the added places of an area are the removed places with another fare.
 func (m *Map) swaps(h *hold, add, remove *areaPick) bool {
-	b := &m.books[m.offeredBook(h)]
-	otherType := remove.named.Type != "" && b.typeNumber(remove.named.Type) != b.typeNumber(add.named.Type)
-	ownPrice := add.named.Price.Said() && m.level >= feature.AreaPrices
+	prices := &m.books[m.offeredBook(h)]
+	otherType := remove.named.Type != "" && prices.typeNumber(remove.named.Type) != prices.typeNumber(add.named.Type)
+	ownPrice := add.named.Price.Said() && m.level >= feature.AreaPrices // Said: the request gives a price
 	return add.area == remove.area && (otherType || ownPrice)
 }
 
@@ -68,7 +68,7 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 	remove.areas = slices.DeleteFunc(remove.areas, nothing)
 }
 
-// drop takes a slot out.
+// drop removes the slot at index i of p.slots, with its named fare, and corrects the counts.
 func (p *picks) drop(i int) {
 	if i < p.seats {
 		p.seats--

@@ -38,7 +38,7 @@ func newChartCheck(std cli.Streams) *cobra.Command {
 			}
 
 			err = summarize(std.Out, d)
-			return cli.Fail(cli.ExitFailure, err)
+			return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 		},
 	}
 }
@@ -153,7 +153,7 @@ func summarize(w io.Writer, d *chart.Document) error {
 		}
 		fmt.Fprintf(table, "floors\t%d: %s\n", len(names), strings.Join(names, ", "))
 	}
-	if covered := importer.Covered(d); covered != "" {
+	if covered := importer.Covered(d); covered != "" { // a warning about seats that are drawn on top of each other
 		fmt.Fprintf(table, "covered\t%s\n", covered)
 	}
 	rows, sections := d.Reordered()

@@ -42,6 +42,7 @@ func newEventList(std cli.Streams) *cobra.Command {
 // list prints the events with their counts of places. It does not read the live figures of `event show`: reading those
 // makes the nodes track an event, and they should track only the running sales.
 func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []string, out io.Writer) error {
+	// Other commands name all events of a group as "tour:*", so --group accepts that form as well as "tour".
 	if group, isWhole := strings.CutSuffix(c.query.Group, wholeGroup); isWhole && group != "" {
 		c.query.Group = group
 	}
@@ -59,7 +60,7 @@ func (c *eventListConfig) list(ctx context.Context, api *client.Client, _ []stri
 		if err != nil {
 			return fmt.Errorf("%s: %w", e.Event, err)
 		}
-		events = append(events, listedEvent{e.Event, e.Name, e.State, places.Total})
+		events = append(events, listedEvent{Event: e.Event, Name: e.Name, State: e.State, Places: places.Total})
 	}
 
 	if meta.AgeSeconds > 0 { // the node that answered has no leader

@@ -138,6 +138,8 @@ func (l *login) signIn(ctx context.Context) (name string, err error) {
 	return token.Subject, nil
 }
 
+// options returns the extra parameters of a sign-in. The acr (authentication context class reference) asks the provider
+// for a level of authentication, such as one with a second factor.
 func (l *login) options() []oauth2.AuthCodeOption {
 	if l.ACR == "" {
 		return nil
@@ -226,7 +228,9 @@ func (s *session) provider(ctx context.Context) (*oidc.Provider, *oauth2.Config,
 		ClientID: s.Client, ClientSecret: s.ClientSecret, Endpoint: provider.Endpoint(),
 		Scopes: append([]string{oidc.ScopeOpenID}, s.Scopes...),
 	}
-	if s.ClientSecret == "" { // auto-detecting the style needs a second try, but a code works only once
+	// The library would find out how to send the client's ID by trying one way and then another. But a code works only
+	// once, so a client without a secret names the way.
+	if s.ClientSecret == "" {
 		config.Endpoint.AuthStyle = oauth2.AuthStyleInParams
 	}
 	if slices.Contains(supported.Scopes, oidc.ScopeOfflineAccess) { // asks for a refresh token
@@ -235,7 +239,8 @@ func (s *session) provider(ctx context.Context) (*oidc.Provider, *oauth2.Config,
 	return provider, config, nil
 }
 
-// forTokens returns a context in which the client's secret, codes and refresh tokens go to the token endpoint only.
+// forTokens returns a context whose HTTP client restricts redirects (see redirect.Within), so that the client's secret,
+// codes and refresh tokens go to the token endpoint only.
 func forTokens(ctx context.Context) context.Context {
 	return oidc.ClientContext(ctx, redirect.Within(http.DefaultClient))
 }

@@ -26,7 +26,7 @@ type listConfig struct {
 	format string
 	sheet  Spreadsheet
 
-	remarks io.Writer
+	remarks io.Writer // standard error, so that remarks stay out of the printed list
 }
 
 // newOrder creates `parterre order` and its subcommands.
@@ -170,12 +170,12 @@ func (c *listConfig) listHolds(ctx context.Context, api *client.Client, args []s
 	return c.printFile(out, func(out io.Writer) error { return api.HoldsCSV(ctx, args[0], c.query, out) })
 }
 
-// printFile writes the CSV that print writes, in the form for spreadsheets.
-func (c *listConfig) printFile(out io.Writer, print func(io.Writer) error) error {
+// printFile passes the CSV that writeCSV produces on to out, in the form that the spreadsheet flags (c.sheet) ask for.
+func (c *listConfig) printFile(out io.Writer, writeCSV func(io.Writer) error) error {
 	if c.format != "csv" {
 		return cli.Fail(cli.ExitUsage, fmt.Errorf("--output: %q is neither csv nor json", c.format))
 	}
-	return c.sheet.Write(out, print)
+	return c.sheet.Write(out, writeCSV)
 }
 
 // printAll writes all rows as one JSON array, or nothing after an error.
@@ -209,7 +209,8 @@ func printOrder(out io.Writer, o *client.Order) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "PLACE\tCATEGORY\tPRICE\tTICKET\tSTATE")
 	row := func(p *client.Place, state string) {
-		fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", p.Seat+p.Table+p.Area, p.Category, p.Price, p.Ticket, state)
+		name := p.Seat + p.Table + p.Area // only one of them is set
+		fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", name, p.Category, p.Price, p.Ticket, state)
 	}
 	for i := range o.Places {
 		row(&o.Places[i], "sold")

@@ -13,7 +13,7 @@ import (
 // This file checks that the shop is connected to the same account at the payment provider as before the restore. It
 // asks the provider for a few of the shop's latest payments.
 
-// sampledPayments is how many payments a provider's account may lack before it counts as another account.
+// sampledPayments is how many payments are asked for at most. An account that has none of them counts as another one.
 const sampledPayments = 5
 
 // UnknownPayment returns one of the shop's latest payments if the provider's account has none of them, or else "". A
@@ -45,13 +45,13 @@ func (r *Recovery) UnknownPayment(ctx context.Context) (unknown string, _ error)
 
 type onlinePayment struct{ provider, payment string }
 
-// latestPayments returns a few recent payments. It prefers those in r.records, the purchases that the cluster knows and
-// the database lacks. If they have none, it returns the newest online payments of the database.
+// latestPayments returns a few recent payments. It prefers any few from r.records, the cluster's records that are newer
+// than the database. If those have no payment, it returns the newest online payments of the database.
 func (r *Recovery) latestPayments(ctx context.Context) ([]onlinePayment, error) {
 	var latest []onlinePayment
 	for _, kept := range r.records {
 		if kept.Provider != "" && len(latest) < sampledPayments {
-			latest = append(latest, onlinePayment{kept.Provider, kept.Payment})
+			latest = append(latest, onlinePayment{provider: kept.Provider, payment: kept.Payment})
 		}
 	}
 	if len(latest) > 0 {

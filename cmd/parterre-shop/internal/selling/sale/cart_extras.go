@@ -19,7 +19,7 @@ type Extra struct {
 	Total    int64  `json:"total"` // in minor units
 	// Price is what the buyer gives for one place of a donation; 0 = the place costs what its event says.
 	Price int64  `json:"price,omitempty"`
-	With  string `json:"-"` // the event without which it leaves the cart; "" = it goes with any
+	With  string `json:"-"` // the extra leaves the cart when this event does; "" = it goes with any event
 }
 
 // line returns a new line of a purchase that asks for the extra.
@@ -51,7 +51,7 @@ func (p *Purchase) Extras() (extras []Extra) {
 	return extras
 }
 
-// AddExtra adds an extra to a purchase that has not begun yet, as the line with an ID.
+// AddExtra adds an extra to a purchase that has not begun yet. id becomes the ID of the extra's line.
 func (p *Purchase) AddExtra(id string, e Extra) {
 	l := e.line(p)
 	l.ID = id
@@ -90,7 +90,8 @@ func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
 	}, nil) // nil: it is no error if the purchase is not a cart now
 }
 
-// mayAdd reports whether an extra may have a ticket type. Buyers add extras by themselves, also to a cart from staff.
+// mayAdd reports whether an extra may have a ticket type. Unlike [Purchase.mayTake], it makes no exception for a cart
+// that staff have made, since buyers add extras to such a cart by themselves.
 func (l *Line) mayAdd(ticketType string) bool {
 	return l.mayTake(ticketType) && !catalog.IsSeason(ticketType)
 }

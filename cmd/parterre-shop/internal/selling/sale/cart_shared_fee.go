@@ -45,7 +45,7 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 	return nil
 }
 
-// keep adds a fee that stays due.
+// keep adds a fee that stays due to the bill and the totals of s.
 func (s *soldOrders) keep(fee Bill) {
 	for i := range fee {
 		s.bill.add(&fee[i])
@@ -55,8 +55,8 @@ func (s *soldOrders) keep(fee Bill) {
 	s.fees += fee.total()
 }
 
-// orderFeeOf returns the fees per order of a family that the bill still charges, as kept lines. The bill alone tells
-// them if a restored cluster lacks the family.
+// orderFeeOf returns the fees per order of a family that the bill still charges, as kept lines. If a restored cluster
+// has lost the family, family is empty, and the result is the bill's own fee lines for the event.
 func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 	for _, l := range b {
 		if len(family) == 0 && l.Event == event && l.IsFee && l.Quantity > 0 {
@@ -82,10 +82,10 @@ func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
 	var count int64
 	for _, l := range b {
 		switch {
-		case l.Event != o.Event:
+		case l.Event != o.Event: // a line of another event does not count
 		case l.IsFee: // it is marked as a fee per order that stays due
 			return true
-		case l.Category != "": // places
+		case l.Category != "": // a line of places: each of them explains the fees per ticket
 			for _, fee := range o.Fees {
 				if !isPerOrder(fee) && fee.Each == amount && (l.Price > 0 || !fee.PaidOnly) {
 					count -= l.Quantity
@@ -118,7 +118,7 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 		if err != nil {
 			return false, err
 		}
-		if !isReleasedKey(r.Exchanged) || p.HasLost(part) {
+		if !isReleasedKey(r.Exchanged) || p.HasLost(part) { // isReleasedKey: the key is from release 0.4.0 or earlier
 			continue
 		}
 

@@ -42,7 +42,7 @@ func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event strin
 	return err
 }
 
-// planCancellation adds the add-ons that follow a cancelled performance.
+// planCancellation adds to a plan the add-ons that must end with its cancelled performance.
 func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
@@ -56,7 +56,7 @@ func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	return s.follow(ctx, pl, o)
 }
 
-// ownersSQL names the purchase $1, and those to which its tickets were passed on.
+// ownersSQL begins a query with the table owners: the purchase $1, and those to which its tickets were passed on.
 const ownersSQL = `with recursive owners (purchase) as (
 	select purchase from purchases where purchase = $1
 	union select p.purchase from owners cross join purchases p where p.payer = owners.purchase and p.payer != '')`
@@ -164,16 +164,16 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
-// visitedSQL names the purchases that the cancellation of the event $1 visits: those that have or had tickets for it,
-// and those whose tickets were exchanged for these.
+// visitedSQL begins a query. It defines the table visited: the purchases that have or had tickets for the event $1, and
+// those whose tickets were exchanged for these. An order's reference is the ID of the purchase that paid for it.
 const visitedSQL = `with recursive visited (purchase) as (
 	select reference from orders where event = $1
 	union select o.reference from visited cross join exchanges x cross join orders o
 		where x.purchase = visited.purchase and o.event = x.event and o.order_id = x.order_id)`
 
-// cancelAddOns ends the add-ons of the next few purchases, beginning behind the one with the ID after. It returns the
-// last purchase that it has finished; "" = none is left. The oldest come first, since a purchase's plan reads the bills
-// of its later exchanges.
+// cancelAddOns ends the add-ons of the next few purchases. after is the ID of the last purchase that an earlier call
+// has finished. It returns the last purchase that this call has finished; "" = none is left. The oldest come first,
+// since a purchase's plan reads the bills of its later exchanges.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {
 	// The patterns find the purchases with add-ons in the stored JSON. "+ 0" keeps PostgreSQL from walking all
 	// purchases in the order of their index.
@@ -232,7 +232,8 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 	isAllOwn := !slices.ContainsFunc(pl.Followers, func(t Ticket) bool { return p.LineOf(t.Name) == nil })
 	if seen.isFree && isAllOwn {
 		err := s.Store.Tx(store.InOrder(
-			func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) },
+			func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0 /* wait */) },
+			// Without an accepted plan, the step Cancel cancels as many of these tickets as the core allows.
 			p.set(`cancelling = $2, accepted = ''`, asJSON{pl.Names()}),
 			note,
 		))

@@ -10,7 +10,8 @@ import (
 )
 
 // This file removes details that an import from another ticket system has given to a buyer. If the mail address goes,
-// the purchase's links must end, so a new edition begins. Its name tells it from the edition of a corrected address.
+// the purchase's links must end, so a new edition begins. Correcting the address begins a new edition, too. The prefix
+// removedMail in the edition's name tells the two cases apart.
 
 // BuyerDetails selects details of a buyer. Record is the link to the buyer's customer record.
 type BuyerDetails struct{ Name, Mail, Record bool }
@@ -35,7 +36,7 @@ func (p *Purchase) endLinks(tx *sql.Tx) error {
 		return ErrBusy
 	}
 
-	return settleAgain(context.Background(), tx, p.ID, p.ID)
+	return settleAgain(context.Background(), tx, p.ID /* payer */, p.ID /* owner */)
 }
 
 // RemoveFromBuyer returns the write that removes details from the buyer of an imported order. Its links end with its
@@ -63,8 +64,8 @@ func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) err
 			who.Customer = ""
 		}
 
-		// writePerson never removes the customer's record, so this statement does. It also finds out whether the buyer
-		// is still the one that p has.
+		// writePerson never clears the link to the customer record. So this statement always clears it, and writePerson
+		// sets it again from who.Customer. The statement also finds out whether the buyer is still the one that p has.
 		isSame, err := store.Changed(tx.Exec(`update people set customer = null
 			where purchase = $1 and name = $2 and mail = $3`, p.ID, p.sealed.name, p.sealed.mail))
 		if err != nil {

@@ -16,7 +16,8 @@ import (
 )
 
 // This file works out when an invoice is due, when its buyer is reminded, and when the shop stops waiting for the bank
-// transfer. The due day depends on when the event begins ("begins"; nil = it has no date), and moves if the event does.
+// transfer. The due day depends on when the event begins, and moves if the event does. A parameter named begins is that
+// time, or nil if the event has no date.
 
 // The terms of an invoice, in days.
 const (
@@ -38,7 +39,7 @@ func (s *Sale) local(milliseconds int64) time.Time {
 // lastSecond returns the last second of a time's day.
 func lastSecond(at time.Time) time.Time {
 	year, month, day := at.Date()
-	return time.Date(year, month, day+1, 0, 0, -1, 0, at.Location())
+	return time.Date(year, month, day+1, 0, 0, -1, 0, at.Location()) // one second before the next midnight
 }
 
 // beforeEvent returns a day, or the day some days before an event if that is earlier. begins is nil for an event
@@ -61,15 +62,16 @@ func later(a, b time.Time) time.Time {
 
 // dueDay returns the last second of the day on which an invoice is due.
 func dueDay(now time.Time, begins *time.Time) time.Time {
-	return lastSecond(later(now, beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)))
+	day := beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)
+	return lastSecond(later(now, day))
 }
 
 // followedDay returns when an invoice is due after its event's start has moved from was to begins. written is when the
 // invoice was written, and due is its due day so far. If the event is put off, the buyer gets back the time to pay that
-// its old date had cut off. If it comes earlier, so may the due day, but never by more than the event: time that staff
-// have given stays. The day never moves into the past.
+// its old date had cut off. If the event comes earlier, the due day may come earlier, too, but by no more days than the
+// event has moved. So extra time that staff have given is kept. The day never moves into the past.
 func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time {
-	isPutOff := begins == nil || was != nil && begins.After(*was)
+	isPutOff := begins == nil || (was != nil && begins.After(*was))
 	if isPutOff {
 		if uncut := dueDay(written, begins); uncut.After(due) {
 			return later(uncut, lastSecond(now))
@@ -81,7 +83,8 @@ func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time 
 	days := daysBeforeEvent
 	if was != nil {
 		const day = 24 * time.Hour
-		daysFromDueToEvent := int(lastSecond(was.In(due.Location())).Sub(due).Round(day) / day)
+		endOfEventDay := lastSecond(was.In(due.Location()))
+		daysFromDueToEvent := int(endOfEventDay.Sub(due).Round(day) / day) // rounded, as the clocks may change between
 		days = min(days, daysFromDueToEvent)
 	}
 	if earlier := lastSecond(later(now, beforeEvent(due, begins, days))); earlier.Before(due) {
@@ -90,8 +93,9 @@ func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time 
 	return due
 }
 
-// longerDay returns when an invoice is due after staff have given more time: in two weeks, or a week later than it was.
-// Tickets that wait for the money must be paid on the day before an event that is yet to begin.
+// longerDay returns when an invoice is due after staff have given more time: in two weeks, or a week later than it was,
+// whichever is later. isWithheld says that the buyer gets the tickets' codes only after paying. Such an invoice is due
+// no later than the day before the event, unless the event has begun.
 func longerDay(now, due time.Time, begins *time.Time, isWithheld bool) time.Time {
 	longer := later(now.AddDate(0, 0, daysToPay), due.AddDate(0, 0, daysMore))
 	if isWithheld && begins != nil && begins.After(now) {
@@ -179,7 +183,8 @@ func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Tim
 	return earliest, nil
 }
 
-// startOf returns an event's beginning as the column due_for has it.
+// startOf returns an event's beginning as the column due_for stores it: in Unix milliseconds, or 0 without a date. That
+// column (Purchase.dueFor) remembers the beginning from which an invoice's due day was worked out.
 func startOf(begins *time.Time) int64 {
 	if begins == nil {
 		return 0
@@ -205,7 +210,8 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 	if p.dueFor != 0 {
 		was = new(time.UnixMilli(p.dueFor))
 	}
-	written := s.local(all.Payable(all.Last().Number).At)
+	payable := all.Payable(all.Last().Number) // the newest invoice that is no credit note
+	written := s.local(payable.At)
 	return followedDay(s.local(jobs.Now()), written, s.local(p.PayUntil), was, begins).UnixMilli(), nil
 }
 

@@ -22,15 +22,15 @@ import (
 // step Price then sets the prices of all places in the core, which is safe to repeat.
 //
 // Two special cases run through the same steps. An exchange is a cart that replaces the tickets of an earlier purchase
-// (Request.Instead), and can borrow their uses. An evening is a new place that keeps the price of an exchanged
-// subscription ticket.
+// (Request.Instead), and can borrow their uses. And if a subscriber exchanges one date of a subscription for another,
+// the new place keeps the subscription's price. Such a place is called an "evening".
 
 // Reasons why a cart with a code, or without the code that it needs, was not sold.
 const (
 	ReasonCodeNeeded   = "code_needed"
 	ReasonCodeUsedUp   = "code_used_up"
 	ReasonCodePerBuyer = "code_per_buyer"
-	ReasonCodeKept     = "code_kept" // by the tickets that were to be exchanged
+	ReasonCodeKept     = "code_kept" // the tickets that were to be exchanged have kept the code's uses
 )
 
 // noLimit is the CodeLimit of a cart whose buyer is not known yet.
@@ -41,15 +41,16 @@ var ErrCodeNeeded = errors.New("sale: the cart needs its code")
 
 // UseCode gives a cart another code, and prices the cart anew. "" removes the code.
 func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
-	return s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error { // a line may have joined since p was read
-		if code != now.Code && slices.ContainsFunc(now.Lines, now.needsCode) {
+	// The check uses current, the purchase as it is now, since a line may have joined the cart after p was read.
+	return s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, current *Purchase) error {
+		if code != current.Code && slices.ContainsFunc(current.Lines, current.needsCode) {
 			return ErrCodeNeeded
 		}
 
-		if err := now.keepUses(tx, 0); err != nil { // gives the old code's uses back
+		if err := current.keepUses(tx, 0); err != nil { // keeping 0 uses gives all of the old code's uses back
 			return err
 		}
-		return now.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
+		return current.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
 	})
 }
 
@@ -87,7 +88,7 @@ type promoClaim struct {
 	places []claimedPlace
 	needed int64  // places that the buyer may have only with a use
 	wanted int64  // those, and the places that would gain by a use
-	barred *Line  // the code does not open all its places; nil = there is no such line
+	barred *Line  // a line with a place that needs a use and cannot get one; nil = there is no such line
 	why    string // the reason why that line is refused
 }
 
@@ -167,7 +168,7 @@ func (c *promoClaim) keepToLimit(p *Purchase) {
 		counts[event]++
 
 		switch {
-		case counts[event] <= c.code.PerOrder:
+		case counts[event] <= c.code.PerOrder: // the place is within the limit
 		case place.rank == wantsUse:
 			place.rank = wantsNoUse
 			c.wanted--
@@ -192,7 +193,7 @@ func (s *Sale) markCoded(ctx context.Context, p *Purchase) (*codes.Code, error) 
 			continue
 		}
 
-		isPromo := code != nil && code.Kind == codes.Plain
+		isPromo := code != nil && code.Kind == codes.Plain // other kinds, such as gift cards, are no promo codes
 		isSingleDate := !l.IsExtra && l.Choice.Season == nil
 		// An event that only accompanies others, such as a car park, takes only a code that was made for it.
 		l.IsCoded = isPromo && isSingleDate && (!l.IsBeside || code.Scope == l.Event)
@@ -267,8 +268,8 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 
 	held := holds{}
 	for _, l := range p.Lines {
-		// Only the step Hold can hold or release a line. Such a line gets here only as an extra in a row of release
-		// 0.3.0.
+		// Only the step Hold can hold or release a line, so a line that is joining or leaving sends the cart back
+		// there. That happens only to an extra in a purchase that release 0.3.0 has stored.
 		if l.IsNew || l.IsLeaving {
 			return jobs.Next{Step: Hold}, nil
 		}
@@ -313,8 +314,8 @@ func (s *Sale) afterFailedPrice(p *Purchase, l *Line, err error) (jobs.Next, err
 	return jobs.Next{}, err
 }
 
-// newest returns the newest of the lines for which counts reports true, or nil. That is the last line that is just
-// joining the cart (its Until is still 0), or else the last line.
+// newest returns the newest of the lines for which counts reports true, or nil. Lines that are just joining the cart,
+// whose Until is still 0, are newer than all others. Among lines of the same sort, the last one is the newest.
 func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	for _, l := range p.Lines {
 		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
@@ -358,7 +359,9 @@ func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses i
 		}
 
 		if l.IsCoded && !place.isEvening && l.hasSeveralPrices(listed) {
-			reductions = append(reductions, reduction{place.Area, place.Type, place.Price, listed.Price - place.Price})
+			reductions = append(reductions, reduction{
+				Area: place.Area, Type: place.Type, Price: place.Price, Discount: listed.Price - place.Price,
+			})
 		}
 		places = AddPlace(places, place.Place)
 	}

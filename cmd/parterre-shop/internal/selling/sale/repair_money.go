@@ -22,8 +22,8 @@ import (
 // cluster has kept it.
 //
 // An exchange is a purchase that cancels (swaps) tickets of an old purchase, and takes their money as credit. A gift
-// card is sold as a ticket, and its code is derived from that ticket's name. Its Losses count its new codes since
-// it was first lost.
+// card is sold as a ticket, and its code is derived from that ticket's name. A card that is reported lost gets a new
+// code. Its field Losses counts the new codes that it has got from the first loss on.
 
 // cardOrders returns each order of gift cards that a purchase has paid for, with its family.
 func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.Order) {
@@ -58,7 +58,7 @@ func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Recor
 		// code was made of the lost ticket, and cannot be made again.
 		isResold := family[0].Metadata[record.ResoldFor] != ""
 		if len(cards) == 0 && kept != nil && isResold {
-			report = r.openCase(p, "card", whyCard)
+			report = r.openCase(p, "card", whyCard) // "card" becomes part of the case's ID
 		}
 		// Cancelled cards are issued, too, since they may have paid before they ended.
 		for _, place := range EverSold(family[0]) {
@@ -128,7 +128,7 @@ func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kep
 		}
 	}
 	for card.Losses < wanted.Losses {
-		if card, err = s.replaceCard(tx, *card, ""); err != nil {
+		if card, err = s.replaceCard(tx, *card, ""); err != nil { // "" in place of an edition means a loss
 			return err
 		}
 	}
@@ -182,7 +182,8 @@ func (r *Repair) RestoreMoney(
 	var wanted []record.Sum
 	for _, sum := range kept.Sums {
 		if sum.Ticket != "" {
-			sum.Card = cmp.Or(cards[sum.Ticket], codes.IDOfTicket(s.Store.Keys, sum.Ticket, ""))
+			firstID := codes.IDOfTicket(s.Store.Keys, sum.Ticket, "" /* seed */) // the ID that the card was issued with
+			sum.Card = cmp.Or(cards[sum.Ticket], firstID)
 		}
 		wanted = append(wanted, sum)
 	}
@@ -226,7 +227,7 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 		m := Payment{
 			Purchase: p.ID, Means: sum.Means, GiftCard: sum.Card, Source: sum.Source, Amount: sum.Amount,
 			Currency:  p.Currency,
-			isBlocked: sum.Means == Gift && sum.IsOut,
+			isBlocked: sum.Means == Gift && sum.IsOut, // for a gift card, IsOut marks a refund to a blocked card
 		}
 		switch {
 		case m.Source == "": // it is no credit from an exchange
@@ -266,7 +267,7 @@ func (r *Repair) restoreExchange(
 			asJSON{&p.Request}, ReasonNotExchanged, r.Began)), nil
 	}
 	if err != nil {
-		return nil, store.Optional(err)
+		return nil, store.Optional(err) // a missing purchase is no error: there is then nothing to write
 	}
 	payer, err := r.sale.Find(ctx, p.CreditFrom())
 	if err != nil {
@@ -279,8 +280,8 @@ func (r *Repair) restoreExchange(
 	plan.payer = payer
 	plan.events = &eventCache{eventKinds: r.kinds}
 	plan.isReleased = isReleasedKey(x.Key) // the exchange is from release 0.4.0 or earlier
-	at := plan.replay(ordersOf[payer.ID])  // when its last old ticket was cancelled
-	isSwapping := at > 0 && x.IsSwapping && p.Step == Settle
+	lastCancelledAt := plan.replay(ordersOf[payer.ID])
+	isSwapping := lastCancelledAt > 0 && x.IsSwapping && p.Step == Settle
 
 	return func(tx *sql.Tx) error {
 		// Rows without a time are from an unfinished swap of the backup, and are stale. Rows with a time are final.
@@ -299,8 +300,9 @@ func (r *Repair) restoreExchange(
 		case isSwapping: // the old purchases wait, or they would refund the tickets whose money is to be the credit
 			return store.InOrder(p.noteExchanged(plan), p.restart(Swap), payer.restart(Halted), old.restart(Halted))(tx)
 		case x.IsSwapped:
+			swappedAt := cmp.Or(lastCancelledAt, p.SoldAt)
 			return store.InOrder(p.noteExchanged(plan),
-				store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, cmp.Or(at, p.SoldAt)))(tx)
+				store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, swappedAt))(tx)
 		}
 		return nil
 	}, nil

@@ -46,7 +46,7 @@ type Sale struct {
 	throttle    paymentThrottle
 	lastWebhook atomic.Int64 // when the last webhook came
 
-	noRecordsUntil  atomic.Int64 // until then no record is sent, since the cluster's upgrade is pending
+	noRecordsUntil  atomic.Int64 // until then no purchase's record goes to the cluster, whose upgrade is pending
 	hasReplaceLevel atomic.Bool  // the cluster is known to have the feature level replaceLevel
 }
 
@@ -69,6 +69,6 @@ func (s *Sale) History() orderhistory.History { return orderhistory.History{Stor
 func IsRefusal(err error) bool {
 	p, found := errors.AsType[*client.Problem](err)
 	decisions := []int{http.StatusNotFound, http.StatusConflict, http.StatusGone, http.StatusUnprocessableEntity}
-	// From is set if the answer has not come from the core itself.
+	// p.From is set if the answer came from something in between, such as a proxy, and not from the core.
 	return found && p.From == "" && slices.Contains(decisions, p.Status)
 }

@@ -26,7 +26,8 @@ func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client
 		if err := salesdb.WriteOrder(ctx, tx, o); err != nil {
 			return err
 		}
-		// The core knows this buyer by another name, such as a seat map's, and the copier may have written that name.
+		// In some orders the core names the buyer otherwise than by the purchase's ID, for example by the name that a
+		// seat map has used. The copier may have written that name, so it is corrected.
 		if p.hasOtherNames {
 			if err := salesdb.WriteBuyer(ctx, tx, o); err != nil {
 				return err
@@ -38,8 +39,8 @@ func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client
 
 // copyEnded writes the orders of a purchase into the copy, if any of their tickets has ended or has another price.
 func (s *Sale) copyEnded(ctx context.Context, p *Purchase, orders []*client.Order) error {
-	hasEnded := slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 })
-	if !hasEnded {
+	hasChanged := slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 })
+	if !hasChanged {
 		return nil
 	}
 	return s.copyOwn(ctx, p, orders)

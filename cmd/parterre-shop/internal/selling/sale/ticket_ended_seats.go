@@ -99,7 +99,7 @@ func checkRoomInHistory(orders []*client.Order) error {
 
 func historyTooLong(o *client.Order) error {
 	return i18n.NewText("The order %s has changed so often that the shop cannot read its whole history. "+
-		"It can be changed only through the API.", o.Order).At("")
+		"It can be changed only through the API.", o.Order).At("" /* field */)
 }
 
 // followReplacements follows the ticket of o.Removed[i] through its changes of seats. It returns the ticket's last
@@ -131,8 +131,8 @@ func livesOnAs(o *client.Order, i int) string {
 }
 
 // RevivedNames returns the barcodes of an ended ticket that work again. It takes the ticket that ended at
-// o.Removed[end], and returns those of its names, from any of its seats, that are valid in the order now. Release 1.0.0
-// let other tickets of the order take such seats.
+// o.Removed[end], and returns those of its names, from any of its seats, that are valid in the order now. Such names
+// exist because release 1.0.0 allowed another ticket of the order to take an ended ticket's seat.
 func RevivedNames(o *client.Order, end int) (names []string) {
 	if o.Removed[end].Why == WhyChanged {
 		return nil
@@ -144,7 +144,7 @@ func RevivedNames(o *client.Order, end int) (names []string) {
 		if gone.ReplacedBy == name {
 			name = gone.Ticket
 			names = append(names, name)
-		} else if gone.Ticket == name { // the seat was added again
+		} else if gone.Ticket == name { // this is an earlier ticket: the seat was added again after it
 			break
 		}
 	}
