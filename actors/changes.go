@@ -24,7 +24,8 @@ func appendChanges(b []byte, event string, records []byte) []byte {
 // EachChange calls visit for each change of an entry, in order. If event is not "", it visits only that event's
 // changes. The Change and the data it points to are valid until visit returns.
 func EachChange(changes []byte, event string, visit func(event string, c *seatmap.Change)) error {
-	return new(ChangeReader).Each(changes, func(key string) bool { return event == "" || key == event }, visit)
+	wanted := func(key string) bool { return event == "" || key == event }
+	return new(ChangeReader).Each(changes, wanted, visit)
 }
 
 // ChangeReader reads the changes of many entries, and reuses its memory.

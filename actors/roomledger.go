@@ -31,7 +31,7 @@ type roomLedger struct {
 // slotRecord is what the ledger knows about one slot.
 type slotRecord struct {
 	name      string           // "" for the general room, and in a vacant slot
-	round     uint32           // the event's deletions so far; tells rooms of one name apart
+	round     uint32           // how many rooms the event had deleted when this room was made; tells namesakes apart
 	deleted   waitroom.Serials // the last numbers of key and visit that a deleted room gave out
 	deletedBy uint64           // hash of the request that deleted that room
 }
@@ -82,8 +82,8 @@ func (l *roomLedger) hash() uint64 {
 func (l *roomLedger) Encode(w io.Writer) error { return l.code(coder.NewWriter(w)) }
 
 // code writes or reads the ledger, depending on c, so that one list of fields serves both. The texts name the fields in
-// errors. Words handles numbers of 32 bits, the last argument of Text, Number and List is the largest valid length or
-// value, and Want fails the reading unless its condition holds.
+// errors. Words handles numbers of 32 bits. The last argument of Text, Number and List is the largest valid length or
+// value. Want makes the reading fail unless its condition holds.
 func (l *roomLedger) code(c *coder.Coder) error {
 	for i := range l.slots {
 		s := &l.slots[i]

@@ -14,7 +14,7 @@ import (
 // This file has the operator's calls that add, promote, move, remove and list members. Here an "order" is such a
 // request, not a buyer's order. Any node sends it to the leader of partition 0, which checks it (order.go) and writes
 // it into the member list. The order has then "begun", and is "done" once every partition has carried it out
-// (reconcile.go).
+// (reconcile.go). A "learner" is a new member that gets the logs, but has no vote until it is promoted.
 
 // MemberError is the reason why a membership order was refused. Nothing was changed.
 type MemberError struct {
@@ -117,7 +117,8 @@ func (n *Node) RemoveMember(ctx context.Context, node string) (MemberStatus, err
 }
 
 // MoveMember changes the address of a member's peer port. Either stop the member first and start it at the new address
-// afterwards, or make it reachable there beforehand. See AddMember, and *LevelError.
+// afterwards, or make it reachable there beforehand. The results are those of AddMember, or a *LevelError if the
+// cluster's feature level is too low for moves.
 func (n *Node) MoveMember(ctx context.Context, node, peer string) (MemberStatus, error) {
 	if err := n.permitsLevel(feature.MovingMembers); err != nil {
 		return MemberStatus{}, err
@@ -147,9 +148,9 @@ func (n *Node) order(ctx context.Context, o memberOrder) (MemberStatus, error) {
 func (n *Node) orderUntil(
 	ctx context.Context, o memberOrder, enough func(*memberOrder, *memberList) bool,
 ) (MemberStatus, error) {
-	err := error(ErrNoLeader)
+	err := error(ErrNoLeader) // the result if no attempt is made
 	for ctx.Err() == nil && !n.retired() && !n.closing() {
-		err = n.askLeader(ctx, 0, message{Order: &o})
+		err = n.askLeader(ctx, 0 /* partition */, message{Order: &o})
 		if refusal, ok := errors.AsType[*MemberError](err); ok {
 			return MemberStatus{}, refusal
 		}
@@ -175,7 +176,7 @@ func (n *Node) orderUntil(
 		return MemberStatus{}, errRemoved
 	case o.begun(n.members().memberList): // the leaders finish it without this call
 		return n.memberStatus(o.Node), nil
-	case err == nil:
+	case err == nil: // the leader has accepted the order, but this node's list does not show it
 		return MemberStatus{}, ErrOutcomeUnknown
 	}
 	return MemberStatus{}, noLeader(err)
@@ -203,7 +204,8 @@ func (n *Node) takeOrder(o memberOrder) error {
 		ctx, cancel := context.WithTimeout(n.ctx, orderTimeout)
 		defer cancel()
 
-		// A voter that has just died still counts as ready. Refresh all reports before an order can cost the majority.
+		// A voter that has just died still counts as ready. So the order is checked again with fresh reports of all
+		// peers, since it could otherwise leave too few voters for a majority.
 		n.exchangeAll(ctx)
 		_, err := n.checkOrder(list, o)
 		if err != nil {

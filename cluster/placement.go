@@ -39,13 +39,13 @@ func clusterID(members []raftlog.Member, partitions int, nonce string) (text str
 	}
 	slices.Sort(lines) // founders may list the members in different orders
 
-	// Every start checks the stored id against this hash, so the text must never change.
-	text = fmt.Sprintf("parterre cluster 1\npartitions %d\n%s\n", partitions, strings.Join(lines, "\n"))
+	// Every start checks the stored id against this hash, so the form of the hashed text must never change.
+	hashed := fmt.Sprintf("parterre cluster 1\npartitions %d\n%s\n", partitions, strings.Join(lines, "\n"))
 	if nonce != "" {
-		text += "nonce " + nonce + "\n"
+		hashed += "nonce " + nonce + "\n"
 	}
 
-	sum := sha256.Sum256([]byte(text))
+	sum := sha256.Sum256([]byte(hashed))
 	return hex.EncodeToString(sum[:16]), binary.BigEndian.Uint32(sum[:4])
 }
 

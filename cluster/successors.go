@@ -14,15 +14,16 @@ import (
 // sell all seats. This file catches that mistake when a restored node starts.
 
 // checkSuccessors refuses to start a restored or recovered node if another successor of the same cluster serves at a
-// founder's address. It asks only once this node can answer the same question, so of two nodes that start together at
-// least one sees the other. A rehearsal at a different address is allowed.
+// founder's address. Start calls it only once this node can answer the same question, so of two nodes that start
+// together at least one sees the other. A node at an address that no founder had is not checked, so that an operator
+// can practise a restore there.
 func (n *Node) checkSuccessors(ctx context.Context) error {
 	// Only a restored node that is still alone, and has a founder's address, checks. n.meta.Members are the founders:
 	// the first members of the original cluster.
 	own := n.members()
-	self := func(m raftlog.Member) bool { return m.Peer == own.peerOf(n.meta.Node) }
+	isSelf := func(m raftlog.Member) bool { return m.Peer == own.peerOf(n.meta.Node) }
 	loneSuccessor := n.meta.Origin != nil && len(own.Members) <= 1
-	if !loneSuccessor || !slices.ContainsFunc(n.meta.Members, self) {
+	if !loneSuccessor || !slices.ContainsFunc(n.meta.Members, isSelf) {
 		return nil
 	}
 
@@ -31,7 +32,7 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	found := make([]error, len(n.meta.Members))
 	var all sync.WaitGroup
 	for i, m := range n.meta.Members {
-		if !self(m) {
+		if !isSelf(m) {
 			fatalOnPanic.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
 		}
 	}
@@ -45,7 +46,8 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	return nil
 }
 
-// checkSuccessor asks one address for its cluster. The answer to a join request names that cluster and its origin.
+// checkSuccessor returns an error if another successor of the same cluster serves at an address. It sends a request to
+// join only because the answer names the cluster there, and the clusters from which that one was restored.
 func (n *Node) checkSuccessor(ctx context.Context, peer string) error {
 	a, err := askToJoin(ctx, &n.cfg, n.port, peer)
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 
 // This file serves POST /v1/batch, which carries many operations in one request. The operations are sorted by partition
 // into values of the type batch. These are submitted at the same time, and the answers are sent in the order of the
-// request.
+// request. Each operation belongs to a "class", such as classNew, which has its own rate limit and its own limit of
+// operations in flight.
 
 // batchRequest is a POST /v1/batch in flight. It is pooled with its memory.
 type batchRequest struct {
@@ -39,7 +40,7 @@ type answerSource struct {
 
 var batchRequests = sync.Pool{New: func() any {
 	b := &batchRequest{}
-	b.spare = b.emptyBatch
+	b.spare = b.emptyBatch // the operationReader calls it when it needs a new batch for a partition
 	return b
 }}
 
@@ -59,7 +60,8 @@ func (a *api) postBatch(r *request) {
 	b.answers.limit = a.limits.AnswerBytes
 	defer b.free()
 
-	// As on other routes, the body is read before a slot is taken. admit also fails if read has refused the request.
+	// As on other routes, the body is read before admit counts the request as in flight. If read has refused the
+	// request, admit returns false too.
 	b.read(r, msgpack)
 	if !a.admit(r, classBatch) {
 		a.countRefusedBatch(b, r.problem)
@@ -106,20 +108,20 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 // operations reads {"operations": […]}.
 func (b *batchRequest) operations() {
 	d := &b.d
-	there := false
+	hasOperations := false
 	d.Object(func(name string) bool {
 		if name != "operations" {
 			return false
 		}
 
-		there = true
+		hasOperations = true
 		d.Array(maxBatchOperations, b.operation)
 		if len(b.sources) == 0 && !d.Stopped() && len(d.Errors) == 0 {
 			d.RejectAt("operations", "must have at least 1 element")
 		}
 		return true
 	})
-	d.Required("operations", there)
+	d.Required("operations", hasOperations)
 }
 
 // operation reads one element of operations.
@@ -175,21 +177,21 @@ func (b *batchRequest) encode(w *writer) {
 	w.BeginObject()
 	w.BeginArray("results")
 	for i := range b.sources {
-		p := &b.sources[i]
-		if p.batch == nil {
-			status := b.a.refusedOutcome(w, &p.refusal)
-			b.tally.count(p.refusal.op, status)
+		source := &b.sources[i]
+		if source.batch == nil {
+			status := b.a.refusedOutcome(w, &source.refusal)
+			b.tally.count(source.refusal.op, status)
 			continue
 		}
 
-		status := b.a.outcome(w, p.batch, p.number)
-		b.tally.count(p.batch.many.Commands[p.number].Request.Op, status)
+		status := b.a.outcome(w, source.batch, source.number)
+		b.tally.count(source.batch.many.Commands[source.number].Request.Op, status)
 	}
 	w.EndArray()
 	w.EndObject()
 }
 
-// free gives the batch back to the pool, unless it holds too much memory.
+// free gives the batchRequest back to the pool, unless the buffer of its body has grown too large.
 func (b *batchRequest) free() {
 	for _, part := range b.batches {
 		b.answers.release(part)
@@ -228,8 +230,8 @@ func (a *api) enterBatch(r *request, b *batchRequest) *problem {
 		return p
 	}
 
-	for i, number := range batchClasses {
-		if !a.enter(number, b.asked[number]) {
+	for i, class := range batchClasses {
+		if !a.enter(class, b.asked[class]) {
 			a.leaveBatch(b, batchClasses[:i])
 			return &problem{code: codeOverloaded}
 		}
@@ -250,18 +252,19 @@ func (a *api) countBatch(r *request, b *batchRequest) *problem {
 // problem.
 func (a *api) countEachClass(r *request, b *batchRequest, count func(*buckets, time.Time, int) *problem) *problem {
 	now := a.now()
-	for _, number := range batchClasses {
-		buckets := a.bucketsOf(r.Context, &r.who, number)
-		if p := count(&buckets, now, b.asked[number]); p != nil {
-			a.classes[number].limited.Inc()
+	for _, class := range batchClasses {
+		buckets := a.bucketsOf(r.Context, &r.who, class)
+		if p := count(&buckets, now, b.asked[class]); p != nil {
+			a.classes[class].limited.Inc()
 			return p
 		}
 	}
 	return nil
 }
 
+// leaveBatch stops counting the batch's operations of the entered classes as in flight.
 func (a *api) leaveBatch(b *batchRequest, entered []ops.Class) {
-	for _, number := range entered {
-		a.leave(number, b.asked[number])
+	for _, class := range entered {
+		a.leave(class, b.asked[class])
 	}
 }

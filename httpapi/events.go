@@ -56,7 +56,8 @@ func (a *api) answerSettings(r *request, status int, event string, revision uint
 	r.answer(status, func(w *writer) {
 		w.BeginObject()
 		encodeReceipt(w, event, revision, unpriced, warnings...)
-		if strings.Contains(strings.Join(r.Request.Header["Prefer"], ","), "return=representation") {
+		preferences := strings.Join(r.Request.Header["Prefer"], ",")
+		if strings.Contains(preferences, "return=representation") {
 			if e, v, p := a.waitForView(r.Request.Context(), event, freshness{revision: revision}); p == nil {
 				w.ObjectValue("current")
 				a.encodeEvent(w, &r.who, e, v)
@@ -111,9 +112,11 @@ func (a *api) listEvents(r *request) {
 	})
 }
 
-// eventFilter reads the parameters that select events. An event without a start matches neither since nor before,
-// and is always active.
+// eventFilter reads the parameters that select events. since and before bound an event's start. active_since selects
+// events that start, or whose sale closes, at that time or later. An event without a start matches neither since nor
+// before, and is always active. The parameter group is only checked here: listEvents applies it.
 func (r *request) eventFilter(values url.Values) func(*seatmap.Config) bool {
+	// A group's name has the same rules as a chart's.
 	if reason := chartNameReason(values.Get("group")); values.Has("group") && reason != "" {
 		r.refuse(invalid("group", reason))
 	}
@@ -206,7 +209,7 @@ func encodeTicketTypes(w *writer, types []seatmap.TicketType) {
 		t := &types[i]
 		w.BeginObject()
 		w.Text("key", t.Key)
-		if t.Price.Said() {
+		if t.Price.Said() { // the type has a price of its own, which may be 0
 			w.Integer("price", t.Price.Units())
 		}
 		if len(t.Prices) > 0 {

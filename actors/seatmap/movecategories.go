@@ -10,8 +10,8 @@ import (
 // Plan.category the present one. When the event moves to another chart, this file carries those changes over, or
 // refuses the move if they would be lost. It applies since feature.KeptCategories.
 //
-// A transfer carries the old map, t.from, over to the new map, t.to. A seat's heir is the same seat in the new chart
-// (moveheirs.go).
+// Here a transfer is the work of one move: it carries the old map, t.from, over to the new map, t.to. It has nothing to
+// do with passing tickets on. A seat's heir is the same seat in the new chart (moveheirs.go).
 
 // acceptCategoryLoss is the name of MoveRequest.AcceptCategoryLoss in refusals.
 const acceptCategoryLoss = "accept_category_loss"
@@ -29,6 +29,7 @@ func (t *transfer) keepCategories(d *decision) Code {
 		}
 	}
 
+	// If no case applies, the request has accepted the loss, and all seats keep the categories of the new chart.
 	switch to := t.to; {
 	case slices.Equal(categories, to.plan.category): // no seat differs from the new chart
 	case to.plan.hasBanksFor(categories): // the rows are not cut into too many parts of different categories
@@ -61,9 +62,9 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 		// did. Both numbers are those of the new chart; -1 = it lacks the category.
 		present := t.categoryNumber(from.categories[from.category[slot]].Key)
 		drawn := t.categoryNumber(from.categories[from.drawn[slot]].Key)
-		switch there := int(categories[heir]); {
-		case there == present:
-		case there == drawn && present >= 0:
+		switch inNewChart := int(categories[heir]); {
+		case inNewChart == present:
+		case inNewChart == drawn && present >= 0:
 			categories[heir] = uint16(present)
 		default:
 			lost = append(lost, slot)
@@ -72,8 +73,9 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 	return categories, lost
 }
 
-// unclearCategories returns the old slots whose categories depend on how the request is understood. "From A to B" for a
-// sold seat may rename the seat (t.heirs), or only move its buyer (t.otherHeirs).
+// unclearCategories returns the old slots whose categories depend on how the request is understood. If it sends
+// the sold seat A to B, then B may be A's new name (t.heirs), or another seat to which only the buyer moves
+// (t.otherHeirs).
 func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 	if t.otherHeirs == nil {
 		return nil
@@ -104,7 +106,8 @@ func (t *transfer) categoryNumber(key string) int {
 	return number
 }
 
-// refuseLoss refuses a move, and names the seats that may lose their categories.
+// refuseLoss refuses a move, and names the seats that may lose their categories. It lists at most maxListedUnknown
+// seats, the same bound as for unknown labels in a refusal of OpCategorize.
 func (t *transfer) refuseLoss(d *decision, lost, unclear []uint32) Code {
 	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(lost, unclear)))) // sorted, each slot once
 

@@ -19,7 +19,8 @@ const (
 	maxTurnBytes = longBufferBytes
 	// maxSealedBytes is how much of an answer is encrypted before the client has taken it.
 	maxSealedBytes = 32 << 10
-	// maxUnsentBytes limits the answers to KeyUpdate messages that are kept for a client that does not read.
+	// maxUnsentBytes limits what is kept for a client that sends but does not read. TLS answers a client's KeyUpdate
+	// message, which asks for new keys, so such answers could otherwise pile up without end.
 	maxUnsentBytes = 4 << 10
 )
 
@@ -90,18 +91,19 @@ func (s *session) write(b []byte) (int, error) {
 	return written, nil
 }
 
-// close sends close_notify, if the socket has room for it.
+// close sends TLS's closing message (close_notify), if the socket has room for it.
 func (s *session) close() {
 	_ = s.tls.CloseWrite()
 	_ = s.wire.flush()
 }
 
-// continueOn moves the session to a socket that waits, and returns the connection that net/http must serve.
+// continueOn moves the session to an ordinary, blocking socket, and returns the connection that net/http must serve.
+// begun is the input that was decrypted already.
 func (s *session) continueOn(socket net.Conn, begun []byte) net.Conn {
 	remote := s.wire.RemoteAddr()
 	s.wire.Conn = socket
 	s.wire.watched = nil
-	return &begunSession{begunConn{Conn: s.tls, begun: begun, remote: remote}, s.state}
+	return &begunSession{begunConn: begunConn{Conn: s.tls, begun: begun, remote: remote}, state: s.state}
 }
 
 // begunSession is a TLS connection that was handed to net/http. Reading it first returns the bytes already decrypted.
@@ -113,5 +115,6 @@ type begunSession struct {
 // ConnectionState lets net/http set Request.TLS.
 func (c *begunSession) ConnectionState() tls.ConnectionState { return *c.state }
 
-// NetConn lets the port find the connection's slot.
+// NetConn returns the wrapped connection. Package httpserver unwraps connections with it, to find the slot it keeps
+// for each (internal/httpserver/slot.go).
 func (c *begunSession) NetConn() net.Conn { return c.Conn }

@@ -63,7 +63,7 @@ func (c *allotmentConfig) registerPut(cmd *cobra.Command) {
 func momentInto(into **client.Moment) func(string) error {
 	return func(text string) error {
 		if text == "never" {
-			*into = &client.Moment{}
+			*into = &client.Moment{} // the zero time removes the allotment's time
 			return nil
 		}
 
@@ -77,8 +77,10 @@ func momentInto(into **client.Moment) func(string) error {
 }
 
 func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []string, _ io.Writer) error {
+	event, allotment := args[0], args[1]
+
 	// The chart's names are needed to split the typed lists, since a name may have a comma.
-	names, err := askNames(ctx, api, args[0])
+	names, err := askNames(ctx, api, event)
 	if err != nil {
 		return err
 	}
@@ -96,10 +98,10 @@ func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []st
 
 	c.request.Add = add
 	c.request.Remove = remove
-	if _, err = api.PutAllotment(ctx, args[0], args[1], c.request); err != nil {
+	if _, err = api.PutAllotment(ctx, event, allotment, c.request); err != nil {
 		return err
 	}
-	c.remarkOnSize(ctx, api, args[0], args[1])
+	c.remarkOnSize(ctx, api, event, allotment)
 	return nil
 }
 

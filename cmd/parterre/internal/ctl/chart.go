@@ -39,7 +39,7 @@ func newChartMake(std cli.Streams) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			d, err := venue.Make(o)
 			if err != nil {
-				return err // only wrong arguments can cause this
+				return err // only wrong arguments cause this, and an error without cli.Fail counts as a usage error
 			}
 			return writeChart(out, std, d)
 		},
@@ -72,8 +72,8 @@ func writeOut(out string, std cli.Streams, data []byte) (err error) {
 	return cli.Fail(cli.ExitFailure, err)
 }
 
-// readIn reads a file, or standard input for "-", and decodes it with importer.Text. The limit applies to the decoded
-// bytes.
+// readIn reads a file, or standard input for "-". importer.Text converts it to UTF-8, with ordinary spaces. The limit
+// applies to the converted bytes.
 func readIn(cmd *cobra.Command, name string, limit int64) ([]byte, error) {
 	in := cmd.InOrStdin()
 	if name != "-" {

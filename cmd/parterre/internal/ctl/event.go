@@ -26,11 +26,12 @@ func newEvent(std cli.Streams) *cobra.Command {
 func newState(std cli.Streams) *cobra.Command {
 	c := &AskConfig{}
 	set := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-		for _, event := range args[1:] {
-			if _, err := api.PatchEvent(ctx, event, client.Settings{State: args[0]}); err != nil {
+		state, events := args[0], args[1:]
+		for _, event := range events {
+			if _, err := api.PatchEvent(ctx, event, client.Settings{State: state}); err != nil {
 				return fmt.Errorf("%s: %w", event, err)
 			}
-			fmt.Fprintln(out, event, args[0])
+			fmt.Fprintln(out, event, state)
 		}
 		return nil
 	}
@@ -41,7 +42,8 @@ func newState(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// newDelete creates a command that deletes something from the cluster by name.
+// newDelete creates a command that deletes something from the cluster by name. what stands for that name in the usage
+// line, as in "delete EVENT", and short is the command's line of help.
 func newDelete(
 	std cli.Streams, what, short string, remove func(*client.Client, context.Context, string, ...client.Option) error,
 ) *cobra.Command {

@@ -26,7 +26,7 @@ func (s *Spreadsheet) Register(f *pflag.FlagSet) {
 // UTF-8. A pipe gets no mark, since a program reads it, unless --semicolons asks for Excel's form.
 func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	if isNewFile(out) || s.semicolons {
-		out = &markedWriter{out, "\ufeff"}
+		out = &markedWriter{Writer: out, mark: "\ufeff"}
 	}
 	if !s.semicolons {
 		return write(out)
@@ -35,6 +35,7 @@ func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	// The function writes commas, so its output is parsed and written again with semicolons.
 	commas, in := io.Pipe()
 	defer func() { _ = commas.Close() }() // stops the writer
+	// Go starts a goroutine whose panic ends the program. The text only tells the reader why it must.
 	guard.Process("the list would be incomplete").Go(func() {
 		err := write(in)
 		_ = in.CloseWithError(err)

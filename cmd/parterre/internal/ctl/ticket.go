@@ -60,7 +60,8 @@ func newTicket(std cli.Streams) *cobra.Command {
 }
 
 func printTicket(out io.Writer, t *client.Ticket) error {
-	if _, err := fmt.Fprintf(out, "%s, %s %s\n", t.State, t.Seat+t.Table+t.Area, t.Type); err != nil {
+	place := t.Seat + t.Table + t.Area // only one of the three is set
+	if _, err := fmt.Fprintf(out, "%s, %s %s\n", t.State, place, t.Type); err != nil {
 		return err
 	}
 	if t.CheckedInAt == nil {

@@ -25,7 +25,7 @@ func newMoved(std cli.Streams) *cobra.Command {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			_, err := fmt.Fprintf(std.Out, "The node may start from %s now. Never start it from the original again.\n", data)
-			return cli.Fail(cli.ExitFailure, err)
+			return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 		},
 	}
 

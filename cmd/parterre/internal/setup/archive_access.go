@@ -143,6 +143,7 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 		return nil, err
 	}
 
+	// wanted is the id of the cluster that must be there, or "" if that is unknown.
 	isNamed := namesCluster(address, found)
 	wanted, keysOf, err := a.expectedCluster(ctx, warnings, store, found, isNamed)
 	if err != nil {
@@ -160,10 +161,10 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 			return nil, err
 		}
 
-		opened := openedArchive{one, archive.Encrypted(store, keys)}
+		opened := openedArchive{Cluster: one, store: archive.Encrypted(store, keys)}
 		if wanted != "" && wanted != one.ID {
 			opens, err := opensCluster(ctx, warnings, opened.store, one.ID)
-			if err == nil && !opens { // reading the cluster reports any other error
+			if err == nil && !opens { // after an error the cluster is kept, and the caller meets that error when it reads
 				continue
 			}
 		}
@@ -188,7 +189,9 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 // keysByCluster returns the keys of a cluster's archive, or nil for a plain archive.
 type keysByCluster func(ctx context.Context, id string) (*disk.Keys, error)
 
-// expectedCluster returns the id of the cluster that a store must have, or "" if that is unknown, and the keys.
+// expectedCluster returns the id of the cluster that a store must have, or "" if that is unknown, and the function that
+// finds each cluster's keys. The id comes from the newest hourly copy if the recovery key is given, and otherwise from
+// the data directory of this host's node.
 func (a *archiveAccess) expectedCluster(
 	ctx context.Context, warnings io.Writer, store archive.Store, found []archive.Cluster, isNamed bool,
 ) (string, keysByCluster, error) {
@@ -215,7 +218,7 @@ func (a *archiveAccess) expectedCluster(
 
 	var own archive.Cluster
 	if a.areOwnKeys {
-		own, _ = cluster.ArchivedCluster(a.ownData, "") // without a data directory, the id stays ""
+		own, _ = cluster.ArchivedCluster(a.ownData, "" /* version */) // without a data directory, the id stays ""
 	}
 	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, nil
 }
@@ -288,7 +291,7 @@ func withKeyAdvice(err error) error {
 }
 
 // checkKeysFit returns archive.ErrEncrypted or archive.ErrNotEncrypted unless keys, which may be nil, open what each
-// partition of a cluster has in a store.
+// partition of a cluster has in a store. hasObjects is false if no partition has anything there.
 func checkKeysFit(
 	ctx context.Context, store archive.Store, about archive.Cluster, keys *disk.Keys,
 ) (hasObjects bool, _ error) {

@@ -34,7 +34,8 @@ func readRecoveryKey() (*age.X25519Identity, error) {
 	return node.ReadKeyFile(server.RecoveryKey, age.ParseX25519Identity)
 }
 
-// ensureRecoveryKey creates the recovery key, unless the server has it or its public half.
+// ensureRecoveryKey creates the recovery key, unless the server has it or its public half. Files that exist are written
+// again with the same key, which gives them the right owner and permissions.
 func ensureRecoveryKey() error {
 	key, err := readRecoveryKey()
 	if err != nil {
@@ -68,8 +69,10 @@ func writeRecoveryKey(key *age.X25519Identity) error {
 	return writePublicKey(key.Recipient())
 }
 
+// writePublicKey stores the public half so that the node's user can read it, since the node passes it to hosts that
+// join.
 func writePublicKey(key *age.X25519Recipient) error {
-	user, err := osuser.Find(server.NodeUser) // it passes the file to hosts that join
+	user, err := osuser.Find(server.NodeUser)
 	if err != nil {
 		return err
 	}
@@ -91,7 +94,8 @@ func printRecoveryKey(out io.Writer) error {
 // parseRecoveryKey reads a key as people paste it: also in small letters, with spaces, or with the words before it.
 func parseRecoveryKey(pasted string) (*age.X25519Identity, error) {
 	const prefix = "AGE-SECRET-KEY-1"
-	_, rest, hasPrefix := strings.Cut(strings.ToUpper(strings.Join(strings.Fields(pasted), "")), prefix)
+	withoutSpaces := strings.Join(strings.Fields(pasted), "")
+	_, rest, hasPrefix := strings.Cut(strings.ToUpper(withoutSpaces), prefix)
 	if !hasPrefix {
 		return nil, errors.New("that is no recovery key: give the line that setup has printed, which begins with " + prefix)
 	}

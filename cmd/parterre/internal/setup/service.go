@@ -18,8 +18,9 @@ import (
 // This file has the steps that all kinds of `parterre setup` share: they write the node's settings (s.node) and the
 // cluster's own certificate authority, start the node's systemd service, and wait until it is ready.
 
-// regionTimeout outlasts a TCP retransmission between regions, so that a lost packet causes no election.
-// A failover can take five such timeouts and some round trips, which must stay within 5 s.
+// regionTimeout is the value of Raft's timeouts for nodes in different regions (--regions). It outlasts a TCP
+// retransmission between regions, so that a lost packet causes no election. A failover can take five such timeouts and
+// some round trips, which must stay within 5 s.
 const regionTimeout = "750ms"
 
 // flagSettings returns the settings that --regions and --http-plain ask for.
@@ -103,7 +104,8 @@ func (s *settingUp) writeAuthority(signer *authority.Authority) error {
 	return server.Write(server.TrustedAuthority, string(signer.CertificatesPEM()), osuser.User{}, 0o644)
 }
 
-// checkNoAuthority returns an error if writeAuthority would replace a file that no setup has written.
+// checkNoAuthority returns an error if writeAuthority would replace a file that no setup has written. The files count
+// as a setup's if a setup has written the node's settings, or if an interrupted setup is pending.
 func (s *settingUp) checkNoAuthority() error {
 	for _, file := range []string{server.Authority, server.TrustedAuthority} {
 		if server.Exists(file) && !s.isFromSetup() && s.pending == "" {
@@ -137,6 +139,7 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 			unready = err
 		}
 
+		// `systemctl is-failed` succeeds if the service has failed.
 		hasFailed = unready != nil && server.Systemctl(ctx, "is-failed", server.NodeUnit) == nil
 		unusable = s.checkDataUsable()
 		if hasFailed || unusable != nil {
@@ -150,7 +153,7 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 		return unusable
 	case hasFailed:
 		return errors.New("the node cannot start: run `parterre config check`. " + log)
-	case err != nil && s.token != nil:
+	case err != nil && s.token != nil: // a host with a token joins a cluster
 		return fmt.Errorf("the node has not caught up yet (%w). Much data takes longer. Check that no firewall keeps the "+
 			"other nodes from %s. %s", err, s.node["peer"], log)
 	case err != nil:
@@ -159,7 +162,8 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 	return nil
 }
 
-// checkDataUsable returns an error if the node will never start with its data, as after its removal.
+// checkDataUsable returns an error if the node will never start with its data, as after its removal from the cluster.
+// It reports only a *cluster.StartError, and only for a node whose settings a setup has written.
 func (s *settingUp) checkDataUsable() error {
 	err := cluster.CheckData(cluster.Config{Node: s.node["node"], Dir: s.node.Data()})
 	if refusal, is := errors.AsType[*cluster.StartError](err); is && s.isFromSetup() {

@@ -28,7 +28,7 @@ type Refusal struct {
 }
 
 func (l *Line) refusal(why string) Refusal {
-	return Refusal{l.ID, l.Event, why, l.IsExtra, l.Choice.Season}
+	return Refusal{Line: l.ID, Event: l.Event, Reason: why, IsExtra: l.IsExtra, Season: l.Choice.Season}
 }
 
 // holds has the holds of each line: one, or one for each event of a season.
@@ -48,7 +48,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		if err != nil {
 			return jobs.Next{}, err
 		}
-		if next.Step != "" {
+		if next.Step != "" { // without a step, this function goes on; the same holds for assessLines below
 			return next, nil
 		}
 	}
@@ -73,7 +73,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 			return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 		}
 
-		wasNamed := l.Hold != ""
+		wasNamed := l.Hold != "" // the hold existed before this step, so a browser may have changed it
 		if held[l], err = s.holdLine(ctx, p, l); err != nil {
 			return s.afterFailedHold(ctx, p, t, l, err)
 		}
@@ -91,7 +91,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return p.turnDown(wrong, why), nil
 	}
 
-	// With a code, the cart first takes the code's uses, which changes the prices.
+	// Each place that gets a promo code's price needs one of the code's "uses". The cart takes these first.
 	if p.hasCodePrices() || slices.ContainsFunc(p.Lines, p.needsCode) {
 		return s.takeUses(ctx, p)
 	}
@@ -101,7 +101,8 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 // afterFailedHold returns the step that follows when a line could not be held. If another try may help, it returns err.
 func (s *Sale) afterFailedHold(ctx context.Context, p *Purchase, t *jobs.Task, l *Line, err error) (jobs.Next, error) {
 	why := cmp.Or(client.CodeOf(err), client.CodeInvalid)
-	isJoining := l.Until == 0 && p.PayUntil > 0 // a new line in a cart that exists
+	// A new line in an existing cart: the line has no end of its hold yet, but the cart has its time for paying.
+	isJoining := l.Until == 0 && p.PayUntil > 0
 
 	switch {
 	case why == client.CodeLimitReached: // the cart stores only the error's code, so its remedy goes to the log
@@ -249,7 +250,8 @@ func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 // cannotHold ends a purchase whose places are not available.
 func (p *Purchase) cannotHold(why string) jobs.Next {
 	next := p.undo(why)
-	if !slices.ContainsFunc(p.Lines, func(l *Line) bool { return !l.IsNew }) { // it has no hold to give back
+	hasHold := slices.ContainsFunc(p.Lines, func(l *Line) bool { return !l.IsNew })
+	if !hasHold { // the step Undo would have nothing to give back
 		next.Step = jobs.Failed
 	}
 	return next

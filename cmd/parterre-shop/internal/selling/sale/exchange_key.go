@@ -18,12 +18,14 @@ import (
 // come either the tickets' numbers (".17.18") or, if it means all tickets, their count ("-2"). The last word is
 // optional: a signature by which staff "force" the exchange of scanned tickets ([ChangeRequest.AllTheSame]).
 //
-// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing. The code calls such a key "released".
+// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing. The code calls such a key "released", after that
+// release; it has nothing to do with releasing a hold. "Ticked" tickets are those that were chosen for the exchange.
 
 const (
 	keyPrefix = "~"
 	forceMark = "_"
-	// maxNumbers is how many tickets a group lists if it could count them instead. A record has little room.
+	// maxNumbers is the most tickets that a group lists by number if it means all tickets. A larger group only counts
+	// them, since the key must fit into the purchase's record.
 	maxNumbers = 8
 )
 
@@ -33,14 +35,14 @@ func isReleasedKey(key string) bool { return !strings.HasPrefix(key, keyPrefix) 
 // Key returns the text by which a request finds the tickets of an exchange again.
 func (pl *Plan) Key() string { return pl.key }
 
-// groupOf returns the hash by which a key names an event of a line.
+// groupOf returns the hash by which a key names an event of a line: three bytes, as six hexadecimal digits.
 func groupOf(l *Line, event string) string {
 	return fmt.Sprintf("%.3x", sha256.Sum256([]byte(l.ID+" "+event)))
 }
 
 // keyOf returns the key of a plan's tickets.
 func (s *Sale) keyOf(pl *Plan) string {
-	if pl.sellsAgain() {
+	if pl.sellsAgain() { // there are no tickets to name, so the key is only a line's ID, as in release 0.4.0
 		return pl.old.Lines[0].ID
 	}
 
@@ -89,7 +91,8 @@ type exchangeKey struct {
 	isTicked bool                // a person has chosen each ticket
 }
 
-// readKey parses a key of a purchase's tickets. A wrong key has no groups, or groups without tickets.
+// readKey parses a key of a purchase's tickets. An empty key is read as the ID of the first line. There is no error: a
+// wrong key gives no groups, or groups that match no tickets, and tickKey deals with that.
 func readKey(old *Purchase, key string) exchangeKey {
 	words := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
 	k := exchangeKey{numbers: map[string][]string{}, isTicked: len(words) > 1}

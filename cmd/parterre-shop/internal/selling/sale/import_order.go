@@ -29,6 +29,7 @@ type OldOrder struct {
 	ReserveUntil int64
 }
 
+// buyer returns the order's buyer. The order's Customer, if it is set, replaces the buyer's own.
 func (o *OldOrder) buyer() Person {
 	who := o.Buyer
 	who.Customer = cmp.Or(o.Customer, who.Customer)
@@ -59,11 +60,12 @@ func (pl *OldPlace) PriceAt(i int) int64 {
 	return (pl.Price + count - 1 - int64(i)) / count
 }
 
+// label returns the name of the seat, table or area. A valid place has only one of the three.
 func (pl *OldPlace) label() string { return pl.Seat + pl.Table + pl.Area }
 
 func (pl *OldPlace) isValid() bool {
 	hasEvents := len(pl.Events) == 1 || (len(pl.Events) > 1 && pl.Subscription != "")
-	hasOneLabel := pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area)
+	hasOneLabel := pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area) // the other two are empty
 	return hasEvents && pl.Price >= 0 && hasOneLabel
 }
 
@@ -77,7 +79,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 	}
 
 	maxLines := MaxOldLines
-	if o.ReserveUntil > 0 {
+	if o.ReserveUntil > 0 { // a reservation becomes a cart, and so has a cart's limit
 		maxLines = MaxLines
 	}
 	for _, place := range o.Places {
@@ -97,7 +99,7 @@ func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ erro
 			return nil, &ImportRefusal{Reason: ReasonCartFull}
 		}
 		if len(lines[at].Old) > maxStaffPlaces {
-			return nil, &ImportRefusal{place.Events[0], ReasonTooMany}
+			return nil, &ImportRefusal{Event: place.Events[0], Reason: ReasonTooMany}
 		}
 	}
 
@@ -122,7 +124,7 @@ func (s *Sale) nameSubscriptions(ctx context.Context, lines []*Line) error {
 		}
 		stored := all.WithID(first.Subscription)
 		if stored == nil {
-			return &ImportRefusal{l.Event, client.CodeNotOnSale}
+			return &ImportRefusal{Event: l.Event, Reason: client.CodeNotOnSale}
 		}
 
 		l.Choice.Season = &SeasonRequest{ID: stored.ID(), Type: stored.Type(), Events: first.Events}
@@ -149,9 +151,10 @@ func (s *Sale) CheckImport(ctx context.Context, o *OldOrder) error {
 			}
 			currency = cmp.Or(currency, e.Currency)
 			if e.Currency != currency {
-				return &ImportRefusal{key, ReasonCurrency}
+				return &ImportRefusal{Event: key, Reason: ReasonCurrency}
 			}
-			if _, err := l.oldSelection(e, i, o.ReserveUntil == 0); err != nil {
+			arePaid := o.ReserveUntil == 0
+			if _, err := l.oldSelection(e, i, arePaid); err != nil {
 				return err
 			}
 		}
@@ -171,12 +174,13 @@ func (s *Sale) cachedEvent(ctx context.Context, key string) (*client.Event, erro
 // asRefusal turns the core's refusal at an event into an [ImportRefusal], and returns any other error as it is.
 func asRefusal(event string, err error) error {
 	if isHopeless(err) || client.CodeOf(err) == client.CodeNotAllowed {
-		return &ImportRefusal{event, cmp.Or(client.CodeOf(err), client.CodeInvalid)}
+		return &ImportRefusal{Event: event, Reason: cmp.Or(client.CodeOf(err), client.CodeInvalid)}
 	}
 	return err
 }
 
-// oldSelection asks for the old places of a line at one of its evenings: at their old prices if they are paid.
+// oldSelection returns the selection that asks the core for a line's old places at the event e. evening is the index of
+// e among the places' Events. Paid places keep their old prices, of which the event's fees per ticket become a part.
 func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.Selection, error) {
 	var places []client.Place
 	for _, old := range l.Old {
@@ -185,13 +189,14 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 			var isCovered bool
 			place.Price, isCovered = lessFees(old.PriceAt(evening), e.Fees)
 			if !isCovered {
-				return client.Selection{}, &ImportRefusal{e.Event, ReasonBelowFee}
+				return client.Selection{}, &ImportRefusal{Event: e.Event, Reason: ReasonBelowFee}
 			}
 		}
 		places = AddPlace(places, place)
 	}
 	if arePaid {
-		return *repricing(places).Add, nil // that part of a change names each place with its price
+		// repricing builds a request to change a hold. Only its list Add is needed, which has each place with its price.
+		return *repricing(places).Add, nil
 	}
 
 	// A reservation names no prices, so it gets those of today.
@@ -199,7 +204,7 @@ func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.
 	for i := range places {
 		listed.AskFor(&places[i])
 	}
-	listed.Tickets = listed.TypedSeats
+	listed.Tickets = listed.TypedSeats // AskFor collects seats in TypedSeats, but a selection has them in Tickets
 	return listed.Selection, nil
 }
 

@@ -50,7 +50,7 @@ type Request struct {
 	// Exchanged is the [Plan.Key] that names the tickets to give back. It is "" in rows of release 0.3.0, where an
 	// exchange replaced all old tickets and got no credit for them.
 	Exchanged string `json:"exchanged,omitempty"`
-	// InsteadEdition is the edition of that purchase's links when the exchange began.
+	// InsteadEdition is the edition that the links of the purchase Instead had when the exchange began.
 	InsteadEdition string `json:"instead_edition,omitempty"`
 	// PaidBy is the purchase that paid for the old tickets. It is set only if they came by a transfer, or replace
 	// tickets that did.
@@ -84,16 +84,16 @@ type Purchase struct {
 	Currency            string
 	Amount              int64
 	Captured, Refunded  int64
-	Unfunded            int64    // of Refunded: it waits until the seller's balance covers it
-	Owed                int64    // to the buyer: the provider did not send it
-	Outstanding         int64    // outside the provider: above 0 the buyer owes it, below 0 staff do
-	ChargedBack         int64    // by the buyer's bank
+	Unfunded            int64    // the part of Refunded that waits until the seller's balance covers it
+	Owed                int64    // what the buyer should get back, and the provider did not send
+	Outstanding         int64    // a debt outside the provider: above 0 the buyer owes it, below 0 staff do
+	ChargedBack         int64    // what the buyer's bank has taken back
 	SoldAt              int64    // 0 = it never came to tickets
 	Reason              string   // why it has ended without tickets, or why its last change was refused
 	Cancelling          []string // the tickets that the step Cancel or Swap is to cancel
 	Origin              string   // a keyed hash of where the buyer's connection came from
 
-	Edition  string     // for which its links are signed
+	Edition  string     // the generation of its links; their signatures cover it (purchase_links.go)
 	Reissued []NewOrder // the orders that its tickets have moved to for new codes, each after the order that had them
 	oldCodes string     // the events whose tickets have yet to get new codes, with spaces between them
 
@@ -104,7 +104,7 @@ type Purchase struct {
 	// Payments did not go through the provider. Captured and Refunded do not count them.
 	Payments Payments
 
-	Code      string // the key of its row in codes; "" = none
+	Code      string // its promo code, as the key of a row in the table codes; "" = none
 	CodeUses  int64  // how many places have the code
 	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = no limit is known
 	Discount  int64  // what the code takes off in all; the lines keep their list prices
@@ -135,13 +135,13 @@ type Purchase struct {
 	recorded int64  // how often its record was rewritten
 	doubted  int64  // when a recovery found that staff must decide before money goes back; 0 = they need not
 	lost     []Part // its orders that a restored cluster lacks
-	hasCases bool
+	hasCases bool   // it has a case for staff, open or settled
 
 	unclaimed int64 // what staff were to give back, and have settled without paying
 
 	IsNew bool // Start has just created it, and did not find it from an earlier request
 
-	sealed   sealedPerson  // its buyer
+	sealed   sealedPerson  // its buyer's name, mail address and customer ID, as the table people stores them
 	hasMarks bool          // the provider has reported a refund or a dispute
 	justPaid *pay.Payment  // as this worker read it before the step Confirm; nil = it has to be read
 	justSold *client.Order // as this worker got it in the step Confirm; nil = it has to be read
@@ -205,7 +205,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 	return p, hasPayments, err
 }
 
-// writeLines writes the lines of a purchase that is not sold, and why others have left it.
+// writeLines stores the lines of a purchase that is not sold, and Refused, which says why other lines have left it.
 func (p *Purchase) writeLines(tx *sql.Tx) error {
 	p.arrange()
 	return p.set(`event = $2, hold = $3, lines = $4, refused = $5, currency = $6, dates = $7`,
@@ -293,7 +293,8 @@ func (j asJSON) Value() (driver.Value, error) {
 	return string(text), err
 }
 
-// set returns the function that writes columns of the purchase's row. The values begin at $2, since $1 is its ID.
+// set returns the function that writes columns of the purchase's row. columns is SQL such as `reason = $2`: the values
+// begin at $2, since $1 is the purchase's ID.
 func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
 	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
 }
@@ -313,7 +314,7 @@ func (p *Purchase) undo(reason string) jobs.Next {
 }
 
 // key returns an idempotency key for the provider. A step that is repeated after a crash gets the same key, and so
-// moves no money twice.
+// moves no money twice. call tells the purchase's different calls to the provider apart.
 func (p *Purchase) key(t *jobs.Task, call any) string {
 	return fmt.Sprintf("%s/%v/%d", p.ID, call, t.Round)
 }

@@ -18,7 +18,8 @@ import (
 // The signature covers the purchase's edition. The first edition is "". A correction of the mail address, or the
 // removal of an imported address, begins a new edition, and so ends the links that went to the old address.
 
-// Link returns the secret name of a purchase. Anybody who has it can show and return the tickets.
+// Link returns a purchase's long link. Anybody who has it can show and return the tickets. The first argument of
+// Store.Link is signed too, but is not part of the link.
 func (s *Sale) Link(id, edition string) string { return s.Store.Link("order"+edition, id) }
 
 // FindByLink returns the purchase that a link or a short link names, or sql.ErrNoRows if the link is wrong or has
@@ -69,7 +70,8 @@ var (
 	shortLink = regexp.MustCompile(`^[A-Z2-7]{8}-[A-Z2-7]{16}$`)
 )
 
-// ShortLink returns a secret name of a purchase that is short enough to be read in a mail; "" = it has none.
+// ShortLink returns a secret name of a purchase that is short enough to be read in a mail. It returns "" for an ID that
+// does not have the shop's own form (see IsPurchaseID).
 func (s *Sale) ShortLink(id, edition string) string {
 	if !randomID.MatchString(id) {
 		return ""
@@ -78,7 +80,7 @@ func (s *Sale) ShortLink(id, edition string) string {
 	return id[:idLetters] + "-" + base32.StdEncoding.EncodeToString(sum[:signatureBytes])
 }
 
-// ReadShortLink returns the purchase that a short link names; "" = there is none.
+// ReadShortLink returns the ID of the purchase that a short link names; "" = there is none.
 func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err error) {
 	link = strings.ToUpper(link)
 	if !shortLink.MatchString(link) {

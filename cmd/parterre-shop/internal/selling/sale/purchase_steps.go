@@ -43,7 +43,9 @@ type Trait uint32
 
 // The traits. Each says something of a purchase in such a step.
 const (
-	BeforeConfirm Trait = 1 << iota // it has no order yet in this round
+	// BeforeConfirm means that the purchase has no order yet. Only its present attempt (its "round") counts, since a
+	// failed purchase can begin again.
+	BeforeConfirm Trait = 1 << iota
 
 	Holding       // its places are being held and priced
 	Filling       // it is a cart, or the places of its cart are being held
@@ -60,8 +62,8 @@ const (
 	MaybePaid     // the provider may have money for it that is not settled
 	Selling       // its places may be sold before its row says so
 	AfterConfirm  // unless it is failing, the core has confirmed its holds, and no old ticket is touched yet
-	AwaitingMoney // it waits for the provider's or the bank's last word
-	Decided       // its holds become orders or end, or have done so
+	AwaitingMoney // it waits until the provider or the bank says whether the payment has succeeded
+	Decided       // it is past the cart and the payment page: its holds become orders or end, or have done so
 	Releasing     // unless it is sold, its places may be free again
 	GivenUp       // it will get no tickets
 	Returning     // some of its tickets are being cancelled

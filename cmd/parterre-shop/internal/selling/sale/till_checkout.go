@@ -30,8 +30,8 @@ const leftToPay = `amount - credit
 	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
 
 // checkMinPayment returns ErrTooSmall or ErrOffline if what is left of a cart cannot be paid online. before is what was
-// left before a gift card was charged. A card is never charged so that it leaves too little. So the database is asked
-// only if before could not be paid, since the card may have paid all of it.
+// left before a gift card was charged. If that could be paid online, so can the rest, since a card is never charged so
+// that it leaves too little. Otherwise the card may have paid all of it, so the rest is read from the database.
 func (s *Sale) checkMinPayment(tx *sql.Tx, id string, before int64, currency string) error {
 	if before <= 0 || (s.IsOnline() && before >= s.MinPayment(currency)) {
 		return nil
@@ -68,7 +68,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 	}
 	p.PayUntil = min(p.PayUntil, last.atMillis)
 
-	return s.checkOutFor(ctx, p, who, "", a, func(tx *sql.Tx) error {
+	return s.checkOutFor(ctx, p, who, "" /* a link to pay online */, a, func(tx *sql.Tx) error {
 		if p.ToPay() <= 0 {
 			return nil
 		}
@@ -94,14 +94,15 @@ func (s *Sale) CheckoutByInvoice(
 var ErrNoTransfer = errors.New("sale: the cart cannot be paid by bank transfer")
 
 // CheckoutByBank works like [Sale.Checkout] for a buyer whose code allows bank transfers. The places are sold at once,
-// and their codes are withheld until the invoice is paid.
+// and the tickets' barcodes are withheld until the invoice is paid. The code here is a promo code.
 func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *remittance.Address) error {
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return err
 	}
 
-	// A form that comes twice finds no cart, and must not be refused for lack of time.
+	// If the buyer sends the form twice, the purchase is no cart any more. That repetition must not be refused because
+	// the event has come too near for a bank transfer.
 	if p.Step == Cart {
 		can, err := s.canTransferArrive(ctx, p)
 		if err != nil {
@@ -165,9 +166,9 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 
 	return whenFree(ctx, func() error {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error {
-			// Removing the case makes sure that its money is spent only once. If some is left, the earlier purchase's
-			// next settling opens a new case.
-			if err := s.resume(tx, c.Purchase, nil); err != nil {
+			// resume has the earlier purchase settled again, which opens a new case if some money is left. Removing the
+			// present case makes sure that its money is spent only once.
+			if err := s.resume(tx, c.Purchase, nil /* no entry in its history */); err != nil {
 				return err
 			}
 			isOpen, err := store.Changed(c.remove(tx))
@@ -178,6 +179,7 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 				return ErrSumChanged
 			}
 
+			// The money moves as two payments: a negative one in the earlier purchase, and a positive one in the cart.
 			moved := Payment{Purchase: c.Purchase, Means: Credit, Amount: -p.ToPay(), Currency: p.Currency, Who: a.Who}
 			if _, err := book(tx, &moved); err != nil {
 				return err
@@ -264,7 +266,7 @@ func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
 	return err
 }
 
-// ReadCartAgain brings a cart up to date after its hold was changed.
+// ReadCartAgain brings a cart up to date after its hold was changed. It repeats the step Hold, which reads the holds.
 func (s *Sale) ReadCartAgain(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Cart, Hold, nil)
 }
