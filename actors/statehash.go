@@ -20,7 +20,8 @@ type stateSum uint64
 // replace exchanges an item's term in the sum. old is 0 for a new item, and term is 0 for a removed item.
 func (s *stateSum) replace(old, term uint64) { *s += stateSum(term - old) }
 
-// Hash returns the state hash at AppliedIndex. It covers all replicated state, log time included. Apply goroutine only.
+// Hash returns the state hash at AppliedIndex. It covers all replicated state, including the log's time. Only the
+// goroutine that applies entries may call it.
 func (p *Partition) Hash() uint64 { return finalHash(p.sum, p.nowMillis.Load(), p.Level()) }
 
 // finalHash mixes the sum with the log time and the feature level. The first level is left out, so that the hash equals

@@ -87,7 +87,8 @@ func (p *Partition) FullestEvents() (fullest []FullestEvent) {
 	for _, e := range events {
 		at := 0
 		for name, use := range e.limitUses {
-			this := FullestEvent{LimitUse{Name: name, Used: int64(use.Used), Max: int64(use.Max)}, e.key}
+			limit := LimitUse{Name: name, Used: int64(use.Used), Max: int64(use.Max)}
+			this := FullestEvent{LimitUse: limit, Event: e.key}
 			if at == len(fullest) {
 				fullest = append(fullest, this)
 			} else if this.Used > fullest[at].Used {

@@ -33,7 +33,7 @@ type limitsCollector struct {
 	node *Node
 
 	mu      sync.Mutex
-	logged  map[eventLimit]bool
+	logged  map[eventLimit]bool // what the log has named since resetAt
 	resetAt time.Time
 }
 
@@ -44,7 +44,7 @@ func (*limitsCollector) Describe(to chan<- *prometheus.Desc) { to <- limitUsed }
 
 // Collect implements prometheus.Collector.
 func (c *limitsCollector) Collect(to chan<- prometheus.Metric) {
-	if !c.node.opened.Load() {
+	if !c.node.opened.Load() { // the node is starting, and its partitions must not be read yet
 		return
 	}
 
@@ -100,8 +100,10 @@ func (n *Node) registerLimits() []actors.LimitUse {
 	return []actors.LimitUse{
 		{Name: "api_keys", Used: int64(keys), Max: access.MaxKeys},
 		{Name: "api_key_bytes", Used: int64(keyBytes), Max: access.MaxKeyBytes},
+		// MaxMembers bounds only the voters. maxMembers bounds voters, learners and gateways together.
 		{Name: "voters", Used: int64(len(members.voters())), Max: MaxMembers},
 		{Name: "members", Used: int64(len(members.Members)), Max: maxMembers},
+		// The names of removed members count, too.
 		{Name: "member_names", Used: int64(names), Max: int64(maxNames)},
 	}
 }

@@ -17,7 +17,7 @@ const (
 // redial tries new connections to the reachable peers. Open connections outlive a change of certificates, names or
 // firewalls, so such a fault would otherwise show only at the next restart or election.
 func (n *Node) redial() {
-	var failures map[string]int
+	var failures map[string]int // by peer: how many new connections in a row have failed
 	for sleep(n.ctx, cmp.Or(n.cfg.Limits.redialInterval, redialInterval)) {
 		var warnings []Warning
 		// A new map for each round forgets every peer that does not fail again.
@@ -25,7 +25,8 @@ func (n *Node) redial() {
 		failures = map[string]int{}
 		for _, p := range n.members().peers {
 			node := p.member.Node
-			if _, reachable := n.table.of(node, time.Now()); !reachable { // the exchange of reports warns of that
+			// A peer that is not reachable at all gets its warning from the exchange of status reports.
+			if _, reachable := n.table.of(node, time.Now()); !reachable {
 				continue
 			}
 

@@ -7,7 +7,8 @@ import (
 )
 
 // Many serializers write null or an empty value for a field that the program did not set. This file skips such a field
-// before its reader sees it, so the command and its fingerprint are the same as without the field.
+// before its reader sees it. So the command is the same as without the field, and so is its fingerprint, by which a
+// retry is compared with the first request.
 
 // form lists an object's fields, with spaces between the names. null means that a field is left out, unless the field
 // is listed in nullable or doubtful.
@@ -43,11 +44,12 @@ func (d *decoder) fields(f *form, read func(name string) bool) bool {
 		if read(name) {
 			return true
 		}
-		return d.Unknown(f.names)
+		return d.Unknown(f.names) // always false; with the names, the refusal can suggest the field that was meant
 	})
 }
 
-// skipUnset skips a field's null or empty value, unless the value has a meaning. It reports whether it did so.
+// skipUnset skips a field's null or empty value, unless the value has a meaning. It reports whether it did so. A
+// doubtful null is skipped too, but makes the request fail.
 func (d *decoder) skipUnset(f *form, name string) bool {
 	null := d.Peek() == body.TokenNull
 	switch {

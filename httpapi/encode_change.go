@@ -16,8 +16,10 @@ func (f *changeReader) encode(w *writer, media, event string, e *journal.Entry, 
 	case mediaEvents:
 		// A log entry may have several changes. So the id names the entry before this one: a client that resumes there
 		// reads this entry again, and the revision tells which of its changes are new.
-		id := position{e.Index - 1, int64(c.Revision), f.at.history}
-		w.Bytes = append(id.append(append(w.Bytes, "id:"...)), "\ndata:"...)
+		id := position{index: e.Index - 1, revision: int64(c.Revision), history: f.at.history}
+		w.Bytes = append(w.Bytes, "id:"...)
+		w.Bytes = id.append(w.Bytes)
+		w.Bytes = append(w.Bytes, "\ndata:"...)
 		f.encodeChange(w, event, e, c)
 		w.Bytes = append(w.Bytes, "\n\n"...)
 	case mediaCloudEvents:
@@ -101,7 +103,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	if len(c.Fees) > 0 {
 		encodeFees(w, c.Fees)
 	}
-	if c.Total.Said() {
+	if c.Total.Said() { // the change states a total, which may be 0
 		w.Integer("total", c.Total.Units())
 		if c.TotalBefore.Said() {
 			w.Integer("due", c.Total.Units()-c.TotalBefore.Units())
@@ -119,7 +121,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	if c.ScannedAtMillis != 0 {
 		w.Moment("scanned_at", c.ScannedAtMillis)
 	}
-	if c.Conflict != seatmap.CodeOK {
+	if c.Conflict != seatmap.CodeOK { // an offline scan, which would have got this refusal online
 		w.Text("conflict", c.Conflict.String())
 	}
 
@@ -134,6 +136,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.Integer("seats", int64(c.Seats))
 	}
 
+	// A partner does not learn who has made a change, or with which request.
 	showsCallers := f.buyers && f.partner == ""
 	if showsCallers && c.By != "" {
 		w.Text("by", c.By)
@@ -169,7 +172,7 @@ func (f *changeReader) encodeHoldOrOrder(w *writer, nowMillis int64, c *seatmap.
 }
 
 // encodeChangedPlaces writes a seat, a table or an area. An order's places in an area are written one by one, since
-// each has its own ticket.
+// each has its own ticket. For an order it overwrites p.Quantity with 1, so the same change must not be encoded twice.
 func encodeChangedPlaces(w *writer, c *seatmap.Change, p *seatmap.ChangedPlace) {
 	times := int32(1)
 	if c.Ordered() {

@@ -21,7 +21,7 @@ func (h *Handler) Admin(g prometheus.Gatherer) http.Handler {
 	a := &api{node: h.api.node} // health needs only the node
 	health := gin.New()
 	methods := []string{http.MethodGet, http.MethodHead}
-	// The trait anyLoad exempts a route from admission, so that it answers also under overload.
+	// With the trait anyLoad, a route is never refused for overload.
 	health.Match(methods, "/healthz", a.serve(&route{handle: a.healthz, traits: anyLoad}))
 	health.Match(methods, "/readyz", a.serve(&route{handle: a.readyz, traits: anyLoad}))
 	metrics := promhttp.HandlerFor(g, promhttp.HandlerOpts{EnableOpenMetrics: true, MaxRequestsInFlight: 4})
@@ -53,7 +53,7 @@ func (a *api) healthz(r *request) {
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()
 		w.Text("status", "ok")
-		if a.nodeName != "" { // the admin listener knows neither
+		if a.nodeName != "" { // on the admin listener, the node's name and version are not set
 			w.Text("node", a.nodeName)
 			w.Text("version", a.version)
 		}

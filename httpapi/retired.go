@@ -10,10 +10,10 @@ import (
 //
 // Deprecated: use Handler.Admin.
 func AdminHandler(node Cluster, g prometheus.Gatherer) http.Handler {
-	admin := New(Options{Node: node}).Admin(g)
+	full := New(Options{Node: node}).Admin(g) // it also has the operators' routes, which the paths below leave out
 	mux := http.NewServeMux()
 	for _, path := range []string{"/metrics", "/healthz", "/readyz", "/debug/pprof/"} {
-		mux.Handle(path, admin)
+		mux.Handle(path, full)
 	}
 	return mux
 }

@@ -30,7 +30,7 @@ type roomRound struct {
 }
 
 func roundOf(event string, view *actors.RoomView) roomRound {
-	return roomRound{roomName{event, view.Name}, view.Round}
+	return roomRound{roomName: roomName{event: event, room: view.Name}, round: view.Round}
 }
 
 // roomName returns the room in the path.
@@ -61,7 +61,8 @@ func (a *api) unknownRoom(at roomName) *problem {
 	return &problem{code: codeUnknownRoom, detail: "The event has no waiting room " + at.room + "."}
 }
 
-// waitForRooms returns an event's rooms after this node has applied all earlier decisions.
+// waitForRooms returns an event's rooms after this node has applied all earlier decisions. It changes nothing, so a
+// timeout is reported as no_leader, and not as an unknown outcome.
 func (a *api) waitForRooms(ctx context.Context, event string) (*actors.RoomsView, *problem) {
 	bound, cancel := context.WithTimeout(ctx, a.limits.RequestTimeout)
 	defer cancel()
@@ -92,7 +93,7 @@ func (a *api) listRooms(r *request) {
 	}
 
 	rooms, p := a.waitForRooms(r.Request.Context(), event)
-	r.refuse(p)
+	r.refuse(p) // does nothing if p is nil; after a refusal, answer does nothing
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()
 		w.BeginArray("rooms")

@@ -30,7 +30,8 @@ type expiry struct {
 	steerer  steerer
 	clock    func() int64
 	batch    Batch
-	decided  chan struct{} // capacity 1: a token while no batch is under way
+	// decided has room for one token, which is there while no batch is under way. tick must take it to use batch.
+	decided chan struct{}
 }
 
 func newExpiry(m *actors.Partition, p *proposer, clock func() int64) *expiry {
@@ -174,12 +175,13 @@ func (s *steerer) append(commands []command.Command) []command.Command {
 	}
 
 	p99 := s.proposer.latencies.p99()
-	full := s.proposer.depth() > s.proposer.maxQueued/fullQueue
+	isQueueLong := s.proposer.depth() > s.proposer.maxQueued/fullQueue
 
-	// A room's Pressure is its current share, in thousandths of its rate.
+	// A room's Pressure is its current share, in thousandths of its rate, so a higher Pressure lets more visitors in.
+	// Its Target is the 99th percentile of the time to commit that it aims for.
 	for _, room := range s.machine.SteeredRooms(maxSteeredRooms) {
 		next := min(room.Pressure+rateUp, fullRate)
-		if full || p99 > room.Target {
+		if isQueueLong || p99 > room.Target {
 			next = max(room.Pressure*rateDown/1_000, minRate)
 		}
 		if next != room.Pressure {

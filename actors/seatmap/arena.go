@@ -60,6 +60,7 @@ func (a *arena) put(s string) text {
 		if last >= 0 {
 			size = min(2*cap(a.chunks[last]), arenaChunkBytes)
 		}
+		// The one byte more is for the zero with which the first chunk begins.
 		a.chunks = append(a.chunks, make([]byte, 0, max(size, need+1)))
 		last++
 	}
@@ -109,7 +110,8 @@ func (a *arena) wasteful() bool {
 	return garbage > arenaIdleGarbage && garbage > a.live
 }
 
-// share returns a copy that never changes.
+// share returns a copy that never changes. It shares the chunks' bytes, which is safe: put only writes behind the
+// lengths that the copy knows.
 func (a *arena) share() arena {
 	return arena{chunks: append([][]byte(nil), a.chunks...), live: a.live, used: a.used}
 }

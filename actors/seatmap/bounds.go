@@ -12,6 +12,7 @@ import (
 // An order's history has one record for each ticket that has left it. The order's size is the number of its tickets
 // plus these records. A ticket that is cancelled, removed or split off becomes one record, so the size stays the same.
 // An order at a limit can therefore always lose its tickets.
+
 const (
 	// maxOrderSize bounds the size that an order may have after a change.
 	maxOrderSize = 4_000
@@ -27,6 +28,7 @@ const remedyNewOrder = "Split its tickets off into a new order, and change that 
 
 // checkGrowth refuses a change that would take a hold or order past its limits.
 func (m *Map) checkGrowth(d *decision) Code {
+	// In a cancelled event all holds have ended, and orders can only be cancelled, so nothing can grow.
 	if m.level < feature.BoundedOrders || m.config.State == SaleCancelled {
 		return CodeOK
 	}
@@ -35,7 +37,7 @@ func (m *Map) checkGrowth(d *decision) Code {
 	if growth == 0 {
 		return CodeOK
 	}
-	if d.req.Op == OpChange {
+	if d.req.Op == OpChange { // it changes a hold; the rest of this function is about orders
 		return m.checkHoldGrowth(d)
 	}
 
@@ -87,6 +89,7 @@ func (r *Request) growth() int {
 // isLargerThan reports whether an order's size is above a limit. It reads no more records than the limit.
 func (m *Map) isLargerThan(h *hold, limit int) bool {
 	size := int(h.places)
+	// The records of the history are a chain in m.cancelled, from the newest to the oldest.
 	for i := h.lastCancelled(); i != none && size <= limit; i = m.cancelled.at(i).before {
 		size++
 	}
@@ -100,7 +103,7 @@ func (t *transfer) checkGrowth(d *decision) Code {
 		return CodeOK
 	}
 
-	for number := range t.to.holds.high {
+	for number := range t.to.holds.high { // all numbers that were given to a hold or order
 		h := t.to.holds.at(number)
 		if t.changed[number] && t.to.isLargerThan(h, maxMovedOrderSize) {
 			return t.from.refuseForGood(d, fmt.Sprintf(

@@ -7,7 +7,8 @@ import (
 
 // This file chooses the seats of a best-available request. allocation.go defines which seats are best. The search makes
 // up to four tries: (1) a block, which is free seats side by side, that leaves no single free seat beside it; (2) any
-// block; (3) a split over consecutive rows; (4) scattered seats. The event's orphan rule says whether singles matter.
+// block; (3) a split over consecutive rows; (4) scattered seats. A single free seat is called an orphan, and the
+// event's orphan rule says whether orphans matter.
 //
 // A seating is an event's search state, and s.l is the chart's layout. A bank is the seats of one category in one row.
 // A tree finds the best block of one size in a range of banks, without a scan. A lower score is better. The argument
@@ -15,12 +16,13 @@ import (
 
 // seatingScratch is memory that choices reuse.
 type seatingScratch struct {
-	blocks    bankBlocks
-	spans     []span
-	wanted    []bool  // by category: of the filter
-	sections  []int32 // of the filter, in order
-	bySection bool    // the filter names sections
-	chosen    []uint32
+	blocks bankBlocks
+	spans  []span
+	// The filter is the request's limits on categories, sections and prices. spans has the banks that it allows.
+	wanted    []bool   // by category: the filter allows it
+	sections  []int32  // the numbers of the sections that the filter names, in ascending order
+	bySection bool     // the filter names sections
+	chosen    []uint32 // the slots that were chosen
 	window    []uint32 // slots
 	split     splitTable
 }
@@ -106,7 +108,7 @@ func (s *seating) block(m *Map, party, kind int) uint32 {
 	if uint32(party) > s.l.longest { // no row has so many seats between two aisles
 		return none
 	}
-	if party > maxTreeParty {
+	if party > maxTreeParty { // no trees are kept for such large blocks
 		return s.blockByScan(m, party, kind)
 	}
 
@@ -138,10 +140,13 @@ func (s *seating) blockByScan(m *Map, party, kind int) uint32 {
 	best := [2]uint64{noScore, noScore}
 	for _, sp := range s.scratch.spans {
 		for number := sp.from; number < sp.to; number++ {
-			if s.l.lines[s.l.banks[number].line].count < uint32(party) {
+			row := s.l.banks[number].line // the layout calls a row a line
+			if s.l.lines[row].count < uint32(party) {
 				continue
 			}
 
+			// look fills v with the bank's blocks of that size. With s.refuse, it keeps only those that the orphan rule
+			// allows.
 			v := &s.scratch.blocks
 			s.look(v, number, kind, party, s.refuse)
 			clean, all := s.bestOf(v)
@@ -272,6 +277,7 @@ func (s *seating) freeSeats() (counts [2]uint32) {
 			continue
 		}
 
+		// The span is a part of the category, so the counts of its cells are added up: see addSpans.
 		for i := s.l.banks[sp.from].cell; i <= s.l.banks[sp.to-1].cell; i++ {
 			counts[0] += s.counts[i][0]
 			counts[1] += s.counts[i][1]

@@ -10,7 +10,7 @@ import "slices"
 
 // allottedClaim is a claim in the new map on places of an area that belong to an allotment.
 type allottedClaim struct {
-	number, area uint32
+	number, area uint32 // the numbers of the claim and of its area, both in the new map
 	in           uint8
 }
 
@@ -57,7 +57,8 @@ func (t *transfer) hasUnclearAllotments() bool {
 // keepTakenFrom notes for an order's seat in the new map the allotment from which its old slot was taken.
 func (t *transfer) keepTakenFrom(slot, seat uint32) {
 	if seat != none {
-		t.to.setAllotted(seat, allotted{in: t.to.allotments.slots.At(seat).in, from: t.from.takenFrom(slot)})
+		in := t.to.allotments.slots.At(seat).in // the allotment that the seat is in stays as it is
+		t.to.setAllotted(seat, allotted{in: in, from: t.from.takenFrom(slot)})
 	}
 }
 
@@ -67,10 +68,11 @@ func (t *transfer) noteAllottedClaim(old *claim, number, area uint32) {
 	if a == nil {
 		return
 	}
-	// A share is the places of one area in one allotment. Claims number the shares after the slots.
+	// A share is the places of one area in one allotment. A claim's place is the number of slots plus the number of its
+	// share.
 	share := a.shares.At(old.place - uint32(t.from.plan.slots))
 	if in := share.in; in != openPlaces {
-		t.allottedClaims = append(t.allottedClaims, allottedClaim{number, area, in})
+		t.allottedClaims = append(t.allottedClaims, allottedClaim{number: number, area: area, in: in})
 	}
 }
 
@@ -83,7 +85,8 @@ func (t *transfer) keepAllottedClaims() {
 }
 
 // losesAllotments reports whether the move drops blocked or allotted places while the new chart also has new places.
-// The new places may be the dropped ones under other names, and would then be on sale to everybody.
+// The new places may be the dropped ones under other names, and would then be on sale to everybody. An allotted place
+// without an owner has the status blocked, too, so the code looks only for that status.
 func (t *transfer) losesAllotments() bool {
 	from := t.from
 	for slot := range uint32(from.plan.slots) {

@@ -42,17 +42,17 @@ func (m *Map) release(d *decision) Code {
 func (m *Map) end(number uint32, state HoldState, now int64) {
 	m.unschedule(number) // takes it out of the heap of deadlines
 	h := m.open(number)
-	keepRoster := h.receipts > 0 || state == HoldExpired // for retries, or for a retake
+	// A retry of a remembered key needs the roster for its answer, and a retake needs it to take the places again.
+	keepRoster := h.receipts > 0 || state == HoldExpired
 	m.saveRoster(h, keepRoster)
-	m.vacate(h, StatusHeld)
+	m.vacate(h, StatusHeld) // frees the places, which were held until now
 	m.bury(number, h, state, now)
 	m.close(number)
 	m.boundTombstones()
 }
 
-// m.tombstones is a queue of the holds that ended without being sold, in the order in which they ended.
-
-// bury makes an opened hold a tombstone.
+// bury makes an opened hold a tombstone. It adds the hold to m.tombstones, the queue of the holds that ended without
+// being sold, in the order in which they ended.
 func (m *Map) bury(number uint32, h *hold, state HoldState, now int64) {
 	m.setState(h, state)
 	h.stamp = now // in a tombstone, stamp is the time at which the hold ended
@@ -88,7 +88,8 @@ func (m *Map) forgetTombstone() {
 	m.holdIDs.Remove(hashID(h.id), number, m.holdHash)
 	m.setMetadata(number, "") // erases it
 
-	// The record stays as long as a remembered key refers to it. tidy frees it otherwise.
+	// The record stays as long as a remembered idempotency key refers to it, and tidy frees it otherwise. Until then,
+	// its state tells how the hold ended. Below feature.ReleaseForGood, a released hold counts as expired here.
 	m.byState[h.state]--
 	if h.state == HoldReleased && m.level >= feature.ReleaseForGood {
 		h.state = forgottenReleased

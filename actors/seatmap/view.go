@@ -35,7 +35,8 @@ type AreaState struct{ Capacity, Free, Held, Sold, Blocked int32 }
 // that are held, orders with at least one place, and remembered keys.
 type Counts struct{ Free, Held, Sold, Blocked, Holds, Orders, Keys int }
 
-// View is all places at one revision: immutable, cheap to take (page pointers, not bytes), for any number of readers.
+// View shows all places at one revision. It never changes, so any number of readers can use it. It is cheap to take,
+// since it copies only the pointers to the map's pages.
 type View struct {
 	plan     *Plan
 	config   *Config
@@ -71,7 +72,7 @@ func (m *Map) Counts() Counts {
 	c := m.tallies.At(0).counts()
 	c.Holds = m.byState[HoldHeld]
 	c.Orders = m.byState[HoldConfirmed]
-	// Each receipt in the three queues has one key.
+	// These three queues have the receipts (keys.go), and each receipt stands for one remembered idempotency key.
 	c.Keys = int(m.changes.records.Count() + m.kept.records.Count() + m.recent.records.Count())
 	return c
 }
@@ -109,7 +110,8 @@ func (p *View) AppendStates(b []byte) []byte {
 		left -= min(left, len(cells))
 	}
 
-	// That was the order of the slots. If chart order differs, the rows' seats are written again at their numbers.
+	// That was the order of the slots. If chart order differs, plan.listed has the number in chart order for each slot
+	// of a row, and those letters are written again at their numbers. Otherwise plan.listed is nil.
 	for slot, number := range p.plan.listed {
 		b[first+int(number)] = p.Status(uint32(slot)).Letter()
 	}
@@ -148,6 +150,7 @@ func (p *View) SectionCounts() []Counts {
 	return p.countsFrom(1+len(p.plan.categories), len(p.plan.sections))
 }
 
+// countsFrom returns the counts of so many tallies, beginning with the tally at the index first.
 func (p *View) countsFrom(first, number int) []Counts {
 	counts := make([]Counts, number)
 	for i := range counts {

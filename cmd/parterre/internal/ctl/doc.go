@@ -1,5 +1,6 @@
 // Package ctl has the operator's commands that ask a running cluster, such as status, key, event and order. A few
-// commands beside them work on local files: they make and check charts, verify a draw, or read a node's changes.
+// commands beside them work on local files: they make and check charts, verify the lottery (draw) of a waiting room, or
+// read a node's changes.
 //
 // A command that asks nodes embeds AskConfig (ask.go), and so takes these steps:
 //
@@ -11,8 +12,8 @@
 //
 // # Files
 //
-// A command's files begin with its name, and commands.go lists all commands. `access` is in key.go, `hold` in order.go,
-// and `logout` in login.go. The other files serve several commands:
+// A command's files begin with its name, and commands.go lists all commands. There are three exceptions: `access` is in
+// key.go, `hold` in order.go, and `logout` in login.go. The other files serve several commands:
 //
 //	ask*.go          the steps above
 //	session.go       the tokens that `parterre login` stores

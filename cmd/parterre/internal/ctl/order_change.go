@@ -16,7 +16,9 @@ func newOrderChange(std cli.Streams, c *listConfig) *cobra.Command {
 	var r client.OrderChangeRequest
 	var add, remove, swap []string
 	do := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-		names, err := askNames(ctx, api, args[0])
+		event, orderID := args[0], args[1]
+		// The names of the chart's places are needed to split the lists below, since a name may have a comma.
+		names, err := askNames(ctx, api, event)
 		if err != nil {
 			return err
 		}
@@ -32,7 +34,7 @@ func newOrderChange(std cli.Streams, c *listConfig) *cobra.Command {
 			r.Remove = &client.Selection{Seats: seats}
 		}
 
-		order, err := api.ChangeOrder(ctx, args[0], args[1], r)
+		order, err := api.ChangeOrder(ctx, event, orderID, r)
 		if err != nil {
 			return err
 		}

@@ -13,7 +13,8 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// session holds the tokens that `parterre login` stores for other commands in the user's configuration directory.
+// session holds the tokens that `parterre login` stores for other commands in the user's configuration directory. They
+// come from an OpenID Connect provider, whose address is Issuer. ACR is that standard's name for the kind of sign-in.
 type session struct {
 	Issuer       string    `json:"issuer"`
 	Client       string    `json:"client"`
@@ -145,6 +146,7 @@ func renew(ctx context.Context) (*session, error) {
 		return nil, err
 	}
 
+	// take verifies the new ID token, and puts the tokens into s.
 	if _, err := s.take(ctx, provider, answer); err != nil {
 		return nil, err
 	}

@@ -77,6 +77,8 @@ func (c *Config) print(_ *pflag.FlagSet, std cli.Streams) error {
 func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(EnvName("config")))
 	var warnings []string
+	// If root checks the service's settings, the checks run with the rights of the service's user. So they find the
+	// files that the node could not read.
 	err := c.AsService(file, func() error {
 		certificates, _ := c.certificates() // Validate reports their errors
 		warnings = append(c.warnings(f, certificates), c.dataObstacles()...)
@@ -97,7 +99,7 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	if len(warnings) > 0 {
 		fmt.Fprintln(std.Err, "parterre: valid, but with warnings: read them before you start the node")
 	}
-	return cli.Fail(cli.ExitFailure, err)
+	return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 }
 
 // tryArchive returns an error if the archive's directory is not writable; serve would still start. It does not try
@@ -123,7 +125,7 @@ func (c *Config) warnings(f *pflag.FlagSet, certificates map[string]*certificate
 		endingCertificates(certificates, time.Now()), c.exposedAuthority())
 }
 
-// ServeFlags gives cmd the flags of serve.
+// ServeFlags gives cmd the flags of serve. Parsing them fills in settings, and sets file to the path of --config.
 func ServeFlags(cmd *cobra.Command) (settings *Config, file *string) {
 	c := DefaultConfig()
 	c.register(cmd.Flags())

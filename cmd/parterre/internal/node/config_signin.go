@@ -17,7 +17,8 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// signInConfig names the OpenID Connect provider whose tokens a node accepts in place of API keys.
+// signInConfig names the OpenID Connect provider whose tokens a node accepts in place of API keys. A claim is a field
+// of such a token. The claims acr and amr say how the user has signed in: at which level, and by which methods.
 type signInConfig struct {
 	Issuer     string `yaml:"oidc-issuer"`
 	Audience   string `yaml:"oidc-audience"`
@@ -120,8 +121,8 @@ func (c *signInConfig) roles() (map[string]string, error) {
 
 	roles := map[string]string{}
 	for _, pair := range pairs {
-		at := strings.LastIndexByte(pair, '=') // the provider's name may have equals signs, and ours has none
-		if at < 1 || ops.RoleOf(pair[at+1:]) == 0 {
+		at := strings.LastIndexByte(pair, '=')      // the provider's name may have equals signs, and ours has none
+		if at < 1 || ops.RoleOf(pair[at+1:]) == 0 { // the provider's name is missing, or our role is unknown
 			return nil, FlagError("oidc-role-map",
 				"%q is not word=role, with reader, seller, pricing, box_office, gate, planner, gateway or "+
 					"operator for the role", pair)

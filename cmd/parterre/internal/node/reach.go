@@ -25,6 +25,8 @@ func (c *Config) obstacles(ports map[string]*certificates) (found []string) {
 
 	for _, port := range inUse(ports) {
 		config := port.current.Load()
+		// The first of a port's files has its certificate, or the authority that signs it. port.port is the port's
+		// name: "http", "admin" or "peer".
 		if err := checkAcceptable(config); err != nil {
 			found = append(found, fmt.Sprintf("clients or peers will refuse %s: %v", port.files[0], err))
 		}
@@ -46,7 +48,8 @@ type knownPeer struct {
 	others  []string // the other nodes' addresses
 }
 
-// knownAs returns this node's address by its data directory, or by its settings if it has no data yet.
+// knownAs returns the address at which the other nodes look for this node. It comes from the member list in the data
+// directory, or from the settings if the node has no data yet.
 func (c *Config) knownAs() knownPeer {
 	known := knownPeer{source: "the member list"}
 	members := cluster.KnownMembers(c.Data)
@@ -146,7 +149,7 @@ func (c *Config) missingNames(port string, leaf *x509.Certificate) (missing []st
 
 		name := c.Node
 		if c.joinsItself {
-			name = string(cluster.RoleGateway)
+			name = string(cluster.RoleGateway) // its name changes at each start, so the certificate names its role
 		}
 		if c.PeerNames == string(peerport.NamesOn) && !peerport.Certifies(leaf.DNSNames, name) {
 			missing = append(missing, name+", this node's name (--peer-names on)")
@@ -170,7 +173,7 @@ func (c *Config) checkRenewal(port string, used, renewed *x509.Certificate) erro
 // dataObstacles returns the reason why the next start would refuse the data directory, if there is one.
 func (c *Config) dataObstacles() []string {
 	config := cluster.Config{Node: c.Node, Dir: c.Data, LogStore: c.LogStore}
-	if c.joinsItself {
+	if c.joinsItself { // such a gateway has a new name at each start, so there is no name to compare the data with
 		return nil
 	}
 	if err := c.setMembers(&config); err != nil {

@@ -87,11 +87,12 @@ func (r *restoring) planRestore(ctx context.Context) (setupWork, error) {
 
 // checkHostIsEmpty returns an error if a restore would overwrite data that it has not written itself.
 func (r *restoring) checkHostIsEmpty(context.Context) error {
-	if r.hasBegun {
+	if r.hasBegun { // an earlier run of this restore has changed the host, so the data is its own
 		return nil
 	}
 
-	// Partial result: the refusals below name a remedy, so they come before a failure to read the whole directory.
+	// Partial result: hasShop is used even if the directory could not be read in full. The refusals below name a
+	// remedy, so they come before that error.
 	hasShop, err := server.HasFiles(server.ShopData)
 	switch {
 	case server.Exists(server.Replaced):
@@ -108,10 +109,12 @@ func (r *restoring) checkHostIsEmpty(context.Context) error {
 	case r.pending != "":
 		return fmt.Errorf("this host has begun to %s: take a fresh host, or delete %s", r.pending, pendingSetup)
 	}
-	return errors.Join(err, server.CheckUnits("/", `follow the manual's page "Restore a cluster"`, server.NodeUnit))
+	// CheckUnits refuses if the operator has replaced the node's systemd unit. The text says what to do instead.
+	unitErr := server.CheckUnits("/", `follow the manual's page "Restore a cluster"`, server.NodeUnit)
+	return errors.Join(err, unitErr)
 }
 
-// openPlace asks for the credentials and the recovery key, and checks both.
+// openPlace opens the backup address as r.place. It asks for the credentials and the recovery key, and checks both.
 func (r *restoring) openPlace(ctx context.Context) (err error) {
 	if err := r.prompt().FindCredentials(ctx, string(r.restore)); err != nil {
 		return err
@@ -209,7 +212,7 @@ func (r *restoring) checkShopIsOff(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if shop.Scheme != "https" {
+	if shop.Scheme != "https" { // shopAnswers recognizes the shop by its certificate, so it needs HTTPS
 		return nil
 	}
 
@@ -253,8 +256,8 @@ func shopAnswers(ctx context.Context, shop *url.URL, host string) bool {
 
 // checkNodeFits returns an error unless the copy's node can run on this host.
 func (r *restoring) checkNodeFits(context.Context) error {
-	former := r.former()
-	if former.isFromSetup() {
+	former := r.former()      // the copy's settings, with this host's address
+	if former.isFromSetup() { // only a node that `parterre setup` has made can move to another address
 		if err := r.chooseAddress(); err != nil {
 			return err
 		}
@@ -310,8 +313,8 @@ func (r *restoring) readArchive(ctx context.Context) error {
 		return fmt.Errorf("the archive cannot be read: %w\n`parterre backup verify` says more", err)
 	}
 
-	if there := r.remains.Answering(ctx); len(there) > 0 {
-		return fmt.Errorf("the former cluster still answers: %s. %s", strings.Join(there, ", "), joinOrStop)
+	if answering := r.remains.Answering(ctx); len(answering) > 0 {
+		return fmt.Errorf("the former cluster still answers: %s. %s", strings.Join(answering, ", "), joinOrStop)
 	}
 
 	// A former server that cannot be reached from here may still run. Its archive then grows.
@@ -339,10 +342,12 @@ func (r *restoring) readArchive(ctx context.Context) error {
 	if r.progress.WasPlain {
 		fmt.Fprintln(r.out, unprovenArchive)
 	}
-	if err := r.confirm(ctx, "Sales up to "+withAge(time.UnixMilli(newestOf(r.states)), time.Now())); err != nil {
+	newestEntry := time.UnixMilli(newestOf(r.states))
+	if err := r.confirm(ctx, "Sales up to "+withAge(newestEntry, time.Now())); err != nil {
 		return err
 	}
-	return checkQuiet() // a server that was stopped during the question has archived its last entries
+	// If the operator has stopped a server only during the question, it has archived entries that the rebuild lacks.
+	return checkQuiet()
 }
 
 // quietTimeOf returns how long the archive must stay unchanged before the former cluster counts as stopped. A cluster
@@ -354,7 +359,7 @@ func quietTimeOf(settings server.Settings) time.Duration {
 	return max(interval, archive.DefaultInterval) + margin
 }
 
-// chooseCluster returns the cluster to restore, and where its archive ends.
+// chooseCluster returns the cluster to restore, and the last index that its archive has of each partition.
 func (r *restoring) chooseCluster(ctx context.Context) (archive.Cluster, []uint64, error) {
 	id := r.clusterID
 	if id == "" {
@@ -420,6 +425,7 @@ func (r *restoring) rebuild(ctx context.Context, id string) error {
 }
 
 // confirm says how recent the data is, and asks whether the former server is off for good, which no check can prove.
+// sales begins the sentence about the data, such as "The cluster has all sales".
 func (r *restoring) confirm(ctx context.Context, sales string) error {
 	fmt.Fprintln(r.out, "This is no rehearsal: a former server stops for good once it reads the address, at a boot or\n"+
 		"with its hourly copy. Until then it would sell the same seats.")

@@ -49,7 +49,8 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 // ordersByLine returns the lines of a record, and for the index of each line its orders by date. An order gets a
 // further line if it has no record, and no line names it.
 func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
-	byDate := slices.SortedFunc(maps.Values(r.ordersOf[kept.Purchase].Roots()), func(a, b *client.Order) int {
+	roots := r.ordersOf[kept.Purchase].Roots() // the orders that were not split off from another one
+	byDate := slices.SortedFunc(maps.Values(roots), func(a, b *client.Order) int {
 		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
 			strings.Compare(a.Event, b.Event), strings.Compare(a.Order, b.Order))
 	})
@@ -57,6 +58,7 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 	lines = slices.Clone(kept.Lines)
 	orders = map[int][]*client.Order{}
 	for _, o := range byDate {
+		// own is this order's own record, or nil if it has none. It may be older than kept.
 		own, _ := record.Read(r.sale.Store.Keys, o.Metadata) // findRecords has read it without an error
 		line := &record.Line{Event: o.Event, Hold: o.Order}
 		if own != nil {
@@ -69,7 +71,9 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 		})
 		switch {
 		case at >= 0: // the record has its line
-		case own == nil && (kept.IsSold || kept.Payer != ""): // no record describes it, so it gets a further line
+		case own == nil && (kept.IsSold || kept.Payer != ""):
+			// No record describes the order, but the purchase is sold, or has tickets that another purchase (its Payer)
+			// has paid for. So the order gets a further line.
 			at = len(lines)
 			lines = append(lines, line)
 		case own != nil && own.Own < len(lines) && lines[own.Own] == nil && (len(o.Places) > 0 || own.Round == kept.Round):
@@ -102,7 +106,7 @@ func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *reco
 			dates++
 		}
 	}
-	// The line has 1 + d.Others dates.
+	// The line has 1 + d.Others dates. Nothing is lost if at least so many were counted, and the cluster has its event.
 	return dates > d.Others && r.events[d.Event] != nil
 }
 

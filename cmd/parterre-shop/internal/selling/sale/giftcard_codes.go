@@ -18,13 +18,13 @@ import (
 // MaxHandOver is how long the maker of a gift card's code can print it. That leaves time to refill the printer.
 const MaxHandOver = 15 * time.Minute
 
-// SecurityLog returns the write that adds an entry to the security log; nil = nothing is added.
+// SecurityLog returns the write that adds an entry to the security log.
 type SecurityLog func(lines ...*i18n.Text) func(*sql.Tx) error
 
 // Author is the person who changes a gift card. The zero value stands for its buyer.
 type Author struct {
 	Key string
-	Log SecurityLog
+	Log SecurityLog // if it is nil, nothing is added to the security log
 }
 
 // record writes an action into a gift card's history and into the security log.
@@ -49,7 +49,7 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 		return false, nil
 	}
 
-	if card.FirstID() != card.ID { // it was replaced
+	if card.FirstID() != card.ID { // the card has got a new code, so only the person who replaced the old code counts
 		history, err := codes.List{Store: s.Store}.History(ctx, card)
 		if err != nil {
 			return false, err
@@ -69,6 +69,7 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 		return card.Who == key, nil
 	}
 
+	// The card was sold, so its code was made by the person who did the checkout.
 	p, err := s.Find(ctx, card.Purchase)
 	if err != nil {
 		return false, err
@@ -77,7 +78,8 @@ func (s *Sale) HasMadeCode(ctx context.Context, key string, card *codes.Code) (b
 	return s.HasCheckedOut(ctx, key, p)
 }
 
-// The lines that the till's checkout writes into a purchase's history. They are stored.
+// The lines that the till's checkout writes into a purchase's history. HasCheckedOut finds the stored lines by these
+// texts, so the texts must not change.
 const (
 	ActionChosen    i18n.Label = "Chosen by staff"
 	ActionExchanged i18n.Label = "Exchange"

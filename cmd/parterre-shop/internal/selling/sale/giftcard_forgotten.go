@@ -32,7 +32,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 		return f, err
 	}
 
-	isHeld := func(ticket string) bool {
+	isOfHolds := func(ticket string) bool {
 		return slices.ContainsFunc(holds, func(part Part) bool { return part.own([]string{ticket}) != nil })
 	}
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
@@ -44,14 +44,14 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 		// A ticket that was split off into another order has a new name, but its card keeps the first one. So tickets
 		// are compared by number and line. The line of an order that was passed on is unknown, so its ticket counts for
 		// each line. If that ends a valid card, the bill does not add up and is in doubt.
-		isCancelled := isHeld(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
+		isCancelled := isOfHolds(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
 			l := p.LineOf(ticket)
 			return TicketNumber(ticket) == TicketNumber(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
 		})
 		switch {
 		case isCancelled && c.Until > 0: // Until is when the card has ended
 			f.ended = append(f.ended, c.Ticket)
-		case isHeld(c.Ticket):
+		case isOfHolds(c.Ticket):
 			f.valid++
 			f.hasUnsettled = f.hasUnsettled || isCancelled
 		}
@@ -76,13 +76,13 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 	var hasFee bool
 	for _, l := range p.Bill {
 		switch {
-		case l.Event != event:
+		case l.Event != event: // a line of another event stays as it is
 		case l.IsFee:
 			hasFee = true
 		case l.Kept:
 			spentBefore += l.Quantity * l.Price
 			continue
-		case l.Category != "":
+		case l.Category != "": // the cards themselves
 			billed += l.Quantity
 		}
 		rest = append(rest, l)
@@ -107,6 +107,8 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: f.fee, Kept: true, IsFee: true})
 	}
 
+	// These cards have ended already, and ending them again is harmless. The call is made for its result: a line for
+	// each card of which something was spent.
 	spent, err := s.voidCards(p, event, f.ended)
 	if err != nil {
 		return p.Bill, false, err
@@ -114,8 +116,8 @@ func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event strin
 	bill := append(rest, spent...)
 
 	// An ended card pays for nothing more. So a sum that has risen means that the tables do not explain the bill.
-	_, before := p.Bill.kept()
-	if _, now := bill.kept(); now > before {
+	_, keptBefore := p.Bill.kept()
+	if _, keptNow := bill.kept(); keptNow > keptBefore {
 		return p.Bill, true, nil
 	}
 	return bill, false, nil

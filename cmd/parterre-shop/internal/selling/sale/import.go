@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file imports orders from the ticket system that a house has used before ("old orders"). Each becomes a purchase
+// This file imports orders from the ticket system that a venue has used before ("old orders"). Each becomes a purchase
 // like a sale at the till. The old system has taken its money, so it is booked with the means of payment Opening. An
 // unpaid order becomes a reservation.
 //
@@ -29,13 +29,14 @@ type ImportedOrder struct {
 	IsNew      bool   // this call has imported it
 	Differs    bool   // it was imported with other places or prices
 	Difference ImportDifference
-	// Tickets has the ticket of each place of the old order at each of its events; "" = it has ended. Only [Sale.Import]
-	// fills it, unless the order differs or is a reservation.
+	// Tickets has the ticket of each place of the old order at each of its events. A ticket that has ended is "". Only
+	// [Sale.Import] fills it in, and only for a paid order that does not differ.
 	Tickets [][]string
 }
 
 // ImportDifference says how an old order differs from its purchase. It is empty if only one of them is paid.
 type ImportDifference struct {
+	// OnlyAsked has the places that only the old order has, and OnlyHere those that only the purchase has.
 	OnlyAsked, OnlyHere []PlaceAt
 	// Asked and Here are the sums of the single tickets if these differ, or else those of the subscriptions.
 	Asked, Here int64
@@ -105,8 +106,9 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 	return found, err
 }
 
-// purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is
-// left. The IDs are keyed hashes of the order's key, so a repeated import finds its purchase, even after a recovery.
+// purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get. The ID is "" if
+// the order has used up all its MaxImports IDs. The IDs are keyed hashes of the order's key, so a repeated import finds
+// its purchase, even after a recovery.
 func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
 	const idLength = 26
 	ids := make([]string, MaxImports)
@@ -153,7 +155,8 @@ func (s *Sale) beginImport(ctx context.Context, id string, o *OldOrder) (*Purcha
 
 	old := &record.Old{ReserveUntil: o.ReserveUntil, Places: len(o.Places)}
 	asked := &Purchase{ID: id, Language: o.Language, Lines: lines, Import: o.Import}
-	asked.Request = Request{ByStaff: true, WaivesFee: o.ReserveUntil == 0, Old: old}
+	isPaid := o.ReserveUntil == 0 // only an unpaid order has a deadline
+	asked.Request = Request{ByStaff: true, WaivesFee: isPaid, Old: old}
 	if err := s.change(ctx, id, func(tx *sql.Tx) error { return s.writeImport(tx, asked, o) }); err != nil {
 		return nil, err
 	}
@@ -223,8 +226,9 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 	return p, nil
 }
 
-// completeBuyer gives a purchase the details that its buyer lacks, as after a recovery. An address that staff have
-// corrected never comes back, and a reservation that they have given to another person gets nothing.
+// completeBuyer fills in the details that a purchase's buyer lacks, as after a recovery, from the buyer of the old
+// order. If staff have corrected the mail address, the old address is not used. If they have given a reservation to
+// another person, nothing is filled in.
 func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	has, err := s.BuyerOf(p)
 	if err != nil {

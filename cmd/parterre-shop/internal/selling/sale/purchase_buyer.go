@@ -21,7 +21,8 @@ import (
 // Person is a buyer's name and mail address.
 type Person struct {
 	Name, Mail string
-	Customer   string `json:",omitempty"` // the ID of the buyer's record. Writing "" keeps the one that a purchase names
+	// Customer is the ID of the customer's record. If it is "", writePerson keeps the link that the purchase has.
+	Customer string `json:",omitempty"`
 }
 
 // NoRecord is a Customer that removes the purchase's link to a customer's record. No record has this ID.
@@ -45,6 +46,7 @@ func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
 // writePerson stores the buyer of a purchase, sealed, with the hashes by which limits and searches find the buyer.
 func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	address := cmp.Or(who.Mail, id) // buyers without an address must not share a hash
+	// Limits count by two hashes of the mailbox. The wide one knows the spellings of more mail providers.
 	counted := s.mailboxOf(address)
 	row := []any{
 		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
@@ -106,10 +108,10 @@ func (s *Sale) IndexNames(ctx context.Context) {
 func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
 	for _, id := range slices.Sorted(slices.Values(ids)) { // sorted, so that two shops lock the rows in the same order
 		// The update changes nothing. It locks the row, so that no correction comes between this read and the writes.
-		var sealed, mail []byte
+		var sealedName, sealedMail []byte
 		var isIndexed bool
 		err := tx.QueryRow(`update people set indexed = indexed where purchase = $1 returning name, mail, indexed = 1`, id).
-			Scan(&sealed, &mail, &isIndexed)
+			Scan(&sealedName, &sealedMail, &isIndexed)
 		if errors.Is(err, sql.ErrNoRows) { // erased meanwhile
 			continue
 		}
@@ -117,8 +119,9 @@ func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
 			return err
 		}
 
-		name, _ := s.Store.Unseal(sealed, "name", id) // a damaged row counts as empty, and must not stop all others
-		address, _ := s.Store.Unseal(mail, "mail", id)
+		// A damaged row counts as empty, and must not stop all others.
+		name, _ := s.Store.Unseal(sealedName, "name", id)
+		address, _ := s.Store.Unseal(sealedMail, "mail", id)
 		counted := s.mailboxOf(cmp.Or(address, id))
 		_, err = tx.Exec(`update people set indexed = 1, mailbox = $2, wide_mailbox = $3 where purchase = $1`,
 			id, counted.mailbox, counted.wide)

@@ -49,7 +49,7 @@ func (s *Sale) eventsAround(ctx context.Context, id string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.Request.Instead == "" {
+	if p.Request.Instead == "" { // it is no exchange; otherwise Instead is the ID of the old purchase
 		return p.Events(), nil
 	}
 
@@ -120,8 +120,8 @@ func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.O
 		return o, err
 	}
 
-	// The core knows no such order. That is normal for an unsold purchase, and a young one is not checked for a deleted
-	// event. So the many failed purchases of a rush cost no query.
+	// The core knows no such order. That is normal for an unsold purchase. If that purchase is also less than a day
+	// old, the shop does not check whether its event was deleted. So the many failed purchases of a rush cost no query.
 	const keptAfterHold = 24 * time.Hour
 	created := time.UnixMilli(p.Created)
 	if p.SoldAt == 0 && time.Since(created) < keptAfterHold {

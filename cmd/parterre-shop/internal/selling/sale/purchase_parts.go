@@ -14,8 +14,8 @@ import (
 
 // This file maps the lines of a purchase to holds and orders in the core, and has the calls that extend, sell and
 // release them. A line has one part, or one for each event of a subscription (a season). When its tickets get new
-// barcodes, they move to further orders, which count as parts, too. A ticket's name is its order's ID, a dash and its
-// number.
+// barcodes ("new codes"), they move to further orders, which count as parts, too. A ticket's name is its order's ID, a
+// dash and its number.
 
 // Part is what a purchase has in one event: a hold, and later the order of that id.
 type Part struct {
@@ -101,8 +101,8 @@ func (p *Purchase) Events() (keys []string) {
 
 // holdUnit is what is extended, paid and given back in one call: a hold, or the holds of a group.
 type holdUnit struct {
-	name        string // in idempotency keys
-	group, hold string // "" = it is a hold of its own
+	name        string // tells the unit from the purchase's other units in idempotency keys
+	group, hold string // the group of events and the ID of its hold; both are "" for the hold of a single event
 	parts       []Part
 }
 
@@ -195,15 +195,15 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, me
 func (p *Purchase) confirmOwn(
 	ctx context.Context, core *client.Client, part Part, request client.ConfirmRequest, key string,
 ) error {
-	plain := p.confirmPart(ctx, core, part, request, client.WithKey(key))
-	if !p.Request.ByStaff || client.CodeOf(plain) != client.CodeBuyerLimit {
-		return plain
+	firstErr := p.confirmPart(ctx, core, part, request, client.WithKey(key))
+	if !p.Request.ByStaff || client.CodeOf(firstErr) != client.CodeBuyerLimit {
+		return firstErr
 	}
 
 	request.Override = true
 	err := p.confirmPart(ctx, core, part, request, client.WithKey(key+"/override"))
 	if client.CodeOf(err) == client.CodeNotAllowed {
-		return plain
+		return firstErr
 	}
 	return err
 }
@@ -219,7 +219,8 @@ func (p *Purchase) confirmPart(
 		return err
 	}
 
-	// A replayed answer shows the order as it was at the first try, and the order may have changed since.
+	// Dropped has the places that were removed from the cart but are still held. The kept order must be current: a
+	// replayed answer shows the order as it was at the first try, and the order may have changed since.
 	isWholeSale := len(p.Parts()) == 1 && len(p.Lines[0].Season.Dropped) == 0
 	if isWholeSale && !answer.Replayed && !p.mayHaveTickets() {
 		p.justSold = order

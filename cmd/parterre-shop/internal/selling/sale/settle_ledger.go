@@ -30,16 +30,16 @@ const undecidedFor = 24 * time.Hour
 // most what came that way.
 type ledger struct {
 	p     *Purchase
-	money *pay.Payment
-	known []Case // open and settled ones, as the table has them
-	found []Case // the cases that apply now
+	money *pay.Payment // the payment, as the provider reports it
+	known []Case       // open and settled ones, as the table has them
+	found []Case       // the cases that apply now
 	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
 	// staff may be paying that in another way.
 	refund int64
 	// toGiftCard and toCredit go back when the ledger is written. outstanding becomes [Purchase.Outstanding].
 	toGiftCard, toCredit, outstanding int64
 	doubted                           int64 // would go back, and waits for staff after a recovery
-	blocked, undecided                int64 // as in a surplus
+	blocked, undecided                int64 // see the fields of these names in the type surplus
 	newlyBlocked                      int64 // the share of blocked cards that the buyer has not been told of yet
 }
 
@@ -61,7 +61,8 @@ func (p *Purchase) funds(provider int64) funds {
 		provider: provider, outside: paid.Sum(), gifts: paid.By(Gift), borrowed: paid.borrowed(), lent: -p.ToExchanges(),
 	}
 
-	if p.SoldAt > 0 { // a cart gives each card its share back
+	// Before the sale, each card gets its own share back, even if it has ended. So these three parts stay 0.
+	if p.SoldAt > 0 {
 		f.returned = paid.byCards(codes.Returned)
 		f.undecided = paid.byCards(cardUndecided)
 		f.blocked = paid.byCards(codes.Fraud)
@@ -69,7 +70,8 @@ func (p *Purchase) funds(provider int64) funds {
 	return f
 }
 
-// byHand returns what staff have taken; below 0 = they have given back money of the provider or of gift cards.
+// byHand returns what staff have taken, less what they have paid out. It is below 0 if they have paid out money that
+// came through the provider or from gift cards.
 func (f funds) byHand() int64 { return f.outside - f.gifts - f.borrowed - f.lent }
 
 // surplus says how money goes back: by the provider, by the hands of staff, to gift cards, and to an earlier purchase.
@@ -85,7 +87,8 @@ func (f funds) beyond(total int64) (s surplus) {
 	left := max(0, f.provider+f.outside-total) // the surplus that has no way yet
 
 	// Credit goes back last, so it gets only what all other ways together cannot take.
-	s.toCredit = min(f.borrowed, max(0, left-max(0, f.provider+byHand+f.gifts)))
+	otherWays := max(0, f.provider+byHand+f.gifts)
+	s.toCredit = min(f.borrowed, max(0, left-otherWays))
 	left -= s.toCredit
 
 	// If staff have paid out more than they took, the provider gives back that much less.
@@ -117,6 +120,9 @@ func (f funds) shareAmongCards(s *surplus, amount int64) {
 }
 
 // newLedger works out what goes back for a purchase that costs a total, and which cases apply. It moves no money.
+//
+// The calls of add and owe below name a case's kind, the last part of its ID, its amount, and a detail for staff, which
+// may be "". A call with the amount 0 adds no case.
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
 	back := l.funds().beyond(total)
@@ -287,7 +293,7 @@ func (l *ledger) owe(kind, name string, amount int64, detail string) {
 	}
 }
 
-// await leaves out the case of a sum that is missing, since a bank transfer is not due yet.
+// await drops the case for missing money. It is called while the shop still waits for the buyer's bank transfer.
 func (l *ledger) await() {
 	l.found = slices.DeleteFunc(l.found, func(c Case) bool { return c.Kind == CaseMissing })
 }
@@ -357,9 +363,10 @@ func unfunded(money *pay.Payment) (sum int64) {
 	return sum
 }
 
-// notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the
-// news of a cancelled event announced it. Other refusals stand in the mail about the returned tickets. A refund that is
-// too old always gets the mail, which asks for a bank account.
+// notifyBuyer queues a mail for a case that breaks a promise to the buyer: a refund has failed, or the provider has
+// refused a refund that the mail about a cancelled event had announced. Other refused refunds get no mail here, since
+// the mail about the returned tickets tells of them. If the payment is too old for a refund, the buyer always gets the
+// mail, which asks for a bank account.
 func (c *Case) notifyBuyer(tx *sql.Tx) error {
 	needsMail := c.Kind == CaseFailed || c.Kind == CaseTooOld
 	if c.Kind == CaseRefused {
@@ -415,6 +422,7 @@ func (s *Sale) settleMoney(
 		l = newLedger(p, money, known, sold.total)
 	}
 
+	// Only a purchase that gets invoices has a Billing. For all others, b stays empty.
 	var b billingUpdate
 	if p.Billing != "" {
 		if b, err = s.planBilling(ctx, p, sold, l); err != nil {
@@ -432,6 +440,7 @@ func (s *Sale) settleMoney(
 	if p.Billing != "" {
 		next = s.bill(p, b, next)
 	}
+	// l.post enters the purchase's new sums into the shop's accounts, in the same transaction.
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) }, reverseOldIncome)
 
 	// If this step books payments or an invoice, the purchase's record in the cluster must be rewritten. The record

@@ -25,7 +25,8 @@ type subscribedSeat struct {
 	tickets []seasonTicket
 }
 
-// seasonTicket is a ticket of a subscription under its last name, whoever owns it.
+// seasonTicket is a ticket of a subscription, whoever owns it now. A ticket gets a new name when it moves to another
+// order, and name is the newest.
 type seasonTicket struct {
 	name, ticketType string
 	soldSeat         string // the seat that it was sold for; its present seat if the line has no note of its move
@@ -46,8 +47,9 @@ func (s *subscribedSeat) renews() bool {
 	return slices.ContainsFunc(s.tickets, seasonTicket.keepsRight) && !slices.ContainsFunc(s.tickets, isGivenUp)
 }
 
-// label returns the regular seat. If all tickets have gone to one other seat, and the line has no note of that, it
-// returns that seat: in releases up to 0.4.0 staff could not name a regular seat, and another chart may rename a seat.
+// label returns the regular seat. That is Regular if it is set, and otherwise the seat that the subscription was sold
+// with. There is one exception: if all tickets have gone to one other seat, and the line has no note of that, it
+// returns that seat. In releases up to 0.4.0 staff could not name a regular seat, and another chart may rename a seat.
 func (s *subscribedSeat) label() string {
 	seat := s.tickets[0].soldSeat
 	if slices.ContainsFunc(s.tickets, func(t seasonTicket) bool { return t.soldSeat != seat }) {
@@ -70,6 +72,7 @@ func (s *subscribedSeat) ticketType() (commonest string) {
 
 // RegularSeats returns the seats that a line of a purchase can renew.
 func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client.SeatTicket, error) {
+	// A plan that has only the purchase refunds no ticket.
 	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
 }
 
@@ -108,7 +111,7 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 	if err != nil {
 		return nil, err
 	}
-	parts := slices.Concat(p.PartsOf(l), given, p.lost)
+	parts := slices.Concat(p.PartsOf(l), given, p.lost) // p.lost has the orders that a restored cluster lacks
 
 	for _, event := range l.Events() {
 		var tickets []seasonTicket
@@ -132,7 +135,8 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 	return seats, nil
 }
 
-// givenParts returns the orders of all purchases to which tickets of a purchase have been passed on.
+// givenParts returns the orders of all purchases to which tickets of a purchase have been passed on, directly or
+// through further friends. Such a purchase names the giver in its column payer.
 func (s *Sale) givenParts(ctx context.Context, giver string) (parts []Part, _ error) {
 	ids, err := s.Store.Texts(ctx, `select purchase from purchases where payer = $1 and payer != '' and sold_at > 0`, giver)
 	if err != nil {
@@ -153,7 +157,8 @@ func (s *Sale) givenParts(ctx context.Context, giver string) (parts []Part, _ er
 	return parts, nil
 }
 
-// seasonTickets returns the valid and the cancelled tickets of an order, the valid ones first.
+// seasonTickets returns the valid and the cancelled tickets of an order, the valid ones first. It leaves out those that
+// ended through a change of the order, or by moving to another order.
 func (s *Sale) seasonTickets(ctx context.Context, l *Line, part Part) (tickets []seasonTicket, _ error) {
 	for scan := range s.Store.Rows(ctx, `select ticket, ticket_type, place, cancelled_at is null from tickets
 		where event = $1 and order_id = $2 and kind = 'seat' and cancelled_why not in ($3, $4)
@@ -301,7 +306,9 @@ func (s *Sale) renewalsOf(ctx context.Context, id string, events []string) (all 
 		}
 		for _, seat := range seats {
 			if seat.renews() {
-				all = append(all, renewal{id, l.ID, seat.Sold, seat.label(), seat.ticketType()})
+				all = append(all, renewal{
+					purchase: id, line: l.ID, sold: seat.Sold, seat: seat.label(), ticketType: seat.ticketType(),
+				})
 			}
 		}
 	}
@@ -314,7 +321,7 @@ func (s *Sale) renewalsOf(ctx context.Context, id string, events []string) (all 
 func (s *Sale) SeatsToKeep(
 	ctx context.Context, events []string, counts func(ticketType string) bool,
 ) (seats, shared []string, _ error) {
-	all, err := s.renewalsAt(ctx, events, "")
+	all, err := s.renewalsAt(ctx, events, "" /* any seat */)
 	if err != nil {
 		return nil, nil, err
 	}
