@@ -23,7 +23,8 @@ var (
 
 	// ErrSnapshot is wrapped by every error about a snapshot's content.
 	ErrSnapshot = errors.New("actors: bad snapshot")
-	errReading  = errors.New("actors: read snapshot")
+	// errReading means that the reader of a snapshot has failed, which says nothing about the content.
+	errReading = errors.New("actors: read snapshot")
 )
 
 // Reasons to refuse a snapshot. Each wraps ErrSnapshot.
@@ -48,7 +49,7 @@ type PanicError struct {
 	Op seatmap.Op
 	// Doing names the activity: "decide", "freeze", "check", "publish", "registry" or "actor".
 	Doing string
-	Value any
+	Value any // what was passed to panic
 	Stack []byte
 }
 

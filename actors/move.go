@@ -14,8 +14,8 @@ func (p *Partition) moveEvent(c *command.Command) (result command.Result, err er
 	defer p.haltAtPanic(c.Event, &err)
 
 	// The actor cannot read the partition's tables, so a copy of the command brings it the plan. The original belongs
-	// to the log, and must not change.
-	part := *c
+	// to the log, and must not change. So the two structs behind its pointers, BoxOffice and Move, are copied too.
+	withPlan := *c
 	var box seatmap.BoxOfficeRequest
 	if c.Request.BoxOffice != nil {
 		box = *c.Request.BoxOffice
@@ -24,7 +24,7 @@ func (p *Partition) moveEvent(c *command.Command) (result command.Result, err er
 	if box.Move != nil {
 		move := *box.Move
 		box.Move = &move
-		part.Request.BoxOffice = &box
+		withPlan.Request.BoxOffice = &box
 		if e := p.state.byKey[c.Event]; e != nil {
 			move.OwnChart = e.Chart() == move.Chart // the event has this chart already
 		}
@@ -37,7 +37,7 @@ func (p *Partition) moveEvent(c *command.Command) (result command.Result, err er
 
 	var results [1]command.Result
 	// The zero ID says that no hold of a group is concerned.
-	if err := p.decideParts([]command.Command{part}, results[:], seatmap.ID{}); err != nil {
+	if err := p.decideParts([]command.Command{withPlan}, results[:], seatmap.ID{}); err != nil {
 		return result, err
 	}
 

@@ -16,12 +16,12 @@ func categoryReason(key string) string {
 	return body.LineReason(key, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty)
 }
 
-// readCategory reads the places that move to the category in the path.
+// readCategory reads the places that move to the category in the path. r.BoxOffice.Category must not be nil.
 func (d *decoder) readCategory(r *seatmap.Request) {
 	d.fields(&form{names: "add if_version"}, func(name string) bool {
 		switch name {
 		case "add":
-			d.readAllotted(&r.Add, &r.BoxOffice.Category.AddWhere)
+			d.readAllotted(&r.Add, &r.BoxOffice.Category.AddWhere) // by name or by a filter, as for an allotment
 		case "if_version":
 			r.BoxOffice.IfVersion = uint32(d.Number(1, math.MaxUint32))
 		default:

@@ -125,7 +125,8 @@ func (a *api) problemOfDrawing(r *request, err error) *problem {
 func (a *api) getChart(r *request) {
 	strong := r.strong(r.query("consistency"))
 	if stored := a.storedChart(r, strong); stored != nil {
-		a.sendPacked(r, stored.Name, hex.EncodeToString(stored.Content[:16]), stored.Document, cacheControl)
+		hash := hex.EncodeToString(stored.Content[:16]) // Content is the drawing's SHA-256, not the drawing
+		a.sendPacked(r, stored.Name, hash, stored.Document, cacheControl)
 	}
 }
 
@@ -173,7 +174,8 @@ func (a *api) sendPacked(r *request, chartName, hash string, packed []byte, cach
 	if !a.admit(r, classBulk) {
 		return
 	}
-	defer a.leave(classBulk, 1)
+	const slots = 1 // admit has taken one
+	defer a.leave(classBulk, slots)
 
 	body, err := unpackDrawing(packed, inMsgpack)
 	if err != nil {
@@ -212,7 +214,8 @@ func (a *api) listCharts(r *request) {
 	})
 }
 
-// encodeChartReceipt writes a chart's name and the SHA-256 of its canonical drawing.
+// encodeChartReceipt writes the answer about a stored chart: its name and the SHA-256 of its canonical drawing. This
+// receipt has nothing to do with that of an idempotency key.
 func encodeChartReceipt(w *writer, name string, content [32]byte) {
 	w.BeginObject()
 	w.Text("chart", name)

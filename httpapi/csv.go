@@ -41,8 +41,8 @@ var (
 	}
 )
 
-// sendCSV streams all results as a file. Its length is unlimited, and a slow reader is served as long as it keeps
-// reading.
+// sendCSV streams the holds or orders that a query has found as one file. all has the matches of each event. The file's
+// length is unlimited, and a slow reader is served as long as it keeps reading.
 func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 	if r.problem != nil {
 		return
@@ -112,28 +112,31 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 	metadata := metadataCells(ans.Metadata) // by ticket; NoTicket has the order's own
 	created := timeText(createdAtMillis(ans))
 	confirmed := timeText(ans.ConfirmedAtMillis)
-	ticket := func(p *seatmap.Place, fees int64, state, cancelled string) {
+	writeTicket := func(p *seatmap.Place, fees int64, state, cancelledAt string) {
 		name := order + "-" + strconv.FormatUint(uint64(p.Ticket), 10)
 		f.write(f.event, order, name, state, cell(ans.Buyer), cell(ans.Reference), kindWords[p.Kind], cell(p.Label),
-			cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, confirmed, cancelled,
+			cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, confirmed, cancelledAt,
 			cell(p.Type), strconv.FormatInt(fees, 10), metadata[seatmap.NoTicket], metadata[p.Ticket])
 	}
 
 	perOrder := orderFees(ans)
 	for i := range ans.Places {
-		ticket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", "")
+		const notCancelled = ""
+		writeTicket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", notCancelled)
 		perOrder = 0 // only the first ticket carries it
 	}
 
 	for c := range f.history {
-		if c.Why == seatmap.RemovedRepriced { // the ticket has its line already
+		if c.Why == seatmap.RemovedRepriced { // only its type or price has changed, so it gets no second line
 			continue
 		}
-		ticket(&c.Place, ticketFees(ans, &c.Place), wordOf(removalWords, int(c.Why)), timeText(c.AtMillis))
+		state := wordOf(removalWords, int(c.Why))
+		writeTicket(&c.Place, ticketFees(ans, &c.Place), state, timeText(c.AtMillis))
 	}
 }
 
-// holdRows writes a line for each seat and table, and for the places in an area.
+// holdRows writes a line for each seat and table, and for the places in an area. A line's price is that of one place,
+// but its fees are those of all its places together.
 func holdRows(f *csvFile, ans *seatmap.Answer) {
 	hold := ans.ID.String()
 	created := timeText(ans.ID.Millis())

@@ -141,7 +141,8 @@ func (m *Map) countConfigured() {
 	m.sum += scalarElement(seedConfigured, uint64(m.configured))
 }
 
-// version returns the version of an order whose places have changed epoch times.
+// version returns the version of an order whose places have changed epoch times. Versions begin with 1. Before
+// feature.BoxOffice orders have none, and it returns 0.
 func (m *Map) version(epoch uint32) uint32 {
 	if m.level < feature.BoxOffice {
 		return 0

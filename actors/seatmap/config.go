@@ -239,6 +239,7 @@ func checkPrices(plan *Plan, prices []CategoryPrice, complete bool) *ConfigError
 // mergePrices returns the named prices, and the old prices of all other categories. An empty list stays empty: it makes
 // everything free of charge.
 func mergePrices(named, old []CategoryPrice) []CategoryPrice {
+	// A checked list of old prices is empty or complete. So a valid list that is as long lacks nothing that old has.
 	if len(named) == 0 || len(named) >= len(old) {
 		return named
 	}
@@ -290,7 +291,7 @@ func (c *Config) equal(d *Config) bool {
 	return a.element() == b.element() && a.Name == b.Name && a.LivePrices == b.LivePrices && c.costsLike(d)
 }
 
-// Unpriced reports whether everything is sold for nothing, which may be an oversight.
+// Unpriced reports whether the event is on sale without prices. Everything is then free, which may be an oversight.
 func (c *Config) Unpriced() bool { return c.State == SaleOn && len(c.Prices) == 0 }
 
 // costsLike reports whether c and d have the same prices, fees and ticket types.
@@ -434,15 +435,16 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextCha
 		return c, on, nextChangeMillis
 	}
 
-	// "in" is an allotment's number, and a.idle the status of its places without an owner: free once the allotment is
-	// released to everybody, else blocked. takes counts a released allotment among the open places.
+	// in is an allotment's number. idle is the status of its places without an owner: free once the allotment is
+	// released to everybody, else blocked. takes is like has, but counts a released allotment among the open places.
 	for in := range a.list {
 		counts := a.counts[in].counts()
-		if named.takes(a.idle(uint8(in)), uint8(in)) {
+		idle := a.idle(uint8(in))
+		if named.takes(idle, uint8(in)) {
 			c.Held += counts.Held
 			c.Sold += counts.Sold
 		}
-		if selling.takes(a.idle(uint8(in)), uint8(in)) {
+		if selling.takes(idle, uint8(in)) {
 			c.Free += counts.Free + counts.Blocked
 		}
 	}
@@ -455,7 +457,7 @@ func (m *Map) onSale(nowMillis int64, in uint8) (on bool, nextChangeMillis int64
 	c := m.config
 	opens := m.opensMillis(in)
 	switch {
-	case c.State >= SaleClosed:
+	case c.State >= SaleClosed: // closed or cancelled
 		return false, 0
 	case nowMillis < opens:
 		return false, opens

@@ -41,7 +41,7 @@
 //	   → full? → operate (hold, confirm, release, extend, change, cancel, block, configure, get; a hold may choose)
 //	   → describe (receipt) → answer → remember (ledger) → compact strings if half of them are garbage
 //
-// An operation looks its places up (picks), checks everything, and only then changes anything. Slots and areas have
+// An operation looks its places up, checks everything, and only then changes anything. Slots and areas have
 // one writer each (setSlot, moveArea), which also keep the state hash and the counts, and tell a Recorder. A
 // request that is refused for a name is decided again if the event has that name in another Unicode form (respell.go).
 //
@@ -55,7 +55,7 @@
 //
 // All state lies in pages of fixed-size records without pointers, so the garbage collector never walks it, growth never
 // copies it, and Freeze and View share pages that are copied before their next change. Records name each other by
-// number. Their sizes in bytes:
+// number. The table has their sizes in bytes. The heap orders the holds by their deadlines.
 //
 //	slot      9   status, owner, next slot of the same hold
 //	hold     64   and order, and tombstone; 24 in the heap of deadlines or 4 in the queue of tombstones
@@ -112,16 +112,18 @@
 //
 // A best-available request is turned into chosen seats in the step that takes them; from then on it is a hold like any
 // other. allocation.go defines the best seats, in integers and without ties. The answer is the exact optimum of that
-// definition.
+// definition. The search uses these data, which belong to the plan, to the event, and to each class of seats:
 //
 //	plan     layout (layout.go): rows by section, banks (the seats of one category in one row), bitmaps, sums of ranks
 //	event    seating: bitmaps of free seats, counts by category and section, two classes (ordinary seats; all)
 //	class    for each party of 1 to 8 a tree over the banks' best blocks, one of those that leave no single, and one of
 //	         the splits that begin in a bank; a wish with a filter asks the trees for ranges of banks
 //
-// setSlot reports each seat that becomes free or taken to seating, which marks the row; a tree looks again at the
-// marked rows when it is next asked. Seating is derived: made at the event's first best-available request, in no
-// snapshot, view or hash; maps that made it at different times choose alike, since the optimum is unique. Over rows of
-// 40 it takes 2.3 bytes a seat, 4.0 with the splits of every party, and as much again once a party needed seats that
-// are not ordinary; TestTheTreesStayWithinTheirBytes measures it. An event without such requests has no seating.
+// setSlot reports each seat that becomes free or taken to seating, which marks the row. A tree looks again at the
+// marked rows when it is next asked.
+//
+// Seating is derived from the state. It is made at the event's first best-available request, and is in no snapshot,
+// view or hash. Maps that made it at different times choose alike, since the optimum is unique. With rows of 40 seats
+// it takes 2.3 bytes a seat, or 4.0 with the splits for every size of party. It takes as much again once a party has
+// needed seats that are not ordinary. TestTheTreesStayWithinTheirBytes measures it.
 package seatmap

@@ -81,7 +81,8 @@ func (l *limits) claimsFor(op Op, level uint8) int {
 	return l.claims
 }
 
-// keyLife returns the minimum lifetime of a ledger's oldest key, in milliseconds.
+// keyLife returns the minimum lifetime of the oldest key in a queue of receipts, in milliseconds. It is shorter while
+// m.changes is full, so that a busy event makes room sooner.
 func (m *Map) keyLife(l *ledger) int64 {
 	if l == &m.changes && m.level >= feature.BusyKeys && l.records.Count() >= uint64(m.limits.keys) {
 		return BusyKeyLifeMillis

@@ -22,7 +22,7 @@ type deskConfig struct {
 	steers  bool
 	life    time.Duration
 	address string
-	remarks io.Writer
+	remarks io.Writer // standard error, so that standard output has only the link
 }
 
 // newEventDesk creates `parterre event desk`. The desk is a page of the nodes on which staff watch and steer a sale.
@@ -72,7 +72,7 @@ func (c *deskConfig) printLink(ctx context.Context, api *client.Client, args []s
 	return c.Print(out, token, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, token.Link)
 		c.explain(token)
-		return cli.Fail(cli.ExitFailure, err)
+		return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 	})
 }
 

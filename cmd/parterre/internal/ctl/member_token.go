@@ -27,7 +27,8 @@ func (c *memberConfig) newToken(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// token prints a new token for joining. Nodes make tokens only on the owner's socket, and not through the API.
+// token prints a new token for joining. A node makes tokens only on its local Unix socket, which is for the owner of
+// its data directory, and not through the API.
 func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Writer) error {
 	if err := enrol.CheckLife(life); err != nil {
 		return cli.Fail(cli.ExitUsage, node.FlagError("valid-for", "%w", err))
@@ -41,7 +42,7 @@ func (c *memberConfig) token(ctx context.Context, life time.Duration, out io.Wri
 	}
 
 	token, err := enrol.RequestToken(ctx, socket, life)
-	if errors.As(err, new(*url.Error)) {
+	if errors.As(err, new(*url.Error)) { // the HTTP request got no answer
 		return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w: %s", err, remedy))
 	}
 	if err != nil {

@@ -15,7 +15,8 @@ type placeFilter struct {
 	accessible                 bool
 }
 
-// registerFilter adds the flags to a command. which names the places that they can add.
+// registerFilter adds the flags to a command. Their help texts begin with "add the", followed by which, the words for
+// the places that the command can add.
 func (p *placeFilter) registerFilter(cmd *cobra.Command, which string) {
 	f := cmd.Flags()
 	f.Func("sections", "add the "+which+" of these `sections`; with --categories, --rows or --accessible, "+

@@ -51,7 +51,7 @@ func LoadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Ke
 	if err != nil { // sales must not depend on that file, and `backup send` reports its damage
 		return disk.JoinKeys(all), nil
 	}
-	if recovery == nil {
+	if recovery == nil { // the file does not exist
 		return disk.JoinKeys(all), nil
 	}
 	return disk.JoinKeys(all, recovery), nil

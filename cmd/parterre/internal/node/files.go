@@ -15,13 +15,16 @@ const (
 	// peerParts keeps a sixth for each direction of the connections with peers.
 	peerParts = 6
 
-	// processFiles are the logs, listeners and pollers of the process.
+	// processFiles is how many files the process needs for its logs, listeners and pollers.
 	processFiles = 16
-	// partitionFiles are a partition's log, votes, journal, and the snapshot and archive file being written.
+	// partitionFiles is how many files a partition needs for its log, votes and journal, and for the snapshot and the
+	// archive file that are being written.
 	partitionFiles = 12
-	// memberConnections are a member's link and greeting.
+	// memberConnections is how many connections each other member needs apart from the partitions: for forwarded
+	// commands (package link), and for a greeting.
 	memberConnections = 2
-	// partitionConnections are for heartbeats, entries and votes.
+	// partitionConnections is how many connections a partition needs to each other member: for heartbeats, entries and
+	// votes.
 	partitionConnections = 3
 )
 
@@ -41,7 +44,7 @@ func divideFiles(b *httpserver.Budget) nodeFiles {
 	f := nodeFiles{budget: b}
 	f.peer = b.Share(peerParts, 1_024)
 	f.admin = b.MetricsShare()
-	f.owner = b.Share(32, 256)
+	f.owner = b.Share(32, 256) // the local Unix socket, for the owner of the data directory
 	f.http = b.Left()
 	return f
 }
@@ -51,6 +54,7 @@ func divideFiles(b *httpserver.Budget) nodeFiles {
 func (f nodeFiles) check(partitions, members int) error {
 	disk := processFiles + partitions*partitionFiles
 	peers := (members - 1) * (memberConnections + partitions*partitionConnections)
+	// The disk gets only 1/diskParts of all files, so the limit must be diskParts times its need. So it is for peers.
 	return f.budget.Require(max(diskParts*disk, peerParts*peers),
 		fmt.Sprintf("a node with %d partitions among %d members", partitions, members))
 }

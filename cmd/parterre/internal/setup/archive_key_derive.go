@@ -29,7 +29,8 @@ func derivedKeyFile(key string) string {
 // public half, and keeps it secret. So all hosts arrive at the same key, and no key must travel to a running host.
 func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
 	const secretBytes = 32
-	secret, err := hkdf.Key(sha256.New, []byte(recovery.String()), nil, "parterre archive key", secretBytes)
+	var noSalt []byte
+	secret, err := hkdf.Key(sha256.New, []byte(recovery.String()), noSalt, "parterre archive key", secretBytes)
 	if err != nil {
 		return "", err
 	}
@@ -82,7 +83,7 @@ func formatIdentity(secret []byte) string {
 // hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
 func hasOwnArchiveKey(settings server.Settings) bool {
 	file := settings[node.ArchiveKeySetting]
-	if file != server.ArchiveKey {
+	if file != server.ArchiveKey { // a setup writes only that file, so any other key is the operator's
 		return settings.EncryptsArchive()
 	}
 
@@ -93,5 +94,6 @@ func hasOwnArchiveKey(settings server.Settings) bool {
 // isDerivedKeyFile reports whether a key file is as a setup has written it, except for white space.
 func isDerivedKeyFile(text string) bool {
 	words := strings.Fields(text)
+	// The key is the last word. The file is made again from it, and compared.
 	return len(words) > 0 && slices.Equal(words, strings.Fields(derivedKeyFile(words[len(words)-1])))
 }

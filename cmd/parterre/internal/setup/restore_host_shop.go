@@ -45,7 +45,8 @@ func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
 		return err
 	}
 
-	// The shop passes on its customers' addresses, so the node must trust the shop's new host.
+	// The shop passes its customers' IP addresses on to the node, so the node must trust the shop's new host as a proxy.
+	// r.former().node has the settings of the lost host's node, from the copy.
 	if peerHost(r.former().node) == peerHost(r.node) {
 		return nil
 	}
@@ -69,7 +70,8 @@ func (r *restoring) unpackShop(ctx context.Context) error {
 		return err
 	}
 
-	if !server.Exists(shop.Keys) || filepath.Dir(shop.Keys) == server.ShopData { // else it came with the settings
+	// A key file that exists outside the shop's data directory has come with the settings, and is kept.
+	if !server.Exists(shop.Keys) || filepath.Dir(shop.Keys) == server.ShopData {
 		if err := writeForShop(shop.Keys, bytes.NewReader(r.content.Content(offsite.ShopKeys))); err != nil {
 			return err
 		}
@@ -90,7 +92,8 @@ func (r *restoring) unpackShop(ctx context.Context) error {
 	return r.pointShopAtNode()
 }
 
-// writeForShop writes a file with the rights of the shop's user alone, since its path comes from the copy.
+// writeForShop writes a file as the shop's user. The path comes from the copy, and so must not be written with the
+// rights of root.
 func writeForShop(file string, content io.Reader) error {
 	owner, err := osuser.Find(server.ShopUser)
 	if err != nil {

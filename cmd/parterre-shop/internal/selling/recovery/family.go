@@ -37,7 +37,9 @@ type lostFamily struct {
 func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamily) {
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
-			f := &lostFamily{r, c, p, l, part.Hold, descendants(c.ahead[p.ID], part.Hold, p)}
+			// c.ahead has all tickets of the purchase if the copy knows more than the cluster about one of them.
+			tickets := descendants(c.ahead[p.ID], part.Hold, p)
+			f := &lostFamily{Recovery: r, comparison: c, payer: p, line: l, root: part.Hold, tickets: tickets}
 			if part.Event == c.event && slices.ContainsFunc(f.tickets, f.needsRepair) {
 				all = append(all, f)
 			}
@@ -80,7 +82,7 @@ func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found 
 // repair if an earlier recovery has already noted it as lost in the payer's purchase.
 func (f *lostFamily) needsRepair(t *copiedTicket) bool {
 	part := sale.Part{Event: f.event, Hold: t.order}
-	return t.isLost() || t.hasEnded() || f.orders[part] == nil && !f.payer.HasLost(part)
+	return t.isLost() || t.hasEnded() || (f.orders[part] == nil && !f.payer.HasLost(part))
 }
 
 // inCluster returns the family's orders in the cluster, beginning with the order from which the others were split off.
@@ -107,18 +109,20 @@ type clusterTicket struct {
 // ticket of the cluster with the same place that can stand in for it. missing has the lost tickets without one, which
 // must be sold again. ended has the tickets that are valid only in the cluster, and must be cancelled.
 func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*copiedTicket, ended []clusterTicket) {
-	// A ticket of the cluster is spare, and so can stand in for a lost one, unless the copy knows it in the same state.
+	// A ticket of the cluster is spare if it can stand in for a lost one. That is so if the copy does not know it, if
+	// the copy has counted more of its sales and ends (steps) than the cluster, or if its name is borrowed.
 	var spare []clusterTicket
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
 			if t := f.copyOf(place.Ticket); t == nil || t.steps > t.inCluster || f.isBorrowed(t) {
-				spare = append(spare, clusterTicket{place, o})
+				spare = append(spare, clusterTicket{Place: place, order: o})
 			}
 		}
 	}
 
 	// Place and price must always agree. Standing places look alike, so the closest likeness is tried first for all
-	// tickets: the same number, then the same owner and type, then the same type, and then any.
+	// tickets: the same number, then the same owner and type, then the same type, and then any. Numbers are not compared
+	// if the order was sold again, since the new order has numbered its tickets anew.
 	likenesses := []func(*copiedTicket, clusterTicket) bool{
 		func(t *copiedTicket, s clusterTicket) bool {
 			return sale.TicketNumber(t.Ticket) == sale.TicketNumber(s.Ticket) && f.resold[f.root] == ""
@@ -289,7 +293,7 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copiedTicket, evicts b
 		Hold: h.Hold, Reference: f.payer.ID, Override: true, Metadata: &client.Metadata{record.ResoldFor: f.root},
 	}
 	if f.line.NoFee {
-		confirm.OrderFees = new(false)
+		confirm.OrderFees = new(false) // the line had no fee per order, so the new order gets none
 	}
 	sold, err := core.Confirm(ctx, f.event, confirm)
 	if err != nil {
@@ -304,6 +308,7 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copiedTicket, evicts b
 // request returns the request that holds some lost places at their old prices. A seat is taken from whichever allotment
 // has it. A ticket whose type the cluster has lost is asked for without a type.
 func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (client.HoldRequest, error) {
+	// "open" stands for the places that are in no allotment.
 	r := client.HoldRequest{Buyer: f.line.BuyerIn(f.payer), Override: true, Allotments: []string{"open"}}
 
 	var places []client.Place
@@ -364,7 +369,8 @@ func (f *lostFamily) release(ctx context.Context, missing []*copiedTicket, evict
 	}
 
 	for _, t := range missing {
-		if err := f.releaseHoldsOn(ctx, f.event, t.Seat+t.Table+t.Area); err != nil {
+		place := t.Seat + t.Table + t.Area // only one of the three is set
+		if err := f.releaseHoldsOn(ctx, f.event, place); err != nil {
 			return err
 		}
 	}
@@ -378,7 +384,7 @@ func (f *lostFamily) split(ctx context.Context) error {
 	moves := map[move][]string{}
 	pairs, _, _ := f.match()
 	for t, s := range pairs {
-		m := move{s.order.Order, f.owner(t.owner)}
+		m := move{from: s.order.Order, to: f.owner(t.owner)}
 		if m.to == f.owner(s.order.Buyer) {
 			m.to = ""
 		}

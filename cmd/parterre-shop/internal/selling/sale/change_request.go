@@ -39,11 +39,11 @@ type ChangeRequest struct {
 	OnlyTicked bool
 
 	ByStaff bool
-	// Covers reports whether these staff may see an order for some events; nil = they see all.
+	// Covers reports whether the member of staff may see an order for the given events; nil = they may see all orders.
 	Covers func(events []string) bool
-	// AllTheSame lets staff end tickets whose holders are inside. The caller checks their role.
+	// AllTheSame lets staff end tickets even though their holders are inside the venue. The caller checks their role.
 	AllTheSame bool
-	// Rights says how the buyer may return each ticket; nil = each with its whole place.
+	// Rights says how the buyer may return each ticket. If it is nil, Plan.rightTo decides.
 	Rights map[string]Right
 
 	// Key names the tickets of an exchange that was planned before: see [Plan.Key]. An exchange without tickets, event
@@ -149,10 +149,10 @@ type Consent struct {
 	Digest string
 	// Action goes into the order's history if the change is made; nil = nothing does.
 	Action *orderhistory.Action
-	// Core has the key of the staff who change seats or ticket types.
+	// Core is a client with the API key of the member of staff who changes seats or ticket types.
 	Core *client.Client
 
-	// A transfer makes the purchase NewID for NewOwner, in a language; "" = the giver's.
+	// A transfer makes a new purchase with the ID NewID for NewOwner. If Language is "", it gets the giver's language.
 	NewID    string
 	NewOwner Person
 	Language string

@@ -28,13 +28,13 @@ type holding struct {
 	orderFees                           int64
 }
 
-// cancellationTally adds up the plans of a cancelled performance.
+// cancellationTally adds up what the cancellation of a performance would do to each purchase.
 type cancellationTally struct {
 	CancellationImpact
 	*eventCache
 	event    string
 	holdings map[string]map[string]holding // by event and purchase
-	freed    map[string]int64              // by purchase: the part of its cost that the plans so far have ended or covered
+	freed    map[string]int64              // by purchase: the part of its cost that was counted already: see free
 }
 
 // ImpactOfCancelling returns what follows for buyers if an event is cancelled.
@@ -58,6 +58,7 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 		t.Elsewhere += h.prices + h.ticketFees + h.orderFees
 	}
 
+	// These are the purchases that have or had tickets for the event, and those whose tickets were exchanged for these.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select purchase from visited`, event)
 	if err != nil {
 		return nil, err
@@ -158,7 +159,7 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 	return all, nil
 }
 
-// addPurchase adds the plan of one purchase.
+// addPurchase adds the add-ons that one purchase would lose, and the money that would go back to its buyer.
 func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) error {
 	following, err := t.following(ctx, p)
 	if err != nil {
@@ -187,9 +188,9 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 	}
 	amount := max(0, p.Bill.total()-handedOut-t.costWithout(p.Purchase, ended))
 
-	tooOld := t.TooOld
+	tooOldBefore := t.TooOld
 	money.free(amount, t.freed, &t.RefundSplit)
-	if t.TooOld > tooOld {
+	if t.TooOld > tooOldBefore {
 		t.TooOldOrders++
 	}
 	return nil
@@ -241,6 +242,7 @@ func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64
 	}
 
 	for _, l := range p.Bill {
+		// A line counts even if its event has no places on the bill, unless that event ends or the line is a fee.
 		isKeptFee := l.IsFee && keepsFee(l.Event)
 		isUntouched := !l.IsFee && !slices.Contains(ended, l.Event)
 		if stays(l.Event) || isKeptFee || isUntouched {

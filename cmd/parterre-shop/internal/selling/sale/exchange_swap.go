@@ -19,11 +19,12 @@ import (
 // The credit is a pair of [Payment] rows, one in each purchase. The Source of both is the old purchase: it has "lent"
 // the money, and the exchange has "borrowed" it.
 
-// maxClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
+// maxClaims is how often an exchange may find the old purchase busy before the exchange is undone. That many tries take
+// about three minutes.
 const maxClaims = 24
 
-// claimOld judges an exchange for the last time, and halts the old purchase if it has not changed since. So no other
-// exchange and no return gets the same tickets.
+// claimOld checks for the last time that an exchange is allowed. It then halts the old purchase, unless that has
+// changed since the check. So no other exchange and no return gets the same tickets.
 func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	// The versions are read before the exchange is judged, so that seize notices any change that comes later.
 	var halting []rowState
@@ -49,7 +50,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 		return p.undo(client.CodeHoldExpired), nil
 	}
 
-	x, why, err := s.judgeExchange(ctx, p)
+	plan, why, err := s.judgeExchange(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -58,16 +59,18 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 	}
 
 	// admit checks the limit for each person again, since old tickets may have been passed on, and then still count.
-	if len(x.Tickets) == 0 { // there is nothing to cancel
-		return s.admit(ctx, p, "", jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
+	// It also counts by the card of this purchase's payment, if it is given one. This step has none to give.
+	const noCard = ""
+	if len(plan.Tickets) == 0 { // there is nothing to cancel
+		return s.admit(ctx, p, noCard, jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
 	}
-	return s.admit(ctx, p, "", jobs.Next{Step: Swap, Write: func(tx *sql.Tx) error {
+	return s.admit(ctx, p, noCard, jobs.Next{Step: Swap, Write: func(tx *sql.Tx) error {
 		for _, seen := range halting {
 			if err := seen.seize(tx, Halted, stuckPause); err != nil {
 				return err
 			}
 		}
-		return p.noteExchanged(x)(tx)
+		return p.noteExchanged(plan)(tx)
 	}})
 }
 
@@ -76,7 +79,9 @@ func (p *Purchase) halts() []string {
 	return slices.Compact([]string{p.CreditFrom(), p.Request.Instead})
 }
 
-// noteExchanged writes which tickets and orders an exchange gives back.
+// noteExchanged returns the function that writes which tickets an exchange gives back, with one row for each old order.
+// The column place is no seat: it is the order's position in the sequence in which swap cancels them. The column
+// evenings has the tickets of a subscription whose price the exchange carries over.
 func (p *Purchase) noteExchanged(x *Plan) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		for i, e := range x.endings {
@@ -117,7 +122,8 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	// The records tell of the exchange first. Else a database from a backup would take the old tickets for returned.
+	// The signed records in the core's orders must tell of the exchange before a ticket is cancelled. Otherwise a
+	// database that is restored from a backup would treat the old tickets as returned.
 	if err := s.keepRecord(ctx, p, sold); err != nil {
 		return jobs.Next{}, err
 	}
@@ -129,9 +135,11 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return p.undoSwap(ReasonNotExchanged), nil
 	}
 
+	// AllTheSame cancels a ticket even if its holder is inside. That needs a signed list of old tickets.
 	terms := &acceptedPlan{First: orders[0].Part, Version: orders[0].version}
 	terms.AllTheSame = p.Request.ByStaff && s.isForced(p.Request.Instead, p.Request.Exchanged)
-	at, err := s.cancelFirst(ctx, terms, orders[0].own(p.Cancelling))
+	firstTickets := orders[0].own(p.Cancelling)
+	cancelledAt, err := s.cancelFirst(ctx, terms, firstTickets)
 	switch {
 	case client.CodeOf(err) == client.CodeAlreadyInside:
 		return p.undoSwap(client.CodeAlreadyInside), nil
@@ -159,7 +167,7 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return jobs.Next{Step: Settle, Write: store.InOrder(
 		p.releaseOld(exchangePatience.Milliseconds()),
 		p.set(`credit = 0, swapped = 1`),
-		store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, at),
+		store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, cancelledAt),
 		func(tx *sql.Tx) error {
 			from := p.CreditFrom()
 			return moveCredit(tx, Payment{Source: from, Amount: p.Credit, Currency: p.Currency}, from, p.ID)
@@ -170,7 +178,8 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 // undoSwap returns the step that undoes an exchange, and lets the old purchase go on.
 func (p *Purchase) undoSwap(reason string) jobs.Next {
 	next := p.undo(reason)
-	next.Write = store.InOrder(next.Write, p.releaseOld(0))
+	const noWait = 0
+	next.Write = store.InOrder(next.Write, p.releaseOld(noWait))
 	return next
 }
 
@@ -289,12 +298,15 @@ func (s *Sale) ExchangedFor(ctx context.Context, p *Purchase) (map[string]string
 			join purchases p on p.purchase = x.purchase where x.event = $1 and x.order_id = $2 and x.at > 0`,
 			part.Event, part.Hold) {
 			var exchange, names string
-			var released []string // release 0.4.0 had the names only in cancelling, until the exchange's first refund
-			if err := scan(&exchange, &names, asJSON{&released}); err != nil {
+			// Release 0.4.0 left the column names empty. It had the names only in the column cancelling, and only until
+			// the exchange's first refund.
+			var oldNames []string
+			if err := scan(&exchange, &names, asJSON{&oldNames}); err != nil {
 				return nil, err
 			}
 
-			for _, name := range part.own(strings.Fields(cmp.Or(names, strings.Join(released, " ")))) {
+			tickets := strings.Fields(cmp.Or(names, strings.Join(oldNames, " ")))
+			for _, name := range part.own(tickets) {
 				all[name] = exchange
 			}
 		}

@@ -26,7 +26,8 @@ func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 	for i := range all {
 		// A correction counts if the payment that it corrects does. That payment comes earlier in the list.
 		m := &all[i]
-		isPlainPayment := m.Amount > 0 && m.Corrects == "" && !m.isLent() // lent: its own money, back from an exchange
+		// A lent amount above 0 is the purchase's own money, which has come back from an exchange. It is no new payment.
+		isPlainPayment := m.Amount > 0 && m.Corrects == "" && !m.isLent()
 		isIncoming[m.ID] = isPlainPayment || isIncoming[m.Corrects]
 		if isIncoming[m.ID] {
 			sums[m.Means] += m.Amount
@@ -35,7 +36,7 @@ func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 
 	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit, Opening} {
 		if sums[means] > 0 {
-			shares = append(shares, PaymentShare{means, sums[means]})
+			shares = append(shares, PaymentShare{Means: means, Amount: sums[means]})
 		}
 	}
 	return shares
@@ -43,7 +44,7 @@ func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 
 // InvoiceFacts are what was true of a purchase when one of its invoices was written.
 type InvoiceFacts struct {
-	Zone string `json:"zone"` // of the invoice's days
+	Zone string `json:"zone"` // the time zone of the invoice's dates
 	Sold string `json:"sold"` // the day of the sale, as 2027-03-26
 	// HasLocalAddresses is false for the invoices of earlier versions, which put every postcode before its town.
 	HasLocalAddresses bool `json:"local_addresses,omitempty"`
@@ -52,7 +53,7 @@ type InvoiceFacts struct {
 
 	Earlier   int64          `json:"earlier,omitempty"` // the sum of the earlier invoices and credit notes
 	Paid      []PaymentShare `json:"paid,omitempty"`
-	GivenBack int64          `json:"given_back,omitempty"` // of that, before this invoice
+	GivenBack int64          `json:"given_back,omitempty"` // the part of Paid that went back before this invoice
 
 	// With this invoice, money goes back through the provider, goes to gift cards, or is owed since a refund failed.
 	// What staff give back is in the invoice's ToPay.
@@ -88,7 +89,7 @@ func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
 		numbers = nil
 		for _, l := range i.Bill() {
 			quantity := int(l.Quantity)
-			l.Quantity = 0
+			l.Quantity = 0 // the line is the map's key, and lines that differ only in their quantity must be equal
 			if quantity > 0 {
 				charged[l] = append(charged[l], slices.Repeat([]int64{i.Number}, quantity)...)
 				continue

@@ -121,9 +121,11 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 // of it. A cart that gives a gift card's share back has refunded nothing.
 func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 	h := s.History()
-	more := l.money.Refunded - p.Refunded // a refund that fails lowers this sum
-	failed := max(l.newlyFailed(), -more) // a refund may fail before the shop has seen it made
-	if err := h.AddRefund(tx, p.ID, orderhistory.Refunded, more+failed); err != nil {
+	// A refund that fails lowers the sum Refunded. So a sum that has fallen shows a failure, and the refunds that were
+	// made are the change of the sum plus the failures. A refund may also fail before the shop has seen it made.
+	change := l.money.Refunded - p.Refunded
+	failed := max(l.newlyFailed(), -change)
+	if err := h.AddRefund(tx, p.ID, orderhistory.Refunded, change+failed); err != nil {
 		return err
 	}
 	if err := h.AddRefund(tx, p.ID, orderhistory.RefundFailed, failed); err != nil {
@@ -142,7 +144,8 @@ func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 // notifyBuyer queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
 func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	money := l.money
-	if len(sold.orders) == 0 && len(sold.over) > 0 { // the core has deleted all its events, so only the bank had news
+	// sold.over has the events that the core has deleted. If all are deleted, only the bank can have had news.
+	if len(sold.orders) == 0 && len(sold.over) > 0 {
 		return nil
 	}
 	if p.SoldAt == 0 && sold.places == 0 { // the sale came to nothing
@@ -176,7 +179,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	if p.IsTakenBack() || isBeingImported { // the buyer has the tickets of the system from which the order was imported
 		return nil
 	}
-	if p.SoldAt == 0 {
+	if p.SoldAt == 0 { // this settling is the first after the sale
 		return p.notifyOfTickets(tx, p.mailName(sold))
 	}
 
@@ -186,6 +189,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	news.Blocked = l.newlyBlocked
 	news.Undecided = max(0, l.undecided-p.Undecided())
 	news.ToGiftCard = l.toGiftCard
+	// An outstanding sum below 0 is money that staff must give back. The undecided part is told separately.
 	news.ToGiveBack = max(0, -l.outstanding-p.ToGiveBack()-news.Undecided)
 
 	joined, err := p.joinExchange(tx, news)
@@ -217,7 +221,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 func (n *News) markExchanged(tx *sql.Tx) error {
 	for i := range n.Ended {
 		e := &n.Ended[i]
-		order, _, _ := strings.Cut(e.ticket, "-")
+		order, _, _ := strings.Cut(e.ticket, "-") // a ticket's name is its order's ID, a dash and a number
 		err := tx.QueryRow(`select exists (select 1 from exchanges where event = $1 and order_id = $2 and at > 0
 			and (' ' || names || ' ') like $3)`, e.Event, order, "% "+e.ticket+" %").Scan(&e.IsExchanged)
 		if err != nil {
@@ -288,7 +292,7 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 
 	parts := p.Parts()
 	for _, o := range sold.orders {
-		isOwn := slices.Contains(parts, Part{o.Event, o.Order})
+		isOwn := slices.Contains(parts, Part{Event: o.Event, Hold: o.Order})
 		if isOwn {
 			now.Changes += o.Version
 		}
@@ -307,7 +311,7 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 
 		for i := range o.Removed {
 			r := &o.Removed[i]
-			isRefundedHere := r.Why == WhyCancelled && p.Payer == ""
+			isRefundedHere := r.Why == WhyCancelled && p.Payer == "" // without another payer, p has paid itself
 			hasOnlyNewCode := p.IsReissued(o.Event, r.Order)
 			concernsBuyer := isOwn || isRefundedHere
 			if !concernsBuyer || hasOnlyNewCode {
@@ -319,7 +323,8 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			// writeOrders adds a suffix with "/" to an ended ticket's name if its seat has come back to the order.
 			hasComeBack := r.Why == WhyChanged && strings.Contains(r.Ticket, "/")
 			if !slices.Contains(before.Ended, r.Ticket) && !hasComeBack {
-				news.Ended = append(news.Ended, endedOf(o.Event, r, !isOwn))
+				wasGiven := !isOwn
+				news.Ended = append(news.Ended, endedOf(o.Event, r, wasGiven))
 			}
 		}
 	}
@@ -342,7 +347,7 @@ const exchangePatience = 30 * time.Second
 
 // notifyOfTickets queues the first mail of a purchase.
 func (p *Purchase) notifyOfTickets(tx *sql.Tx, name string) error {
-	if p.Payer != "" {
+	if p.Payer != "" { // another purchase has paid, and has passed the tickets on
 		return AddMail(tx, name, p.ID, MailReceived)
 	}
 	if err := AddMail(tx, name, p.ID, MailTickets); err != nil {
@@ -407,7 +412,7 @@ func (p *Purchase) notifyOfChange(tx *sql.Tx, name string, news *News) error {
 func (n *News) cancelledEvent(tx *sql.Tx, p *Purchase) (event string, err error) {
 	ended := slices.DeleteFunc(slices.Clone(n.Ended), func(e EndedTicket) bool {
 		l := p.FirstLineFor(e.Event)
-		return l != nil && (l.IsExtra || l.IsBeside)
+		return l != nil && (l.IsExtra || l.IsBeside) // an add-on, or an event that only accompanies others
 	})
 	if len(ended) == 0 {
 		ended = n.Ended
@@ -461,7 +466,7 @@ func addNews(tx *sql.Tx, mail, purchase, template string, news *News) (isNew boo
 		values ($1, 'send', $2, $2, $3, $4, $5)`, mail, jobs.Now(), purchase, template, asJSON{news})
 }
 
-// MailQueue returns the queue of the table mails, for the sender to complete.
+// MailQueue returns the queue of the table mails. The caller, which sends the mails, sets the queue's other fields.
 func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table: "mails", Key: "mail"} }
 
 // Claimed is the template of the rows in mails that are no mails. Where several mails could tell a buyer the same fact,

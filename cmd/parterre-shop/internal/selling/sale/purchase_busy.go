@@ -33,7 +33,8 @@ func whenFree(ctx context.Context, change func() error) (err error) {
 	return cmp.Or(err, ErrBusy)
 }
 
-// changeWhenFree works like change, and tries again while write finds the order busy.
+// changeWhenFree calls Sale.change, which runs write and then the purchase's steps. It tries again while write returns
+// ErrBusy.
 func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	return whenFree(ctx, func() error { return s.change(ctx, id, write) })
 }
@@ -56,6 +57,7 @@ func (s *Sale) ChangeOrder(ctx context.Context, p *Purchase, a *orderhistory.Act
 	}
 
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
-		return settleAgain(context.WithoutCancel(ctx), tx, cmp.Or(p.Payer, p.ID), p.ID)
+		payer := cmp.Or(p.Payer, p.ID) // p.Payer is set only if the tickets were passed on to p
+		return settleAgain(context.WithoutCancel(ctx), tx, payer, p.ID)
 	})
 }

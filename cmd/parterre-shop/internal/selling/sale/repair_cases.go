@@ -78,9 +78,11 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 	return are, err
 }
 
-// openCase returns the function that opens a case about a purchase. name tells it from the purchase's other cases. The
-// case is opened even if staff have settled one with the same ID: the ID includes r.since, which is the same as in an
-// earlier recovery if nobody has bought anything in between.
+// openCase returns the function that opens a case about a purchase. name tells it from the purchase's other cases.
+//
+// The case's ID includes r.since, the time from which the recovery reads the provider's payments. Two recoveries have
+// the same time if nobody has bought anything in between. So the case is opened even if staff have settled one with the
+// same ID.
 func (r *Repair) openCase(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).reopen
 }

@@ -20,9 +20,9 @@ import (
 // An invoice has two numbers. Number is the shop's own count of all invoices. Printed is the number that people see,
 // such as R2027-0042, which is a series (R2027-) and a count within it.
 
-// restoreInvoices returns the function that writes the invoices which the record kept has and the database lacks. Each
-// gets a case for staff, and no mail. The record has only sums, so each gets one line for each rate of VAT. Settling
-// later gives the last of them its detailed lines: see nextInvoice.
+// restoreInvoices returns the function that writes the invoices which the database lacks. It finds them in kept, the
+// purchase's record in the cluster. Each gets a case for staff, and no mail. The record has only sums, so each gets one
+// line for each rate of VAT. Settling later gives the last of them its detailed lines: see nextInvoice.
 func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.Record) (func(*sql.Tx) error, error) {
 	known, err := r.sale.readInvoices(ctx, `purchase = $1 order by number`, p.ID)
 	if err != nil {
@@ -52,7 +52,7 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 
 		// Staff get the case even if the invoice cannot be written because its number is taken.
 		c := p.newCase(CaseRestored, "invoice/"+i.Printed, lost.Total, whyInvoice)
-		c.Payment = i.Printed
+		c.Payment = i.Printed // a case about invoices has their numbers in this field: see IsAboutInvoices
 		writes = append(writes, c.open, func(tx *sql.Tx) error {
 			var isTaken bool // by a shop that went on selling after a failover
 			err := tx.QueryRow(`select exists (select 1 from invoices where number = $1)
@@ -85,7 +85,7 @@ func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 	}
 	for _, t := range lost.Taxes {
 		rate, gross, vat := int(t[0]), t[1], t[2]
-		i.VAT = append(i.VAT, Tax{rate, gross, vat})
+		i.VAT = append(i.VAT, Tax{Rate: rate, Gross: gross, Amount: vat})
 		add(rate, gross)
 	}
 	add(0, lost.Total-i.Total()) // the rest has no VAT
@@ -210,7 +210,7 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 	})
 }
 
-// The values of countUpTo's argument used.
+// These are the values of the argument used of countUpTo, which adds them to the counter.
 const (
 	numberIsNext  = 0 // the next invoice gets the number
 	numberIsTaken = 1 // an invoice has it already
@@ -226,6 +226,7 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 		return 0, err
 	}
 
+	// For example, if 40 invoices were issued and printed has the count 43, the gap has the two numbers 41 and 42.
 	gap = count - 1 - issued
 	if gap+used <= 0 { // the counter is there already, as in a repeated recovery
 		return 0, nil
@@ -239,6 +240,7 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 		return 0, nil
 	}
 
+	// The case names the first and the last skipped number, or just one if they are the same.
 	ends := slices.Compact([]string{printedNumber(series, issued+1), printedNumber(series, count-1)})
 	c := &Case{ID: CaseRestored + "/gap/" + ends[0], Kind: CaseRestored, Detail: whyGap}
 	c.Payment = strings.Join(ends, " – ")

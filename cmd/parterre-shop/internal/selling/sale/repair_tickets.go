@@ -50,7 +50,7 @@ type ticketRepair struct {
 // ReplaceTickets writes the new orders and tickets into the copy and into the owners' purchases, and tells the owners.
 // endInCopy ends the lost tickets in the copy, and runs first in the same transaction.
 func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCopy func(*sql.Tx) error) error {
-	f := &ticketRepair{r, with}
+	f := &ticketRepair{Repair: r, Replacement: with}
 	writes := []func(*sql.Tx) error{
 		endInCopy,
 		func(tx *sql.Tx) error { return f.Payer.writeOrders(ctx, tx, f.Orders) },
@@ -79,7 +79,8 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.notifyOwner(p, who),
 			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) })
 
-		// If the payer gets less than it has paid for, or at other fees, its money waits for staff.
+		// If the payer gets less than it has paid for, or at other fees, its money waits for staff: doubt opens a case
+		// that holds it back. p.doubted is above 0 if the purchase has such a case already.
 		switch {
 		case id != f.Payer.ID || p.SoldAt == 0: // it has paid nothing
 		case len(f.LostPlaces) > 0:
@@ -105,7 +106,7 @@ func (f *ticketRepair) hasOtherFees() bool {
 func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 	for _, t := range f.Tickets {
 		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
-		if part := (Part{f.Event, t.Order}); !isKept && !p.HasLost(part) {
+		if part := (Part{Event: f.Event, Hold: t.Order}); !isKept && !p.HasLost(part) {
 			p.lost = append(p.lost, part)
 		}
 	}
@@ -115,14 +116,14 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 	own := OrderSet{}
 	for _, o := range f.Orders {
 		if o.Buyer == p.ID || p.ID == f.Payer.ID {
-			own[Part{o.Event, o.Order}] = o
+			own[Part{Event: o.Event, Hold: o.Order}] = o
 		}
 	}
 	for root := range own.Roots() {
 		l := f.lineFor(p, root)
 		for _, o := range own.Family(root)[1:] { // the orders that were split off from root
 			if o.Buyer == p.ID && !p.IsReissued(o.Event, o.Order) {
-				p.Reissued = append(p.Reissued, NewOrder{Part{o.Event, o.Order}, l.ID})
+				p.Reissued = append(p.Reissued, NewOrder{Part: Part{Event: o.Event, Hold: o.Order}, Line: l.ID})
 			}
 		}
 		p.Currency = own[root].Currency
@@ -141,6 +142,7 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 		return l
 	}
 
+	// In the step Take, the purchase is an unfinished transfer: it is still to receive tickets from another buyer.
 	isReplaced := func(part Part) bool {
 		return (p.HasLost(part) || p.Step == Take) &&
 			slices.ContainsFunc(f.Tickets, func(t FormerTicket) bool { return t.Order == part.Hold })
@@ -148,6 +150,7 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 	for _, l := range p.Lines {
 		parts := l.Parts()
 		if at := slices.IndexFunc(parts, isReplaced); at >= 0 {
+			// A line keeps its first order in Hold, and the other orders of a subscription in Season.Others.
 			parts[at] = order
 			l.Hold = parts[0].Hold
 			l.Season.Others = parts[1:]
@@ -191,7 +194,8 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 			if err := deleteAnswers(tx, about); err != nil {
 				return err
 			}
-			if err := f.sale.writeAnswers(tx, AnswerSubject{p.ID, f.Event, name}, given); err != nil {
+			subject := AnswerSubject{Purchase: p.ID, Event: f.Event, Ticket: name}
+			if err := f.sale.writeAnswers(tx, subject, given); err != nil {
 				return err
 			}
 		}
@@ -252,11 +256,13 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 			return err
 		}
 
-		// The second ID is for a rare case. If the backup is from before an earlier recovery, it knew no card for the
-		// new ticket. The restored payments then name an ID that no card has, and were never taken off a balance. They
-		// move to the real card here. For gift cards, the column till has the card's ID.
-		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card,
-			codes.IDOfTicket(f.sale.Store.Keys, name, ""))
+		// The payments that were made with a gift card have the card's ID in the column till. They are also looked up
+		// by a second ID, for a rare case. If the backup is from before an earlier recovery, it knew no card for the new
+		// ticket. The restored payments then name an ID that no card has, and were never taken off a balance. They move
+		// to the real card here.
+		const noSeed = "" // only a card that replaces another has a seed
+		ticketCard := codes.IDOfTicket(f.sale.Store.Keys, name, noSeed)
+		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card, ticketCard)
 		if err != nil {
 			return err
 		}
