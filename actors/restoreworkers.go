@@ -25,7 +25,7 @@ type Pace struct {
 	Workers int
 	Rest    float64
 
-	// Deprecated: use Workers. Members counts if Workers is 0.
+	// Deprecated: use Workers. Members is its former name, and is used only if Workers is 0.
 	Members int
 }
 
@@ -33,7 +33,7 @@ type Pace struct {
 // more than reading its record.
 type restoreWorkers struct {
 	buffers chan *bytes.Buffer // one for each worker; a worker holds its buffer while it works
-	ahead   int                // bytes of a record; maxAheadBytes except in tests
+	ahead   int                // how many bytes of a record are buffered; maxAheadBytes except in tests
 	rest    float64            // see Pace
 	working sync.WaitGroup
 

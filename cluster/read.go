@@ -27,7 +27,7 @@ func (n *Node) ReadBarrier(ctx context.Context, event string) error {
 	})
 }
 
-// ChartBarrier works like ReadBarrier, for a chart's home partition.
+// ChartBarrier works like ReadBarrier, for a chart's home. That is the partition that stores the chart under its name.
 func (n *Node) ChartBarrier(ctx context.Context, chart string) error {
 	return n.barrier(ctx, n.parts[partitionOfChart(chart, n.meta.Partitions)])
 }

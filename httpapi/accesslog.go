@@ -60,7 +60,8 @@ func newTraceparent() string {
 	return string(append(b, "-00"...))
 }
 
-// fitsRequestID reports whether id is a single word in every log format.
+// fitsRequestID reports whether id may be used as a request's id. It must be short, and of printable ASCII without
+// spaces, double quotes or backslashes, so that it is a single word in every log format.
 func fitsRequestID(id string) bool {
 	if id == "" || len(id) > maxRequestID {
 		return false
@@ -91,10 +92,10 @@ func (r *request) about() []any {
 // requestKey is the key in gin's context of a request that will be logged.
 const requestKey = "parterre.request"
 
-// willLog keeps the request for logRequest, if it is audited or all are logged. A change by a planner or operator is
-// audited.
-func (a *api) willLog(r *request, t *route) {
-	r.audited = t.role >= ops.Planner && r.Request.Method != http.MethodGet
+// willLog keeps the request for logRequest, if it is audited or the access log is on. A request is audited if it is no
+// GET, and its route needs the role of a planner or a higher one.
+func (a *api) willLog(r *request, target *route) {
+	r.audited = target.role >= ops.Planner && r.Request.Method != http.MethodGet
 	if r.audited || a.accessLog != nil {
 		r.Set(requestKey, r)
 	}

@@ -26,8 +26,8 @@ const (
 
 // answerShare counts the large answers that one batch or stream has in memory, from their decision until they are sent.
 type answerShare struct {
-	node  *atomic.Int64 // the sum of all shares
-	limit int64         // of that sum
+	node  *atomic.Int64 // the bytes of all large answers on this node
+	limit int64         // Limits.AnswerBytes, which bounds node
 
 	mu    sync.Mutex // no other lock is taken under it; small answers never take it
 	bytes int64      // counted for this share
@@ -72,7 +72,8 @@ func (s *answerShare) take(size int64) bool {
 		return false
 	}
 	isFirst := s.bytes <= 0
-	if !isFirst && (s.bytes+size > s.limit/answerShares || s.node.Load()+size > s.limit) {
+	exceedsShare := s.bytes+size > s.limit/answerShares
+	if !isFirst && (exceedsShare || s.node.Load()+size > s.limit) {
 		return false
 	}
 
@@ -104,8 +105,8 @@ func (s *answerShare) end() {
 	s.ended = true
 }
 
-// usualGroupBytes is the size of the answer to the largest hold in a group of events, if its labels are short. Answers
-// up to this size are never dropped on a route of their own.
+// usualGroupBytes is the size of the answer to the largest hold in a group of events, at 128 bytes for each place. That
+// is enough if its labels are short. A request with one command never loses an answer up to this size.
 const usualGroupBytes = command.MaxGroupPlaces * 128
 
 // countAnswer counts the large answer of a request with one command, and reports whether other answers have left room
@@ -156,7 +157,8 @@ func (a *api) newPageShare() *pageShare {
 	return &pageShare{answerShare: answerShare{node: &a.answerBytes, limit: a.limits.AnswerBytes}}
 }
 
-// mayGrow reports whether a page of this size may take another entry.
+// mayGrow reports whether a page of this size, in bytes, may take another entry. It also counts the page's growth
+// against the node's limit, in steps of at least pageStepBytes.
 func (s *pageShare) mayGrow(size int) bool {
 	s.hasLarge = s.hasLarge || size-s.beforeLast >= pageStepBytes
 	s.beforeLast = size

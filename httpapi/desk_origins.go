@@ -58,7 +58,7 @@ func isDeskPath(path string) bool {
 	// A part of a route's pattern such as :event fits any text.
 	fits := func(wanted, given string) bool { return wanted == given || strings.HasPrefix(wanted, ":") }
 	for route := range deskRoutes {
-		_, pattern, _ := strings.Cut(route, " ")
+		_, pattern, _ := strings.Cut(route, " ") // a route is a method, a space and a pattern
 		if slices.EqualFunc(strings.Split(pattern, "/"), parts, fits) {
 			return true
 		}

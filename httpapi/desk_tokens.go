@@ -27,7 +27,8 @@ const (
 	wholeGroup = ":*"
 )
 
-// postDeskToken handles POST /v1/desk-tokens. It stores nothing, but is audited, since it hands rights on.
+// postDeskToken handles POST /v1/desk-tokens. The token is not stored. But the request is written to the audit log,
+// since the token gives some of the caller's rights to others.
 func (a *api) postDeskToken(r *request) {
 	r.audited = true
 	r.Set(requestKey, r) // the access log finds the request there
@@ -50,6 +51,7 @@ func (a *api) postDeskToken(r *request) {
 		r.refuse(&problem{code: codeUpgradePending})
 	}
 
+	// After a refusal above, sign and answer do nothing.
 	r.who.bindDeskToken(&token, a.millis(), seconds)
 	text := a.sign(r, func(table *access.Table) (string, error) { return table.SignDesk(token, a.millis()) })
 
@@ -87,8 +89,8 @@ func (a *api) checkDeskMaker(who *identity, token *access.DeskToken) *problem {
 	if token.Steers {
 		needed.role = ops.Planner
 	}
-	if d := who.lacks(&needed); d != nil {
-		return a.deny(who, deskTokensRoute, d, inEveryMode)
+	if denied := who.lacks(&needed); denied != nil {
+		return a.deny(who, deskTokensRoute, denied, inEveryMode)
 	}
 	return nil
 }
@@ -106,10 +108,11 @@ func (who *identity) bindDeskToken(token *access.DeskToken, nowMillis, seconds i
 
 // getDeskToken handles GET /v1/desk-tokens/me, which returns the present rights of the request's desk token.
 func (a *api) getDeskToken(r *request) {
-	r.query()
+	r.query() // refuses any query parameter
 	if r.who.desk == nil {
 		const advice = "Send a desk token as Authorization: Bearer. Get one with: parterre event desk EVENT"
-		r.refuse(&problem{code: cmp.Or(r.who.wrong, keyRequired).code, detail: advice})
+		denied := cmp.Or(r.who.wrong, keyRequired) // wrong says why the caller's key or token was not accepted
+		r.refuse(&problem{code: denied.code, detail: advice})
 	}
 	r.answer(http.StatusOK, func(w *writer) {
 		w.BeginObject()

@@ -88,8 +88,8 @@ type operationReader struct {
 	filling []*batch
 
 	current operation // the operation that is being read
-	missing string    // the problem code of an id that cannot exist, or ""
-	nanos   int64     // the time in the next new hold's id, Unix ns
+	missing string    // set if the body names an id that cannot exist: the code of its "not found" problem
+	nanos   int64     // the time in the next new hold's id, Unix ns; it rises by one for each id
 	// base is the batch's key, for operations without their own; number is the operation's index.
 	base   string
 	number int
@@ -186,7 +186,7 @@ func (g *operationReader) allowed() *problem {
 	c := &o.batch.many.Commands[o.number]
 
 	// Of the route's traits, only forPartners is kept: a batch or stream never accepts buyer tokens, even if the
-	// operation's own route does.
+	// operation's own route does. Traits are flags of a route, such as the kinds of callers that it accepts.
 	declared := &ops.Operations[o.op]
 	needed := need{route: g.route, role: declared.Role, traits: traitsOf(declared) & forPartners, event: o.event}
 	if p := g.a.authorize(&g.who, needed); p != nil {
@@ -194,14 +194,15 @@ func (g *operationReader) allowed() *problem {
 	}
 
 	keyed := o.key != "" || g.base != ""
-	pass := func(string) (string, bool) { return o.pass, o.pass != "" }
+	pass := func(string) (string, bool) { return o.pass, o.pass != "" } // the waiting-room pass, for any event
 	var p *problem
 	p, o.badPass = g.a.check(&g.who, g.route, c, keyed, pass)
 	if p != nil {
 		return p
 	}
 
-	g.a.nameCaller(&g.who, "", c) // a stream's request id would not identify the operation
+	const noRequestID = "" // a stream's request id would not identify the operation
+	g.a.nameCaller(&g.who, noRequestID, c)
 	if err := g.a.node.Permits(c); err != nil {
 		return problemOfError(err, timeoutNoLeader)
 	}
@@ -250,7 +251,7 @@ func (g *operationReader) field(name string) bool {
 		g.current.body = d.Mark()
 		d.Skip()
 	default:
-		return d.Unknown("op event key pass body")
+		return d.Unknown("op event key pass body") // returns false; the refusal uses these names to suggest a field
 	}
 	return true
 }
@@ -262,7 +263,7 @@ func (g *operationReader) onlyID(name string) {
 	} else {
 		g.d.Skip()
 	}
-	g.d.Errors = g.d.Errors[:0] // the refusal is made already
+	g.d.Errors = g.d.Errors[:0] // the refusal has its own copy of the errors, and new ones would stop the decoder again
 }
 
 // id reads a string or number and keeps it as it was sent.
@@ -370,6 +371,7 @@ func (g *operationReader) complete() {
 	r := &c.Request
 	t := tag{id: o.id, badPass: o.badPass}
 
+	// The part that a split takes out of a hold or order needs an id of its own.
 	if ops.Operations[r.Op].Splits {
 		r.WithBoxOffice().Into = holdIDAt(g.nanos)
 		g.nanos++

@@ -14,8 +14,9 @@ import (
 //
 //	{"id": 7, "status": 201, "replayed": true, "revision": 42, "key": "…", "body": {…}}
 //
-// id appears only in streams; replayed only if true; revision if the event has one and the body lacks it; key if the
-// outcome is unknown and the node generated it. The body of a 204 is null.
+// id appears only in streams, and replayed only if it is true. revision appears if the event has one and the body lacks
+// it. key is the idempotency key; it appears only if the node has generated it, and it is unknown whether the operation
+// took effect. The body of a 204 is null.
 
 // outcome writes the answer to the i-th command of a batch, and returns its status.
 func (a *api) outcome(w *writer, b *batch, i int) int {
@@ -61,7 +62,8 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 
 // failedOutcome writes the answer for an error of the cluster.
 func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) int {
-	p := a.failed(err, !c.Request.Op.ReadOnly(), "an operation failed", "op", c.Request.Op, "event", c.Event)
+	isWrite := !c.Request.Op.ReadOnly()
+	p := a.failed(err, isWrite, "an operation failed", "op", c.Request.Op, "event", c.Event)
 	if errors.Is(err, cluster.ErrAnswerDropped) {
 		p.detail = answerDroppedDetail
 	}

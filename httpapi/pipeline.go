@@ -32,7 +32,7 @@ type pipeline struct {
 // workers pools coroutines, so that a request rarely needs a new stack.
 var workers = make(chan *worker, 1_024)
 
-// manies pools batches with their memory.
+// manies pools batches, which have the type cluster.Many, with their memory.
 var manies = sync.Pool{New: func() any { return &cluster.Many{} }}
 
 // worker runs handlers, one after the other, in a coroutine.
@@ -63,7 +63,7 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 	defer p.end()
 
 	for i, x := range requests {
-		if _, waits := sells(x.Request); !waits {
+		if _, isSale := sells(x.Request); !isSale {
 			p.decide() // any other request, such as a read, must see the effects of the earlier ones
 		}
 		p.serve(x)
@@ -95,7 +95,7 @@ func (r *request) isServedAgain() bool {
 }
 
 // sells reports whether a request only submits one command about an event's hold or order, and returns that event.
-func sells(r *http.Request) (event string, does bool) {
+func sells(r *http.Request) (event string, isSale bool) {
 	path, ofEvent := strings.CutPrefix(r.URL.Path, "/v1/events/")
 	event, rest, _ := strings.Cut(path, "/")
 	what, _, _ := strings.Cut(rest, "/")
@@ -105,14 +105,14 @@ func sells(r *http.Request) (event string, does bool) {
 // Group implements the Group of http1.Together: sales in one partition are submitted together, also if they come on
 // different connections.
 func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
-	event, sells := sells(r)
+	event, isSale := sells(r)
 
-	// A handler in a group must wait for nothing but its command. It might wait for the keys after a start, or for the
-	// check of a credential that is not an API key.
+	// A handler in a group must wait for nothing but its command, or it would hold the others up. So a request stays
+	// alone while a node that has just started does not know the API keys, or if its credential is not an API key.
 	credential := credentialOf(r)
 	knowsKeys := h.api.auth == access.Off || h.api.node.Access().Known
 	hasToken := credential != "" && !strings.HasPrefix(credential, access.KeyPrefix)
-	if !sells || !knowsKeys || hasToken {
+	if !isSale || !knowsKeys || hasToken {
 		return 0, false
 	}
 
@@ -236,7 +236,7 @@ func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 	many.Commands = append(many.Commands, *c)
 }
 
-// decide submits and resumes the waiting handlers until all are done.
+// decide submits the collected commands and resumes their handlers, until no handler waits any more.
 func (p *pipeline) decide() {
 	for len(p.waiting) > 0 {
 		p.submit()

@@ -19,7 +19,8 @@ import (
 // A read does not go through the log. It is answered from a view, an immutable copy of an event's state. This file
 // finds a view that is fresh enough, answers with ETags, and cuts lists of events and charts into pages.
 
-// cacheControl lets any cache store a view of an event, but requires revalidation.
+// These are the values of the headers Cache-Control and Vary. no-cache lets any cache store a view of an event, but the
+// cache must ask the node before each use whether it is still current.
 var (
 	cacheControl = []string{"no-cache"}
 	varyByFormat = []string{"Accept, Accept-Encoding"}
@@ -38,7 +39,8 @@ func (a *api) read(r *request, further ...string) (*actors.Event, *actors.View) 
 		r.setAge(a.node.Leaderless(a.node.PartitionOf(key)))
 	}
 
-	// The usual read takes any recent view. An event that this node does not know needs the slow path below.
+	// The usual read has neither consistency=strong nor min_revision (atLeast), and takes any recent view. An event that
+	// this node does not know needs the slow path below.
 	if !want.strong && !want.atLeast {
 		if e, found := a.node.Event(key); found {
 			return e, e.Recent(r.Request.Context())
@@ -53,8 +55,8 @@ func (a *api) read(r *request, further ...string) (*actors.Event, *actors.View) 
 	return e, v
 }
 
-// setAge sets Age to the time without a leader, during which other nodes may have sold. It ignores times as short as an
-// election.
+// setAge sets the header Age to the time without a leader, during which other nodes may have sold. It ignores times
+// below a second, which an ordinary election may take.
 func (r *request) setAge(leaderless time.Duration) {
 	if leaderless >= time.Second {
 		r.Writer.Header().Set("Age", strconv.Itoa(int(leaderless.Seconds())))
@@ -96,7 +98,8 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 	}
 
 	if want.revision > 0 && errors.Is(err, context.DeadlineExceeded) {
-		// Ask the log whether this node is behind or the revision does not exist.
+		// A strong read tells whether this node was behind or the revision does not exist. If that read fails too, the
+		// timeout is reported below.
 		bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
 		defer cancel()
 		if e, v, p := a.waitForView(bound, key, freshness{strong: true}); p == nil {
@@ -155,7 +158,7 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 	name = cacheKey(name, allotments)
 	msgpack, _ := answersMsgpack(r.Request)
 	zipped := acceptsGzip(r.Request)
-	a.setPosition(r, e.ShownUpTo(v), v.Revision())
+	a.setPosition(r, e.ShownUpTo(v), v.Revision()) // tells the client from where in the log it can follow changes
 	if r.notModified(etag(e.Key(), v, name, msgpack, zipped), cacheControl) {
 		return
 	}
@@ -167,12 +170,12 @@ func (a *api) answerView(r *request, name string, encode func(*writer, string, *
 		return w.Bytes
 	})
 
-	body := encoded.Plain
+	content := encoded.Plain
 	if zipped {
-		body = encoded.Gzip()
+		content = encoded.Gzip()
 		r.Writer.Header().Set("Content-Encoding", "gzip")
 	}
-	send(r.Context, http.StatusOK, mediaOf(msgpack), body)
+	send(r.Context, http.StatusOK, mediaOf(msgpack), content)
 }
 
 // notModified sets the cache headers, and answers 304 if the client's copy is current.
@@ -225,8 +228,9 @@ type page struct {
 	values url.Values // all parameters
 }
 
-// page reads limit and after, which has at most maxAfterBytes; the query may have further parameters. It refuses the
-// request on a node that has just started and has not caught up.
+// page reads the query parameters limit and after. after is the name of the last row that the client has, of at most
+// maxAfterBytes. further lists other allowed parameters. page refuses the request on a node that has just started and
+// has not caught up.
 func (a *api) page(r *request, maxAfterBytes int, further ...string) page {
 	values := r.query(append(further, "limit", "after")...)
 	p := page{after: values.Get("after"), limit: r.limit(values, defaultListLimit), values: values}

@@ -26,8 +26,8 @@ type Batch struct {
 	// allocates it if its capacity is smaller than len(Commands).
 	Results []command.Result
 	Decided int
-	// Err is why the commands from Decided on have no result. ErrNotLeader, ErrHalted and ErrClosed: they were not
-	// proposed. ErrOutcomeUnknown: some of them may have been, and may yet be applied.
+	// Err is why the commands from Decided on have no result. After ErrNotLeader, ErrHalted or ErrClosed they were not
+	// proposed. After ErrOutcomeUnknown some of them may have been proposed, and may yet be applied.
 	Err error
 	// Done is called once, from the proposer's goroutine, and must not block. It may call Submit.
 	Done func(*Batch)
@@ -65,7 +65,8 @@ type draft struct {
 	count    int // commands
 	segments []segment
 
-	// Set by the proposer, then by the FSM if it takes the draft (see proposer.takeAwaited).
+	// The proposer sets the following fields. The FSM writes to them too, if it takes the draft while it applies the
+	// entry (see proposer.takeAwaited). A checkpoint is an entry with the leader's state hash, which replicas compare.
 	results  []command.Result
 	wantHash bool   // the FSM must hash the state after this entry, for a checkpoint
 	index    uint64 // log index of the entry, if hashed
@@ -114,8 +115,9 @@ func encodeLarge(b *Batch) [][]byte {
 	encoded := make([][]byte, len(b.Commands))
 	for i := range b.Commands {
 		if c := &b.Commands[i]; isLarge(c) {
-			room := entryHeaderBytes + len(c.Chart.Document) + len(c.Chart.PlanCode) + minDraftBytes
-			encoded[i] = command.AppendCommand(make([]byte, entryHeaderBytes, room), c)
+			// minDraftBytes leaves some room for the command's other fields.
+			capacity := entryHeaderBytes + len(c.Chart.Document) + len(c.Chart.PlanCode) + minDraftBytes
+			encoded[i] = command.AppendCommand(make([]byte, entryHeaderBytes, capacity), c)
 		}
 	}
 	return encoded
@@ -175,7 +177,8 @@ func (q *queue) addCommand(b *Batch, i int) error {
 	return nil
 }
 
-// addEncoded appends a command whose encoding begins at entryHeaderBytes of code.
+// addEncoded appends command i of b, which encodeLarge has encoded. code has room for an entry's header, and then the
+// command's bytes.
 func (q *queue) addEncoded(b *Batch, i int, code []byte) error {
 	size := len(code) - entryHeaderBytes
 	if size > MaxLoneCommandBytes {

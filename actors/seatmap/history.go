@@ -8,7 +8,7 @@ import (
 
 // This file lists an order's history in answers, and bounds the length of answers. The history has one record for each
 // ticket that has left the order: cancelled, removed, replaced or split off. The records are a linked list, from
-// h.lastCancelled() back through their field before.
+// h.lastCancelled() back through their field before. Answers list them all in Cancelled, whatever the reason was.
 
 // An order from before feature.BoundedOrders may have a history of any length, so an answer lists only its newest
 // records, within these limits. Newer orders are smaller (maxOrderSize). Their history is cut only if many answers are
@@ -22,9 +22,9 @@ const (
 
 // AnswerLimit bounds the lists of answers while they are built. It affects no decision.
 type AnswerLimit struct {
-	places    int // an answer with so many places may lack others, and its total is then wrong
-	records   int
-	textBytes int // of the records
+	places    int // listing stops at this many places; such an answer may lack places, and its total is then wrong
+	records   int // the most records of history that are listed
+	textBytes int // the most bytes of text in those records
 }
 
 // WholeAnswers returns the limit for answers that will be sent to a client: they list all their places. together is the
@@ -32,13 +32,17 @@ type AnswerLimit struct {
 // history among them.
 func WholeAnswers(together int) AnswerLimit {
 	together = max(1, together)
-	return AnswerLimit{math.MaxInt, MaxListedRecords / together, maxListedTextBytes / together}
+	return AnswerLimit{
+		places: math.MaxInt, records: MaxListedRecords / together, textBytes: maxListedTextBytes / together,
+	}
 }
 
 // ShortAnswers returns the limit for a caller that keeps only short answers, and throws long ones away. Building stops
 // at the given number of places or history records, which saves the work, and shows the caller that the answer is too
 // long. An answer that reaches either length has the right total only if places is math.MaxInt, which means no limit.
-func ShortAnswers(places, records int) AnswerLimit { return AnswerLimit{places, records, math.MaxInt} }
+func ShortAnswers(places, records int) AnswerLimit {
+	return AnswerLimit{places: places, records: records, textBytes: math.MaxInt}
+}
 
 // discards reports whether the caller will throw an answer away for its length, so that its fees need not be computed.
 // That is never so without a limit on places: such a caller needs the total.
@@ -73,7 +77,8 @@ func (m *Map) listCancelled(r *receipt, h *hold, ans *Answer, limit *AnswerLimit
 		return
 	}
 
-	count := 0 // growing the list step by step would take several times its memory
+	// The records are counted first, since growing the list step by step would take several times its memory.
+	count := 0
 	for i := newest; i != none && count < limit.records; i = m.cancelled.at(i).before {
 		count++
 	}

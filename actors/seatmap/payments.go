@@ -58,8 +58,9 @@ func (r *Request) IsRefundedAfter(code Code) bool {
 	return r.Op.pays() && !code.LeavesKeyFree(r.Op, feature.FinalPayments)
 }
 
-// hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have more room than sales, so that
-// no rush of sales uses it up. The maps from before a move count, too: they are all in one snapshot, of a bounded size.
+// hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have a quarter more room than
+// sales, so that no rush of sales uses it up. The receipts in the event's maps from before its moves (m.moved) count,
+// too: they are all in one snapshot, of a bounded size.
 func (m *Map) hasRoomFor(op Op) bool {
 	maxCount := m.limits.payments
 	maxBytes := m.limits.paymentBytes
@@ -68,9 +69,9 @@ func (m *Map) hasRoomFor(op Op) bool {
 		maxBytes += maxBytes / 4
 	}
 
-	for v := m.moved; v != nil; v = v.before.moved {
-		maxCount -= int(v.before.kept.records.Count())
-		maxBytes -= v.before.kept.bytes
+	for move := m.moved; move != nil; move = move.before.moved {
+		maxCount -= int(move.before.kept.records.Count())
+		maxBytes -= move.before.kept.bytes
 	}
 	return int(m.kept.records.Count()) < maxCount && m.kept.bytes < maxBytes
 }
@@ -95,7 +96,8 @@ func (m *Map) keepMended(d *decision) {
 		r, keeper := m.receiptAnywhere(key)
 		copied := *r
 		copied.atMillis = d.now
-		copied.about = uint32(m.text.put(keeper.text.get(text(r.about))))
+		texts := keeper.text.get(text(r.about)) // keeper is m, or the event's map from before a move
+		copied.about = uint32(m.text.put(texts))
 		m.note(&m.kept, &copied)
 	}
 }
@@ -130,7 +132,8 @@ func (m *Map) retire(l *ledger, now int64) bool {
 			// A retry finds the mend only through this refusal, so the refusal must live as long. Its texts are copied,
 			// since drop frees them.
 			r.atMillis = mend.atMillis
-			r.about = uint32(m.text.put(m.text.get(text(r.about))))
+			texts := m.text.get(text(r.about))
+			r.about = uint32(m.text.put(texts))
 			m.drop(l)
 			m.note(l, &r)
 			return true

@@ -12,15 +12,17 @@ func (m *Map) ticketOf(slot uint32) uint32 {
 	return m.tickets[slot]
 }
 
-// slotWithTicket returns the slot of an order that a ticket is for, or none. h is the order, and number is its number.
-func (m *Map) slotWithTicket(number uint32, h *hold, ticket uint32) uint32 {
+// slotWithTicket returns the slot that a ticket is for, or none if the order h has no such seat or table. orderNumber
+// is the number of the record h.
+func (m *Map) slotWithTicket(orderNumber uint32, h *hold, ticket uint32) uint32 {
 	if m.tickets == nil {
-		if ticket < uint32(m.plan.slots) && *m.owner.At(ticket) == number {
+		if ticket < uint32(m.plan.slots) && *m.owner.At(ticket) == orderNumber {
 			return ticket
 		}
 		return none
 	}
 
+	// The table only leads from slots to tickets, so the order's slots are searched one by one.
 	slot := h.firstSlot
 	for slot != none && m.tickets[slot] != ticket {
 		slot = *m.next.At(slot)
@@ -33,6 +35,7 @@ func (m *Map) keepTickets(before *Map) {
 	nextNumber := uint32(before.plan.slots) + before.areaTickets
 	m.tickets = make([]uint32, m.plan.slots)
 	for slot := range uint32(m.plan.slots) {
+		// A place is the same if both charts have its label, unless a seat has become a table or a table a seat.
 		if old, ok := before.plan.Slot(m.plan.Label(slot)); ok && before.plan.IsTable(old) == m.plan.IsTable(slot) {
 			m.tickets[slot] = before.ticketOf(old)
 			continue
@@ -41,7 +44,7 @@ func (m *Map) keepTickets(before *Map) {
 		nextNumber++
 	}
 
-	// areaTicket counts from the number of slots, and must go on after the last number that is in use.
+	// The next ticket in an area gets the number plan.slots + areaTickets (see areaTicket). That must be nextNumber.
 	m.areaTickets = nextNumber - uint32(m.plan.slots)
 	m.sum += m.ticketsElement()
 }

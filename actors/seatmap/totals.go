@@ -20,7 +20,8 @@ type quote struct {
 	lines []quoteLine
 }
 
-// quoteLine is like a claim, but its fare needs no number.
+// quoteLine is like a claim. But it has the fare itself, where a claim has the fare's number in m.fares. So a quote
+// adds nothing to that table.
 type quoteLine struct {
 	place    uint32
 	quantity int32
@@ -30,16 +31,16 @@ type quoteLine struct {
 // checkNewTotal checks the expected total of a new hold or a sale. A request to a group of events expects one total for
 // all parts. So the trial of a part (GroupTry) only reports its total, and the partition compares the sum.
 func (m *Map) checkNewTotal(d *decision, p *picks) Code {
-	if d.req.Op == OpHold && m.level < feature.LivePrices {
+	if d.req.Op == OpHold && m.level < feature.LivePrices { // below that level, only a sale's total is checked
 		return CodeOK
 	}
 
 	// The partition sets GroupTotal if the sum is not the expected one. The first event then remembers the refusal.
-	if sum := d.req.BoxOffice.GroupTotal; sum.Said() {
+	if sum := d.req.BoxOffice.GroupTotal; sum.Said() { // Said reports whether an amount is set
 		return d.checkTotal(sum.Units())
 	}
 
-	q := quote{m: m, hold: &hold{book: m.newestBook()}}
+	q := quote{m: m, hold: &hold{book: m.newestBook()}} // an empty hold with the present price list
 	switch d.req.Group {
 	case GroupNone:
 		return d.checkTotal(q.totalWith(p))
@@ -59,12 +60,12 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	q := quote{m: m, hold: h}
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		if !slices.Contains(remove.slots, slot) {
-			q.lines = append(q.lines, quoteLine{slot, 1, m.fares.at(m.fareAt(slot))})
+			q.lines = append(q.lines, quoteLine{place: slot, quantity: 1, fare: m.fares.at(m.fareAt(slot))})
 		}
 	}
 	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
-		q.lines = append(q.lines, quoteLine{c.place, int32(c.quantity), m.fares.at(c.fare)})
+		q.lines = append(q.lines, quoteLine{place: c.place, quantity: int32(c.quantity), fare: m.fares.at(c.fare)})
 	}
 
 	q.swapFares(add.swaps)
@@ -74,7 +75,8 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	return d.checkTotal(q.totalWith(add))
 }
 
-// changedOrderTotal returns the total that an order has after a change.
+// changedOrderTotal returns the total that an order would have after a change. leaving has the numbers of the tickets
+// that leave it, apart from those in replaced.
 func (m *Map) changedOrderTotal(
 	h *hold, leaving []uint32, add *picks, swaps []swapped, replaced []replacing,
 ) (total int64) {
@@ -143,7 +145,8 @@ func (q *quote) swapFares(swaps []swap) {
 	}
 }
 
-// take removes and returns places of a ticket type, or of any type (""), the newest places first.
+// take removes up to quantity places of one seat, table or area from the quote, the newest first, and returns them. It
+// takes only places of ticketType, or of any type if that is "". A fare without a type has the price list's first type.
 func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []quoteLine) {
 	firstType := q.m.books[q.hold.book].typeKey(0)
 	for i := len(q.lines) - 1; i >= 0 && quantity > 0; i-- {
@@ -156,7 +159,7 @@ func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []q
 		}
 
 		part := min(quantity, line.quantity)
-		taken = append(taken, quoteLine{line.place, part, line.fare})
+		taken = append(taken, quoteLine{place: line.place, quantity: part, fare: line.fare})
 		line.quantity -= part
 		quantity -= part
 		if line.quantity == 0 {

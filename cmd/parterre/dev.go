@@ -63,14 +63,14 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 		return err
 	}
 
-	var line sync.Mutex
+	var printing sync.Mutex // keeps the lines of different nodes apart
 	cluster, err := nodes.Start(nodes.Options{
 		Binary: binary, Dir: c.data, Count: c.nodes,
 		FirstHTTP: c.http, FirstPeer: c.peer, FirstAdmin: c.admin,
 		Args: []string{"--log-store", c.logStore, "--log-level", c.logLevel, "--log-format", "text"},
 		Output: func(node, text string) {
-			line.Lock()
-			defer line.Unlock()
+			printing.Lock()
+			defer printing.Unlock()
 			fmt.Fprintf(std.Err, "%s | %s\n", node, text)
 		},
 	})
@@ -82,14 +82,15 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 	forming, cancel := context.WithTimeout(ctx, c.forming)
 	defer cancel()
 	forming, giveUp := context.WithCancelCause(forming)
-	// Stop waiting if a node exits, for example because its port is taken.
+	// Stop waiting if a node exits, for example because its port is taken. guard.Process starts a goroutine whose panic
+	// ends the program, and its argument says why that must be so.
 	guard.Process("the command would wait for ever").Go(func() {
 		if n := firstExit(forming, cluster); n != nil {
 			giveUp(fmt.Errorf("%s ended: %w", n.Name, n.ExitErr()))
 		}
 	})
 	if err := cluster.WaitReady(forming); err != nil {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil { // the user has stopped the command, which is no failure
 			return nil
 		}
 		return errors.Join(err, context.Cause(forming))
@@ -122,8 +123,8 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 	return nil
 }
 
-// hangups returns the signals that a foreground program gets when its terminal or output pipe closes. Under nohup it
-// keeps running.
+// hangups returns the signals that a foreground program gets when its terminal or output pipe closes. nohup makes a
+// program ignore SIGHUP. That signal is then left out, so that the nodes keep running.
 func hangups() []os.Signal {
 	if signal.Ignored(syscall.SIGHUP) {
 		return []os.Signal{syscall.SIGPIPE}

@@ -17,7 +17,8 @@ func (l *Listener) watch() {
 	defer func() { _ = l.poller.Close() }()
 
 	for {
-		_ = l.poller.SetReadDeadline(time.Now().Add(sweepEvery)) // newPoller has tried it
+		// The error is ignored, since newPoller has checked that the poller accepts deadlines.
+		_ = l.poller.SetReadDeadline(time.Now().Add(sweepEvery))
 		if !l.sweep() {
 			return
 		}
@@ -43,7 +44,7 @@ func (l *Listener) sweep() (more bool) {
 		if !c.state.CompareAndSwap(idle, busy) {
 			continue
 		}
-		hasNoInput := c.end == 0
+		hasNoInput := c.end == 0 // c.in[:c.end] is what was received and not answered yet
 		if now.After(c.deadline) || (closed && hasNoInput) {
 			c.start(c.expire)
 			continue
@@ -66,7 +67,7 @@ func (l *Listener) takeEvent(fd int, hungUp bool) {
 	if hungUp {
 		c.hungUp.Store(true)
 	}
-	if !c.take() {
+	if !c.take() { // another goroutine owns the connection, and take has told it of the event
 		return
 	}
 
@@ -117,14 +118,14 @@ func (l *Listener) round(conns []*conn) {
 	served := l.serveTogether(requests)
 
 	for i, c := range conns {
-		// Each connection has one request here, and the first served of them have an answer. The others stay in their
-		// connections' input, and are parsed again.
+		// Each connection has one request here, and served is how many requests, from the first on, have an answer.
+		// The others stay in their connections' input, and are parsed again.
 		answers := min(max(served-i, 0), 1) // 1 if i < served, else 0
 		c.reply(answers)
 
 		// push writes without blocking. proceed writes the rest, and reports whether the next request is there.
 		switch {
-		case !c.push(): // the others do not wait until the client takes its answer
+		case !c.push(): // a new goroutine waits for this slow client, so that the other connections need not
 			c.start(func() {
 				if c.proceed() {
 					c.serve()
@@ -155,7 +156,8 @@ func (l *Listener) serveTogether(requests []*Exchange) (served int) {
 	return l.together.Serve(httpserver.Inner(l.server.Handler), requests)
 }
 
-// serveInOrder serves requests one after another.
+// serveInOrder serves requests one after another, and returns how many it has served. It stops after a request that no
+// other may follow, for example because it ends the connection.
 func serveInOrder(handler http.Handler, requests []*Exchange) int {
 	for i, x := range requests {
 		x.Serve(handler)

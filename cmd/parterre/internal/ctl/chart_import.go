@@ -28,12 +28,12 @@ func newChartImport(std cli.Streams) *cobra.Command {
 				return fmt.Errorf("--from: want pretix or seatsio, not %q", from)
 			}
 
-			var at *chart.Point
+			var stage *chart.Point // nil = the importer looks for the stage in the plan
 			if cmd.Flags().Changed("focal") {
-				at = &chart.Point{}
+				stage = &chart.Point{}
 				var rest string
 				// The %s catches any text after the two numbers, which makes the count 3.
-				if n, _ := fmt.Sscanf(focal, "%g,%g%s", &at.X, &at.Y, &rest); n != 2 {
+				if n, _ := fmt.Sscanf(focal, "%g,%g%s", &stage.X, &stage.Y, &rest); n != 2 {
 					return fmt.Errorf("--focal: want x,y such as 350,-20, not %q", focal)
 				}
 			}
@@ -48,19 +48,19 @@ func newChartImport(std cli.Streams) *cobra.Command {
 					args[0])
 			}
 
-			d, notes, err := importer.Read(data, format, at)
+			document, notes, err := importer.Read(data, format, stage)
 			if errors.Is(err, importer.ErrNoStage) {
 				err = fmt.Errorf("%w: set --focal x,y to the point that the audience faces", err)
 			}
 			if err != nil {
-				err = explain(std.Err, err)
+				err = explain(std.Err, err) // prints each problem of an invalid chart, and returns only their count
 				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", args[0], err))
 			}
 
 			for _, n := range notes {
 				fmt.Fprintln(std.Err, n)
 			}
-			return writeChart(out, std, d)
+			return writeChart(out, std, document)
 		},
 	}
 

@@ -124,9 +124,11 @@ func (b *bundle) fill(ctx context.Context) error {
 
 // askNode adds the running node's reports about itself.
 func (b *bundle) askNode(ctx context.Context) error {
+	// The bundle always asks through the owner's socket, a Unix socket in the data directory. If no node runs there, the
+	// socket is tried all the same, so that the errors in missing.txt say what is wrong with it.
 	socket := b.askedSocket()
 	if socket == "" {
-		socket = filepath.Join(b.Data, node.OwnerSocket) // the error says what is wrong with it
+		socket = filepath.Join(b.Data, node.OwnerSocket)
 	}
 	owner := overSocket(socket)
 
@@ -152,7 +154,7 @@ func (b *bundle) askNode(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// get reads a page through the owner's socket.
+// get reads a page through the owner's socket. The client always dials that socket, so the URL's host means nothing.
 func get(ctx context.Context, owner *http.Client, path string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://owner"+path, http.NoBody)
 	if err != nil {
@@ -237,7 +239,7 @@ func readLog(name string) ([]byte, error) {
 	defer file.Close()
 
 	if info, err := file.Stat(); err == nil && info.Size() > maxLogBytes {
-		_, _ = file.Seek(-maxLogBytes, io.SeekEnd) // a pipe cannot seek
+		_, _ = file.Seek(-maxLogBytes, io.SeekEnd) // if it cannot seek, all of it is read
 	}
 	return io.ReadAll(file)
 }

@@ -28,7 +28,7 @@ type verifyConfig struct {
 	file, hash, lane string
 	number           int64
 	all              bool
-	remarks          io.Writer
+	remarks          io.Writer // standard error, so that warnings stay out of the CSV
 }
 
 var (
@@ -115,7 +115,7 @@ func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
 	if lane < 0 {
 		return fmt.Errorf("the room has no lane %q", v.lane)
 	}
-	d := draw.New(&seed, uint8(lane), r.Lanes[lane].Drawn)
+	d := draw.New(&seed, uint8(lane), r.Lanes[lane].Drawn) // Drawn is how many numbers took part in the draw
 
 	if v.hash == "" {
 		fmt.Fprintln(v.remarks, "Without --hash, the seed is only compared with the hash that came with it, which does not "+
@@ -137,6 +137,7 @@ func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
 	if v.number < 0 { // --number is not set
 		return nil
 	}
+	// Given is how many numbers the lane has handed out, from 0 on. It includes those that came after the draw.
 	if given := r.Lanes[lane].Given; uint64(v.number) >= given {
 		return fmt.Errorf("the number %d was not given: lane %s has %d", v.number, v.lane, given)
 	}

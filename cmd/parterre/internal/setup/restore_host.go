@@ -23,9 +23,10 @@ import (
 )
 
 // This file has the main steps of `parterre setup --restore`, which turns an empty host into the replacement of a lost
-// server. Settings and shop come from the hourly copy (r.content), and the sales from the archive. With a token, the
-// cluster has survived: the host joins it, and takes only the shop from the copy. "Former" means the lost server or
-// cluster. r.node has this host's settings, and r.restore is the backup address.
+// server. Settings and shop come from the hourly copy (r.content), and the sales from the archive. If the cluster has
+// survived, the operator passes a token that invites this host into it. The host then joins the cluster, and takes only
+// the shop from the copy. "Former" means the lost server or cluster. r.node has this host's settings, and r.restore is
+// the backup address.
 
 // restoring is one run of `parterre setup --restore`. It checks, then unpacks, and then starts the services. A repeated
 // run begins anew until all is unpacked, and never replaces any data after that.
@@ -39,10 +40,10 @@ type restoring struct {
 	states  []*cluster.Rebuilt // each partition's state, rebuilt from it
 }
 
-// restoreProgress is the content of server.UnfinishedRestore.
+// restoreProgress is the content of the file server.UnfinishedRestore.
 type restoreProgress struct {
 	Joins         bool   `json:"joins"` // the command had a token
-	Copy          string `json:"copy"`
+	Copy          string `json:"copy"`  // the name of the hourly copy that is restored
 	FormerCluster string `json:"former_cluster"`
 	WasPlain      bool   `json:"was_plain"` // the former cluster's archive is not encrypted
 	IsUnpacked    bool   `json:"is_unpacked"`
@@ -185,14 +186,16 @@ func (r *restoring) unpackServer(ctx context.Context) error {
 		}
 	}
 
-	_, err = r.remains.Found(cluster.Successor{Dir: r.node.Data(), Self: self, Keys: keys, Pause: true}, r.states)
+	// Found writes the data directory of a new cluster, whose only member is this node. Pause takes all events off sale.
+	successor := cluster.Successor{Dir: r.node.Data(), Self: self, Keys: keys, Pause: true}
+	_, err = r.remains.Found(successor, r.states)
 	return err
 }
 
 // unpackSettings writes the copy's settings and keys, and adapts them to this host and to the address of --restore.
 func (r *restoring) unpackSettings(ctx context.Context) error {
 	dir := filepath.Dir(server.NodeSettings)
-	if err := r.content.WriteSettings(dir, isWorkFile); err != nil {
+	if err := r.content.WriteSettings(dir, isWorkFile); err != nil { // isWorkFile recognises temporary files
 		return err
 	}
 
@@ -234,6 +237,7 @@ func (r *restoring) movedSettings() server.Settings {
 
 	changes := former.ownSettings(r.name.Node)
 	changes["trusted-proxies"] = r.movedProxies(former.node)
+	// An admin listener on the former host's own address moves too. Any other, such as one on 127.0.0.1, stays.
 	if host, port, _ := net.SplitHostPort(former.node["admin"]); host == peerHost(former.node) {
 		changes["admin"] = net.JoinHostPort(r.address.String(), port)
 	}

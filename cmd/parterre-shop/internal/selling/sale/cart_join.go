@@ -42,8 +42,8 @@ type CartChange struct {
 	Code, GiftCard string
 }
 
-// ChangeCart changes the lines of a cart, and closes its payment page first. A line that cannot be had is in Refused
-// afterwards, and the other lines stay. A cart ends with its last chosen line.
+// ChangeCart changes the lines of a cart, and closes its payment page first. A new line whose places cannot be held is
+// in the purchase's Refused afterwards, and the other lines stay. The cart ends if no line or only extras are left.
 func (s *Sale) ChangeCart(ctx context.Context, id string, c CartChange) error {
 	return whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
@@ -65,8 +65,8 @@ func (s *Sale) ChangeCart(ctx context.Context, id string, c CartChange) error {
 
 // isDoneBy reports whether a change would leave the cart as it is.
 func (p *Purchase) isDoneBy(c *CartChange) bool {
-	return !slices.ContainsFunc(c.Add, func(l *Line) bool { return !p.Has(l) }) &&
-		!slices.ContainsFunc(c.Remove, func(id string) bool { return p.Line(id) != nil })
+	addsLine := slices.ContainsFunc(c.Add, func(l *Line) bool { return !p.Has(l) })
+	return !addsLine && !slices.ContainsFunc(c.Remove, func(id string) bool { return p.Line(id) != nil })
 }
 
 // Has reports whether the purchase has a line with the ID or the hold of a new line.
@@ -80,8 +80,8 @@ func (p *Purchase) IsCart() bool {
 }
 
 // changeLines makes the change that plan returns for a cart. That needs a purchase that waits in the step Cart. For any
-// other it returns notNow, or ErrBusy if the purchase may soon be back in that step. If notNow is nil, it then does
-// nothing and returns nil.
+// other purchase it changes nothing. It then returns the error notNow, or ErrBusy if the purchase may soon be back in
+// that step. A caller that wants neither error passes nil as notNow.
 func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) CartChange, notNow error) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		// The row is locked before it is read, so that two tabs which change the cart at once lose no line.
@@ -128,6 +128,7 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		}
 	}
 
+	// A new promo code replaces the cart's own only if that has no uses in this cart.
 	if c.Code != "" && p.CodeUses == 0 {
 		p.Code = c.Code
 		p.CodeLimit = noLimit
@@ -158,12 +159,13 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		return "", err
 	}
 	p.arrange()
-	return Hold, p.set(`lines = $2, refused = '', request = $3, code = $4, code_limit = $5,
+	write := p.set(`lines = $2, refused = '', request = $3, code = $4, code_limit = $5,
 		gift_card = coalesce((select c.code from codes c where c.code = $6 and c.currency = $7), gift_card)`,
-		asJSON{p.Lines}, asJSON{&p.Request}, p.Code, p.CodeLimit, cmp.Or(p.GiftCard, c.GiftCard), p.Currency)(tx)
+		asJSON{p.Lines}, asJSON{&p.Request}, p.Code, p.CodeLimit, cmp.Or(p.GiftCard, c.GiftCard), p.Currency)
+	return Hold, write(tx)
 }
 
-// begin returns a copy of a line that is asked for, as the step Hold takes it.
+// begin returns a new line with the choice of l and a fresh idempotency key. The step Hold will hold its places.
 func (l *Line) begin() *Line {
 	return &Line{
 		ID: l.ID, Event: l.Event, Hold: l.Hold, Choice: l.Choice, IsExtra: l.IsExtra, With: l.With, Key: rand.Text(),
@@ -187,6 +189,7 @@ func (p *Purchase) takeName(tx *sql.Tx, name string) error {
 		return nil
 	}
 
+	// If the name has a row already, that row is taken only if it has joined this cart before, or is free again.
 	isOwn, err := store.Changed(tx.Exec(`insert into purchases (purchase, step, created, event, request, joined)
 		values ($1, $2, $3, $4, '', $5) on conflict (purchase) do update set joined = $5
 		where purchases.joined = $5 or `+isNameFree, name, jobs.Failed, jobs.Now(), p.Event, p.ID))

@@ -25,7 +25,7 @@ type orderFamily struct {
 	line      *Line
 	event     string
 	orders    []*client.Order
-	isDeleted bool // with its event
+	isDeleted bool // the core has deleted the event, and the orders with it
 }
 
 // readFamilies reads the orders of a purchase from the core. It returns none unless the purchase is sold.
@@ -44,7 +44,7 @@ func (s *Sale) readFamilies(ctx context.Context, p *Purchase) (all orderFamilies
 			if err := checkRoomInHistory(orders); err != nil {
 				return nil, err
 			}
-			all = append(all, orderFamily{l, part.Event, orders, isDeleted})
+			all = append(all, orderFamily{line: l, event: part.Event, orders: orders, isDeleted: isDeleted})
 		}
 	}
 	return all, nil
@@ -66,7 +66,7 @@ func (families orderFamilies) of(l *Line) []*client.Order {
 func (families orderFamilies) find(ticket string) (*Line, *client.Order) {
 	for _, f := range families {
 		for _, o := range f.orders {
-			if strings.HasPrefix(ticket, o.Order+"-") {
+			if strings.HasPrefix(ticket, o.Order+"-") { // a ticket's name begins with its order's ID
 				return f.line, o
 			}
 		}
@@ -87,6 +87,7 @@ func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 		all.of[f.line] = append(all.of[f.line], f.orders...)
 	}
 
+	// all.over has the deleted events. remember has already added all their lines, which must not count twice.
 	for _, l := range bill {
 		isSpent := l.Kept && !l.IsFee && k.isGiftCard(l.Event)
 		if (isSpent || l.Category == restoredSum) && !slices.Contains(all.over, l.Event) {
@@ -164,7 +165,8 @@ func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, 
 		return nil, nil, err
 	}
 
-	// An exchange under the rules of release 0.4.0 credits its line's fee, unless that fee is kept already.
+	// isReleased marks an exchange that release 0.4.0 or an earlier one began. Such an exchange counts its line's fee
+	// into the credit, unless that fee stays due already.
 	keepsFee := !isCredited && (!pl.isReleased || fee != nil)
 	before, after = pl.changeOrders(keepsFee)
 	return before, after, nil
@@ -214,7 +216,8 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 		}
 	}
 
-	// own.cost leaves out what is unpaid or charged back, so the worth is only money that the shop has.
+	// own.cost leaves out what is unpaid or charged back, so the worth is only money that the shop has. What the change
+	// saves beyond the worth was not paid, and so only lowers the debt.
 	own := pl.funding[0]
 	pl.Worth = max(0, own.cost-after.total)
 	pl.Back = pl.RefundSplitOf(pl.Worth)
@@ -254,7 +257,8 @@ func (pl *Plan) PayeesOf(amount int64) []Payee {
 	for _, source := range pl.funding {
 		amount = source.addToSplit(&all[len(all)-1].RefundSplit, amount)
 
-		// The credit came from another purchase than the owner's, so the rest belongs to another person.
+		// Instead is the purchase that had the old tickets. If another purchase had paid for them, they were passed on,
+		// so the rest belongs to another person.
 		if from := source.of.CreditFrom(); from != source.of.Request.Instead {
 			all = append(all, Payee{Purchase: from})
 		}
@@ -271,10 +275,11 @@ type fundingSource struct {
 	of      *Purchase
 	cost    int64
 	covered int64 // the cost up to which no sum is missing
-	addOns  int64 // the part of an earlier purchase's cost that ends with the plan's tickets
+	addOns  int64 // the cost of this purchase's add-ons that end together with the plan's tickets
 }
 
-// fundingOf reads the money of a purchase that costs a sum. The first source's cost leaves out what is not paid.
+// fundingOf reads the money of a purchase with the given cost, and then that of each earlier purchase whose credit has
+// paid for it. The first source's cost leaves out what is not paid.
 func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fundingChain, err error) {
 	for {
 		l := &ledger{p: p, money: &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}}
@@ -285,12 +290,12 @@ func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fund
 		}
 
 		f := l.funds()
-		if all == nil {
+		if all == nil { // the first source; provider and outside together are all the money that the shop has of it
 			cost = min(cost, f.provider+f.outside)
 		}
 		all = append(all, fundingSource{funds: f, of: p, cost: cost, covered: l.covered()})
 
-		if f.borrowed <= 0 {
+		if f.borrowed <= 0 { // no credit of an earlier purchase has paid for this one
 			return all, nil
 		}
 		if p, err = s.Find(ctx, p.CreditFrom()); err != nil {
@@ -310,6 +315,8 @@ func (all fundingChain) addToSplit(split *RefundSplit, amount int64) {
 
 // addToSplit adds where an amount would go from one source, and returns the part that goes back to an earlier purchase.
 func (source fundingSource) addToSplit(split *RefundSplit, amount int64) (toCredit int64) {
+	// beyond divides the money that exceeds a cost by the ways in which it goes back. So the difference between the old
+	// and the lower cost is what this amount adds to each way.
 	before := source.beyond(source.cost)
 	after := source.beyond(source.cost - amount - source.addOns)
 	split.add(before, after, source.of)

@@ -64,7 +64,8 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 
 	all := map[string][]TypeOffer{}
 	for _, t := range pl.Tickets {
-		// A ticket that a subscription's evening was exchanged for has that subscription's price, and would lose it.
+		// A subscriber may have exchanged one date of a subscription (an "evening") for this ticket. It then has the
+		// subscription's price, and would lose it with another type.
 		if l := pl.soldIn(t); !l.IsSeason() && l.IsEvening(t) {
 			continue
 		}
@@ -94,13 +95,14 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 			if isReduced {
 				price = code.Reduce(listed, pl.payer.Currency)
 			}
-			all[t.Name] = append(all[t.Name], TypeOffer{other.Key, price, category, listed - price})
+			offer := TypeOffer{Type: other.Key, Price: price, category: category, discount: listed - price}
+			all[t.Name] = append(all[t.Name], offer)
 		}
 	}
 	return all, nil
 }
 
-// hasUse reports whether its payer's promo code counts for a ticket, which then has one of that code's uses.
+// hasUse reports whether the payer's promo code applies to a ticket. Each such ticket counts as one use of the code.
 func (pl *Plan) hasUse(t Ticket) bool {
 	l := pl.soldIn(t)
 	return l.IsCoded && pl.payer.CodeUses > 0 &&
@@ -143,7 +145,8 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 		}
 
 		offer := offers[t.Name][at]
-		if offer.Price > t.Price && pl.old != pl.payer { // the payer would owe the difference, and not the owner
+		// After a transfer, pl.old owns the ticket. The payer would owe the difference, and not the owner.
+		if offer.Price > t.Price && pl.old != pl.payer {
 			pl.refuse(ErrDearerType, t)
 			continue
 		}
@@ -231,7 +234,8 @@ func (c typeChange) send(ctx context.Context, core *client.Client, _ *client.Ord
 	return core.ChangeOrder(ctx, c.Event, c.Hold, r)
 }
 
-// isMadeIn reports whether the first ticket has its new type. The core changes all tickets of a request or none.
+// isMadeIn reports whether the change was made in the order o. It is enough to look at the first ticket's type, since
+// the core changes all tickets of a request or none.
 func (c typeChange) isMadeIn(o *client.Order) bool {
 	return slices.ContainsFunc(EverSold(o), func(p client.Place) bool {
 		return o.Version != c.Version && p.Ticket == c.Replace[0].Ticket && p.Type == c.Replace[0].Type

@@ -7,7 +7,7 @@ type Unpaid struct {
 	Invoice            // the one whose reference the buyer is to name in the transfer
 	Outstanding int64  // what the whole purchase still has to pay now
 	Due         int64  // the due day as it is now; 0 = the wait has ended, and staff have to decide
-	Instead     string // the purchase that was exchanged for this one; "" = none
+	Instead     string // the earlier purchase whose tickets were exchanged for this one's; "" = none
 	IsTakenBack bool   // a bank statement shows that money for it has gone back: see [Purchase.ThroughBank]
 }
 
@@ -18,9 +18,9 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 	if err != nil {
 		return nil, err
 	}
-	of := map[string]Invoices{}
+	byPurchase := map[string]Invoices{}
 	for i := range invoices {
-		of[invoices[i].Purchase] = append(of[invoices[i].Purchase], invoices[i])
+		byPurchase[invoices[i].Purchase] = append(byPurchase[invoices[i].Purchase], invoices[i])
 	}
 
 	// The ID of a payment begins with fromFile if it was read from a bank statement.
@@ -33,7 +33,7 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 		if err := scan(&id, &u.Outstanding, &u.Due, asJSON{&request}, &u.IsTakenBack); err != nil {
 			return nil, err
 		}
-		if all := of[id]; all != nil { // else its invoice is hidden until the cluster has its number
+		if all := byPurchase[id]; all != nil { // else its invoice is hidden until the cluster has its number
 			u.Invoice = *all.Payable(all.Last().Number)
 			u.Instead = request.Instead
 			unpaid = append(unpaid, u)

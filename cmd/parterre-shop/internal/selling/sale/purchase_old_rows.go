@@ -23,6 +23,8 @@ type oldRow struct {
 // lines returns the lines of such a row. They get the IDs and idempotency keys that the old release used, so that a
 // call which was under way at the upgrade is repeated, and not made twice. Each line keeps its fees.
 func (old *oldRow) lines(p *Purchase) []*Line {
+	// The main choice becomes the first line. A line is "new" until the shop has seen its hold, and only then does it
+	// get a deadline. p.round counts how often the purchase has needed new idempotency keys.
 	first := &Line{
 		ID: FirstLine, Event: p.Event, Hold: p.Hold, Choice: p.Request.Choice, Key: fmt.Sprintf("%s/hold/%d", p.ID, p.round),
 		IsNew: p.Step == Hold && len(old.places) == 0, Season: old.season, Places: old.places, Total: p.Amount,

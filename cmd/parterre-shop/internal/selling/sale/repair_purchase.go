@@ -21,7 +21,8 @@ import (
 //
 // Each record has a serial number, and the row stores the number that it has reached (the column recorded). A record
 // has little room, so that of a large purchase may be shortened, and then lacks some lines. A season is a subscription:
-// one line with an order at each of several events.
+// one line with an order at each of several events. A purchase is "doubted" while a case keeps all its money where it
+// is, until staff have settled that case; the field has the time at which the doubt began, or 0.
 
 // Remains is what the cluster has of a purchase that the database lacks, or has in an older state.
 type Remains struct {
@@ -30,7 +31,8 @@ type Remains struct {
 	Lines      []FoundLine
 	IsComplete bool // the cluster has the orders of all lines
 	CanConfirm bool // the holds of all lines are known
-	// The cluster's events and its age tell an order that is lost from one that was deleted with its event.
+	// Events has the cluster's events. IsClusterOlder says that the cluster was restored from a backup, or is the wrong
+	// one. Together they tell an order that is lost from one that was deleted with its event.
 	Events         map[string]*client.Event
 	IsClusterOlder bool
 }
@@ -81,13 +83,15 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	// The backup has this exchange in the middle of cancelling its old tickets, with the old purchase halted. That
 	// purchase goes on without a wait, and restoreExchange halts it again if need be.
 	if p.Step == Swap {
-		writes = append(writes, p.releaseOld(0))
+		const waitMillis = 0
+		writes = append(writes, p.releaseOld(waitMillis))
 	}
 
 	// The buyer may have corrected the mail address since the backup, or typed another one. A stranger may have the old
 	// address, so it must get no tickets.
-	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) &&
-		((p.Payment != kept.Payment && p.Step != Open) || p.recorded < kept.Serial)
+	hasOtherPayment := p.Payment != kept.Payment && p.Step != Open
+	isRowOlder := p.recorded < kept.Serial
+	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) && (hasOtherPayment || isRowOlder)
 	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" {
 		writes = append(writes, r.openCase(p, "address", whyAddress),
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
@@ -120,15 +124,17 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	// Only a settled case says that staff have settled a purchase by hand. Without it, the shop would move that money
 	// again.
 	if kept.IsSettledByHand && !p.isSettledByHand {
-		c := p.newCase(CaseStuck, CaseRestored, p.Amount, "")
-		writes = append(writes, c.open, func(tx *sql.Tx) error { _, err := c.settle(tx, "", nil); return err })
+		const noDetail, byNobody = "", ""
+		c := p.newCase(CaseStuck, CaseRestored, p.Amount, noDetail)
+		writes = append(writes, c.open, func(tx *sql.Tx) error { _, err := c.settle(tx, byNobody, nil); return err })
 	}
 	if p.recorded >= 0 { // else an interrupted recovery has added this entry
 		writes = append(writes, func(tx *sql.Tx) error {
 			return s.History().Add(tx, p.ID, &orderhistory.Action{What: actionRestored})
 		})
 	}
-	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" { // settling writes it without an address
+	// The purchase needs an invoice, and has none yet. Settling will write it without the buyer's address.
+	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" {
 		writes = append(writes, r.openCase(p, "invoice", whyInvoice))
 	}
 
@@ -262,6 +268,7 @@ func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 			return l
 		}
 
+		// A season lacks dates if the record counts more further dates (d.Others) than orders were found for.
 		lacksDates := slices.ContainsFunc(kept.Lines, func(d *record.Line) bool {
 			return d != nil && cmp.Or(d.ID, d.Hold) == l.ID && len(l.Season.Others) < d.Others
 		})
@@ -289,7 +296,8 @@ func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill 
 	rest := kept.Amount
 	for _, part := range p.Parts() {
 		if o := left.Orders[part]; o != nil {
-			rest -= withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged }).Total - riseOf(o)
+			asSold := withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged })
+			rest -= asSold.Total - riseOf(o)
 		}
 	}
 
@@ -371,7 +379,7 @@ func (d FoundLine) rates(l *Line) (bill Bill) {
 func (d FoundLine) line(isImported bool) *Line {
 	l := &Line{ID: cmp.Or(d.ID, d.Hold), Event: d.Event, Hold: d.Hold, IsExtra: d.IsExtra, NoFee: d.NoFee}
 	l.Season.Hold = d.Group
-	if d.Season != nil && d.Seats == nil {
+	if d.Season != nil && d.Seats == nil { // the record names no seats to renew, so they are guessed from the orders
 		l.Regular = l.soldSeatsIn(d.Orders)
 	}
 	l.With = d.With

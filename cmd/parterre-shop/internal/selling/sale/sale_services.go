@@ -27,7 +27,8 @@ type Catalog interface {
 type Ticketing interface {
 	// MayReturn reports whether a buyer can still give all of some tickets back in an exchange.
 	MayReturn(ctx context.Context, p *Purchase, tickets []Ticket) (bool, error)
-	// MayMoveEvening does the same for tickets with a subscription's price, which are exchanged one for one.
+	// MayMoveEvening does the same for tickets with a subscription's price. Such a ticket is one "evening" of the
+	// subscription, and is exchanged for exactly one other ticket.
 	MayMoveEvening(ctx context.Context, p *Purchase, tickets []Ticket) (bool, error)
 	// NameLine fills in what a line of an invoice says of its event, in a language.
 	NameLine(ctx context.Context, l *InvoiceLine, language string) error
@@ -41,9 +42,9 @@ type Audience interface {
 	// BeforeSale is called for each event of a purchase before its places are sold. After an error the sale is tried
 	// again.
 	BeforeSale(ctx context.Context, event string) error
-	// ClaimEntry reports whether the winning entry of a ballot may be used for a purchase, since it buys only one.
-	// EndEntry notes that the purchase is sold. Both may be repeated, and are called only for a purchase with a
-	// [Request.Entry].
+	// A ballot is a lottery for the right to buy, and each winning entry buys only one purchase. ClaimEntry reports
+	// whether an entry may be used for this purchase. EndEntry notes that the purchase is sold. Both may be repeated,
+	// and are called only for a purchase with a [Request.Entry].
 	ClaimEntry(entry, purchase string) (bool, error)
 	EndEntry(tx *sql.Tx, entry, purchase string) error
 	// AddressRefused is called with the origin of each refusal by [FraudRules.RefuseAddress].

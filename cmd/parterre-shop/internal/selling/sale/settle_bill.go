@@ -19,9 +19,9 @@ type BillLine struct {
 	Category string `json:"category,omitempty"` // "" = these are fees
 	Type     string `json:"type,omitempty"`
 	Quantity int64  `json:"quantity"`
-	Price    int64  `json:"price"`          // of one, in minor units
-	VAT      int    `json:"vat,omitempty"`  // that it contains, in hundredths of a percent
-	Kept     bool   `json:"kept,omitempty"` // these fees stay due, though the core has given them back
+	Price    int64  `json:"price"`          // the price of one, in minor units such as cents
+	VAT      int    `json:"vat,omitempty"`  // the rate that Price includes, in hundredths of a percent
+	Kept     bool   `json:"kept,omitempty"` // the buyer still owes this, though the core's orders no longer charge it
 	// IsFee is set in a kept line that is a real fee. A kept line without it is what was spent of a gift card before
 	// the card was cancelled. Invoices do not store this field.
 	IsFee bool `json:"fee,omitempty"`
@@ -34,9 +34,9 @@ type Bill []BillLine
 func (b *Bill) add(l *BillLine) {
 	for i := range *b {
 		known := &(*b)[i]
-		same := *known
-		same.Quantity = l.Quantity
-		if same == *l {
+		candidate := *known
+		candidate.Quantity = l.Quantity // so that the comparison ignores the quantity
+		if candidate == *l {
 			known.Quantity += l.Quantity
 			return
 		}
@@ -64,7 +64,7 @@ func (b *Bill) addFees(event string, fees []client.Charge) {
 type Tax struct {
 	Rate   int   `json:"rate"`  // in hundredths of a percent
 	Gross  int64 `json:"gross"` // the sum of its lines
-	Amount int64 `json:"vat"`   // that Gross contains
+	Amount int64 `json:"vat"`   // the VAT that Gross includes
 }
 
 // Taxes returns the VAT of each rate above 0, the lowest first.
@@ -125,7 +125,8 @@ func (b Bill) kept() (fees map[string]int64, sum int64) {
 	return fees, sum
 }
 
-// keptSince returns how much the kept fees differ from the kept fees of an earlier bill.
+// keptSince returns by how much the kept fees of each event have grown since an earlier bill. An amount is negative if
+// they have fallen. Events without a change are left out.
 func (b Bill) keptSince(earlier Bill) map[string]int64 {
 	more, _ := b.kept()
 	before, _ := earlier.kept()
