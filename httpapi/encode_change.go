@@ -172,17 +172,18 @@ func (f *changeReader) encodeHoldOrOrder(w *writer, nowMillis int64, c *seatmap.
 }
 
 // encodeChangedPlaces writes a seat, a table or an area. An order's places in an area are written one by one, since
-// each has its own ticket. For an order it overwrites p.Quantity with 1, so the same change must not be encoded twice.
+// each has its own ticket.
 func encodeChangedPlaces(w *writer, c *seatmap.Change, p *seatmap.ChangedPlace) {
+	place := p.Place
 	times := int32(1)
 	if c.Ordered() {
-		times = p.Quantity
-		p.Quantity = 1
+		times = place.Quantity
+		place.Quantity = 1
 	}
 
 	for i := range uint32(times) {
 		w.BeginObject()
-		encodePlace(w, &p.Place)
+		encodePlace(w, &place)
 		w.Text("was", wordOf(statusWords, int(p.Was)))
 		w.Text("is", wordOf(statusWords, int(p.Is)))
 		if c.Ordered() {
