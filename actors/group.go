@@ -231,12 +231,12 @@ func (s *groupStep) add(event string, part command.Command, hold seatmap.ID) {
 	q.RequestID = all.RequestID
 
 	if all.Op == seatmap.OpHold && all.SetsMetadata() {
-		own := *q.WithBoxOffice() // the entry's command must not change
+		own := *q.WithBoxOffice() // a copy, since the entry's command must not change
 		own.Metadata = all.BoxOffice.Metadata
 		q.BoxOffice = &own
 	}
 	if s.holdsAtTotal() {
-		own := *q.WithBoxOffice() // the entry's command must not change
+		own := *q.WithBoxOffice() // a copy, since the entry's command must not change
 		own.ExpectedTotal = all.BoxOffice.ExpectedTotal
 		q.BoxOffice = &own
 	}
@@ -277,7 +277,8 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 	w := &p.entry
 	limit := w.limitOfParts(len(parts))
 
-	// The parts take the place of the entry's commands for one flush.
+	// The parts take the place of the entry's commands for one flush. A flush sends the commands to their events'
+	// actors, and waits for the answers.
 	outerCommands := w.commands
 	outerResults := w.results
 	outerNext := w.next
@@ -294,7 +295,7 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 		if e := p.state.byKey[parts[i].Event]; e != nil {
 			w.addToBatch(e, int32(i))
 			e.touched.recorder.GroupHold = belongs
-			e.touched.budget = nil // the joined result is counted, and not each part
+			e.touched.budget = nil // only the joined result counts against the budget for answers, and not each part
 			e.touched.partLimit = limit
 		} else {
 			w.answer(i, seatmap.Answer{Code: seatmap.CodeUnknownEvent})

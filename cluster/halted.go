@@ -88,7 +88,7 @@ func (n *Node) othersServeBetter(part *partition) bool {
 		return false
 	}
 	s, _ := n.table.of(leader.node, time.Now())
-	return s.report.Ready // until then, this node must serve the other partitions
+	return s.report.Ready // until that leader is ready, this node must serve the other partitions
 }
 
 // lacksKeys reports whether any peer has reported a newer version of the API keys. A halted replica still takes changes

@@ -47,6 +47,7 @@ const notMsgpack = false
 
 // problem returns the refusal of a body that was read to its end, or nil.
 func (d *decoder) problem() *problem {
+	// At MaxErrors the reader has stopped before the body's end, so the unread rest does not count as malformed.
 	if len(d.Errors) < body.MaxErrors && !d.End() {
 		return malformed(d.Malformed())
 	}
@@ -68,6 +69,7 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 	d.unset = 0
 	d.bestIsBlank = false
 
+	// A cancellation with the body {} cancels all tickets. Another empty body, such as null or [], is refused.
 	if r.Op == seatmap.OpCancel && d.refuseBlankForAll("tickets", "all tickets") {
 		return ""
 	}
@@ -134,8 +136,8 @@ func (d *decoder) check(r *seatmap.Request) {
 	}
 }
 
-// onlyMetadata handles a change that names no places. If it sets metadata, it becomes op, which changes only metadata.
-// Otherwise it is refused with the reason.
+// onlyMetadata handles a change that names no places. If it sets metadata, the request's operation becomes op, which
+// changes only metadata. Otherwise it is refused with the reason.
 func (d *decoder) onlyMetadata(r *seatmap.Request, op seatmap.Op, reason string) {
 	if !r.SetsMetadata() {
 		d.RejectAt("add", reason+", or send metadata with at least one name")
@@ -308,8 +310,9 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 	r.Patch = &seatmap.ConfigPatch{}
 
 	// A null may mean "erase this setting", or come from a serializer that writes all fields. So the nulls are
-	// collected apart from the patch, in cleared, and judged at the end. For a "doubtful" field a null never erases: it
-	// is refused, unless the body clearly comes from such a serializer (writesUnset).
+	// collected apart from the patch, in cleared, and judged at the end. For a "doubtful" field, such as prices or
+	// fees, a null never erases: it is refused, unless the body clearly comes from such a serializer (writesUnset).
+	// A form lists the names of an object's fields, with spaces between them.
 	doubtful := formOfEventPatch.doubtful
 	f := form{names: formOfEventPatch.names, nullable: formOfEventPatch.nullable + " " + doubtful}
 	var cleared seatmap.ConfigPatch
@@ -365,7 +368,8 @@ func (d *decoder) chartName() string {
 
 const currencyReason = "must be a currency's three letters (ISO 4217), as CHF; XTS is for tests"
 
-// currency reads three capitals. A new event may have a code that is not listed, and its receipt warns of that.
+// currency reads three capital letters. It does not look the code up: a new event may have a code that is not listed,
+// and the answer then warns of that. For a change of settings, check refuses such a code.
 func (d *decoder) currency() string {
 	code := d.Line(3, notEmpty)
 	if code == "" {
@@ -407,6 +411,7 @@ func (d *decoder) swaps() (swaps []seatmap.Swap) {
 
 		to := d.Words(seatmap.MaxLabelChars, notEmpty)
 		swaps = append(swaps, seatmap.Swap{From: from, To: to})
+		// The comparison is true only once, so a body with many more entries still gets only one such error.
 		if len(swaps) == command.MaxSelection+1 {
 			d.RejectAt("swap", "must have at most 1000 entries")
 		}

@@ -13,7 +13,7 @@ import (
 //go:embed openapi.json
 var openAPI []byte
 
-// formerNames returns the contract with the names that operations had in the first releases, for programs that
+// formerNames returns the OpenAPI document with the names that operations had in the first releases, for programs that
 // generate their clients anew and want to keep their calls.
 var formerNames = sync.OnceValue(func() []byte {
 	// Where an operation has a former name, this drops the present name, and makes the former one its operationId.

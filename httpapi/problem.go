@@ -69,7 +69,8 @@ func (p *problem) encodeFor(w *writer, requestID string) {
 	w.Integer("status", int64(k.status))
 	w.Text("detail", cmp.Or(p.detail, k.detail))
 	w.Text("code", p.code)
-	w.Raw("doc_url", len(errorsRoute)+1+len(p.code), func(b []byte) []byte {
+	// Raw needs the text's length beforehand, and the function then appends the text: errorsRoute, "#" and the code.
+	w.Raw("doc_url", len(errorsRoute)+len("#")+len(p.code), func(b []byte) []byte {
 		return append(append(b, errorsRoute+"#"...), p.code...)
 	})
 
@@ -108,7 +109,8 @@ func (p *problem) encodeFor(w *writer, requestID string) {
 	w.EndObject()
 }
 
-// These name the argument write of problemOfError and api.failed, by the code that a timeout then gets.
+// These are the two values for the parameter write of problemOfError and api.failed. Each is named after the problem
+// code that a timeout then gets.
 const (
 	timeoutUnknown  = true  // outcome_unknown
 	timeoutNoLeader = false // no_leader
@@ -168,7 +170,8 @@ func problemOfMember(e *cluster.MemberError) *problem {
 	return &problem{code: codeMemberRefused, detail: sentence(e.Reason)}
 }
 
-// failed calls problemOfError, and logs the error if it is internal.
+// failed returns the problem for an error of the cluster: limit_reached if problemOfLimit finds that, and otherwise
+// that of problemOfError. It logs an internal error with the message, and with the keys and values in about.
 func (a *api) failed(err error, write bool, message string, about ...any) *problem {
 	p := cmp.Or(a.problemOfLimit(err), problemOfError(err, write))
 	if p.code == codeInternal {
@@ -185,7 +188,9 @@ func problemOf(result *command.Result) problem {
 	}
 
 	p := problem{code: ans.Code.String(), seats: ans.Labels}
-	if ans.Code == seatmap.CodeOverloaded { // a table of the event is full, which takes longer to pass than a full queue
+	// The seat map's CodeOverloaded means that a table of the event is full. That lasts longer than a full queue, so
+	// the client gets a longer time to wait.
+	if ans.Code == seatmap.CodeOverloaded {
 		p.retrySeconds = fullTableSeconds
 	}
 	if ans.Code == seatmap.CodeTotalMismatch {
@@ -208,6 +213,7 @@ func problemOf(result *command.Result) problem {
 		p.detail = sentence(ans.Reason)
 	}
 
+	// With this code the first label is no seat, but the code of the answer that the idempotency key got first.
 	if ans.Code == seatmap.CodeIdempotencyMismatch && len(ans.Labels) > 0 {
 		p.explainMismatch(ans.Labels[0])
 	}

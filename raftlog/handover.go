@@ -40,7 +40,7 @@ type handovers struct {
 	failed map[string]time.Time // failed transfers in this term, by follower
 }
 
-// may reports whether the leadership of a term may be offered to a follower.
+// may reports whether the leadership of a term may be offered to a follower. Failures of other terms do not count.
 func (h *handovers) may(term uint64, to string, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

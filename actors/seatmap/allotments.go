@@ -42,7 +42,7 @@ type allotments struct {
 
 	// Only the map has these fields: the copies for readers lack them.
 	byArea   map[shareKey]uint32 // the number of each share, except for those of open places
-	vacant   uint32              // no share below is vacant
+	vacant   uint32              // the search for a vacant share begins at this number; no lower one is vacant
 	seatings reachedSeatings     // the search state of best available, cached for each set of allotments
 	asked    []areaPick          // scratch memory of checkReach
 }
@@ -87,7 +87,7 @@ func (m *Map) useAllotments() *allotments {
 	// The places that were blocked until now join the allotment of blocked places.
 	for slot := range uint32(m.plan.slots) {
 		if *m.status.At(slot) == StatusBlocked {
-			m.setAllotted(slot, allotted{blockedPlaces, blockedPlaces})
+			m.setAllotted(slot, allotted{in: blockedPlaces, from: blockedPlaces})
 		}
 	}
 
@@ -119,7 +119,7 @@ func (m *Map) newAllotments() *allotments {
 // count returns the number of allotments, including `blocked`.
 func (a *allotments) count() (count uint32) {
 	if a == nil {
-		return 1
+		return 1 // every event has `blocked`, even before it has a state of allotments
 	}
 	for _, allotment := range a.list[blockedPlaces:] {
 		if allotment.Name != "" {
@@ -226,7 +226,7 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	if status == StatusFree {
 		status = a.idle(at.in)
 		if at.from != at.in {
-			m.setAllotted(slot, allotted{at.in, at.in})
+			m.setAllotted(slot, allotted{in: at.in, from: at.in})
 		}
 	}
 
@@ -302,7 +302,8 @@ func (m *Map) soldFrom(v *move) string {
 	return m.allotments.list[from].Name
 }
 
-// allotArea puts free places of an area from one allotment into another.
+// allotArea puts free places of an area from one allotment into another. The loop runs once for each side: it subtracts
+// the places from the share of the first allotment, and then adds them to the share of the second.
 func (m *Map) allotArea(area uint32, from, to uint8, places int32) {
 	a := m.allotments
 	for _, side := range [...]struct {

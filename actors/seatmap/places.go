@@ -1,7 +1,7 @@
 package seatmap
 
 // This file changes the status and owner of places. Only its functions write slots and areas, and they update the state
-// hash (m.sum) and the counts. Records number an area as plan.slots + area.
+// hash (m.sum) and the counts. In claims and moves, the field place has a slot, or else plan.slots + an area's number.
 //
 // A move is here a change of status (recorder.go), and has nothing to do with OpMove. A hold is opened while its record
 // is being changed: between Map.open and Map.close (hold.go).
@@ -16,12 +16,12 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 		status = m.allottedStatus(slot, status)
 	}
 
-	wasStatus := m.status.Edit(slot)
-	wasOwner := m.owner.Edit(slot)
-	wasNext := m.next.Edit(slot)
-	m.sum += slotElement(slot, status, owner, next) - slotElement(slot, *wasStatus, *wasOwner, *wasNext)
+	storedStatus := m.status.Edit(slot)
+	storedOwner := m.owner.Edit(slot)
+	storedNext := m.next.Edit(slot)
+	m.sum += slotElement(slot, status, owner, next) - slotElement(slot, *storedStatus, *storedOwner, *storedNext)
 
-	if was := *wasStatus; was != status {
+	if was := *storedStatus; was != status {
 		category := m.plan.CategoryOf(slot)
 		section := m.plan.SectionOf(slot)
 		m.moveTally(category, section, was, status, 1)
@@ -38,9 +38,9 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 		}
 	}
 
-	*wasStatus = status
-	*wasOwner = owner
-	*wasNext = next
+	*storedStatus = status
+	*storedOwner = owner
+	*storedNext = next
 }
 
 // slotMove returns a move of a seat or whole table.
@@ -177,7 +177,8 @@ func (m *Map) vacate(h *hold, status Status) {
 // block decides OpBlock and OpUnblock: places go off sale and back, all of them or none.
 func (m *Map) block(d *decision) Code {
 	p := &m.scratch.add
-	if code := m.pick(d, p, &d.req.Add, ""); code != CodeOK {
+	// pick looks the names up, and puts those that it does not know into the answer's labels.
+	if code := m.pick(d, p, &d.req.Add, "" /* prefix */); code != CodeOK {
 		return code
 	}
 	if len(d.ans.Labels) > 0 {

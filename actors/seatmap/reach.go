@@ -121,6 +121,8 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 	for _, in := range order {
 		a.pickShare(p, &asked, in)
+
+		// The places of released allotments are open to everybody, so they count as further open places.
 		for other := range a.list {
 			if in == openPlaces && a.list[other].Released {
 				a.pickShare(p, &asked, uint8(other))
@@ -137,7 +139,8 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 		return
 	}
 
-	// Earlier picks of this request may have taken from the same share. A pick with the same fare grows.
+	// In p.areas, the field area now has the number of a share. Earlier picks of this request may have taken from the
+	// same share. If one of them has the same fare, it grows, and no new pick is added; same is its index.
 	free := a.shares.At(number).free
 	same := -1
 	for i := range p.areas {
@@ -159,8 +162,8 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 }
 
 // ticketFrom returns what an expired hold's roster stores in the ticket field of a slot. The hold has no tickets, so
-// the field remembers the allotment that the slot was taken from, counted down from none. For an open slot it is the
-// slot's number, as in events without allotments.
+// the field remembers the allotment that the slot was taken from. It is stored as none - from, which is far above every
+// slot's number. For an open slot it is the slot's number, as in events without allotments.
 func ticketFrom(slot uint32, from uint8) uint32 {
 	if from == openPlaces {
 		return slot

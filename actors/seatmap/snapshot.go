@@ -122,11 +122,13 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	s.config()
 	s.books()
 	coder.Number(c, "revision", &m.revision, math.MaxUint64)
+	// The tickets of areas are numbered after the slots, and their numbers must not exceed none.
 	coder.Number(c, "area tickets", &m.areaTickets, uint64(none-uint32(m.plan.slots)))
 	s.places()
 
 	codeSlab(s, "buyers", &m.buyers, MaxHolds, s.buyer)
 	codeSlab(s, "holds", &m.holds, MaxHolds, s.hold)
+	// decodeClaims is no function, but the highest number of claims, and of rosters, that a reader accepts.
 	codeSlab(s, "claims", &m.claims, decodeClaims, s.claim)
 	codeSlab(s, "rosters", &m.rosters, decodeClaims, s.roster)
 	codeQueue(s, "tombstones", &m.tombstones, pages.Capacity, func(h *uint32) { s.Link("tombstone", h, m.holds.high) })
@@ -146,7 +148,7 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	return s.Close()
 }
 
-// long codes times and prices.
+// long codes values of the type int64, which are times and prices.
 func (s *snapshot) long(what string, list ...*int64) {
 	for _, v := range list {
 		coder.Number(s.Coder, what, v, math.MaxInt64)
@@ -178,7 +180,7 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], limit uint64, reco
 		}
 	}
 
-	// The slab grows record by record, so that a damaged high mark cannot cause a huge allocation.
+	// The slab grows record by record, so that a damaged value of high cannot cause a huge allocation.
 	for number := uint32(0); number < high && s.OK(); number++ {
 		if s.Reads {
 			slab.records.Grow(number)
@@ -399,13 +401,14 @@ func (s *snapshot) receipt(r *receipt) {
 		return
 	}
 
-	// Bit 0 of the flags is created. The other bits are only for a receipt without a hold: bit 1 says that its state is
-	// unpriced, and the bits above have the warnings, which such a receipt keeps in extensionsLeft.
+	// Bit 0 of the flags is r.created. The other bits are only for a receipt without a hold. Bit 1 says that its state
+	// is unpriced: after a change of settings, all places cost nothing. The bits above have the warnings, which such a
+	// receipt keeps in extensionsLeft.
 	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
 	if r.hold == none {
 		flags |= r.extensionsLeft << warningsShift
 	}
-	coder.Octet(s.Coder, "key", &flags, 3|uint8(allWarnings)<<warningsShift)
+	coder.Octet(s.Coder, "key", &flags, 0b11|uint8(allWarnings)<<warningsShift)
 	if s.Reads {
 		r.created = flags&1 != 0
 		r.state = HoldState(flags>>1&1) * unpriced // unpriced if bit 1 is set, else 0
@@ -414,7 +417,7 @@ func (s *snapshot) receipt(r *receipt) {
 
 	s.Link("key", &r.hold, s.m.holds.high)
 	if r.hold != none {
-		s.Want("key", flags <= 1)
+		s.Want("key", flags <= 1) // with a hold, only bit 0 may be set
 		s.Words("key", &r.about, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)
 		coder.Octet(s.Coder, "key", &r.extensionsLeft, MaxHoldExtensions)
@@ -440,7 +443,8 @@ func (s *snapshot) receiptCode(r *receipt) {
 	}
 
 	r.code = code &^ beyondMendingBit
-	s.Want("key", code < Code(Codes) || r.code.mendable()) // only a mendable Code may have the bit
+	// Codes is the number of codes. Only a mendable Code, a refusal that the caller may correct, may have the bit.
+	s.Want("key", code < Code(Codes) || r.code.mendable())
 	if r.code != code {
 		r.state = beyondMending
 	}

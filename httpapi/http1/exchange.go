@@ -67,8 +67,8 @@ func AttachedTo(ctx context.Context) any {
 
 var exchanges sync.Pool
 
-// newExchange returns an empty exchange for a listener with that context. A context is never changed, since timers of
-// an earlier request may still read it.
+// newExchange returns an empty exchange for a listener with that context. An exchange from the pool is used only if it
+// has the same context. Its context cannot be replaced, since timers of an earlier request may still read it.
 func newExchange(ctx context.Context) *Exchange {
 	if x, ok := exchanges.Get().(*Exchange); ok && x.ctx.Context == ctx {
 		return x
@@ -137,7 +137,8 @@ func (x *Exchange) Serve(handler http.Handler) {
 }
 
 // Last reports whether no later request of the connection may be served together with this one: it ends the connection,
-// is handed to net/http, or has a long answer that should be written first.
+// is handed to net/http, or has a long answer that should be written first. It is always false for a connection's only
+// request, since no later one follows.
 func (x *Exchange) Last() bool {
 	return len(x.conn.requests) > 1 && (x.declined || x.broken || x.closes() || len(x.answer) > longAnswerBytes)
 }
@@ -171,6 +172,7 @@ func (x *Exchange) Write(b []byte) (int, error) {
 		return 0, http.ErrContentLength
 	}
 
+	// A long answer that comes in one piece is sent at once if possible, which saves copying it to x.answer.
 	if len(b) > longAnswerBytes && x.isWhole(b) {
 		x.sent = x.conn.send(x, b)
 		if x.sent {

@@ -33,7 +33,7 @@ const (
 	// maxPooledHeaders is the most headers that a request may have for its memory to be reused.
 	maxPooledHeaders = 64
 
-	longAnswerBytes  = 2 << 10  // a body that is written before the next request is served
+	longAnswerBytes  = 2 << 10  // an answer with a longer body is written before the next request is served
 	longWriteBytes   = 64 << 10 // buffered answers beyond this are written, and a longer body is not copied
 	firstBufferBytes = 4 << 10  // the input buffer that each connection has
 	longBufferBytes  = 64 << 10 // for a connection with long requests, or many at once
@@ -70,7 +70,7 @@ type Listener struct {
 	end        context.CancelFunc // ends open
 	toServer   chan accepted      // connections that are handed to the server
 	goroutines sync.WaitGroup
-	rounds     map[uint32][]*conn // used by watch only: the next round of each group
+	rounds     map[uint32][]*conn // used by watch only: by group, the connections that are served together next
 
 	mu    sync.Mutex    // no other lock is taken while it is held
 	conns map[int]*conn // by file descriptor
@@ -145,14 +145,16 @@ func (l *Listener) accept() {
 	}
 }
 
-// serve begins to serve a connection, or returns false where that cannot be done. Without TLS, s is nil.
+// serve begins to serve a connection in this package. It returns false if net/http must serve it instead: the system
+// has no poller, or the connection has no file descriptor. s is the connection's TLS session, or nil without TLS.
 func (l *Listener) serve(c net.Conn, s *session) bool {
 	file, ok := c.(syscall.Conn)
 	if !ok || l.poller == nil {
 		return false
 	}
 
-	// If ConnState panics, or closes the connection itself, duplicate returns -1 and add fails below.
+	// reportGuarded calls the server's hook ConnState, and returns false if that panics. After a panic, or if the hook
+	// closes the connection itself, duplicate returns -1 and add fails below.
 	own := newConn(l, c, s)
 	if !own.reportGuarded(http.StateNew) {
 		_ = c.Close()

@@ -16,4 +16,4 @@ func (*poller) add(int) error { return errors.ErrUnsupported }
 
 func (*poller) remove(int) {}
 
-func (*poller) wait(func(int, bool)) error { return errors.ErrUnsupported }
+func (*poller) wait(func(fd int, ended bool)) error { return errors.ErrUnsupported }

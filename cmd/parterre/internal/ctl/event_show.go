@@ -43,7 +43,9 @@ func readPulse(ctx context.Context, api *client.Client, events string, q client.
 		if err != nil {
 			return nil, err
 		}
-		if len(p.Events) == 0 && q.After.IsZero() { // `event watch` sets After from its second read on
+		// A group without events on sale may be a mistyped name. That is checked only at the first read: `event watch`
+		// sets After from its second read on.
+		if len(p.Events) == 0 && q.After.IsZero() {
 			if err := checkEventsExist(ctx, api, events); err != nil {
 				return nil, err
 			}

@@ -120,7 +120,8 @@ func (c *keyConfig) setExpiry(text string) error {
 	return nil
 }
 
-// make creates a key. Only the secret goes to standard output, so that a script can capture it.
+// make creates a key, or changes the permissions of an existing one. Only a new key's secret goes to standard output,
+// so that a script can capture it.
 func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	// The old key, if there is one, is read only to show what changes.
 	old, err := api.Key(ctx, args[0])
@@ -211,7 +212,6 @@ func printKeys(out io.Writer, keys []client.Key) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tID\tROLES\tEVENTS\tCHARTS\tFROM\tEXPIRES\tMADE\tBY\tPARTNER")
 	for i := range keys {
-
 		k := &keys[i]
 		partner := ""
 		if k.Partner {

@@ -91,8 +91,8 @@ func (c *Config) ownHosts() []string {
 // invalid, it returns an error and goes on renewing with the last valid authority. So changed can be true beside an
 // error.
 func (c *certificates) renew(now time.Time) (changed bool, err error) {
-	used := c.own.authority.Load() // nil at the start
-	loaded, err := authority.Load(c.files[0])
+	used := c.own.authority.Load()            // the authority in use, or nil at the start
+	loaded, err := authority.Load(c.files[0]) // the authority that the file has now
 	if err == nil && (used == nil || !bytes.Equal(loaded.PEM(), used.PEM())) {
 		err = c.signWith(loaded, now)
 		if err == nil {

@@ -73,7 +73,7 @@ func (c *certificates) firstOverdue(now time.Time) *x509.Certificate {
 func (c *certificates) noticeFor(certificate *x509.Certificate) time.Duration {
 	life := lifeOf(certificate)
 	isRenewedByProgram := life < shortLife || (life < renewedShortLife && c.renewedShort.Load())
-	if c.own == nil && isRenewedByProgram {
+	if c.own == nil && isRenewedByProgram { // c.own is set if the node signs the port's certificate itself
 		return life / shortNoticeDivisor
 	}
 	return certificateNotice
@@ -97,7 +97,9 @@ func byEnd(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
 func chainsOf(config *tls.Config) [][]*x509.Certificate {
 	shown, intermediates := shownChain(config)
 	if config.RootCAs != nil {
-		for _, at := range []time.Time{time.Now(), shown[0].NotBefore} { // the authority may have ended already
+		// A chain with an expired certificate does not verify now. So the second try is for the moment at which the
+		// port's certificate became valid.
+		for _, at := range []time.Time{time.Now(), shown[0].NotBefore} {
 			options := x509.VerifyOptions{Roots: config.RootCAs, Intermediates: intermediates, CurrentTime: at}
 			if chains, err := shown[0].Verify(options); err == nil {
 				return chains

@@ -48,7 +48,7 @@ func CalmMonitor() {
 func timerSlack() time.Duration {
 	slack, err := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
 	if err != nil {
-		return monitorSlack // it cannot be set either
+		return monitorSlack // a slack that cannot be read cannot be set either; this value makes CalmMonitor give up
 	}
 	return time.Duration(slack)
 }
@@ -61,8 +61,11 @@ const largePage = 2 << 20
 func useLargePages(bytes int) {
 	// The block is freed below. The heap then grows into it first, and the advice still holds.
 	heap := make([]byte, bytes)
-	begin := -uintptr(unsafe.Pointer(unsafe.SliceData(heap))) % largePage // the offset of the first whole huge page
-	_ = unix.Madvise(heap[begin:], unix.MADV_HUGEPAGE)                    // harmless if huge pages are unavailable
+
+	// For an unsigned address, -address % largePage is the distance to the next multiple of largePage. So begin is the
+	// offset of the block's first whole huge page.
+	begin := -uintptr(unsafe.Pointer(unsafe.SliceData(heap))) % largePage
+	_ = unix.Madvise(heap[begin:], unix.MADV_HUGEPAGE) // harmless if huge pages are unavailable
 
 	// Go clears the whole block if any of it was used before, and an idle node would then keep it resident.
 	debug.FreeOSMemory()

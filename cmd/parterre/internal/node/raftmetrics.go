@@ -2,6 +2,6 @@
 
 package node
 
-// raftMetrics is true if Raft's metrics reach our registry. Without the build tag Raft drops them silently, so serve
-// warns.
+// raftMetrics is true if the Raft library's metrics reach this node's registry. That needs the build tag
+// hashicorpmetrics. In a build without it the library drops them silently, so `parterre serve` logs a warning.
 const raftMetrics = true

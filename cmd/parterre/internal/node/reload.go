@@ -130,6 +130,8 @@ func (r *reloader) reloadSettings() {
 	}
 
 	flags.VisitAll(func(flag *pflag.Flag) { r.logChange(flag.Name, flag.Value.String()) })
+
+	// An obstacle is a reason why others may not reach this node, or why its next start would fail. It only warns.
 	ports, _ := settings.certificates() // they were validated
 	for _, obstacle := range append(settings.obstacles(ports), settings.dataObstacles()...) {
 		r.log.Warn(obstacle)
@@ -172,7 +174,7 @@ func (r *reloader) onLimits(set func(*Config)) {
 	}
 }
 
-// logChange logs whether a changed setting was applied or needs a restart.
+// logChange logs whether a changed setting was applied or needs a restart. It notes an applied value in r.used.
 func (r *reloader) logChange(setting, value string) {
 	before := r.used[setting]
 	switch {

@@ -122,7 +122,7 @@ func (s *settingUp) runBackupStep(ctx context.Context) error {
 	return node.FlagError("backup-step", "%q is no step", s.step)
 }
 
-// checkBackup returns all that keeps this host from using the address of --backup.
+// checkBackup returns an error if anything keeps this host from using the address of --backup.
 func (s *settingUp) checkBackup(ctx context.Context) error {
 	if err := server.CheckNoRestore(); err != nil {
 		return err
@@ -131,7 +131,8 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 		return nil
 	}
 
-	// A variable wins over the file of settings, which is all that the setup and the hourly copy read.
+	// The node prefers an environment variable to its file of settings, but the setup and the hourly copy read only the
+	// file. So the settings that concern backups must not be variables.
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
 		return err
@@ -153,7 +154,7 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 		}
 	}
 
-	if s.step == "" {
+	if s.step == "" { // with a step, `parterre-shop setup` has found the credentials already
 		if err := s.prompt().FindCredentials(ctx, string(s.backup)); err != nil {
 			return err
 		}
@@ -264,7 +265,7 @@ func (s *settingUp) isArchiveHealthy(ctx context.Context) bool {
 
 // useArchive gives the node an archive, and the means to write to it.
 func (s *settingUp) useArchive(ctx context.Context, address backupAddress, encrypts bool) error {
-	if address.isSet() && address.directory() == "" {
+	if address.isSet() && address.directory() == "" { // only an address that is no directory has credentials
 		if err := server.SaveCredentials(); err != nil {
 			return err
 		}
@@ -392,7 +393,7 @@ func (s *settingUp) beginSending(ctx context.Context, address backupAddress) err
 
 // awaitArchive waits until this node's cluster could be restored from the address.
 func (s *settingUp) awaitArchive(ctx context.Context, address backupAddress) error {
-	own, err := cluster.ArchivedCluster(s.node.Data(), "")
+	own, err := cluster.ArchivedCluster(s.node.Data(), "") // "": the program's version is not needed here
 	if err != nil {
 		return err
 	}

@@ -18,8 +18,8 @@ import (
 // ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place on the waiting list.
 const ReasonOfferEnded = "offer_ended"
 
-// OutageAfter is how long after an offer's deadline the shop may get round to ending it. If it takes longer, the shop
-// counts as having been down, so that nobody could pay.
+// OutageAfter is how long after an offer's deadline the shop may take to end it. If it takes longer, the shop counts as
+// having been down, so that nobody could pay.
 const OutageAfter = 2 * time.Minute
 
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
@@ -27,7 +27,8 @@ func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
 
 // IsHalfOver reports whether an offer is still a cart after half of its time.
 func (p *Purchase) IsHalfOver() bool {
-	return p.Step == Cart && time.Now().UnixMilli() > (p.Created+p.Request.KeepUntil)/2
+	halfTime := (p.Created + p.Request.KeepUntil) / 2
+	return p.Step == Cart && time.Now().UnixMilli() > halfTime
 }
 
 // hasEndedInOutage reports whether the time of an unsold offer has run out while its step failed or no shop ran.
@@ -69,7 +70,7 @@ func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool
 	})
 }
 
-// keepLonger extends the new hold of an offer. Other holds are returned as they are.
+// keepLonger extends the new hold of an offer until the offer's deadline. Other holds are returned as they are.
 func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
 	// The time is rounded up, so that an offer until 9:00 is not shown as ending at 8:59.
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds()))
@@ -81,7 +82,8 @@ func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*cl
 
 // EndOffer gives the places of an offer back, unless its buyer has begun to pay.
 func (s *Sale) EndOffer(ctx context.Context, id string) error {
-	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
+	writeReason := (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded)
+	return s.advance(ctx, id, Cart, Undo, writeReason) // only if the purchase is still at the step Cart
 }
 
 // endEntry ends a person's entry in a ballot, once the offer that it has won is sold. It does nothing for other

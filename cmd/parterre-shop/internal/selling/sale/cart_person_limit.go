@@ -16,16 +16,16 @@ import (
 // An event may limit how many places one person gets. The core cannot check that, since it takes each purchase for a
 // new buyer. So the shop does, and knows a person by two kinds of "identity": the mailbox, and the payment card.
 //
-// It counts the places on bills. A bill has those that a purchase pays for, with tickets that were passed on, and
-// without returned ones. A bill counts only from the step Confirm on, since anybody can type an address into a cart.
-// The table counted_as has the identities that a purchase has been counted against.
+// It counts the places on bills. A bill has the places that a purchase pays for. Tickets that were passed on to another
+// person stay on it, and returned tickets do not. A bill counts only from the step Confirm on, since anybody can type
+// an address into a cart. The table counted_as has the identities that a purchase has been counted against.
 
 // ErrOverLimit says that a person would have more places than an event allows.
 var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each person")
 
 // personLimit is how many places of an event a person may have.
 type personLimit struct {
-	line      *Line // the first that has the event
+	line      *Line // the purchase's first line with places at the event
 	event     string
 	maxPlaces int64
 	returned  int64 // the places that an exchange gives back
@@ -114,7 +114,7 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 		return next, err
 	}
 	err = p.checkLimits(ctx, s.Store, limits, known)
-	if over, is := errors.AsType[*excess](err); is {
+	if over, isOver := errors.AsType[*excess](err); isOver {
 		next = p.undoFor(over.line, client.CodeBuyerLimit)
 		next.Write = store.InOrder(next.Write, over.write(p))
 		return next, nil
@@ -146,6 +146,9 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 // identities returns the mailboxes and cards of a purchase. They are sorted, so that all transactions lock them in the
 // same order. An exchange also has the identities of its old purchase, whose money pays for it.
 func (p *Purchase) identities(ctx context.Context, db store.Querier, card string) ([]identity, error) {
+	// $1 is the purchase, $2 is the old purchase of an exchange, and $3 is the card that pays now. The four selects
+	// find the identities that were counted before, the buyers' mailboxes, the old purchase's card, and the present
+	// card.
 	return store.All(store.RowsIn(ctx, db, `select mailbox, card, coalesce(wide_mailbox, mailbox)
 			from counted_as where purchase in ($1, $2)
 		union select coalesce(mailbox, mail_hash), '', coalesce(wide_mailbox, mailbox, mail_hash)
@@ -208,14 +211,15 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 			}
 			if gain > 0 && had+gain > l.maxPlaces {
 				facts := fmt.Sprintf("%d places at %s, limit %d", had+gain, l.event, l.maxPlaces)
-				return &excess{risk{Refuse, rule, facts}, l.line}
+				return &excess{risk: risk{Decision: Refuse, rule: rule, facts: facts}, line: l.line}
 			}
 		}
 	}
 	return nil
 }
 
-// placesAt returns how many places of an event a bill has.
+// placesAt returns how many places of an event a bill has. Lines without a category are fees, and Kept lines are sums
+// that stay due after a return, so neither counts.
 func (b Bill) placesAt(event string) (places int64) {
 	for i := range b {
 		if b[i].Event == event && b[i].Category != "" && !b[i].Kept {

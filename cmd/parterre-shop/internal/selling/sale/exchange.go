@@ -33,9 +33,11 @@ func (p *Purchase) FirstLineFor(event string) *Line {
 	return nil
 }
 
-// planExchange adds what ends together with the ticked tickets, gives the plan its key, and finds its obstacles.
+// planExchange completes the plan of an exchange. It adds the "followers": the add-ons that end together with the
+// ticked tickets. It then gives the plan its key, and notes in the plan each reason to refuse it.
 func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
-	// Staff may override check-ins (AllTheSame). A cart remembers that by a signature in its key.
+	// AllTheSame lets staff exchange tickets that were scanned. A cart remembers that choice by a signature in its key,
+	// which isForced checks.
 	request := &pl.Request
 	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.isForced(pl.old.ID, request.Key))
 	if err := s.addFollowers(ctx, pl); err != nil {
@@ -48,8 +50,8 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 		pl.key = request.Key
 	}
 
-	// A subscription's place is broken if one of its evenings was passed on or exchanged. Only the old rules refuse
-	// that.
+	// A subscription's place is broken if one of its evenings was passed on or exchanged. Only the rules up to release
+	// 0.4.0 (isReleased) refuse that.
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
 		return err
@@ -64,6 +66,8 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	}
 
 	pl.refuseMixture()
+	// Evenings need one of two rights: to pass their price on to new tickets, or to be exchanged for another
+	// subscription.
 	if !pl.mayCarryPrices() && !pl.AllowsSeason {
 		pl.refuseIf(ErrNoExchange, pl.isEvening)
 	}
@@ -96,14 +100,14 @@ func (pl *Plan) performances() []Ticket {
 // refuseMixture refuses what no exchange takes: gift cards, donations, extras alone, and several dates that are not a
 // subscription's.
 func (pl *Plan) refuseMixture() {
-	shown := pl.performances()
+	performances := pl.performances()
 	pl.refuseIf(ErrNoExchange, func(t Ticket) bool {
 		isCardOrDonation := pl.events.eventKinds[t.Event] != ""
-		return isCardOrDonation || (len(shown) == 0 && pl.soldIn(t).IsExtra)
+		return isCardOrDonation || (len(performances) == 0 && pl.soldIn(t).IsExtra)
 	})
 
-	hasSeveral := slices.ContainsFunc(shown, func(t Ticket) bool { return t.Event != shown[0].Event })
-	if hasSeveral && slices.ContainsFunc(shown, func(t Ticket) bool { return !pl.soldIn(t).IsEvening(t) }) {
+	hasSeveralDates := slices.ContainsFunc(performances, func(t Ticket) bool { return t.Event != performances[0].Event })
+	if hasSeveralDates && slices.ContainsFunc(performances, func(t Ticket) bool { return !pl.soldIn(t).IsEvening(t) }) {
 		pl.refuse(ErrSeveralDates)
 	}
 }
@@ -167,7 +171,8 @@ func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []
 	return isInTime(ctx, p, tickets)
 }
 
-// MakeExchange makes a purchase that has not begun yet an exchange.
+// MakeExchange turns a purchase that has not begun yet into an exchange. It gives back the tickets of old that the plan
+// x lists. Request.Instead names the old purchase, and Request.Exchanged has the key of those tickets.
 func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
 	p.Request.Instead = old.ID
 	p.Request.InsteadEdition = old.Edition
@@ -230,9 +235,9 @@ func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err err
 	return !x.WaivesFee, nil
 }
 
-// noteCredit works out how much of the old tickets' worth pays for a cart. Like a gift card, it leaves the provider no
-// sum that is too small. It pays nothing of a cart that buys a gift card: if the cart's other tickets were returned
-// later, the credit would have paid for that card.
+// noteCredit works out how much of the old tickets' worth pays for a cart. As with a gift card, the rest to pay is
+// either nothing, or at least the provider's smallest payment. The credit pays nothing of a cart that buys a gift card:
+// if the cart's other tickets were returned later, the credit would have paid for that card.
 func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	p.Credit = 0
 	if p.Worth == 0 {
@@ -272,6 +277,8 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	if x == nil || x.Worth < p.Worth {
 		return nil, ReasonNotExchanged, nil
 	}
+	// Neither a credit nor an evening's price can be carried into another currency. An exchange without a key carries
+	// nothing: see noteWorth.
 	carriesMoney := (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != ""
 	if carriesMoney && x.old.Currency != p.Currency {
 		return nil, ReasonExchangeCurrency, nil

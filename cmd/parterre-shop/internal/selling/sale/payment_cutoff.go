@@ -47,13 +47,13 @@ func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
 			case err != nil:
 				return first, err
 			case event.IsCancelled():
-				// A purchase by staff ends at once: the time 0 has always passed. But a subscription that is held as a
-				// group goes on, since the core leaves the cancelled event out of it.
+				// A purchase by staff ends at once: atMillis stays 0, which has always passed. But a subscription that
+				// is held as a group (Season.Hold) goes on, since the core leaves the cancelled event out of it.
 				if p.Request.ByStaff && l.Season.Hold == "" {
 					return cutoff{line: l, reason: client.CodeEventCancelled}, nil
 				}
 			case event.StartsAt != nil && event.LastAdmission().UnixMilli() < first.atMillis:
-				first = cutoff{event.LastAdmission().UnixMilli(), l, ReasonEventOver}
+				first = cutoff{atMillis: event.LastAdmission().UnixMilli(), line: l, reason: ReasonEventOver}
 			}
 		}
 	}
@@ -83,17 +83,17 @@ func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Pay
 // awaitLink handles a purchase for which staff have sent the buyer a link for paying, and which is not paid yet. It
 // schedules the next read of the payment. If a performance was moved or cancelled, it shortens or ends the time to pay.
 func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	last, err := s.cutoffOf(ctx, p)
+	deadline, err := s.cutoffOf(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if last.hasPassed() {
-		return p.undoFor(last.line, last.reason), nil
+	if deadline.hasPassed() {
+		return p.undoFor(deadline.line, deadline.reason), nil
 	}
 
-	p.PayUntil = min(p.PayUntil, last.atMillis)
+	p.PayUntil = min(p.PayUntil, deadline.atMillis)
 	next := s.lookAgain(p, Pay)
-	next.Update = withStep(`pay_until = $8`, p.PayUntil)
+	next.Update = withStep(`pay_until = $8`, p.PayUntil) // $1 to $7 belong to the statement that writes the step
 	return next, nil
 }
 
@@ -104,11 +104,11 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 		return p, nil
 	}
 
-	last, err := s.cutoffOf(ctx, p)
+	deadline, err := s.cutoffOf(ctx, p)
 	if err != nil {
 		return p, err
 	}
-	if last.atMillis >= p.PayUntil && !last.hasPassed() {
+	if deadline.atMillis >= p.PayUntil && !deadline.hasPassed() {
 		return p, nil
 	}
 

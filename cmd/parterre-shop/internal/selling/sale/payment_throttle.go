@@ -17,9 +17,10 @@ const (
 	maxQueueWait = time.Hour
 	// crowdedPause is the pause of a purchase whose turn has come, after the provider refused it as one too many.
 	crowdedPause = time.Second
-	// maxPauses is how often a purchase's places are kept for longer in one step.
+	// maxPauses is the number of pauses in one step for which putOff extends a purchase's holds. Later pauses do not.
 	maxPauses = 100
-	// keptForRead is how long places are kept beyond a pause, while their payment cannot be read.
+	// keptForRead is how long places stay held after the end of a pause, if the pause is made because the purchase's
+	// payment could not be read from the provider.
 	keptForRead = time.Minute
 )
 
@@ -73,12 +74,12 @@ func (t *paymentThrottle) join(now time.Time, wasRefused bool) time.Duration {
 	return wait
 }
 
-// putOff returns the result that repeats the present step after a wait. If the purchase's holds would end sooner than
-// wait plus after from now, it extends them to that time.
-func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
+// putOff returns the result that repeats the present step after a wait. The purchase's places must stay held during the
+// wait, and for the time margin after it, such as the buyer's time to pay. putOff extends holds that would end sooner.
+func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, margin time.Duration) (jobs.Next, error) {
 	t.Tries++ // it counts the pauses, and tells the step Open that the purchase has its turn
-	if t.Tries <= maxPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
-		if err := s.KeepFor(ctx, p, wait+after); err != nil {
+	if t.Tries <= maxPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+margin {
+		if err := s.KeepFor(ctx, p, wait+margin); err != nil {
 			return jobs.Next{}, err
 		}
 	}

@@ -50,8 +50,10 @@ type splitRequest struct {
 // SplitOff moves places of a reservation into a new one with the same person and deadline, and returns its ID. form
 // names the request, so that sending it again gives the same ID. seen is the [Purchase.Version] that the ticks are for.
 func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace, form, who string) (string, error) {
+	// The new ID is a hash of the request, so the same request always gives the same ID.
 	const idLength = 26
-	into := base32.StdEncoding.EncodeToString(s.Store.HashCode("split " + id + " " + seen + " " + form))[:idLength]
+	hash := s.Store.HashCode("split " + id + " " + seen + " " + form)
+	into := base32.StdEncoding.EncodeToString(hash)[:idLength]
 
 	// The error of beginSplit counts only if the new reservation does not exist. If a form is sent twice, the first
 	// request changes the cart's version, so the second is refused although the split has happened.
@@ -127,8 +129,8 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 	})
 }
 
-// checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than
-// extras.
+// checkTicks returns an error unless each tick names a place that can leave the reservation. Neither the old
+// reservation nor a new one may be left with extras alone.
 func (p *Purchase) checkTicks(work *splitRequest) error {
 	var found, going, staying int // the ticks that name a place; the places that go and stay, without extras
 	var inseparable error
@@ -166,6 +168,8 @@ func (l *Line) divideByTicks(ticks []CartPlace) (ticked, others []client.Place) 
 		counts[tick]++
 	}
 
+	// An entry of l.Places may stand for several places of an area, and singles lists them one by one. As many of them
+	// are ticked as there are ticks for that entry.
 	for i := range l.Places {
 		for n, place := range singles(l.Places[i : i+1]) {
 			if n < counts[CartPlace{l.ID, i}] {
@@ -261,7 +265,7 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 // shrinkHold changes one hold of a line, unless it already has just the line's places.
 func (s *Sale) shrinkHold(ctx context.Context, l *Line, part Part, change client.ChangeRequest, key string) error {
 	h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-	if IsRefusal(err) { // the step Hold takes the other places again
+	if IsRefusal(err) { // the hold has ended, and the step Hold takes the remaining places again
 		return nil
 	}
 	if err != nil {
@@ -277,6 +281,8 @@ func (s *Sale) shrinkHold(ctx context.Context, l *Line, part Part, change client
 
 // splitLine gives some places of a line to a new reservation.
 func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, into *Purchase, key string) error {
+	// The new line is a copy. Its hold will have the new reservation as its buyer, which an empty Buyer means. It also
+	// drops the old line's note of a till's request (AtCounter), and the event that an extra depends on (With).
 	moved := *l
 	moved.Places = places
 	moved.Buyer = ""
