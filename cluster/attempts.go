@@ -43,7 +43,7 @@ type attempts struct {
 	unknownLevel uint8
 	waitingBytes int64 // its part of Node.waitingResults
 
-	running bool            // run waits for the end of each batch
+	running bool            // run has begun, and so it is run that waits for the end of each batch
 	leave   <-chan struct{} // closed when the caller stops waiting for a batch; nil = never
 	left    bool            // the caller has left, and a group or a link still owns the batch
 }
@@ -116,7 +116,8 @@ func (m *Many) attempt() error {
 		return m.part.group.Submit(&m.batch)
 	}
 
-	// A command that the peer cannot read would spoil the frame for all other commands in it.
+	// The link sends the commands of several callers in one message. One that the peer cannot read would spoil that
+	// message for all of them.
 	for i := range commands {
 		if err := commands[i].Validate(); err != nil {
 			return err

@@ -125,7 +125,7 @@ func (n *Node) fillFrom(node string, part *partition, gap journal.Gap) error {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	defer guard.CloseAfter(ctx, conn)()
+	defer guard.CloseAfter(ctx, conn)() // if ctx ends first, conn is closed, which ends a read or write that waits
 
 	request := binary.BigEndian.AppendUint32(make([]byte, 0, fillRequestBytes), part.id)
 	request = binary.BigEndian.AppendUint64(request, gap.After)

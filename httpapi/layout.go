@@ -38,7 +38,8 @@ func (l *layouts) of(stored *actors.StoredChart) ([]byte, error) {
 		}, any(stored.Content))
 	}
 
-	return known.(func() ([]byte, error))()
+	pack := known.(func() ([]byte, error))
+	return pack()
 }
 
 // getLayout handles GET /v1/charts/{chart}/layout.
@@ -52,7 +53,8 @@ func (a *api) getLayout(r *request) {
 
 	packed, err := a.layouts.of(stored)
 	if err != nil {
-		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", append(r.about(), "chart", stored.Name)...))
+		about := append(r.about(), "chart", stored.Name) // attributes for the log
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", about...))
 		return
 	}
 

@@ -27,7 +27,7 @@ func (a *api) getSeat(r *request) {
 		return
 	}
 
-	msgpack, _ := answersMsgpack(r.Request)
+	msgpack, _ := answersMsgpack(r.Request) // the format is part of the ETag
 	const zipped = false
 	tag := etag(e.Key(), v, cacheKey("seat "+label, allotments), msgpack, zipped)
 	if r.notModified(tag, cacheControl) {
@@ -75,7 +75,7 @@ func encodeSeats(w *writer, event string, v *actors.View) {
 	w.BeginObject()
 	w.Text("event", event)
 	w.Revision(v.Revision())
-	w.Raw("states", plan.Seats(), v.AppendStates)
+	w.Raw("states", plan.Seats(), v.AppendStates) // plan.Seats() is the number of seats, and so of letters
 
 	w.BeginArray("tables")
 	for slot := plan.Seats(); slot < plan.Slots(); slot++ {
@@ -133,7 +133,8 @@ func encodeAvailability(w *writer, event string, v *actors.View) {
 	w.EndObject()
 }
 
-// encodeCountsBy writes the counts of each category or section behind its key.
+// encodeCountsBy writes an array that is called list, with an object for each category or section. The object has the
+// field name, whose value is key(i), and then counts[i].
 func encodeCountsBy(w *writer, list, name string, counts []seatmap.Counts, key func(i int) string) {
 	w.BeginArray(list)
 	for i := range counts {

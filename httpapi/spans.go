@@ -22,13 +22,15 @@ func (a *api) traceRequest(c *gin.Context) {
 	}
 
 	parent := tracing.Parent(c.Request.Header)
-	_, span := a.tracer.Start(trace.ContextWithSpanContext(c.Request.Context(), parent), route,
-		trace.WithSpanKind(trace.SpanKindServer))
+	ctx := trace.ContextWithSpanContext(c.Request.Context(), parent)
+	_, span := a.tracer.Start(ctx, route, trace.WithSpanKind(trace.SpanKindServer))
 	if !span.IsRecording() {
 		return
 	}
 
-	if !parent.IsValid() { // the answer and the logs then name this trace
+	// If the client has named no trace, the new one goes into the request's header, so that the answer and the logs
+	// name it.
+	if !parent.IsValid() {
 		tracing.Inject(c.Request.Header, span)
 	}
 	c.Set(spanKey, span)

@@ -51,11 +51,12 @@ type join struct {
 
 	// These are the result.
 	number uint64
-	millis int64 // when the log gave the number
-	wrong  *problem
+	millis int64    // when the log gave the number
+	wrong  *problem // why it has got no number, or nil
 }
 
-// hasOrigin reports whether the join counts towards the room's limit per address.
+// hasOrigin reports whether the join counts towards the room's limit per address. origin.Request is 0 if the node knew
+// of no such limit.
 func (j *join) hasOrigin() bool { return j.origin.Request != 0 }
 
 // isNamed reports whether the room must know who joins: it has a buyer, or counts for an address. For all other joins,
@@ -93,7 +94,8 @@ func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) 
 	}
 
 	waiting, underWay := l.lines[j.line]
-	l.lines[j.line] = append(waiting, j) // at most Limits.RoomJoins: each is a request in that class
+	// The list needs no limit of its own. Each join is a request, and the node admits at most Limits.RoomJoins of them.
+	l.lines[j.line] = append(waiting, j)
 	if !underWay {
 		queueLoop.Go(func() { a.giveNumbers(j.line) })
 	}
@@ -197,14 +199,14 @@ type attendance struct {
 }
 
 // notePresent queues a visitor for the next report. If the queue is full, the visitor's next poll counts.
-func (a *api) notePresent(in roomRound, g waitroom.Visitor) {
+func (a *api) notePresent(in roomRound, visitor waitroom.Visitor) {
 	n := &a.attendance
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
 	queued, reporting := n.rooms[in]
 	if len(queued) < waitroom.MaxVisitors {
-		n.rooms[in] = append(queued, g)
+		n.rooms[in] = append(queued, visitor)
 	}
 	if !reporting {
 		queueLoop.Go(func() { a.reportPresent(in) })

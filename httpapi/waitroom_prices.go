@@ -18,7 +18,7 @@ const roomPricesInterval = time.Second
 type roomPrices struct {
 	currency        string
 	lowest, highest int64
-	anyFree         bool
+	anyFree         bool // false = no place is free, so there is no range
 	live            bool // the event has the setting live_prices
 }
 
@@ -76,6 +76,7 @@ func unreleased(seats *actors.View, names []string) (left []string) {
 	return left
 }
 
+// encode writes the fields about prices into the open object of a room. It is called only for a room that shows prices.
 func (p roomPrices) encode(w *writer) {
 	w.Boolean("show_prices", true)
 	if p.live {

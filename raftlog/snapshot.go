@@ -66,7 +66,8 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 		return fmt.Errorf("raftlog: write snapshot: %w", err)
 	}
 
-	// The journal must be on disk first: once the log is trimmed, its lost changes could not be made again.
+	// The journal must be on disk before the snapshot is complete. Raft then trims the log, so changes that the journal
+	// loses in a crash could no longer be worked out from their entries.
 	if s.journal != nil {
 		if err := s.journal.Sync(); err != nil {
 			_ = sink.Cancel()
@@ -147,7 +148,7 @@ func (b *backlog) reset() {
 	b.overdue.Store(false)
 
 	select {
-	case <-b.due: // that snapshot answers a pending request
+	case <-b.due: // a pending request is dropped, since the snapshot that causes this reset fulfils it
 	default:
 	}
 

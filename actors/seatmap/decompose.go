@@ -38,7 +38,7 @@ func decompose(text string) string {
 	return withSortedMarks(string(form))
 }
 
-// partsOf returns the decomposition of a text's first character, or nil if it has none.
+// partsOf returns the decomposition of first, which is the first character of text, or nil if it has none.
 func partsOf(first rune, text string) []byte {
 	const firstSyllable, lastSyllable = 0xac00, 0xd7a3 // of Hangul, which the library's table leaves out
 	if first >= firstSyllable && first <= lastSyllable {
@@ -77,6 +77,7 @@ func withSortedMarks(text string) string {
 func hasAdjacentMarks(text string) bool {
 	afterMark := false
 	for at, r := range text {
+		// CCC is Unicode's "canonical combining class", which is 0 for a letter.
 		isMark := r >= utf8.RuneSelf && norm.NFD.PropertiesString(text[at:]).CCC() != 0
 		if isMark && afterMark {
 			return true

@@ -28,7 +28,8 @@ func (m *Map) deleteEvent(d *decision) Code {
 	return d.refuse(CodeInUse, reason)
 }
 
-// lastUsedMillis returns when the newest remembered key was used, or when the newest hold ended.
+// lastUsedMillis returns the later of two times: when the newest remembered idempotency key was used, and when the
+// newest hold ended.
 func (m *Map) lastUsedMillis() (millis int64) {
 	// A ledger is a queue of receipts, oldest first.
 	for _, l := range m.ledgers() {
@@ -37,7 +38,8 @@ func (m *Map) lastUsedMillis() (millis int64) {
 		}
 	}
 
-	// retire moves old receipts of payments to the end of the ledger kept, so its last one may not be its newest.
+	// The function retire moves old receipts of payments to the end of the ledger m.kept. So the last receipt there may
+	// not be the newest, and all are looked at.
 	kept := &m.kept.records
 	for number := kept.Head; number < kept.Tail; number++ {
 		millis = max(millis, kept.At(number).atMillis)

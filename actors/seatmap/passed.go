@@ -34,7 +34,7 @@ func (m *Map) notePassed(giver buyerID, places uint32) {
 
 // carryPassed copies the counts from the earlier map when the event moves to another chart.
 func (m *Map) carryPassed(before *Map) {
-	for number := range before.buyers.high {
+	for number := range before.buyers.high { // all records of buyers have a number below high
 		if passed := before.buyers.at(number).passed; passed > 0 {
 			m.notePassed(before.buyerID(number), passed)
 		}

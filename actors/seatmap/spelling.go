@@ -30,7 +30,8 @@ func (p *Plan) Spell(text string) string {
 	return text
 }
 
-// isLonger reports whether a text has more than a number of characters. It reads no further.
+// isLonger reports whether a text has more than a number of characters. It stops counting there, so a very long text
+// costs no more time.
 func isLonger(text string, characters int) bool {
 	for range text {
 		characters--
@@ -117,6 +118,8 @@ func (l keyList) speller() func(string) string {
 	}
 }
 
+// index returns the set of the keys, the keys by their decomposition, and the number of characters in the longest
+// decomposition.
 func (l keyList) index() (exact map[string]bool, byForm map[string][]string, longestForm int) {
 	exact = map[string]bool{}
 	byForm = map[string][]string{}
@@ -146,7 +149,8 @@ func (m *Map) heldTypes(h *hold) keyList {
 	var types []string
 	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 		// Only the type is needed and not the price, so any category will do.
-		if held, _ := m.fareIn(h.book, 0, m.claims.at(i).fare); !slices.Contains(types, held) {
+		const anyCategory = 0
+		if held, _ := m.fareIn(h.book, anyCategory, m.claims.at(i).fare); !slices.Contains(types, held) {
 			types = append(types, held)
 		}
 	}

@@ -28,7 +28,8 @@ const (
 	_ = uint(64 - splitRankBits - groupBits - onesBits - 2) // a split's score; 2 bits count its blocks
 )
 
-// blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none.
+// blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none. The score
+// has the sum of the seats' ranks in its high bits, and the slot in its low bits.
 func (l *layout) blockScore(slot, size uint32) uint64 {
 	if slot == none {
 		return noScore
@@ -92,7 +93,7 @@ func noScores(n int) []uint64 {
 	return scores
 }
 
-// score returns the score of a bank's leaf.
+// score returns the score of the leaf of the bank with that number.
 func (t *tree) score(l *layout, number uint32) uint64 {
 	if t.splits != nil {
 		return t.splits[number]
@@ -162,8 +163,9 @@ func (t *tree) best(l *layout, s span) uint64 {
 		return level[len(level)-1] // the root
 	}
 
-	// In each level, look at both ends of the range until the rest consists of whole parents. Then go up to these
-	// parents. The leaves come first, and have loops of their own, since their scores are stored differently.
+	// The range is from, up to but without to. In each level, take single nodes off both of its ends, until the rest
+	// is made of complete sets of treeFan children. Their parents have their best scores, so go on in the level above.
+	// The leaves come first, and have loops of their own, since their scores are stored differently.
 	best := noScore
 	for ; from < to && from%treeFan != 0; from++ {
 		best = min(best, t.score(l, first+from))

@@ -18,7 +18,8 @@ func ListenTLS(l net.Listener, server *http.Server, together Together, config *t
 	return own
 }
 
-// startHandshake gives a new connection a goroutine for its handshake, which computes and waits for the client.
+// startHandshake does a new connection's handshake on a goroutine of its own, since a handshake takes computing time
+// and waits for the client. That goroutine then passes the connection on.
 func (l *Listener) startHandshake(c net.Conn) {
 	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.goroutines, func() {
 		s := newSession(c, l.tls)
@@ -41,5 +42,6 @@ func (l *Listener) handshake(s *session) bool {
 	_ = s.tls.SetDeadline(time.Time{})
 
 	s.state = new(s.tls.ConnectionState())
-	return s.state.NegotiatedProtocol == "" || s.state.NegotiatedProtocol == "http/1.1"
+	protocol := s.state.NegotiatedProtocol // "" if none was agreed, which means HTTP/1.1
+	return protocol == "" || protocol == "http/1.1"
 }

@@ -17,6 +17,8 @@ func (c *AskConfig) preferService() {
 		return
 	}
 
+	// This command is never run. It only carries the flags of serve, into which the service's settings are read. If
+	// they cannot be read, the default endpoints stay.
 	cmd := &cobra.Command{}
 	service, _ := node.ServeFlags(cmd)
 	if err := node.ReadSettings(cmd.Flags(), node.ServiceConfig); err != nil {

@@ -46,7 +46,8 @@ func newChanges(std cli.Streams) *cobra.Command {
 
 	c := &changesConfig{}
 	f := root.PersistentFlags()
-	c.Register(f, 0, "give up after this long; 0 = never")
+	const defaultTimeout = 0
+	c.Register(f, defaultTimeout, "give up after this long; 0 = never")
 	c.RegisterOutput(f)
 	f.StringVar(&c.event, "event", "", "key of an event (default: all events)")
 	f.Lookup("data").Usage = "data directory of a node of this machine, which is asked if it runs; " +
@@ -136,7 +137,7 @@ func (c *changesConfig) reader(api *client.Client, visit visitChange) *changeRea
 	return &changeReader{api: api, event: c.event, positions: []string{c.from}, visit: visit}
 }
 
-// readAll reads up to the end.
+// readAll visits all changes that are stored now. A partition is at its end when a page leaves its position as it was.
 func (r *changeReader) readAll(ctx context.Context) error {
 	// The first page tells how many partitions there are, so positions may grow during this loop.
 	for i := 0; i < len(r.positions); i++ {
@@ -190,7 +191,8 @@ func (r *changeReader) ask(
 	return r.api.Changes(ctx, partition, after, o)
 }
 
-// printChange prints a change on one line: time, event, type, subject, and the new states of its places.
+// printChange prints a change on one line: time, event, revision, type, hold or order, buyer, and the new states of its
+// places.
 func printChange(out io.Writer, c *client.Change) error {
 	line := []string{c.At.Format("2006-01-02T15:04:05.000Z07:00"), c.Event, fmt.Sprint(c.Revision), c.Type}
 	for _, word := range []string{c.Hold + c.Order, c.Buyer} {
@@ -212,7 +214,7 @@ func printChange(out io.Writer, c *client.Change) error {
 	}
 
 	_, err := fmt.Fprintln(out, strings.Join(line, " "))
-	return cli.Fail(cli.ExitFailure, err)
+	return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 }
 
 // verify checks all changes and prints their number.
@@ -232,7 +234,7 @@ func (c *changesConfig) verify(ctx context.Context, out io.Writer) error {
 	return cli.Fail(cli.ExitFailure, err)
 }
 
-// changeVerifier tracks each event's state from its changes.
+// changeVerifier tracks each event's state from its changes, by the event's key.
 type changeVerifier map[string]*changedEvent
 
 type changedEvent struct {

@@ -91,7 +91,8 @@ func newRestore(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// readKeyFlags completes the flags that name keys. The data directory gets the keys that this host's node expects.
+// readKeyFlags checks the flags that name keys. For an archive it also fills in those that were left out, from this
+// host's settings. So the new data directory is encrypted with the keys that this host's node expects.
 func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 	if !c.fromArchive() {
 		if c.access.recoveryKey != "" {
@@ -132,7 +133,8 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progressPrinter(std.Err),
 	})
 	if err != nil {
-		return withKeyAdvice(withRestoreAdvice(err, c.from))
+		err = withRestoreAdvice(err, c.from)
+		return withKeyAdvice(err)
 	}
 	defer cluster.CloseRebuilt(all)
 	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {
@@ -159,7 +161,8 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	return later.print(std.Out, c.format)
 }
 
-// foundPaused writes the new cluster with its events paused, so that nothing is sold before later orders are settled.
+// foundPaused founds the new cluster, which means that it writes its data directory. The events are paused, so that
+// nothing is sold before later orders are settled.
 func (c *restoreConfig) foundPaused(
 	ctx context.Context, out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, keys *disk.Keys,
 ) error {
@@ -201,8 +204,8 @@ func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *dis
 
 func (c *restoreConfig) fromArchive() bool { return strings.Contains(c.from, "://") }
 
-// printEnd prints warnings that are easy to miss: --at after the end of the log excludes nothing, and killed nodes had
-// not yet archived their last orders.
+// printEnd prints three warnings about the end of the log that are easy to miss. An --at after that end excludes
+// nothing. The log's time may be ahead of the clock. An archive lacks the last orders of nodes that were killed.
 func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMillis int64) {
 	newest := int64(0)
 	for _, r := range all {
@@ -221,6 +224,7 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 	}
 
 	if c.fromArchive() {
+		// The message suggests a command that lists the orders in a surviving directory, and at is that command's --at.
 		at := c.at
 		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
 			at = formatMoment(newest)

@@ -14,8 +14,8 @@ import (
 // promo code. A reservation is a cart that staff keep until a deadline; it is not paid in this way.
 
 // Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
-// is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
-// ErrTooSmall, if the provider would refuse its sum, and with ErrReserved if it is a reservation.
+// is paid. If the buyer has used the cart's code too often, it stays a cart and gets other prices. It also stays a
+// cart, with ErrTooSmall, if the provider would refuse its sum, and with ErrReserved if it is a reservation.
 func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 	return s.checkOut(ctx, id, who, nil)
 }
@@ -28,7 +28,7 @@ func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *rem
 		// charged.
 		var hasCode, isReserved bool
 		var giftCard, currency string
-		var left int64
+		var left int64 // what is left to pay before the gift card is charged
 		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, reserved_until > 0, gift_card, currency, `+leftToPay,
 			id, Cart, Open, jobs.Now()).Scan(&hasCode, &isReserved, &giftCard, &currency, &left)
 		if errors.Is(err, sql.ErrNoRows) { // it is no cart any more, as when the form is sent again

@@ -23,8 +23,8 @@ import (
 // its links. The step Reissue then gives the tickets new codes: the core moves them to new orders with the same buyer.
 // The core moves no ticket of a cancelled event, so the step is repeated if that event takes place after all.
 
-// maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
-// may type.
+// maxCorrections is how often a buyer may correct the address. There is a limit since each correction sends a mail to
+// an address that the buyer may choose freely.
 const maxCorrections = 3
 
 // ErrCorrectedOften says that a buyer may not correct the address again.
@@ -202,7 +202,8 @@ func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*co
 }
 
 // mailAgain queues a mail with the tickets. If they are withheld until an invoice is paid, it sends that invoice
-// instead. An invoice is unrecorded, and must not be shown, until the cluster has its number.
+// instead. An invoice is unrecorded, and must not be shown, until the cluster has its number. name tells the mail from
+// the purchase's other mails: it becomes a part of the mail's ID.
 func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 	var unpaid News
 	err := tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
@@ -226,7 +227,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return s.completeIntent(ctx, p, Reissue)
 	}
 
-	k, err := readEventKinds(ctx, s.Store)
+	kinds, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -234,7 +235,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	events := strings.Fields(p.oldCodes)
 	cancelled := "" // the events whose tickets keep their old codes for now
 	for _, part := range p.Parts() {
-		if !slices.Contains(events, part.Event) || k.isGiftCard(part.Event) { // a gift card's ticket has no code
+		if !slices.Contains(events, part.Event) || kinds.isGiftCard(part.Event) { // a gift card's ticket has no code
 			continue
 		}
 		err := s.reissuePart(ctx, part)
@@ -320,8 +321,8 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 		err = s.splitOffOutside(ctx, o, refusal.Seats)
 	}
 
-	// A refusal that may pass goes to the caller. Any other would keep the purchase in this step for ever, and its
-	// buyer without a mail.
+	// A temporary refusal goes to the caller. Any other is only logged, since it would keep the purchase in this step
+	// for ever, and its buyer without a mail.
 	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
 	if IsRefusal(err) && !slices.Contains(temporary, client.CodeOf(err)) {
 		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
@@ -344,8 +345,9 @@ func (s *Sale) splitOff(ctx context.Context, o *client.Order, places []client.Pl
 	return err
 }
 
-// splitOffOutside moves the tickets whose holders are outside to new orders. The shop's key may not read tickets, and a
-// refusal only names the places that are inside. So the tickets of such an area are tried one by one.
+// splitOffOutside moves the tickets whose holders have not entered the venue to new orders. inside has the places that
+// the core's refusal has named. For a standing area that is only the area, and the shop's key may not read tickets to
+// learn who is inside. So the tickets of such an area are tried one by one.
 func (s *Sale) splitOffOutside(ctx context.Context, o *client.Order, inside []string) error {
 	isNamed := func(place client.Place) bool { return slices.Contains(inside, labelOf(&place)) }
 	if err := s.splitOff(ctx, o, slices.DeleteFunc(slices.Clone(o.Places), isNamed), o.Version); err != nil {
@@ -357,8 +359,8 @@ func (s *Sale) splitOffOutside(ctx context.Context, o *client.Order, inside []st
 			continue
 		}
 
-		// The request names no version, since each split raises it.
-		err := s.splitOff(ctx, o, o.Places[i:i+1], 0)
+		const anyVersion = 0 // each split raises the order's version, so o.Version is out of date
+		err := s.splitOff(ctx, o, o.Places[i:i+1], anyVersion)
 		if err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
 			return err
 		}

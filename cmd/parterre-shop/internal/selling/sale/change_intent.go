@@ -81,9 +81,10 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
 	case client.CodeOf(outcome) == client.CodeLimitReached: // the core's advice is for programs, so staff get their own
+		const noField = "" // the refusal is about no single field of the form
 		return i18n.NewText("Nothing was changed, since a limit is reached. If it is the order’s limit, use Exchange or "+
-			"Transfer, which make a new order. The cluster says: %s", outcome.Error()).At("")
-	case errors.Is(outcome, errUnfinished): // the result says what has happened to the other orders
+			"Transfer, which make a new order. The cluster says: %s", outcome.Error()).At(noField)
+	case errors.Is(outcome, errUnfinished): // this is no failure, since settling changes the other orders
 		return nil
 	}
 	return outcome
@@ -119,11 +120,12 @@ func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim in
 	// A line with a promo code notes what the code takes off each changed ticket.
 	for _, t := range pl.Tickets {
 		if l := p.Line(pl.soldIn(t).ID); l.IsCoded {
-			key := discountKey(TicketNumber(pl.firstNameOf(t)), pl.Becomes[t.Name].Price)
-			all := map[string]int64{}
-			maps.Copy(all, l.Discounts)
-			all[key] = pl.discounts[t.Name]
-			l.Discounts = all
+			firstNumber := TicketNumber(pl.firstNameOf(t))
+			key := discountKey(firstNumber, pl.Becomes[t.Name].Price)
+			discounts := map[string]int64{} // l.Discounts may be nil
+			maps.Copy(discounts, l.Discounts)
+			discounts[key] = pl.discounts[t.Name]
+			l.Discounts = discounts
 		}
 	}
 
@@ -138,7 +140,8 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 	ctx, stop := context.WithTimeout(ctx, replaceLimit)
 	defer stop()
 
-	// The database may be lost between two orders, so the record tells of the change first.
+	// The shop's database may be lost after one order is changed and before the next. So the purchase's record in the
+	// core, from which a recovery rebuilds it, is written first.
 	if in.orders() > 1 {
 		p, err := s.Find(ctx, pl.Payer)
 		if err != nil {
@@ -159,7 +162,7 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 // If the first order got no answer, the claim is left to expire, since that request may still arrive.
 func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in intent, outcome error) error {
 	isPartial := errors.Is(outcome, errUnfinished) || errors.Is(outcome, ErrPartlyMoved)
-	if isDenied(outcome) {
+	if isDenied(outcome) { // nothing was changed, so the history must not tell of a change
 		if err := s.History().Withdraw(in.Action); err != nil {
 			return err
 		}
@@ -265,7 +268,8 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 	return jobs.Next{Step: step, Write: write}, nil
 }
 
-// completeChange changes one order with the shop's key, and returns the places that have stayed.
+// completeChange changes one order with the shop's key. If the core refuses that, it returns a text for staff about
+// each ticket that has stayed as it was.
 func (s *Sale) completeChange(ctx context.Context, c orderChange, o *client.Order) (stayed []string, _ error) {
 	_, err := c.send(ctx, s.Core, o)
 	if err == nil {

@@ -20,7 +20,7 @@ import (
 //
 // The core splits one order at a time. The first order "decides": if it is refused, the whole transfer fails.
 
-// give begins the purchase of the new owner of a plan's tickets. Their old codes end with it.
+// give begins a transfer: it stores the purchase of the new owner of a plan's tickets, and runs its steps.
 func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 	from := pl.old
 	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, from.Language), Payer: from.ID}
@@ -141,7 +141,8 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return jobs.Next{Step: Settle, Write: write}, nil
 }
 
-// takePart takes the tickets of one event; nil = another person has them.
+// takePart splits the transfer's tickets off the giver's order from, and returns their new order. It returns nil if the
+// core refuses that, and no earlier try has succeeded.
 func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client.Option) (*client.Order, error) {
 	request := client.OrderSplitRequest{Tickets: from.own(p.Request.Take), Buyer: p.ID}
 	if len(request.Tickets) == 0 { // a recovery has made their order
@@ -177,7 +178,8 @@ func (s *Sale) takeTheRest(
 			taken = o
 		case !IsRefusal(err):
 			return nil, nil, err
-		case refusal.Code == client.CodeAlreadyInside: // it names only the area of a standing ticket
+		case refusal.Code == client.CodeAlreadyInside:
+			// For a standing ticket the refusal names only the area, so all tickets of that area are left out.
 			left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(refusal.Seats, placeOf(old, name)) })
 		}
 	}
@@ -228,7 +230,8 @@ func checkSameGiver(tx *sql.Tx, p *Purchase) error {
 	return nil
 }
 
-// ErrPassedOn says that tickets were passed on too often: each time a mail goes to an address that anybody may type.
+// ErrPassedOn says that tickets were passed on too often. There is a limit since each transfer sends a mail to an
+// address that the giver may choose freely.
 var ErrPassedOn = errors.New("sale: the tickets were passed on too often")
 
 // ErrUnpaid says that tickets cannot be passed on yet: their new owner would get codes that wait for an invoice.
@@ -239,6 +242,7 @@ const maxOwners = 5
 
 // checkOwners returns ErrPassedOn if a transfer gives its tickets more than maxOwners owners.
 func checkOwners(tx *sql.Tx, id string) error {
+	// The query follows the column payer from giver to giver. It has one row for each owner, the new one included.
 	var owners int
 	err := tx.QueryRow(`with recursive owners (payer) as (
 		select payer from purchases where purchase = $1

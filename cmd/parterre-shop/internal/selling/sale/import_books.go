@@ -14,14 +14,15 @@ import (
 // account for opening balances. A later refund leaves this entry alone, and so lowers income and VAT as any other does.
 
 // reverseOldIncome returns the function that posts that entry, or nil if the purchase has it or needs none. It works
-// from the orders as they were sold, since a recovery may come after a refund. Taking the import back undoes it.
+// from the orders as they were sold, since a recovery may come after a refund. If staff have taken the import back, the
+// function reverses the entry instead.
 func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrders) (func(*sql.Tx) error, error) {
 	subject := journal.OfImport + p.ID
 	if p.IsTakenBack() { // posting no rows reverses all that the subject has
 		return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now()) }, nil
 	}
 
-	paid := p.Payments.By(Opening)
+	paid := p.Payments.By(Opening) // what the buyer has paid in the old system
 	if paid == 0 {
 		return nil, nil
 	}
@@ -44,6 +45,8 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 	}
 
 	// Orders may be lost, or have other prices by now. One more line makes the bill come to what was paid.
+	// That line gets the event and the category of the bill's first line. If there is none, its category is a
+	// placeholder.
 	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1}
 	if len(first.bill) > 0 {
 		rest.Event = first.bill[0].Event

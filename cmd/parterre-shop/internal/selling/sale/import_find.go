@@ -47,12 +47,13 @@ func (s *Sale) HasImport(ctx context.Context, key string) (bool, error) {
 // begun since, so these do not count, and neither does the price of a subscription with such an event.
 func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*ImportedOrder, error) {
 	found := &ImportedOrder{ID: p.ID, Import: p.Import, IsNew: p.IsNew}
-	if p.IsNew {
+	if p.IsNew { // it has just been made from this order, so there is nothing to compare
 		return found, nil
 	}
 
-	// Both sides are counted by place. Their sums are kept apart: true is for subscriptions, and false for single
-	// tickets.
+	// asked counts the places of the old order, and has counts those of the purchase. Each side has two sums of prices,
+	// whose key says whether they are for subscriptions.
+	const ofSingles, ofSubscriptions = false, true
 	asked := map[PlaceAt]int{}
 	askedSum := map[bool]int64{}
 	isAsked := map[string]bool{} // by event
@@ -87,10 +88,10 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 	d := ImportDifference{OnlyAsked: placesBeyond(asked, has), OnlyHere: placesBeyond(has, asked), Currency: p.Currency}
 	switch {
 	case !isPaid || !p.IsPaidBefore(): // a reservation has today's prices, so its sums are not compared
-	case askedSum[false] != hasSum[false]:
-		d.Asked, d.Here = askedSum[false], hasSum[false]
+	case askedSum[ofSingles] != hasSum[ofSingles]:
+		d.Asked, d.Here = askedSum[ofSingles], hasSum[ofSingles]
 	case !isShortened:
-		d.Asked, d.Here = askedSum[true], hasSum[true]
+		d.Asked, d.Here = askedSum[ofSubscriptions], hasSum[ofSubscriptions]
 	}
 
 	found.Difference = d
@@ -121,7 +122,7 @@ func (s *Sale) withoutPast(ctx context.Context, events []string, isAsked map[str
 
 		e, err := s.cachedEvent(ctx, key)
 		switch {
-		case client.CodeOf(err) == client.CodeUnknownEvent:
+		case client.CodeOf(err) == client.CodeUnknownEvent: // a deleted event is left out
 		case err != nil:
 			return nil, err
 		case e.State != stateCancelled && (e.StartsAt == nil || e.StartsAt.After(time.Now())):
@@ -137,7 +138,8 @@ type soldTicket struct {
 	total                   int64
 }
 
-// ticketsFor returns the tickets of an old order's places. Equal places of an area get theirs in the order of the sale.
+// ticketsFor returns the names of the tickets of an old order's places, by place and then by evening. A name is "" if
+// the ticket has ended or is not found. Equal places of an area get their tickets in the order of the sale.
 func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]string, error) {
 	type kind struct {
 		event    string

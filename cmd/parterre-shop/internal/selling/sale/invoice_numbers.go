@@ -79,8 +79,8 @@ func (s *Sale) issuedIn(ctx context.Context, series string) (issued int64, err e
 	return issued, store.Optional(err)
 }
 
-// NextNumber returns the printed number that an invoice would get now. If that is the first number which staff have
-// set, it also returns that number, and else 0.
+// NextNumber returns the printed number that an invoice would get now. If that invoice would begin its series with the
+// count that staff have set (n.First), first is that count. Otherwise first is 0.
 func (s *Sale) NextNumber(ctx context.Context, n *remittance.Numbering) (printed string, first int64, err error) {
 	series, count := seriesOf(n, s.local(jobs.Now()))
 	issued, err := s.issuedIn(ctx, series)
@@ -121,8 +121,8 @@ func readNumber(typed string) (series string, count int64, isNumber bool) {
 	return series, count, err == nil
 }
 
-// takeNumber returns the next printed number, and counts it. The transaction must have locked the row of shop, so that
-// printed numbers rise in the same order as keys.
+// takeNumber returns the next printed number, and counts it. The transaction must have locked the only row of the table
+// shop, so that printed numbers rise in the same order as the invoices' keys (Invoice.Number).
 func takeNumber(tx *sql.Tx, n *remittance.Numbering, at time.Time) (string, error) {
 	series, count := seriesOf(n, at)
 	err := tx.QueryRow(`insert into invoice_series as known (series, issued) values ($1, $2)

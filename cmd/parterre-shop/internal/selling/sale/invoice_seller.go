@@ -31,13 +31,14 @@ func (s *Sale) Account(ctx context.Context) (*remittance.Account, error) {
 	return &seller, nil
 }
 
-// Seller calls [ReadSeller] for pages, which have no database.
+// Seller calls [ReadSeller] for the code of the shop's pages, which has no access to the database.
 func (s *Sale) Seller(ctx context.Context) (remittance.Account, error) {
 	return ReadSeller(ctx, s.Store)
 }
 
 // ReadSeller returns as much of the account as staff have entered. A seller may have an address and no IBAN.
 func ReadSeller(ctx context.Context, db store.Querier) (seller remittance.Account, err error) {
+	// The table has one row, so the loop runs once. If the query fails, scan returns that error.
 	for scan := range store.RowsIn(ctx, db, `select account from shop`) {
 		err = scan(asJSON{&seller})
 	}
@@ -73,8 +74,8 @@ func (s *Sale) Logo(ctx context.Context, account *remittance.Account) (picture [
 	return picture, err
 }
 
-// IsExempt reports whether a purchase has a place, other than an extra such as parking, that costs money and has no
-// VAT, though it is no gift card and no donation. Its invoice must then state the reason for the exemption.
+// IsExempt reports whether a purchase has a place that costs money and has no VAT. Its invoice must then state the
+// reason for the exemption. Extras such as parking, gift cards and donations do not count.
 func (s *Sale) IsExempt(ctx context.Context, p *Purchase) (bool, error) {
 	var bill Bill
 	for _, l := range p.Chosen() {

@@ -13,10 +13,11 @@ import (
 // Staff import the files in which their bank lists the account's transfers (package bankimport). This file books such
 // a transfer for its purchases, and tells which purchases are named by a transfer that staff have yet to decide about.
 
-// fromFile begins the IDs of the payments that come from a bank's file.
+// fromFile begins the IDs of the payments that come from a bank's file. Such an ID is "bank/TRANSFER/N", where N counts
+// the purchases among which the transfer is divided.
 const fromFile = "bank/"
 
-// IsBankByHand reports whether it is a bank transfer that staff have booked without a bank's file.
+// IsBankByHand reports whether the payment is a bank transfer that staff have booked without a bank's file.
 func (m *Payment) IsBankByHand() bool { return m.Means == Bank && !strings.HasPrefix(m.ID, fromFile) }
 
 // OfTransfer returns the purchase's share of a transfer that [Sale.BookTransfer] has booked.
@@ -140,7 +141,8 @@ func (s *Sale) mayBePaid(ctx context.Context, p *Purchase) (bool, error) {
 	return s.mayBePaid(ctx, earlier)
 }
 
-// listedTransfers counts the transfers that wait for staff and name a purchase.
+// listedTransfers counts the transfers that wait for staff and name a purchase. Credits are incoming transfers, and
+// debits are outgoing ones.
 func (s *Sale) listedTransfers(ctx context.Context, p *Purchase) (credits, debits int, err error) {
 	err = s.Store.QueryRowContext(ctx, `select count(*) filter (where amount > 0), count(*) filter (where amount < 0)
 		from transfer_purchases n cross join transfers t

@@ -58,8 +58,8 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	money, err := s.readPayment(ctx, p)
 	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) {
-		// The buyer may have paid in time, so the places stay held until the payment can be read.
-		// Only an offer of the waiting list is not kept beyond its end.
+		// The provider has too many requests. The buyer may have paid in time, so the places stay held until the payment
+		// can be read. Only an offer of the waiting list is not kept beyond its end.
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
 	if err != nil {
@@ -72,7 +72,8 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 		return s.lookAgain(p, Arriving), nil
 	case money.Bounced || (money.State == pay.Cancelled && p.Step == Arriving): // the bank has said no
 		next := p.undo(ReasonPaymentFailed)
-		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) })
+		mailUnpaid := func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) }
+		next.Write = store.InOrder(next.Write, mailUnpaid)
 		return next, nil
 	case p.Reason != "": // the places were given back while the money was on its way
 		return jobs.Next{Step: Settle}, nil
@@ -158,7 +159,9 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.
 	}
 
 	p.justPaid = money // for paymentFor
-	return s.admit(ctx, p, money.Card, jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)})
+	// withStep writes these columns in the statement that writes the step, whose own values are $1 to $7.
+	next := jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)}
+	return s.admit(ctx, p, money.Card, next)
 }
 
 // paymentFor returns a purchase's payment for settling. amount is what the buyer should have paid online. The provider

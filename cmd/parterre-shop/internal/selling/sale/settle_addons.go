@@ -28,7 +28,7 @@ func (s *Sale) newEventCache(ctx context.Context) (*eventCache, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &eventCache{k, s, map[string]*catalog.Event{}}, nil
+	return &eventCache{eventKinds: k, sale: s, known: map[string]*catalog.Event{}}, nil
 }
 
 // read returns an event. The options count only for its first reading. For a deleted event it returns an event that
@@ -49,7 +49,8 @@ func (c *eventCache) read(ctx context.Context, key string, options ...client.Opt
 	return e, nil
 }
 
-// isAddOn reports whether a line accompanies tickets, and is neither a gift card nor a donation.
+// isAddOn reports whether a line accompanies tickets, and is neither a gift card nor a donation. IsBeside says that the
+// line's event only accompanies others, as a car park does.
 func (k eventKinds) isAddOn(l *Line) bool { return (l.IsExtra || l.IsBeside) && k[l.Event] == "" }
 
 // isPerformance reports whether a line has tickets for performances.
@@ -78,7 +79,8 @@ func (c *eventCache) follows(ctx context.Context, addOn *Line, o orderPerformanc
 			return false, err
 		}
 
-		// With names the performance for which the add-on was bought. Otherwise the dates decide.
+		// The field With names the performance for which the add-on was bought. Any other performance counts if it is
+		// on the same evening as the add-on.
 		isItsEvening := key == addOn.With || (own.StartsAt != nil && e.StartsAt != nil && catalog.IsSameEvening(own, e))
 		if isItsEvening {
 			if slices.Contains(o.staying, key) {
@@ -117,7 +119,8 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	}
 
 	var o orderPerformances
-	o.add(leading, where(pl.valid, func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }))
+	isForPerformance := func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }
+	o.add(leading, where(pl.valid, isForPerformance))
 	// Tickets that were got in exchange for this purchase's tickets keep its add-ons, too.
 	if err := s.addLaterTickets(ctx, leading, &o, pl.old); err != nil {
 		return err

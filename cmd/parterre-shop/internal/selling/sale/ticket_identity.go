@@ -25,8 +25,8 @@ import (
 // MovedTicket is a ticket that is not for the seat for which it was sold.
 type MovedTicket struct {
 	Name     string `json:"name"`
-	First    string `json:"first"`
-	SoldSeat string `json:"seat"`
+	First    string `json:"first"`          // its first name, which is its identity
+	SoldSeat string `json:"seat"`           // the label of the place for which it was sold
 	IsLast   bool   `json:"last,omitempty"` // it has got no other name since
 }
 
@@ -117,8 +117,10 @@ func endOf(o *client.Order, ticket string, from int) int {
 // trace returns the tickets of the orders with their first names and sold seats, the valid tickets first. It leaves out
 // the names that were replaced. known is the result of the last settling.
 func (g lineage) trace(known []MovedTicket) []MovedTicket {
-	seats := map[string]string{} // by ticket name
-	for _, m := range known {    // the cluster may have lost their first orders
+	// seats has the label of each ticket's place, by the ticket's name. It begins with the known tickets, since the
+	// cluster may have lost the orders in which they were sold.
+	seats := map[string]string{}
+	for _, m := range known {
 		seats[m.First] = m.SoldSeat
 	}
 
@@ -193,9 +195,11 @@ func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 	return all
 }
 
+// mayHaveMoved reports whether an order has one of the two signs of a move: an ended name, or a ticket with metadata.
 func mayHaveMoved(o *client.Order) bool { return len(o.Removed)+len(o.TicketMetadata) > 0 }
 
-// lastName returns the newest name that a list has for the ticket with a first name.
+// lastName returns the newest name that a list has for the ticket whose first name is first. If the list has none, it
+// returns first.
 func lastName(moved []MovedTicket, first string) string {
 	for _, m := range slices.Backward(moved) {
 		if m.First == first && m.IsLast {
@@ -218,6 +222,8 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 	// All old rows are deleted before any new row is written, since two tickets may have swapped names.
 	renamed := Answered{}
 	for about, given := range answers {
+		// The move must be that of this ticket: it has the same number and the same line, and its new order is in the
+		// same event.
 		at := slices.IndexFunc(moves, func(r renaming) bool {
 			return TicketNumber(r.from) == TicketNumber(about.Ticket) && p.LineOf(about.Ticket) == r.line &&
 				slices.Contains(p.PartsOf(r.line), Part{about.Event, orderIn(r.to)})
@@ -257,6 +263,7 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 		at = endOf(o, ticket, at+1)
 	}
 
+	// Each round follows the ticket to its next name. The loop ends at a name that has not ended, and so is valid.
 	for ; at >= 0; at = endOf(o, ticket, at+1) {
 		switch gone := o.Removed[at]; {
 		case gone.ReplacedBy != "":
@@ -272,7 +279,7 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 	return ticket, nil
 }
 
-// notedAs returns the valid ticket of an order whose metadata has a first name, or "".
+// notedAs returns the valid ticket of an order whose noted first name is first, or "" if there is none.
 func notedAs(o *client.Order, first string) string {
 	for _, place := range o.Places {
 		if o.TicketMetadata[place.Ticket][record.FirstName] == first {

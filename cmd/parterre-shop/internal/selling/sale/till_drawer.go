@@ -36,10 +36,12 @@ func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
 		isOfBuyer := m.Purchase != ""
 		return isOfBuyer != ofBuyers || m.Amount*sign < 0
 	}
-	return sign * slices.DeleteFunc(d.Payments.Valid(), isOtherKind).Handed(Cash)
+	ofThisKind := slices.DeleteFunc(d.Payments.Valid(), isOtherKind)
+	return sign * ofThisKind.Handed(Cash)
 }
 
-// Valid returns the payments without those that were booked with the wrong means, and the rows that undo them.
+// Valid returns the payments without two kinds of rows: those that were booked with the wrong means, and those that
+// undo them (see [Sale.SwapMeans]).
 func (all Payments) Valid() Payments {
 	wrong := map[string]bool{}
 	for i := range all {
@@ -52,16 +54,28 @@ func (all Payments) Valid() Payments {
 }
 
 // Taken returns the cash that buyers have paid.
-func (d *Drawer) Taken() int64 { return d.cash(true, cashIn) }
+func (d *Drawer) Taken() int64 {
+	const ofBuyers = true
+	return d.cash(ofBuyers, cashIn)
+}
 
 // GivenBack returns the cash that buyers have got back.
-func (d *Drawer) GivenBack() int64 { return d.cash(true, cashOut) }
+func (d *Drawer) GivenBack() int64 {
+	const ofBuyers = true
+	return d.cash(ofBuyers, cashOut)
+}
 
-// PutIn returns the change that was put into the drawer.
-func (d *Drawer) PutIn() int64 { return d.cash(false, cashIn) }
+// PutIn returns the cash that staff have put into the drawer, so that they can give change.
+func (d *Drawer) PutIn() int64 {
+	const ofBuyers = false
+	return d.cash(ofBuyers, cashIn)
+}
 
 // TakenOut returns the cash that went to the safe.
-func (d *Drawer) TakenOut() int64 { return d.cash(false, cashOut) }
+func (d *Drawer) TakenOut() int64 {
+	const ofBuyers = false
+	return d.cash(ofBuyers, cashOut)
+}
 
 // ByCard returns what the card terminal has taken, less what it has given back.
 func (d *Drawer) ByCard() int64 { return d.Payments.By(Terminal) }
@@ -131,7 +145,8 @@ func (s *Sale) PaymentNote(m *Payment) (string, error) {
 // ErrNotInDrawer says that more cash is to be taken out than a drawer has.
 var ErrNotInDrawer = errors.New("sale: the drawer has less cash")
 
-// MoveCash books change that is put into a drawer, or cash that is taken out. Its ID comes with the form.
+// MoveCash books cash that staff put into a drawer or, if m.Amount is below 0, take out of it. m.ID comes with the
+// form, so a form that is sent twice is booked once.
 func (s *Sale) MoveCash(m Payment, note string) error {
 	m.Means = Cash
 	m.Purchase = ""
@@ -150,7 +165,7 @@ func (s *Sale) MoveCash(m Payment, note string) error {
 			return nil
 		}
 
-		// The sum includes the new row, which the error takes back.
+		// The sum includes the new row. If it is below 0, the error rolls the transaction back, and that row with it.
 		var left int64
 		if err := tx.QueryRow(sumOfCash, m.Till, m.Currency).Scan(&left); err != nil {
 			return err
@@ -211,6 +226,7 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 			return ErrSumChanged
 		}
 
+		// The ledger file checks the journal against the cash that was counted last.
 		_, err = tx.Exec(`insert into till_counts (till, currency, counted) values ($1, $2, $3)
 			on conflict (till, currency) do update set counted = excluded.counted`, c.Till, c.Currency, counted)
 		return err
