@@ -9,10 +9,10 @@ import (
 )
 
 // This file holds the set of an event's waiting rooms, and adds them to the event's hash and deadlines. An event may
-// have one general room, and several named rooms that stand before certain allotments.
+// have one general room, and several named rooms, each of which is the queue for certain allotments.
 
-// roomSlots is the number of rooms that an event can have. Each room stands in a slot, and the general room has its
-// own.
+// roomSlots is the number of rooms that an event can have. Each room has a numbered position, its slot, and one slot is
+// kept for the general room. These slots have nothing to do with those of seats.
 const roomSlots = 1 + waitroom.MaxNamedRooms
 
 // slotSet has a bit for each slot.
@@ -61,7 +61,8 @@ func (s *rooms) occupy(slot uint8, room *waitroom.Room) {
 	s.used |= 1 << slot
 }
 
-// revision returns a number that rises with each change that a view shows.
+// revision returns a number that rises with each change that a view shows. It includes the revisions of deleted rooms,
+// so that it does not fall when a room is deleted.
 func (s *rooms) revision() uint64 {
 	sum := s.ledger.deletedRevisions
 	for _, room := range s.in(s.used) {

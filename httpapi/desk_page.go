@@ -11,7 +11,7 @@ import (
 // one event, or of a whole group ("tour:*"). The page itself has no data: its script fetches them, with the token in
 // the page's link.
 func (a *api) getDeskPage(r *request) {
-	// The name is only validated here.
+	// The page is the same for all events, so the name in the path is only checked. r.name sets r.problem if it is bad.
 	r.name("events", func(events string) string { return eventKeyReason(strings.TrimSuffix(events, ":*")) })
 	if r.problem != nil {
 		return
@@ -19,7 +19,7 @@ func (a *api) getDeskPage(r *request) {
 
 	page, policy := desk.Page(a.publicURLs)
 	h := r.Writer.Header()
-	h["Cache-Control"] = cacheControl
+	h["Cache-Control"] = cacheControl // no-cache
 	h.Set("Content-Security-Policy", policy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")

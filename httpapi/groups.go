@@ -173,7 +173,7 @@ func (d *decoder) readGroupConfirm(c *command.Command) {
 		return true
 	})
 
-	hasGroupHold := d.about != "" // the field "hold" is stored there
+	hasGroupHold := d.about != "" // the decoder stores the value of the field "hold" in d.about
 	if hasGroupHold && len(c.Parts) > 0 {
 		d.RejectAt("holds", "name a group's hold, or a hold for each event, not both")
 	}
@@ -209,9 +209,8 @@ func (r *request) decodeGroup(c *command.Command) {
 // decideGroup submits the command and returns its result and key, or refuses the request and returns nil. A refusal
 // names its event.
 func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) (*command.Result, callKey) {
-	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), func(event string) (string, bool) {
-		return passes[event], passes[event] != ""
-	})
+	passOf := func(event string) (string, bool) { return passes[event], passes[event] != "" }
+	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), passOf)
 	r.refuse(p)
 
 	key := r.key()
@@ -241,6 +240,8 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 		if field != "" && len(r.problem.errors) == 0 {
 			r.problem.errors = []fieldError{{Field: field, Reason: r.problem.code}}
 		}
+		// A dot is added to both texts, so that events.bern and events.bern.seats match bern, but events.berne does
+		// not.
 		for i := range c.Parts {
 			if event := c.Parts[i].Event; strings.HasPrefix(field+".", "events."+nameInGroup(event)+".") {
 				a.explain(r.problem, event)
@@ -254,8 +255,9 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 }
 
 // addEventKey adds a second digest to a group's confirmation: the one that its idempotency key would have on a single
-// event's route. It is left out while some member cannot read it. The fingerprint must be made before, so that it is
-// the same at every feature level.
+// event's route. So a payment cannot buy twice with one key, once from the group and once from an event. The digest is
+// left out while some node is too old to read it (Permits). The fingerprint must be made before, so that it is the same
+// at every feature level.
 func (a *api) addEventKey(c *command.Command, key seatmap.Key) {
 	c.Request.WithBoxOffice().EventKey = key
 	if a.node.Permits(c) != nil {
@@ -272,9 +274,10 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 		return
 	}
 
-	release := a.countGroupAnswer(r, result)
+	release := a.countGroupAnswer(r, result) // sets r.problem if the node has no memory left for a large answer
 	defer release()
-	if r.problem != nil && !key.callers { // the answer was dropped, and only this key brings it back
+	// If the answer was dropped, a retry with the same key brings it back. So a key that the node has made up is sent.
+	if r.problem != nil && !key.callers {
 		r.Writer.Header().Set(headerKey, key.text)
 	}
 

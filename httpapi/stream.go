@@ -96,8 +96,9 @@ func (a *api) postStream(r *request) {
 		p = &problem{code: codeDraining}
 	}
 	if p != nil {
-		// The body of a stream may never end, so the refusal cannot be left to serve.
-		_ = http.NewResponseController(raw).EnableFullDuplex() // see refuseUnread
+		// The body of a stream may never end, so the refusal is sent here, and not by api.serve as for other routes.
+		// Full duplex lets it leave before the body is read.
+		_ = http.NewResponseController(raw).EnableFullDuplex()
 		closesAfter(c)
 		refuse(c, p)
 		leaveUnread(r.Request, raw)
@@ -146,7 +147,7 @@ func closesAfter(c *gin.Context) {
 func leaveUnread(r *http.Request, raw http.ResponseWriter) {
 	control := http.NewResponseController(raw)
 	_ = control.Flush()
-	_ = control.SetReadDeadline(time.Unix(1, 0)) // if any of this fails, the connection is gone
+	_ = control.SetReadDeadline(time.Unix(1, 0)) // a past time ends all reads; it fails if the connection is gone
 
 	// net/http closes in that way only when a MaxBytesReader exceeds its limit. So make one with a limit of 0 do that.
 	tooLong := http.MaxBytesReader(httpserver.Innermost(raw), io.NopCloser(strings.NewReader("more")), 0)
@@ -178,7 +179,8 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 	return msgpack, nil
 }
 
-// bodyIsLines works like bodyIsMsgpack for a stream, which also takes mediaLines.
+// bodyIsLines checks a stream's Content-Type as bodyIsMsgpack does, but also accepts mediaLines. Despite its name, it
+// returns true for MessagePack, and false for lines of JSON.
 func bodyIsLines(r *http.Request) (msgpack bool, p *problem) {
 	media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && media == mediaLines && r.Header.Get("Content-Encoding") == "" {
@@ -286,7 +288,7 @@ func (s *stream) emptyBatch() (b *batch) {
 	return b
 }
 
-// giveBack returns a batch whose answers are encoded to the reader.
+// giveBack hands a batch back to the reader for reuse, once its answers are encoded.
 func (s *stream) giveBack(b *batch) {
 	c := b.chunk // reset forgets it
 	s.answers.release(b)

@@ -17,8 +17,9 @@ import (
 // The node catches up with a read barrier, a wait until it has applied all that was decided before. Each room of an
 // event has a numbered slot, and a ring, which is its list of signing keys. A text names its slot and its key's number.
 
-// A text that is older than justSigned needs no new read barrier: any barrier of the last recentBarrier has brought its
-// key. The difference between the two durations allows for the signer's clock.
+// A text that was signed within the last justSigned needs a new read barrier. For an older text, any barrier of the
+// last recentBarrier will do: it came after the signing, and so has brought the key. The two seconds between the
+// durations allow for a signer whose clock differs from this node's.
 const (
 	justSigned    = 3 * time.Second
 	recentBarrier = time.Second
@@ -71,7 +72,7 @@ func (a *api) roomsAsOf(moment time.Time, event string) (*actors.RoomsView, *pro
 // mayBeNewer reports whether a signed text is for this event, and names a key that is newer than all keys in this
 // node's view. Only then can catching up change the verdict.
 func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
-	slotAndLane, key := pass.Peek(text)
+	slotAndLane, key := pass.Peek(text) // one byte has the room's slot and the visitor's lane in the room's queue
 	slot, _ := waitroom.SlotAndLane(slotAndLane)
 	if key == 0 || slot > waitroom.MaxNamedRooms { // no room can have signed it
 		return false
@@ -86,8 +87,8 @@ func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
 	return errors.Is(err, pass.ErrBadSignature)
 }
 
-// hasSeenKey reports whether a view knows a signing key of the room in a slot, or a later key. Keys are numbered by
-// age.
+// hasSeenKey reports whether a view knows a signing key of the room in a slot, or a later key. A later key has a higher
+// number, and the ring's last key is its newest.
 func hasSeenKey(rooms *actors.RoomsView, slot uint8, key uint32) bool {
 	room := rooms.InSlot(slot)
 	if room == nil {

@@ -35,7 +35,7 @@ func (g *Group) Servers() ([]Server, error) {
 
 // NodeAt returns the name of the member at that address, or "".
 func (g *Group) NodeAt(peer string) string {
-	servers, _ := g.Servers() // no instance, no members
+	servers, _ := g.Servers() // it fails only while Raft is not running, and then no member is known
 	for _, s := range servers {
 		if s.Peer == peer {
 			return s.Node
@@ -94,11 +94,12 @@ func (g *Group) change(ctx context.Context, f func(*raft.Raft) raft.IndexFuture)
 // Confirm returns when this leader's whole log is committed, including its configuration. It returns ErrNotLeader if
 // this node does not lead.
 func (g *Group) Confirm(ctx context.Context) error {
-	// It commits an entry that changes nothing: a conditional write that expects a version which no register has.
-	// Raft's barrier would do too, but state machines do not see barriers, and would appear to lag until the next
-	// write.
+	// It commits an entry that changes nothing. A register is a versioned value in the log, and this write to one
+	// expects a version that none ever has. Raft's barrier would do too, but state machines do not see barriers, and
+	// would appear to lag until the next write.
 	entry := sealRegister(MembersRegister, neverVersion, nil, g.config.ClockMillis())
-	return g.whileLeading(ctx, func(r *raft.Raft) error { return r.Apply(entry, 0).Error() })
+	const noTimeout = 0
+	return g.whileLeading(ctx, func(r *raft.Raft) error { return r.Apply(entry, noTimeout).Error() })
 }
 
 // whileLeading runs f if this node is a ready leader. It turns f's error into ErrNotLeader if Raft has logged nothing,
@@ -150,7 +151,7 @@ func Bootstrap(c Config) (err error) {
 
 	conf := raft.DefaultConfig()
 	conf.LocalID = raft.ServerID(c.Node)
-	// Protocol 3 needs no transport to write a configuration.
+	// The transport is nil, since version 3 of Raft's protocol needs none to write a configuration.
 	err = raft.BootstrapCluster(conf, stores.Log, stores.Stable, stores.Snapshots, nil, votersOf(c.Members))
 	if errors.Is(err, raft.ErrCantBootstrap) {
 		return fmt.Errorf("%w: %s", ErrHasState, c.Dir)
@@ -158,6 +159,7 @@ func Bootstrap(c Config) (err error) {
 	return err
 }
 
+// votersOf returns a configuration in which all members vote: the zero value of Suffrage is raft.Voter.
 func votersOf(members []Member) (c raft.Configuration) {
 	for _, m := range members {
 		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(m.Node), Address: raft.ServerAddress(m.Peer)})

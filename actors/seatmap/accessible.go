@@ -47,7 +47,8 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 				continue
 			}
 
-			// look fills v with the bank's blocks. The class everyone allows seats of every kind.
+			// look fills v with the bank's blocks. The class everyone allows seats of every kind. A score also has its
+			// block's first slot, which blockOf takes out again.
 			v := &s.scratch.blocks
 			s.look(v, number, everyone, party, s.refusesAccessible())
 			for slot, clean := range v.blocks {
@@ -89,7 +90,7 @@ func (l *layout) accessibleIn(sp span) []uint32 {
 // freeAccessible counts the free accessible seats of a bank.
 func (s *seating) freeAccessible(number uint32) (seats int) {
 	b := &s.l.banks[number]
-	at := &s.l.lines[b.line]
+	at := &s.l.lines[b.line] // a line is a row of seats
 	// The bitmaps have one bit for each seat. Those of this row begin at the word at.word.
 	for i := range at.words() {
 		word := s.free[int(at.word)+i] & s.l.accessible[int(at.word)+i]
@@ -104,7 +105,9 @@ func (v *bankBlocks) blocks(yield func(slot uint32, clean bool) bool) {
 		// Visit each set bit, lowest first. Bit number bit of word i stands for the row's seat i*64+bit.
 		for ; starts != 0; starts &= starts - 1 {
 			bit := bits.TrailingZeros64(starts)
-			if !yield(v.at.first+uint32(i<<6+bit), v.clean[i]>>bit&1 != 0) {
+			slot := v.at.first + uint32(i<<6+bit)
+			isClean := v.clean[i]>>bit&1 != 0
+			if !yield(slot, isClean) {
 				return
 			}
 		}
@@ -207,7 +210,7 @@ func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 
 	// Fewer groups are always better, so splits with more groups than the best one are not tried.
 	s.layAccessible(&x.t, first, rows, x.party)
-	row := s.l.lines[s.l.banks[first].line].group
+	row := s.l.lines[s.l.banks[first].line].group // this field is the row's number in the plan, and no group of a split
 	for groups := 2; groups <= rows && (x.best.groups == 0 || groups <= x.best.groups); groups++ {
 		x.walk(0, x.party, 0, accessibleSplit{groups: groups, row: row, category: category}) // nobody is seated yet
 	}
@@ -215,6 +218,7 @@ func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 
 // layAccessible fills the table with a bank and the rows behind it. It keeps the rows that the table already has.
 func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party int) {
+	// The searches move on row by row, so the table's later rows are often the first ones now. They are moved up.
 	known := 0
 	if t.rows > 0 && first > t.first && first-t.first < uint32(t.rows) {
 		known = copy(t.slots[:], t.slots[first-t.first:t.rows])
@@ -260,7 +264,7 @@ func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit
 			next := split
 			next.sizes[row] = uint32(size)
 			next.slots[row] = slot
-			next.ranks += x.l.sums[slot+uint32(size)] - x.l.sums[slot]
+			next.ranks += x.l.sums[slot+uint32(size)] - x.l.sums[slot] // sums[i] has the ranks of all slots before i
 			if size == 1 {
 				next.ones++
 			}

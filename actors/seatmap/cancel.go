@@ -33,8 +33,8 @@ func (m *Map) cancel(d *decision) Code {
 		return CodeOK // nothing is left to cancel
 	}
 
-	// A roster of the present places is needed if a retry of an earlier request may ask for them, or if this request's
-	// answer has the amount to refund.
+	// A roster of the present places is needed if a retry of an earlier request may ask for them (h.receipts), or if
+	// this request is remembered with the amount to refund, which is computed from them (keepsPast).
 	d.changed = true
 	h = m.open(number)
 	needsRoster := h.receipts > 0 || m.keepsPast(d)
@@ -42,7 +42,7 @@ func (m *Map) cancel(d *decision) Code {
 	m.rememberCancelled(h, d) // adds the tickets to the order's history
 
 	if len(d.req.Tickets) == 0 {
-		m.vacate(h, StatusSold) // frees all places
+		m.vacate(h, StatusSold) // frees all places, which are sold until now
 	} else {
 		m.freeTickets(number, h, d.req.Tickets)
 	}
@@ -114,7 +114,7 @@ func (m *Map) cutTicket(h *hold, ticket uint32) claim {
 	before := uint16(ticket - was.ticket)
 	after := was.quantity - before - 1
 
-	left := was
+	left := was // what remains in the claim's record
 	switch {
 	case before == 0:
 		left.ticket = was.ticket + 1
@@ -131,6 +131,7 @@ func (m *Map) cutTicket(h *hold, ticket uint32) claim {
 		left.next = rest
 	}
 
+	// The claim's old element leaves the state hash, and its new element enters it.
 	m.sum -= m.claimElement(number)
 	*m.claims.edit(number) = left
 	m.sum += m.claimElement(number)

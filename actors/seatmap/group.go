@@ -22,8 +22,9 @@ const (
 // recall answers GroupRecall. If the key belongs to a payment that got an order or a final refusal in this event, the
 // answer has that code, and Replayed. Otherwise it is CodeUnknownOrder: the key can still buy, or was no payment's.
 func (m *Map) recall(d *decision) {
-	// A refused confirmation may have been corrected under the same key. Each correction, or mend, is stored under the
-	// successor of the key before, and the last one counts. owner is m, or the event's map from before a move.
+	// A refused confirmation may have been corrected under the same key. Each correction, or mend, is stored under a
+	// key that is derived from the key before (its successor), and the last one counts. owner is the map that has the
+	// receipt: m, or the event's map from before a move.
 	r, owner := m.receiptAnywhere(d.key)
 	for mends := 0; r != nil && r.mendable() && mends < maxMends; mends++ {
 		r, owner = m.receiptAnywhere(r.key.successor())
@@ -70,8 +71,9 @@ func (m *Map) tried(d *decision, code Code) {
 
 // inGroup reports whether a request tries to change a single hold that belongs to a group hold.
 func (m *Map) inGroup(r *Request) bool {
-	// Only a request to the whole group may change such a hold. A joint request also has several parts, but names holds
-	// that were made one by one. m.grouped is false if the event has no such holds.
+	// A hold that is part of a group hold may be changed only by a request to the whole group. A joint request is not
+	// one: it also has several parts, but names holds that were made one by one. m.grouped is false if the event has no
+	// part of any group hold.
 	isForWholeGroup := r.Group != GroupNone && !r.Joint
 	if !m.grouped || isForWholeGroup || r.Op.ReadOnly() || r.Op.onlyMetadata() {
 		return false
@@ -102,7 +104,7 @@ func (m *Map) HasOrder(id ID) bool {
 
 // OrderIDs yields each id for which HasOrder reports true.
 func (m *Map) OrderIDs(yield func(ID) bool) {
-	for number := range m.holds.high {
+	for number := range m.holds.high { // all records that were ever used
 		if h := m.holds.at(number); h.ordered() && !yield(h.id) {
 			return
 		}

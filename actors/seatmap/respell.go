@@ -30,7 +30,7 @@ func (m *Map) respell(d *decision) bool {
 	s.keys(&r.BestAvailable.Categories, p.categoryKeys())
 	s.keys(&r.BestAvailable.Sections, p.sectionKeys())
 	if r.Patch != nil {
-		r.Patch = &ConfigPatch{r.Patch.Set, s.config(r.Patch.Config, p)}
+		r.Patch = &ConfigPatch{Set: r.Patch.Set, Config: s.config(r.Patch.Config, p)}
 	}
 	if r.BoxOffice != nil {
 		r.BoxOffice = s.boxOffice(m, &r)
@@ -48,7 +48,8 @@ func (m *Map) respell(d *decision) bool {
 	return true
 }
 
-// maxRespelledBytes bounds the names that a move to a category may look up in their other forms, which is slow.
+// maxRespelledBytes bounds the names that OpCategorize, which gives places another category, may look up in their other
+// forms. Such a look-up is slow.
 const maxRespelledBytes = 32 << 10
 
 // hasTooManyForms reports whether the filter and the unknown names of an OpCategorize request exceed maxRespelledBytes.
@@ -96,7 +97,7 @@ func respellEach[T any](s *respelling, list *[]T, name func(*T) *string, spell f
 	}
 }
 
-// These functions serve as the argument name of respellEach.
+// Each of these functions returns where an element has its name. They are passed to respellEach as its parameter name.
 
 func itself(text *string) *string { return text }
 func swapFrom(s *Swap) *string    { return &s.From }
@@ -181,13 +182,13 @@ func (s *respelling) where(of *Where, p *Plan) *Where {
 	w := *of
 	s.keys(&w.Sections, p.sectionKeys())
 	s.keys(&w.Categories, p.categoryKeys())
-	s.keys(&w.Rows, keyList{len(p.rows), p.rowName})
+	s.keys(&w.Rows, keyList{len(p.rows), p.rowName}) // the number of rows, and the function that names each
 	respellEach(s, &w.Areas, itself, p.Spell)
 	return &w
 }
 
-// respellMove replaces a move's request with one that has each place as its chart writes it. It is called before the
-// move is decided, since a move does not refuse a place that the other chart lacks, but drops it.
+// respellMove replaces a move's request with one that has each place as its chart writes it. Unlike respell, it is
+// called before the decision: a move drops a place that the other chart lacks, so no refusal would show the wrong form.
 func (m *Map) respellMove(d *decision) {
 	b := d.req.boxOffice()
 	if m.level < feature.UnicodeForms || b.Move == nil || b.Move.To == nil {

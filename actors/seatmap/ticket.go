@@ -29,7 +29,8 @@ type Ticket struct {
 	Place Place // without a price
 	State TicketState
 	Why   Removal // why a void ticket is void
-	// AtMillis is the log time at which it was checked in or out, and Gate where; 0 = it is not inside.
+	// AtMillis is the log time of the check-in, and Gate is where it happened. In the answer to a scan, they describe
+	// that scan, which is a check-out if CheckedOut is set. Otherwise AtMillis is 0 for a ticket that is not inside.
 	AtMillis   int64
 	CheckedOut bool
 	Gate       string
@@ -37,20 +38,22 @@ type Ticket struct {
 	Conflict Code
 }
 
-// checkIn is a ticket that is inside. A free record has no time. Valid tickets have unique numbers.
+// checkIn is the record of a ticket that is inside. An unused record has atMillis 0. The ticket's number is enough to
+// name it, since no two valid tickets of an event have the same number.
 type checkIn struct {
 	atMillis int64
 	ticket   uint32
 	gate     text
 }
 
-// checkIns are the tickets that are inside. Numbers of records are not part of the state: replicas may number
-// differently.
+// checkIns are the tickets that are inside. The number of a record in the slab is not part of the state hash, so it may
+// differ between replicas.
 type checkIns struct {
 	records slab[checkIn]
 	tickets pages.Index // finds a record by its ticket; derived from the records
 }
 
+// used reports whether any ticket is inside.
 func (c *checkIns) used() bool { return c.records.live() > 0 }
 
 func hashTicket(ticket uint32) uint64 { return finish(uint64(ticket)) }
@@ -85,8 +88,8 @@ func (m *Map) findCheckIn(ticket uint32) (number uint32, ok bool) {
 func (m *Map) letIn(ticket uint32, gate string, now int64) {
 	number := m.inside.records.take()
 	*m.inside.records.edit(number) = checkIn{atMillis: now, ticket: ticket, gate: m.text.put(gate)}
-	m.sum += m.checkInElement(number) // m.sum is the state hash
-	m.inside.tickets.Insert(hashTicket(ticket), number, m.eachCheckIn)
+	m.sum += m.checkInElement(number)                                  // m.sum is the state hash
+	m.inside.tickets.Insert(hashTicket(ticket), number, m.eachCheckIn) // eachCheckIn refills the index if it must grow
 }
 
 // letOut removes a ticket's check-in, and reports whether it had one.
@@ -118,7 +121,8 @@ func (m *Map) findTicket(r *Request) (order, voided uint32, ok bool) {
 		return order, none, true
 	}
 
-	// The record of a repriced ticket does not mean that the ticket has left.
+	// Search the order's history from its newest record back. A repriced ticket has a record there, too, but has not
+	// left.
 	for voided = h.lastCancelled(); voided != none; voided = m.cancelled.at(voided).before {
 		if c := m.cancelled.at(voided); c.ticket == r.Tickets[0] && c.why != RemovedRepriced {
 			return order, voided, true
@@ -151,7 +155,7 @@ func (m *Map) checkIn(d *decision) Code {
 	return CodeOK
 }
 
-// entry returns CodeOK if a ticket can be checked in now, or else the code of the refusal.
+// entry returns CodeOK if a ticket can be checked in now, or else the code of the refusal. voided is from findTicket.
 func (m *Map) entry(d *decision, voided uint32) Code {
 	_, inside := m.findCheckIn(d.req.Tickets[0])
 	switch {
@@ -167,8 +171,8 @@ func (m *Map) entry(d *decision, voided uint32) Code {
 	return CodeOK
 }
 
-// refuseEntry refuses a check-in with the details that a steward needs. Labels of CodeAlreadyInside are the log time in
-// Unix milliseconds and the gate.
+// refuseEntry refuses a check-in with the details that the staff at the gate need. For CodeAlreadyInside, the answer's
+// Labels name no places: they are the log time of the check-in in Unix milliseconds, and its gate.
 func (m *Map) refuseEntry(d *decision, code Code, voided uint32) Code {
 	switch code {
 	case CodeTicketVoid:
@@ -270,7 +274,8 @@ func (m *Map) eachTicket(h *hold, show func(place, ticket uint32)) {
 	}
 }
 
-// ticketState returns the current state of the ticket that a request is about.
+// ticketState returns the current state of the ticket that a request is about, and why it is void. The reason is 0 if
+// the ticket is not void, or is unknown.
 func (m *Map) ticketState(r *Request) (TicketState, Removal) {
 	_, voided, ok := m.findTicket(r)
 	if voided != none {
@@ -321,7 +326,7 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 		fare = m.fareAt(place)
 	}
 	m.describePlace(&t.Place, place, h.book, fare)
-	t.Place.Price = 0 // a steward need not know
+	t.Place.Price = 0 // the staff at the gate need not know it
 
 	// A place that was passed on keeps its number. Its check-in belongs to the ticket of the order that has it now.
 	if record, inside := m.findCheckIn(number); inside && voided == none {

@@ -11,7 +11,8 @@ import (
 
 // This file writes a connection's answers. Its requests are parsed already (conn.go). begin takes a buffer, the
 // handlers run, reply collects their answers in the buffer, and proceed writes it and goes back to reading. A round is
-// a set of connections whose requests one goroutine serves together (watch.go). It must never wait for one client.
+// a set of connections whose requests one goroutine serves together (watch.go). That goroutine must never wait for one
+// client. In this file, c.l is the listener that has accepted the connection, and x is one request with its answer.
 
 // closing is the value of the header Connection in a connection's last answer. It is shared, and must not be changed.
 var closing = []string{"close"}
@@ -92,7 +93,8 @@ func (c *conn) proceed() (ready bool) {
 	c.hasPartial = false
 	c.deadline = time.Now().Add(c.l.server.IdleTimeout)
 
-	// Without buffered input or a new event, a read would find nothing.
+	// c.end counts the bytes of input in the buffer. If there are none, a long input buffer is given back, and the
+	// connection becomes idle unless the socket has reported new input meanwhile.
 	if c.end == 0 {
 		c.release()
 		if c.goIdle() {
@@ -134,7 +136,7 @@ func (c *conn) append(x *Exchange) {
 
 	c.out = append(c.out, x.answer...)
 	if !c.shared && len(c.out) > longWriteBytes {
-		c.write(nil)
+		c.write(nil) // writes only the buffer
 	}
 }
 
@@ -186,7 +188,7 @@ func (c *conn) write(body []byte) {
 			if timeout == nil {
 				timeout = time.After(c.l.server.WriteTimeout)
 			}
-			c.stall(len(out))
+			c.stall(len(out)) // tells the port that this connection now waits for its client
 			select {
 			case <-c.writable:
 			case <-timeout:
@@ -198,7 +200,7 @@ func (c *conn) write(body []byte) {
 	}
 
 	if timeout != nil {
-		c.stall(0)
+		c.stall(0) // the wait is over
 	}
 	c.out = c.out[:0]
 	c.mustClose = c.mustClose || c.failed

@@ -101,10 +101,11 @@ func newRoomDelete(std cli.Streams, c *roomConfig) *cobra.Command {
 
 // printObstacles writes what must happen before a room can be deleted, as far as its figures show it.
 func printObstacles(out io.Writer, r *client.Room, e *client.Event) {
-	hasQueue := r.Mode != "open"
-	hasLine := r.Called > 0 || slices.ContainsFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Waiting > 0 })
+	hasQueue := r.Mode != "open" // the mode "open" lets everybody in; it is not the same as the phase "open"
+	anyoneWaits := r.Called > 0 || slices.ContainsFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Waiting > 0 })
 
-	mustBeClosed := r.Room != "" || hasLine || r.Inside > 0 // an empty general room can be deleted while it is open
+	// An empty general room can be deleted without closing it.
+	mustBeClosed := r.Room != "" || anyoneWaits || r.Inside > 0
 	if hasQueue && r.Phase != "closed" && mustBeClosed {
 		fmt.Fprintln(out, `The room is not closed. First close it with "parterre room close".`)
 	}
@@ -114,7 +115,7 @@ func printObstacles(out io.Writer, r *client.Room, e *client.Event) {
 			"or let them leave (POST …/visitors/me/leave).\n", r.Inside, r.IdleSeconds)
 	}
 
-	isOnSale := e.State == "on_sale" && r.SaleOpensAt == nil
+	isOnSale := e.State == "on_sale" && r.SaleOpensAt == nil // SaleOpensAt is set only until the sale opens
 	if hasQueue && isOnSale && r.Free+r.Held > 0 {
 		fmt.Fprintf(out, "The event is on sale. Unless another room would guard these places, pause the sale with "+
 			"\"parterre event state paused %s\".\n", r.Event)

@@ -20,8 +20,8 @@ var sharedSettings = []string{
 	"request-timeout", "http-plain", "trusted-proxies",
 }
 
-// recoveryPublicFile lies beside the authority's file, and has the public half of the recovery key. The secret
-// half never travels: it opens the copies of the shop.
+// recoveryPublicFile lies beside the file of the cluster's certificate authority (--authority), and has the public half
+// of the recovery key. The secret half is never sent to a new host, since it opens the backups of the shop.
 const recoveryPublicFile = "recovery.pub"
 
 // enrolment returns the server that gives a new host the cluster's settings and keys, if the host shows a token of
@@ -41,6 +41,8 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 		settings[ArchiveKeySetting] = server.ArchiveKey // the new host's path, which may differ from this node's
 	}
 
+	// A node with --authority signs its peer port's certificate itself, so own is set. Load is passed as a function, so
+	// that the server gets the newest authority after a reload.
 	return &enrol.Server{
 		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
 		Shared: func() (enrol.Shared, error) { return c.shared(settings) },

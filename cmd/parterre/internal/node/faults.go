@@ -19,8 +19,8 @@ func (c *Config) registerFaults(f *pflag.FlagSet) {
 	f.Lookup("fault-clock").Hidden = true
 }
 
-// FollowFaults replaces this process by parterre-faults if the flags ask for faults: the normal build contains none.
-// The build tag faults, and tests, replace this function.
+// FollowFaults replaces this process by the program parterre-faults if the flags ask for faults, since the normal build
+// has no code to cause them. It is a variable, so that tests and the build with the tag faults can replace it.
 var FollowFaults = func(_ *cluster.Config, diskFile, clockFile string, _ *slog.Logger) error {
 	if diskFile+clockFile == "" {
 		return nil

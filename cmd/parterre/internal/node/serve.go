@@ -96,6 +96,7 @@ type runningNode struct {
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
 func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Registry) error {
+	// gcpace makes garbage collections rare, by letting the heap grow by Headroom bytes between two of them.
 	useLargePages(gcpace.Headroom)
 	stopPacing := gcpace.Start()
 	defer stopPacing()
@@ -154,7 +155,8 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 	return p.run(ctx, r, config)
 }
 
-// showWaiting returns a function that shows the owner why this node waits for others, and its own obstacles.
+// showWaiting returns a function that tells the operator, on the owner's socket, why this node waits for others. It
+// adds the obstacles, which are faults in this node's own settings that may keep the others from reaching it.
 func (p *runningNode) showWaiting(obstacles []string) func(reason string) {
 	return func(reason string) {
 		reason = strings.Join(append([]string{reason}, obstacles...), ". Also, ")
@@ -332,7 +334,7 @@ func (c *Config) httpOptions() (httpapi.Options, error) {
 // listeners are a node's three ports, bound before anything else so that a port in use is reported at once.
 type listeners struct {
 	http, peer, admin net.Listener
-	files             nodeFiles
+	files             nodeFiles // how the process's limit on open files is divided
 }
 
 // listen binds the ports that have an address, and divides the limit on open files among them.

@@ -47,7 +47,7 @@ func parseBackupAddress(text string) (backupAddress, error) {
 		return "", errors.New("write s3://bucket/path without credentials, or a directory as /mnt/backup")
 	}
 
-	_, err = archive.Open(text)
+	_, err = archive.Open(text) // only to check the address
 	return backupAddress(text), err
 }
 
@@ -65,7 +65,8 @@ func (a backupAddress) directory() string {
 // isSameAs reports whether two addresses name the same place.
 func (a backupAddress) isSameAs(other backupAddress) bool { return a.canonical() == other.canonical() }
 
-// canonical returns one spelling for all addresses of a place.
+// canonical returns one spelling for all addresses of a place: a directory without symbolic links, or a bucket's name,
+// path and endpoint.
 func (a backupAddress) canonical() string {
 	if dir := a.directory(); dir != "" {
 		target, _ := filepath.EvalSymlinks(dir) // a missing directory keeps its name
@@ -147,7 +148,7 @@ func (a backupAddress) checkElsewhere(node server.Settings) error {
 		}
 	}
 
-	// The units' sandbox hides these directories, or makes them read-only.
+	// The services run in systemd's sandbox, which hides these directories, or makes them read-only.
 	for _, hidden := range []string{"/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/", "/usr/", "/etc/"} {
 		if strings.HasPrefix(dir+"/", hidden) {
 			return fmt.Errorf("the services cannot write below %s: mount the share below /mnt", hidden)
@@ -227,7 +228,7 @@ func (a backupAddress) checkOwner(
 
 	// An archive can be this server's only if its node has a cluster. Then the address must have this installation's
 	// mark, or be the one to which the node writes already.
-	_, err = cluster.ArchivedCluster(node.Data(), "")
+	_, err = cluster.ArchivedCluster(node.Data(), "") // only the error matters, so no version ("") is given
 	hasCluster := err == nil
 	mayHaveArchived := hasCluster && (owner == offsite.ThisInstallation || a.isSameAs(backupAddress(node["archive"])))
 	hasForeignArchive := hasArchive && !mayHaveArchived

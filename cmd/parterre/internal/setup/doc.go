@@ -1,16 +1,16 @@
 // Package setup has the commands that make a host a node, back it up, and bring its data back: setup, backup, restore
 // and recover.
 //
-// `parterre setup` runs as root, on a host that has the package (see package server). It reads the host, chooses its
-// work, and makes all checks before it changes a file. Each later step can be repeated, so an interrupted run is
-// finished by running it again.
+// `parterre setup` runs as root, on a host where Parterre is installed as a system package (the Go package server
+// describes such a host). It looks at the host, chooses its work, and makes all checks before it changes a file. Each
+// later step can be repeated, so an interrupted run is finished by running it again.
 //
 //	setup.go            the command, and the choice of the work
 //	checks.go           the checks of the host
 //	found.go, join.go   the first host founds a cluster, and the others join it with a token
 //	grow.go             a single server becomes the first node of a cluster
-//	members.go          new nodes get their votes once they make three or five
-//	service.go          writes the node's settings and authority, and starts its service
+//	members.go          new nodes get their votes once the cluster has three or five nodes with them
+//	service.go          writes the node's settings and certificate authority, and starts its service
 //
 // A backup address holds two things. The nodes write the cluster's archive there (package raftlog/archive), and each
 // server sends an hourly copy of its settings and shop (package offsite). The recovery key opens both.

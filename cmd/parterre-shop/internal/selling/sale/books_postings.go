@@ -56,11 +56,13 @@ type purchaseTotals struct {
 	bill                                      Bill  // empty = nothing is sold
 	captured, refunded, unfunded, chargedBack int64 // the provider's sums
 	outside                                   int64 // paid without the provider: cash, terminal, bank, gift cards
-	waived, unclaimed                         int64 // staff have closed a case: of a missing sum; of money to give back
+	waived                                    int64 // was missing, and staff have closed its case without the money
+	unclaimed                                 int64 // was to go back, and staff have closed its case without paying it
 	outstanding                               int64 // still to pay when it was last settled; nothing is posted for it
 }
 
-// due returns what the buyer has yet to pay, with what was waived; below 0 = to get back.
+// due returns what the buyer has yet to pay. A sum that staff have waived still counts as due here. The result is
+// negative if the buyer is to get money back.
 func (t *purchaseTotals) due() int64 {
 	due := t.refunded - t.captured - t.outside
 	for i := range t.bill {
@@ -128,6 +130,7 @@ func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
 	}
 
 	move(journal.KindPayment, journal.Provider, journal.Buyers, t.captured)
+	// An unfunded refund still waits for the seller's balance at the provider, so its money has not moved yet.
 	move(journal.KindRefund, journal.Buyers, journal.Provider, t.refunded-t.unfunded)
 	move(journal.KindChargeBack, journal.Buyers, journal.Provider, t.chargedBack)
 

@@ -47,7 +47,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 	// them a deadline, after which they look like the others.
 	choices := p.newChoices()
 
-	if err := s.addVAT(ctx, p.Bill, nil); err != nil {
+	if err := s.addVAT(ctx, p.Bill, nil); err != nil { // nil: there is no earlier bill whose rates must be kept
 		return jobs.Next{}, err
 	}
 	if err := s.noteCredit(ctx, p); err != nil {
@@ -57,7 +57,8 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 		return jobs.Next{}, err
 	}
 
-	// $1 to $7 belong to the step itself: see withStep.
+	// The cart waits until its deadline. Write runs with the update, and gives gift cards their money back if the cart
+	// now buys a gift card. The parameters $1 to $7 belong to the step itself: see withStep.
 	next := jobs.Next{
 		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
 		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
@@ -66,7 +67,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 			p.dates(), p.Worth, p.Credit),
 	}
 	if p.IsReserved() {
-		next = p.rest(next)
+		next = p.rest(next) // shortens the wait, so that the reservation is checked again before its holds end
 	}
 	return next, nil
 }
@@ -134,7 +135,7 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 	}
 
 	// The provider's payment names all holds in its metadata, so that a purchase can be rebuilt if the database loses
-	// it. A cart must not grow beyond what fits there.
+	// it. A cart must not grow beyond what fits there. The argument shop is "", since that part is not measured.
 	if about := p.paymentMetadata(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxMetadataBytes {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
@@ -195,7 +196,9 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 		isBorneByOther := l != bearer && !l.IsSeason()
 		isWaived := fees[l] > 0 && (p.Request.WaivesFee || isBorneByOther)
 		l.NoFee = isWaived || l.IsSplitOff
-		if l.NoFee { // if the shop may not waive a fee, the cart must show it, since the core will charge it
+		// NoFee stays set only if the shop may waive fees. If not, the core will charge the fee, so the cart must show
+		// it.
+		if l.NoFee {
 			if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
 				return err
 			}

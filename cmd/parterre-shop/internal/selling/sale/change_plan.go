@@ -21,8 +21,8 @@ import (
 // reasons why it is refused. change_plan_money.go works out its sums, and change_accept.go carries it out.
 //
 // The "ticked" tickets are those that the user has selected on the form. Add-ons, such as parking, may "follow" them.
-// The core changes one order at a time, and only the first can still refuse the whole change: that order "decides". The
-// copy, which has the scans at the door, may be behind the cluster.
+// The core changes one order at a time, and only the first can still refuse the whole change: that order "decides".
+// The scans at the door are read from the copy of the cluster's orders in the shop's database, which may be behind.
 
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
@@ -30,13 +30,13 @@ type planState struct {
 	old, payer *Purchase
 	events     *eventCache
 	families   orderFamilies // the payer's orders as they are now
-	valid      []Ticket      // from which the request chooses
+	valid      []Ticket      // the valid tickets, from which the request chooses
 	endings    []ending      // what changes in each order; the order that decides comes first
 	funding    fundingChain  // the payer's money, and that of earlier purchases whose exchanged tickets paid for it
 	replacements
 	key        string // see [Plan.Key]
 	isReleased bool   // it is an exchange that release 0.4.0 or an earlier one began, and keeps the old rules
-	lacksScans bool   // the copy has not caught up in time
+	lacksScans bool   // the copy has not caught up in time, so the newest scans may be missing
 }
 
 // Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A
@@ -143,6 +143,7 @@ func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
+// labelOf returns the name of a place's seat, table or area. A place has only one of the three.
 func labelOf(place *client.Place) string { return place.Seat + place.Table + place.Area }
 
 func kindOf(place *client.Place) string {
@@ -155,7 +156,9 @@ func kindOf(place *client.Place) string {
 	return "seat"
 }
 
-// tick gives the plan the tickets that its request names: one by one, by their event, or by the key of an exchange.
+// tick gives the plan the tickets that its request names: one by one, by their event, or by the key of an exchange (see
+// [Plan.Key]). The request may name no ticket that is gone, but two requests need no ticket at their event: the
+// cancellation of a performance, and an exchange by staff of an order that has no tickets left (sellsAgain).
 func (pl *Plan) tick() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
@@ -268,6 +271,8 @@ func (pl *Plan) rightTo(t Ticket) Right {
 // planTransfer finds the obstacles of a transfer. Tickets cannot be passed on while they wait for an invoice to be
 // paid, and a buyer cannot pass on tickets that are bound to that buyer.
 func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
+	// HidesCodes means that the tickets' barcodes are withheld for an unpaid invoice. ErrUnpaid replaces any obstacle
+	// that was found before.
 	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
 		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
 	}
@@ -398,8 +403,9 @@ func (pl *Plan) refuseUnchecked() error {
 	return nil
 }
 
-// reliesOnCopy reports whether a missing scan could make a plan give money back wrongly. The core checks only the first
-// order of a refund, and forgets an add-on that was scanned out again.
+// reliesOnCopy reports whether a missing scan could make a plan give money back wrongly. The core itself refuses
+// tickets that are checked in, but that is not enough in two cases. In a refund of several orders, only the first order
+// can refuse. And the core does not remember that an add-on was used once it has been checked out again.
 func (pl *Plan) reliesOnCopy() bool {
 	refundsSeveralOrders := pl.Request.Kind == ToRefund && len(pl.endings) > 1
 	takesAddOnsAlong := !pl.Request.OnlyTicked && slices.ContainsFunc(pl.Followers, among(pl.Tickets))
@@ -431,7 +437,7 @@ func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 }
 
 // sortEndings puts the order of the performance nearest to now first. Only the first order can still refuse the whole
-// change, and a scan is most likely there.
+// change, and a scan is most likely there. A performance without a starting time counts as the nearest.
 func (pl *Plan) sortEndings(ctx context.Context) error {
 	if len(pl.endings) < 2 {
 		return nil

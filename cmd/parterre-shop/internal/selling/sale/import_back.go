@@ -75,12 +75,13 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 
 // cancelImported cancels all tickets of an imported order, as a refund does.
 func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
-	// An invoice, an open sum, a doubt after a recovery, or any payment but the imported one means that it was touched.
+	// The order was touched if it has an invoice, an open sum, or a doubt after a recovery. So it was if it has any
+	// payment but the imported one, whose means is Opening.
 	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
 	if p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney) {
 		return ErrTouched
 	}
-	if !Resting.Has(p.Step) {
+	if !Resting.Has(p.Step) { // only an order that is sold and settled can be changed
 		return ErrBusy
 	}
 
@@ -109,7 +110,7 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	// The terms have the order's version, so that the core refuses if the order changes before it is cancelled.
 	terms := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
 	return s.change(ctx, p.ID, store.InOrder(
-		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) },
+		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) }, // the step Cancel is due at once (0)
 		func(tx *sql.Tx) error { return s.History().AddAs(tx, terms.Action, p.ID, a) },
 		p.set(`cancelling = $2, accepted = $3, request = $4`, asJSON{pl.Names()}, asJSON{terms}, asJSON{&p.Request}),
 	))
@@ -128,7 +129,7 @@ func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, 
 	}
 
 	return s.change(ctx, p.ID, store.InOrder(
-		func(tx *sql.Tx) error { return seen.seize(tx, next, 0) },
+		func(tx *sql.Tx) error { return seen.seize(tx, next, 0) }, // the step next is due at once (0)
 		func(tx *sql.Tx) error { return s.History().Add(tx, p.ID, a) },
 		p.set(`request = $2`, asJSON{&p.Request}),
 	))
@@ -139,7 +140,7 @@ func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, 
 // has refused to cancel its tickets, it is not taken back after all.
 func (s *Sale) endImport(p *Purchase, sold *soldOrders) func(*sql.Tx) error {
 	switch {
-	case !p.IsPaidBefore() || p.Import == "":
+	case !p.IsPaidBefore() || p.Import == "": // it is no paid import, or has left its import already
 	case sold.places == 0 && (p.SoldAt == 0 || p.IsTakenBack()):
 		return store.InOrder(p.unbookOpening, s.forgetImport(p))
 	case p.IsTakenBack():

@@ -40,6 +40,8 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return next, nil
 	}
 
+	// No provider takes part in a paid import. So it is marked like a sale by staff (AtTill), and its money is booked
+	// with the means Opening, which says that it was paid in the other system.
 	p.Payment = AtTill
 	next.Step = Confirm
 	next.Write = p.set(`payment = $2`, AtTill)
@@ -91,6 +93,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 		l.Buyer = p.seasonBuyer()
 	}
 
+	// All old places of a line are for the same events, so the first place names them.
 	for i, event := range l.Old[0].Events {
 		e, err := s.Core.Event(ctx, event)
 		if err != nil {
@@ -128,7 +131,8 @@ func (s *Sale) holdInAnyAllotment(
 	ctx context.Context, l *Line, event string, r client.HoldRequest,
 ) (*client.Hold, error) {
 	hold := func() (*client.Hold, error) {
-		// An idempotency key must not come again with another body, so the key has a hash of the body.
+		// An idempotency key must not come again with another body, so the key has a hash of the body. r.Tickets is
+		// listed by itself, since that field has the tag `json:"-"`.
 		body, _ := json.Marshal([]any{event, r, r.Tickets})
 		return s.Core.Hold(ctx, event, r, client.WithKey(fmt.Sprintf("%s/%.8x", l.Key, sha256.Sum256(body))))
 	}

@@ -29,8 +29,9 @@ func (s *Sale) MinPayment(currency string) int64 {
 	return s.Pay.MinPayment(currency)
 }
 
-// LivePayment returns the ID of a payment for which the shop still needs a provider; "" = there is none. Test payments,
-// whose IDs begin with testPrefix, do not count.
+// LivePayment returns the ID of a payment for which the shop still needs a provider; "" = there is none. events are the
+// keys of the coming events, whose tickets may still be refunded. Test payments, whose IDs begin with testPrefix, do
+// not count.
 func (s *Sale) LivePayment(ctx context.Context, provider, testPrefix string, events []string) (string, error) {
 	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
 		and payment not like $4 and `

@@ -29,9 +29,9 @@ func (l *Line) useOf(ticket string) string {
 	return l.ID + "/" + TicketNumber(ticket)
 }
 
-// codedTickets returns the valid tickets that have a use among the orders of a line, as useOf names them. If such a
-// ticket has changed seats and the shop cannot tell which ticket it has become, its use goes to a valid ticket of the
-// same type and price.
+// codedTickets looks through the orders of a line, and returns the valid tickets that have a use, as useOf names them.
+// If such a ticket has changed seats and the shop cannot tell which ticket it has become, its use goes to a valid
+// ticket of the same type and price.
 func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []string) {
 	var valid, cancelled []client.Place
 	ended := map[string]*client.RemovedPlace{} // by number
@@ -46,9 +46,9 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 		}
 	}
 
+	// codeTickets is nil until the first settling has assigned the uses. Cancelled tickets take part in that
+	// assignment, so that their uses go back to the code.
 	had := p.codeTickets
-	// This is the first settling. Cancelled tickets take part in the assignment, so that their uses go back to the
-	// code.
 	if had == nil {
 		had = p.assignUses(l, slices.Concat(valid, cancelled))
 	}
@@ -105,8 +105,8 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	var discount int64
 	for _, l := range p.Chosen() {
 		if sold.of[l] == nil { // its event is deleted, so it keeps the names that are stored for it
-			// useOf takes the number after a ticket's last dash. So this asks whether the line would give the bare
-			// number the same name.
+			// A stored name is "7" in the first line, and "ID/7" in any other. "-7" stands in for a ticket with that
+			// number, since useOf reads only what follows the last dash. If l names it otherwise, it is not l's ticket.
 			isOfOtherLine := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
 			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOfOtherLine)...)
 		} else if l.IsCoded {
@@ -126,7 +126,8 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	return p.set(`discount = $2, code_tickets = $3, lines = $4`, discount, asJSON{numbers}, asJSON{p.Lines})(tx)
 }
 
-// discountOf returns what the code takes off tickets of the line.
+// discountOf returns what the code takes off tickets of the line. Line.Discounts has that amount for some tickets. For
+// the others (unchanged), it is the list price less the ticket's price.
 func (l *Line) discountOf(tickets ...client.Place) (discount int64) {
 	var unchanged []client.Place
 	for _, t := range tickets {
@@ -156,7 +157,8 @@ func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 		return nil
 	}
 
-	if _, err := codes.Take(tx, code, had, maxUses, maxUses); err != nil {
+	wanted, granted := maxUses, maxUses // all wanted uses are granted, so Take only gives the others back
+	if _, err := codes.Take(tx, code, had, wanted, granted); err != nil {
 		return err
 	}
 	return p.set(`code_uses = $2`, maxUses)(tx)

@@ -16,7 +16,7 @@ import (
 type RefundTransfer struct {
 	Case
 	To          *RefundAccount // nil = the buyer has named none
-	Listed      int64          // the largest amount with which an earlier list may have had it
+	Listed      int64          // the largest amount for this refund that may have been on an earlier list
 	IsCorrected bool           // somebody with the order's link has changed its mail address
 	IsDisputed  bool           // the buyer has disputed the payment at the bank
 	// MayBeRestored says that the account was named before the shop last started. Staff may have removed it, and a
@@ -61,7 +61,7 @@ func (s *Sale) ListRefundTransfers(ctx context.Context, limit int) ([]*RefundTra
 		}
 	}
 
-	noteOf := func(t *RefundTransfer) func(*sql.Tx) error { return t.noteListed }
+	noteOf := func(t *RefundTransfer) func(*sql.Tx) error { return t.noteListed } // the write for one transfer
 	if err := store.WriteEach(s.Store, unlisted, noteOf); err != nil {
 		return nil, err
 	}

@@ -35,8 +35,9 @@ type Evening struct {
 // IsFromSeason reports whether the line has tickets that stand for evenings of a subscription.
 func (l *Line) IsFromSeason() bool { return len(l.Evenings) > 0 }
 
-// IsEvening reports whether a ticket of the line has a subscription's price. A till may have added tickets at the usual
-// price to an exchange. In such a line, the ticket's price tells which kind it is.
+// IsEvening reports whether a ticket of the line has a subscription's price. That is so if the line is a subscription,
+// or if all its places have carried prices. But staff may have added tickets at the usual price to an exchange. In such
+// a line, the ticket's price tells which kind it is.
 func (l *Line) IsEvening(t Ticket) bool {
 	return l.IsSeason() ||
 		(l.IsFromSeason() && (len(l.Evenings) >= l.Count() || slices.Contains(l.eveningPrices(), t.Price)))
@@ -60,7 +61,8 @@ func eveningsAt(prices []int64) (evenings []Evening) {
 // (isReleased) never does.
 func (pl *Plan) isEvening(t Ticket) bool { return !pl.isReleased && pl.soldIn(t).IsEvening(t) }
 
-// mayCarryPrices reports whether new tickets may get a subscription's price. A buyer must have paid the subscription.
+// mayCarryPrices reports whether new tickets may get a subscription's price. Staff may always give it. A buyer gets it
+// only if the subscription is paid in full, and the bank has taken none of that money back.
 func (pl *Plan) mayCarryPrices() bool {
 	return pl.Request.ByStaff || (pl.payer.Outstanding <= 0 && pl.payer.ChargedBack == 0)
 }
@@ -97,7 +99,7 @@ func (p *Purchase) hasSeason() bool { return slices.ContainsFunc(p.Lines, (*Line
 // valuedPlace is a place with the full price of its seat.
 type valuedPlace struct {
 	client.Place
-	line *Line
+	line *Line // the cart's line that has the place; nil for an old ticket
 	full int64
 }
 
@@ -107,11 +109,13 @@ func (c *eventCache) value(ctx context.Context, event string, place client.Place
 	if err != nil {
 		return valuedPlace{}, err
 	}
-	return valuedPlace{place, l, max(place.Price, e.Price(e.UsualType(false), place.Category))}, nil
+	const isMember = false // the full price is the one for everybody
+	usualPrice := e.Price(e.UsualType(isMember), place.Category)
+	return valuedPlace{Place: place, line: l, full: max(place.Price, usualPrice)}, nil
 }
 
 // carryPrices gives places of a cart the prices of the evenings that it exchanges. The dearest seats are paired first,
-// which keeps the surcharge lowest. x may be nil.
+// which keeps the surcharge lowest. x is nil if the cart is no exchange.
 func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 	for _, l := range p.Lines {
 		l.Evenings = nil
@@ -228,6 +232,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 	switch {
 	case pl.Request.ByStaff || pl.Evenings == 0:
 		return true, nil
+		// Tickets that have got a subscription's price in an earlier exchange cannot be returned (see rightTo).
 	case slices.ContainsFunc(pl.Tickets, func(t Ticket) bool { return pl.soldIn(t).IsFromSeason() }):
 		return false, nil
 	}

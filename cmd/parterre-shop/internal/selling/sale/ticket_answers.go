@@ -145,7 +145,8 @@ func (s *Sale) Answer(
 	})
 }
 
-// mailTicketsAgain queues the mail with the tickets, unless such a mail still waits, and will have the new answers.
+// mailTicketsAgain queues the mail with the tickets. It does nothing if such a mail still waits to be sent, since that
+// mail will have the new answers.
 func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
 	var waits bool
 	err := tx.QueryRow(`select exists (select 1 from mails
@@ -170,7 +171,7 @@ type answeredTicket struct {
 // answeredTickets returns all tickets that some orders of a purchase ever had, in the order of their places.
 func answeredTickets(
 	ctx context.Context, tx *sql.Tx, purchase string, orders []Part,
-) (seats []answeredTicket, _ error) {
+) (tickets []answeredTicket, _ error) {
 	const query = `select ticket, place, ticket_type, case when cancelled_at is null then '' when cancelled_why = ''
 		then 'cancelled' else cancelled_why end from tickets where event = $1 and order_id = $2 order by ticket`
 	for _, order := range orders {
@@ -179,12 +180,12 @@ func answeredTickets(
 			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.endedWhy); err != nil {
 				return nil, err
 			}
-			seats = append(seats, one)
+			tickets = append(tickets, one)
 		}
 	}
 
-	slices.SortStableFunc(seats, func(a, b answeredTicket) int { return CompareLabels(a.place, b.place) })
-	return seats, nil
+	slices.SortStableFunc(tickets, func(a, b answeredTicket) int { return CompareLabels(a.place, b.place) })
+	return tickets, nil
 }
 
 // handDown gives the answers of old tickets to new tickets of the same event: first to those of the same type, and in
@@ -222,7 +223,7 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return nil
 	}
 
-	seats, err := answeredTickets(ctx, tx, p.ID, p.Parts())
+	tickets, err := answeredTickets(ctx, tx, p.ID, p.Parts())
 	if err != nil {
 		return err
 	}
@@ -230,7 +231,7 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	// A ticket with a new barcode has left its order as "passed on", and has the same number in another order. moved
 	// has the answers of such tickets, by event and number.
 	moved := map[[2]string]question.Answers{}
-	for _, one := range seats {
+	for _, one := range tickets {
 		if given, has := answers[one.AnswerSubject]; has && one.endedWhy == WhyPassedOn {
 			moved[[2]string{one.Event, TicketNumber(one.Ticket)}] = given
 		}
@@ -238,7 +239,7 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 
 	var old, heirs []answeredTicket // changed tickets with answers, and valid tickets without
 	stays := map[AnswerSubject]bool{}
-	for _, one := range seats {
+	for _, one := range tickets {
 		isValid := one.endedWhy == ""
 		_, has := answers[one.AnswerSubject]
 		if given, isMoved := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; isMoved && !has && isValid {
@@ -251,7 +252,7 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		switch {
 		case isValid:
 			stays[one.AnswerSubject] = true
-			stays[AnswerSubject{p.ID, one.Event, ""}] = true
+			stays[AnswerSubject{Purchase: p.ID, Event: one.Event}] = true // the answers for the whole event
 			if !has {
 				heirs = append(heirs, one)
 			}
@@ -277,14 +278,14 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 // settleAnswers runs in the transaction that writes a purchase's tickets. A new purchase takes over the answers of the
 // purchase that the same buyer exchanges for it.
 func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error {
-	if p.SoldAt > 0 {
+	if p.SoldAt > 0 { // it was settled before, so it is not new
 		return s.followTickets(ctx, tx, p)
 	}
 	if p.Request.Instead == "" {
 		return nil
 	}
 
-	// Answers are personal data, so they follow only if both purchases have the same address.
+	// Answers are personal data, so they follow only if both purchases have the same mail address.
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1 and (select mail_hash from people where purchase = $1)
 		= (select mail_hash from people where purchase = $2)`, p.Request.Instead, p.ID)
 	if err != nil {
@@ -294,12 +295,14 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return nil
 	}
 
-	// Answers for a whole event are copied as they are. The others name the old orders.
+	// Answers for a whole event are copied as they are. Those for a ticket tell which old orders must be read, since a
+	// ticket's name begins with its order's ID.
 	var orders []Part
 	for about := range answers {
 		order := orderIn(about.Ticket)
 		if order == "" {
-			if err := s.writeAnswers(tx, AnswerSubject{p.ID, about.Event, ""}, answers[about]); err != nil {
+			wholeEvent := AnswerSubject{Purchase: p.ID, Event: about.Event}
+			if err := s.writeAnswers(tx, wholeEvent, answers[about]); err != nil {
 				return err
 			}
 		} else if !slices.Contains(orders, Part{about.Event, order}) {
