@@ -9,8 +9,8 @@ import "sync/atomic"
 // completion counts the messages that were sent together and are not handled yet.
 type completion struct {
 	pending atomic.Int32
-	all     chan struct{} // one token when pending reaches zero
-	failed  chan struct{} // a token when an actor failed: some messages may never be completed
+	all     chan struct{} // gets one signal when pending reaches zero
+	failed  chan struct{} // gets a signal when an actor has failed, and so may never complete its message
 }
 
 func newCompletion() *completion {
@@ -20,7 +20,7 @@ func newCompletion() *completion {
 // pendingMessage is the part of a message for which the apply goroutine waits.
 type pendingMessage struct {
 	event     *Event
-	group     *completion
+	group     *completion // counts this message and those that were sent with it
 	completed atomic.Bool
 }
 
@@ -64,8 +64,8 @@ func await[M awaitable](g *completion, messages []M) {
 			return
 		case <-g.failed:
 			for _, m := range messages {
-				if m := m.message(); m.event.failed.Load() {
-					m.complete()
+				if pending := m.message(); pending.event.failed.Load() {
+					pending.complete()
 				}
 			}
 		}

@@ -126,7 +126,8 @@ func (h *groupHold) until(millis int64, ended bool) *groupHold {
 
 // term returns the hold's term in the state sum.
 func (h *groupHold) term() uint64 {
-	return mix(groupHoldSeed, xxhash.Sum64(h.appendFields(make([]byte, 0, 512))))
+	fields := h.appendFields(make([]byte, 0, 512))
+	return mix(groupHoldSeed, xxhash.Sum64(fields))
 }
 
 // The flags of a group hold in a snapshot.
@@ -172,7 +173,7 @@ func (r *recordReader) groupHold() *groupHold {
 	flags := uint32(numbers)
 	events := uint32(numbers >> 32)
 	h.ended = flags&groupHoldHasEnded != 0
-	hasUnknownFlags := flags > groupHoldHasEnded|groupHoldHasAccount
+	hasUnknownFlags := flags > (groupHoldHasEnded | groupHoldHasAccount)
 	if hasUnknownFlags || events == 0 || events > command.MaxGroupEvents {
 		r.refuse(ErrSnapshotContent, "group hold of %d events", events)
 		return h

@@ -10,8 +10,8 @@ import (
 	"github.com/parterre/parterre/internal/testlimits"
 )
 
-// Limits of a partition. Those in the first block decide how commands are answered, so they must be the same on all
-// nodes.
+// Limits of a partition. Those from MaxEvents to forgetPerGroupCommand decide how commands are answered, so they must
+// be the same on all nodes.
 const (
 	MaxEvents = 100_000
 	MaxCharts = 10_000
@@ -21,7 +21,7 @@ const (
 	MaxPlanBytes = 1 << 30
 	// MaxDeletedNames bounds the names of deleted events that no new event has taken. The oldest are forgotten.
 	MaxDeletedNames = 100_000
-	// MaxGroupHolds bounds the open holds of groups.
+	// MaxGroupHolds bounds the open group holds. A group hold is one hold over several events.
 	MaxGroupHolds = 100_000
 	// maxKnownGroupHolds bounds the open group holds plus those that ended within the last day.
 	maxKnownGroupHolds = 1_000_000
@@ -42,9 +42,10 @@ const (
 	// UnseenViewInterval is the shortest time between two views of an event whose last view was not read.
 	UnseenViewInterval = time.Second
 
-	// runnerCommands is the number of commands in an entry that justifies another goroutine.
+	// runnerCommands is how many commands an entry needs for each goroutine that helps to decide it.
 	runnerCommands = 256
-	// mailboxThroughput is how many messages an actor handles before it yields. It is proto.actor's default.
+	// mailboxThroughput is how many messages an actor handles before it yields. It is the default of the actor library
+	// proto.actor.
 	mailboxThroughput = 300
 )
 

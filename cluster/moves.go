@@ -79,6 +79,7 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 		return badConfig("%s: the address is missing. Give the address of every voter, even if it has not moved",
 			strings.Join(missing, ", "))
 	}
+	// The list must still be valid with the new addresses.
 	if err := m.members().moved(&pending).check(); err != nil {
 		return err
 	}
@@ -89,7 +90,9 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 // directory has no readable data. The node may be running.
 func KnownMembers(dir string) (members []raftlog.Member) {
 	data := &dataDir{dir: dir}
-	if data.readMoves() != nil { // first, since a running node deletes the moves once its member list has them
+	// The moves are read first, since a running node deletes them once its member list has them. In the other order, an
+	// old list could be read together with no moves.
+	if data.readMoves() != nil {
 		return nil
 	}
 	m, err := readMeta(dir)
@@ -108,7 +111,8 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 
 // KnownAddress returns a node's address among KnownMembers, or "".
 func KnownAddress(dir, node string) string {
-	return foundingMembers(KnownMembers(dir)).peerOf(node) // the list is built only for this look-up
+	// These need not be the founders. foundingMembers only makes a memberList of them, which has the method peerOf.
+	return foundingMembers(KnownMembers(dir)).peerOf(node)
 }
 
 // votersBeside returns the voters that are not in some.

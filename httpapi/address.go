@@ -43,11 +43,11 @@ func distrustRealIP(e *gin.Engine) gin.HandlerFunc {
 			return
 		}
 
-		// Gin does not say which header it has used, so it is asked with X-Real-IP and without.
+		// Gin does not say which header it has used, so it is asked twice: with X-Real-IP and without it.
 		claimed := header[realIP]
 		believed := addressOf(c)
 		delete(header, realIP)
-		if addressOf(c) == believed { // it made no difference, and a program's own handlers may read it
+		if addressOf(c) == believed { // gin has not used it, so it is put back for the embedding program's handlers
 			header[realIP] = claimed
 		}
 	}
@@ -72,12 +72,14 @@ func (a *api) behindUnnamedProxy(c *gin.Context) bool {
 	}
 
 	address := addressOf(c)
-	// A trusted proxy is "silent" if it has named no client, so that its own address was taken.
+	// A trusted proxy is "silent" if it has named no client, so that its own address was taken. Otherwise a public
+	// address counts as the client's, and any other address as that of a proxy.
 	isSilentProxy := a.proxies.Has(address) && address == clientaddr.Peer(c.Request)
 	if clientaddr.IsPublic(address) && !isSilentProxy {
 		return false
 	}
 
+	// No route has the header's name, so it serves as the key of this one warning.
 	if a.warnings.due(warned{route: headerForwarded}, a.now()) {
 		a.logger.Warn("buyers are not limited by address: their requests come through a proxy that --trusted-proxies "+
 			"does not name, or that sends no X-Forwarded-For (a shop: set its --trusted-proxies)", "proxy", textOf(address))

@@ -38,7 +38,7 @@ func eventsInPath(c *gin.Context) string {
 type denial struct {
 	code   string
 	reason string // in metrics; "" = the code
-	field  string // of an invalid body
+	field  string // the field of the body that is refused; "" = the denial is of the whole request
 	detail string // the field's reason, or the problem's detail; "" = the code's default text
 }
 
@@ -50,9 +50,9 @@ func notAllowed(reason, format string, args ...any) *denial {
 // authorize returns the problem of a request or operation that its sender may not send, or nil.
 func (a *api) authorize(who *identity, n need) *problem {
 	// The modes Off and Warn do not apply to the routes that manage keys.
-	guarded := n.traits&guarded != 0
-	isPublic := n.role == ops.Anyone && !guarded
-	isOff := who.mode == access.Off && !guarded
+	isGuarded := n.traits&guarded != 0
+	isPublic := n.role == ops.Anyone && !isGuarded
+	isOff := who.mode == access.Off && !isGuarded
 	if isPublic || who.free || isOff { // who.free: a local caller who needs no key
 		return nil
 	}
@@ -61,7 +61,8 @@ func (a *api) authorize(who *identity, n need) *problem {
 	if d == nil {
 		return nil
 	}
-	return a.deny(who, n.route, d, who.mode == access.Warn && !guarded)
+	isOnlyWarning := who.mode == access.Warn && !isGuarded
+	return a.deny(who, n.route, d, isOnlyWarning)
 }
 
 // inEveryMode is deny's last argument for a denial that is never only a warning.
@@ -79,7 +80,8 @@ func (a *api) deny(who *identity, route string, d *denial, warning bool) *proble
 		return &problem{code: d.code, detail: d.detail}
 	}
 
-	if address := addressOf(who.request); a.warnings.due(warned{who.name(), route, address}, a.now()) {
+	address := addressOf(who.request)
+	if a.warnings.due(warned{key: who.name(), route: route, address: address}, a.now()) {
 		agent := who.request.Request.UserAgent()
 		a.logger.Warn("this will be refused when access is on", "key", who.name(), "route", route, "reason", reason,
 			"address", textOf(address), "user_agent", agent[:min(len(agent), maxLoggedAgent)],
@@ -91,7 +93,7 @@ func (a *api) deny(who *identity, route string, d *denial, warning bool) *proble
 // lacks returns why the caller does not meet n, or nil if the caller does.
 func (who *identity) lacks(n *need) *denial {
 	switch key := who.key; {
-	case who.wrong != nil:
+	case who.wrong != nil: // the key or token is missing or invalid
 		return who.wrong
 	case who.partner != "" && n.traits&forPartners == 0:
 		return notAllowed("role", "The key %s is a partner's, and only the organiser's keys may do this.", who.name())

@@ -28,7 +28,7 @@ var (
 )
 
 // bodyIsMsgpack reports whether a request's body is msgpack. A body without a Content-Type is JSON. A browser lets any
-// web page send such a body to another site, but refusePages has refused those requests before.
+// web page send such a body to another site, but the middleware refusePages has refused those requests already.
 func bodyIsMsgpack(r *http.Request) (bool, *problem) {
 	if coding := first(r.Header, "Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		return false, wrongMedia("Content-Encoding", "must be left out")
@@ -101,11 +101,11 @@ func (a *api) readBody(r *request, limit int64) ([]byte, *problem) {
 func (a *api) readBodyInto(r *request, limit int64, body *bytes.Buffer) *problem {
 	length := r.Request.ContentLength
 	if length > limit {
-		closesAfter(r.Context) // rather than read and throw away what is coming
+		closesAfter(r.Context) // the connection closes after the answer, so the body need not be read and thrown away
 		return beyondLimit(limit)
 	}
 
-	// A length is also trusted if a reused buffer has room for it already.
+	// The memory is reserved at once for a length up to trustedBytes, or if a reused buffer has room for it already.
 	if length > 0 && length <= int64(max(body.Cap()-bytes.MinRead, trustedBytes)) {
 		body.Grow(int(length) + bytes.MinRead) // with room for the read that finds the end
 	}
@@ -148,7 +148,7 @@ var (
 
 // arrivals counts the received bytes of long incomplete bodies, in total and by client.
 type arrivals struct {
-	perClient atomic.Int64
+	perClient atomic.Int64 // the limit on one client's bytes, which is called its share
 
 	mu      sync.Mutex // no other lock is taken under it
 	bytes   int64
@@ -184,7 +184,7 @@ type arriving struct {
 	a              *api
 	request        *request
 	client         string // an API key, or an address; known once something is counted
-	bytes, counted int64
+	bytes, counted int64  // all bytes that were read, and those of them that are counted in a.arriving
 }
 
 func (r *arriving) Read(b []byte) (int, error) {
@@ -212,7 +212,7 @@ func (r *arriving) end() {
 
 // sender returns the API key or address that a request is counted by.
 func (r *request) sender() string {
-	if r.who.wrong == nil && r.who.key != nil && r.who.desk == nil { // a valid API key, and no dashboard's token
+	if r.who.wrong == nil && r.who.key != nil && r.who.desk == nil { // a valid API key, and not the token of a desk
 		return "key " + r.who.key.Name
 	}
 	return clientOf(r.Context)
@@ -243,8 +243,9 @@ func (r *request) decodeOptional(decode func(*decoder)) {
 	}
 }
 
-// noBody refuses a body with fields, rather than ignore them. Some routes of the first release ignored a body, and
-// still do: releasing a hold, a snapshot, promoting and removing a member.
+// noBody refuses a body with fields, rather than ignore them: Record(nil) reads an object that may have no field. Some
+// routes of the first release ignored a body, and so do not call noBody: releasing a hold, a snapshot, promoting and
+// removing a member.
 func (r *request) noBody() { r.decodeOptional(func(d *decoder) { d.Record(nil) }) }
 
 // withoutByteOrderMark removes the mark with which editors and libraries on Windows begin JSON.

@@ -40,7 +40,8 @@ func (d *decoder) replacement(r *seatmap.Replacement) {
 		return true
 	})
 
-	// Neither check adds an error if the value as a whole was refused already.
+	// A value that is no object was refused already, so its ticket is not reported as missing, too. Likewise, "changes
+	// nothing" is reported only if the replacement has no other error.
 	d.Required("ticket", !isObject || ticket != "")
 	changesNothing := *r == (seatmap.Replacement{})
 	if changesNothing && len(d.Errors) == errorsBefore && !d.Stopped() {

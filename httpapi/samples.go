@@ -28,9 +28,9 @@ var _ sampledNode = (*cluster.Node)(nil)
 // startSamples creates the sampler, which runs until the node closes.
 func (a *api) startSamples(r prometheus.Registerer) {
 	node, isSampled := a.node.(sampledNode)
-	// The keys of kinds are all problem codes. When the sampler drops an event, the page's figures (pulses) go too.
-	a.samples = samples.New(node, a.nodeMillis, slices.Collect(maps.Keys(kinds)))
-	a.samples.OnDrop(a.pulses.Forget)
+	problemCodes := slices.Collect(maps.Keys(kinds))
+	a.samples = samples.New(node, a.nodeMillis, problemCodes)
+	a.samples.OnDrop(a.pulses.Forget) // when the sampler drops an event, the page's figures (pulses) of it go, too
 
 	if isSampled {
 		node.StartSampler(a.samples)
@@ -45,13 +45,14 @@ func isPurchase(op seatmap.Op) bool {
 	return op == seatmap.OpHold || op == seatmap.OpSale || op == seatmap.OpConfirm
 }
 
-// countRefusedRequest counts the problem of a hold, sale, confirmation, join or entry. A group's request counts once.
+// countRefusedRequest counts the problem of a hold, a sale or a confirmation, or of a visitor who joins or enters a
+// waiting room. A request for a group of events counts once, for the event in r.blamed.
 func (a *api) countRefusedRequest(r *request) {
 	const (
 		event = "/v1/events/:event"
 		entry = visitorsPart + "/me/enter"
 	)
-	// A request that is served again never sends this problem to its client.
+	// A request that got a 429 only because of its own pipeline is served again, and its client never sees the problem.
 	if r.Request.Method != http.MethodPost || r.isServedAgain() {
 		return
 	}
@@ -103,8 +104,9 @@ func (r *request) blameEvent(c *command.Command) {
 		r.blamed = c.Event + ":" + name // c.Event is the group; this stands if the request has no parts
 	}
 
-	// A request that lists its events has them in Parts. The first is the default. A name may have dots, so name may
-	// begin with several of them, such as "zurich" and "zurich.late". The longest sorts last, and wins.
+	// A request that lists its events has them in Parts, and the first is the default. Here name is the rest of the
+	// field, such as "zurich.late.seats". An event's name may have dots, so both "zurich" and "zurich.late" can match.
+	// The longest sorts last, and wins.
 	for i := range c.Parts {
 		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(name+".", nameInGroup(event)+".") {
 			r.blamed = event

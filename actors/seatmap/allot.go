@@ -18,7 +18,7 @@ import (
 // Remove.
 type AllotmentPatch struct {
 	Name string
-	// Set says which of the times count.
+	// Set says which of the two times below are to be changed.
 	Set            AllotmentField
 	OpensMillis    int64
 	ReleasesMillis int64
@@ -50,7 +50,7 @@ type Where struct {
 // putAllotment decides OpAllot: it makes or changes an allotment.
 func (m *Map) putAllotment(d *decision) Code {
 	// The request selects places in three ways: by name (picks), by a filter, and as whole areas. Each lookup gets the
-	// prefix of the request's field, for its refusals. pick puts unknown names into d.ans.Labels.
+	// prefix of the request's field, for its refusals. pick puts unknown names into d.ans.Labels, the answer's labels.
 	patch := d.req.allotment()
 	add, remove := &m.scratch.add, &m.scratch.remove
 	if code := m.pick(d, remove, &d.req.Remove, "remove."); code != CodeOK {
@@ -98,6 +98,7 @@ func (m *Map) putAllotment(d *decision) Code {
 	areasRemoved := m.moveWholeAreas(removeAreas, in, openPlaces)
 	areasAdded := m.moveWholeAreas(addAreas, openPlaces, in)
 
+	// An allotment's version rises with each change. Its settings are read again, since applyAllotment sets Released.
 	d.changed = settingsChanged || removed || added || areasRemoved || areasAdded
 	if d.changed {
 		next = m.allotments.list[in]
@@ -183,8 +184,8 @@ func (next *Allotment) check(d *decision) Code {
 func (m *Map) checkAreasLeft(d *decision, in uint8, add, remove *picks) Code {
 	for _, side := range [...]struct {
 		areas []areaPick
-		in    uint8
-	}{{remove.areas, in}, {add.areas, openPlaces}} {
+		in    uint8 // the allotment that must have the places
+	}{{areas: remove.areas, in: in}, {areas: add.areas, in: openPlaces}} {
 		for _, p := range side.areas {
 			if m.allotments.freeIn(p.area, side.in) < p.quantity {
 				d.ans.Labels = append(d.ans.Labels, m.plan.areas[p.area].Key)
@@ -209,18 +210,19 @@ func (m *Map) applyAllotment(in uint8, next Allotment) (changed bool) {
 		return false
 	}
 
-	// A released allotment stays released unless its release time changes. If the new time has passed, releaseDue opens
-	// it again.
+	// A released allotment stays released unless its release time changes. If the new time has passed, releaseDue
+	// releases it again.
 	next.Released = was.Released && next.ReleasesMillis == was.ReleasesMillis
 	m.setAllotment(in, next)
 	if was.Released && !next.Released {
-		m.updateFreeStatus(in, StatusFree)
+		m.updateFreeStatus(in, StatusFree) // StatusFree is the status that its free places had while it was released
 	}
 	return true
 }
 
-// moveAllotted puts the picked places into the allotment to, and also the matching places of the allotment from. The
-// request is about the allotment in, which is one of these two; the other one is openPlaces.
+// moveAllotted moves places into the allotment numbered to: those in p, and those of the allotment numbered from for
+// which fits is true (nil = no filter). The request is about the allotment numbered in, which is one of these two; the
+// other one is openPlaces.
 func (m *Map) moveAllotted(in uint8, p *picks, fits func(slot uint32) bool, from, to uint8) (changed bool) {
 	a := m.allotments
 	for _, slot := range p.slots {
@@ -327,7 +329,7 @@ func (m *Map) deleteAllotment(d *decision) Code {
 	switch {
 	case !ok:
 		return d.refuse(CodeUnknownAllotment, "The event has no such allotment.")
-	case in <= blockedPlaces:
+	case in <= blockedPlaces: // openPlaces or blockedPlaces
 		return d.invalid("allotment", "always exists")
 	case m.terms.GuardingRoom != "":
 		return d.refuse(CodeInUse,
@@ -351,11 +353,12 @@ func (m *Map) openAllotment(in uint8) {
 		}
 		// A held or sold slot also remembers the allotment that it was taken from.
 		if at := *a.slots.At(slot); at.from == in {
-			m.setAllotted(slot, allotted{at.in, openPlaces})
+			m.setAllotted(slot, allotted{in: at.in, from: openPlaces})
 		}
 	}
 
-	// A share can be dropped only when no claim names it any more.
+	// A share can be dropped only when no claim names it any more. The first shares, one for each area, are those of
+	// the open places, so the loop begins after them.
 	m.openClaims(in)
 	for number := uint32(len(m.plan.areas)); number < a.high; number++ {
 		if s := *a.shares.At(number); s.in == in {
@@ -391,6 +394,7 @@ func (m *Map) openClaims(in uint8) {
 			continue
 		}
 
+		// The claim's element of the state hash is replaced together with the claim.
 		m.sum -= m.claimElement(number)
 		*m.claims.edit(number) = c
 		m.sum += m.claimElement(number)

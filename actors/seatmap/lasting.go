@@ -23,7 +23,7 @@ const (
 	limitFares
 	limitPriceLists
 	limitAllotments
-	limitBanks // the parts into which categories divide rows
+	limitBanks // a bank is one of the parts into which categories divide a row
 )
 
 const (
@@ -76,6 +76,8 @@ func (p *View) LimitUses() iter.Seq2[string, LimitUse] {
 
 type limitUses [len(lastingLimits)]LimitUse
 
+// limitUses returns the use of each limit. Cancelled tickets count against the limit of claims, too. A slab's live() is
+// the number of its records in use, and its high is the number of records that it has ever needed.
 func (m *Map) limitUses() limitUses {
 	return limitUses{
 		limitOrders:      {m.holds.live(), uint32(m.limits.holds)},
@@ -102,8 +104,8 @@ func (m *Map) fareLimit() int {
 // stay below none, the largest uint32, even after one more hold of the largest size.
 func (m *Map) maxAreaTickets() uint32 { return none - uint32(m.plan.slots) - MaxPlacesPerHold }
 
-// reachedLimit returns the limit that forbids an operation from starting. One operation takes few records, so one check
-// before it is enough.
+// reachedLimit returns the limit that forbids an operation from starting. If reached is false, limit has no meaning.
+// One operation takes few records, so one check before it is enough.
 func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	if len(m.fares.table) >= m.fareLimit() && m.lacksFares(req) {
 		return limitFares, true
@@ -116,7 +118,8 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 			return limitOrders, true
 		}
 	case OpCheckIn:
-		if m.level >= feature.LastingLimits { // it only stores the gate's name
+		// A check-in only stores the gate's name. Older feature levels still check the other limits below for it.
+		if m.level >= feature.LastingLimits {
 			return limitTexts, m.text.live >= m.limits.textBytes
 		}
 	case OpConfirm, OpChange, OpChangeOrder:
@@ -135,7 +138,8 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 }
 
 // lacksFares reports whether a request must be refused now that the table of fares has reached fareLimit. Requests that
-// need no new fare may go on. The rest of the table is for changes of orders, in which any added place may need a fare.
+// need no new fare may go on. The room between fareLimit and maxFares is for changes of orders, in which any added
+// place may need a fare.
 func (m *Map) lacksFares(req *Request) bool {
 	if m.level < feature.LastingLimits {
 		return req.namesFares()
@@ -181,7 +185,8 @@ func (m *Map) waitingMayHelp(limit lastingLimit, op Op) bool {
 		return int(m.cancelled.high) < m.limits.claimsFor(op, m.level) &&
 			(m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
 	case limitTexts:
-		// Texts go away with holds that are not orders, and with the remembered refusals in kept and recent.
+		// Texts go away with holds that are not orders, and with the receipts of refusals, which are in the two ledgers
+		// m.kept and m.recent.
 		return int(m.holds.live()) > orders || m.text.live-m.kept.bytes-m.recent.bytes < m.limits.textBytes
 	}
 	return false

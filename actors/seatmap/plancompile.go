@@ -11,7 +11,7 @@ import (
 // builds the indexes of names. Each slot appends one entry to plan.category, so the length of that list is the next
 // slot. A group is here a row, or a table that is sold by seat.
 
-// maxColorChars bounds a category's colour, which the seat map only carries along.
+// These bound a category's colour, which the seat map only carries along. A character has up to 4 bytes in UTF-8.
 const (
 	maxColorChars = 64
 	maxColorBytes = 4 * maxColorChars
@@ -21,7 +21,8 @@ const (
 // limit causes an error that wraps ErrBadPlan.
 func NewPlan(spec *PlanSpec) (*Plan, error) {
 	c := compiler{spec: spec, plan: &Plan{}}
-	// The order numbers the slots: the rows' seats come before those of tables. The indexes need all names.
+	// The sequence of the steps matters. It numbers the slots: the rows' seats come before those of tables. And the
+	// last two steps build indexes, which need all names.
 	steps := []func() error{c.categoriesAndSections, c.rows, c.order, c.tables, c.areas, c.names, c.indexForms}
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -89,6 +90,7 @@ func (c *compiler) rows() error {
 	var keys textsBuilder
 	for i := range c.spec.Rows {
 		r := &c.spec.Rows[i]
+		// The section -1 means that the row is in no section.
 		if r.Section < -1 || r.Section >= len(c.spec.Sections) || !c.fits(r.Key, MaxLabelChars) {
 			return fmt.Errorf("row %d: no such section, or its key is too long", i)
 		}
@@ -195,6 +197,7 @@ func (c *compiler) slot(label string, category int, group, rank uint32, flags Se
 func (c *compiler) tables() error {
 	p := c.plan
 	p.tables = make([]table, len(c.spec.Tables))
+	// There are two passes over the tables. After the first, all seats have their slots.
 	for _, whole := range []bool{false, true} {
 		for i := range c.spec.Tables {
 			if t := &c.spec.Tables[i]; t.Whole == whole {
@@ -238,6 +241,7 @@ func (c *compiler) table(i int, t *TableSpec) error {
 	return c.slot(t.Key, t.Category, noGroup, t.Rank, 0) // a whole table has no flags
 }
 
+// areas checks and copies the standing areas. They have no slots. The section -1 means that an area is in no section.
 func (c *compiler) areas() error {
 	for i, a := range c.spec.Areas {
 		if a.Key == "" || !c.fits(a.Key, MaxLabelChars) || !c.fits(a.Name, MaxNameChars) ||
@@ -251,8 +255,8 @@ func (c *compiler) areas() error {
 	return nil
 }
 
-// names fills the index of names, which numbers the slots first, then the areas, and then the tables. The key of a
-// whole table is added only once, as the label of its slot.
+// names fills the index of names, which numbers the slots first, then the areas, and then the tables. The variable name
+// is such a number. The key of a whole table is added only once, as the label of its slot.
 func (c *compiler) names() error {
 	p := c.plan
 	p.names.Reserve(p.slots + len(p.areas) + len(p.tables))

@@ -14,9 +14,9 @@ type Warnings uint8
 const (
 	// WarnDearReduction: a reduced ticket type costs more than the full price.
 	WarnDearReduction Warnings = 1 << iota
-	// WarnLostAllotments: a move to another chart has dropped blocked or allotted places that the new chart may have
-	// under other names. Or it has renamed a sold seat, where the request may have meant to move only the buyer, and
-	// the allotments depend on that.
+	// WarnLostAllotments has two causes. A move to another chart has dropped blocked or allotted places, which the new
+	// chart may have under other names. Or the move has renamed a sold seat, although the request may have meant to
+	// give only its buyer another seat, and the two readings would put different seats into allotments.
 	WarnLostAllotments
 
 	allWarnings = WarnDearReduction | WarnLostAllotments
@@ -37,7 +37,7 @@ func (c *Config) markups(t *TicketType) map[string]int64 {
 		markups[full.Category] = 0
 		if price, named := own[full.Category]; named {
 			markups[full.Category] = price - full.Price
-		} else if t.Price.Said() {
+		} else if t.Price.Said() { // the type has one price for all categories that it does not name
 			markups[full.Category] = t.Price.Units() - full.Price
 		}
 	}
@@ -65,7 +65,7 @@ func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
 	after := next.markups(t)
 	isCheaperSomewhere := slices.ContainsFunc(next.Prices, func(p CategoryPrice) bool { return after[p.Category] < 0 })
 
-	var changedAbove []string // the categories in which it was above the full price already
+	var changedAbove []string // the categories in which the markup has changed, and is above 0 both before and after
 	for _, p := range next.Prices {
 		old, existed := before[p.Category]
 		switch markup := after[p.Category]; {
@@ -76,6 +76,7 @@ func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
 			return true
 		}
 	}
+	// A type that cost more already is a reduction only if it began below the full price.
 	return len(changedAbove) > 0 && m.beganCheaper(t.Key, changedAbove)
 }
 

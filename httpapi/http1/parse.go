@@ -21,9 +21,10 @@ const (
 
 var endOfHead = []byte("\r\n\r\n")
 
-// parse reads the request at the start of b and returns its length, even if its body is incomplete. The body is read
-// from b in place. The functions below return false for all that is not ordinary, and never refuse a request: net/http
-// then parses it again, and decides.
+// parse reads the request at the start of b into x.Request, and returns its length, even if its body is incomplete. The
+// length is 0 if the head is incomplete or the request is unusual. The body is not copied, but read from b. The
+// functions below return false for all that is not ordinary, and never refuse a request: net/http then parses it again,
+// and decides.
 func (x *Exchange) parse(b []byte) (int, state) {
 	end := bytes.Index(b, endOfHead)
 	if end < 0 {
@@ -50,7 +51,8 @@ func (x *Exchange) parse(b []byte) (int, state) {
 	return from + length, whole
 }
 
-// classifyHead classifies an incomplete head. Lines that end in LF alone go to net/http without waiting.
+// classifyHead classifies a head whose end has not arrived. If its first line ends in LF alone, endOfHead may never
+// come, so the request goes to net/http at once. b must not be empty.
 func classifyHead(b []byte) state {
 	lineEnd := bytes.IndexByte(b, '\n')
 	hasBareLF := lineEnd == 0 || (lineEnd > 0 && b[lineEnd-1] != '\r')
@@ -95,7 +97,8 @@ func (x *Exchange) requestLine(line string) bool {
 func (x *Exchange) target(target string) bool {
 	x.Request.URL = &x.url
 
-	// A usual target needs no unescaping and no allocation. Package url has rules of its own for an empty query.
+	// A usual target needs no unescaping and no allocation. One that ends in a bare "?", or has a "#", is left to
+	// package url.
 	path, query, hasQuery := strings.Cut(target, "?")
 	if isPlainPath(path) && (query != "" || !hasQuery) && !strings.Contains(query, "#") {
 		x.url = url.URL{Path: path, RawQuery: query}
@@ -123,7 +126,7 @@ func isPlainPath(path string) bool {
 	return true
 }
 
-// headers reads all headers, and the length of the body.
+// headers reads all headers into x.Request, and stores the Content-Length, if there is one, in length.
 func (x *Exchange) headers(lines string, length *int) bool {
 	hosts, lengths := 0, 0
 	for lines != "" {
@@ -160,7 +163,7 @@ func (x *Exchange) headers(lines string, length *int) bool {
 		x.add(name, value)
 	}
 
-	// With two lengths, a proxy may have seen another end of the request.
+	// HTTP/1.1 demands exactly one Host. With two lengths, a proxy may have seen another end of the request.
 	return hosts == 1 && lengths <= 1
 }
 
@@ -172,7 +175,8 @@ func (x *Exchange) add(name, value string) {
 		return
 	}
 
-	// The capacity of 1 keeps an append from overwriting the next header's value.
+	// The one-element slices of all headers share the array x.values. The capacity of 1 keeps an append from
+	// overwriting the next header's value.
 	x.values = append(x.values, value)
 	n := len(x.values)
 	header[name] = x.values[n-1 : n : n]

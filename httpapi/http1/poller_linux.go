@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// poller reports events on connections. It is a file that Go's own poller watches, so waiting for it blocks a goroutine
-// and not a thread.
+// poller reports events on connections, with Linux's epoll. Its epoll file is itself watched by the network poller of
+// Go's runtime, so waiting for an event blocks a goroutine and not a thread.
 type poller struct {
 	*os.File
 	raw    syscall.RawConn
@@ -46,10 +46,11 @@ func (p *poller) add(fd int) error {
 
 func (p *poller) remove(fd int) { _ = unix.EpollCtl(p.fd, unix.EPOLL_CTL_DEL, fd, nil) }
 
-// wait waits for events and reports each once; ended means that the client sends no more. An error means that the
-// deadline has passed.
+// wait waits for events, and calls take once for each. Its argument ended is true if the client sends no more. An error
+// means that the deadline from SetReadDeadline has passed.
 func (p *poller) wait(take func(fd int, ended bool)) error {
-	// EpollWait does not block. If it finds nothing, the goroutine sleeps in Go's poller, which then calls again.
+	// With the timeout 0, EpollWait does not block. If it finds nothing, the callback returns false. Read then sleeps
+	// until the file has events, and calls it again.
 	n := 0
 	err := p.raw.Read(func(fd uintptr) bool {
 		n, _ = unix.EpollWait(int(fd), p.events[:], 0)

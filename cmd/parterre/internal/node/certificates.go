@@ -26,8 +26,8 @@ type certificates struct {
 	files    []string // certificate, key and, for the peer port, CA; or only the file of --authority
 	content  [][]byte // the files' content that is in use
 	current  atomic.Pointer[tls.Config]
-	verified atomic.Pointer[verifiedChain]
-	own      *ownCertificate // nil unless the node signs the certificate itself
+	verified atomic.Pointer[verifiedChain] // caches the last verified chain, since verifying is slow
+	own      *ownCertificate               // nil unless the node signs the certificate itself
 
 	renewedShort atomic.Bool // the certificate in use has replaced a short-lived one
 }
@@ -51,7 +51,8 @@ func (c *Config) certificates() (map[string]*certificates, error) {
 
 		ports[port] = &certificates{port: port, files: files, settings: c}
 		_, err := ports[port].reload()
-		if !slices.Contains(files, "") { // a missing flag is a wrong setting, but a bad file may be mended soon
+		// A missing flag is a wrong setting. But a bad file may be mended soon, so its error counts as temporary.
+		if !slices.Contains(files, "") {
 			err = markTemporary(err)
 		}
 		errs = append(errs, err)
@@ -169,7 +170,8 @@ func (c *certificates) serverTLS() *tls.Config {
 	}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
-		// HTTP/1.1 costs a node less, but browsers offer both, and would then have only six live streams.
+		// HTTP/2 comes first, although HTTP/1.1 costs a node less. A browser opens only six HTTP/1.1 connections to one
+		// host, so it could have only six live streams.
 		NextProtos: []string{"h2", "http/1.1"},
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			return &c.current.Load().Certificates[0], nil

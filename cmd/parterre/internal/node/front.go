@@ -24,15 +24,15 @@ import (
 // is waiting for its peers as alive but not ready. The front also serves the owner's socket, through which the owner of
 // the data directory sends requests without a key.
 type front struct {
-	servers    []*httpserver.Server // the HTTP API's is the first
-	files      nodeFiles
+	servers    []*httpserver.Server         // the HTTP API's is the first
+	files      nodeFiles                    // how many open files, and so connections, each listener may use
 	api, admin atomic.Pointer[http.Handler] // whileStarting at first; serveNode replaces them
 	tokens     http.ServeMux                // makes tokens for new hosts; only for the owner, once the node runs
 	settings   atomic.Pointer[Config]
 	started    chan struct{}          // closed when the node's API is in place
 	waiting    atomic.Pointer[string] // why the node waits for others; only the owner may read it
-	draining   atomic.Bool
-	leaving    chan struct{} // closed when streams must end
+	draining   atomic.Bool            // the node is about to stop: see answer
+	leaving    chan struct{}          // closed when streams must end
 	registry   *prometheus.Registry
 	log        *slog.Logger
 	failed     chan error // the first error of a listener
@@ -147,8 +147,9 @@ func (f *front) answer(handler *atomic.Pointer[http.Handler]) http.Handler {
 	})
 }
 
-// group returns the group of a request: package http1 serves requests of one group together, as a batch. Until the node
-// runs, requests are not grouped, since they may have to wait.
+// group returns the number by which package http1 sorts a request, and false if it is not to be sorted. Requests with
+// the same number are served together, as a batch. Until the node runs, requests are not grouped, since they may have
+// to wait.
 func (f *front) group(r *http.Request) (uint32, bool) {
 	if api, started := (*f.api.Load()).(*httpapi.Handler); started {
 		return api.Group(r)
@@ -160,8 +161,8 @@ func (f *front) group(r *http.Request) (uint32, bool) {
 // restart. A new node may wait much longer for its peers, so it refuses at once.
 const restartPatience = 3 * time.Second
 
-// whileStarting waits up to patience for the node and then calls the pointer's handler. Otherwise it answers that the
-// node is starting.
+// whileStarting returns the handler for the time before serveNode. It lets a request wait up to patience for the node,
+// and then passes it to the handler that serveNode has stored. If the node is not up by then, it answers 503.
 func (f *front) whileStarting(handler *atomic.Pointer[http.Handler], patience time.Duration) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
@@ -210,7 +211,7 @@ func (f *front) serveNode(o httpapi.Options) (setLimits func(*Config)) {
 	return func(c *Config) {
 		f.settings.Store(c)
 		server.SetLimits(f.files.connections(c.Connections), c.ConnsPerAddress)
-		if options, err := c.httpOptions(); err == nil { // they were validated
+		if options, err := c.httpOptions(); err == nil { // no error is expected, since the settings were validated
 			api.SetLimits(options.Limits)
 		}
 	}

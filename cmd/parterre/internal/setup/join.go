@@ -29,6 +29,7 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 	// If the authority's file is missing or unreadable, the host does not belong to the token's cluster yet.
 	own, err := authority.Load(server.Authority)
 	isOfCluster := err == nil && own.Fingerprint() == s.token.Fingerprint
+	// A host that has joined this cluster before only goes on with its setup, if it passes both checks.
 	if isOfCluster && s.isFromSetup() && s.hasData() {
 		return s.resumeWithToken, errors.Join(s.checkStillMember(ctx), s.checkSameFlags(ctx))
 	}
@@ -45,7 +46,7 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 		return nil, err
 	}
 	if !s.address.IsValid() {
-		s.address, _ = netip.ParseAddr(answer.LocalHost) // else chooseAddress looks for one
+		s.address, _ = netip.ParseAddr(answer.LocalHost) // after an error it stays invalid, and chooseAddress finds one
 	}
 	if err := errors.Join(s.checkNoAuthority(), s.checkShared(answer.Shared), s.chooseAddress()); err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 	}
 
 	// This step comes last, since it changes the cluster: the host becomes a learner, a member without a vote. Only the
-	// peer address of its settings is needed, so their name is left empty.
+	// peer address of its settings is needed, so ownSettings gets "" as the node's name.
 	answer, err = enrol.Join(ctx, *s.token, s.ownSettings("")["peer"])
 	if err != nil {
 		return nil, err
@@ -73,8 +74,8 @@ func (s *settingUp) resumeWithToken(ctx context.Context) error {
 	return s.resume(ctx)
 }
 
-// checkStillMember returns an error if the token's cluster does not count this host's node. A member needs no token, so
-// a token that has ended is no error.
+// checkStillMember returns an error if the token's cluster does not count this host's node among its members. A member
+// needs no token, so it is no error if the cluster cannot be asked, as with a token that has expired.
 func (s *settingUp) checkStillMember(ctx context.Context) error {
 	if s.pending == taskFounding || s.pending == taskGrow {
 		return errors.New("this is the cluster's first host, and its setup is unfinished: run this without the token")
@@ -110,6 +111,7 @@ func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
 
 // checkShared returns an error for each setting and file of this host that differs from the cluster's.
 func (s *settingUp) checkShared(shared enrol.Shared) error {
+	// handMadeError tells the operator to remove a line of this host's settings that a setup cannot keep.
 	errs := []error{s.checkKeeps(shared.Settings)}
 	if isPlain(s.node) && !isPlain(shared.Settings) {
 		errs = append(errs, handMadeError("http-plain"))
@@ -143,7 +145,8 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	if err := s.beginTask(taskJoin); err != nil {
 		return err
 	}
-	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil { // it may be waiting under a former name
+	// The node may still be running and waiting under the name of an earlier attempt.
+	if err := server.Systemctl(ctx, "stop", server.NodeUnit); err != nil {
 		return err
 	}
 
@@ -154,7 +157,8 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	}
 
 	for path, text := range s.sharedFiles(answer.Shared) {
-		if path == s.node["encryption-key-file"] && server.Exists(path) { // it is equal, and may be kept off this disk
+		// checkShared has found this file equal. It is not written again, since the operator may keep it off this disk.
+		if path == s.node["encryption-key-file"] && server.Exists(path) {
 			continue
 		}
 		if err := s.writeForNode(path, text); err != nil {

@@ -39,7 +39,7 @@ type serverCopy struct {
 	content *offsite.Copy
 }
 
-// copiedKeys returns the keys of the archive that the copy has.
+// copiedKeys returns the archive's keys from the key files in the copy.
 func (c *serverCopy) copiedKeys() (all []*disk.Keys, _ error) {
 	for setting, name := range copiedKeyFiles {
 		if c.content.Settings[setting] == "" {
@@ -65,6 +65,8 @@ type openedCopy struct {
 
 // keysOf returns the keys of a cluster's archive. It returns nil only if that archive is plain, and the copy agrees.
 func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) {
+	// The archive's key is derived from the public half of the recovery key. derived is the text of a key file and ends
+	// in a newline, so the recovery key itself is appended as a second key.
 	derived, err := deriveArchiveKey(c.key.Recipient())
 	if err != nil {
 		return nil, err
@@ -95,8 +97,8 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 }
 
 // namedCluster returns the cluster that the copy names. It refuses if that cluster is missing or replaced, or if
-// another cluster may have later sales: only the operator can tell a successor from a rehearsal. how says how to name a
-// cluster.
+// another cluster may have later sales: only the operator can tell a successor from a rehearsal. The text how ends that
+// refusal, and tells the operator how to name a cluster, such as "with --cluster ID".
 func (c *openedCopy) namedCluster(
 	ctx context.Context, out io.Writer, found []archive.Cluster, how string,
 ) (archive.Cluster, error) {
@@ -165,7 +167,7 @@ func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bo
 	if isReplaced {
 		return false, nil
 	}
-	if c.names(id) { // the restore reports all that is wrong with it
+	if c.names(id) { // this one is never skipped, so that the restore itself reports what is wrong with it
 		return true, nil
 	}
 
@@ -185,8 +187,8 @@ func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bo
 	return opensCluster(ctx, out, archive.Encrypted(c.place.Store, keys), id)
 }
 
-// opensCluster reports whether a store has objects of a cluster, and the keys for them. It warns if the keys do not
-// fit.
+// opensCluster reports whether a store has objects of a cluster, and the keys for them. It tries partition 0, which
+// every cluster has, and warns if the keys do not fit.
 func opensCluster(ctx context.Context, warnings io.Writer, store archive.Store, id string) (bool, error) {
 	hasObjects, err := archive.CheckKeys(ctx, store, id, 0)
 	switch {

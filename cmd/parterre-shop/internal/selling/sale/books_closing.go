@@ -32,8 +32,8 @@ func (s *Sale) CheckClosing(ctx context.Context, day time.Time) error {
 	return err
 }
 
-// endOfPeriod returns the first moment that stays open if the books are closed up to a day, and the calendar that says
-// where the books' days begin.
+// endOfPeriod returns the calendar that says where the books' days begin, and the first moment that stays open if the
+// books are closed up to a day. It returns ErrTooEarly or ErrClosedLater if that day cannot be closed.
 func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Calendar, until time.Time, err error) {
 	zone := cmp.Or(s.Zone, time.UTC)
 	if days, err = journal.ReadCalendar(ctx, s.Store, zone); err != nil {
@@ -64,14 +64,15 @@ func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
 	if err != nil {
 		return err
 	}
-	// keep is the write that stores the period's time zone and the days of its events, so that its files stay the same.
+	// keep is the write that stores the period's time zone and the days of its events. So the files that are exported
+	// for the closed period stay the same, even if those change later.
 	keep, err := days.Keep(ctx, s.Store, until)
 	if err != nil {
 		return err
 	}
 
-	// Each statement that adds to the journal reads closed_until. TxAlone makes sure that none is under way with the
-	// old value.
+	// Each statement that adds to the journal reads closed_until from the table shop. TxAlone makes sure that none is
+	// under way with the old value.
 	return s.Store.TxAlone("shop", func(tx *sql.Tx) error {
 		// The day is compared again, since somebody may have closed a later day meanwhile.
 		isClosed, err := store.Changed(tx.Exec(`update shop set closed_until = $1 where closed_until <= $1`,

@@ -16,7 +16,8 @@ import (
 
 // The books are the shop's double-entry journal, which earlier releases did not keep. This file fills it once, after an
 // upgrade. To "open" a purchase or a code (a row of the table codes, such as a gift card) is to write its first
-// entries. The column opening has the position that this work has reached.
+// entries. The column opening of the table shop has the position that this work has reached. When all is done, the
+// books are "open", and the column books_opened has that time.
 
 const (
 	// maxOpenedAtOnce is how many purchases or codes one transaction opens.
@@ -98,7 +99,7 @@ func openPortion(ctx context.Context, tx *sql.Tx) (isOpen bool, err error) {
 
 // openPurchases opens the next purchases after an ID, and moves the position on.
 func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
-	k, err := readEventKinds(ctx, tx)
+	kinds, err := readEventKinds(ctx, tx)
 	if err != nil {
 		return err
 	}
@@ -111,14 +112,15 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 	position := journal.OfCard // if no purchase is left, the codes come next
 	for i := range portion {
 		t := &portion[i]
-		for _, row := range t.rows(k) {
+		for _, row := range t.rows(kinds) {
 			lines = append(lines, journal.Line{Subject: t.purchase, At: t.at, Row: row})
 		}
 		position = t.purchase
 
-		// Release 0.2.0 only logged that a buyer had paid too little. Settling the purchase again lists that for staff.
+		// Release 0.2.0 only logged that a buyer had paid too little. So the row has nothing outstanding, although more
+		// is due than staff have waived. Settling the purchase again lists that for staff.
 		if t.outstanding == 0 && t.due() > t.waived {
-			if err := settleAgain(ctx, tx, t.purchase, t.purchase); err != nil {
+			if err := settleAgain(ctx, tx, t.purchase, t.purchase); err != nil { // as both payer and owner
 				return err
 			}
 		}
@@ -138,7 +140,7 @@ func openCards(ctx context.Context, tx *sql.Tx, after string) error {
 		return err
 	}
 	for _, id := range unsettled {
-		if err := settleAgain(ctx, tx, id, id); err != nil {
+		if err := settleAgain(ctx, tx, id, id); err != nil { // the purchase id is both payer and owner
 			return err
 		}
 	}

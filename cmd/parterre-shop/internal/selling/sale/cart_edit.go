@@ -25,10 +25,12 @@ type CartEdit struct {
 }
 
 // EditCart removes places from a cart, or gives its seats other ticket types. A change that the core refuses leaves the
-// cart as it was. A season can only lose one place.
+// cart as it was. The line of a subscription (a season) can only lose one place with each call.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
-	edit.Key = rand.Text() // it is stored with the edit, so that a repeated step removes no second place
-	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}))
+	// The key is stored with the edit, so that a repeated step removes no second place.
+	edit.Key = rand.Text()
+	write := (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}) // set needs only the purchase's ID
+	return s.advance(ctx, id, Cart, Edit, write)
 }
 
 // edit changes the hold. The step Hold then reads what it has become.
@@ -40,7 +42,7 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	}
 
 	switch l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID)); {
-	case l == nil || l.IsExtra: // another tab has removed it
+	case l == nil || l.IsExtra: // another browser tab has removed the line, or it is an extra, which is not edited here
 	case l.IsSeason():
 		l.dropFromSeason(&edit.Remove)
 	default:
@@ -62,14 +64,15 @@ func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
 	}
 
 	h, err := s.Core.Change(ctx, l.Event, l.Hold, change, append(l.showPass(), client.WithKey(edit.Key))...)
-	if isHopeless(err) { // the cart stays as it was
+	if isHopeless(err) { // a retry would be refused, too, so the cart stays as it was
 		return nil
 	}
 	if err != nil {
 		return err
 	}
 
-	for _, place := range h.Places { // the core has given the new types their prices, without any code
+	// The core has given the seats with new types their list prices, which are those without a promo code.
+	for _, place := range h.Places {
 		at := slices.IndexFunc(l.Places, func(o client.Place) bool { return o.Seat == place.Seat })
 		wasAsked := slices.Contains(edit.Types, client.SeatTicket{Seat: place.Seat, Type: place.Type})
 		if wasAsked && at >= 0 && l.Places[at].Type != place.Type {
@@ -81,7 +84,7 @@ func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
 
 // BackToCart makes a purchase that waits for its payment a cart again. A purchase that was paid meanwhile goes on.
 func (s *Sale) BackToCart(ctx context.Context, id string) error {
-	return s.advance(ctx, id, Pay, Back, nil)
+	return s.advance(ctx, id, Pay, Back, nil) // nil: nothing but the step is written
 }
 
 // FollowMap brings a purchase up to date after the seat map in a browser may have changed one of its holds, as in a
@@ -123,7 +126,8 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return jobs.Next{Step: Pay}, nil
 	}
 	if money.State == pay.Open {
-		if err := s.providerOf(p).Cancel(ctx, p.key(t, Back), money); err != nil { // the next try sees if it was paid
+		// After an error the step is repeated, and then sees whether the buyer has paid meanwhile.
+		if err := s.providerOf(p).Cancel(ctx, p.key(t, Back), money); err != nil {
 			return jobs.Next{}, err
 		}
 	}

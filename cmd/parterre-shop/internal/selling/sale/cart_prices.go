@@ -35,7 +35,7 @@ func (l *Line) atListPrices(places []client.Place) []client.Place {
 
 // withKnownPrices gives each single place its price in the line, or else the result of priceOfNew. With live prices,
 // which change during a sale, the line may have equal places of an area at several list prices. A code only lowers a
-// price, so each place gets the lowest list price that is not below its own.
+// price, so each place gets the lowest list price that is not below its own. If all are below, it gets the lowest.
 func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Place) int64) (listed []client.Place) {
 	known := singles(l.Places)
 	slices.SortStableFunc(known, func(a, b client.Place) int { return cmp.Compare(a.Price, b.Price) })
@@ -61,7 +61,7 @@ func (l *Line) withKnownPrices(places []client.Place, priceOfNew func(client.Pla
 	return listed
 }
 
-// singles returns an entry for each single place.
+// singles returns an entry for each single place: three places of an area become three entries with the quantity 1.
 func singles(places []client.Place) (all []client.Place) {
 	for _, place := range places {
 		quantity := max(1, place.Quantity)
@@ -80,7 +80,7 @@ func merged(places []client.Place) (all []client.Place) {
 	return all
 }
 
-// labels works like merged, and keeps only where the places are.
+// labels works like merged, but keeps only the seat, table, area and quantity of each entry, and no type or price.
 func labels(places []client.Place) (all []client.Place) {
 	for _, at := range places {
 		all = AddPlace(all, client.Place{Seat: at.Seat, Table: at.Table, Area: at.Area, Quantity: at.Quantity})
@@ -119,9 +119,10 @@ func samePlaces(a, b []client.Place) bool {
 // isAmong reports whether each place is one of the known places. Ticket types and prices do not count.
 func isAmong(places, known []client.Place) bool {
 	known = labels(known)
-	return !slices.ContainsFunc(labels(places), func(place client.Place) bool {
+	isMissing := func(place client.Place) bool {
 		return !slices.ContainsFunc(known, func(o client.Place) bool {
 			return o.Seat == place.Seat && o.Table == place.Table && o.Area == place.Area && o.Quantity >= place.Quantity
 		})
-	})
+	}
+	return !slices.ContainsFunc(labels(places), isMissing)
 }

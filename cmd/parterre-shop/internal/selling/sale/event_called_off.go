@@ -13,7 +13,8 @@ import (
 // off", together with add-ons, such as parking, that have ended with them. The column called_off has their names, each
 // followed by a space.
 
-// noteCalledOff returns the write that adds tickets to the purchase's list, unless they are in it.
+// noteCalledOff returns the write that adds tickets to the purchase's list, unless they are in it. It returns nil if
+// there are no tickets.
 func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
 	for _, name := range tickets {
 		note = store.InOrder(note, store.Statement(`update purchases set called_off = called_off || $2
@@ -22,7 +23,7 @@ func (p *Purchase) noteCalledOff(tickets ...string) (note func(*sql.Tx) error) {
 	return note
 }
 
-// noteCancellations notes the ended tickets whose events are cancelled.
+// noteCancellations notes those of the ended tickets as called off whose events are cancelled.
 func (p *Purchase) noteCancellations(tx *sql.Tx, ended []EndedTicket) error {
 	for _, e := range ended {
 		isCancelled, err := isCalledOff(tx, e.Event)
@@ -48,7 +49,8 @@ func isCalledOff(tx *sql.Tx, event string) (is bool, _ error) {
 	return is, err
 }
 
-// CalledOff returns the names of the tickets that a purchase has noted, or the purchase that passed them on to it.
+// CalledOff returns the names of the called-off tickets of a purchase. If its tickets came by a transfer, those that
+// the payer has noted are included.
 func (s *Sale) CalledOff(ctx context.Context, p *Purchase) ([]string, error) {
 	lists, err := s.Store.Texts(ctx, `select called_off from purchases where purchase in ($1, $2)`, p.ID, p.Payer)
 	if err != nil {

@@ -30,8 +30,8 @@ var (
 // allThatCardsPaid is the amount that makes returnToGiftCards give everything back.
 const allThatCardsPaid = math.MaxInt64
 
-// UseGiftCard names the gift card that is to pay for a cart at its checkout. "" removes the card. An earlier card gets
-// its money back if the buyer has come back from the payment page.
+// UseGiftCard names the gift card that is to pay for a cart at its checkout. "" removes the card. If the buyer has come
+// back from the payment page, the earlier card was charged already, and gets its money back.
 func (s *Sale) UseGiftCard(purchase, cardID string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isChanged, err := store.Changed(tx.Exec(`update purchases set gift_card = $2, version = version + 1
@@ -65,7 +65,8 @@ func chargeGiftCard(tx *sql.Tx, purchase, cardID string, minPayment int64) error
 	}
 
 	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, minPayment) }
-	err := payWith(tx, purchase, cardID, "", share)
+	const noStaff = "" // it is the buyer's own checkout
+	err := payWith(tx, purchase, cardID, noStaff, share)
 	if errors.Is(err, ErrCardEmpty) || errors.Is(err, ErrCardForCard) {
 		return nil // the card pays nothing more, and the checkout goes on with what is left to pay
 	}
@@ -77,7 +78,8 @@ func chargeGiftCard(tx *sql.Tx, purchase, cardID string, minPayment int64) error
 func (s *Sale) PayByGiftCard(purchase, typedCode, staff string) error {
 	cardID := codes.IDOf(s.Store.Keys, typedCode)
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		// The update locks the cart. For a payment by gift card, the column till has the card's ID.
+		// The update locks the cart, unless a worker has it (busy). For a payment by gift card, the column till of the
+		// table payments has the card's ID.
 		var hasPaidBefore bool
 		err := tx.QueryRow(`update purchases set version = version + 1 where purchase = $1 and step = $2 and busy = 0
 			returning exists (select 1 from payments m where m.purchase = $1 and m.till = $3)`, purchase, Cart, cardID).

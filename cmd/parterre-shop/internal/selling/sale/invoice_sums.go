@@ -31,10 +31,13 @@ type PricedLine struct {
 // Sums returns the figures of an invoice.
 func (i *Invoice) Sums() *Sums {
 	s := &Sums{Taxes: i.Taxes(), Total: i.Total()}
-	lowest, highest := min(s.Total, 0), max(s.Total, 0) // a credit note's total is below 0
+	// ToPay is of the whole purchase, so it is cut to the range between 0 and this invoice's total. A credit note's
+	// total is below 0.
+	lowest, highest := min(s.Total, 0), max(s.Total, 0)
 	s.Due = min(max(i.ToPay, lowest), highest)
 
-	// A line's VAT is what it adds to the VAT of its rate's running total. So rounding errors do not pile up.
+	// A line's VAT is what it adds to the VAT of its rate's running total. So rounding errors do not pile up. Both maps
+	// have running totals by rate: the field VAT of a line is a rate, and not an amount.
 	gross := map[int]int64{}
 	vat := map[int]int64{}
 	for _, l := range i.Lines {
@@ -42,10 +45,11 @@ func (i *Invoice) Sums() *Sums {
 		before := vat[l.VAT]
 		gross[l.VAT] += amount
 		vat[l.VAT] = signedVAT(gross[l.VAT], l.VAT)
+		lineVAT := vat[l.VAT] - before
 		s.Lines = append(s.Lines, PricedLine{
 			InvoiceLine: l,
 			NetPrice:    l.Price - signedVAT(l.Price, l.VAT),
-			Net:         amount - vat[l.VAT] + before,
+			Net:         amount - lineVAT,
 			Gross:       amount,
 		})
 	}

@@ -18,7 +18,8 @@ import (
 // mayHaveTickets reports whether the buyer may have tickets although the row says "unsold", because the row comes from
 // a backup. That applies to a doubted purchase that has an online payment and is no exchange.
 func (p *Purchase) mayHaveTickets() bool {
-	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && p.Request.Instead == ""
+	isExchange := p.Request.Instead != ""
+	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && !isExchange
 }
 
 // keepsWhatIsLeft reports whether a purchase keeps its other lines when one is lost. Once the money is taken, undoing
@@ -53,8 +54,9 @@ func (p *Purchase) notifyOfLoss(tx *sql.Tx) error {
 // HasLost reports whether an order is one of the purchase's that a restored cluster lacks.
 func (p *Purchase) HasLost(order Part) bool { return slices.Contains(p.lost, order) }
 
-// doubt returns the function that opens the case which keeps all money of a purchase where it is, until staff settle
-// it. A purchase that is doubted already keeps its time, which is part of the case's ID: see endDoubt.
+// doubt returns the write that marks a purchase as doubted since the time at, and opens its case. All its money then
+// stays where it is, until staff settle that case. A purchase that is doubted already keeps its time, which is part of
+// the case's ID: see endDoubt.
 func (p *Purchase) doubt(at int64, why string) func(*sql.Tx) error {
 	if p.doubted > 0 {
 		at = p.doubted
@@ -62,19 +64,21 @@ func (p *Purchase) doubt(at int64, why string) func(*sql.Tx) error {
 	return store.InOrder(p.set(`doubted = $2`, at), p.newCase(CaseRestored, fmt.Sprint(at), p.Amount, why).open)
 }
 
-// IsDoubted reports whether the purchase's Owed waits for staff after a recovery.
+// IsDoubted reports whether the purchase is doubted, so that the money which it is Owed waits for staff.
 func (p *Purchase) IsDoubted() bool { return p.doubted > 0 }
 
-// endDoubt lets a purchase's money move again, if this is the case that has kept it.
+// endDoubt lets a purchase's money move again, if this is the case that doubt has opened. The ID of that case is the
+// purchase's ID, "/restored/" and the time in the column doubted.
 func (c *Case) endDoubt(tx *sql.Tx) error {
 	_, err := tx.Exec(`update purchases set doubted = 0 where purchase = $1
 		and purchase || '/restored/' || cast(doubted as text) = $2`, c.Purchase, c.ID)
 	return err
 }
 
-// addLost adds to all what a purchase must still pay for orders that the cluster has lacked since a recovery. That is
-// the single sum that stands for orders of deleted events, and what was spent of gift cards whose orders are lost. It
-// also ends those cards.
+// addLost adds to the bill and the total in all what a purchase must still pay for orders that the cluster has lacked
+// since a recovery. There are two such amounts. One is the bill's line with the category restoredSum, which stands for
+// orders of deleted events. The other is what was spent of gift cards whose orders are lost; addLost also ends those
+// cards.
 func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error {
 	for _, l := range p.Bill {
 		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(all.over, l.Event) {

@@ -63,6 +63,7 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 			kept.Taxes = append(kept.Taxes, [3]int64{int64(t.Rate), t.Gross, t.Amount})
 		}
 		r.Invoices = append(r.Invoices, kept)
+		// These two are of the purchase, but a record has them only if there is an invoice.
 		r.PayUntil = p.PayUntil
 		r.DueFor = p.dueFor
 	}
@@ -84,8 +85,8 @@ func (l *Line) recorded(bill Bill) *record.Line {
 	r.Evenings = l.eveningPrices()
 	r.Seats = l.regularSeats()
 
-	// A rate names its event only if it differs from the rate at the line's first event. Such rates are sorted first,
-	// since the first rate that fits counts.
+	// These are the rates of VAT, by category. A rate names its event only if it differs from the rate at the line's
+	// first event. Such rates are sorted first, since the first rate that fits counts.
 	events := l.Events()
 	for _, billed := range bill {
 		rate := record.Rate{Event: billed.Event, Category: billed.Category, VAT: billed.VAT}
@@ -101,7 +102,7 @@ func (l *Line) recorded(bill Bill) *record.Line {
 	})
 	r.Rates = slices.Compact(r.Rates)
 
-	if l.ID == l.Hold {
+	if l.ID == l.Hold { // the ID then follows from the hold
 		r.ID = ""
 	}
 	if season := l.Choice.Season; season != nil {
@@ -160,8 +161,9 @@ func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
 		}
 	}
 
-	// A corrected address gives bought cards the codes of its edition. recordEndedCards notes those that staff have
-	// replaced.
+	// When the buyer's address is corrected, the purchase gets a new edition, and the cards that it has bought get the
+	// codes of that edition. HasNewCards says whether a card has such a code. Cards that staff have replaced are noted
+	// by recordEndedCards.
 	if r.Edition == "" {
 		return nil
 	}
@@ -198,7 +200,8 @@ func changedCards(bought []*codes.Code) (changed []record.Card) {
 	return changed
 }
 
-// recordPause is how long the shop sends no record after a cluster has shown that it is below feature level 5.
+// recordPause is how long the shop sends no record after a cluster has refused one with CodeUpgradePending. Records
+// need feature level 5.
 const recordPause = time.Minute
 
 // sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale, so it
@@ -279,7 +282,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	}
 
 	r.KeptFeeOf = sold.keptFeeOf
-	r.Kinds = map[string]string{} // the step Confirm does not know them
+	r.Kinds = map[string]string{} // which events sell gift cards or donations; the step Confirm does not know that
 	for _, l := range p.Lines {
 		if kind := sold.kinds[l.Event]; kind != "" {
 			r.Kinds[l.Event] = string(kind)
@@ -298,12 +301,12 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	_, err = s.sendRecord(r, func(m client.Metadata) error {
 		// The row's serial number rises first. Otherwise a crash could leave the record ahead of its row, which would
 		// look like an older database.
-		isMine, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
+		isRaised, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
 			where purchase = $1 and recorded = $2`, p.ID, p.recorded)
 		if err != nil {
 			return err
 		}
-		if !isMine {
+		if !isRaised { // somebody else has raised the number since p was read
 			return ErrBusy
 		}
 
@@ -414,7 +417,8 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 
 			// The step Confirm sends its records without raising the serial. So a row with the same stamp is older,
 			// too, if it has not reached that step.
-			if r := ahead[row.Purchase]; row.IsNewer(r) || (!r.IsNewer(&row) && !BeforeConfirm.Has(step)) {
+			r := ahead[row.Purchase]
+			if row.IsNewer(r) || (!r.IsNewer(&row) && !BeforeConfirm.Has(step)) {
 				delete(ahead, row.Purchase)
 			}
 		}

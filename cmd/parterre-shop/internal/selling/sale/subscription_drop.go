@@ -18,8 +18,9 @@ func (l *Line) dropFromSeason(r *client.Selection) {
 			slices.Contains(r.Areas, client.AreaQuantity{Area: o.Area, Quantity: 1, Type: o.Type})
 	})
 	if at >= 0 && l.Count() > 1 {
-		// Of several standing places, only one is dropped.
-		l.Season.Dropped = append(l.Season.Dropped, singles(l.Places[at : at+1])[0])
+		// The entry may stand for several standing places, of which only one is dropped.
+		one := singles(l.Places[at : at+1])[0]
+		l.Season.Dropped = append(l.Season.Dropped, one)
 	}
 }
 
@@ -38,9 +39,10 @@ func (s *Season) matchDropped() func(client.Place) bool {
 	}
 }
 
-// leaveOutDropped takes the dropped places and their fees off the copy of a hold.
+// leaveOutDropped takes the dropped places and their fees off h. The hold in the core stays as it is.
 func (s *Season) leaveOutDropped(h *client.Hold) {
 	if len(s.Dropped) > 0 {
+		// The function without works on orders, so the hold's single places are wrapped in one.
 		left := without(&client.Order{Places: singles(h.Places), Fees: h.Fees}, s.matchDropped())
 		h.Places = merged(left.Places)
 		h.Fees = left.Fees

@@ -63,6 +63,7 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	}
 
 	// Only the seats and the reasons of their removal matter, so valid tickets are listed among the removed ones, too.
+	// A ticket with "/lost" in its name is a sale that a restored cluster has lost, of a seat that the order got again.
 	var orders []*client.Order
 	for _, part := range l.Parts() {
 		places, err := store.All(s.Store.Rows(ctx, `select place, cancelled_why from tickets
@@ -77,7 +78,8 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 		orders = append(orders, &client.Order{Removed: places})
 	}
 
-	if seats := l.soldSeatsIn(orders); len(seats) >= len(l.regularSeats()) { // an order that was sold again may have fewer
+	// The guess never shortens the list: an order that was sold again may have fewer seats than the line knows.
+	if seats := l.soldSeatsIn(orders); len(seats) >= len(l.regularSeats()) {
 		l.Regular = seats
 	}
 	return nil
@@ -108,7 +110,9 @@ func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 	}
 
 	labels := slices.SortedFunc(maps.Keys(times), func(a, b string) int {
-		return cmp.Or(times[b]-times[a], store.Bit(l.wasSoldWith(b))-store.Bit(l.wasSoldWith(a)), CompareLabels(a, b))
+		byTimes := times[b] - times[a]
+		byKnown := store.Bit(l.wasSoldWith(b)) - store.Bit(l.wasSoldWith(a))
+		return cmp.Or(byTimes, byKnown, CompareLabels(a, b))
 	})
 	for _, label := range labels[:min(count, len(labels))] {
 		seats = append(seats, record.Seat{Sold: label})
@@ -128,6 +132,7 @@ type wantedSeat struct {
 func (p *Purchase) adoptRegular(orders []*client.Order) {
 	wanted := p.Lines[0].Intent.Regular
 	for _, w := range wanted {
+		// The seat is in the order that w names, or in an order that has the purchase's tickets under new codes.
 		hasSeat := func(o *client.Order) bool {
 			return o.Event == w.Event && (o.Order == w.Hold || p.IsReissued(o.Event, o.Order)) &&
 				slices.ContainsFunc(o.Places, func(place client.Place) bool { return place.Seat == w.Regular })
@@ -166,7 +171,8 @@ func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 		}
 
 		seat := record.Seat{Sold: seats[at].Sold, Regular: pl.Becomes[t.Name].Place}
-		pl.regular = append(pl.regular, wantedSeat{Part{t.Event, orderIn(t.Name)}, seat, l.ID})
+		part := Part{Event: t.Event, Hold: orderIn(t.Name)}
+		pl.regular = append(pl.regular, wantedSeat{Part: part, Seat: seat, Line: l.ID})
 		tickets = append(tickets, t)
 	}
 
