@@ -32,6 +32,8 @@ func (s *groupStep) recallInEvents() error {
 		return nil
 	}
 
+	// With GroupRecall, a confirmation buys nothing: it only asks what the event remembers of the key. The zero ID says
+	// that no hold of a group is concerned.
 	questions := make([]command.Command, len(s.parts))
 	results := make([]command.Result, len(s.parts))
 	for i := range s.parts {
@@ -49,7 +51,8 @@ func (s *groupStep) recallInEvents() error {
 			s.spent = &spentKey{code: a.Code}
 		}
 	}
-	// With both a refusal and an order, the key buys no more, but must not be refunded either.
+	// If one event has refused the key and another has sold to it, the key buys no more, but must not be refunded
+	// either. So it is marked like a key that has bought: spent, with CodeOK.
 	if s.spent != nil && s.boughtInEvent {
 		s.spent.code = seatmap.CodeOK
 	}
@@ -82,8 +85,9 @@ func (p *Partition) spentInGroup(c *command.Command) *spentKey {
 // decideAfterGroup decides a payment in one event, whose group has spent the key. The event's seat map gets the group's
 // answer with the request.
 func (p *Partition) decideAfterGroup(c *command.Command) (command.Result, error) {
+	// The command and its box office are copied, since the command in the log's entry must not change.
 	informed := *c
-	box := *informed.Request.WithBoxOffice() // the entry's command must not change
+	box := *informed.Request.WithBoxOffice()
 	box.GroupAnswer = new(p.spentInGroup(c).code)
 	informed.Request.BoxOffice = &box
 

@@ -20,7 +20,8 @@ func newPublisher(publish func(*Event)) *publisher {
 // uptime returns the monotonic time since the publisher started.
 func (h *publisher) uptime() time.Duration { return time.Since(h.started) }
 
-// publishAt schedules e's event for the given uptime. It is called by actors and never waits.
+// publishAt schedules a view for the given uptime. e is the event's entry in the schedule. Actors call it, and it never
+// waits.
 func (h *publisher) publishAt(e *scheduleEntry, at time.Duration) {
 	h.due.set(e, int64(at))
 

@@ -74,7 +74,8 @@ func openDataDir(c *Config) (*dataDir, error) {
 
 // load reads the files of the locked directory, and compares them with the settings.
 func (data *dataDir) load(c *Config) error {
-	if c.JoinKey != "" { // a self-joined gateway starts empty each time
+	// A gateway (a member without a vote) that adds itself to the cluster with a key starts empty each time.
+	if c.JoinKey != "" {
 		if err := clearGateway(c.Dir); err != nil {
 			return err
 		}
@@ -174,14 +175,15 @@ func newMeta(c *Config) (*meta, error) {
 	}
 
 	partitions := cmp.Or(c.Partitions, DefaultPartitions)
-	id, _ := clusterID(c.Members, partitions, "") // no nonce: only a restored or recovered cluster has one
+	const noNonce = "" // only a restored or recovered cluster has extra text, a nonce, in the hash that is its id
+	id, _ := clusterID(c.Members, partitions, noNonce)
 	return &meta{
 		Format: metaFormat, Node: c.Node, Cluster: id, Partitions: partitions, Members: slices.Clone(c.Members),
 		LogStore: cmp.Or(c.LogStore, raftlog.DefaultLogStore), Stage: stageFounding,
 	}, nil
 }
 
-// matches compares a directory with data to what the node was started with.
+// matches returns an error if the directory's metadata does not fit the settings, or if this node was removed.
 func (m *meta) matches(c *Config) error {
 	switch {
 	case m.Node != c.Node:
@@ -236,8 +238,8 @@ func formatMembers(members []raftlog.Member) string {
 	return text
 }
 
-// bootstrapGroups writes every group's first configuration. No group was ever opened at this stage, so it can delete
-// the leftovers of an earlier attempt.
+// bootstrapGroups writes the first Raft configuration of every partition. No Raft group was ever opened at this stage,
+// so it can delete the leftovers of an earlier attempt.
 func (data *dataDir) bootstrapGroups() error {
 	if data.stage != stageFounding {
 		return errors.New("cluster: groups are bootstrapped while founding only")

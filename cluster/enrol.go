@@ -17,8 +17,8 @@ import (
 // (Config.Enrol), and shows a "join key", a short-lived API key that an operator has made for it. It is then added as a
 // "learner", a member that receives the log and has no vote yet.
 
-// PutJoinKey stores a new key of the role join, whose secret comes from k.MakeSecret. The key expires after life. Its
-// bearer may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
+// PutJoinKey stores a new key of the role join, whose secret comes from k.MakeSecret. The key expires after the time
+// life. Whoever has it may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
 func (n *Node) PutJoinKey(ctx context.Context, k access.Key, life time.Duration) error {
 	if err := n.permitsLevel(feature.JoinKeys); err != nil {
 		return err
@@ -54,7 +54,8 @@ func (n *Node) CheckJoinKey(ctx context.Context, text string) (*access.Grant, er
 }
 
 // AddLearner adds a learner at a peer address, under the first unused name of n1, n2, … and returns that name. A
-// learner at that address keeps its name, so retrying is safe. It waits for other changes. Errors are as for AddMember.
+// learner at that address keeps its name, so retrying is safe. If another change of the members comes first, it waits
+// and tries again until ctx ends. Errors are as for AddMember.
 func (n *Node) AddLearner(ctx context.Context, peer string) (string, error) {
 	for {
 		if err := n.barrier(ctx, n.parts[0]); err != nil { // a stale list could show a voter as a learner
@@ -89,7 +90,8 @@ func isOvertaken(err error) bool {
 		slices.Contains([]string{MemberChangeUnderWay, MemberExists, MemberNameUsed}, refusal.Code)
 }
 
-// nameOfLearner returns the name for an empty node at a peer address.
+// nameOfLearner returns the name for a node without data at a peer address: the name of the learner that has this
+// address already, or else the first unused name. It refuses the address of any other member that is not leaving.
 func (list *memberList) nameOfLearner(peer string) (string, error) {
 	for _, m := range list.Members {
 		switch {

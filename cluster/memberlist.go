@@ -21,13 +21,14 @@ type Role string
 // The roles.
 const (
 	RoleVoter   Role = "voter"   // votes in every partition, once it was promoted
-	RoleGateway Role = "gateway" // takes requests and learns; it never votes
+	RoleGateway Role = "gateway" // takes requests and receives the log; it never votes
 )
 
 // MemberState is a member's stage in its life cycle.
 type MemberState string
 
-// The states. A state that is under way ends by itself, when the leaders have carried out the change.
+// The states. Those marked "under way" are changes in progress. They end by themselves, when the partitions' leaders
+// have carried out the change.
 const (
 	MemberJoining   MemberState = "joining"   // under way: becomes a learner in every partition
 	MemberLearner   MemberState = "learner"   // has no vote yet; may be promoted when it has caught up
@@ -188,7 +189,7 @@ func (list *memberList) clone() *memberList {
 	return &next
 }
 
-// completed returns the member list after the pending change is done in every partition.
+// completed returns the member list after the pending change is done in every partition. A change must be under way.
 func (list *memberList) completed(now time.Time) *memberList {
 	next := list.clone()
 	m := next.underWay()
@@ -204,7 +205,8 @@ func (list *memberList) completed(now time.Time) *memberList {
 		node := m.Node // m points into the slice that the next line changes
 		next.Members = slices.DeleteFunc(next.Members, func(m memberEntry) bool { return m.Node == node })
 		next.Prefer = slices.DeleteFunc(next.Prefer, func(preferred string) bool { return preferred == node })
-		if !joinsItself(node) { // such a random name is never used again
+		// A gateway that joined by itself has a random name. No node uses it again, so it need not be remembered.
+		if !joinsItself(node) {
 			next.noteRemoved(node, now)
 		}
 	}
@@ -230,5 +232,6 @@ func (list *memberList) check() error {
 			return fmt.Errorf("member %s has state %q", m.Node, m.State)
 		}
 	}
-	return checkMembers("", members)
+	const noSelf = "" // no particular node has to be among the members
+	return checkMembers(noSelf, members)
 }

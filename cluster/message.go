@@ -11,8 +11,8 @@ import (
 // This file defines what nodes send each other beside Raft's traffic and forwarded commands: their regular status
 // reports (gossip.go), and an operator's requests to a leader, which are called "orders".
 
-// message is a request over link.Exchange, with exactly one field set. reply is the answer. Both are JSON: there are
-// only a few per second and peer, and during a rolling upgrade each version skips unknown fields.
+// message is a request over link.Exchange, with exactly one field set. reply is the answer. Both are JSON. That is fast
+// enough for a few messages per second and peer, and it lets an older version skip the fields that it does not know.
 type message struct {
 	Report   *report        `json:"report,omitempty"`
 	Transfer *transferOrder `json:"transfer,omitempty"`
@@ -65,14 +65,14 @@ type report struct {
 	// directory. A node that sends neither knows only the first level.
 	Level       uint8 `json:"level,omitempty"`
 	StoredLevel uint8 `json:"stored_level,omitempty"`
-	// Founded means that this node formed the cluster since it was started.
+	// Founded means that the cluster was formed during this run of the node, and not before its last start.
 	Founded bool `json:"founded,omitempty"`
-	// Access is the version of the access register that this node checks requests by.
+	// Access is the version of the API keys (raftlog.AccessRegister) with which this node checks requests.
 	Access uint64 `json:"access,omitempty"`
 	// Auth is the access mode that this node enforces.
 	Auth access.Mode `json:"auth,omitempty"`
 	Disk diskReport  `json:"disk,omitzero"`
-	// Warnings are the node's health checks that fail.
+	// Warnings are the node's health checks that fail. Notes are findings that are shown, but are no failure.
 	Warnings []Warning `json:"warnings,omitempty"`
 	Notes    []Warning `json:"notes,omitempty"`
 	// RoundTripsMillis has the round trips to the peers that this node reaches.
@@ -105,12 +105,14 @@ type partitionReport struct {
 }
 
 const (
-	// maxMessageBytes bounds a message: a report is some 300 bytes per partition, and the reason of a halted one.
+	// maxMessageBytes bounds a message. A report needs about 300 bytes per partition, and more for a halted one.
 	maxMessageBytes = 64 << 10
-	maxHaltedBytes  = 256
+	// maxHaltedBytes is the length to which a report cuts the reason why a partition has halted.
+	maxHaltedBytes = 256
 )
 
-// encodeMessage returns a message or a reply as JSON. If it is too long, the bytes are returned beside the error.
+// encodeMessage returns a message or a reply as JSON. If it is too long, the bytes are returned beside the error. A
+// reply is then sent all the same, so that the asking node can tell why it fails.
 func encodeMessage(v any) ([]byte, error) {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -129,7 +131,7 @@ func decodeMessage(b []byte, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// valid reports whether r comes from node and has that many partitions. Invalid reports must not reach the table.
+// valid reports whether r comes from node and has that many partitions. An invalid report must not be stored.
 func (r *report) valid(node string, partitions int) bool {
 	return r != nil && r.Node == node && len(r.Partitions) == partitions
 }

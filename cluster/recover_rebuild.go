@@ -35,13 +35,14 @@ type Rebuilt struct {
 	Proven uint64
 	// NewestMillis is the log time of the newest entry that is left.
 	NewestMillis int64
-	// Later is the reason why OnLater missed changes; nil = it got all of them.
+	// Later is the error that kept OnLater from getting all changes after the restore point; nil = it got all of them.
 	Later error
 	// Paused are the events that Successor.Pause took off sale.
 	Paused []string
 
 	members, access raftlog.Register // the newest values, even from after the restore point
-	// revisions holds the revisions of events after the restore point, since some may be created again.
+	// revisions has a map for each replay to an end of the log, with the last revision of each event. An event that is
+	// created again after the restore must not use those revisions a second time.
 	revisions []map[string]uint64
 }
 
@@ -141,7 +142,7 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 			onLater(index, nowMillis, changes)
 		}
 	}
-	s, err := rebuild.Run(source, o)
+	s, err := rebuild.Run(source, o) // stops at the restore point
 	if err != nil {
 		return err
 	}
@@ -153,7 +154,7 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 	r.note(s)
 	s.Close() // one state at a time: they may be large
 
-	// If the archive has a gap after the restore point, the newest part must be replayed by itself.
+	// If the archive has a gap after the restore point, the entries after the gap must be replayed by themselves.
 	if source.newest != nil {
 		o.UntilMillis = 0
 		o.OnChange = nil

@@ -31,7 +31,7 @@ import (
 type Remains struct {
 	meta    *meta       // taken from the directory with the newest member list
 	node    string      // the node of the first directory
-	owner   fs.FileInfo // owner of the first directory; nil for an archive
+	owner   fs.FileInfo // of the first directory, whose owner gets the new directory too; nil for an archive
 	open    func(partition uint32, untilMillis int64) (*partitionRemains, error)
 	closers []io.Closer
 	logger  *slog.Logger
@@ -41,8 +41,8 @@ type Remains struct {
 type partitionRemains struct {
 	rebuild.Source
 	close func() error
-	// later is set if Source lacks entries that were written after the restore point. newest then holds the end of the
-	// log.
+	// later is the error to report if Source lacks entries that were written after the restore point. If the archive
+	// goes on after that gap, newest has its last run of entries. Otherwise newest is nil.
 	later  error
 	newest rebuild.Source
 }
@@ -153,7 +153,7 @@ func OpenArchive(ctx context.Context, address string, keys *disk.Keys, logger *s
 		}
 
 		// These findings are only logged: the restore goes on with the files that can be used.
-		for _, name := range p.Foreign() {
+		for _, name := range p.Foreign() { // files that do not belong to the archive
 			logger.Warn(archive.PassedOver, "name", name)
 		}
 		if err := p.CheckNames(); err != nil {
@@ -231,11 +231,11 @@ func (r *Remains) Members() []raftlog.Member {
 	return all
 }
 
-// answerTimeout bounds the question whether a member is there.
+// answerTimeout is how long Answering waits for the members to accept a connection.
 const answerTimeout = 2 * time.Second
 
 // Answering returns the voters whose addresses answer, which suggests that their cluster is still running. It ignores
-// gateways, which decide nothing alone and which the new cluster stops.
+// gateways: they decide nothing alone, and the new cluster stops them.
 func (r *Remains) Answering(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()

@@ -14,8 +14,9 @@ import (
 // the random names of gateways that joined by themselves are not kept (see gateway.go).
 
 const (
-	// maxRemoved bounds the names in a cluster's life below feature.LastingLimits, and maxNames from that level on.
-	// Both follow from the maximum size of the stored member list.
+	// maxRemoved is how many node names a cluster can use in its whole life while its feature level is lower than
+	// feature.LastingLimits. From that level on, the limit is maxNames. Both follow from the maximum size of the stored
+	// member list.
 	maxRemoved = 1_024
 	maxNames   = 16_384
 	// listedRemoved is how many of the newest removed names stay readable.

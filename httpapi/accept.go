@@ -64,7 +64,8 @@ func weight(header, media string) float64 {
 	return q
 }
 
-// quality reads q out of a range's parameters; without one it is 1, and a malformed one is 0.
+// quality returns the parameter q of one entry of a header, such as 0.5 for "text/csv;q=0.5". parameters is the text
+// after the first semicolon. A missing q counts as 1, and a malformed one as 0.
 func quality(parameters string) float64 {
 	for p := range strings.SplitSeq(parameters, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(p), "=")
@@ -98,7 +99,7 @@ func acceptsGzip(r *http.Request) bool {
 	return false
 }
 
-// matchesETag reports whether If-None-Match names tag (RFC 9110, 13.1.2: compared weakly).
+// matchesETag reports whether If-None-Match names tag. The prefix W/ of a weak tag is ignored (RFC 9110, 13.1.2).
 func matchesETag(r *http.Request, tag string) bool {
 	for _, header := range r.Header["If-None-Match"] {
 		for part := range strings.SplitSeq(header, ",") {

@@ -55,7 +55,7 @@ type class struct {
 	limit  atomic.Int64
 
 	inFlight      prometheus.Gauge
-	full, limited prometheus.Counter // refusals for lack of a slot, and by a client's rate limit
+	full, limited prometheus.Counter // full counts refusals for lack of a slot, and limited those by a rate limit
 }
 
 // setClasses sets the bounds and metrics of all classes.
@@ -71,7 +71,8 @@ func (a *api) setClasses() {
 
 // setLimits sets the limits of all classes and clients. It may be called while requests are in flight.
 func (a *api) setLimits(l Limits) {
-	// New demand cannot take the last quarter, so that a rush does not starve buyers who already hold something.
+	// New holds and sales cannot take the last quarter of the slots, so that a rush does not starve buyers who already
+	// hold something. classExisting and classCustomer share that quarter.
 	reserved := max(l.ConcurrentRequests/4, 1)
 	limits := [classCount]int{
 		classNew:        max(l.ConcurrentRequests-reserved, 1),
@@ -123,7 +124,7 @@ func (a *api) leave(number ops.Class, n int) {
 	a.classes[number].atWork.Add(int64(-n))
 }
 
-// admit takes a slot in a class for a request, or refuses the request. An admitted request must leave.
+// admit takes a slot in a class for a request, or refuses the request. If it returns true, the caller must call leave.
 func (a *api) admit(r *request, number ops.Class) bool {
 	if r.problem == nil && !a.enter(number, 1) {
 		r.refuse(&problem{code: codeOverloaded})
@@ -131,7 +132,7 @@ func (a *api) admit(r *request, number ops.Class) bool {
 	return r.problem == nil
 }
 
-// countRequest charges a request to the client's rate limit, or refuses it.
+// countRequest charges a request to the client's rate limit, or refuses it and returns false.
 func (a *api) countRequest(r *request, number ops.Class) bool {
 	b := a.bucketsOf(r.Context, &r.who, number)
 	if b == (buckets{}) { // the client has no limit
@@ -145,7 +146,9 @@ func (a *api) countRequest(r *request, number ops.Class) bool {
 		r.refuse(p)
 	}
 
-	b.setHeaders(r.Writer.Header(), now, r.who.buyer != nil)
+	// A buyer with a token always gets the RateLimit headers. Other clients get them once half of their limit is used.
+	always := r.who.buyer != nil
+	b.setHeaders(r.Writer.Header(), now, always)
 	return p == nil
 }
 

@@ -80,7 +80,7 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 	entry := sealRegister(n, version, value, g.config.ClockMillis())
 	var answer any // of applyRegister: an error, or whether the write took effect
 	err := g.whileLeading(ctx, func(r *raft.Raft) error {
-		f := r.Apply(entry, 0)
+		f := r.Apply(entry, 0 /* no timeout */)
 		if err := f.Error(); err != nil {
 			return err
 		}
@@ -94,13 +94,13 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 	if refusal, ok := answer.(error); ok {
 		return refusal
 	}
-	if answer != true {
+	if answer != true { // answer has the type any, so it needs the comparison
 		return ErrRegisterChanged
 	}
 	return nil
 }
 
-// neverVersion is a version that no register has: a write that expects it changes nothing.
+// neverVersion is a version that no register has. A write that expects it commits an entry that changes nothing.
 const neverVersion = math.MaxUint64
 
 // sealRegister returns an entry that writes value, if the register has that version. The payload is the version (8
@@ -124,8 +124,8 @@ func (e *entry) register() (RegisterNumber, Register, error) {
 	return n, Register{Version: binary.LittleEndian.Uint64(e.payload), Value: e.payload[8:]}, nil
 }
 
-// applyRegister applies a write, and its response reports whether the write took effect. Log time and the state
-// machine's data do not change.
+// applyRegister applies a write. It returns whether the write took effect, or an error for an entry that it cannot
+// decode. Log time and the state machine's data do not change.
 func (f *fsm) applyRegister(l *raft.Log, e *entry) any {
 	n, write, err := e.register()
 	if err != nil {

@@ -14,7 +14,8 @@ import "slices"
 // findHeirs sets t.heirs, t.otherHeirs and t.addsSeats.
 func (t *transfer) findHeirs() {
 	// First assume that every entry for a sold seat only moves its buyer. That is certain if no label changes.
-	// Otherwise assume it only for buyers whose seats were removed, and keep the first result as the other reading.
+	// Otherwise assume it only where a buyer goes from a removed seat to one that stays, and keep the first result as
+	// the other reading.
 	t.heirs = t.heirsIf(t.isSold)
 	if !t.onlyBuyersMove() {
 		t.otherHeirs = t.heirs
@@ -43,7 +44,8 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 
 	// Renamed seats, and sold seats without an entry, get their heirs first. t.target returns the slot with the entry's
 	// new label if the seat has an entry (named), and otherwise the slot with the same label.
-	var unnamed, vacated []uint32
+	var unnamed []uint32 // unsold seats without an entry
+	var vacated []uint32 // seats whose entry moves only the buyer
 	for slot := range uint32(t.from.plan.slots) {
 		switch target, named := t.target(slot); {
 		case named && movesBuyer(slot):

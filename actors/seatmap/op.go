@@ -71,7 +71,7 @@ func (o Op) Valid() bool { return int(o) < len(opWords) && opWords[o] != "" }
 // ReadOnly reports whether o never changes the state by itself. Holds that are due expire before a read, too.
 func (o Op) ReadOnly() bool { return o == OpGetHold || o == OpGetOrder || o == OpGetTicket }
 
-// needsEvent reports whether o makes no sense for a cancelled event.
+// needsEvent reports whether o is refused once the event is cancelled.
 func (o Op) needsEvent() bool {
 	switch o {
 	case OpHold, OpSale, OpExtend, OpChange, OpSplit, OpSplitOrder, OpChangeOrder:

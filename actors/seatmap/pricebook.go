@@ -125,8 +125,8 @@ func (c *Config) book(plan *Plan) priceBook {
 	return newBook(plan, prices, c.TicketTypes, c.Fees)
 }
 
-// fareIn returns the ticket type and the price that the fare with a number means in a price list. If the list lacks the
-// type, the place came from another list and has its own price.
+// fareIn returns the ticket type and the price of a place in the price list book. number is the index of the place's
+// fare in m.fares. If the list lacks the fare's type, the place came from another list and has its own price.
 func (m *Map) fareIn(book uint16, category int, number uint16) (ticketType string, price int64) {
 	b := &m.books[book]
 	if number == 0 { // the default fare: the first ticket type, at the list's price
@@ -146,7 +146,7 @@ func (b *priceBook) priceOf(category int, fare Fare) int64 {
 	return b.prices[ticketType*categories+category]
 }
 
-// answerDue sets the amount to be paid or refunded after an order was changed.
+// answerDue sets the amount to be paid or refunded after an order was changed. r is the receipt of that request.
 func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.code != CodeOK || limit.discards(ans) { // the caller will discard an answer that is too long
 		return
@@ -156,8 +156,8 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 		return
 	}
 
-	// The total before the change comes from the roster of the epoch before the receipt's epoch, r.about. Without that
-	// roster, the amount is unknown.
+	// r.about is the hold's epoch after the change. The total before the change comes from the roster of the epoch
+	// before it. Without that roster, the amount is unknown.
 	ans.HasDue = false
 	h := m.holds.at(r.hold)
 	for i := h.past; i != none; i = m.rosters.at(i).next {
@@ -205,7 +205,8 @@ func (c *Config) checkTypes(plan *Plan) *ConfigError {
 
 	seen := make(map[string]bool, types+fees)
 	for i := range c.TicketTypes {
-		if e := c.TicketTypes[i].check(plan, i == 0, seen); e != nil {
+		isFirst := i == 0
+		if e := c.TicketTypes[i].check(plan, isFirst, seen); e != nil {
 			return e.in("ticket_types", i)
 		}
 	}
@@ -224,6 +225,7 @@ func (e *ConfigError) in(list string, i int) *ConfigError {
 	return &ConfigError{list + "[" + strconv.Itoa(i) + "]." + e.Field, e.Reason}
 }
 
+// checkKey checks the key of a ticket type or a fee, and adds it to seen, which has the keys before it in its list.
 func checkKey(key string, seen map[string]bool) *ConfigError {
 	if key == "" || !FitsChars(key, MaxLabelChars) {
 		return &ConfigError{"key", "want 1 to 64 characters"}
@@ -263,7 +265,7 @@ func (f *Fee) check(seen map[string]bool) *ConfigError {
 	return nil
 }
 
-// ownTypes returns deep copies of c's ticket types and fees.
+// ownTypes returns deep copies of c's ticket types and fees. Each type's prices get the chart's order of categories.
 func (c *Config) ownTypes(plan *Plan) (types []TicketType, fees []Fee) {
 	for _, t := range c.TicketTypes {
 		t.Key = strings.Clone(t.Key)

@@ -20,7 +20,8 @@ const maxLateAtOldPriceMillis = 30 * 60 * 1000
 
 // expiredMillis returns the time of ending to store for a hold that expires now. That is its deadline, even if the
 // expiry is handled late, as after an outage. But a long outage must not use up the day for which the hold can be
-// retaken. So the time goes back just far enough for checkOldPrice to see a very late payment.
+// retaken, which begins at the stored time. So that time is at most 30 minutes and one millisecond ago: just far enough
+// for checkOldPrice to see that a payment is very late. Before feature.GuardedSteps, the stored time is now.
 func (m *Map) expiredMillis(now int64, h *hold) int64 {
 	if m.level < feature.GuardedSteps {
 		return now
@@ -40,7 +41,9 @@ func (m *Map) retake(d *decision, number uint32) Code {
 
 	h := m.open(number) // open and close keep the state hash right across the change
 	m.unbury(h)         // it is no tombstone any more
-	h.position = none   // in an order it is the last cancelled ticket
+	// A tombstone's position is its place in the queue of tombstones. An order uses the same field for its last
+	// cancelled ticket, and this order has none yet.
+	h.position = none
 
 	m.setFares(p)
 	m.own(number, h, p.slots, StatusSold)
@@ -93,7 +96,7 @@ func (m *Map) pickPast(into *picks, number uint32) {
 	for i := m.rosters.at(number).first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
 		into.places += int64(c.quantity)
-		if c.place < slots {
+		if c.place < slots { // seats and tables are numbered first, and the areas follow them
 			into.slots = append(into.slots, c.place)
 			into.fares = append(into.fares, c.fare)
 		} else {
@@ -124,7 +127,7 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 		highest = max(highest, rules.HighestLimit)
 	}
 
-	places, passed := m.countOf(m.buyerID(h.buyer))
+	places, passed := m.countOf(m.buyerID(h.buyer)) // passed counts the places that the buyer has transferred to others
 	limit := lowest
 	if places+passed == 0 {
 		limit = highest
@@ -135,7 +138,10 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 	return limit
 }
 
-// allotmentOfPast returns the allotment from which the places of a roster's claim were taken.
+// allotmentOfPast returns the allotment from which the places of a roster's claim were taken, or openPlaces for none.
+//
+// For a seat or table, the claim's field ticket says that. It is the slot itself if the place was in no allotment, and
+// otherwise none minus the allotment's number: see ticketFrom.
 func (m *Map) allotmentOfPast(c *claim) uint8 {
 	slots := uint32(m.plan.slots)
 	switch {
@@ -143,10 +149,10 @@ func (m *Map) allotmentOfPast(c *claim) uint8 {
 		return openPlaces
 	case c.place >= slots:
 		return m.allotments.shares.At(c.place - slots).in
-	case c.ticket == c.place: // for a slot, a roster keeps the allotment in place of the ticket
+	case c.ticket == c.place:
 		return openPlaces
 	}
-	return uint8(none - c.ticket) // the allotment's number is counted down from none: see ticketFrom
+	return uint8(none - c.ticket)
 }
 
 func (m *Map) allotmentName(in uint8) string {
@@ -205,7 +211,8 @@ func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 	return set
 }
 
-// keyAllows reports whether KeyAllotments allows an allotment.
+// keyAllows reports whether the sender's API key may sell from an allotment. KeyAllotments lists the allowed names with
+// commas between them, and "press*" stands for all names that begin with "press". An empty list allows all.
 func (r *Request) keyAllows(name string) bool {
 	if r.KeyAllotments == "" {
 		return true

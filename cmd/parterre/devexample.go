@@ -44,6 +44,8 @@ func makeExample(ctx context.Context, api *client.Client) (*client.Event, error)
 		return nil, err
 	}
 
+	// The keys of Prices are the theatre's categories: R is for a restricted view, B for boxes, and T for tables. The
+	// prices are in cents.
 	settings := client.Settings{
 		Chart: exampleName, Name: new("An example"), Currency: "CHF", State: "on_sale",
 		Prices: map[string]int64{"1": 9_000, "2": 7_000, "3": 5_000, "4": 3_500, "R": 2_000, "B": 9_000, "T": 9_000},

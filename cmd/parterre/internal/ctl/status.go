@@ -70,6 +70,7 @@ func (c *statusConfig) status(ctx context.Context, api *client.Client, _ []strin
 	c.noteIgnored(seen)
 
 	printErr := c.Print(out, seen, func(out io.Writer) error { return printStatus(out, seen) })
+	// Fail returns nil if there is no error.
 	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen)))
 }
 
@@ -141,7 +142,7 @@ func roundTripCell(s *client.ClusterStatus, from, to string) string {
 
 // findingLines returns a line for each warning or note. Nodes that report the same text share a line.
 func findingLines(findings []client.Warning) (lines []string) {
-	nodes := map[string][]string{}
+	nodes := map[string][]string{} // by text: the nodes that report it
 	for _, f := range findings {
 		text := f.Check + ": " + f.Detail
 		if nodes[text] == nil {
@@ -193,6 +194,7 @@ func troubles(s *client.ClusterStatus) error {
 		if !n.Reachable {
 			errs = append(errs, fmt.Errorf("%s is unreachable. %s", n.Node, unreachableRemedy(s, n)))
 		}
+		// The limit is the same as clockOffAt in package cluster.
 		if off := time.Duration(n.ClockOffsetMS) * time.Millisecond; off.Abs() > 500*time.Millisecond {
 			errs = append(errs, fmt.Errorf("the clock of %s is %v off: fix NTP there before a second clock goes wrong",
 				n.Node, off))
@@ -226,8 +228,8 @@ func unreachableRemedy(s *client.ClusterStatus, lost client.NodeStatus) string {
 	replace := "parterre member add NAME --peer HOST:PORT"
 	checkClocks := ""
 
-	// Nodes that renew their certificates have the cluster's own authority. New hosts then join with a token, and a
-	// host whose clock is far off rejects the others' certificates.
+	// If nodes renew their certificates, the cluster has a certificate authority of its own. New hosts then join with a
+	// token, and a host whose clock is far off rejects the others' certificates.
 	if slices.ContainsFunc(s.Nodes, func(n client.NodeStatus) bool { return n.CertificateRenews }) {
 		replace = "parterre member token"
 		checkClocks = "If it runs, check the hosts' clocks: they must agree within a day. "

@@ -31,8 +31,8 @@ type raftSink struct {
 // raftSeries is the count and the sum of the samples with one name and one set of labels.
 type raftSeries struct {
 	prometheus.Summary
-	isOfPeer bool
-	isUsed   atomic.Bool // since the last sweep
+	isOfPeer bool        // it has the label peer_id, and so measures the traffic with one other node
+	isUsed   atomic.Bool // it has had a sample since the last sweep
 }
 
 var _ gometrics.MetricSink = (*raftSink)(nil)
@@ -71,8 +71,8 @@ func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []g
 	sample.Observe(float64(value))
 }
 
-// sweep drops the series of peers that have had no sample since the last sweep: each run of a gateway has a new name.
-// The caller holds mu.
+// sweep drops the series of peers that have had no sample since the last sweep. They would pile up otherwise, since a
+// gateway that joins by itself has a new name after each start. The caller holds mu.
 func (s *raftSink) sweep(now time.Time) {
 	if now.Sub(s.sweptAt) < raftMetricExpiration {
 		return
@@ -97,6 +97,7 @@ func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Labe
 		return sample
 	}
 
+	// A name in Prometheus must not contain these characters.
 	name := strings.NewReplacer(" ", "_", ".", "_", "=", "_", "-", "_", "/", "_").Replace(strings.Join(parts, "_"))
 	constant := make(prometheus.Labels, len(labels))
 	for _, label := range labels {

@@ -22,7 +22,8 @@ const stateCancelled = "cancelled"
 // as routine. So it is no loss if the cluster lacks such an old event, even if a restored database still has it.
 const retirableAfter = 30 * 24 * time.Hour
 
-// copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, it has no settings.
+// copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, then chart, state, currency and
+// begins are empty.
 type copiedEvent struct {
 	key, chart, state, currency string
 	begins                      sql.Null[salesdb.Time]
@@ -104,7 +105,8 @@ func countValid(ctx context.Context, s *sale.Sale, event string) (count int, err
 }
 
 // compareEvents finds the events of the copy that an older cluster lacks, or has in an older state. A missing event is
-// a loss if it has valid tickets and cannot have been retired, or if the cluster has no event of the shop at all.
+// a loss if it has valid tickets and cannot have been retired. If the cluster has no event of the shop at all, it may
+// be the wrong cluster, and every missing event is a loss.
 func (r *Recovery) compareEvents(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
@@ -113,7 +115,7 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 	hasAny := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
 	for _, was := range r.copied {
 		switch e := r.events[was.key]; {
-		case !r.visible.Has(was.key): // the shop's key cannot see it, and checkKey has found that it is not at stake
+		case !r.visible.Has(was.key): // the shop's API key cannot see it; checkKey has found that it is not at stake
 		case e == nil: // the cluster does not list it
 			if err := checkMissing(ctx, r.sale, was.key); err != nil {
 				return err

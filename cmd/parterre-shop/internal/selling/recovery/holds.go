@@ -88,7 +88,8 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 		if place.Area != "" {
 			continue
 		}
-		if err := r.releaseHoldsOn(ctx, part.Event, place.Seat+place.Table); err != nil {
+		label := place.Seat + place.Table // only one of them is set
+		if err := r.releaseHoldsOn(ctx, part.Event, label); err != nil {
 			return unlessTaken(err)
 		}
 	}
@@ -104,7 +105,7 @@ func unlessTaken(err error) error {
 	return err
 }
 
-// releaseHoldsOn releases all holds that have a seat, a table, or places of an area.
+// releaseHoldsOn releases all holds on one place. place is the label of a seat, a table or an area.
 func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) error {
 	for h, err := range r.sale.Core.AllHolds(ctx, event, client.ListQuery{Seat: place}, client.Strong()) {
 		if err != nil {
@@ -117,6 +118,8 @@ func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) erro
 	return nil
 }
 
+// errUnknownGroup says that a hold cannot be released, because the shop does not know the id of its group's hold. Its
+// text continues the sentence in releaseGroupOf.
 var errUnknownGroup = errors.New("it belongs to a group's hold that no cart of this shop has. " +
 	"Have its seller release that hold, or wait until it expires, within a day")
 

@@ -64,8 +64,8 @@ func (r *Recovery) UnconfirmedLosses() []Loss {
 	return slices.DeleteFunc(slices.Clone(r.Losses), func(l Loss) bool { return slices.Contains(r.givenUp, l.Event) })
 }
 
-// maySellIn reports whether lost tickets are sold again in the cluster's event of a key. An event with another currency
-// or date may be another performance, so it gets none once the operator has given its tickets up.
+// maySellIn reports whether lost tickets are sold again in the event that has this key in the cluster. An event with
+// another currency or date may be another performance, so it gets none once the operator has given its tickets up.
 func (r *Recovery) maySellIn(event string) bool {
 	isAnother := slices.ContainsFunc(r.Losses, func(l Loss) bool {
 		return l.Event == event && (l.Why == lossCurrency || l.Why == lossDate)
@@ -77,8 +77,8 @@ func (r *Recovery) maySellIn(event string) bool {
 // event is cancelled or seems to be another performance. Otherwise only those are that have no place any more.
 func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copiedTicket) (loss Loss, err error) {
 	loss = Loss{Event: c.event, Tickets: len(lost)}
-	now := r.events[c.event]
-	was := &copiedEvent{}
+	now := r.events[c.event] // the event in the cluster
+	was := &copiedEvent{}    // the event in the copy
 	if at := slices.IndexFunc(r.copied, func(e *copiedEvent) bool { return e.key == c.event }); at >= 0 {
 		was = r.copied[at]
 	}
@@ -104,7 +104,8 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 		return 0, err
 	}
 
-	// The map has how many more tickets each table and area can take. Seats are looked up one by one.
+	// room has how many more tickets each table and area can take. c.standing counts the places of an area that stay
+	// sold. Seats are looked up one by one.
 	room := map[string]int64{}
 	for _, table := range hall.Tables {
 		room[table.Table] = 1
@@ -115,8 +116,9 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 
 	for _, t := range lost {
 		if t.Seat == "" {
-			room[t.Table+t.Area]--
-			if room[t.Table+t.Area] < 0 {
+			label := t.Table + t.Area // only one of them is set
+			room[label]--
+			if room[label] < 0 {
 				count++
 			}
 			continue
@@ -136,8 +138,12 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 // second restore has brought them back, or the order has bought their seats again before the shop could copy that.
 func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 	var names []string
+	// c.ahead has the tickets of the purchases of which the copy knows more than the cluster. An order's reference is
+	// the ID of its purchase.
 	for reference, tickets := range c.ahead {
 		for _, t := range tickets {
+			// A ticket can be disputed only if this shop has sold it, if it has ended in the copy but is valid in the
+			// cluster, and if no other ticket takes its place.
 			if t.isOthers || !t.hasEnded() || slices.ContainsFunc(tickets, t.isReplacedBy) {
 				continue
 			}
@@ -222,7 +228,8 @@ func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.O
 		return surplus, nil
 	}
 
-	inCopy, err := r.readCopy(ctx, event, map[string]*copiedTicket{})
+	byName := map[string]*copiedTicket{} // readCopy fills it, but it is not needed here
+	inCopy, err := r.readCopy(ctx, event, byName)
 	if err != nil {
 		return nil, err
 	}

@@ -45,11 +45,12 @@ func followChange(tx *sql.Tx, c *client.Change) error {
 	if c.Settings != nil && c.Settings.State == stateCancelled {
 		return wakeReservationsOf(c.Event)(tx)
 	}
+	// A reservation that waits for that decision rests in the step Hold: see keepReserved.
 	return wakeReservations(`step = '`+Hold+`' and `+HasDate("$1"), c.Event)(tx)
 }
 
-// checkAgain returns the step that checks a reservation. Gift cards get their shares back, since a till may have been
-// closed in the middle of a payment.
+// checkAgain returns the step that checks a reservation. Gift cards get back what they have paid towards it, since a
+// till may have been closed in the middle of a payment.
 func (p *Purchase) checkAgain() jobs.Next {
 	returnShares := func(tx *sql.Tx) error { return returnToGiftCards(tx, p.ID, math.MaxInt64) } // all of it
 	return jobs.Next{Step: Hold, Write: store.InOrder(p.pinSeats, returnShares)}
@@ -78,6 +79,7 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 		// woken when that is decided.
 		return jobs.Next{Step: Hold, Wait: time.Hour, Write: p.hurryIfStale()}, nil
 	case dates.begins != 0 && dates.begins != p.reservedFor:
+		// The first performance does not begin at the time for which the deadline was set, so the deadline is fitted.
 		p.follow(dates.begins, jobs.Now())
 		return jobs.Next{Step: Hold, Write: p.reserve(p.ReservedUntil, p.reservedFor)}, nil
 	case p.ReservedUntil <= jobs.Now():
@@ -101,7 +103,7 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 }
 
 // keepLine gives back a line's places at events that are off, and takes its lost holds again. It returns a step if the
-// line has changed.
+// line has changed. A line that cannot be kept is turned down, that is, taken out of the cart.
 func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string) (next jobs.Next, err error) {
 	before := l.Parts()
 	isOff := func(part Part) bool { return slices.Contains(off, part.Event) }
@@ -127,8 +129,8 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
 
-// renewHolds releases the holds of a line at the events that are off, and replaces the lost holds among its other
-// parts.
+// renewHolds releases the holds of a line at the events that are off. left has the line's other parts, in which it
+// replaces the lost holds.
 func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []string, left []Part) error {
 	for _, part := range l.Parts() {
 		if !slices.Contains(off, part.Event) {
@@ -263,7 +265,9 @@ func (l *Line) HasPlacesOf(h *client.Hold) bool {
 
 // extendReserved extends the holds of a reservation.
 func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
-	const slack = time.Hour // so that not every tap at a till extends all holds
+	// A hold is left alone if it lasts until the deadline, or if it is at most slack short of the longest hold time.
+	// Otherwise every tap at a till would extend all holds.
+	const slack = time.Hour
 	p.PayUntil = p.ReservedUntil
 	for _, l := range p.Lines {
 		if l.Until >= min(p.ReservedUntil, time.Now().Add(maxHoldTime-slack).UnixMilli()) {
@@ -277,12 +281,13 @@ func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
 	return nil
 }
 
-// holdSeconds returns for how long places are held for a deadline. They outlast it a little, since it may yet move.
+// holdSeconds returns for how long to hold places that are reserved until a deadline, in Unix milliseconds. The hold
+// lasts a minute longer, since the deadline may still move, but never longer than maxHoldTime.
 func holdSeconds(until int64) int {
 	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHoldTime).Seconds())
 }
 
-// rest shortens the wait of cart, which is the result that leads to the step Cart, so that a reservation is checked
+// rest takes cart, which leads a reservation to the step Cart, and shortens its wait. So the reservation is checked
 // again before its holds end. If it was woken while this step ran, that check comes at once.
 func (p *Purchase) rest(cart jobs.Next) jobs.Next {
 	const minWait = time.Second // in case the core's clock is behind
@@ -308,7 +313,8 @@ func (p *Purchase) reportLoss(l *Line, why string) func(*sql.Tx) error {
 		places = append(places, label)
 	}
 
-	c := p.newCase(CaseUnreserved, l.ID, 0, why+": "+strings.Join(places, ", "))
+	const noAmount = 0
+	c := p.newCase(CaseUnreserved, l.ID, noAmount, why+": "+strings.Join(places, ", ")) // Unreserved reads this text
 	c.Event = l.Event
 	return c.open
 }

@@ -16,7 +16,8 @@ import (
 
 // This file stores the cases, which staff see as open items, and has the three ways in which staff end one: they pay or
 // take its amount (PayCase), mark it as dealt with (SettleCase), or let the shop ask the provider again (RetryCase). A
-// settled case stays in the table, so that the next settling of its purchase does not open it again.
+// settled case stays in the table. So it is not opened again at the next step Settle of its purchase, which makes the
+// money agree with the tickets.
 
 // The kinds of money that needs a person.
 const (
@@ -24,7 +25,7 @@ const (
 	CaseRefused  = "refund_refused"  // the provider did not take it
 	CaseTooOld   = "refund_too_old"  // the payment's method takes no refunds any more
 	CaseUnclear  = "refund_unclear"  // the provider failed while it was asked, and may still make it
-	CaseHeld     = "refund_held"     // staff have settled the purchase by hand, and may have paid it already
+	CaseHeld     = "refund_held"     // it is held back: staff have settled the purchase by hand, and may have paid it
 	CaseBlocked  = "refund_blocked"  // a held refund that would go to a gift card which is blocked for fraud
 	CaseUnfunded = "refund_unfunded" // it waits until the seller's balance covers it
 	CasePending  = "refund_pending"  // the provider is working on it
@@ -56,7 +57,7 @@ type Case struct {
 	SettledAt                int64 // 0 = it is open
 }
 
-// IsOwed reports whether the books owe the buyer the case's amount, and the provider is not sending it.
+// IsOwed reports whether the case is a refund that the seller owes the buyer, and that the provider is not sending.
 func (c *Case) IsOwed() bool {
 	return slices.Contains([]string{CaseFailed, CaseRefused, CaseTooOld, CaseUnclear, CaseHeld}, c.Kind)
 }
@@ -160,8 +161,9 @@ func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *orde
 			return nil, err
 		}
 
-		// The column listed has the amount that a downloaded list of bank transfers has had, and warns against paying
-		// it twice. That amount is paid now, so a later refund must not get the warning.
+		// If the buyer has to name a bank account, staff may have downloaded this refund in a list of bank transfers.
+		// The column purchases.listed then has its amount, for a warning against paying it twice. That amount is paid
+		// now, so a later refund must not get the warning.
 		if c.NeedsAccount() {
 			if _, err := tx.Exec(`update purchases set listed = 0 where purchase = $1`, c.Purchase); err != nil {
 				return nil, err
@@ -172,7 +174,7 @@ func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *orde
 		// settled, or settling would open it again. Any other case has lost its cause with this payment, and is
 		// deleted.
 		if c.IsOwed() {
-			return c.settle(tx, a.Who, nil)
+			return c.settle(tx, a.Who, nil /* note */)
 		}
 		return c.remove(tx)
 	})
@@ -232,7 +234,8 @@ func (s *Sale) RetryCase(ctx context.Context, c *Case, a *orderhistory.Action) e
 	})
 }
 
-// decideCase changes a case while no worker has its purchase, and then resumes the purchase.
+// decideCase changes a case while no worker has its purchase, and then resumes the purchase. write makes the change,
+// and returns the result of its statement on the case's row. If that has changed no row, the error is ErrCaseChanged.
 func (s *Sale) decideCase(
 	ctx context.Context, c *Case, a *orderhistory.Action, write func(tx *sql.Tx, hasPurchase bool) (sql.Result, error),
 ) error {
@@ -265,8 +268,8 @@ func (s *Sale) decideCase(
 // resume makes a purchase due, and records what staff did, if anything. A finished purchase is settled again. It
 // returns ErrBusy while a worker has the purchase, since that worker may be moving the same money.
 func (s *Sale) resume(tx *sql.Tx, id string, a *orderhistory.Action) error {
-	// A purchase that is finished (due is null), or only waits for a bank transfer, goes to Settle. Any other keeps its
-	// step.
+	// A purchase that is finished (due is null), or only waits for a bank transfer (the step Owed), goes to the step
+	// Settle. Any other keeps its step.
 	isFree, err := store.Changed(tx.Exec(`update purchases set step = case when due is null or step = $4 then $2
 		else step end, due = $3, tries = 0, version = version + 1 where purchase = $1 and busy = 0`,
 		id, Settle, jobs.Now(), Owed))

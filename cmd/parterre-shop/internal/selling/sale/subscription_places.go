@@ -23,7 +23,7 @@ type SeasonPlace struct {
 
 // SeasonPlaces groups the subscriptions' tickets among the valid tickets of a purchase. It reads the shop's copy.
 func (s *Sale) SeasonPlaces(ctx context.Context, p *Purchase, valid []Ticket) ([]SeasonPlace, error) {
-	return s.seasonPlaces(ctx, p, valid, nil)
+	return s.seasonPlaces(ctx, p, valid, nil /* read */)
 }
 
 // seasonPlaces works like SeasonPlaces. read has orders that were just read from the core, which it prefers to the
@@ -42,18 +42,18 @@ func (s *Sale) seasonPlaces(
 		}
 
 		tickets := where(valid, func(t Ticket) bool { return p.LineOf(t.Name) == l })
-		seats := slices.Clone(broken)
+		seats := slices.Clone(broken) // the labels that the broken places and the valid tickets were sold with
 		for _, t := range tickets {
 			seats = append(seats, l.soldSeat(t.Name, t.Place))
 		}
 		if hasMoved && slices.ContainsFunc(seats, func(seat string) bool { return !l.wasSoldWith(seat) }) {
 			// A ticket has another seat, and Line.Moved does not say which it had. So all tickets count as one place.
-			all = append(all, SeasonPlace{tickets, len(broken) > 0})
+			all = append(all, SeasonPlace{Tickets: tickets, IsBroken: len(broken) > 0})
 			continue
 		}
 
 		// The standing places of an area share a label. The nth such ticket of each event belongs to the nth place.
-		index := map[string]int{}    // into all
+		index := map[string]int{}    // by label and n, such as "Floor/2": the index of that place in all
 		count := map[[2]string]int{} // by event and label
 		for _, t := range tickets {
 			seat := l.soldSeat(t.Name, t.Place)
@@ -70,8 +70,8 @@ func (s *Sale) seasonPlaces(
 	return all, nil
 }
 
-// lossesOf returns the labels of the places for which a ticket was transferred to somebody else or exchanged. It also
-// reports whether any ticket has got another seat.
+// lossesOf returns the labels of a line's places for which a ticket was transferred to somebody else or exchanged. It
+// also reports whether any ticket has got another seat. It is not about the orders that a restore has lost (p.lost).
 func (s *Sale) lossesOf(
 	ctx context.Context, p *Purchase, l *Line, read orderFamilies,
 ) (broken []string, hasMoved bool, _ error) {
@@ -96,7 +96,7 @@ func (s *Sale) lossesOf(
 		if err != nil {
 			return nil, false, err
 		}
-		exchanged := strings.Fields(strings.Join(rows, " "))
+		exchanged := strings.Fields(strings.Join(rows, " ")) // each row has names of tickets, with spaces between them
 
 		for _, r := range removed {
 			hasMoved = hasMoved || (r.Why == WhyChanged && !p.HasLost(part))
@@ -110,7 +110,8 @@ func (s *Sale) lossesOf(
 	return broken, hasMoved, nil
 }
 
-// removedOf returns the places that an order has lost: as it was read, or else from the copy.
+// removedOf returns the places that have left an order. It takes the order from read if it is there, and else from the
+// copy.
 func (s *Sale) removedOf(
 	ctx context.Context, p *Purchase, part Part, read orderFamilies,
 ) ([]client.RemovedPlace, error) {
@@ -139,7 +140,8 @@ func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 		case place.IsBroken:
 			pl.refuse(ErrSeasonBroken, ticked...)
 		default:
-			pl.include(namesOf(where(place.Tickets, func(t Ticket) bool { return pl.rightTo(t) != NoReturn })))
+			returnable := where(place.Tickets, func(t Ticket) bool { return pl.rightTo(t) != NoReturn })
+			pl.include(namesOf(returnable))
 		}
 	}
 	return nil

@@ -13,7 +13,8 @@ import (
 // Handed returns the money that has changed hands.
 func (m Payment) Handed() int64 { return m.Amount + m.Rounding }
 
-// Handed returns the money that has changed hands by a means: what was paid, less what was given back.
+// Handed returns the money that has changed hands by one means of payment, such as Cash: what was paid, less what was
+// given back.
 func (all Payments) Handed(means string) (sum int64) {
 	for i := range all {
 		if all[i].Means == means {
@@ -23,10 +24,12 @@ func (all Payments) Handed(means string) (sum int64) {
 	return sum
 }
 
-// Rounding returns how much more cash the buyer has left at the till than the payments' amounts say.
+// Rounding returns the sum of all roundings of cash, those of payments and those of refunds. It is above 0 if they
+// favour the seller.
 func (all Payments) Rounding() int64 { return all.Handed(Cash) - all.By(Cash) }
 
-// RoundedIn returns how much more cash the buyer has paid than the payments' amounts say.
+// RoundedIn works like Rounding, but leaves the refunds out: it returns how much more cash the buyer has handed in
+// than the payments' amounts say.
 func (all Payments) RoundedIn() int64 { return all.Rounding() + all.roundedBack() }
 
 // HandedIn returns [Purchase.Taken] for people to read: with cash as it was rounded.
@@ -63,8 +66,10 @@ func (c cashSoFar) inCoins(amount, coin int64) int64 {
 		sign = -1
 	}
 
-	due := max(0, sign*(amount-c.rounding))       // without its sign, and corrected by the earlier roundings
-	cash := sign * ((due + coin/2) / coin * coin) // to the nearest coin
+	// With a coin of 5, an amount of 1,002 becomes 1,000. If another 1,002 follows, 1,004 is due, which becomes 1,005.
+	due := max(0, sign*(amount-c.rounding)) // without its sign, and corrected by the earlier roundings
+	coins := (due + coin/2) / coin          // the nearest whole number of coins
+	cash := sign * coins * coin
 	switch {
 	case c.amount+amount == 0: // the last return
 		return sign * due
@@ -75,7 +80,8 @@ func (c cashSoFar) inCoins(amount, coin int64) int64 {
 	// A partial return never gives back more than the buyer has left at the till, even if the smallest coin has
 	// changed.
 	if amount < 0 && c.amount+amount > 0 {
-		cash = max(cash, min(0, -c.amount-c.rounding))
+		handedSoFar := c.amount + c.rounding
+		cash = max(cash, min(0, -handedSoFar)) // both are 0 or negative, so max picks the smaller refund
 	}
 	return cash
 }
@@ -105,7 +111,8 @@ func (s *Sale) InCash(ctx context.Context, purchase, currency string, amount int
 }
 
 // round sets the Rounding of a new cash payment for a purchase. It skips the row by which a correction undoes a wrong
-// payment, since that row already has the opposite of that payment's rounding.
+// payment, since that row already has the opposite of that payment's rounding. The ID of such a row is the wrong
+// payment's ID (m.Corrects) with the suffix undoing.
 func (m *Payment) round(tx *sql.Tx) error {
 	if m.Means != Cash || m.Purchase == "" || m.ID == m.Corrects+undoing {
 		return nil
