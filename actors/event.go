@@ -37,7 +37,7 @@ type Event struct {
 	view     atomic.Pointer[View]
 	revision atomic.Uint64 // newest decided revision; the actor sets it before it completes a batch
 	wanted   atomic.Uint64 // the highest revision that a reader waits for
-	asked    atomic.Bool   // a publish message is under way
+	asked    atomic.Bool   // a message that asks the actor to publish a view is under way
 	looked   atomic.Bool   // the newest view was read
 	failed   atomic.Bool   // the actor panicked: its mailbox is suspended
 
@@ -45,7 +45,7 @@ type Event struct {
 	roomRevision atomic.Uint64             // like revision, for the rooms
 	entries      atomic.Uint64             // see Entries
 
-	publishing    publish       // the event's only publish message
+	publishing    publish       // the message that asks for a view; the same value is sent each time
 	viewEntry     scheduleEntry // in the schedule of views that are to be published later
 	roomViewEntry scheduleEntry // the same, for the view of the waiting rooms
 	dispatcher    dispatcher
@@ -54,7 +54,7 @@ type Event struct {
 	touched       *batch // collects the event's commands until the next flush; nil = none yet
 	listed        bool   // listed in eventsWithRoom
 	hash          uint64 // of the actor's state
-	term          uint64 // this event's element of the state hash
+	term          uint64 // this event's element, a term of the sum that is the state hash; it is no Raft term
 	deadlineEntry scheduleEntry
 }
 
@@ -230,7 +230,8 @@ func (e *Event) RecordsAndView(ctx context.Context) (*seatmap.Records, *seatmap.
 	return l.records, l.view, nil
 }
 
-// askForList sends a list message to the event's actor, and waits for the answer.
+// askForList asks the event's actor for its holds and orders, and waits until the actor has put them into the message.
+// With withView, the actor adds a view of the same revision.
 func (e *Event) askForList(ctx context.Context, withView bool) (*list, error) {
 	for {
 		l := &list{taken: make(chan struct{}), withView: withView}

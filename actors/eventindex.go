@@ -19,8 +19,8 @@ type eventIndex struct {
 	plans          map[seatmap.PlanHash]*storedPlan
 	unusedPlans    btree.Map[string, *storedPlan] // by hash
 	bytes          int64                          // stored size of drawings and plans
-	unusedBytes    int64                          // of unusedPlans
-	deleted        deletedNames
+	unusedBytes    int64                          // stored size of unusedPlans
+	deleted        deletedNames                   // lets a new event continue the revisions of a deleted one of its key
 
 	// These serve commands about groups of events. Only the apply goroutine uses them, so they need no lock.
 	groupHolds  groupHolds

@@ -11,8 +11,8 @@ import (
 // This file halts a partition on this node. A replica halts when its state is in doubt: after a panic, an entry that it
 // cannot read, or a state hash that differs from the leader's. The other replicas go on.
 
-// Halt stops the partition on this node permanently: nothing is applied, frozen, encoded or published afterwards. Only
-// the first reason counts; it is logged here. Any goroutine may call it.
+// Halt stops the partition on this node permanently. Afterwards no entry is applied, no state is frozen or encoded for
+// a snapshot, and no view is published. Only the first reason counts; it is logged here. Any goroutine may call it.
 func (p *Partition) Halt(reason error) {
 	p.halting.Do(func() {
 		if reason == nil {

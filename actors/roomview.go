@@ -10,8 +10,9 @@ import (
 )
 
 // This file publishes immutable views of an event's waiting rooms, for readers outside the actor. An event may have a
-// general room, whose name is empty, and named rooms, each in a numbered slot. The ledger has the names, and what
-// outlasts a deleted room. A draw is the lottery that orders the visitors who came before a room opened.
+// general room, whose name is empty, and named rooms. Each room is in a numbered slot, which has nothing to do with the
+// slots of seats. The rooms' ledger is a record with their names, and with what outlasts a deleted room. A draw is the
+// lottery that orders the visitors who came before a room opened.
 
 // RoomView shows a waiting room as it was at one moment. Rooms change with every visitor, so they have
 // separate views, and a seat map's encodings stay cached.
@@ -39,15 +40,15 @@ func (v *RoomView) OtherDraws() (draws []waitroom.Draw, deleted int) {
 
 // RoomsView shows all waiting rooms of an event as they were at one moment.
 type RoomsView struct {
-	rooms        []*RoomView       // by name
+	rooms        []*RoomView       // sorted by name
 	deletedKeys  [roomSlots]uint32 // by slot: the number of the last signing key of a deleted room
-	draws        []waitroom.Draw
-	deletedDraws uint32
+	draws        []waitroom.Draw   // those of deleted rooms, and then those of the present rooms
+	deletedDraws uint32            // counts the draws of deleted rooms, also those that are not kept
 	revision     uint64
 	renewed      chan struct{} // closed when a newer view is published
 }
 
-// All returns the rooms by name, and so the general room first. Read only.
+// All returns the rooms sorted by name, and so the general room first. The caller must not change the list.
 func (v *RoomsView) All() []*RoomView { return v.rooms }
 
 // AllNamed returns the rooms like All, but without the general room.
@@ -149,14 +150,14 @@ func (v *RoomsView) show(s *rooms, index uint64, nowMillis int64) {
 		v.deletedKeys[slot] = s.ledger.slots[slot].deleted.Key
 	}
 
-	for slot, room := range s.in(s.used) {
+	for slot, room := range s.in(s.used) { // all rooms, in the order of their slots
 		record := &s.ledger.slots[slot]
 		view := room.View()
 		v.rooms = append(v.rooms, &RoomView{
 			View: view, Picture: view, AppliedIndex: index, NowMillis: nowMillis,
 			Name: record.name, Slot: slot, Round: record.round, among: v,
 		})
-		if draw := room.Draw(record.name); draw.Numbers > 0 {
+		if draw := room.Draw(record.name); draw.Numbers > 0 { // without numbers, there was no draw
 			v.draws = append(v.draws, draw)
 		}
 	}
@@ -205,7 +206,7 @@ func (p *Partition) SteeredRooms(limit int) []Steered {
 	for _, e := range p.EventsWithRooms() {
 		for _, v := range e.Rooms().All() {
 			target := time.Duration(v.Config().TargetCommitMillis) * time.Millisecond
-			count := v.Figures().Inside + v.Figures().Called
+			count := v.Figures().Inside + v.Figures().Called // Called counts those who may enter, but have not yet
 			// A room without a target is not steered. A room without visitors is listed only while there is space.
 			if target > 0 && (count > 0 || len(rooms) < limit) {
 				room := Steered{Event: e.key, Room: v.Name, Target: target, Pressure: v.Pressure()}

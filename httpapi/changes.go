@@ -86,7 +86,8 @@ func (p position) String() string { return string(p.append(make([]byte, 0, 48)))
 // everything up to the log index.
 func (a *api) setPosition(r *request, index, revision uint64) {
 	r.setRevision(revision)
-	r.Writer.Header().Set(headerPosition, position{index, int64(revision), a.node.History()}.String())
+	at := position{index: index, revision: int64(revision), history: a.node.History()}
+	r.Writer.Header().Set(headerPosition, at.String())
 }
 
 // nameCaller puts the caller's name and the request's id into a command, so that the journal shows who made the change.
@@ -108,7 +109,8 @@ func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
 	}
 }
 
-// changeReader is a client that follows the changes of a partition, or of one of its events.
+// changeReader is a client that follows the changes of a partition, or of one of its events. Comments here call it a
+// follower, and its variables are named f. It has nothing to do with a follower in Raft.
 type changeReader struct {
 	partition uint32
 	journal   *journal.Journal
@@ -183,12 +185,13 @@ func (a *api) newChangeReader(r *request, partition uint32, after, wait string) 
 	return f
 }
 
-// seesBuyers reports whether the caller may see buyers, references and callers in changes.
+// seesBuyers reports whether the caller may see buyers, references and callers in changes. A seller may. So may a
+// caller who needs no key (who.free), and everybody while the cluster does not enforce keys.
 func (who *identity) seesBuyers() bool {
 	return who.free || who.mode != access.On || who.key.Has(ops.Seller)
 }
 
-// keepsRights reports whether a follower of an event has the rights with which its stream began.
+// keepsRights reports whether a follower of an event still has the rights with which its stream began.
 func (a *api) keepsRights(r *request, f *changeReader) bool {
 	who := a.identify(r.Context)
 	isAllowed := who.free || who.mode != access.On ||
@@ -303,7 +306,8 @@ func (a *api) changesProblem(r *request, err error) *problem {
 		return nil
 	}
 	if gone, ok := errors.AsType[*journal.GoneError](err); ok {
-		r.Writer.Header().Set(headerPosition, position{gone.First, unknownRevision, a.node.History()}.String())
+		oldest := position{index: gone.First, revision: unknownRevision, history: a.node.History()}
+		r.Writer.Header().Set(headerPosition, oldest.String())
 		return &problem{code: codeChangesGone}
 	}
 	return a.failed(err, timeoutNoLeader, "changes cannot be read", r.about()...)
@@ -402,7 +406,9 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 
 		if len(w.Bytes) == 0 {
 			// Send an id without an event, so that a client that reconnects resumes here and not at the last change.
-			w.Bytes = append(f.at.append(append(w.Bytes, "id:"...)), "\n\n"...)
+			w.Bytes = append(w.Bytes, "id:"...)
+			w.Bytes = f.at.append(w.Bytes)
+			w.Bytes = append(w.Bytes, "\n\n"...)
 		}
 		err = stream.write(w.Bytes)
 		w.Free()

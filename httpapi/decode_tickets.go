@@ -48,7 +48,8 @@ func (d *decoder) putFares(r *seatmap.Request) {
 	b.PartyTypes = d.named.party
 }
 
-// seatTickets reads seats, as labels or as objects with a fare.
+// seatTickets reads seats, as labels or as objects with a fare. The list's memory comes from d.arena, if the decoder
+// has one, which saves an allocation.
 func (d *decoder) seatTickets(limit int) []string {
 	labels := d.arena.take()
 	d.Array(limit, func() { labels = append(labels, d.seatTicket(len(labels))) })
@@ -87,7 +88,7 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 	d.Array(limit, func() {
 		var a seatmap.AreaQuantity
 		var fare seatmap.Fare
-		there := d.fields(d.formOf(&areaForms), func(name string) bool {
+		isObject := d.fields(d.formOf(&areaForms), func(name string) bool {
 			switch name {
 			case "area":
 				a.Area = d.Words(seatmap.MaxLabelChars, notEmpty)
@@ -100,8 +101,9 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 			}
 			return true
 		})
-		d.Required("area", !there || a.Area != "") // !there: the value was no object, and is refused already
-		d.Required("quantity", !there || a.Quantity != 0)
+		// A value that is no object is refused already, so its fields are not reported as missing.
+		d.Required("area", !isObject || a.Area != "")
+		d.Required("quantity", !isObject || a.Quantity != 0)
 
 		at := len(areas)
 		areas = append(areas, a)
@@ -118,7 +120,7 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 
 // ticket reads an object with a seat or table and its fare. kind is the field with the label: "seat" or "table".
 func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare seatmap.Fare) {
-	there := d.fields(d.formOf(forms), func(name string) bool {
+	isObject := d.fields(d.formOf(forms), func(name string) bool {
 		switch {
 		case name == kind:
 			label = d.Words(seatmap.MaxLabelChars, notEmpty)
@@ -129,12 +131,13 @@ func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare sea
 		}
 		return true
 	})
-	d.Required(kind, !there || label != "")
+	d.Required(kind, !isObject || label != "")
 	return label, fare
 }
 
 // placeForms lists the fields that one kind of place may have: when it is taken, and when it leaves a hold. A place
-// that leaves has no fare. Only an area may then name a type, which says which of its places leave.
+// that leaves has no fare. Only an area may then name a type, which says which of its places leave. In a form, names
+// has all fields, and blank has those for which an empty text means that the field is left out.
 type placeForms struct{ taken, leaving form }
 
 var (
@@ -161,7 +164,7 @@ func (d *decoder) ownPrice(name string, fare *seatmap.Fare) bool {
 	return true
 }
 
-// put sets an element of a list, and grows the list up to that element.
+// put sets an element of a list, and grows the list up to that element. at must not be below the list's last index.
 func put[T any](list *[]T, at int, value T) {
 	*list = append(*list, make([]T, at+1-len(*list))...)
 	(*list)[at] = value
@@ -184,7 +187,7 @@ func (d *decoder) partyTypes() (quantity int32) {
 		t := seatmap.TypeQuantity{Type: name, Quantity: int32(d.Number(1, command.MaxSelection))}
 		party = append(party, t)
 		quantity += t.Quantity
-		if len(party) == seatmap.MaxTicketTypes+1 {
+		if len(party) == seatmap.MaxTicketTypes+1 { // only the first entry past the limit is reported
 			d.Reject("must have at most 100 entries")
 		}
 	})

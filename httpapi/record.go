@@ -24,8 +24,8 @@ type Recorder interface {
 	Looked(event, connection string, again bool)
 }
 
-// recordDecision passes a decision to the recorder. A 429 is not a decision: it will be retried, and is counted with
-// other overload refusals.
+// recordDecision passes a decision to the recorder. A 429 is not a decision, since the client will retry. It is only
+// counted in the metric of overload refusals, which happens also without a recorder.
 func (a *api) recordDecision(event string, r *seatmap.Request, result *command.Result) {
 	ans := &result.Answer
 	if ans.Code == seatmap.CodeOverloaded {
@@ -53,7 +53,8 @@ func (a *api) recordGroup() {
 // recordLook passes a request for the seat map to the recorder.
 func (a *api) recordLook(r *request) {
 	if a.recorder != nil {
-		a.recorder.Looked(r.Param("event"), r.Request.RemoteAddr, r.Request.Header.Get("If-None-Match") != "")
+		hadSeatMap := r.Request.Header.Get("If-None-Match") != ""
+		a.recorder.Looked(r.Param("event"), r.Request.RemoteAddr, hadSeatMap)
 	}
 }
 

@@ -46,7 +46,7 @@ func (a *allotments) recomputeSum(p *Plan) (sum uint64) {
 	return sum
 }
 
-// areaShares returns how many shares of areas claims can name.
+// areaShares returns how many shares there are for a claim to name. Without allotments, each area is one share.
 func (m *Map) areaShares() uint32 {
 	if m.allotments == nil {
 		return uint32(len(m.plan.areas))
@@ -108,11 +108,12 @@ func (m *Map) checkShares() error {
 	a := m.allotments
 	areas := uint32(len(m.plan.areas))
 
+	// free counts each area's places without an owner, by the status that their allotment gives them: free or blocked.
 	free := make([]tally, areas)
 	for number := range a.high {
 		s := a.shares.At(number)
 		if number >= areas && *s == (areaShare{}) {
-			continue // vacant
+			continue // vacant; the first shares, one for each area, always exist even if they are all zero
 		}
 
 		found, ok := a.shareOf(s.area, s.in)

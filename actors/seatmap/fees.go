@@ -29,7 +29,8 @@ const (
 	FeePerTicket FeePer = 2
 )
 
-// paidOnlyBit is the bit for PaidOnly in the byte that stores a FeePer. Other fees are stored as they were before it.
+// paidOnlyBit is the bit for PaidOnly in the byte that stores a FeePer. A fee without PaidOnly has the same byte as in
+// the releases that did not know this bit.
 const paidOnlyBit = 4
 
 // Stored returns the byte that stands for a fee's unit and PaidOnly in snapshots, changes, hashes and fingerprints.
@@ -49,6 +50,7 @@ func HasPaidOnly(fees []Fee) bool {
 type orderFees uint8
 
 const (
+	// feesCharged: it pays them, which is the usual case.
 	feesCharged orderFees = 0
 	// feesParted: the hold or order that this one was split off from pays them.
 	feesParted orderFees = 1
@@ -59,7 +61,8 @@ const (
 	feesInherited orderFees = 3
 )
 
-// waive waives a hold's fees per order, if its confirmation r asks for that. h must come from Map.open.
+// waive waives a hold's fees per order, if its confirmation r asks for that. h must come from Map.open, which takes the
+// record out of the state hash while it changes.
 func (h *hold) waive(r *Request) {
 	if r.WaivesOrderFees() && h.orderFees == feesCharged {
 		h.orderFees = feesWaived
@@ -97,6 +100,7 @@ func (b *feeBase) add(price, quantity int64) {
 
 // feeBaseOf counts the current places of a hold or order. It looks at prices only if a fee depends on them.
 func (m *Map) feeBaseOf(h *hold) feeBase {
+	// A hold without places has no prices to look at. An order without places still has those of its history.
 	if !HasPaidOnly(m.books[h.book].fees) || (h.places == 0 && !h.ordered()) {
 		return feeBase{places: int64(h.places)}
 	}
@@ -169,8 +173,9 @@ func (m *Map) addFees(r *receipt, h *hold, ans *Answer) {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}
 	if !base.held && base.paid == 0 {
-		// r.about is the order's epoch at the time of the receipt.
-		base.hadPaid = m.owesForPaidTicket(h, r.about) // the answer's history may be truncated
+		// r.about is the order's epoch at the time of the receipt. The order's own history is read, since the list in
+		// the answer may be cut short.
+		base.hadPaid = m.owesForPaidTicket(h, r.about)
 	}
 
 	ans.Fees = m.appendFees(ans.Fees, h, base)

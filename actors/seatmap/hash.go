@@ -201,16 +201,21 @@ func (m *Map) Hash() uint64 {
 	return m.foldScalars(m.sum, m.holds.sum, m.claims.sum, m.rosters.sum, m.buyers.sum)
 }
 
-// foldScalars folds the sum of the elements with the sums of the slabs' free stacks, and with the state's counters.
-func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
+// foldScalars folds the sum of the elements with the state's counters, and with the slabs' stacks of free numbers.
+// freeHolds is the sum of the elements of that stack in m.holds, and so on for the other slabs.
+func (m *Map) foldScalars(sum, freeHolds, freeClaims, freeRosters, freeBuyers uint64) uint64 {
 	x := fold(fold(seedMap, sum), m.revision)
-	x = fold(x, pair(m.areaTickets, uint32(len(m.books)*len(m.plan.categories))))
-	x = fold(fold(fold(fold(x, holds), claims), rosters), buyers)
+	prices := len(m.books) * len(m.plan.categories) // each price list has a price for each category
+	x = fold(x, pair(m.areaTickets, uint32(prices)))
+	x = fold(fold(x, freeHolds), freeClaims)
+	x = fold(fold(x, freeRosters), freeBuyers)
+
+	// A slab's field high counts the different numbers that it has ever given out.
 	x = fold(x, pair(m.holds.high, m.claims.high))
 	x = fold(x, pair(m.rosters.high, m.buyers.high))
 
-	// The bounds of the three queues of receipts: changes has those of requests that changed the state, kept those of
-	// payments that did not, and recent the rest.
+	// Receipts are in three queues, which are called ledgers: changes has those of requests that changed the state,
+	// kept those of payments that did not, and recent the rest. Here only the queues' bounds count.
 	x = fold(fold(x, m.changes.records.Head), m.changes.records.Tail)
 	x = fold(fold(x, m.kept.records.Head), m.kept.records.Tail)
 	if q := &m.recent.records; q.Tail > 0 { // this ledger is unused below feature.FinalRefusals
@@ -273,7 +278,8 @@ func (m *Map) recomputeSum() uint64 {
 	return sum
 }
 
-// The package's own hashing: fixed for ever, since state hashes are compared between replicas of different builds.
+// The rest of this file is the package's own hash function. It must never change, since replicas of different builds
+// compare their state hashes.
 
 var le = binary.LittleEndian
 
@@ -282,8 +288,8 @@ const (
 	mixFinal      = 0xd6e8feb86659fd93
 )
 
-// fold absorbs one word. For a fixed h it is a bijection of v, and the other way round: two elements that differ in one
-// word never fold to the same value.
+// fold mixes the word v into the hash h. With the same h, different words give different results, and so do different
+// hashes with the same v. So two elements that differ in only one word never fold to the same value.
 func fold(h, v uint64) uint64 {
 	h = (h ^ v) * mixMultiplier
 	return h ^ h>>29

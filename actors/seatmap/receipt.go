@@ -97,8 +97,8 @@ func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 	l := lister{m: m, ans: ans, book: h.book, order: r.state == HoldConfirmed}
 
 	// Growing the list step by step would triple a large answer's memory.
-	if room := min(int(h.places), limit); l.order && cap(ans.Places) < room {
-		ans.Places = append(make([]Place, 0, room), ans.Places...)
+	if capacity := min(int(h.places), limit); l.order && cap(ans.Places) < capacity {
+		ans.Places = append(make([]Place, 0, capacity), ans.Places...)
 	}
 
 	// The present places are a chain of slots and a chain of claims. A past epoch has all its places as claims of a
@@ -141,17 +141,17 @@ type lister struct {
 // slot lists a seat or whole table.
 func (l *lister) slot(slot uint32, fare uint16) {
 	l.near.add(l.m.plan, slot)
-	l.add(slot, fare, 1, l.m.ticketOf(slot))
+	l.add(slot, fare, 1 /* quantity */, l.m.ticketOf(slot))
 }
 
 // area lists the places of a claim: a hold's as one entry, and an order's one by one, since each has a ticket.
 func (l *lister) area(c *claim, limit int) {
 	if !l.order {
-		l.add(c.place, c.fare, int32(c.quantity), 0) // a hold has no tickets
+		l.add(c.place, c.fare, int32(c.quantity), 0 /* ticket */) // a hold has no tickets
 		return
 	}
 	for i := range uint32(min(int(c.quantity), limit-len(l.ans.Places))) {
-		l.add(c.place, c.fare, 1, c.ticket+i)
+		l.add(c.place, c.fare, 1 /* quantity */, c.ticket+i)
 	}
 }
 
@@ -271,29 +271,29 @@ func appendRefusal(b []byte, code Code, ans *Answer) []byte {
 }
 
 // readRefusal puts a refusal's texts back into an answer.
-func readRefusal(words string, code Code, ans *Answer) {
-	ans.Field, words = cutText(words)
+func readRefusal(packed string, code Code, ans *Answer) {
+	ans.Field, packed = cutText(packed)
 	if code == CodeTotalMismatch {
 		ans.Total, _ = strconv.ParseInt(ans.Field, 10, 64)
 		ans.Field = ""
 	}
 
-	ans.Reason, words = cutText(words)
+	ans.Reason, packed = cutText(packed)
 	var label string
-	for words != "" {
-		label, words = cutText(words)
+	for packed != "" {
+		label, packed = cutText(packed)
 		ans.Labels = append(ans.Labels, label)
 	}
 }
 
-// cutText splits the first text off words. If words is damaged, which only a damaged snapshot causes, it returns the
-// bytes that are there.
-func cutText(words string) (first, rest string) {
+// cutText splits the first text off packed, in which each text follows its length. If packed is damaged, which only a
+// damaged snapshot causes, it returns the bytes that are there.
+func cutText(packed string) (first, rest string) {
 	var head [binary.MaxVarintLen32]byte // Uvarint needs bytes, not a string
-	copied := copy(head[:], words)
+	copied := copy(head[:], packed)
 	length, width := binary.Uvarint(head[:copied])
-	if width <= 0 || length > uint64(len(words)-width) {
-		return words, ""
+	if width <= 0 || length > uint64(len(packed)-width) {
+		return packed, ""
 	}
-	return words[width : width+int(length)], words[width+int(length):]
+	return packed[width : width+int(length)], packed[width+int(length):]
 }

@@ -16,7 +16,7 @@ type hold struct {
 	reference  text   // of an order
 	firstSlot  uint32
 	firstClaim uint32
-	past       uint32 // newest roster of places that the hold had once
+	past       uint32 // the newest of the rosters, which list the places that the hold had in earlier epochs
 	epoch      uint32 // counts the changes of the hold's places; rosters and receipts name it
 	receipts   uint32 // remembered keys whose answer is about this hold
 	// position depends on the state. While held, it is the index in the heap of deadlines (derived, not hashed). In a
@@ -64,10 +64,11 @@ func (h *hold) ordered() bool   { return h.state == HoldConfirmed || h.state == 
 func (h *hold) tombstone() bool { return h.state == HoldReleased || h.state == HoldExpired }
 
 // claim is a number of places: in a live hold the places of one area, in a roster also a slot. A free record has
-// quantity 0.
+// quantity 0. In an event with allotments, a claim names one allotment's share of an area, and not the area itself:
+// Map.placeOf finds the area.
 type claim struct {
-	place    uint32 // slot, or Plan.Slots() plus an area's index
-	quantity uint16 // of one fare
+	place    uint32 // slot, or Plan.Slots() plus the index of an area or share
+	quantity uint16 // all these places have the same fare
 	fare     uint16
 	ticket   uint32 // of an order: number of the first place's ticket; the others follow
 	next     uint32
@@ -104,7 +105,8 @@ type buyer struct {
 	passed  uint32 // places that went to other buyers: see passed.go
 }
 
-// A receipt without a hold has no use for its state, so the two marks below borrow values of HoldState.
+// A receipt without a hold has no use for its field state. So the two marks below are stored there. They borrow values
+// of HoldState, and have nothing to do with what those values mean for a hold.
 
 // unpriced is the state in the receipt of a settings change after which all places cost nothing.
 const unpriced = HoldHeld
@@ -123,9 +125,11 @@ type receipt struct {
 	// expiresAfterMillis is the deadline at that time, counted from atMillis; 0 = no deadline.
 	expiresAfterMillis uint32
 	// about is the hold's epoch at that time if code is CodeOK, else the refusal's texts in the arena.
-	about          uint32
-	code           Code
-	state          HoldState // where hold is none: unpriced, beyondMending, or nothing
-	created        bool      // the request changed something
-	extensionsLeft uint8     // where hold is none: Warnings; for an offline scan: the Code of its conflict
+	about   uint32
+	code    Code
+	state   HoldState // where hold is none: unpriced, beyondMending, or nothing
+	created bool      // the request changed something
+	// extensionsLeft is how often the hold could still be extended. Two kinds of receipts use the field otherwise. One
+	// without a hold has its Warnings here, and that of an offline scan has the Code of the scan's conflict.
+	extensionsLeft uint8
 }

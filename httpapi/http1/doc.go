@@ -13,8 +13,9 @@
 // The package saves the goroutine that waits for the client to hang up, and the allocations of a request and its
 // headers. As a result, the request's context does not end when the client hangs up.
 //
-// Pipelined requests are answered in order, with one write. With a Together, they are handled as a group, and so are
-// requests that arrive on several connections at the same time.
+// Pipelined requests are answered in order, with one write. If the caller provides the hooks of the type Together, they
+// are handled as a group, and so are requests that arrive on several connections at the same time. The handling of one
+// such group from several connections is called a round.
 //
 // One goroutine watches all idle connections with epoll, and reads their requests (watch.go). It never waits for a
 // client or a handler. Other goroutines answer: one per connection, or one per round of grouped requests. A client that
@@ -22,9 +23,10 @@
 // other than Linux, net/http serves all connections.
 //
 // With ListenTLS, each handshake has a goroutine, and the server's ReadHeaderTimeout (handshake.go). net/http gets the
-// connections that choose HTTP/2 or fail. The others are served as above, and crypto/tls works on a wire that never
-// waits (session.go, wire.go). A short request still takes one read and one write, and an idle connection has no
-// goroutine. A hand-over keeps the session, with the records that it has buffered.
+// connections that choose HTTP/2 or fail. The others are served as above: crypto/tls reads and writes through a wire,
+// which is a wrapper of the socket that never waits (session.go, wire.go). A short request still takes one read and one
+// write, and an idle connection has no goroutine. A connection that is handed over to net/http keeps its TLS session,
+// with the TLS records that it has buffered.
 //
 // A panic in a handler, in ConnState, in a Together or in this package is logged, and ends its connection. A panic that
 // interrupts a round also ends the round's other connections that have no answer yet.

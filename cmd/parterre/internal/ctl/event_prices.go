@@ -24,8 +24,8 @@ import (
 // pricesConfig holds the settings of `parterre event prices`.
 type pricesConfig struct {
 	AskConfig
-	live    bool
-	remarks io.Writer
+	live    bool      // --live: switch the event's live prices on
+	remarks io.Writer // gets the warnings
 }
 
 // eventPrices is the output of `parterre event prices`.
@@ -90,7 +90,7 @@ func (c *pricesConfig) change(ctx context.Context, api *client.Client, event str
 	return nil
 }
 
-// readPrices reads pairs such as platinum=89.50, and returns the prices in minor units.
+// readPrices reads pairs such as platinum=89.50, and returns the prices in minor units. code is the currency, as EUR.
 func readPrices(pairs []string, code string) (map[string]int64, error) {
 	prices := map[string]int64{}
 	for _, pair := range pairs {
@@ -106,7 +106,9 @@ func readPrices(pairs []string, code string) (map[string]int64, error) {
 		switch {
 		case twice:
 			return nil, fmt.Errorf("%s: the category is named twice", pair)
-		case number.Doubt != 0: // as in 1,250, where the comma may separate thousands or decimals
+		case number.Doubt != 0:
+			// In 1,250 the comma may separate thousands or decimals. The message offers 1250 and 1.2500: with the added
+			// zero, the decimals no longer look like a group of thousands.
 			return nil, fmt.Errorf("%s has two meanings: write %s or %s.%s0", pair, number.Thousands().Whole,
 				number.Whole, number.Fraction)
 		case !fits:
@@ -149,7 +151,7 @@ func (p *eventPrices) priceOf(t client.TicketType, category string) int64 {
 	return p.Prices[category]
 }
 
-// moneyText returns an amount as people write it.
+// moneyText returns an amount in the currency code as people write it, such as "EUR 89.50" for 8950.
 func moneyText(code string, minorUnits int64) string {
 	decimals := currency.Decimals(code)
 	digits := fmt.Sprintf("%0*d", decimals+1, minorUnits) // at least one digit stands before the point

@@ -84,6 +84,7 @@ func (c *Config) checkChoices() (errs []error) {
 	switch {
 	case c.Role != "voter" && c.Role != "gateway":
 		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
+	// A gateway with a name of its own and with data is a member already, and so needs no --join.
 	case c.Role == "gateway" && c.Join == "" && (c.joinsItself || !cluster.HasData(c.Data)):
 		errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
 	}
@@ -94,6 +95,7 @@ func (c *Config) checkChoices() (errs []error) {
 			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
 	}
 
+	// The logger is made only to check --log-format and --log-level.
 	_, err := newLogger(io.Discard, c.LogFormat, c.LogLevel, new(slog.LevelVar))
 	return append(errs, err)
 }
@@ -103,7 +105,7 @@ func (c *Config) checkChoices() (errs []error) {
 func (c *Config) checkAddresses() (errs []error) {
 	taken := map[string]string{}
 	for _, port := range []struct{ flag, addr string }{{"http", c.HTTP}, {"peer", c.Peer}, {"admin", c.Admin}} {
-		if port.flag == "admin" && port.addr == "" {
+		if port.flag == "admin" && port.addr == "" { // only this port is optional
 			continue
 		}
 		if err := checkAddress(port.addr); err != nil {

@@ -75,7 +75,7 @@ func IsBrowserAddress(text string) bool {
 // prevent a start.
 func (c *Config) archiveOptions(keys *disk.Keys) (archive.Options, error) {
 	o := archive.Options{Interval: c.ArchiveInterval, Keep: time.Duration(c.ArchiveDays) * 24 * time.Hour}
-	if c.Archive == "" || c.Archive == lastcopy.Declined {
+	if c.Archive == "" || c.Archive == lastcopy.Declined { // Declined is "none": the operator wants no backups
 		return o, nil
 	}
 
@@ -112,7 +112,7 @@ func (c *Config) setMembers(into *cluster.Config) error {
 	if into.Join, err = c.joins(); err != nil {
 		return err
 	}
-	if c.joinsItself {
+	if c.joinsItself { // a gateway without --node adds itself to the cluster, and needs an API key for that
 		into.JoinKey, err = ReadKey(c.KeyFile)
 	}
 	return err
@@ -196,8 +196,8 @@ func (c *Config) clientLimits(o *httpapi.Options) error {
 	return errors.Join(errs...)
 }
 
-// parseRate parses "20/s,40" or "1,000/s, 4,000 at once". The default burst is one second's requests. An empty text
-// means no limit.
+// parseRate parses a rate and a burst, such as "20/s,40" or "1,000/s, 4,000 at once". The burst is how many requests
+// may come at once; by default it is one second's requests. An empty text means no limit.
 func parseRate(flag, text string) (httpapi.Rate, error) {
 	if text == "" {
 		return httpapi.Rate{}, nil

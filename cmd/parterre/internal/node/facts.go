@@ -22,7 +22,9 @@ const factsInterval = time.Second
 
 // gatherFacts stores what `status` shows about this node's certificates and backups.
 func (r *reloader) gatherFacts(now time.Time) {
-	c := r.started
+	c := r.started // the settings with which the node has started
+	// With Strict, `status` shows the advice about backups as warnings, and without it as notes. A node is strict if it
+	// has the cluster's own certificate authority, as `parterre setup` arranges.
 	facts := cluster.Facts{Strict: c.Authority != "", Archive: archiveID(c.Archive)}
 	warn := func(detail string) {
 		facts.Warnings = append(facts.Warnings, cluster.Warning{Check: "certificate", Detail: detail})
@@ -44,7 +46,8 @@ func (r *reloader) gatherFacts(now time.Time) {
 
 	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
 
-	// This is only a note: a warning would make `status` exit with 1 on every upgraded cluster with such an archive.
+	// An archive that is not encrypted gets only a note: a warning would make `status` exit with 1 on every upgraded
+	// cluster with such an archive.
 	if warning := c.plainArchiveWarning(); warning != "" {
 		facts.Notes = []cluster.Warning{{Check: "backup", Detail: warning}}
 	}
@@ -60,6 +63,8 @@ func endingCertificates(ports map[string]*certificates, now time.Time) (warnings
 			continue
 		}
 
+		// What ends is the port's certificate, the authority with which the node signs that certificate itself, or an
+		// authority further up in the certificate's chain.
 		subject := "the certificate in"
 		if port.own != nil {
 			subject = "the authority in"

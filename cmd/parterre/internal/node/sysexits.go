@@ -6,7 +6,8 @@ import (
 )
 
 // Go exits with code 2 after a panic, lack of memory or SIGQUIT, and so does serve for invalid settings. A service
-// manager must restart only after a crash, so --sysexits gives invalid settings the codes of sysexits(3).
+// manager should restart the node after a crash, but not with settings that stay wrong. So that it can tell these
+// apart, --sysexits gives invalid settings the codes of sysexits(3).
 const (
 	exitTryAgain      = 75 // EX_TEMPFAIL
 	exitWrongSettings = 78 // EX_CONFIG

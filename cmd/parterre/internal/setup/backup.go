@@ -266,14 +266,16 @@ func (c *backupConfig) find(ctx context.Context) ([]openedArchive, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []openedArchive{{one, archive.Encrypted(store, keys)}}, nil
+	return []openedArchive{{Cluster: one, store: archive.Encrypted(store, keys)}}, nil
 }
 
 // list prints the spans of time that can be restored. It prints all that it can read before it reports errors.
 func (c *backupConfig) list(ctx context.Context, out io.Writer) error {
 	// Partial result: if this installation's cluster is missing or unknown, find returns the others beside its error.
 	found, err := c.find(ctx)
-	if errors.Is(err, fs.ErrPermission) && c.areOwnKeys { // the names of the objects need no key
+	// This user may not be allowed to read the key files of the host's node. The list needs only the names of the
+	// archive's objects, so a second attempt goes without keys.
+	if errors.Is(err, fs.ErrPermission) && c.areOwnKeys {
 		c.archiveAccess = archiveAccess{}
 		// Partial result: as in the first attempt.
 		found, err = c.find(ctx)
@@ -306,7 +308,9 @@ func (c *backupConfig) archivedSpans(
 		}
 
 		for _, s := range p.Spans() {
-			spans = append(spans, archivedSpan{about.ID, uint32(n), s.From, s.To, s.First, s.Last})
+			spans = append(spans, archivedSpan{
+				Cluster: about.ID, Partition: uint32(n), From: s.From, To: s.To, FirstEntry: s.First, LastEntry: s.Last,
+			})
 		}
 		if damage := p.Check(); damage != nil {
 			err = errors.Join(err, fmt.Errorf("cluster %s, partition %d: %w", about.ID, n, damage))
@@ -428,6 +432,7 @@ func (c *backupConfig) verifyPartition(out io.Writer, p *archive.Partition, numb
 	}
 
 	for _, span := range p.Spans() {
+		// Rebuilding the state at each of these moments reads every snapshot and entry of the span.
 		part := p.Part(span)
 		for _, until := range part.Moments() {
 			if err := c.verifyState(out, part, rebuild.Options{Partition: number, UntilMillis: until}); err != nil {
@@ -446,7 +451,7 @@ func (c *backupConfig) verifyState(out io.Writer, p *archive.Partition, o rebuil
 	}
 	defer state.Close()
 
-	if c.at != "" && state.Machine.NowMillis() == 0 {
+	if c.at != "" && state.Machine.NowMillis() == 0 { // a state without a log time has had no command yet
 		return fmt.Errorf("nothing was decided by %s", time.UnixMilli(o.UntilMillis).UTC().Format(time.RFC3339))
 	}
 

@@ -25,7 +25,8 @@ import (
 
 // This file has the checks that `parterre setup` makes before it changes anything: that the host has no other cluster's
 // data, that no hand-made setting or systemd drop-in would override the setup's, and that address and ports are usable.
-// s.node has the node's settings file by name. The "authority" is the cluster's own certificate authority.
+// s.node maps the names in the node's settings file to their values. The "authority" is the cluster's own certificate
+// authority. A drop-in is a file with which an operator changes a systemd unit.
 
 // setUpByHand is the advice for a host that a setup cannot handle.
 const setUpByHand = `follow "Found a cluster by hand" on the manual's page "Install a cluster"`
@@ -103,7 +104,7 @@ func (s *settingUp) isFromSetup() bool {
 	return s.node["authority"] == server.Authority && s.node["cluster"] == ""
 }
 
-// startOver tells how to free this host for another cluster.
+// startOver returns the advice on how to free this host for another cluster. It changes nothing.
 func (s *settingUp) startOver() string {
 	recoveryKeys, _ := filepath.Glob("/etc/parterre/recovery.*") // the pattern is valid
 	files := append([]string{s.node.Data(), server.Authority, server.ArchiveKey}, recoveryKeys...)
@@ -123,16 +124,18 @@ func (s *settingUp) checkEmpty() error {
 	}
 
 	data := s.node.Data()
-	return errors.Join(cmp.Or(checkServiceSees(data), checkServiceMayWrite(data)), s.checkNotHandMade())
+	dataErr := cmp.Or(checkServiceSees(data), checkServiceMayWrite(data)) // only the first of these errors is reported
+	return errors.Join(dataErr, s.checkNotHandMade())
 }
 
-// These patterns find the paths to which a drop-in lets the service write.
+// These patterns find the paths to which a drop-in lets the service write. unitWord matches one path of such a line,
+// with or without quotes.
 var (
 	writablePathsLine = regexp.MustCompile(`(?m)^\s*ReadWritePaths *=(.*)`)
 	unitWord          = regexp.MustCompile(`"[^"]*"|\S+`)
 )
 
-// isWithin reports whether a path is a directory, or lies below it.
+// isWithin reports whether path is dir itself, or lies below it.
 func isWithin(path, dir string) bool {
 	return strings.HasPrefix(filepath.Clean(path)+"/", filepath.Clean(dir)+"/")
 }
@@ -225,7 +228,8 @@ var overridingLine = regexp.MustCompile(
 	`(?m)^[^#\n]*\b(ExecStart|PARTERRE_(?:NODE|DATA|ARCHIVE|HTTP|HTTP_PLAIN|PEER|` +
 		`PEER_CERT|ADVERTISE|CLUSTER|JOIN|ROLE|AUTH|AUTHORITY))=`)
 
-// checkNoOverrides returns an error for each of a unit's drop-ins, and of the files, that has such a line.
+// checkNoOverrides returns an error for each file that has a match of the pattern line. It reads the unit's drop-ins
+// and the given files. The pattern's first group is the name of the setting, for the message.
 func checkNoOverrides(line *regexp.Regexp, unit string, files ...string) (err error) {
 	for _, file := range append(dropInsOf(unit), files...) {
 		text, _ := os.ReadFile(file) // a missing file sets nothing

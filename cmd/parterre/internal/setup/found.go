@@ -41,7 +41,9 @@ func (s *settingUp) checkFounding(ctx context.Context) error {
 	case server.Exists(server.Backups + "/node/latest"):
 		return fmt.Errorf("%s has backups of a node, which a new node's backups would replace: restore them, or move them away",
 			server.Backups)
-	case s.backup == "" && backupAddress(s.node["archive"]).isSet(): // clusters founded at one address share their id
+	case s.backup == "" && backupAddress(s.node["archive"]).isSet():
+		// A cluster's id is derived from its founders' names and addresses. So a new cluster could get the id of one
+		// that was founded on this host before, and write into that cluster's archive.
 		return fmt.Errorf("%s names an archive, which may be another cluster's. To join that cluster, run this with a token. "+
 			"To found a new one, add --backup with its address, which checks it", server.NodeSettings)
 	}

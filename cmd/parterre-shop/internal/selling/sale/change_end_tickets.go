@@ -37,7 +37,7 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 
 	// If the database is lost now, a recovery has only the orders. They do not show a refund that is half done, a fee
 	// per order that stays due for other lines, or an import that is taken back. So these are first written into the
-	// record.
+	// purchase's record, the signed summary that its orders carry.
 	if p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack() {
 		if err := s.recordChange(ctx, p); err != nil {
 			return jobs.Next{}, err
@@ -54,7 +54,8 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	terms := p.accepted
 	parts := p.Parts()
 	if terms != nil {
-		_, err := s.cancelFirst(ctx, terms, terms.First.own(p.Cancelling))
+		firstTickets := terms.First.own(p.Cancelling) // own picks the tickets that belong to that order
+		_, err := s.cancelFirst(ctx, terms, firstTickets)
 		if IsRefusal(err) { // nothing has changed, so the history must not tell of a refund
 			if err := s.History().Withdraw(terms.Action); err != nil {
 				return jobs.Next{}, err
@@ -137,7 +138,8 @@ func (p *Purchase) afterCancel(refusal error) jobs.Next {
 	return jobs.Next{Step: Settle, Write: p.set(`cancelling = '', accepted = '', reason = $2`, reason)}
 }
 
-// ticketsOfKeylessExchange returns the tickets that an exchange of release 0.3.0 gives back, which named none.
+// ticketsOfKeylessExchange returns the tickets that an exchange of release 0.3.0 gives back. That release stored no
+// list of them, so the exchange is planned again. If that plan is refused, no tickets are returned.
 func (s *Sale) ticketsOfKeylessExchange(ctx context.Context, p *Purchase) ([]string, error) {
 	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToExchange, BeganMillis: p.Created})
 	if err != nil {
@@ -193,7 +195,8 @@ func lastEnd(o *client.Order, ticket string) client.RemovedPlace {
 	return client.RemovedPlace{}
 }
 
-// cancelFollowing cancels what the core allows of some tickets of an order. A ticket that stays valid is still charged.
+// cancelFollowing cancels what the core allows of some tickets of an order that does not decide, but follows. A ticket
+// that stays valid is still charged. With overrides, it also cancels tickets whose holders are checked in.
 func (s *Sale) cancelFollowing(ctx context.Context, part Part, tickets []string, overrides bool) error {
 	if len(tickets) == 0 {
 		return nil
@@ -204,7 +207,8 @@ func (s *Sale) cancelFollowing(ctx context.Context, part Part, tickets []string,
 		return err
 	}
 
-	// One ticket makes the core refuse the whole request, so each is tried alone.
+	// One ticket makes the core refuse the whole request, so each is tried alone. If there was only one, it has just
+	// been tried alone, and the recursion ends.
 	for i := 0; i < len(tickets) && len(tickets) > 1; i++ {
 		if err := s.cancelFollowing(ctx, part, tickets[i:i+1], overrides); err != nil {
 			return err
@@ -224,7 +228,7 @@ func (s *Sale) cancelTickets(
 
 	request.Override = true
 	o, err := s.Core.Cancel(ctx, part.Event, part.Hold, request)
-	if client.CodeOf(err) == client.CodeNotAllowed {
+	if client.CodeOf(err) == client.CodeNotAllowed { // the key may not override, so the first refusal is the reason
 		return nil, refusal
 	}
 	return o, err

@@ -61,8 +61,9 @@ func (s *Sale) planReplacing(ctx context.Context, pl *Plan) (err error) {
 		return err
 	}
 
-	// This also puts the events into the plan's cache, read through the log and so up to date. The new prices are taken
-	// from there, and must not be stale: the core does not check a price that the shop names.
+	// refuseCalledOff refuses the tickets of cancelled events. It also puts the events into the plan's cache, read
+	// through the log and so up to date. The new prices are taken from there, and must not be stale: the core does not
+	// check a price that the shop names.
 	if err := pl.refuseCalledOff(ctx); err != nil {
 		return err
 	}

@@ -36,8 +36,8 @@ const (
 // that time. The money goes back as for any order that the box office cancels. Of several requests the earliest time
 // counts, until KeepOrders. Each request begins with the first order again, since more may have been sold.
 func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
-	// since is when the first request came, and stays unless that request was given up. due and created are those of
-	// the request that is due first.
+	// The column since is when the first request came, and stays unless that request was given up. The columns due and
+	// created are those of the request that is due first. last_order and last_purchase say how far the job has come.
 	return store.Statement(`insert into cancelled_events as c (event, step, due, created, since) values ($1, $2, $3, $4, $4)
 		on conflict (event) do update set step = excluded.step, last_order = '', last_purchase = '',
 		version = c.version + 1,
@@ -56,8 +56,9 @@ func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 		event, cancelOrders, at.UnixMilli(), jobs.Now(), giveUp, jobs.Failed)
 }
 
-// KeepOrders drops the requests of RefundEvent that were made up to a moment at which the event was not cancelled, so
-// that its orders stay. If the event is cancelled again, the full delay applies again.
+// KeepOrders drops the requests of RefundEvent that were made up to the time until, so that the event's orders stay.
+// until is a moment at which the event was not cancelled. If the event is cancelled again, the dropped request's
+// earlier time no longer counts: the orders are cancelled at the time of the new request.
 func KeepOrders(event string, until time.Time) func(*sql.Tx) error {
 	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, tries = 0, since = 0,
 		version = version + 1 where event = $1 and created <= $2`, event, until.UnixMilli(), jobs.Done)
@@ -71,10 +72,10 @@ func (s *Sale) CancelledEvents() *jobs.Queue {
 // cancelOrders is one step of the job. It first ends the add-ons, such as parking, that go with the event's tickets, a
 // few purchases at a time. Then it cancels one page of orders in each step.
 func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
-	var last, lastPurchase string
+	var lastOrder, lastPurchase string
 	var created int64 // when the cancellation was asked for, or asked for again
 	err := s.Store.QueryRowContext(ctx, `select last_order, last_purchase, created from cancelled_events
-		where event = $1`, t.ID).Scan(&last, &lastPurchase, &created)
+		where event = $1`, t.ID).Scan(&lastOrder, &lastPurchase, &created)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -97,18 +98,18 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 		return jobs.Next{Step: cancelOrders}, nil
 	}
 
-	if last == "" { // no page of orders is noted as finished yet
+	if lastOrder == "" { // no page of orders is noted as finished yet
 		if lastPurchase, err = s.cancelAddOns(ctx, t.ID, lastPurchase); err != nil {
 			return jobs.Next{}, err
 		}
-		if lastPurchase != "" {
+		if lastPurchase != "" { // more purchases may have add-ons, so the next step continues after this one
 			keepLast := store.Statement(`update cancelled_events set last_purchase = $2 where event = $1`,
 				t.ID, lastPurchase)
 			return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
 		}
 	}
 
-	query := client.ListQuery{State: stateConfirmed, After: last, Limit: ordersPerStep}
+	query := client.ListQuery{State: stateConfirmed, After: lastOrder, Limit: ordersPerStep}
 	page, err := s.Core.Orders(ctx, t.ID, query)
 	if err != nil {
 		return jobs.Next{}, err
@@ -138,8 +139,9 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 	return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
 }
 
-// endCancellation ends the job once the copy says that the event is cancelled. A purchase may be settled at any moment,
-// and then asks isCalledOff. Until the copy has caught up, that knows of the cancellation only by this job.
+// endCancellation ends the job once the shop's copy says that the event is cancelled. A purchase may be settled at any
+// moment, and then calls isCalledOff. Until the copy has caught up, isCalledOff knows of the cancellation only because
+// this job has not ended.
 func (s *Sale) endCancellation(ctx context.Context, event string) (jobs.Next, error) {
 	if err := s.Copier.Await(ctx, event); err != nil {
 		return jobs.Next{}, fmt.Errorf("waiting for the copy of the cancelled event: %w", err)

@@ -55,7 +55,7 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 	all := map[string]NewTicket{}
 	for i := range min(len(had), len(got)) {
 		if got[i].isValid {
-			all[had[i].Name] = NewTicket{got[i].Ticket, p.ID}
+			all[had[i].Name] = NewTicket{Ticket: got[i].Ticket, Purchase: p.ID}
 		} else if t, has := further[got[i].Name]; has {
 			all[had[i].Name] = t
 		}
@@ -66,8 +66,8 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 // pairedTicket is a valid or a cancelled ticket under its last name, whoever owns it.
 type pairedTicket struct {
 	Ticket
-	soldSeat     string
-	eveningPrice int64 // -1 = it has no subscription's price
+	soldSeat     string // the place with which it was sold, before any change of seats
+	eveningPrice int64  // -1 = it has no subscription's price
 	isValid      bool
 }
 
@@ -94,7 +94,7 @@ func (s *Sale) oldTickets(ctx context.Context, p *Purchase) ([]pairedTicket, err
 
 // ticketsToPair returns the tickets for performances that a purchase was sold, in the order of pairing.
 func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTicket, _ error) {
-	k, err := readEventKinds(ctx, s.Store)
+	kinds, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return nil, err
 	}
@@ -106,8 +106,9 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 	// The tickets are in the purchase's own orders, in those that it has passed on, and in those that a restored
 	// cluster has lost.
 	for _, part := range slices.Concat(p.Parts(), given, p.lost) {
-		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event)) // an order's tickets have names like this
-		if l == nil || !k.isPerformance(l) {
+		// LineOf takes a ticket's name, but looks only at its beginning, which is the order's ID and a hyphen.
+		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event))
+		if l == nil || !kinds.isPerformance(l) {
 			continue
 		}
 
@@ -115,7 +116,8 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 		if err != nil {
 			return nil, err
 		}
-		if p.HasLost(part) { // a recovery has sold the valid ones again
+		// A recovery has sold the valid tickets of a lost order again, so their places are in all already.
+		if p.HasLost(part) {
 			some = slices.DeleteFunc(some, func(t pairedTicket) bool { return slices.ContainsFunc(all, t.isSamePlace) })
 		}
 		all = append(all, some...)
@@ -137,7 +139,8 @@ func (t pairedTicket) isSamePlace(other pairedTicket) bool {
 	return t.Event == other.Event && t.soldSeat == other.soldSeat
 }
 
-// readToPair reads the tickets of one order from the shop's copy.
+// readToPair reads the tickets of one order from the shop's copy. It leaves out those that were changed or passed on,
+// since such a ticket lives on under another name.
 func (s *Sale) readToPair(ctx context.Context, p *Purchase, l *Line, part Part) (all []pairedTicket, _ error) {
 	for scan := range s.Store.Rows(ctx, `select ticket, place, kind, price, cancelled_at is null from tickets
 		where event = $1 and order_id = $2 and cancelled_why not in ($3, $4)`, part.Event, part.Hold, WhyChanged, WhyPassedOn) {

@@ -20,11 +20,13 @@ const maxMetadataBytes = 15_000
 // lineMetadata is what the provider keeps of a line besides its parts.
 type lineMetadata struct {
 	Others  int    `json:"n,omitempty"` // how many parts follow the line's first part
-	Group   string `json:"g,omitempty"` // the hold of a group
+	Group   string `json:"g,omitempty"` // the ID of the one hold that covers all events of a subscription
 	IsExtra bool   `json:"x,omitempty"`
 	NoFee   bool   `json:"f,omitempty"`
 
-	Evenings []int64 `json:"e,omitempty"` // the prices that its tickets have from a subscription
+	// Evenings has the prices of the line's places that were exchanged for a subscription's tickets, and keep the
+	// prices of those.
+	Evenings []int64 `json:"e,omitempty"`
 }
 
 // paymentMetadata returns what the provider keeps with the payment. The first part is in Event and Hold. All further
@@ -35,8 +37,11 @@ func (p *Purchase) paymentMetadata(shop string) pay.About {
 		for _, part := range l.Parts() {
 			parts = append(parts, part.Event, part.Hold)
 		}
-		metadata := lineMetadata{len(l.Season.Others), l.Season.Hold, l.IsExtra, l.NoFee, l.eveningPrices()}
-		word, _ := json.Marshal(metadata) // it has no spaces
+		metadata := lineMetadata{
+			Others: len(l.Season.Others), Group: l.Season.Hold, IsExtra: l.IsExtra, NoFee: l.NoFee,
+			Evenings: l.eveningPrices(),
+		}
+		word, _ := json.Marshal(metadata) // it cannot fail, and its result has no spaces
 		lines = append(lines, string(word))
 	}
 
@@ -50,7 +55,7 @@ func (p *Purchase) paymentMetadata(shop string) pay.About {
 func readParts(text string) (parts []Part) {
 	for part := range slices.Chunk(strings.Fields(text), 2) {
 		// The hold is not read as part[1], which the last pair lacks if the text is damaged.
-		parts = append(parts, Part{part[0], part[len(part)-1]})
+		parts = append(parts, Part{Event: part[0], Hold: part[len(part)-1]})
 	}
 	return parts
 }
@@ -60,7 +65,8 @@ func readParts(text string) (parts []Part) {
 func linesOf(a *pay.About) (lines []*Line) {
 	// Only release 0.3.0 wrote a.Season: the hold of the group, and then the subscription's other parts.
 	group, others, _ := strings.Cut(a.Season, " ")
-	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
+	first := Part{Event: a.Event, Hold: a.Hold}
+	parts := slices.Concat([]Part{first}, readParts(others), readParts(a.Extras))
 
 	// Each pass makes one line, and takes that line's parts off the front of the list.
 	for words := strings.Fields(a.Lines); len(parts) > 0; {
@@ -72,6 +78,7 @@ func linesOf(a *pay.About) (lines []*Line) {
 			metadata = lineMetadata{Others: len(readParts(others)), Group: group}
 		}
 
+		// The line takes its first part and its others. The bounds guard against a count that was edited.
 		end := min(1+max(metadata.Others, 0), len(parts))
 		lines = append(lines, &Line{
 			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: metadata.IsExtra,

@@ -16,7 +16,8 @@ import (
 // method matters twice. Some methods take refunds only for a limited time. And an event that limits the tickets for
 // each person must recognise the payer, which not every method allows.
 
-// unknownMethod is stored if the provider does not name a payment's method, so that it is not asked every day.
+// unknownMethod is stored if the provider does not name a payment's method, so that learnMethods does not ask the
+// provider for it again.
 const unknownMethod = "unknown"
 
 // methodOf returns the method to store for a payment; "" = it has taken no money.
@@ -44,7 +45,8 @@ func isTooOld(refundUntilMillis int64) bool {
 func (p *Purchase) IsTooOldToRefund() bool { return isTooOld(p.RefundUntil) }
 
 // payersOf returns which payment methods a purchase may use. Without a limit for each person, any will do. With a
-// limit, no wallet may hide the card. A show can be stricter, and demand a method that names a card or an account.
+// limit, a wallet must not hide the card that is behind it. A show, which is the programme's entry for the event, can
+// be stricter, and demand a method that names a card or an account.
 func (s *Sale) payersOf(ctx context.Context, p *Purchase) (pay.Payers, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {
@@ -106,8 +108,8 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 	}
 
 	var writes []func(*sql.Tx) error
-	// The list begins earlier than the oldest row, since a row that was written again after a restore is younger than
-	// its payment.
+	// The list begins a week (reconcileBack) before the oldest row, since a row that was written again after a restore
+	// is younger than its payment.
 	since := time.UnixMilli(oldest).Add(-reconcileBack)
 	for money, err := range provider.List(ctx, since) {
 		if err != nil {

@@ -30,7 +30,7 @@ type Choice struct {
 	// IsMember allows the ticket types that are for members.
 	IsMember bool `json:"member,omitempty"`
 	// HasCodeRights says that the places were chosen with rights that only the code gives: its allotments, or its limit
-	// in MaxPlacesPerHold. Each place then needs a use. The stored name is from release 0.3.0.
+	// in MaxPlacesPerHold. Each place then takes one of the code's uses. The name in JSON is from release 0.3.0.
 	HasCodeRights bool `json:"code_allotment,omitempty"`
 	// IsBeside says that the event only accompanies others, as a car park does. Only a code for this event counts there.
 	IsBeside bool `json:"beside,omitempty"`
@@ -77,7 +77,8 @@ type Line struct {
 	// Evenings are the places that have the prices of a subscription's tickets, for which they were exchanged.
 	Evenings []Evening `json:"evenings,omitempty"`
 
-	// Old has the places of another system's order, until the step MoveIn has held them.
+	// Old has the places of an order that is imported from another ticketing system, until the step MoveIn has held
+	// them.
 	Old []OldPlace `json:"old,omitempty"`
 
 	Key string `json:"key,omitempty"` // idempotency key of its hold
@@ -96,7 +97,7 @@ type Line struct {
 	Total    int64          `json:"total,omitempty"`    // in the cart, with its fees
 	NoFee    bool           `json:"no_fee,omitempty"`   // it is sold without fees per order
 	IsCoded  bool           `json:"coded,omitempty"`    // the purchase's code counts for it
-	Uses     int64          `json:"uses,omitempty"`     // of that code, in the cart
+	Uses     int64          `json:"uses,omitempty"`     // how many of that code's uses the line takes in the cart
 	Discount int64          `json:"discount,omitempty"` // that the code takes off Places
 	// Reductions are those of standing places with several list prices, until the line is sold.
 	Reductions []reduction `json:"reductions,omitempty"`
@@ -137,7 +138,7 @@ func (p *Purchase) Line(id string) *Line {
 	return nil
 }
 
-// Chosen returns all lines but the extras.
+// Chosen returns the lines that are neither extras nor about to leave the cart.
 func (p *Purchase) Chosen() []*Line {
 	return slices.DeleteFunc(slices.Clone(p.Lines), func(l *Line) bool { return l.IsExtra || l.IsLeaving })
 }
