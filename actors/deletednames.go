@@ -20,8 +20,8 @@ import (
 // deletedName is all that a partition keeps of a deleted event.
 type deletedName struct {
 	name     string
-	revision uint64 // the event's last
-	index    uint64 // of the entry that deleted it; 0 = unknown
+	revision uint64 // the event's last revision
+	index    uint64 // the index of the log entry that deleted the event; 0 = unknown
 }
 
 func (n deletedName) isOlderThan(other deletedName) bool {
@@ -43,8 +43,9 @@ func (n deletedName) appendFields(b []byte, withIndex bool) []byte {
 	return b
 }
 
-// deletedNames lets a new event begin after the revisions of every deleted event of its name, so that no ETag or
-// position in the changes matches both events. It keeps the newest names, and one number for all older names.
+// deletedNames lets a new event begin after the revisions of every deleted event of its name. So an ETag, or a position
+// in the feed of changes, that a client has from the old event never matches the new one. It keeps the newest names,
+// and one number for all older names.
 type deletedNames struct {
 	byName btree.Map[string, deletedName]
 	byAge  *btree.BTreeG[deletedName]
@@ -96,7 +97,8 @@ func (d *deletedNames) raiseFirstRevision(sum *stateSum, to uint64) {
 	sum.replace(before, d.firstRevisionTerm())
 }
 
-// firstRevisionTerm returns 0 until a name is forgotten, so that the hashes of earlier feature levels stay.
+// firstRevisionTerm returns what firstRevision adds to the state hash. That is 0 until a name is forgotten, so that the
+// hashes of earlier feature levels stay the same.
 func (d *deletedNames) firstRevisionTerm() uint64 {
 	if d.firstRevision == 0 {
 		return 0

@@ -73,7 +73,7 @@ func (s *spentKeys) add(sum *stateSum, k spentKey) {
 	sum.replace(0, k.term())
 }
 
-// advance forgets keys that are a day old, a bounded number at a time.
+// advance forgets the keys that are a day old at nowMillis. One call forgets at most forgetPerGroupCommand keys.
 func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
 	for range min(s.count(), forgetPerGroupCommand) {
 		oldest := s.queue.At(s.queue.Head)
@@ -87,7 +87,8 @@ func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
 	}
 }
 
-// setTimeBack lowers the time of each key to toMillis, if it is later.
+// setTimeBack lowers the time of each key to toMillis, if it is later. It is used when the log's time is set back
+// (timeback.go).
 func (s *spentKeys) setTimeBack(sum *stateSum, toMillis int64) {
 	for number := s.queue.Head; number < s.queue.Tail; number++ {
 		k := s.queue.Edit(number)
@@ -116,6 +117,7 @@ func (s *staged) readSpentKeys() error {
 	}
 
 	s.in.begin(frameSpentKeys)
+	// s.in keeps its first error. That error ends the loop, and s.in.end returns it.
 	for n := uint32(0); n < s.header.SpentKeys && s.in.err == nil; n++ {
 		var k spentKey
 		var code [1]byte

@@ -49,7 +49,10 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	r.CertificateRenews = facts.CertificateRenews
 	r.CertificateEnds = facts.CertificateEnds
 
-	r.Warnings = slices.Concat(n.warnings(), facts.Warnings, stored(&n.health.full), stored(&n.health.undialled))
+	nodeWarnings := n.warnings()
+	fullPartitions := stored(&n.health.full)
+	undialledPeers := stored(&n.health.undialled) // the peers that only old connections still reach
+	r.Warnings = slices.Concat(nodeWarnings, facts.Warnings, fullPartitions, undialledPeers)
 	advice := slices.Concat(facts.Advice, n.distantVoters(now))
 	if address := n.checkAddress(); !address.OK { // behind NAT, a single node may never find itself
 		advice = append(advice, Warning{Check: address.Name, Detail: address.Detail})
@@ -68,7 +71,7 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	}
 }
 
-// stored returns the warnings that a loop has stored, if any.
+// stored returns the warnings that a background check, such as judgeLimits, has stored; nil before its first run.
 func stored(warnings *atomic.Pointer[[]Warning]) []Warning {
 	if found := warnings.Load(); found != nil {
 		return *found
@@ -105,9 +108,9 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 	}
 
 	for _, voter := range n.members().voters() {
-		s, reachable := n.table.of(voter, now)
+		seen, reachable := n.table.of(voter, now) // the table has what this node has last heard from each peer
 		// The peer needs a full set of measurements, since the first ones include the time to connect.
-		if trip := s.trips.shortest(); reachable && s.trips.count >= keptRoundTrips && trip >= farApart {
+		if trip := seen.trips.shortest(); reachable && seen.trips.count >= keptRoundTrips && trip >= farApart {
 			return []Warning{{Check: "distance", Detail: fmt.Sprintf(
 				"a round trip to %s takes %v, so with a lease of %v one lost packet can cause an election: "+
 					"set raft-heartbeat, raft-election and raft-lease to %v, and restart the node", voter, trip, lease, farLease)}}
@@ -116,7 +119,8 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 	return nil
 }
 
-// addClusterFindings adds the findings about the whole cluster to a status. reports are the members' newest.
+// addClusterFindings adds the findings about the whole cluster to a status. reports has each member's newest report.
+// One strict member is enough to turn the advice into warnings.
 func (n *Node) addClusterFindings(s *Status, reports []*report, now time.Time) {
 	strict := slices.ContainsFunc(reports, func(r *report) bool { return r.Strict })
 	advice := &s.Notes

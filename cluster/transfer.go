@@ -23,13 +23,13 @@ const (
 // Transfer hands the leadership of a partition to a node, from whichever node leads it now, and keeps the balancer away
 // from it for ten minutes. It returns when this node knows the new leader.
 func (n *Node) Transfer(ctx context.Context, partition uint32, to string) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*transferTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 2*transferTimeout) // it also covers the request to the leader
 	defer cancel()
 
 	if int(partition) >= len(n.parts) {
 		return fmt.Errorf("%w: %d of %d", ErrUnknownPartition, partition, len(n.parts))
 	}
-	if n.members().peerOf(to) == "" {
+	if n.members().peerOf(to) == "" { // a node without an address is no member
 		return fmt.Errorf("%w: %s", ErrUnknownNode, to)
 	}
 
@@ -58,8 +58,8 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 	}
 
 	return n.spawnOnce(&part.transferring, func() {
-		// The pin keeps the balancer from moving the leadership back. A transfer to the present leader only sets the
-		// pin.
+		// A pin records the operator's choice, and keeps the balancer from moving the leadership back. A transfer to
+		// the present leader only sets the pin.
 		n.pins.set(partition, to, time.Now())
 		if to != n.meta.Node {
 			n.transfer(n.ctx, part, to, "operator")
@@ -68,7 +68,8 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 	})
 }
 
-// transfer transfers a partition's leadership, logs the outcome and reports whether it succeeded.
+// transfer transfers a partition's leadership, logs the outcome and reports whether it succeeded. reason, such as
+// "operator" or "drain", goes into the log and the metrics.
 func (n *Node) transfer(ctx context.Context, part *partition, to, reason string) bool {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
@@ -89,6 +90,7 @@ func (n *Node) transfer(ctx context.Context, part *partition, to, reason string)
 }
 
 const (
+	// drainRetry is the pause between two rounds of handOver.
 	drainRetry = 50 * time.Millisecond
 	// drainAlone is how long Drain waits for a peer that can take a leadership.
 	drainAlone = 2 * time.Second

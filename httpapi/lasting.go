@@ -19,11 +19,11 @@ const fullTableSeconds = 30
 // otherwise nil. Below the feature level LastingLimits it returns nil too, so that the error keeps its older code.
 func (a *api) problemOfLimit(err error) *problem {
 	reason := ""
-	if key, is := errors.AsType[*access.Error](err); is && key.AtLimit() {
-		reason = key.Reason
+	if keyErr, ok := errors.AsType[*access.Error](err); ok && keyErr.AtLimit() {
+		reason = keyErr.Reason
 	}
-	if member, is := errors.AsType[*cluster.MemberError](err); is && member.Code == cluster.MemberLimit {
-		reason = member.Reason
+	if memberErr, ok := errors.AsType[*cluster.MemberError](err); ok && memberErr.Code == cluster.MemberLimit {
+		reason = memberErr.Reason
 	}
 
 	if reason == "" || a.node.FeatureLevel().Level < feature.LastingLimits {

@@ -21,11 +21,11 @@ import (
 // listKind holds all that differs between the lists of orders and of holds.
 type listKind struct {
 	name       string
-	parameters []string // an event's own list also has "seat"
-	states     []seatmap.HoldState
-	encode     func(*writer, string, *seatmap.Answer)
-	columns    []string
-	rows       func(*csvFile, *seatmap.Answer)
+	parameters []string                               // of the query; an event's own list also has "seat"
+	states     []seatmap.HoldState                    // the two values of the parameter state
+	encode     func(*writer, string, *seatmap.Answer) // writes one entry of a page; the string is its event
+	columns    []string                               // the first row of a CSV file
+	rows       func(*csvFile, *seatmap.Answer)        // writes the CSV rows of one hold or order
 }
 
 var (
@@ -55,7 +55,8 @@ var (
 func (a *api) listOfEvent(kind *listKind) func(*request) {
 	parameters := append([]string{"seat"}, kind.parameters...)
 	return func(r *request) {
-		q := r.listQuery(r.query(parameters...), kind)
+		values := r.query(parameters...)
+		q := r.listQuery(values, kind)
 		if wantsCSV(r.Request) {
 			a.sendCSV(r, kind, a.find(r, q))
 			return
@@ -66,6 +67,7 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 
 		share := a.newPageShare() // counts the page against the node's memory for answers
 		defer share.end()
+		// If the request was refused, f is nil, and answer does not call this function.
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
 			next := ""
@@ -149,6 +151,7 @@ func (r *request) moment(values url.Values, name string) int64 {
 }
 
 // pageOf returns the length of a page, and makes the query ask for an extra row, which shows that there is a next page.
+// It refuses the request if the client accepts neither JSON nor msgpack.
 func (r *request) pageOf(q *seatmap.Query) (limit int) {
 	if _, acceptable := answersMsgpack(r.Request); !acceptable {
 		r.refuse(&problem{code: codeNotAcceptable})
@@ -215,13 +218,13 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 	case err != nil:
 		r.refuse(invalid("after", "is not an order of this event: it "+afterReason))
 	default:
-		return &found{records, e.Key(), numbers}
+		return &found{Records: records, event: e.Key(), numbers: numbers}
 	}
 	return nil
 }
 
-// encodePage writes up to limit results, and stops when the page's share is full. If there are more results, it
-// returns the event and the id of the last one written.
+// encodePage writes up to limit results, and stops when the page's share of memory is full. If there are more results,
+// it returns the event and the id of the last one written. Otherwise the event is "".
 func (kind *listKind) encodePage(
 	w *writer, limit int, share *pageShare, all ...*found,
 ) (event string, last seatmap.ID) {

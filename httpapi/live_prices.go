@@ -10,7 +10,8 @@ import (
 )
 
 // Clients that follow a seat map (live.go) also get its prices, and the seats that were moved to other categories. This
-// file sends these again whenever they have changed.
+// file sends these again whenever they have changed. Such a client is a "follower", and the "live map" is what the node
+// keeps of one event for its followers.
 
 // priceVersions counts the changes that a live map has seen of its event's prices, and of its seats' categories.
 type priceVersions struct{ prices, categories uint64 }
@@ -37,8 +38,8 @@ func encodedPrices(config *seatmap.Config) []byte {
 	return w.Bytes
 }
 
-// withPrices returns a follower's messages with the prices after them, if it lacks those, and marks them as sent. A
-// follower that is ahead of this node gets no stale prices.
+// withPrices returns the messages for a follower. If the follower lacks the present prices, it adds them at the end,
+// and marks them as sent. A follower that has seen a newer revision than this node gets no stale prices.
 func (s *liveState) withPrices(messages []byte, f *follower) []byte {
 	if f.versions == s.versions || f.revision > s.view.Revision() {
 		return messages
@@ -49,7 +50,8 @@ func (s *liveState) withPrices(messages []byte, f *follower) []byte {
 	return slices.Concat(messages, encodePricesMessage(s.view, withCategories))
 }
 
-// encodePricesMessage returns the message with a view's prices. It has no id, since it changes no state of a place.
+// encodePricesMessage returns the server-sent event with a view's prices. It has no id, since it changes no state of a
+// place.
 func encodePricesMessage(v *actors.View, withCategories bool) []byte {
 	name := "prices"
 	if withCategories {
@@ -67,5 +69,5 @@ func encodePricesMessage(v *actors.View, withCategories bool) []byte {
 		}
 		w.EndObject()
 		return fmt.Appendf(nil, "event: prices\ndata: %s\n\n", w.Bytes)
-	}).Plain
+	}).Plain // the uncompressed bytes
 }

@@ -48,7 +48,7 @@ func dotSegment(name string) bool { return name == "." || name == ".." }
 // eventKeyReason returns why an event's key, or an API key's name, is invalid, or "".
 func eventKeyReason(key string) string {
 	reason := eventKeyPartsReason(key)
-	if reason == characterReason {
+	if reason == characterReason { // unlike other names, a key may also have a colon
 		return reason + ", with at most one colon between them"
 	}
 	return reason
@@ -78,7 +78,8 @@ func chartNameReason(name string) string { return nameReason(name, command.MaxCh
 
 const characterReason = "must be made of A-Z, a-z, 0-9, '.', '_' and '-'"
 
-// nameReason returns why a name is invalid, or "".
+// nameReason returns why a name is invalid, or "". Its text says 128, which is the limit of both events' keys and
+// charts' names.
 func nameReason(name string, limit int) string {
 	if name == "" || len(name) > limit {
 		return "must have 1 to 128 characters"
@@ -141,6 +142,7 @@ func (r *request) freshness(further ...string) (f freshness) {
 	f.atLeast = values.Has("min_revision")
 	if f.atLeast {
 		var err error
+		// With 63 bits, the revision also fits into an int64.
 		if f.revision, err = strconv.ParseUint(values.Get("min_revision"), 10, 63); err != nil {
 			r.refuse(invalid("min_revision", "must be a whole number of at least 0"))
 		}
@@ -148,7 +150,7 @@ func (r *request) freshness(further ...string) (f freshness) {
 	return f
 }
 
-// strong reads consistency.
+// strong reports whether the query has consistency=strong. It refuses the request for any other value.
 func (r *request) strong(values url.Values) bool {
 	strong := values.Has("consistency")
 	if strong && values.Get("consistency") != "strong" {
@@ -197,7 +199,7 @@ func keyReason(key string) string {
 		return "must have 1 to 255 characters"
 	}
 	for i := range len(key) {
-		if key[i] < 0x20 || key[i] > 0x7e {
+		if key[i] < 0x20 || key[i] > 0x7e { // outside the range from the space to '~'
 			return "must be printable ASCII"
 		}
 	}
@@ -225,14 +227,15 @@ func keySeed() (id seatmap.ID) {
 	return id
 }
 
-// digestOfSeed returns the digest of the seed's text form.
+// digestOfSeed returns the digest of a generated key, given its bits from keySeed. It is the same as the digest of that
+// key's text.
 func (who *identity) digestOfSeed(seed seatmap.ID) seatmap.Key {
 	var text [seatmap.IDTextLength]byte
 	return who.digest(string(seed.AppendText(text[:0])))
 }
 
-// digestOfIndex derives an operation's key from its batch's key and its index. It cannot collide with a caller's key,
-// which has no zero byte.
+// digestOfIndex derives the key of one operation in a batch from the batch's key (base) and the operation's index
+// (number). It cannot collide with a caller's key, which has no zero byte.
 func (who *identity) digestOfIndex(base string, number int) seatmap.Key {
 	return who.digest(base + "\x00" + strconv.Itoa(number))
 }

@@ -26,7 +26,7 @@ func (p *View) Allotments() []AllotmentPlaces {
 
 	var all []AllotmentPlaces
 	for in := int(blockedPlaces); in < len(p.allotments.list); in++ {
-		if v := p.allotments.list[in]; v.Name != "" {
+		if v := p.allotments.list[in]; v.Name != "" { // an entry without a name is an unused number
 			c := p.allotments.counts[in].counts()
 			all = append(all, AllotmentPlaces{Allotment: v, Free: c.Free + c.Blocked, Held: c.Held, Sold: c.Sold})
 		}
@@ -117,7 +117,7 @@ func (p *View) freeIn(set *allotmentSet) []int32 {
 	}
 
 	// A share counts the free places of one allotment in one area. a.idle returns the status of those places.
-	for number := range a.high {
+	for number := range a.high { // high is the number of shares
 		if s := a.shares.At(number); set.takes(a.idle(s.in), s.in) {
 			free[s.area] += s.free
 		}

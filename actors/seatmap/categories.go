@@ -20,9 +20,9 @@ const maxExtraBanks = 5_000
 // maxListedUnknown bounds the unknown labels in a refusal of OpCategorize, since the event remembers that refusal.
 const maxListedUnknown = 1_000
 
-// CategoryPatch holds the fields of OpCategorize besides Add.
+// CategoryPatch holds the fields of OpCategorize besides Request.Add, which names the seats and tables to move.
 type CategoryPatch struct {
-	Key      string
+	Key      string // the category to which they move
 	AddWhere *Where // adds all matching seats and whole tables; nil = no filter
 }
 
@@ -75,6 +75,7 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 		return nil, d.invalid("category", "the chart has no such category")
 	}
 
+	// "add." begins the names of the fields in a refusal. fits is nil if the request has no filter.
 	fits, code := m.matcher(d, patch.AddWhere, "add.")
 	if code != CodeOK {
 		return nil, code
@@ -142,6 +143,7 @@ func (p *Plan) withCategories(categories []uint16) *Plan {
 
 // hasBanksFor reports whether the plan stays within maxExtraBanks if its slots get other categories.
 func (p *Plan) hasBanksFor(categories []uint16) bool {
+	// extra begins at minus the number of the chart's banks, and then counts each bank that the new categories make.
 	extra := p.extraBanks - len(p.layout.banks)
 	p.layout.eachBank(categories, len(p.categories), func(bank) { extra++ })
 	return extra <= maxExtraBanks
@@ -206,7 +208,7 @@ func (p *Plan) MovedRuns() [][]Run {
 		if runs := byCategory[mark-1]; number > 0 && marks[number-1] == mark { // it continues the last run
 			runs[len(runs)-1].Count++
 		} else {
-			byCategory[mark-1] = append(runs, Run{uint32(number), 1})
+			byCategory[mark-1] = append(runs, Run{First: uint32(number), Count: 1})
 		}
 	}
 	return byCategory

@@ -13,7 +13,7 @@ import (
 type ID [16]byte
 
 // Key is the digest of the idempotency key that was chosen before a command's first attempt: the first 16 bytes of the
-// SHA-256 of the caller's key, or a random UUID where the caller gave none.
+// SHA-256 of the caller's account and key. Where the caller gave no key, a node chooses a random one.
 type Key [16]byte
 
 // IDTextLength is the length of an ID as text.

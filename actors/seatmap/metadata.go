@@ -107,10 +107,11 @@ func renumberMetadata(packed string, replacements map[uint32]uint32) string {
 // metadataTable has the packed metadata by the numbers of holds. It is empty in an event without metadata.
 type metadataTable struct {
 	texts pages.Array[text]
-	room  uint32 // length of texts
+	room  uint32 // how many holds' numbers texts has room for; it has nothing to do with a waiting room
 	count uint32 // holds with metadata
 }
 
+// share returns a copy of the table that shares its memory pages (copy-on-write).
 func (t *metadataTable) share() metadataTable {
 	return metadataTable{texts: t.texts.Share(), room: t.room, count: t.count}
 }
@@ -122,7 +123,7 @@ func (m *Map) metadataOf(number uint32) string {
 	return m.text.get(*m.metadata.texts.At(number))
 }
 
-// setMetadata replaces the metadata of a hold or order, and reports whether it differs.
+// setMetadata replaces the metadata of a hold or order, and reports whether that has changed it.
 func (m *Map) setMetadata(number uint32, packed string) bool {
 	was := m.metadataOf(number)
 	if packed == was {
@@ -133,6 +134,7 @@ func (m *Map) setMetadata(number uint32, packed string) bool {
 	if t.room == 0 {
 		t.texts = pages.NewArray[text](wordPageShift)
 	}
+	// The array grows by one page at a time, until it has a cell for this hold.
 	for ; t.room <= number; t.room += 1 << wordPageShift {
 		t.texts.Grow(t.room)
 	}
@@ -234,7 +236,7 @@ func (r *Request) patchMetadata(packed string) (patched, reason string) {
 			return e.Ticket == ticket && e.Name == f.Name
 		})
 		if f.Name != "" && f.Value != "" {
-			entries = append(entries, MetadataEntry{ticket, f.Name, f.Value})
+			entries = append(entries, MetadataEntry{Ticket: ticket, Name: f.Name, Value: f.Value})
 		}
 	}
 
@@ -274,8 +276,8 @@ func (m *Map) findForMetadata(d *decision) Code {
 }
 
 // swapMetadata moves the metadata of tickets to their new numbers, after a change has given an order other seats. A
-// request can ask for that in two ways: swaps name the old seat (Swap), and replaced name the ticket (Replacement). In
-// a replacement, was describes the old ticket, and to is the new slot.
+// request can ask for other seats in two ways: by the old seat (Swap, here in swaps), or by the ticket (Replacement,
+// here in replaced). In a replacement, was describes the old ticket, and to is the new slot.
 func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing) {
 	packed := m.metadataOf(number)
 	if packed == "" {

@@ -19,15 +19,15 @@ import (
 
 // MoveRequest holds the fields of OpMove, which moves the event to another chart.
 type MoveRequest struct {
-	Chart  string // the chart's name
-	Plan   PlanHash
+	Chart  string          // the chart's name
+	Plan   PlanHash        // identifies the chart's plan
 	Prices []CategoryPrice // of the first ticket type; empty = unchanged
 	// Places lists the places that get a new name. All other places keep their names.
 	Places []Swap
 	// BestAvailable finds new seats for orders whose places the new chart lacks. Without it, such a move is refused.
 	BestAvailable bool
 	DryRun        bool
-	// To is the plan, which the partition finds.
+	// To is the plan of the new chart. The partition looks it up and sets it; nil = the chart is unknown.
 	To *Plan
 	// OwnChart says that the event has this chart already, so seats stay in their categories. The partition sets it.
 	OwnChart bool
@@ -78,7 +78,7 @@ func (m *Map) move(d *decision) Code {
 	if len(q.Prices) > 0 {
 		config.Prices = q.Prices
 	}
-	if m.level >= feature.UnicodeForms {
+	if m.level >= feature.UnicodeForms { // the new chart may write the same category keys in another Unicode form
 		config = q.To.SpellConfig(config)
 	}
 	to, err := New(q.To, &config)
@@ -189,10 +189,10 @@ type transfer struct {
 	categories map[string]int
 
 	// Since feature.KeptCategories:
-	heirs          []uint32 // by old slot: the same seat in the new chart; none = it is not known there
-	otherHeirs     []uint32 // the heirs if Places moves only the buyers of sold seats; nil = same as heirs
-	addsSeats      bool     // the new chart has slots that are the heirs of no old slot
-	allottedClaims []allottedClaim
+	heirs          []uint32        // by old slot: the same seat in the new chart; none = it is not known there
+	otherHeirs     []uint32        // the heirs if Places moves only the buyers of sold seats; nil = same as heirs
+	addsSeats      bool            // the new chart has slots that are the heirs of no old slot
+	allottedClaims []allottedClaim // the new map's claims whose places were in an allotment
 }
 
 // reseated is a replaced place of an order: the place in the old map and its replacement in the new map.
@@ -213,10 +213,12 @@ type unseated struct {
 // run fills the new map, or refuses the move. It leaves the old map as it is.
 func (t *transfer) run(d *decision) Code {
 	for i, p := range t.req.Places {
-		_, known := t.from.plan.place(p.From)
-		_, there := t.to.plan.place(p.To)
-		if !known || !there || t.names[p.From] != "" {
-			return d.invalid(field("", "places", i), "must name a place of the event once, and one of the other chart")
+		_, isInOld := t.from.plan.place(p.From)
+		_, isInNew := t.to.plan.place(p.To)
+		if !isInOld || !isInNew || t.names[p.From] != "" { // the last test finds a place that is named twice
+			const noPrefix = ""
+			name := field(noPrefix, "places", i)
+			return d.invalid(name, "must name a place of the event once, and one of the other chart")
 		}
 		t.names[p.From] = p.To
 	}
@@ -262,7 +264,8 @@ func (t *transfer) run(d *decision) Code {
 	return CodeOK
 }
 
-// target returns the slot in the new chart that has the same label, or the label that the request assigns.
+// target returns the slot in the new chart that has the same label, or the label that the request assigns. It returns
+// none if there is no such slot, or if only one of the two is a whole table. named says that the request assigns one.
 func (t *transfer) target(slot uint32) (target uint32, named bool) {
 	from, to := t.from.plan, t.to.plan
 	label := from.Label(slot)
@@ -322,7 +325,7 @@ func (t *transfer) keepBlocked() {
 			target = t.heirs[slot]
 		}
 		if target != none && *to.status.At(target) == StatusFree {
-			to.setSlot(target, StatusBlocked, none, none)
+			to.setSlot(target, StatusBlocked, none, none) // a blocked slot has no owner, and no next slot
 		}
 	}
 
@@ -368,9 +371,9 @@ func (t *transfer) keepAllotments() {
 		}
 	}
 
-	// Each allotment gets its free places in areas, as far as the new area has them. keepBlocked has done that for the
-	// blocked places.
-	// A share is the places of one area in one allotment. The open and the blocked places have the two lowest numbers.
+	// Each allotment gets its free places in areas, as far as the new area has them. A share is the places of one area
+	// in one allotment. The loop skips the two lowest numbers of allotments: the open places, and the blocked places,
+	// which keepBlocked has carried over.
 	for number := range a.high {
 		share := a.shares.At(number)
 		area, ok := t.targetArea(share.area)
@@ -535,5 +538,5 @@ func (m *Map) recordReseated(before *Map, all []reseated, now int64) {
 	for i := range all {
 		b = m.appendMove(b, &all[i].is, true, m.holds.at(number).book)
 	}
-	r.records = m.appendHold(b, number, now, OpMove, nil)
+	r.records = m.appendHold(b, number, now, OpMove, nil) // only a scan at the door names tickets in the last argument
 }

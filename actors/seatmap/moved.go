@@ -34,8 +34,8 @@ func (m *Map) forgetMoved(now int64) {
 	}
 }
 
-// after returns the moves that were made after a time, as a chain from the newest one. It copies what it changes, since
-// a snapshot may be reading it.
+// after returns the moves that were made after a time, as a chain from the newest one; nil if there are none. It copies
+// each move and map that it changes, since a snapshot may be reading the old chain.
 func (v *moved) after(millis int64) *moved {
 	if v == nil || v.atMillis <= millis {
 		return nil
@@ -89,8 +89,8 @@ func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 	return true
 }
 
-// endedBefore returns the answer's code for a hold that ended before the event was moved. Its places no longer exist,
-// so it cannot be paid for, and releasing it changes nothing.
+// endedBefore returns the answer's code for a hold that this map lacks, but that may have ended before the event was
+// moved. The places of such a hold no longer exist, so it cannot be paid for, and releasing it changes nothing.
 func (m *Map) endedBefore(q *Request) Code {
 	if m.moved == nil {
 		return CodeUnknownHold
@@ -108,7 +108,8 @@ func (m *Map) endedBefore(q *Request) Code {
 	return ended(before.holds.at(number).state)
 }
 
-// formerPlaces is the number of Map.former[0] in records. It is above the numbers of all slots and areas.
+// formerPlaces is the number by which a record names the place Map.former[0]; Map.former[i] has formerPlaces + i. It is
+// above the numbers of all slots and areas.
 const formerPlaces uint32 = 1 << 31
 
 // formerPlace is a place that an order had in an earlier chart.
@@ -117,9 +118,10 @@ type formerPlace struct {
 	label, category string
 }
 
-// formerPlace returns the number by which describePlace knows a place of another chart.
+// formerPlace returns the number by which describePlace knows a place of another chart. It adds the place to the new
+// map's list (Map.former) if the list lacks it.
 func (t *transfer) formerPlace(p *Place) uint32 {
-	place := formerPlace{p.Kind, p.Label, p.Category}
+	place := formerPlace{kind: p.Kind, label: p.Label, category: p.Category}
 	if number, known := t.former[place]; known {
 		return number
 	}
@@ -143,6 +145,8 @@ func (p *formerPlace) element(i int) uint64 {
 	return finish(fold(fold(seed, uint64(i)), names))
 }
 
+// recomputeSumOfMoved computes from scratch what moves add to the state hash: the former places, the earlier map, and
+// the slots' ticket numbers.
 func (m *Map) recomputeSumOfMoved() (sum uint64) {
 	for i := range m.former {
 		sum += m.former[i].element(i)

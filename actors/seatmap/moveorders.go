@@ -14,7 +14,7 @@ import "slices"
 func (t *transfer) carryOrders() {
 	holds := &t.from.holds
 	t.numbers = make([]uint32, holds.high)
-	for number := range holds.high {
+	for number := range holds.high { // all numbers that were ever given out
 		t.numbers[number] = none
 		if holds.at(number).ordered() {
 			t.numbers[number] = t.to.holds.take()
@@ -77,7 +77,8 @@ func (t *transfer) book(old uint16) uint16 {
 	return uint16(len(to.books) - 1)
 }
 
-// fare describes an order's place in the old map, and returns the number of a fare in the new map that has its price.
+// fare describes an order's place in the old map, where it has the fare with the given number. It also returns the
+// number of a fare in the new map that has the same ticket type and price.
 func (t *transfer) fare(was *hold, place uint32, fare uint16) (Place, uint16) {
 	p := Place{}
 	t.from.describePlace(&p, place, was.book, fare)
@@ -119,7 +120,7 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 
 		found = append(found, seat)
 		t.carryFare(was, slot, seat)
-		if _, named := t.names[from.plan.Label(slot)]; named {
+		if _, named := t.names[from.plan.Label(slot)]; named { // the request gives this seat a new name
 			t.reseat(was, h, number, slot, seat)
 		}
 	}
@@ -133,11 +134,14 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 
 // reseat records that an order gets a different seat, which is a change of the order.
 func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
-	t.note(was, h, number, t.from.slotMove(slot, StatusSold, StatusFree), t.to.slotMove(seat, StatusFree, StatusSold))
+	freed := t.from.slotMove(slot, StatusSold, StatusFree)
+	taken := t.to.slotMove(seat, StatusFree, StatusSold)
+	t.note(was, h, number, freed, taken)
 }
 
 // note records that an order has a different place, and voids the tickets for the old place. Here had is the order's
-// old record, was describes the old place, and is describes the new place.
+// old record, was describes the old place, and is describes the new place. Their type, move, is the change of a place's
+// status, and has nothing to do with the move to another chart.
 func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 	// All new places of an order are one change, and so share one epoch.
 	if !t.changed[number] {
@@ -166,7 +170,7 @@ func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 // carryAreas gives an order its places in areas. Tickets name their area, so a renamed area gets new tickets.
 func (t *transfer) carryAreas(was, h *hold, number uint32) {
 	from, to := t.from, t.to
-	last := none
+	last := none // the number of the claim that was last added to h
 	for i := was.firstClaim; i != none; i = from.claims.at(i).next {
 		old := from.claims.at(i)
 		place, fare := t.fare(was, old.place, old.fare)
@@ -208,7 +212,7 @@ func (t *transfer) carryCancelled(was, h *hold) {
 
 	for _, c := range slices.Backward(lost) {
 		place, fare := t.fare(was, c.place, c.fare)
-		if c.why == RemovedSplit {
+		if c.why == RemovedSplit { // into is the order that has the place now, and that order has a new number
 			c.into = t.numbers[c.into]
 		}
 		c.place = t.formerPlace(&place)

@@ -66,11 +66,13 @@ func (m *Map) rebuild() error {
 		}
 	}
 
-	// A ledger is a queue of receipts. It counts the bytes of its refusals' texts, to which r.about refers.
+	// A ledger is a queue of receipts. It counts the bytes of its refusals' texts. In the receipt of a refusal, about
+	// says where that text is in the arena, m.text.
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
-				l.bytes += textSize(m.text.get(text(r.about)))
+				refusal := m.text.get(text(r.about))
+				l.bytes += textSize(refusal)
 			}
 		}
 	}
@@ -118,7 +120,7 @@ func (m *Map) recount() {
 	}
 
 	for slot := range uint32(p.slots) {
-		m.tally(p.CategoryOf(slot), p.SectionOf(slot), *m.status.At(slot), 1)
+		m.tally(p.CategoryOf(slot), p.SectionOf(slot), *m.status.At(slot), 1) // a slot is one place
 	}
 
 	// Areas begin without an owned place. The claims of the live holds are then taken from them again.
@@ -141,9 +143,9 @@ func (m *Map) recount() {
 		}
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
-			v := c.move(StatusFree, status)
-			v.place = m.placeOf(c.place) // the claim may name an allotment's share of the area
-			m.moveStatus(v)
+			taking := c.move(StatusFree, status)
+			taking.place = m.placeOf(c.place) // the claim may name an allotment's share of the area
+			m.moveStatus(taking)
 		}
 	}
 }

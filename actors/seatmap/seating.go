@@ -15,8 +15,9 @@ import (
 // and i&63 the bit.
 
 // seating is the state of best available for one event: the free seats, and trees over the best blocks. It is derived
-// from the slots at the event's first best-available request, and is in no snapshot or hash. The decision is the
-// optimum of the score, no matter when or how often seating was built. An event without such requests has no seating.
+// from the slots at the event's first best-available request, and is in no snapshot or hash. A request always gets the
+// seats with the best score, no matter when or how often seating was built, so all replicas decide alike. An event
+// without such requests has no seating.
 //
 // setSlot reports every seat that becomes free or taken. That marks the row; the trees are brought up to date when they
 // are next asked, so that a row that was sold in ten steps is scanned only once.
@@ -32,7 +33,7 @@ type seating struct {
 	totals  [][2]uint32 // the same by category
 	refuse  bool        // the event's orphan rule is OrphansRefuse: trees hold only the blocks that it allows
 	newer   bool        // the orphan rules are those of feature.OrphanRules, and not the earlier ones
-	classes [2]*class   // ordinary; everyone, made when it is first needed
+	classes [2]*class   // by the constants ordinary and everyone; each is made when it is first needed
 
 	scratch seatingScratch
 }
@@ -47,7 +48,7 @@ const (
 func newSeating(m *Map, r *reach) *seating {
 	l := m.plan.layout
 	s := &seating{
-		free:   make([]uint64, len(l.linked)),
+		free:   make([]uint64, len(l.linked)), // linked is another bitmap of all seats, so it has the right length
 		open:   make([]uint64, (len(l.lines)+63)/64),
 		totals: make([][2]uint32, len(m.plan.categories)),
 	}
@@ -61,8 +62,8 @@ func newSeating(m *Map, r *reach) *seating {
 		}
 	}
 	s.replan(m.plan)
-	// The scratch memory must hold the longest row.
 
+	// The scratch memory must hold the longest row.
 	words := 0
 	for i := range l.lines {
 		words = max(words, l.lines[i].words())
@@ -106,10 +107,11 @@ func (s *seating) replan(plan *Plan) {
 
 // set marks a seat as free or taken. The seat may already be in that state.
 func (s *seating) set(slot uint32, free bool) {
-	if group := s.plan.group[slot]; group != noGroup {
+	if group := s.plan.group[slot]; group != noGroup { // the group is the seat's row; a whole table has none
 		row := &s.l.lines[s.l.lineOf[group]]
 		i := slot - row.first
-		wasFree := s.free[row.word+i>>6]>>(i&63)&1 != 0
+		word := s.free[row.word+i>>6]
+		wasFree := word>>(i&63)&1 != 0
 		if wasFree != free {
 			s.change(slot, free)
 		}
@@ -188,8 +190,8 @@ func (s *seating) setRule(rule OrphanRule, level uint8) {
 }
 
 // class holds the trees over the seats of one class, each made when it is first needed. For every size there are two
-// trees of blocks: those that leave no single, and all that may be taken. Best ranks use a tree of single seats, and
-// splits have a tree for every party size.
+// trees of blocks: those that leave no single, and all that may be taken. A request for the best seats wherever they
+// are uses a tree of single seats, and splits have a tree for every party size.
 type class struct {
 	s      *seating
 	kind   int                    // ordinary or everyone
@@ -201,8 +203,8 @@ type class struct {
 	dirty [2*maxTreeParty + 2][]uint64
 	last  uint32 // the row that was marked last, or none if a tree was brought up to date since
 	marks uint64 // how often a row was marked
-	// fresh is, by size, how many marks there were when the trees of blocks were brought up to date; asked has a bit
-	// for each size that was asked for.
+	// fresh has, by size, the value of marks when the trees of blocks were last brought up to date. asked has a bit for
+	// each size that was asked for.
 	fresh [maxTreeParty + 1]uint64
 	asked uint
 }
@@ -255,7 +257,8 @@ func (c *class) ask(size int) {
 	behind := uint64(keepUpMarks)
 	furthest := -1
 	for other := range c.fresh {
-		if c.asked>>other&1 != 0 && c.marks-c.fresh[other] > behind {
+		wasAsked := c.asked>>other&1 != 0
+		if wasAsked && c.marks-c.fresh[other] > behind {
 			behind = c.marks - c.fresh[other]
 			furthest = other
 		}
@@ -284,8 +287,8 @@ func (c *class) refresh(size int) {
 		c.dirty[size][word] = 0
 		for ; rows != 0; rows &= rows - 1 { // each turn clears the lowest set bit
 			line := uint32(word<<6 + bits.TrailingZeros64(rows))
-			for _, number := range c.s.l.ofLine(line) {
-				c.renew(number, size)
+			for _, bankNumber := range c.s.l.ofLine(line) {
+				c.renew(bankNumber, size)
 			}
 		}
 	}

@@ -15,7 +15,8 @@ import (
 // To code a value is to write it, or to read it if s.Reads is set: one function does both (snapshot.go). Each call of
 // the coder names the field for error messages, and most end with the highest value that a reader accepts. s.Want makes
 // a reader reject the snapshot as damaged if a condition is false. A reader also rejects what a writer would never
-// write, such as an empty part, so that a restored map encodes to the same bytes.
+// write, such as an empty part, so that a restored map encodes to the same bytes. s.long codes times and prices,
+// s.Words codes numbers of 32 bits, and coder.Octet codes one byte.
 
 // snapshotPart is a part of a snapshot that only some events have. An event that uses no part keeps the bytes that it
 // had before the part was added.
@@ -49,10 +50,13 @@ func snapshotParts() []snapshotPart {
 
 func (s *snapshot) parts() {
 	all := snapshotParts()
-	s.some("part", len(all), func(i int) bool { return all[i].used(s.m) }, func(i int) { all[i].code(s) })
+	used := func(i int) bool { return all[i].used(s.m) }
+	code := func(i int) { all[i].code(s) }
+	s.some("part", len(all), used, code)
 }
 
-// some codes those of count elements that are used. Each is preceded by its index plus one, and a zero ends the list.
+// some codes a selection from count elements: those for which used returns true. It calls code for each of them. Each
+// is preceded by its index plus one, and a zero ends the list.
 func (s *snapshot) some(what string, count int, used func(i int) bool, code func(i int)) {
 	for last := 0; ; {
 		// A writer looks for the next used element. A reader takes its number from the snapshot instead.
@@ -130,7 +134,8 @@ func (s *snapshot) fares() {
 		}
 	}
 
-	sparse(s, "fare of a place", s.m.eachFare, func(fare *uint16) bool { return *fare != 0 }, func(fare *uint16) {
+	hasOwnFare := func(fare *uint16) bool { return *fare != 0 }
+	sparse(s, "fare of a place", s.m.eachFare, hasOwnFare, func(fare *uint16) {
 		coder.Number(s.Coder, "fare of a place", fare, uint64(len(f.table)-1))
 	})
 }
@@ -147,8 +152,9 @@ func (s *snapshot) types() {
 
 		for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
 			s.Text("fee", &fee.Key, MaxLabelBytes)
-			per := fee.Per.Stored(fee.PaidOnly) // one byte for both fields
-			coder.Octet(s.Coder, "fee", &per, FeePerTicket.Stored(true))
+			per := fee.Per.Stored(fee.PaidOnly)  // one byte for both fields
+			highest := FeePerTicket.Stored(true) // the highest such byte: a fee per ticket, with PaidOnly
+			coder.Octet(s.Coder, "fee", &per, highest)
 			if s.Reads {
 				fee.Per, fee.PaidOnly = readFeePer(per)
 			}
@@ -219,16 +225,16 @@ func withOrderFees(why orderFees) snapshotPart {
 		return false
 	}
 
-	return snapshotPart{used, func(s *snapshot) {
+	return snapshotPart{used: used, code: func(s *snapshot) {
 		holds := func(visit func(*hold)) {
 			for number := range s.m.holds.high {
 				visit(s.m.holds.at(number))
 			}
 		}
 		sparse(s, what, holds, func(h *hold) bool { return h.orderFees == why }, func(h *hold) {
-			if s.Reads && h.state != 0 {
-				// A hold has at most one exception. Only feesParted, for a part that was split off, also applies to
-				// unpaid holds.
+			if s.Reads && h.state != 0 { // state 0 is a free record
+				// A hold has at most one exception, so it must still have the usual value, feesCharged. Only
+				// feesParted, for a hold or order that was split off, also applies to unpaid holds.
 				s.Want(what, h.orderFees == feesCharged && (why == feesParted || h.ordered()))
 				h.orderFees = why
 			}
@@ -305,7 +311,7 @@ func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 		coder.Octet(s.Coder, "allotted", &in, maxNumber)
 		s.Want("allotted", length > 0 && int(in) != last) // neighbouring runs differ
 		for i := uint32(0); s.Reads && i < length; i++ {
-			*a.slots.Edit(slot + i) = allotted{in, in}
+			*a.slots.Edit(slot + i) = allotted{in: in, from: in}
 		}
 		slot += length
 		last = int(in)

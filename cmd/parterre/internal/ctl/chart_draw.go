@@ -17,7 +17,8 @@ import (
 // chartDrawConfig holds the settings of `parterre chart draw`.
 type chartDrawConfig struct {
 	AskConfig
-	event, out string
+	event string // the event whose state is drawn; "" = only the chart is drawn
+	out   string // the file to write; "-" = standard output
 }
 
 func newChartDraw(std cli.Streams) *cobra.Command {
@@ -112,7 +113,7 @@ func askState(ctx context.Context, api *client.Client, event string) (*svg.State
 	}
 	for _, t := range m.Tables {
 		if t.State != "" {
-			s.Tables[t.Table] = t.State[0] // the states' names begin with their letters
+			s.Tables[t.Table] = t.State[0] // svg wants the first letter of the state's name, such as f for "free"
 		}
 	}
 	for _, a := range m.Areas {

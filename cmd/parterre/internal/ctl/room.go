@@ -31,7 +31,7 @@ type roomConfig struct {
 	lane   string // lane of the visitor to recall
 	room   string // "" = the general room
 
-	remarks io.Writer
+	remarks io.Writer // standard error, for warnings and remarks that are no part of the result
 }
 
 // newRoom creates `parterre room list|show|set|delete|verify|pause|resume|close|rate|admit|recall|keys|invite`.
@@ -79,7 +79,7 @@ func newRoom(std cli.Streams) *cobra.Command {
 		recall, invite, newRoomDelete(std, c),
 	)
 
-	// The command list is added last, since it alone has no flag --room.
+	// The subcommand `list` is added after this loop, since it alone has no flag --room.
 	for _, cmd := range root.Commands() {
 		cmd.Flags().Func("room", "the `name` of a named room (default: the general room)", c.nameRoom)
 	}
@@ -192,7 +192,8 @@ func (c *roomConfig) showRoom(out io.Writer, r *client.Room) error {
 }
 
 func printRoom(w io.Writer, r *client.Room) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	const padding = 2 // spaces between the columns
+	table := tabwriter.NewWriter(w, 0, 0, padding, ' ', 0)
 	row := func(name, format string, values ...any) { fmt.Fprintf(table, name+"\t"+format+"\n", values...) }
 
 	row("event", "%s", r.Event)
@@ -228,10 +229,13 @@ func printRoom(w io.Writer, r *client.Room) error {
 
 	row("inside", "%d of %d, %d called", r.Inside, r.MaxInside, r.Called)
 	row("waiting and there", "%d", r.Present)
+	// The pressure is a factor in thousandths, which the cluster's leader measures. It multiplies the rate that is set.
 	row("called a minute", "%d (set: %s; pressure %d ‰)", r.RatePerMinute, perMinute(r.AdmitPerMinute), r.PressurePermille)
 	row("enter within", "%d s", r.EnterWithinSeconds)
 	row("idle, stay", "%d s, %d s", r.IdleSeconds, r.StaySeconds)
 
+	// A room with a draw shows the hash of its seed in advance, and the seed after the draw, so that anybody can check
+	// it.
 	if r.SeedHash != "" {
 		row("seed's SHA-256", "%s", r.SeedHash)
 		row("seed", "%s", cmp.Or(r.Seed, "shown after the draw"))

@@ -84,8 +84,8 @@ func (i *Invoice) IsCredit() bool { return i.Total() < 0 }
 // Invoices are those of one purchase, the oldest first.
 type Invoices []Invoice
 
-// Payable returns the invoice whose reference a buyer is to name in a transfer: the newest one that is no credit note,
-// and whose Number is at most upTo.
+// Payable returns the invoice whose reference a buyer is to name in a bank transfer: the newest one that is no credit
+// note, and whose Number is at most upTo. If there is no such invoice, it returns the first. all must not be empty.
 func (all Invoices) Payable(upTo int64) *Invoice {
 	for i := len(all) - 1; i > 0; i-- {
 		if all[i].Number <= upTo && !all[i].IsCredit() {
@@ -106,7 +106,8 @@ func (s *Sale) InvoicesOf(ctx context.Context, p *Purchase) (Invoices, error) {
 	return s.FindInvoices(ctx, `purchase = $1 order by number`, p.ID)
 }
 
-// InvoicesBelow returns the newest invoices whose numbers are below a number; 0 = of all invoices.
+// InvoicesBelow returns the newest invoices whose numbers are below a number. If number is 0, it returns the newest of
+// all invoices.
 func (s *Sale) InvoicesBelow(ctx context.Context, number int64, limit int) (Invoices, error) {
 	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, limit)
 }
@@ -189,8 +190,8 @@ func (s *Sale) writeAddress(tx *sql.Tx, id string, to *remittance.Address) error
 var ErrNoInvoice = errors.New("sale: nothing was sold to this buyer")
 
 // CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice. The purchase must have none yet, be sold,
-// be no transfer, and have been paid something. An imported order gets none: the old system has stated its VAT, and VAT
-// that is stated twice may be owed twice.
+// and have been paid something. Its tickets must not have been passed on from another purchase (Payer). An imported
+// order gets none (IsPaidBefore): the old system has stated its VAT, and VAT that is stated twice may be owed twice.
 func (p *Purchase) CanGetInvoice() bool {
 	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0 && !p.IsPaidBefore()
 }
@@ -215,6 +216,7 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 	}
 
 	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
+		// resume has the purchase settled again, which writes the invoice. nil = there is no action of staff to record.
 		if err := s.resume(tx, p.ID, nil); err != nil {
 			return err
 		}
@@ -246,16 +248,18 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 
 	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs), VAT: earlier.taxesLeft(bill)}
 	isFee := func(l InvoiceLine) bool { return l.Category == "" }
-	if next.Total() == 0 && len(slices.DeleteFunc(slices.Clone(next.Lines), isFee)) == 0 { // at most a fee has moved
+	// No invoice is due if the total is the same and only lines of fees differ.
+	if next.Total() == 0 && len(slices.DeleteFunc(slices.Clone(next.Lines), isFee)) == 0 {
 		return nil, nil
 	}
 	if err := s.nameLines(ctx, next.Lines, p.Language); err != nil {
 		return nil, err
 	}
 
-	// A restored invoice has only sums. If the real lines come to the same total and VAT, they become its lines, and no
-	// new invoice is due. A bill may itself have a restored sum in place of the lines of deleted events. That sum has
-	// only one of their VAT rates, so the VAT is not compared then.
+	// A restored invoice has only sums, in lines of the category restoredSum. If the real lines come to the same total
+	// and VAT, they become its lines, and no new invoice is due. next.VAT is empty if the VAT is the same. A bill may
+	// itself have a restored sum in place of the lines of deleted events. That sum has only one of their VAT rates, so
+	// the VAT is not compared then.
 	isVATRight := len(next.VAT) == 0 ||
 		slices.ContainsFunc(bill, func(l BillLine) bool { return l.Category == restoredSum })
 	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight {
@@ -336,7 +340,8 @@ func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
 	}
 
 	i.At = jobs.Now()
-	i.Reference = remittance.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
+	shopNumber := crc32.ChecksumIEEE([]byte(s.Store.Shop())) // makes this shop's references differ from those of others
+	i.Reference = remittance.NewReference(shopNumber, i.Number)
 	if i.Printed, err = takeNumber(tx, &i.Account.Numbering, s.local(i.At)); err != nil {
 		return err
 	}

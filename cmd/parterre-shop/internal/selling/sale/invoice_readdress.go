@@ -48,7 +48,7 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address,
 		}
 
 		return s.change(ctx, id, func(tx *sql.Tx) error {
-			if err := s.resume(tx, id, a); err != nil {
+			if err := s.resume(tx, id, a); err != nil { // it makes the purchase due, and records the action a
 				return err
 			}
 			return s.replaceInvoices(tx, p, all, lines, to)
@@ -80,12 +80,13 @@ func (s *Sale) replaceInvoices(
 		Purchase: p.ID, Currency: p.Currency, Lines: lines, ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
 	}
 	credit := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: slices.Clone(next.Lines), To: all.Last().To}
-	credit.VAT = all.taxesLeft(nil) // it takes back exactly the VAT that was stated, with all its roundings
+	// nil is an empty bill, so the credit note takes back exactly the VAT that was stated, with all its roundings.
+	credit.VAT = all.taxesLeft(nil)
 	for i := range credit.Lines {
 		credit.Lines[i].Quantity *= -1
 	}
 	credit.Facts = s.factsOf(credit, all, p, p.Captured)
-	next.Facts = s.factsOf(next, nil, p, p.Captured) // the earlier ones add up to nothing now
+	next.Facts = s.factsOf(next, nil, p, p.Captured) // nil: the earlier invoices now add up to nothing
 
 	if err := s.writeInvoice(tx, credit); err != nil {
 		return err

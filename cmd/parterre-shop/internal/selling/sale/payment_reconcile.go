@@ -25,7 +25,7 @@ const (
 	reconcileRetry = time.Minute // the first pause after a failure; it doubles, since a comparison costs many calls
 )
 
-// ReconcileDaily compares the books with the provider's now and every day, until ctx ends.
+// ReconcileDaily compares the shop's database with the providers' payments, now and every day, until ctx ends.
 func (s *Sale) ReconcileDaily(ctx context.Context) {
 	for retry := reconcileRetry; ctx.Err() == nil; {
 		pause := reconcileEvery
@@ -54,7 +54,7 @@ func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err e
 		differing, compareErr := s.comparePayments(ctx, provider, since, s.compare)
 		found += differing
 
-		learnErr := s.learnMethods(ctx, provider)
+		learnErr := s.learnMethods(ctx, provider) // fills in the payment method of the purchases that lack it
 		err = errors.Join(err, compareErr, learnErr)
 	}
 
@@ -158,7 +158,8 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 // isKnown reports whether the core knows any of the holds that a payment names. If it knows none, the payment may come
 // from a copy of this shop, or belong to another cluster. A person has to find that out, and nothing is refunded.
 func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
-	for _, part := range (&Purchase{Lines: linesOf(&money.About)}).Parts() {
+	purchase := &Purchase{Lines: linesOf(&money.About)} // only for listing the holds that the payment names
+	for _, part := range purchase.Parts() {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 		switch code := client.CodeOf(err); {
 		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent: // try the next hold
@@ -193,7 +194,8 @@ func (s *Sale) unknown(money *pay.Payment) error {
 	return s.Store.Tx(c.open)
 }
 
-// bringBack writes the purchase of a payment that the books lack, unless staff have settled the payment as unknown.
+// bringBack writes the purchase of a payment that the database lacks, unless staff have settled the payment's case of
+// the kind CaseUnknown. It reports whether it has written the purchase.
 func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
 	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {

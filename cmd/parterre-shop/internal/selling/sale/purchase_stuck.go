@@ -31,6 +31,7 @@ func (s *Sale) stuck(ctx context.Context, p *Purchase, why string) (jobs.Next, e
 	c := p.newCase(CaseStuck, cost, p.Amount, why)
 	s.logCase(c)
 
+	// The new case replaces the purchase's open cases of this kind that were about another cost.
 	dropOthers := store.Statement(`delete from money_cases
 		where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`, p.ID, CaseStuck, c.ID)
 	next := jobs.Next{Wait: stuckPause, Write: store.InOrder(c.open, dropOthers, p.postStuck)}
@@ -66,7 +67,9 @@ func (p *Purchase) heldRefund(known []Case) *Case {
 		}
 	}
 	// The amount includes what would go back to gift cards, and to the earlier purchase of an exchange.
-	return l.newCase(CaseHeld, l.serial(CaseHeld), max(0, back.refund)+back.toGiftCard+back.toCredit, "")
+	amount := max(0, back.refund) + back.toGiftCard + back.toCredit
+	const noDetail = ""
+	return l.newCase(CaseHeld, l.serial(CaseHeld), amount, noDetail)
 }
 
 // postStuck writes what is known of a stuck purchase into the journal. For a sold purchase it posts the present bill,
@@ -82,11 +85,11 @@ func (p *Purchase) postStuck(tx *sql.Tx) error {
 		return err
 	}
 
-	now := &stored[0]
+	totals := &stored[0] // the purchase's only row
 	if p.SoldAt > 0 {
-		now.bill = sold.bill
+		totals.bill = sold.bill
 	} else {
-		now.takeProviderSums(sold.money)
+		totals.takeProviderSums(sold.money)
 	}
-	return journal.Post(tx, p.ID, jobs.Now(), now.rows(sold.kinds)...)
+	return journal.Post(tx, p.ID, jobs.Now(), totals.rows(sold.kinds)...)
 }

@@ -40,11 +40,13 @@ const sealedAccount = "refund account"
 // ErrNoAccountWanted says that a purchase has no refund to transfer, or has an account already.
 var ErrNoAccountWanted = errors.New("sale: the purchase takes no bank account")
 
-// NeedsAccount reports whether the buyer names an account for a case. A failed or refused refund does not count: its
-// card may be stolen, or the provider may make it at the next try.
+// NeedsAccount reports whether the buyer is to name an account for a case. That is so only if the payment is too old
+// for a refund. A failed or refused refund does not count: its card may be stolen, or the provider may make it at the
+// next try.
 func (c *Case) NeedsAccount() bool { return c.Kind == CaseTooOld }
 
-// AwaitsTransfer reports whether a purchase has an open case that needs an account, and its buyer is not erased.
+// AwaitsTransfer reports whether a purchase waits for staff to make a bank transfer: it has an open case that needs an
+// account, and its buyer is not erased. An erased buyer has no mail address (p.sealed.mail).
 func (s *Sale) AwaitsTransfer(ctx context.Context, p *Purchase) (bool, error) {
 	if p.Owed == 0 || p.sealed.mail == nil {
 		return false, nil
@@ -79,6 +81,7 @@ func (s *Sale) MailAccountKey(ctx context.Context, p *Purchase) error {
 }
 
 // notifyOfAccount queues a mail that confirms a purchase's account, or asks for an account if it has none.
+// The mail's name is random, so that it is queued even if the purchase has had such a mail before.
 func notifyOfAccount(tx *sql.Tx, id string) error {
 	return AddMail(tx, id+".account."+rand.Text(), id, MailAccount)
 }

@@ -20,7 +20,7 @@ import (
 // while any line has tickets, even if the line that was charged is returned. A restored purchase has no bill that would
 // show this, and would refund the fee. So the record names the fee's event in advance (keptFeeOf).
 func (s *Sale) recordChange(ctx context.Context, p *Purchase) error {
-	sold, err := s.sold(ctx, p)
+	sold, err := s.sold(ctx, p) // the purchase's orders; sold.of has the family of each line
 	if err != nil {
 		return err
 	}
@@ -59,13 +59,13 @@ func (s *Sale) recordSharedFee(ctx context.Context, id string) error {
 
 // changeUnderWay returns the record's entry for an unfinished change of several orders, or nil if there is none.
 func (p *Purchase) changeUnderWay() *record.Change {
-	switch terms := p.accepted; {
+	switch terms := p.accepted; { // accepted says how the step Cancel carries out a refund
 	case p.refundsSeveralOrders():
 		return &record.Change{
 			Refunds: p.Cancelling, Event: terms.First.Event, Order: terms.First.Hold, Version: terms.Version,
 			AllTheSame: terms.AllTheSame,
 		}
-	case p.Lines[0].Intent.orders() > 1: // a change of seats or ticket types
+	case p.Lines[0].Intent.orders() > 1: // a pending change of seats or ticket types, in more than one order
 		return &record.Change{} // the record says only that there was one
 	}
 	return nil
@@ -81,6 +81,7 @@ func (r *Repair) restoreChange(p *Purchase, c *record.Change) func(*sql.Tx) erro
 		return r.openCase(p, "change", whyChange)
 	}
 
-	terms := acceptedPlan{First: Part{c.Event, c.Order}, Version: c.Version, AllTheSame: c.AllTheSame}
+	first := Part{Event: c.Event, Hold: c.Order}
+	terms := acceptedPlan{First: first, Version: c.Version, AllTheSame: c.AllTheSame}
 	return store.InOrder(p.restart(Cancel), p.set(`cancelling = $2, accepted = $3`, asJSON{c.Refunds}, asJSON{terms}))
 }
