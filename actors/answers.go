@@ -22,7 +22,7 @@ const tooLong = command.MaxSmallResultEntries + 1
 var (
 	// wholeAnswers is for a result that consists of one answer.
 	wholeAnswers = seatmap.WholeAnswers(1)
-	// shortAnswers ends both the list of places and the history at tooLong.
+	// shortAnswers ends both the list of places (the first argument) and the history (the second) at tooLong.
 	shortAnswers = seatmap.ShortAnswers(tooLong, tooLong)
 	// shortParts ends only the history. It keeps all places, since an answer's total price is added up from them, and a
 	// command about a group of events is decided by the totals of its parts.

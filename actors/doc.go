@@ -1,26 +1,26 @@
-// Package actors owns the replicated state of one partition on one node: its charts, its events, and one actor
-// (proto.actor) per event, which alone changes that event's seat map.
+// Package actors owns the replicated state of one partition on one node: its charts, its events, and one actor per
+// event, which alone changes that event's seat map. The actors come from the library proto.actor.
 //
 // # How an entry is applied
 //
 // The log calls [Partition.Apply] with the commands of one committed entry, always from one goroutine. Apply groups
 // them by event, sends ONE message to the actor of each touched event, runs those actors (dispatcher.go; a large entry
 // of many events is shared among some goroutines), and waits for all of them on one counter. An actor decides its
-// commands in their order, fills the caller's result slots in place, and reports the event's new hash and next deadline
-// with its completion. Commands about charts and new events are barriers: the commands before them are decided first,
-// then the apply goroutine decides them itself. Then the entry's index becomes [Partition.AppliedIndex].
+// commands in their order, and writes their results into the caller's slice. When it is done, it reports the event's
+// new hash and next deadline. Commands about charts and new events are barriers: the commands before them are decided
+// first, then the apply goroutine decides them itself. Then the entry's index becomes [Partition.AppliedIndex].
 //
 // # What an actor must not do
 //
 // An actor never calls Raft, another actor, or anything that waits. Requests never queue in its mailbox before the log
 // has them; a mailbox holds these messages only: batch (commands of a committed entry), freeze (copy-on-write state for
 // a snapshot), check (hash from scratch), publish (a view is wanted), and the few others of eventactor.go. Each message
-// is a pointer to a type of this package. No message type may have a method GetMessages, since proto.actor would unroll
-// it. There are no futures.
+// is a pointer to a type of this package. No message type may have a method GetMessages, since proto.actor would take
+// it for a batch of several messages. The futures of proto.actor are not used.
 //
 // # Views
 //
-// Readers never enter an actor. An actor publishes immutable views. It publishes at once when a reader demands a
+// Readers send an actor no queries. An actor publishes immutable views. It publishes at once when a reader demands a
 // revision that is decided ([Event.ViewAt], [Event.Fresh]), otherwise at most every [ViewInterval]. If the last view
 // was not read, it publishes at most every [UnseenViewInterval], and [Event.Recent] asks for a newer view. The
 // partition's publisher makes sure that the last change is shown even if no command follows it.
@@ -33,11 +33,11 @@
 // # Waiting rooms
 //
 // An event may have a general waiting room and named rooms (package waitroom), owned by the same actor. The first OpPut
-// creates a room, and OpDelete deletes it (roomrequests.go). A command that takes places passes their guards first
-// (roomguards.go). Rooms see the log time and their stock with every entry, so deadlines expire on time and a freed
-// place is given out at once. Each room is part of the event's hash and has its own record in snapshots. An event
-// without a room pays only a nil check. Rooms change with every visitor, so they have
-// their own views ([Event.Rooms]), and the seat map is not encoded again for them.
+// creates a room, and OpDelete deletes it (roomrequests.go). A command that takes places is first checked against the
+// rooms (roomguards.go). With every entry, rooms see the log time and their stock (the counts of free, held and sold
+// places), so deadlines expire on time and a freed place is given out at once. Each room is part of the event's hash
+// and has its own record in snapshots. An event without a room pays only a nil check. Rooms change with every visitor,
+// so they have their own views ([Event.Rooms]), and the seat map is not encoded again for them.
 //
 // # Invariants
 //
@@ -46,9 +46,9 @@
 //   - A panic while deciding never restarts an actor (it would come back empty): the partition halts on this node with
 //     a [PanicError], and from then on nothing is applied, frozen, encoded or published.
 //   - A view's revision never decreases, except when a snapshot is restored.
-//   - A command touches only the events that it is about, and at most a path of each sorted table. Only snapshots and
-//     [Partition.SetBack] visit all events.
-//   - An event begins after the revisions of every deleted event of its name (deletednames.go).
+//   - A command touches only the events that it is about, and at most one path from root to leaf in each B-tree. Only
+//     snapshots and [Partition.SetBack] visit all events.
+//   - If an event gets the name of a deleted one, its revisions begin above that one's last revision (deletednames.go).
 //   - A damaged snapshot is an error that wraps [ErrSnapshot]; it replaces nothing.
 //
 // # Limits
@@ -59,6 +59,8 @@
 //
 // # Lock order
 //
-// deciding (Apply, Freeze, Restore, Stop: one at a time) → registry (events and charts; readers share it) → the
-// schedules' own locks, which are leaves. Only deciding may be held while waiting for an actor.
+// Locks are taken in this order. First comes Partition.deciding, which lets only one of Apply, Freeze, Restore and Stop
+// run at a time. Then comes Partition.registry, which guards events and charts, and which readers share. Last come the
+// locks of the schedules of deadlines and views, under which no other lock is taken. Only deciding may be held while
+// waiting for an actor.
 package actors

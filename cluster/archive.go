@@ -43,7 +43,8 @@ type shipping struct {
 	running sync.WaitGroup
 }
 
-// shipRestLimit is how long a node that stops waits for the archive: supervisors kill it soon.
+// shipRestLimit is how long a stopping node waits for the archive. It is short, since a process manager such as systemd
+// kills a node that takes long to stop.
 const shipRestLimit = 5 * time.Second
 
 // ShipRest ships the last committed entries to the archive, if there is one. Call it after Drain, before Close.

@@ -21,11 +21,13 @@ const MaxSamplesBytes = maxMessageBytes - 1<<10
 type Sampler interface {
 	// Tick is called at the start of each second of the cluster's time.
 	Tick()
-	// Answer returns the answer to a peer's question, or nil. It runs on the link's reader, and must not wait.
+	// Answer returns the answer to a peer's question, or nil. It must not wait, since it runs in the goroutine that
+	// reads all messages from that peer.
 	Answer(question []byte) []byte
 }
 
-// StartSampler ticks a sampler until the node closes. The newest sampler answers the peers.
+// StartSampler calls s.Tick each second until the node closes. If several samplers are started, the last one answers
+// the peers.
 func (n *Node) StartSampler(s Sampler) {
 	n.sampler.Store(&s)
 	n.spawn(guard.Task(n.log, "taking samples").Restarting(n.ctx, func() {

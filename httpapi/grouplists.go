@@ -40,9 +40,11 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 			return
 		}
 
+		// pageOf raises q.Limit to one more than the page's length. The extra result shows that there is a next page.
 		limit := r.pageOf(q)
 		all, next := a.findInGroup(r, q, name, eventsPerPage)
 
+		// The page counts against the node's limit on the bytes of answers, until it is sent.
 		share := a.newPageShare()
 		defer share.end()
 		r.answer(http.StatusOK, func(w *writer) {
@@ -93,7 +95,7 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, maxEvents i
 			q.After = after
 		}
 		f := r.findIn(ctx, e, q)
-		if f == nil {
+		if f == nil { // findIn has refused the request
 			return nil, ""
 		}
 		if len(f.numbers) > 0 {

@@ -25,11 +25,11 @@ type Replay struct {
 	term uint64 // term of the newest entry
 }
 
-// NewReplay creates a replay without state. The machine must be empty, and its owner stops it.
+// NewReplay creates a replay without state. The machine must be empty. The caller stops the machine afterwards.
 func NewReplay(partition uint32, machine *actors.Partition, logger *slog.Logger) *Replay {
 	return &Replay{fsm: &fsm{
 		machine:  machine,
-		proposer: &proposer{}, // it awaits no entry
+		proposer: &proposer{}, // the FSM passes results to a proposer, but this one never waits for any
 		logger:   logger,
 		metrics:  newMetrics(nil, partition),
 		onHalt:   func(error) {},

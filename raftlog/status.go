@@ -14,9 +14,9 @@ type Status struct {
 	Applied, Committed, Last uint64
 	HashIndex                uint64 // where the state hash was last compared with the leader's
 	Hash                     uint64 // the state hash at HashIndex
-	QueueCommands            int
+	QueueCommands            int    // how many commands wait on this node to be proposed
 	Voters                   []Member
-	Halted                   string // reason, "" if running
+	Halted                   string // why this replica has stopped; "" while it runs
 
 	// Deprecated: use Leadership, which is the same.
 	Lead Leadership `json:"-"`

@@ -37,7 +37,7 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 	v.free = s.free[first : first+words]
 	linked := l.linked[first : first+words] // no aisle is between this seat and the next
 	v.soldAlone = nil
-	if s.newer { // since feature.OrphanRules
+	if s.newer { // only since feature.OrphanRules do seats that are sold alone not count as singles
 		v.soldAlone = l.soldAlone[first : first+words]
 	}
 
@@ -59,7 +59,8 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 		return
 	}
 
-	// A joint is a pair of free neighbours; a run of size-1 joints between seats that fit is a block.
+	// A joint is a pair of free neighbours. v.run gets the joints between seats that fit, and size-1 of these in a row
+	// are a block. later(bitmap, i, 1) gives each seat the bit of the seat on its right.
 	for i := range linked {
 		v.joints[i] = v.free[i] & later(v.free, i, 1) & linked[i]
 		v.run[i] = fit[i] & later(fit, i, 1) & linked[i]
@@ -108,7 +109,9 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 
 	clean := starts &^ leftOne &^ rightOne
 	if refuse {
-		starts &= clean | (leftOne &^ right) | (rightOne &^ left) // or the run has just one seat more than the block
+		// The orphan rule also allows a single on one side if the other side has no free neighbour. The run then has
+		// just one seat more than the block, so no choice avoids the single.
+		starts &= clean | (leftOne &^ right) | (rightOne &^ left)
 	}
 	v.starts[0] = starts
 	v.clean[0] = clean
@@ -183,7 +186,7 @@ func (s *seating) bestOf(v *bankBlocks) (clean, all uint32) {
 				best = sum
 				all = slot
 			}
-			if sum < bestClean && v.clean[i]>>bit&1 != 0 {
+			if sum < bestClean && v.clean[i]>>bit&1 != 0 { // this block leaves no single
 				bestClean = sum
 				clean = slot
 			}

@@ -177,7 +177,8 @@ func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 		return nil
 	}
 
-	// refuse and newer say under which rule about single seats the seating was built.
+	// The new seating needs the same orphan rule, which says whether a choice may leave a single free seat. refuse says
+	// that it may not, and newer that the rule is the one of feature.OrphanRules.
 	again := newSeating(m, r)
 	again.refuse = s.refuse
 	again.newer = s.newer
@@ -239,6 +240,7 @@ func (c *class) compare(again *class) error {
 		}
 	}
 
+	// A split seats a party in several blocks (split.go). There is a tree of splits for each size of party.
 	for party := range c.splits {
 		if c.splits[party].splits == nil {
 			continue

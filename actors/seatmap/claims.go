@@ -4,7 +4,8 @@ import "github.com/parterre/parterre/actors/feature"
 
 // This file maintains claims and rosters. Claims form linked lists, called chains: a live hold has a chain for its
 // places in areas, and a roster has one for all its places, with a claim for each slot, too. A claim's place is a slot,
-// or m.plan.slots + area; placeOf gives that form for a claim that names an allotment's share of the area.
+// or m.plan.slots + area. If an event has allotments, it is m.plan.slots + share instead, where a share is one
+// allotment's part of an area. placeOf turns that back into m.plan.slots + area.
 //
 // An opened hold is one between Map.open and Map.close, which keep its part of the state hash up to date. Claims do
 // that themselves: each change subtracts the old element from m.sum, and adds the new one.
@@ -32,7 +33,7 @@ func (m *Map) freeClaims(first uint32) {
 	for number := first; number != none; {
 		next := m.claims.at(number).next
 		m.sum -= m.claimElement(number)
-		m.claims.give(number)
+		m.claims.give(number) // returns the record to the slab
 		number = next
 	}
 }
@@ -40,7 +41,8 @@ func (m *Map) freeClaims(first uint32) {
 // claimed returns how many places of an area a live hold has, of a ticket type or of all ("").
 func (m *Map) claimed(h *hold, area uint32, ticketType string) (places int32) {
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
-		if c := m.claims.at(number); m.placeOf(c.place) == uint32(m.plan.slots)+area && m.isOfType(h, c, ticketType) {
+		c := m.claims.at(number)
+		if m.placeOf(c.place) == uint32(m.plan.slots)+area && m.isOfType(h, c, ticketType) {
 			places += int32(c.quantity)
 		}
 	}
@@ -80,7 +82,8 @@ func (m *Map) takeClaimed(h *hold, place uint32, ticketType string, limit int32)
 	return taken
 }
 
-// mergeClaim gives a held hold places of an area, and merges them with its places of the same fare there.
+// mergeClaim gives places of an area to a hold in the state held, and merges them with its places of the same fare
+// there.
 func (m *Map) mergeClaim(h *hold, c claim) {
 	number := h.firstClaim
 	for number != none && (m.claims.at(number).place != c.place || m.claims.at(number).fare != c.fare) {
@@ -153,8 +156,8 @@ func (m *Map) saveRoster(h *hold, keep bool) {
 	h.epoch++
 }
 
-// keepsPast reports whether a request that changes an order will be remembered with the amount due. Computing that
-// amount needs the order's previous places.
+// keepsPast reports whether a request that changes an order must save the order's present places as a roster. It must
+// if it has an idempotency key: a retry is answered with the amount due, which is computed from those places.
 func (m *Map) keepsPast(d *decision) bool {
 	return m.level >= feature.TicketTypes && d.req.Key != Key{}
 }
@@ -179,7 +182,7 @@ func (m *Map) copyPlaces(h *hold) (first uint32) {
 	return first
 }
 
-// rosterOf returns the roster of a past epoch.
+// rosterOf returns the number of a hold's roster for a past epoch. That roster must have been saved.
 func (m *Map) rosterOf(h *hold, epoch uint32) uint32 {
 	number := h.past
 	for m.rosters.at(number).epoch != epoch {

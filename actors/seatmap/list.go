@@ -45,12 +45,12 @@ func (r *Records) Revision() uint64 { return r.state.revision }
 // Query selects holds or orders. An empty field matches all.
 type Query struct {
 	Orders           bool      // orders, not holds
-	State            HoldState // orders: confirmed or cancelled; holds: held (the default) or expired
+	State            HoldState // orders: confirmed or cancelled (default: both); holds: held (the default) or expired
 	Buyer, Reference string
-	Place            string // a place that they have now: a seat's label, or the key of a whole table or an area
-	After            ID     // the last hold or order that the caller knows
-	Limit            int
-	Metadata         MetadataField // of the hold or order itself
+	Place            string        // a place that they have now: a seat's label, or the key of a whole table or an area
+	After            ID            // the last hold or order that the caller knows
+	Limit            int           // the most matches to return; 0 = all
+	Metadata         MetadataField // a field of the hold or order itself, not of one of its tickets
 	// SinceMillis and BeforeMillis bound when an order was confirmed, or when a hold was made.
 	SinceMillis, BeforeMillis int64
 	// Account selects a partner's holds or orders, and After must then be among them. Each account chooses its own
@@ -69,7 +69,7 @@ var (
 type listed struct {
 	confirmed int64 // 0 for holds, and for orders from before feature.OrderHistory
 	id        ID
-	number    uint32
+	number    uint32 // the number of its record, which does not affect the order
 }
 
 func (l listed) compare(other listed) int {
@@ -84,7 +84,8 @@ func (r *Records) listed(number uint32) listed {
 	return listed{confirmed: h.confirmedMicros(), id: h.id, number: number}
 }
 
-// Find returns the numbers of the matching holds or orders, in order of creation. Pass them to Read.
+// Find returns the numbers of the matching holds or orders. Holds come in the order of their creation, and orders in
+// that of their confirmation. Pass the numbers to Read.
 func (r *Records) Find(q *Query) (numbers []uint32, err error) {
 	place := none // any place
 	if q.Place != "" {
@@ -116,6 +117,7 @@ func (r *Records) after(q *Query) (l listed, known bool) {
 
 	// The copy has no index of ids.
 	for number := range r.state.holds.high {
+		// reaches says that the account may see the order.
 		if h := r.state.holds.at(number); h.id == q.After && h.ordered() && r.state.reaches(q.Account, number) {
 			return r.listed(number), true
 		}
@@ -127,7 +129,7 @@ func (r *Records) after(q *Query) (l listed, known bool) {
 // at all of them. Whenever it has collected twice the limit, it sorts them and keeps the first half.
 func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed) {
 	limit := cmp.Or(q.Limit, int(r.state.holds.high)+1) // without a limit: more than there are records
-	first := func() []listed {
+	sortAndCut := func() []listed {
 		slices.SortFunc(found, listed.compare)
 		return found[:min(len(found), limit)]
 	}
@@ -143,11 +145,11 @@ func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed)
 
 		found = append(found, l)
 		if len(found) == 2*limit {
-			found = first()
+			found = sortAndCut()
 			last = found[limit-1]
 		}
 	}
-	return first()
+	return sortAndCut()
 }
 
 // wanted reports whether a hold or order matches a query. place is the number of q.Place, or none.
@@ -185,8 +187,10 @@ func (q *Query) inTime(h *hold) bool {
 }
 
 func (r *Records) hasMetadata(number uint32, f MetadataField) bool {
+	// NoTicket says that the entry belongs to the hold or order itself.
+	wanted := MetadataEntry{Ticket: NoTicket, Name: f.Name, Value: f.Value}
 	for e := range MetadataEntries(r.state.metadataOf(number)) {
-		if e == (MetadataEntry{NoTicket, f.Name, f.Value}) { // NoTicket: it belongs to the hold or order itself
+		if e == wanted {
 			return true
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // is nil in other events.
 //
 // A place's fare keeps the price and the category at which it was taken, so a change of prices touches no hold or
-// order. The event stores each distinct fare once, in the table m.fares (fares.go). An argument named is the fare that
-// the request asks for. A price of its own is one that the caller chose.
+// order. The event stores each distinct fare once, in the table m.fares (fares.go). A parameter with the name "named"
+// is the fare that the request asks for. An "own price" is one that the caller chose, in place of the listed one.
 
 // maxLiveFares is the number of fares at which an event with live prices refuses new prices, and moves of seats to
 // other categories. The rest of the table is a reserve, so that places can still be sold at all prices in force.
@@ -79,6 +79,7 @@ func (m *Map) livePricesElement() uint64 {
 	if m.live == nil {
 		return 0
 	}
+	// element takes the number of a book. The live prices have none, and their seed sets them apart from book 0.
 	return finish(fold(seedLivePrices, m.live.element(0)))
 }
 
@@ -126,7 +127,7 @@ func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	switch {
 	case was.Type != next.Type:
 		// Another ticket type gets the price and the category in force.
-	case next.hasOwnPrice():
+	case next.hasOwnPrice(): // the request sets a price, and the seat keeps only its category
 		next.category = was.category
 	case !was.hasOwnPrice():
 		return was
@@ -195,9 +196,9 @@ func withTicketFees(price int64, fees []Fee) int64 {
 	return total
 }
 
-// livePrices writes the ticket types with their prices in force, which no book has, and the slots that have changed
-// their category into a snapshot, or reads them from it if s.Reads is set. s.Want marks a snapshot that is being read
-// as damaged unless its condition holds.
+// livePrices writes two things into a snapshot: the ticket types with their prices in force, which no book has, and the
+// slots that have changed their category. If s.Reads is set, it reads them from the snapshot instead. s.Want then marks
+// the snapshot as damaged unless its condition holds.
 func (s *snapshot) livePrices() {
 	m := s.m
 	types := m.config.TicketTypes

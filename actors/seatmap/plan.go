@@ -19,7 +19,7 @@ import (
 type PlanSpec struct {
 	Categories []CategorySpec
 	Sections   []SectionSpec
-	Rows       []RowSpec // of a section: one behind the other
+	Rows       []RowSpec // the rows of a section are given in the order in which they stand behind each other
 	// Listed has, for each seat of the rows in the order given here, its number in chart order, from 0; nil if both
 	// orders are the same.
 	Listed []uint32
@@ -91,7 +91,7 @@ const (
 	MaxPlanCodeBytes = 32 << 20
 )
 
-// FitsChars reports whether a text has at most so many characters, as people and JSON Schema count them.
+// FitsChars reports whether a text has at most maxChars characters. Like JSON Schema, it counts code points, not bytes.
 func FitsChars(s string, maxChars int) bool {
 	return len(s) <= maxChars || utf8.RuneCountInString(s) <= maxChars
 }
@@ -110,9 +110,11 @@ type Plan struct {
 	labels   texts
 	category []uint16
 	drawn    []uint16 // the category in the chart; an event may have moved the slot to another (categories.go)
-	group    []uint32 // row number; rows + table number for a table's seat; noGroup for a whole table
-	rank     []uint32 // 0 best; equal ranks are ordered by slot
-	flags    []SeatFlags
+	// group is a seat's row number. For a seat at a table it is len(rows) + the table's number, and for a whole table
+	// it is noGroup.
+	group []uint32
+	rank  []uint32 // 0 best; equal ranks are ordered by slot
+	flags []SeatFlags
 
 	rows   []row
 	rowKey texts
@@ -125,7 +127,7 @@ type Plan struct {
 	areas      []AreaSpec
 
 	layout     *layout // the rows, prepared for best available
-	extraBanks int     // parts of rows (banks, layout.go) that changes of categories have added
+	extraBanks int     // how many banks changes of categories have added; a bank is one category's seats in one row
 
 	listed []uint32 // by slot of a row: its number in chart order; nil where that is the slot's own
 	long   bool     // some text fits its limit in characters, but not in bytes: see Level
@@ -146,7 +148,8 @@ type row struct {
 	section      int32 // -1 for none
 }
 
-// table is a table: sold by seat it owns the slots first..first+chairs-1, sold whole it is the slot first.
+// table describes a table. If it is sold by seat, it has the slots first..first+chairs-1. If it is sold whole, it has
+// only the slot first.
 type table struct {
 	first, chairs uint32
 	rank          uint32
@@ -158,7 +161,8 @@ const (
 	noGroup = ^uint32(0)
 	// aisleAfter marks, among a seat's flags, that the next seat of the row is not a neighbour.
 	aisleAfter SeatFlags = 1 << 7
-	// soldAlone marks a seat that is no loss if it is left single: see markSoldAlone. It follows from the other flags.
+	// soldAlone marks a seat that is no loss if it is left without a free neighbour, such as a wheelchair place.
+	// markSoldAlone derives it from the other flags.
 	soldAlone SeatFlags = 1 << 6
 	// publicFlags are the flags that a drawing may set.
 	publicFlags = SeatAccessible | SeatCompanion | SeatRestrictedView
@@ -227,7 +231,8 @@ func (p *Plan) Area(key string) (index int, ok bool) {
 	return number, true
 }
 
-// place finds a seat or area by the number that it has in records: slot, or Slots + area.
+// place finds a seat, a whole table or an area by its name. It returns the number that the place has in records: its
+// slot, or Slots() + the area's index.
 func (p *Plan) place(label string) (number uint32, ok bool) {
 	name, ok := p.name(label)
 	return name, ok && int(name) < p.slots+len(p.areas)
@@ -335,6 +340,7 @@ func (p *Plan) addName(name uint32) bool {
 	if _, taken := p.name(text); taken {
 		return false
 	}
-	p.names.Insert(hashText(text), name, nil) // compile has reserved room, so the index does not grow
+	// compile has reserved room, so the index does not grow. Only growing would need the last argument.
+	p.names.Insert(hashText(text), name, nil)
 	return true
 }

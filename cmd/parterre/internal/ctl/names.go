@@ -25,7 +25,9 @@ type chartNames struct{ places, rows, sections, categories *chart.Names }
 // comma.
 func askNames(ctx context.Context, api *client.Client, event string) (*chartNames, error) {
 	d, err := askChart(ctx, api, event)
-	if errors.As(err, new(*client.Problem)) { // the next request reports any other problem
+	// A Problem is a refusal by the node. If its reason is another one, such as an unknown event, the command's next
+	// request reports it.
+	if errors.As(err, new(*client.Problem)) {
 		return &chartNames{}, nil
 	}
 	if err != nil {
@@ -86,7 +88,8 @@ func (n *chartNames) selection(text string) (s client.Selection, err error) {
 	return s, nil
 }
 
-// swaps reads pairs of seats, as A-1-5=C-3-4; nil = there are none.
+// swaps reads pairs of seats, such as A-1-5=C-3-4, and maps the first seat of each pair to the second. It returns nil
+// if the text has no pairs.
 func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
 	areSeats := func(from, to string) bool { return n.places.Has(from) && n.places.Has(to) }
 	isKnown := func(item string) bool {

@@ -12,9 +12,10 @@ import (
 
 // followSignals handles what process managers send to a node, until stop is called:
 //
-//   - SIGTERM and SIGINT: main ends the command's context, which drains. The second one ends the process at once.
-//     Nothing acknowledged is lost by that.
-//   - SIGHUP: see reloader.
+//   - SIGTERM and SIGINT: on the first signal, main ends the command's context, and the node drains (it finishes its
+//     work, and stops). This function only waits for a second signal, which ends the process at once. No acknowledged
+//     write is lost by that.
+//   - SIGHUP reloads the settings. The type reloader handles it.
 //   - SIGPIPE: the reader of the log is gone, which is no reason to stop selling.
 //
 // SIGQUIT keeps Go's own meaning: it prints the stacks of all goroutines, and ends the process.
@@ -24,6 +25,7 @@ func followSignals(log *slog.Logger) (stop func()) {
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	signal.Ignore(syscall.SIGPIPE)
 
+	// A panic in this goroutine ends the program. The argument of guard.Process says why it must.
 	guard.Process("no signal could stop the node").Go(func() {
 		ending := false
 		for {

@@ -22,7 +22,8 @@ import (
 // the host's network address and gets TLS, so that other hosts can join it. A shop on the same host is then pointed at
 // the nodes. s.node has the node's settings, and s.pending is the task that is under way.
 
-// checkGrowing returns all that keeps a single node on loopback from becoming the first node of a cluster.
+// checkGrowing returns all reasons why a single node on loopback cannot become the first node of a cluster. It also
+// chooses the host's address.
 func (s *settingUp) checkGrowing(ctx context.Context) error {
 	err := errors.Join(s.checkNotHandMade(), s.checkNoAuthority(), s.checkKeeps(s.flagSettings()), s.chooseAddress())
 	if err != nil {
@@ -31,9 +32,9 @@ func (s *settingUp) checkGrowing(ctx context.Context) error {
 	return errors.Join(s.checkSingleNode(ctx), s.checkSamePartitions(ctx), s.checkPorts(ctx), s.checkShopUsesNode())
 }
 
-// checkGrowingAgain checks the command line of a run that finishes the growth. The node may be stopped.
+// checkGrowingAgain checks the command line when an earlier run was interrupted in grow. The node may be stopped.
 func (s *settingUp) checkGrowingAgain(ctx context.Context) error {
-	if s.isFromSetup() {
+	if s.isFromSetup() { // the earlier run has already written the node's new settings
 		return s.checkSameFlags(ctx)
 	}
 	return errors.Join(s.checkKeeps(s.flagSettings()), s.chooseAddress())
@@ -63,10 +64,11 @@ func (s *settingUp) checkSingleNode(ctx context.Context) error {
 	return nil
 }
 
-// overridingShopLine matches the lines of the shop's unit and environment that would keep it at the node's old address.
+// overridingShopLine matches the lines of the shop's systemd unit and environment file that would keep the shop at the
+// node's old address.
 var overridingShopLine = regexp.MustCompile(`(?m)^[^#\n]*(PARTERRE_SHOP_(?:ENDPOINTS|CA)|--endpoints|--ca)[= ]`)
 
-// checkShopUsesNode returns an error if this host has a shop that a setup cannot lead to the node's new address.
+// checkShopUsesNode returns an error if this host has a shop whose address for the node the setup cannot change.
 func (s *settingUp) checkShopUsesNode() error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
@@ -108,7 +110,7 @@ func (s *settingUp) grow(ctx context.Context) error {
 	if err := server.Await(ctx, s.checkMoved); err != nil {
 		return err
 	}
-	if err := s.settle(ctx); err != nil {
+	if err := s.settle(ctx); err != nil { // the last steps of a setup, which include updateShop
 		return err
 	}
 
@@ -119,7 +121,8 @@ func (s *settingUp) grow(ctx context.Context) error {
 	return nil
 }
 
-// moveNode stops the node, and gives it the host's address. The settings come last, so they show that this is done.
+// moveNode stops the node, and gives it the host's address. It writes the settings last. So if they are written, an
+// earlier run has done the whole move.
 func (s *settingUp) moveNode(ctx context.Context) error {
 	if s.isFromSetup() {
 		return nil
@@ -127,7 +130,8 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 
 	own := s.ownSettings(s.node["node"])
 	if server.Exists(server.ShopSettings) { // the shop forwards its customers' addresses, so it is a proxy
-		own["trusted-proxies"] = strings.TrimPrefix(s.node["trusted-proxies"]+","+s.address.String(), ",")
+		proxies := s.node["trusted-proxies"] + "," + s.address.String()
+		own["trusted-proxies"] = strings.TrimPrefix(proxies, ",") // the list may have been empty
 	}
 
 	// The node's data has its peer address, too. The node's own user rewrites it, so that the files keep their owner.
@@ -141,7 +145,8 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 	return s.set(own)
 }
 
-// checkMoved returns an error until the list of members has the node's new address, which tokens name.
+// checkMoved returns an error until the list of members has the node's new address. The tokens with which other hosts
+// join need that address.
 func (s *settingUp) checkMoved(ctx context.Context) error {
 	members, err := s.roster(ctx)
 	if err != nil {

@@ -39,10 +39,10 @@ type settingUp struct {
 	node    server.Settings // the node's file as it is now
 	user    osuser.User     // the user of the node's service
 	api     *client.Client  // asks this host's node through the owner's socket
-	pending setupTask       // the content of pendingSetup
+	pending setupTask       // the unfinished task that the file pendingSetup names; "" = there is none
 
 	isBackupRepeated bool          // --backup has changed nothing
-	leftPlainArchive backupAddress // the address of a plain archive that --backup has left; "" = there is none
+	leftPlainArchive backupAddress // an unencrypted archive that --backup has moved away from; "" = there is none
 }
 
 // setupWork makes the changes that a plan has checked.
@@ -57,7 +57,7 @@ const (
 	taskGrow        setupTask = "grow to a cluster"
 	taskRestartShop setupTask = "restart the shop"
 
-	// pendingSetup has a setupTask, from the task's first change until its last.
+	// pendingSetup is the file that names a setupTask, from the task's first change until its last.
 	pendingSetup = "/etc/parterre/node-setup-is-unfinished"
 )
 
@@ -74,14 +74,16 @@ func newSetup(std cli.Streams) *cobra.Command {
 			"A failed check changes nothing, and an interrupted run can be repeated. It needs root, systemd and the package.",
 		Example: "  sudo parterre setup --address 10.0.0.1\n  sudo parterre setup ptj1_…",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			hasToken := len(args) > 0
 			s.in = bufio.NewReader(cmd.InOrStdin())
-			if err := errors.Join(s.readAddress(address), s.checkFlags(len(args) > 0)); err != nil {
+			if err := errors.Join(s.readAddress(address), s.checkFlags(hasToken)); err != nil {
 				return err
 			}
-			if err := s.backupFlags.read(cmd.Flags(), len(args) > 0); err != nil {
+			if err := s.backupFlags.read(cmd.Flags(), hasToken); err != nil {
 				return err
 			}
 
+			// cli.Fail returns nil if its error is nil.
 			if s.step != "" { // `parterre-shop setup` asks for one step of --backup
 				return cli.Fail(cli.ExitFailure, s.runBackupStep(cmd.Context()))
 			}
@@ -148,7 +150,7 @@ func (s *settingUp) readToken(ctx context.Context, args []string) error {
 
 // run checks the host, and then does the work. Its errors tell the operator whether the host was changed.
 func (s *settingUp) run(ctx context.Context) error {
-	end, err := server.Begin(setUpByHand)
+	end, err := server.Begin(setUpByHand) // no other setup can run until end is called
 	if err != nil {
 		return server.Unchanged(err)
 	}
@@ -202,7 +204,7 @@ func (s *settingUp) plan(ctx context.Context) (setupWork, error) {
 // beginTask stores the task that this run begins.
 func (s *settingUp) beginTask(task setupTask) error {
 	s.pending = task
-	return server.Write(pendingSetup, string(task)+"\n", osuser.User{}, 0o644)
+	return server.Write(pendingSetup, string(task)+"\n", osuser.User{}, 0o644) // the zero User is root
 }
 
 // endTask stores that no task is pending.

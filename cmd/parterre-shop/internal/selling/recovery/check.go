@@ -24,7 +24,7 @@ var (
 // CheckHistory returns ErrRecovering, ErrOlderCluster or sale.ErrOlderDatabase unless database and cluster belong
 // together. Any other error means that it cannot tell yet.
 func CheckHistory(ctx context.Context, s *sale.Sale) error {
-	var since int64
+	var since int64 // above 0 while a recovery is under way: see sale.Repair
 	if err := s.Store.QueryRowContext(ctx, `select recovering from shop`).Scan(&since); err != nil {
 		return err
 	}
@@ -90,8 +90,9 @@ func compareHistories(
 			return nil, err
 		}
 
-		// A feed that has dropped nothing names every event that the cluster has ever had. And a cluster without any
-		// event is taken for the wrong one if the shop has tickets for an event that has not ended yet.
+		// A feed that has dropped nothing names every event that the cluster has ever had. So this cluster never had
+		// the event, and is the wrong one, or an older one. A cluster without any event is judged the same way if the
+		// shop has tickets for an event that has not ended yet.
 		neverHadEvent := isFeedComplete
 		if neverHadEvent || (isClusterEmpty && !e.hasEnded()) {
 			return nil, salesdb.ErrOtherHistory
@@ -132,8 +133,8 @@ func missingEvents(ctx context.Context, s *sale.Sale) (missing []*copiedEvent, i
 	return missing, len(isListed) == 0, nil
 }
 
-// checkMissing returns an error unless the cluster confirms that it lacks an event which it has not listed. The list of
-// events has no strong read, and a node that has just joined may lack some events.
+// checkMissing asks the cluster for an event that it has not listed, and returns nil only if it confirms that it lacks
+// the event. The list alone is no proof: it has no strong read, and a node that has just joined may lack some events.
 func checkMissing(ctx context.Context, s *sale.Sale, event string) error {
 	_, err := s.Core.Event(ctx, event, client.Strong())
 	if client.CodeOf(err) == client.CodeUnknownEvent {

@@ -29,7 +29,7 @@ type copiedTicket struct {
 	order, owner, allotment string
 	why                     string // why it has ended; "" = it is valid
 	soldAt                  salesdb.Time
-	isUncopied              bool // only the shop has written it, so soldAt is that of its order
+	isUncopied              bool // the shop has written it, and it is not copied yet, so soldAt is that of its order
 	fees, orderFees         int64
 	isOthers                bool // another seller has sold it
 
@@ -97,7 +97,7 @@ func (c *comparison) isTaken(t *copiedTicket, reference string) bool {
 }
 
 // findTaken notes who has bought each seat and table, and how full each area is. It leaves out the tickets that the
-// repair will void.
+// repair will void. byName has the copy's tickets.
 func (c *comparison) findTaken(byName map[string]*copiedTicket) {
 	c.taken = map[string]string{}
 	c.standing = map[string]int64{}
@@ -184,7 +184,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 			t := byName[place.Ticket]
 			if t != nil {
 				c.sharesTickets = true
-				hasEnded := i >= len(o.Places)
+				hasEnded := i >= len(o.Places) // sales begins with the places that the order still has
 				t.inCluster += 1 + store.Bit(hasEnded)
 			}
 			isBehind = isBehind || t == nil || t.inCluster > t.steps
@@ -204,8 +204,8 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	return c, nil
 }
 
-// readCopy returns the tickets of an event by the references of their orders, and adds them to byName. It leaves
-// out the earlier sales that a restore has lost, since the cluster does not count them.
+// readCopy returns the tickets of an event by the references of their orders, and adds them to byName. It leaves out
+// the earlier sales that a restore has lost (their names contain "/lost"), since the cluster does not count them.
 func (r *Recovery) readCopy(
 	ctx context.Context, event string, byName map[string]*copiedTicket,
 ) (map[string][]*copiedTicket, error) {
@@ -331,6 +331,7 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 		p, err := r.sale.Find(ctx, reference)
 		if errors.Is(err, sale.ErrNotFound) {
 			// Another seller's tickets are not sold again, so those that are lost end in the copy.
+			// nil: no ticket was issued again.
 			err := r.sale.Store.Tx(func(tx *sql.Tx) error { return endInCopy(ctx, tx, c.event, c.ahead[reference], nil) })
 			if err != nil {
 				return err
@@ -435,7 +436,7 @@ func (r *Recovery) voidGivenUp(ctx context.Context, c *comparison) error {
 			return err
 		}
 
-		first := sale.Part{Event: c.event, Hold: back.Order}
+		first := sale.Part{Event: c.event, Hold: back.Order} // the order with which its family begins
 		isCopied := slices.ContainsFunc(c.ahead[p.ID], func(t *copiedTicket) bool { return t.order == back.Order })
 		if !p.HasLost(first) || isCopied { // repairEvent voids the orders that the copy has
 			continue

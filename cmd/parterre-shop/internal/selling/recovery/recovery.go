@@ -22,17 +22,19 @@ type Recovery struct {
 	IsUnfinished   bool  // an earlier recovery has begun, and not ended
 	LastPurchase   int64 // when the database's newest purchase began; 0 = it has none
 
-	// The database lacks Purchases, or has them in an older state, and it lacks the invoices with these numbers.
+	// Purchases counts the purchases that the database lacks, or has in an older state. Invoices has the numbers of the
+	// invoices that it lacks.
 	Purchases int
 	Invoices  []string
 
-	// The cluster lacks tickets that can be issued again, and has tickets that have ended. Others counts both kinds for
-	// other sellers.
+	// LostTickets counts the tickets that the cluster lacks, and that can be issued again. EndedTickets counts those
+	// that are valid in the cluster, but have ended in the copy. Others counts both kinds for other sellers.
 	LostTickets, EndedTickets, Others int
 
-	// The cluster lacks events that are still to come, and has others with an older date, chart or cancellation.
+	// LostEvents are still to come, but the cluster lacks them. It has OlderEvents with an older date, chart or
+	// cancellation.
 	LostEvents, OlderEvents []string
-	TakenSeats              []string // of lost tickets, which others have bought since
+	TakenSeats              []string // the seats of lost tickets that others have bought since
 	Losses                  []Loss
 
 	// CarryOut counts the lost tickets that it has issued again, and the rest.
@@ -40,19 +42,19 @@ type Recovery struct {
 
 	sale    *sale.Sale
 	repair  *sale.Repair
-	events  map[string]*client.Event  // all that the cluster has
+	events  map[string]*client.Event  // all events that the cluster has, by key
 	deleted []string                  // events that only the copy has
 	records map[string]*record.Record // the records that are newer than the database, by purchase ID
-	// ordersOf has the orders of those purchases, of the purchases that they have exchanged, and of gift cards, by payer
-	// and by owner.
+	// ordersOf has the orders of the purchases in records, of the purchases that those have exchanged, and of gift
+	// cards. Its keys are the IDs of the orders' payers and owners.
 	ordersOf    map[string]sale.OrderSet
 	skips       []string       // the invoice numbers at which the operator wants numbering to continue
-	lastInvoice record.Invoice // the highest that an order notes, if the database has not counted that far
+	lastInvoice record.Invoice // the highest invoice that an order notes, if the database has not counted that far
 
 	copied     []*copiedEvent // the events of the copy
 	visible    scope.Names    // the events that the shop's key sees
 	hasRecords bool           // an order has a record, whichever shop has signed it
-	revived    sale.OrderSet  // see findRevived
+	revived    sale.OrderSet  // valid orders of the cluster that their purchases list as lost: see findRevived
 	givenUp    []string       // the events to whose losses the operator has agreed
 }
 
@@ -113,7 +115,8 @@ func (r *Recovery) IsDatabaseUnused() bool {
 	return r.LastPurchase == 0 && r.hasRecords && (len(r.copied) == 0 || r.Purchases == 0)
 }
 
-// IsDatabaseOlder reports whether records or the operator say that the database comes from a backup.
+// IsDatabaseOlder reports whether the database comes from a backup. Either the cluster's orders show that, or the
+// operator has said so by naming the numbers at which invoices continue.
 func (r *Recovery) IsDatabaseOlder() bool {
 	return r.Purchases > 0 || len(r.skips) > 0 || r.lastInvoice.Number > 0
 }

@@ -22,12 +22,13 @@ const maxHoldTime = 24 * time.Hour
 const maxCartAge = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
-// deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline.
+// deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline. held has the holds of each
+// line, as the core has them now.
 func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error {
 	var wanted int64 // the latest expiry of a new date, to which the older lines are extended; 0 = there is none
 	isNew := map[*Line]bool{}
 	for _, l := range p.Lines {
-		isNew[l] = l.Until == 0
+		isNew[l] = l.Until == 0 // a line gets its first expiry here
 		l.Until = math.MaxInt64
 		for i := range held[l] {
 			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
@@ -57,9 +58,9 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 	return nil
 }
 
-// keepUntil extends a line without using up the extension that its checkout needs. A line whose event has a waiting
-// room is left alone, so that no buyer keeps places for longer than the room allows. The core is asked whether there is
-// a room, since a form can leave out its pass.
+// keepUntil extends a line to a time in Unix milliseconds, without using up the extension that its checkout needs. A
+// line whose event has a waiting room is left alone, so that no buyer keeps places for longer than the room allows. A
+// line with a pass has such an event. For any other line the core is asked, since a browser can leave the pass out.
 func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 	if until-l.Until < time.Second.Milliseconds() || l.Pass != "" {
 		return nil
@@ -76,8 +77,8 @@ func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 	}
 
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(until)).Seconds()))
-	err := l.extend(ctx, s.Core, seconds, overridingExtension, "")
-	if client.CodeOf(err) == client.CodeNotAllowed { // the shop's key lacks the role box_office
+	err := l.extend(ctx, s.Core, seconds, overridingExtension, "") // "": no idempotency key
+	if client.CodeOf(err) == client.CodeNotAllowed {               // the shop's key lacks the role box_office
 		return nil
 	}
 	return err
@@ -101,13 +102,14 @@ func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Lin
 	for _, l := range p.Lines {
 		event := events[l]
 		if l.IsExtra {
-			event = events[p.Lines[0]]
+			event = events[p.Lines[0]] // an extra gets the hold time of the first line's event
 		} else {
-			l.Until = max(l.Until, p.PayUntil) // staff keep places for longer, and so does a wait in line
+			// The cart's deadline may be later than the line has noted, as when staff have kept the places for longer.
+			l.Until = max(l.Until, p.PayUntil)
 		}
 
 		if time.Until(time.UnixMilli(l.Until)) > time.Duration(event.HoldTTLSeconds)*time.Second {
-			continue
+			continue // the line has more than the full hold time left
 		}
 		// With its idempotency key, a repeated step uses up no further extension.
 		keyPrefix := fmt.Sprintf("%s/extend/", p.ID)
@@ -129,7 +131,7 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration)
 
 	seconds := int(math.Ceil(min(duration, maxHoldTime).Seconds()))
 	for _, l := range p.Lines {
-		err := l.extend(ctx, s.Core, seconds, overridingExtension, "")
+		err := l.extend(ctx, s.Core, seconds, overridingExtension, "") // "": no idempotency key
 		if client.CodeOf(err) == client.CodeNotAllowed {
 			err = l.extend(ctx, s.Core, seconds, countedExtension, "")
 		}
@@ -168,7 +170,7 @@ func (l *Line) extend(
 			until = 0
 		case err != nil:
 			return err
-		case ends == nil:
+		case ends == nil: // the answer names no expiry
 			until = 0
 		default:
 			until = min(until, ends.UnixMilli())

@@ -19,20 +19,21 @@ import (
 // the bank to check the buyer, or refuses. The "origin" of a purchase or form stands for its client's address. A
 // "choice" is a line that a buyer has chosen, which is any line but an extra such as parking.
 
-// FraudRules say when a purchase looks like fraud. A rule without a bound is off.
+// FraudRules say when a purchase looks like fraud. A rule whose bound is 0 is off.
 type FraudRules struct {
 	// Window is how far back purchases count.
 	Window time.Duration
-	// AskBank and Refuse are how many purchases of the same buyer, or with the same card, are too many.
+	// AskBank and Refuse bound the purchases of the same buyer, or with the same card. Above AskBank the bank checks
+	// the buyer, and above Refuse the shop refuses. AskBank also applies to the count for a client address.
 	AskBank, Refuse int
-	// RefuseAddress is how many choices from one client address are too many. Unpaid ones count, since each holds
-	// places.
+	// RefuseAddress is how many choices one client address may make. Unpaid ones count, since each holds places.
 	RefuseAddress int
 }
 
 // AdmitsForm counts a form that a client sends, such as a sign-up, and reports whether the client is still within
 // RefuseAddress. A form counts even if its mail address has signed up before: otherwise the first refusal would tell
-// who has. Forms with the same device count once.
+// who has. form is the kind of form, such as "ballot", and each kind is counted apart. device is an ID for a sender
+// that repeats its form by itself, or "". Forms with the same device count once.
 func (s *Sale) AdmitsForm(tx *sql.Tx, form, origin, device string, now time.Time) (bool, error) {
 	if origin == "" || s.Rules.RefuseAddress == 0 {
 		return true, nil
@@ -69,12 +70,12 @@ const (
 // risk is a decision and what led to it.
 type risk struct {
 	Decision Decision
-	rule     string
-	facts    string
+	rule     string // the rule that has decided, such as "same_card"
+	facts    string // what that rule has found, in words
 }
 
-// newChoices returns how many of the purchase's choices the column choices does not count yet: the lines that have no
-// deadline so far.
+// newChoices returns how many of the purchase's choices the database does not count yet in purchases.choices. These are
+// the lines that have no deadline so far.
 func (p *Purchase) newChoices() (count int) {
 	for _, l := range p.Chosen() {
 		if l.Until == 0 {
@@ -88,7 +89,7 @@ func (p *Purchase) newChoices() (count int) {
 }
 
 // assessLines applies the rules to the new lines of a purchase. It returns the next step if they refuse them: a cart
-// loses a new line, and any other purchase ends.
+// loses a new line, and any other purchase ends. Otherwise next is the zero value.
 func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, err error) {
 	at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.Until == 0 && !l.IsExtra })
 	if at < 0 {
@@ -117,12 +118,14 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 	since := time.Now().Add(-s.Rules.Window).UnixMilli()
 	until := p.Created
-	if p.Step == Hold && p.PayUntil > 0 { // a line joins the cart now
+	// A line joins the cart now. So all purchases up to now count, and the cart itself, even if it is older than
+	// Window.
+	if p.Step == Hold && p.PayUntil > 0 {
 		since, until = min(since, p.Created), math.MaxInt64
 	}
 
 	// The query counts the sold purchases with the same mail address, and this one; then the purchases from the same
-	// origin, and their choices.
+	// origin, and their choices. "Connection" is another word for the origin.
 	var ofBuyer, ofConnection, choices int
 	// The condition that same.origin is not empty lets the database use the partial index purchases_origin.
 	err := s.Store.QueryRowContext(ctx, `select
@@ -152,7 +155,7 @@ func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 // assessCard applies the rules to the card, once the buyer has paid with it.
 func (s *Sale) assessCard(ctx context.Context, money *pay.Payment) (*risk, error) {
 	if money.Risky {
-		return &risk{Refuse, "provider", "it advises against the payment"}, nil
+		return &risk{Decision: Refuse, rule: "provider", facts: "it advises against the payment"}, nil
 	}
 
 	r := &risk{Decision: GoOn}
@@ -179,14 +182,15 @@ func (p *Purchase) refuse(r *risk) jobs.Next {
 	return next
 }
 
-// apply makes the decision stricter if a rule's count of purchases calls for that.
+// apply makes the decision stricter if a rule's count of purchases calls for that. refuse is the highest count that
+// this rule does not refuse; 0 = it never refuses.
 func (r *risk) apply(rules *FraudRules, rule string, purchases, refuse int) {
 	facts := fmt.Sprintf("%d purchases in %s", purchases, rules.Window)
 	switch {
 	case refuse > 0 && purchases > refuse:
-		*r = risk{Refuse, rule, facts}
+		*r = risk{Decision: Refuse, rule: rule, facts: facts}
 	case rules.AskBank > 0 && purchases > rules.AskBank && r.Decision == GoOn:
-		*r = risk{AskBank, rule, facts}
+		*r = risk{Decision: AskBank, rule: rule, facts: facts}
 	}
 }
 

@@ -18,22 +18,23 @@ import (
 // EarlierAddOns are the unused add-ons of a purchase whose tickets were exchanged for those of a plan.
 type EarlierAddOns struct {
 	Purchase *Purchase
-	Tickets  []Ticket // they stay unless the plan has them
+	Tickets  []Ticket // the add-ons; only those that are also in the plan's Tickets end
 }
 
 // earlierPurchases returns the purchases whose tickets were exchanged for those of another, the newest first.
 func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purchase, err error) {
 	for p.Request.Instead != "" {
 		if p, err = s.Find(ctx, p.Request.Instead); err != nil {
-			return all, store.Optional(err) // a recovery may have found nothing of it
+			// The earlier purchase may be missing after a recovery. The list then ends here, without an error.
+			return all, store.Optional(err)
 		}
 		all = append(all, p)
 	}
 	return all, nil
 }
 
-// addLaterTickets adds to o the performances of the valid tickets that a purchase's tickets were exchanged for, also
-// through several exchanges.
+// addLaterTickets looks at the purchases for which p's tickets were exchanged, also through several exchanges. It adds
+// the performances of their valid tickets to o, which notes for each whether the plan pl ends its tickets.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
 	if err != nil {
@@ -70,7 +71,8 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 	}
 
 	for _, p := range all {
-		// The lines of a transfer may not say which are add-ons, so such a purchase is always planned.
+		// A purchase without add-ons is skipped. But one that has a Payer got its tickets by a transfer, and its lines
+		// may not say which are add-ons. So it is always planned.
 		if p.Payer == "" && !slices.ContainsFunc(p.Lines, pl.events.isAddOn) {
 			continue
 		}
@@ -95,7 +97,7 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	if len(unused) == 0 {
 		return nil
 	}
-	pl.Earlier = append(pl.Earlier, EarlierAddOns{p, unused})
+	pl.Earlier = append(pl.Earlier, EarlierAddOns{Purchase: p, Tickets: unused})
 
 	may, err := s.mayRefundEarlier(ctx, pl, p)
 	if err != nil {
@@ -119,8 +121,8 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	return s.joinPlan(ctx, pl, earlier)
 }
 
-// mayRefundEarlier reports whether a plan may end add-ons of an earlier purchase. Staff must be allowed to see it. For a
-// buyer both purchases need the same address, since the new tickets may have gone to another person.
+// mayRefundEarlier reports whether a plan may end add-ons of the earlier purchase p. Staff must be allowed to see p.
+// For a buyer both purchases need the same mail address, since the new tickets may have gone to another person.
 func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may bool, _ error) {
 	switch request := pl.Request; {
 	case request.Kind != ToRefund || p.Currency != pl.Currency:
@@ -156,7 +158,10 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 		pl.funding = append(pl.funding, more...)
 	}
 
-	pl.funding[slices.IndexFunc(pl.funding, isPayers)].addOns += earlier.Worth + earlier.OwesLess
+	// The add-ons' cost has a paid part (Worth), and a part that was never paid (OwesLess). Their money is not added to
+	// pl.Worth. RefundSplitOf finds it in the field addOns, and so includes it in pl.Back.
+	payerAt := slices.IndexFunc(pl.funding, isPayers)
+	pl.funding[payerAt].addOns += earlier.Worth + earlier.OwesLess
 	pl.Back = pl.RefundSplitOf(pl.Worth)
 
 	pl.Tickets = append(pl.Tickets, earlier.Tickets...)
@@ -179,6 +184,7 @@ func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.
 
 	later := p // the exchange that has replaced the earlier purchase, and knows its payer
 	for _, earlier := range all {
+		// ending has the earlier purchase's orders of which the refund cancels a ticket.
 		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.own(p.Cancelling)) == 0 })
 		if payer := later.CreditFrom(); len(ending) > 0 {
 			openItems, err := s.cancelIn(ctx, p, earlier.ID, ending)

@@ -23,7 +23,7 @@ type Repair struct {
 	IsUnfinished bool  // an earlier repair has begun, and not ended
 
 	sale  *Sale
-	since int64      // the provider's payments are read from then on
+	since int64      // the repair reads the provider's payments from this time on, in Unix milliseconds
 	kinds eventKinds // which events sell gift cards or take donations
 }
 
@@ -64,7 +64,8 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 		return r.sale.Store.Tx(keepShopsOut)
 	}
 
-	// The case is dated at the time of the backup, so that staff know from when on they must repeat things.
+	// This case pauses the newsletters. It is dated at the time of the backup, so that staff know from when on they
+	// must repeat things.
 	c := &Case{ID: lettersCase, Kind: CaseRestored, Detail: whyLetters}
 	// since was set back by paymentPageTime, so this is when the backup's newest purchase began.
 	backedUp := r.since + paymentPageTime.Milliseconds() // roughly
@@ -85,9 +86,10 @@ func (r *Repair) CheckReservations(context.Context) error {
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
 }
 
-// HoldReserved lets a reservation that is due take its lost places again. If others have them, staff get an open item.
+// HoldReserved runs the due steps of the reservation with that ID, which hold its lost places again. If others have
+// them, staff get an open item.
 func (r *Repair) HoldReserved(ctx context.Context, id string) error {
-	// Nothing is written: this only runs the steps of the reservation that are due.
+	// store.InOrder() without arguments writes nothing, so After only runs the steps that are due.
 	if err := r.sale.Queue().After(ctx, id, store.InOrder()); err != nil {
 		return err
 	}
@@ -166,7 +168,7 @@ func (r *Repair) SettleChanged(
 			}
 		}
 
-		// Settling writes the record again that the cluster has lost.
+		// If the cluster has lost a purchase's newest record, settling writes it again.
 		for id, serial := range serials {
 			_, err := tx.Exec(`update purchases set step = $4, due = $5, version = version + 1
 				where purchase = $1 and event = $2 and recorded > $3 and step in `+StepsWith(Resting),

@@ -21,7 +21,8 @@ func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) 
 		case client.ChangeOrderCancelled, client.ChangeOrderChanged, client.ChangeOrderMoved:
 			err = settleAgain(ctx, tx, c.Reference, c.Buyer) // the payer and the owner of the tickets
 		case client.ChangeEventChanged:
-			// New barcodes, and reservations, may have been waiting for this event to change.
+			// Tickets that need new barcodes keep their old ones while their event is cancelled. Reservations, too,
+			// must learn that the event was cancelled, or that its cancellation was undone.
 			err = errors.Join(settleOldCodes(ctx, tx, c.Event), followChange(tx, c))
 		}
 		if err != nil {
@@ -40,7 +41,8 @@ func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
 		return err
 	}
 
-	// A purchase in any other step has its settling still ahead, or has no tickets.
+	// The Resting steps are those of a purchase that is sold and settled. A purchase in any other step has its settling
+	// still ahead, or has no tickets.
 	_, err = tx.ExecContext(ctx, `update purchases set step = $3, due = $4, version = version + 1
 		where purchase in ($1, $2) and busy = 0 and step in `+StepsWith(Resting), payer, owner, Settle, jobs.Now())
 	return err

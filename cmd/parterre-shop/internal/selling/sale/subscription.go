@@ -17,9 +17,10 @@ import (
 // same places at several events, also called its dates. If the events are in one group, the core holds and sells them
 // in one call. Otherwise the shop does that date by date. The key of an event in a group is "group:name".
 
-// SeasonRequest asks for the same places at each event of a season: Seats, or whatever else the request names.
+// SeasonRequest asks for the same places at each event of a season. These are Seats, or the places that the rest of the
+// line's choice asks for, such as the best available ones.
 type SeasonRequest struct {
-	ID     string              `json:"id,omitempty"` // of a stored subscription
+	ID     string              `json:"id,omitempty"` // the ID of a stored subscription, if this is one
 	Group  string              `json:"group"`        // "" = the events are in no single group
 	Type   string              `json:"type"`         // the ticket type by which the season is found
 	Events []string            `json:"events"`       // the events' names without the group; the line's own comes first
@@ -48,8 +49,8 @@ func (r *SeasonRequest) keys() (keys []string) {
 
 // Season is what is held at all events of a season.
 type Season struct {
-	Hold    string              `json:"hold,omitempty"`    // of the group; "" = each event has a hold of its own
-	Others  []Part              `json:"others,omitempty"`  // beside the hold in the line's own event
+	Hold    string              `json:"hold,omitempty"`    // the ID of the group's hold; "" = each event has its own
+	Others  []Part              `json:"others,omitempty"`  // the holds in all events but the line's own
 	Chosen  []client.SeatTicket `json:"chosen,omitempty"`  // the best seats, chosen and not held yet
 	Tries   int                 `json:"tries,omitempty"`   // attempts in which another buyer was faster
 	Dropped []client.Place      `json:"dropped,omitempty"` // single places removed from the cart, but still held
@@ -81,8 +82,9 @@ func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
 		quantity += n
 	}
 
+	category := strings.Join(best.Categories, "") // the shop's forms name at most one category; "" = any
 	seats, err := s.halls.Best(ctx, s.Core, l.Choice.Season.keys(), season.Choice{
-		Quantity: quantity, Category: strings.Join(best.Categories, ""), Among: 1 << l.Season.Tries,
+		Quantity: quantity, Category: category, Among: 1 << l.Season.Tries,
 	})
 	if err != nil {
 		return err
@@ -107,7 +109,7 @@ func (s *Sale) chooseAgain(ctx context.Context, p *Purchase, l *Line) (jobs.Next
 	}
 
 	l.Hold = ""
-	l.IsNew = true
+	l.IsNew = true                               // until it is held again, the line has no hold to release
 	l.Season = Season{Tries: l.Season.Tries + 1} // Tries is part of the idempotency keys, so the next hold is a new one
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
@@ -128,8 +130,8 @@ func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.
 	return held, nil
 }
 
-// seasonBuyer returns the name under which a season is held date by date. No seat map has a token for this name, so no
-// browser can change a single date.
+// seasonBuyer returns the name under which a season is held date by date. The seat map in a browser gets no token for
+// this name, so no browser can change a single date.
 func (p *Purchase) seasonBuyer() string { return p.ID + "/season" }
 
 // addHold gives a line the hold for its next date.
@@ -138,7 +140,7 @@ func (l *Line) addHold(h *client.Hold) {
 		l.Hold = h.Hold
 		l.IsNew = false
 	} else {
-		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
+		l.Season.Others = append(l.Season.Others, Part{Event: h.Event, Hold: h.Hold})
 	}
 }
 
@@ -169,12 +171,13 @@ func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Ho
 	l.Season.Others = nil
 	for i := range held.Holds[1:] {
 		h := &held.Holds[i+1]
-		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
+		l.Season.Others = append(l.Season.Others, Part{Event: h.Event, Hold: h.Hold})
 	}
 	return held.Holds, nil
 }
 
-// isCalledOff reports whether a cancelled event keeps a line from being sold. A group's hold just leaves that event out.
+// isCalledOff reports whether a cancelled event keeps a line from being sold. first is the line's own event. If the
+// line has a group's hold, the answer is no: the core then sells the other events, and leaves the cancelled one out.
 func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_ bool, err error) {
 	if l.Season.Hold != "" {
 		return false, nil

@@ -15,8 +15,8 @@ import (
 )
 
 // This file has what staff do with a cart at a till: choose places, give them away, waive fees and use gift cards. It
-// is the same kind of cart as a buyer's. But staff hold places with their own API key (the client staff), so the rules
-// for the shop's key do not apply.
+// is the same kind of cart as a buyer's. But staff hold places with their own API key (the parameter staff is a client
+// with that key), so the rules for the shop's key do not apply.
 //
 // These calls are no steps of the purchase, so nothing repeats them after a crash. The cart may then name a released
 // hold, which CheckHolds finds. Or it may lack a hold that was made for it, which the next choice for that event
@@ -45,8 +45,8 @@ func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 }
 
 func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
-	var gone []string // the places of the old lines
-	var had []client.Place
+	var gone []string      // the IDs of the old lines
+	var had []client.Place // the places of the old lines
 	for _, o := range old {
 		gone = append(gone, o.ID)
 		had = append(had, o.Places...)
@@ -89,13 +89,13 @@ func (s *Sale) releaseStrays(ctx context.Context, staff *client.Client, id, even
 	if err != nil {
 		return
 	}
-	if p.Busy { // a worker may be holding a season
+	if p.Busy { // a worker may just have made holds for a subscription, which the row does not name yet
 		return
 	}
 
 	for i := range held.Holds {
-		if hold := held.Holds[i].Hold; !slices.Contains(p.Parts(), Part{event, hold}) {
-			_ = staff.Release(ctx, event, hold) // else it expires by itself
+		if hold := held.Holds[i].Hold; !slices.Contains(p.Parts(), Part{Event: event, Hold: hold}) {
+			_ = staff.Release(ctx, event, hold) // if this fails, the hold expires by itself
 		}
 	}
 }
@@ -111,7 +111,7 @@ func (l *Line) Naming(id string, places []client.Place) *Line {
 		n.Choice.Season.Seats = nil
 	}
 
-	for _, p := range merged(places) {
+	for _, p := range merged(places) { // equal places of an area become one entry
 		n.AskFor(&p)
 	}
 	return n
@@ -174,7 +174,8 @@ func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
 	return nil
 }
 
-// changeAndRefill lets change work on a cart as it is stored, and then fills the cart anew.
+// changeAndRefill lets change work on a cart as it is stored. Then it "fills the cart anew": the cart repeats its step
+// Hold, which reads the holds. Of the purchase that change has altered, only the Request is stored here.
 func (s *Sale) changeAndRefill(ctx context.Context, id string, change func(*sql.Tx, *Purchase) error) error {
 	return s.advance(ctx, id, Cart, Hold, func(tx *sql.Tx) error {
 		p, _, err := readRow(context.Background(), tx, id)
@@ -189,8 +190,8 @@ func (s *Sale) changeAndRefill(ctx context.Context, id string, change func(*sql.
 	})
 }
 
-// ExchangeInCart turns an existing cart into an exchange, and reads it into p. A cart that is an exchange already stays
-// as it is.
+// ExchangeInCart turns the existing cart p into an exchange for tickets of the purchase old, as the plan x says, and
+// reads the cart into p again. A cart that is an exchange already stays as it is.
 func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) error {
 	err := s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
 		if now.Request.Instead != "" {
@@ -207,8 +208,8 @@ func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) er
 	return cmp.Or(err, readErr)
 }
 
-// GiveAway sets all prices of a cart without a code to 0, and reads it into p. If a line fails, the cart shows which
-// lines are free by then.
+// GiveAway sets all prices of a cart to 0, and reads it into p. The caller first removes the cart's code, which would
+// set the prices again. If a line fails, the cart shows which lines are free by then.
 func (s *Sale) GiveAway(ctx context.Context, staff *client.Client, p *Purchase) (err error) {
 	for _, l := range p.Lines {
 		change := atPrice(l.Places, 0)
@@ -256,7 +257,7 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 	if err != nil {
 		return false, err
 	}
-	if now.Step != Cart || now.Version() != p.Version() {
+	if now.Step != Cart || now.Version() != p.Version() { // the version changes with the places and the prices
 		return false, nil
 	}
 	*p = *now
@@ -264,7 +265,8 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 }
 
 // FitGiftCards adjusts what gift cards have paid towards a cart after its total has changed: they pay more if they can,
-// or get money back. without is the ID of a card that is removed, and gets all its money back; "" = none is.
+// or get money back. id is the cart, and who is the member of staff. without is the ID of a card that is removed, and
+// gets all its money back; "" = none is.
 func (s *Sale) FitGiftCards(id, without, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		// The update locks the row, and only succeeds for a cart that no worker has.
