@@ -184,7 +184,8 @@ func TestAnOldCartThatWasStoppedHalfWayIsFinished(t *testing.T) {
 	c := d.CartOfExample1("p")
 	must(t, c.Checkout(t.Context(), c.ID, saletest.Ann))
 	d.Bank.Pay(c.Now().Payment, fakestripe.Good)
-	d.killed(2, func(s *sale.Sale) error { return s.LookAtPayment(t.Context(), c.ID) })
+	const firstConfirmation = 4 // it follows the reads of the payment and of both events
+	d.killed(firstConfirmation, func(s *sale.Sale) error { return s.LookAtPayment(t.Context(), c.ID) })
 	d.restoreDatabase()
 	r, err := recovery.Plan(t.Context(), d.Sale)
 	must(t, err)

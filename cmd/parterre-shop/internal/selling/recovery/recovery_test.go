@@ -318,7 +318,7 @@ func TestAnInvoicedCartSurvivesARestoreAtEveryCall(t *testing.T) {
 // Whatever a purchase has reached when the cluster loses it, its buyer has tickets, or a case, or has paid nothing.
 func TestAPurchaseUnderWayLosesNoMoneyWithTheCluster(t *testing.T) {
 	d, ctx := newDisaster(t), t.Context()
-	const calls = 8
+	const calls = 10
 	var carts [4 * calls]*saletest.Counter
 	for i := range carts {
 		if i == len(carts)/2 {
@@ -329,7 +329,10 @@ func TestAPurchaseUnderWayLosesNoMoneyWithTheCluster(t *testing.T) {
 	for i, c := range carts {
 		must(t, c.Checkout(ctx, c.ID, saletest.Ann))
 		d.Bank.Pay(c.Now().Payment, []string{fakestripe.Good, fakestripe.AtOnce}[i/calls%2])
-		d.killed(1+i%calls, func(s *sale.Sale) error { return s.LookAtPayment(ctx, c.ID) })
+		isKilled := d.killed(1+i%calls, func(s *sale.Sale) error { return s.LookAtPayment(ctx, c.ID) })
+		if isKilled && i == calls-1 {
+			t.Fatalf("a purchase makes %d calls or more, so the later ones are not tried", calls)
+		}
 		if i == 3*calls {
 			d.storm().Copy()
 		}

@@ -143,7 +143,7 @@ func TestAnExchangeWhoseNewEventIsLostKeepsItsOldTicket(t *testing.T) {
 	next := d.Swap("next", old, saletest.BestOf("lost", 1), 6000)
 	must(t, next.Checkout(ctx, next.ID, saletest.Ann))
 	d.Bank.Pay(next.Now().Payment, fakestripe.Good)
-	const firstCallOfSwap = 11
+	const firstCallOfSwap = 12
 	d.killed(firstCallOfSwap, func(s *sale.Sale) error { return s.LookAtPayment(ctx, next.ID) })
 	d.reads(sale.Swap, `select step from purchases where purchase = 'next'`)
 	d.restoreCluster()
