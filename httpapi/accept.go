@@ -85,18 +85,22 @@ func quality(parameters string) float64 {
 	return 1
 }
 
-// acceptsGzip reports whether the client reads gzip.
+// acceptsGzip reports whether the client reads gzip. An entry for gzip counts before "*", wherever it stands.
 func acceptsGzip(r *http.Request) bool {
+	acceptsAny := false
 	for _, header := range r.Header["Accept-Encoding"] {
 		for part := range strings.SplitSeq(header, ",") {
 			coding, parameters, _ := strings.Cut(part, ";")
 			coding = strings.TrimSpace(coding)
-			if strings.EqualFold(coding, "gzip") || coding == "*" {
+			if strings.EqualFold(coding, "gzip") {
 				return quality(parameters) > 0
+			}
+			if coding == "*" {
+				acceptsAny = quality(parameters) > 0
 			}
 		}
 	}
-	return false
+	return acceptsAny
 }
 
 // matchesETag reports whether If-None-Match names tag. The prefix W/ of a weak tag is ignored (RFC 9110, 13.1.2).

@@ -72,6 +72,7 @@ func TestETagsAreComparedAsRFC9110Says(t *testing.T) {
 
 func TestGzipIsSentOnlyWhereItIsRead(t *testing.T) {
 	for given, want := range map[string]bool{
+		"*, gzip;q=0": false, "*;q=0, gzip": true,
 		"gzip": true, "br, gzip;q=0.5": true, "*": true, "gzip;q=0": false, "": false, "br": false, "identity": false,
 	} {
 		r := &http.Request{Header: http.Header{"Accept-Encoding": {given}}}
