@@ -272,7 +272,7 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 
 	switch format {
 	case "json":
-		return ctl.PrintJSON(out, slices.Concat([]client.Change{}, l.changes))
+		return ctl.PrintJSON(out, append([]client.Change{}, l.changes...)) // no changes are [], not null
 	case "csv":
 		w := csv.NewWriter(out)
 		// w.Error reports a failure.

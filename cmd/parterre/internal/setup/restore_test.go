@@ -24,3 +24,13 @@ func TestLaterOrdersHaveNoFormulas(t *testing.T) {
 		t.Errorf("%s %v", out, err)
 	}
 }
+
+func TestNoLaterOrdersAreAnEmptyListInJSON(t *testing.T) {
+	var out strings.Builder
+	if err := new(laterOrders).print(&out, "json"); err != nil {
+		t.Fatal(err)
+	}
+	if out.String() != "[]\n" {
+		t.Errorf("it prints %q", out.String())
+	}
+}
