@@ -230,7 +230,7 @@ func (c *memberConfig) printMember(out io.Writer, m *client.Member) error {
 }
 
 func printMembers(w io.Writer, m *client.Members) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0) // two spaces between columns
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprint(table, "NODE\tROLE\tSTATE\tPEER\tHTTP\tREACHABLE\tREADY")
 	if len(m.Members) > 0 {
 		for _, p := range m.Members[0].Partitions {

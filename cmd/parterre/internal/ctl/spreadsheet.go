@@ -35,7 +35,7 @@ func (s *Spreadsheet) Write(out io.Writer, write func(io.Writer) error) error {
 	// The function writes commas, so its output is parsed and written again with semicolons.
 	commas, in := io.Pipe()
 	defer func() { _ = commas.Close() }() // stops the writer
-	// Go starts a goroutine whose panic ends the program. The text only tells the reader why it must.
+	// A panic in this goroutine ends the program. The argument of guard.Process says why it must.
 	guard.Process("the list would be incomplete").Go(func() {
 		err := write(in)
 		_ = in.CloseWithError(err)

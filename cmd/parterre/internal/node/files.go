@@ -54,7 +54,7 @@ func divideFiles(b *httpserver.Budget) nodeFiles {
 func (f nodeFiles) check(partitions, members int) error {
 	disk := processFiles + partitions*partitionFiles
 	peers := (members - 1) * (memberConnections + partitions*partitionConnections)
-	// The disk gets only 1/diskParts of all files, so the limit must be diskParts times its need. So it is for peers.
+	// The disk gets only 1/diskParts of all files, so the limit must be diskParts times its need. Likewise for peers.
 	return f.budget.Require(max(diskParts*disk, peerParts*peers),
 		fmt.Sprintf("a node with %d partitions among %d members", partitions, members))
 }

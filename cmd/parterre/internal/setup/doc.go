@@ -9,7 +9,7 @@
 //	checks.go           the checks of the host
 //	found.go, join.go   the first host founds a cluster, and the others join it with a token
 //	grow.go             a single server becomes the first node of a cluster
-//	members.go          new nodes get their votes once the cluster has three or five nodes with them
+//	members.go          gives new nodes their votes, once that makes three or five voters
 //	service.go          writes the node's settings and certificate authority, and starts its service
 //
 // A backup address holds two things. The nodes write the cluster's archive there (package raftlog/archive), and each
