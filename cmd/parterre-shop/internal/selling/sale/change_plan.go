@@ -157,8 +157,8 @@ func kindOf(place *client.Place) string {
 }
 
 // tick gives the plan the tickets that its request names: one by one, by their event, or by the key of an exchange (see
-// [Plan.Key]). The request may name no ticket that is gone, but two requests need no ticket at their event: the
-// cancellation of a performance, and an exchange by staff of an order that has no tickets left (sellsAgain).
+// [Plan.Key]). A request is refused if it names a ticket that is gone. Only two requests need no ticket at their event:
+// the cancellation of a performance, and an exchange by staff of an order that has no tickets left (sellsAgain).
 func (pl *Plan) tick() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))

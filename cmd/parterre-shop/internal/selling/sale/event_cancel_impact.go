@@ -58,7 +58,6 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 		t.Elsewhere += h.prices + h.ticketFees + h.orderFees
 	}
 
-	// These are the purchases that have or had tickets for the event, and those whose tickets were exchanged for these.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select purchase from visited`, event)
 	if err != nil {
 		return nil, err

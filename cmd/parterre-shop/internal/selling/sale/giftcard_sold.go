@@ -55,9 +55,8 @@ func (s *Sale) endCards(p *Purchase, sold *soldOrders, event string, tickets []s
 }
 
 // voidCards ends the gift cards of cancelled tickets, and returns a line of the bill for each card of which something
-// was spent.
-// It commits at once, and not with the step: a card must be unable to pay before its balance is refunded. Ending a card
-// again is harmless.
+// was spent. It commits at once, and not with the step: a card must be unable to pay before its balance is refunded.
+// Ending a card again is harmless.
 func (s *Sale) voidCards(p *Purchase, event string, tickets []string) (lines Bill, err error) {
 	if len(tickets) == 0 {
 		return nil, nil

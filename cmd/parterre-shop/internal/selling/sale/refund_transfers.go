@@ -61,7 +61,7 @@ func (s *Sale) ListRefundTransfers(ctx context.Context, limit int) ([]*RefundTra
 		}
 	}
 
-	noteOf := func(t *RefundTransfer) func(*sql.Tx) error { return t.noteListed } // the write for one transfer
+	noteOf := func(t *RefundTransfer) func(*sql.Tx) error { return t.noteListed }
 	if err := store.WriteEach(s.Store, unlisted, noteOf); err != nil {
 		return nil, err
 	}

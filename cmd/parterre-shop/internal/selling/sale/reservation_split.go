@@ -50,7 +50,6 @@ type splitRequest struct {
 // SplitOff moves places of a reservation into a new one with the same person and deadline, and returns its ID. form
 // names the request, so that sending it again gives the same ID. seen is the [Purchase.Version] that the ticks are for.
 func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace, form, who string) (string, error) {
-	// The new ID is a hash of the request, so the same request always gives the same ID.
 	const idLength = 26
 	hash := s.Store.HashCode("split " + id + " " + seen + " " + form)
 	into := base32.StdEncoding.EncodeToString(hash)[:idLength]

@@ -439,8 +439,9 @@ func (p *Purchase) repeatIfStale(tx *sql.Tx) error {
 	return err
 }
 
-// affectOthers makes related purchases settle again: the exchanged purchase and the one that gave the credit, or the
-// payer's. It does so only if isSold, which says that this settling has sold the purchase for the first time.
+// affectOthers does nothing unless isSold, which says that this settling has sold the purchase for the first time.
+// After an exchange, it wakes the old purchase and the one that gave the credit, if they wait to be settled. After a
+// transfer, it has the payer's purchase settled again.
 func (p *Purchase) affectOthers(ctx context.Context, tx *sql.Tx, isSold bool) error {
 	switch {
 	case isSold && p.Request.Instead != "":

@@ -232,8 +232,8 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 	switch {
 	case pl.Request.ByStaff || pl.Evenings == 0:
 		return true, nil
-		// Tickets that have got a subscription's price in an earlier exchange cannot be returned (see rightTo).
 	case slices.ContainsFunc(pl.Tickets, func(t Ticket) bool { return pl.soldIn(t).IsFromSeason() }):
+		// Tickets that have got a subscription's price in an earlier exchange cannot be returned (see rightTo).
 		return false, nil
 	}
 	return allows(ctx, s.Ticketing.MayReturn, pl.old, pl.performances())

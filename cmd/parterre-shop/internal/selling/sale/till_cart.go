@@ -204,6 +204,7 @@ func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) er
 		return now.inheritCode(tx)
 	})
 
+	// The cart is read after a failure, too, so that the till shows it as it is.
 	readErr := s.awaitCart(ctx, p)
 	return cmp.Or(err, readErr)
 }
