@@ -141,7 +141,7 @@ for (const release of releases) test(`the curl lines in the manual of ${release}
   const held = await run(`shopt -s expand_aliases\n${hold}`, { cwd });
   const id = /"hold":"(\w+)"/.exec(held)?.[1] ?? assert.fail(held);
   const ask = /^(alias ask.*|ask\(\) \{.*\})/m.exec(script)?.[0] ?? assert.fail(script);
-  const sold = await run(`shopt -s expand_aliases\n${ask}\n${confirm.replace('<hold>', id)}`, { cwd });
+  const sold = await run(`shopt -s expand_aliases\n${ask}\n${confirm.replaceAll('<hold>', id)}`, { cwd });
   assert.match(sold, /"state":"confirmed"/);
 });
 
