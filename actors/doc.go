@@ -20,7 +20,7 @@
 //
 // # Views
 //
-// Readers send an actor no queries. An actor publishes immutable views. It publishes at once when a reader demands a
+// An actor publishes immutable views, which readers use without it. It publishes at once when a reader demands a
 // revision that is decided ([Event.ViewAt], [Event.Fresh]), otherwise at most every [ViewInterval]. If the last view
 // was not read, it publishes at most every [UnseenViewInterval], and [Event.Recent] asks for a newer view. The
 // partition's publisher makes sure that the last change is shown even if no command follows it.

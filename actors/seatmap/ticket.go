@@ -88,7 +88,7 @@ func (m *Map) findCheckIn(ticket uint32) (number uint32, ok bool) {
 func (m *Map) letIn(ticket uint32, gate string, now int64) {
 	number := m.inside.records.take()
 	*m.inside.records.edit(number) = checkIn{atMillis: now, ticket: ticket, gate: m.text.put(gate)}
-	m.sum += m.checkInElement(number)                                  // m.sum is the state hash
+	m.sum += m.checkInElement(number)
 	m.inside.tickets.Insert(hashTicket(ticket), number, m.eachCheckIn) // eachCheckIn refills the index if it must grow
 }
 
