@@ -52,7 +52,9 @@ func (a *api) countRefusedRequest(r *request) {
 		event = "/v1/events/:event"
 		entry = visitorsPart + "/me/enter"
 	)
-	// A request that got a 429 only because of its own pipeline is served again, and its client never sees the problem.
+	// With HTTP/1.1 pipelining, a client sends several requests on a connection without waiting for the answers. One may
+	// get a 429 only because the earlier ones use up the limit on concurrent requests. The server then drops that answer
+	// and serves the request again after them (see pipeline.servesAgain), so there is no refusal to count.
 	if r.Request.Method != http.MethodPost || r.isServedAgain() {
 		return
 	}
@@ -96,19 +98,20 @@ func (r *request) blameEvent(c *command.Command) {
 		return
 	}
 
-	var list, name string
+	// The problem's first field may name an event. For "events.zurich.seats", fieldRest is "zurich.seats".
+	var fieldStart, fieldRest string
 	if len(r.problem.errors) > 0 {
-		list, name, _ = strings.Cut(r.problem.errors[0].Field, ".") // as in events.zurich.seats
+		fieldStart, fieldRest, _ = strings.Cut(r.problem.errors[0].Field, ".")
 	}
-	if list == "events" {
-		r.blamed = c.Event + ":" + name // c.Event is the group; this stands if the request has no parts
+	if fieldStart == "events" {
+		r.blamed = c.Event + ":" + fieldRest // c.Event is the group; the loop below replaces this unless c.Parts is empty
 	}
 
-	// A request that lists its events has them in Parts, and the first is the default. Here name is the rest of the
-	// field, such as "zurich.late.seats". An event's name may have dots, so both "zurich" and "zurich.late" can match.
-	// The longest sorts last, and wins.
+	// A request that lists its events has them in Parts, and the first is the default. An event's name may have dots, so
+	// both "zurich" and "zurich.late" match the fieldRest "zurich.late.seats". Parts are sorted by event (see groups.go),
+	// so the longest matching name comes last, and wins.
 	for i := range c.Parts {
-		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(name+".", nameInGroup(event)+".") {
+		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(fieldRest+".", nameInGroup(event)+".") {
 			r.blamed = event
 		}
 	}

@@ -164,7 +164,7 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 		}
 	}
 
-	if msgpack, p = bodyIsLines(r); p != nil {
+	if msgpack, p = streamIsMsgpack(r); p != nil {
 		return false, p
 	}
 
@@ -179,9 +179,9 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 	return msgpack, nil
 }
 
-// bodyIsLines checks a stream's Content-Type as bodyIsMsgpack does, but also accepts mediaLines. Despite its name, it
-// returns true for MessagePack, and false for lines of JSON.
-func bodyIsLines(r *http.Request) (msgpack bool, p *problem) {
+// streamIsMsgpack checks a stream's Content-Type as bodyIsMsgpack does, but also accepts mediaLines. It returns true
+// for MessagePack, and false for lines of JSON.
+func streamIsMsgpack(r *http.Request) (msgpack bool, p *problem) {
 	media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && media == mediaLines && r.Header.Get("Content-Encoding") == "" {
 		return false, nil

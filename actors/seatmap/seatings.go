@@ -46,7 +46,8 @@ type extent struct {
 // slotRun is the slots from..to-1.
 type slotRun struct{ from, to uint32 }
 
-// seatingOf returns the seating for a reach, and creates it if needed. A nil reach means the open places.
+// seatingOf returns the seating for a reach, and creates it if needed. A nil reach means the open places, which are
+// those in no allotment.
 func (m *Map) seatingOf(r *reach) *seating {
 	if r == nil {
 		if m.seating == nil {
@@ -96,7 +97,9 @@ func (m *Map) provideSeating(r *reach) int {
 		return len(all.kept) - 1
 	}
 
-	// Take the nearest seating over: only the slots of the allotments in which the two sets differ can change.
+	// Take the nearest seating over: only the slots of the allotments in which the two sets differ can change. The
+	// difference uses wanted, since a set with the open places also reaches the released allotments. The update can use
+	// r.set, since takes recognises their unsold slots by the status StatusFree.
 	s := &all.kept[nearest]
 	for in := range wanted.difference(s.set.including(released)) {
 		for _, run := range m.extentOf(in).runs {

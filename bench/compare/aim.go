@@ -6,15 +6,19 @@ import (
 	"github.com/parterre/parterre/bench/report"
 )
 
-// Select chooses cells by peer (Facts.Name), modes (empty = all), work, number of clients (0 = any) and case (empty =
-// cells without a case). A peer is one of the compared systems. A [Cell] is one way to load it, which is measured once
-// in every round.
+// Select chooses the cells of one peer. A peer is one of the compared systems. A [Cell] is one way to load it, which is
+// measured once in every round.
 type Select struct {
-	Peer    string
-	Modes   []string
-	Work    Work
+	// Peer is the peer's Facts.Name.
+	Peer string
+	// Modes names ways to send the requests, such as over pipelined connections; empty = all.
+	Modes []string
+	// Work is how buyers get their seats, such as [Best] for the best available ones.
+	Work Work
+	// Clients is the number of clients; 0 = any.
 	Clients int
-	Case    string
+	// Case names a further measurement, such as one at 300 orders a second; "" = cells without a [Case].
+	Case string
 }
 
 // matches reports whether a cell is selected. The caller checks the peer.
@@ -30,10 +34,10 @@ func (s *Select) matches(c *Cell) bool {
 		return false
 	}
 
-	// The deprecated Options.Special names each of its cases after the mode's title. Its users select such a case by
-	// the mode alone.
-	isSpecialCase := s.Case == "" && namesMode && c.Case.Name == c.Mode.Title
-	return c.Case.Name == s.Case || isSpecialCase
+	// The deprecated Options.Special makes cases whose Name is a copy of their mode's Title. Programs that still use it
+	// leave s.Case empty and name only the mode, so that must select such a case, too.
+	isCaseOfNamedMode := s.Case == "" && namesMode && c.Case.Name == c.Mode.Title
+	return c.Case.Name == s.Case || isCaseOfNamedMode
 }
 
 // Target is an aim of the benchmark, and says how to measure it. An aim is a bound for one figure of our system, such

@@ -112,6 +112,8 @@ func (c *comparison) describe(command *report.Command, targets []replayTarget) (
 		if command.Machine, err = report.ThisMachine(os.TempDir()); err != nil {
 			return err
 		}
+		// LoadOnly tells the report that this machine only sent the load to Parterre, whose nodes are on unknown
+		// machines. That is so if the user has named a running cluster.
 		command.Machine.LoadOnly = hasCluster
 	}
 	return nil
@@ -120,16 +122,17 @@ func (c *comparison) describe(command *report.Command, targets []replayTarget) (
 // playOn plays the trace on a running system, and adds its measurement to the report. Parterre has endpoints in place
 // of a URL. An error means that the system was not measured. A system that fails its checks is added to c.violations.
 func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []string) (err error) {
-	// Parterre gets its events through its own client. Other systems get them through the six calls, below their URL.
-	setup := replay.Scene{Header: c.metadata.Header(), Charts: c.plain.Charts, Events: c.plain.Events, Speed: c.speed}
+	// The scene describes the charts and events to create. Parterre gets them through its own client. Other systems get
+	// them through the six calls, below their URL.
+	scene := replay.Scene{Header: c.metadata.Header(), Charts: c.plain.Charts, Events: c.plain.Events, Speed: c.speed}
 	var base *url.URL
 	if len(endpoints) > 0 {
-		setup.Client, err = client.New(client.Options{Endpoints: endpoints, Key: c.access.apiKey, TLS: c.access.tls})
+		scene.Client, err = client.New(client.Options{Endpoints: endpoints, Key: c.access.apiKey, TLS: c.access.tls})
 		if err != nil {
 			return fmt.Errorf("--endpoints: %w", err)
 		}
-		defer setup.Client.Close()
-		if err := c.refuseExistingEvents(ctx, setup.Client); err != nil {
+		defer scene.Client.Close()
+		if err := c.refuseExistingEvents(ctx, scene.Client); err != nil {
 			return err
 		}
 	} else {
@@ -139,8 +142,8 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 		}
 	}
 
-	// The sale has the events as the system has created them. It also collects the answers for judgeSales.
-	sale, err := replay.SetupTarget(ctx, setup, base, c.access.tls)
+	// The stage has the events as the system has created them. It also collects the answers for judgeSales.
+	stage, err := replay.SetupTarget(ctx, scene, base, c.access.tls)
 	if errors.Is(err, replay.ErrNotFresh) {
 		return fmt.Errorf("%w with --event", err) // the error's text ends with the advice to name another event
 	}
@@ -149,7 +152,7 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 	}
 
 	processorSeconds := meterProcessors(s.PIDs)
-	result, source, err := c.playPlain(ctx, sale, endpoints)
+	result, source, err := c.playPlain(ctx, stage, endpoints)
 	if err != nil {
 		return err
 	}
@@ -158,14 +161,14 @@ func (c *comparison) playOn(ctx context.Context, s served.System, endpoints []st
 	}
 
 	measurement := result.Replay(s.System.Name, report.Trace{
-		File: filepath.Base(c.trace), Digest: c.digest, Seed: c.metadata.Header().Seed, Places: sale.Places(),
+		File: filepath.Base(c.trace), Digest: c.digest, Seed: c.metadata.Header().Seed, Places: stage.Places(),
 		Actions: source.Read(), Plain: true,
 	})
 	measurement.System = &s.System
 	measurement.ProcessorSeconds = processorSeconds() // before the final orders are read, which is no part of the load
 	measurement.Notes = append(measurement.Notes, source.Note())
 
-	salesErr := judgeSales(ctx, sale, &measurement)
+	salesErr := judgeSales(ctx, stage, &measurement)
 	limitsErr := c.judge(&measurement, result)
 	if err := errors.Join(salesErr, limitsErr); err != nil {
 		c.violations = append(c.violations, fmt.Errorf("%s: %w", measurement.Name, err))
@@ -190,10 +193,10 @@ func (c *comparison) refuseExistingEvents(ctx context.Context, api *client.Clien
 	return nil
 }
 
-// playPlain sends the actions of the reduced trace to a sale. The source that it returns has counted the actions that
+// playPlain sends the actions of the reduced trace to a stage. The source that it returns has counted the actions that
 // were read, dropped or changed.
 func (c *comparison) playPlain(
-	ctx context.Context, sale *replay.Stage, endpoints []string,
+	ctx context.Context, stage *replay.Stage, endpoints []string,
 ) (*replay.Result, *plain.Source, error) {
 	f, err := os.Open(c.trace)
 	if err != nil {
@@ -207,7 +210,7 @@ func (c *comparison) playPlain(
 
 	source := c.plain.Source(reader, c.limit, c.until)
 	result, err := replay.Play(ctx, replay.Options{
-		Stage: sale, Source: source, Retry: c.metadata.Header().Retry, Endpoints: endpoints, Speed: c.speed,
+		Stage: stage, Source: source, Retry: c.metadata.Header().Retry, Endpoints: endpoints, Speed: c.speed,
 		Connections: c.connections, Progress: progressOn(c.std.Err), APIKey: c.access.apiKey, TLS: c.access.tls,
 	})
 	return result, source, err
@@ -215,9 +218,9 @@ func (c *comparison) playPlain(
 
 // judgeSales reads a system's final orders, and adds the totals and the audit to its measurement. It returns an error
 // unless the orders agree with the answers that the system gave during the replay.
-func judgeSales(ctx context.Context, sale *replay.Stage, measurement *report.Replay) error {
+func judgeSales(ctx context.Context, stage *replay.Stage, measurement *report.Replay) error {
 	measurement.Audit = &report.Audit{Name: measurement.Name, Rules: []report.Rule{}}
-	verdict, err := sale.Judge(ctx)
+	verdict, err := stage.Judge(ctx)
 	if err != nil {
 		measurement.Audit.Failure = err.Error()
 		return err

@@ -25,8 +25,9 @@ import (
 // Each call to the cluster is worked out from what the cluster has at that moment. So an interrupted repair can be
 // repeated.
 type lostFamily struct {
-	*Recovery
-	*comparison
+	*Recovery   // the whole recovery, with the shop (f.sale) and the counts of the result, such as f.Issued
+	*comparison // the family's event (f.event), its orders in the cluster (f.orders), and those sold again (f.resold)
+
 	payer   *sale.Purchase
 	line    *sale.Line
 	root    string // the first order in the copy
@@ -52,6 +53,8 @@ func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamil
 // when it moves to another order, which ties the two orders together.
 func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found []*copiedTicket) {
 	// An order that the purchase has bought itself begins a family of its own, even if a ticket number repeats there.
+	// An order has the ID of the hold from which it was made. p.Parts also has the reissued orders, which were only
+	// split off to give tickets new barcodes, and so are no roots.
 	isRoot := func(order string) bool {
 		return slices.ContainsFunc(p.Parts(), func(o sale.Part) bool {
 			return o.Hold == order && !p.IsReissued(o.Event, order)
@@ -110,7 +113,8 @@ type clusterTicket struct {
 // must be sold again. ended has the tickets that are valid only in the cluster, and must be cancelled.
 func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*copiedTicket, ended []clusterTicket) {
 	// A ticket of the cluster is spare if it can stand in for a lost one. That is so if the copy does not know it, if
-	// the copy has counted more of its sales and ends (steps) than the cluster, or if its name is borrowed.
+	// the copy has a newer state of it, or if its name is borrowed (see isBorrowed). The copy's state is newer if the
+	// name was sold and ended more often there (t.steps) than in the cluster (t.inCluster).
 	var spare []clusterTicket
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
@@ -159,9 +163,10 @@ func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*
 	return pairs, missing, ended
 }
 
-// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of the family has its seat. When the
-// repair sells that seat again, the cluster may give it the ended ticket's name. That name is only borrowed: split then
-// moves the seat to a new order, where it gets a new name.
+// isBorrowed reports whether a ticket has ended in the copy, and a lost ticket of the family has its seat. Say A-1 was
+// returned, and its seat was later sold as the lost ticket. When the repair sells that seat again, the cluster may call
+// it A-1. The lost ticket only borrows that name: split then moves the seat to a new order, where it gets a new name.
+// A standing place (one with an Area) has no seat that another ticket could have, so it never counts.
 func (f *lostFamily) isBorrowed(ended *copiedTicket) bool {
 	hasItsSeat := func(t *copiedTicket) bool { return t.isLost() && t.Seat == ended.Seat && t.Table == ended.Table }
 	return !ended.isValid() && ended.Area == "" && slices.ContainsFunc(f.tickets, hasItsSeat)
@@ -196,7 +201,8 @@ var errTaken = errors.New("recovery: the places cannot be sold again")
 // It returns errTaken if the cluster refuses the places, unless the resort is giveUpPlaces.
 func (f *lostFamily) restore(ctx context.Context, resort int) error {
 	// Lost changes of seat or fare are repeated before anything is sold, so that their tickets keep their check-ins
-	// (see replace.go).
+	// (see replace.go). vacateAgain comes first: it repeats the moves away from seats that another ticket of the family
+	// has taken since.
 	if f.maySellIn(f.event) {
 		if err := runInOrder(ctx, f.vacateAgain, f.repriceAgain, f.moveAgain); err != nil {
 			return err
@@ -236,7 +242,8 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 		}
 	}
 
-	// reportCheckIns reads the tickets that cancel ends. The database is written last, when all new names are known.
+	// reportCheckIns must run before cancel, since it asks the cluster about the check-ins of tickets that are about to
+	// be cancelled. The database is written last, when all new names are known.
 	return runInOrder(ctx, f.reportCheckIns, f.cancel, f.split, f.noteFirstNames, f.write)
 }
 
@@ -333,10 +340,11 @@ func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (clie
 		return r, err
 	}
 
-	// A request can name only so many allotments. So the first pass adds those that the tickets came from. The second
-	// adds all others as guesses, unless each ticket is a standing place whose allotment is known.
+	// A request can name only so many allotments, so the likeliest come first: those that the tickets came from. All
+	// others follow as guesses, unless each ticket is a standing place whose allotment is known.
 	const maxAllotments = 16
-	for _, isGuess := range []bool{false, true} {
+	const ownAllotments, guessedAllotments = false, true // the two passes
+	for _, isGuess := range []bool{ownAllotments, guessedAllotments} {
 		for _, a := range all.Allotments {
 			has := func(t *copiedTicket) bool {
 				return t.allotment == a.Allotment || (isGuess && (t.Area == "" || t.allotment == ""))

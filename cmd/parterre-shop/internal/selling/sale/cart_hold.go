@@ -16,6 +16,9 @@ import (
 // This file is the step Hold, which runs whenever a cart begins or changes. It makes the core's holds match the
 // purchase's lines, and then has the cart priced. A line that cannot be had is "turned down": it leaves the cart, and
 // the buyer is told why. A "season" is a line with the same places at several events, and a "code" is a promo code.
+//
+// The shop does not make every hold. A buyer's browser can hold places in the core itself, and then name that hold in a
+// line. So a named hold is read and checked before the cart relies on it.
 
 // Refusal says why a line could not be had.
 type Refusal struct {
@@ -138,7 +141,7 @@ func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
 // holdLine returns the holds of a line, and makes them if the line names none.
 func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []client.Hold, err error) {
 	switch {
-	case l.HasEnded:
+	case l.HasEnded: // the shop no longer sells this date or season, though the core might
 		err = &client.Problem{Status: http.StatusConflict, Code: client.CodeNotOnSale}
 	case l.Hold != "":
 		held, err = s.readHolds(ctx, l)
@@ -173,6 +176,8 @@ func (s *Sale) readHolds(ctx context.Context, l *Line) (held []client.Hold, err 
 		if err != nil {
 			return nil, err
 		}
+		// Places that the buyer has removed from a season are still held in the core. They must not be priced, so they
+		// are taken off h.
 		l.Season.leaveOutDropped(h)
 		held = append(held, *h)
 	}
@@ -229,6 +234,8 @@ func isHopeless(err error) bool {
 
 	temporary := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 	isFinal := p.Status/100 == 4 && !slices.Contains(temporary, p.Status)
+	// CodeTooManyHolds comes with the status 429, too. But it is the limit of unpaid places: the buyer has to pay for
+	// some or give some back, so the step does not wait for it.
 	return isFinal || p.Code == client.CodeTooManyHolds || lacksPass(err)
 }
 
@@ -238,8 +245,10 @@ func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 	p.Refused = append(p.Refused, l.refusal(why))
 
 	next := jobs.Next{Step: Hold}
-	l.IsLeaving = l.IsExtra || len(p.Chosen()) > 1
-	if !l.IsLeaving {
+	// Only this line leaves if it is an extra, or if the buyer has chosen other lines. Otherwise the purchase ends.
+	cartGoesOn := l.IsExtra || len(p.Chosen()) > 1
+	l.IsLeaving = cartGoesOn
+	if !cartGoesOn {
 		next = p.cannotHold(why)
 	}
 

@@ -19,7 +19,8 @@ import (
 // CancelEvent cancels an event with a user's client of the core, and its orders after a delay. The job that cancels the
 // orders is written first, so that a crash cannot lose the refunds.
 func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event string, delay time.Duration) error {
-	// The time is taken before the read, so that KeepOrders drops no request that another user makes meanwhile.
+	// The time is taken before the read. If another user cancels the event after the read, that request for refunds is
+	// then newer than now, and KeepOrders below leaves it alone.
 	now := time.Now()
 	e, err := core.Event(ctx, event, client.Strong())
 	if err != nil {
@@ -27,7 +28,9 @@ func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event strin
 	}
 
 	err = s.Store.Tx(func(tx *sql.Tx) error {
-		if e.State != stateCancelled { // an earlier cancellation may have been taken back, and its delay must not count
+		// Staff may have cancelled the event before, and taken that back. KeepOrders drops the request for refunds that
+		// is left from then. Otherwise its earlier time would count, and cut the new delay short.
+		if e.State != stateCancelled {
 			if err := KeepOrders(event, now)(tx); err != nil {
 				return err
 			}
@@ -93,15 +96,19 @@ func (c *eventCache) addPerformancesOf(
 		purchase   string
 		isFromHere bool // it gave tickets for the cancelled event back
 	}
-	all, err := store.All(c.sale.Store.Rows(ctx, ownersSQL+` select x.purchase, count(*) filter (where x.event = $2) > 0
+	// Find the exchanges that any owner has made. x.at is when the old tickets were cancelled, and 0 until then.
+	query := ownersSQL + ` select x.purchase, count(*) filter (where x.event = $2) > 0
 		from owners cross join orders o cross join exchanges x
-		where o.buyer = owners.purchase and x.event = o.event and x.order_id = o.order_id and x.at > 0 group by x.purchase`,
-		p.ID, cancelled), func(x *exchange) []any { return []any{&x.purchase, &x.isFromHere} })
+		where o.buyer = owners.purchase and x.event = o.event and x.order_id = o.order_id and x.at > 0 group by x.purchase`
+	columns := func(x *exchange) []any { return []any{&x.purchase, &x.isFromHere} }
+	all, err := store.All(c.sale.Store.Rows(ctx, query, p.ID, cancelled), columns)
 	if err != nil {
 		return err
 	}
 
 	for _, x := range all {
+		// o.exchanged lists the performances whose tickets were given back in an exchange, not those that were got for
+		// them.
 		if l := p.FirstLineFor(cancelled); x.isFromHere && l != nil && c.isPerformance(l) {
 			o.exchanged = append(o.exchanged, cancelled)
 		}
@@ -149,7 +156,10 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 		if err != nil {
 			return err
 		}
-		other.funding.free(other.Worth+other.OwesLess, freed, &RefundSplit{}) // only freed is needed
+		// The other plan cancels tickets that were paid (Worth) or are still owed (OwesLess). free adds their cost to
+		// freed. It also works out where the money would go, which is not needed here.
+		cancelledCost := other.Worth + other.OwesLess
+		other.funding.free(cancelledCost, freed, &RefundSplit{})
 
 		later, err := s.laterExchanges(ctx, p)
 		if err != nil {
@@ -175,8 +185,9 @@ const visitedSQL = `with recursive visited (purchase) as (
 // has finished. It returns the last purchase that this call has finished; "" = none is left. The oldest come first,
 // since a purchase's plan reads the bills of its later exchanges.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {
-	// The patterns find the purchases with add-ons in the stored JSON. "+ 0" keeps PostgreSQL from walking all
-	// purchases in the order of their index.
+	// The patterns find the purchases with add-ons in the stored JSON. "beside" is Choice.IsBeside, which marks an event
+	// that only accompanies others, as a car park does. "+ 0" keeps PostgreSQL from walking all purchases in the order
+	// of their index.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select p.purchase from visited cross join purchases p
 		where p.purchase = visited.purchase
 		and (p.created + 0, p.purchase) > (coalesce((select created from purchases where purchase = $2), 0), $2)
@@ -230,10 +241,13 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 
 	note := p.noteCalledOff(namesOf(pl.Followers)...)
 	isAllOwn := !slices.ContainsFunc(pl.Followers, func(t Ticket) bool { return p.LineOf(t.Name) == nil })
+	// isFree says that no step was under way when the row was read. seize moves the purchase to the step Cancel, or
+	// returns ErrBusy if the row has changed since.
 	if seen.isFree && isAllOwn {
 		err := s.Store.Tx(store.InOrder(
 			func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0 /* wait */) },
-			// Without an accepted plan, the step Cancel cancels as many of these tickets as the core allows.
+			// The column accepted is emptied, since nobody has agreed to a plan for this cancellation. The step Cancel
+			// then cancels as many of these tickets as the core allows.
 			p.set(`cancelling = $2, accepted = ''`, asJSON{pl.Names()}),
 			note,
 		))

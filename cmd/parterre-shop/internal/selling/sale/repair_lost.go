@@ -36,14 +36,17 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 	return money.Kept() > 0, nil
 }
 
-// sellWhatIsLeft returns the step that marks such a purchase as sold with the orders that it still has. Its parts
-// without an order (sold.never) are listed as lost, and their money waits for staff.
+// sellWhatIsLeft returns the step that marks such a purchase as sold with the orders that it still has. sold.never has
+// the parts for which the core has no order. They are listed as lost, and their money waits for staff.
 func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	p.leaveOut(sold.never)
 	p.Refused = nil
+	// The case tells staff that a part of the order was lost (whyPartly). The purchase is doubted already, so doubt
+	// ignores the time that it is given.
+	const unusedTime = 0
 	return jobs.Next{Step: Settle, Write: store.InOrder(
 		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.never...)}),
-		p.writeLines, p.doubt(0, whyPartly), p.notifyOfLoss, // 0: it is doubted already, and keeps its time
+		p.writeLines, p.doubt(unusedTime, whyPartly), p.notifyOfLoss,
 	)}
 }
 
@@ -75,21 +78,22 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 	return err
 }
 
-// addLost adds to the bill and the total in all what a purchase must still pay for orders that the cluster has lacked
-// since a recovery. There are two such amounts. One is the bill's line with the category restoredSum, which stands for
-// orders of deleted events. The other is what was spent of gift cards whose orders are lost; addLost also ends those
-// cards.
-func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error {
+// addLost adds to sold.bill and sold.total what a purchase must still pay for orders that the cluster has lacked since
+// a recovery. There are two such amounts. One is a line of the stored bill that stands for lost lines; it has the
+// category restoredSum. The other is what was spent of gift cards whose orders are lost; addLost also ends those cards.
+//
+// Both loops skip the events in sold.over, which the core has deleted since they are long over. Their lines were taken
+// from the stored bill already, and must not count twice.
+func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error {
 	for _, l := range p.Bill {
-		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(all.over, l.Event) {
-			all.bill.add(&l)
-			all.total += l.Price
+		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(sold.over, l.Event) {
+			sold.bill.add(&l)
+			sold.total += l.Price
 		}
 	}
 
-	// all.over has the deleted events. Their lines were taken from the stored bill already, and must not count twice.
 	for _, part := range p.lost {
-		if !all.kinds.isGiftCard(part.Event) || slices.Contains(all.over, part.Event) {
+		if !sold.kinds.isGiftCard(part.Event) || slices.Contains(sold.over, part.Event) {
 			continue
 		}
 
@@ -98,7 +102,9 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, all *soldOrders) error 
 			return err
 		}
 		for _, card := range cards {
-			if err := s.endCards(p, all, part.Event, part.own([]string{card.Ticket})); err != nil {
+			// endCards ends the card, and adds what was spent of it to sold.
+			lostTickets := part.own([]string{card.Ticket}) // empty if the card is from another order
+			if err := s.endCards(p, sold, part.Event, lostTickets); err != nil {
 				return err
 			}
 		}

@@ -36,7 +36,8 @@ var (
 	ErrPaid             = errors.New("sale: the purchase is paid, or its payment is under way")
 )
 
-// IsReservedSQL is [Purchase.IsReserved] for a row p of purchases.
+// IsReservedSQL is [Purchase.IsReserved] for a row p of purchases. It also asks for a due time, which an open
+// reservation has, so that it matches the condition of the partial index purchases_reserved.
 var IsReservedSQL = `p.reserved_until > 0 and p.due is not null and p.step in ` + StepsWith(Reservable)
 
 // IsReserved reports whether the purchase is a reservation that is neither paid nor ended.
@@ -44,7 +45,9 @@ func (p *Purchase) IsReserved() bool { return p.ReservedUntil > 0 && Reservable.
 
 // AwaitsLink reports whether staff have made a link for paying, and the buyer has not paid yet.
 func (p *Purchase) AwaitsLink() bool {
-	return p.Request.ByStaff && p.Reason == "" && (PageOpen.Has(p.Step) || p.Step == Open && p.Payment == "")
+	isGivenUp := p.Reason != "" // Reason says why a purchase ends without a sale
+	isAboutToOpenPage := p.Step == Open && p.Payment == ""
+	return p.Request.ByStaff && !isGivenUp && (PageOpen.Has(p.Step) || isAboutToOpenPage)
 }
 
 // ReservationIDs returns the IDs of up to limit open reservations for an event, in order, beginning behind the ID
@@ -128,9 +131,11 @@ func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) 
 
 // checkMayKeep returns ErrMayNotReserve unless the shop can extend a purchase's holds as often as it likes.
 func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
-	// It tries one overriding extension, on a copy of the first line so that p stays as it is.
+	// An overriding extension does not use up one of the extensions that the event allows, but needs the role box_office.
+	// One is tried here, on a copy of the first line so that p stays as it is.
 	first := *p.Lines[0]
-	const isOverriding, noKey = true, ""
+	const isOverriding = true
+	const noKey = "" // the call needs no idempotency key
 	err := first.extend(ctx, s.Core, holdSeconds(max(p.PayUntil, jobs.Now())), isOverriding, noKey)
 	if client.CodeOf(err) == client.CodeNotAllowed {
 		return ErrMayNotReserve
@@ -138,9 +143,9 @@ func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
 	return err
 }
 
-// reserve returns the function that writes a reservation's deadline. begins is when its first performance begins, and
-// is stored so that the deadline can follow if the performance is moved. If it is 0, the next step Hold fits the
-// deadline to the performances.
+// reserve returns the function that writes a reservation's deadline. begins is when its first performance begins. It
+// goes into the column reserved_for, which so holds a time and not a person, and lets the deadline follow if the
+// performance is moved. If it is 0, the next step Hold fits the deadline to the performances.
 func (p *Purchase) reserve(until, begins int64) func(*sql.Tx) error {
 	return p.set(`reserved_until = $2, pay_until = $2, reserved_for = $3`, until, begins)
 }
@@ -208,6 +213,8 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 // reserveLink returns the function that turns an order which waits for its link into a reservation. It returns nil if
 // the order can only become a plain cart: it is an exchange of tickets, or the shop's API key cannot keep places.
 func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
+	// The core is called for an exchange (Instead != "") as well, so its first line is extended, too. But an exchange
+	// never becomes a reservation, so the call's error is then ignored.
 	err := s.checkMayKeep(ctx, p)
 	if p.Request.Instead != "" || errors.Is(err, ErrMayNotReserve) {
 		return nil, nil
@@ -228,8 +235,13 @@ func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) erro
 	return p.reserve(until, dates.begins), nil
 }
 
-// closeLink closes the payment page of a purchase from staff, and returns nil if the purchase then waits as a cart.
-// write, if not nil, runs in the transaction that moves the purchase to the step Back.
+// closeLink closes the payment page of a purchase from staff. write, if not nil, runs in the transaction that moves the
+// purchase to the step Back. The result says where the purchase then stands:
+//   - nil: it waits as a cart.
+//   - ErrNoCart: it is not from staff, or has ended without a sale.
+//   - ErrCancelling: it is a reservation, and one of its performances is being cancelled.
+//   - ErrBusy: it is at another step before the confirmation, or a worker has it. The caller tries again.
+//   - ErrPaid: it is paid, or its payment is under way.
 func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	p, err := s.Find(ctx, id)
 	if err != nil {

@@ -16,6 +16,9 @@ import (
 // for the seat. So it changes when the ticket gets another seat, or moves to another order for a new barcode. A
 // ticket's identity is its first name, which the shop notes in the ticket's metadata before it moves the ticket.
 //
+// For example, a ticket is sold as A-1. It gets another seat, and is now A-7. Then it is split off into the order B,
+// where it keeps its number and is B-7. Its first name is still A-1.
+//
 // Without that note, the order's history tells: o.Removed lists the names that have ended, oldest first. In an entry,
 // ReplacedBy is the ticket's next name in the same order, and Order is the order that it has moved to.
 //
@@ -69,9 +72,12 @@ func (g lineage) hasOrderOf(ticket string) bool {
 func (g lineage) firstName(o *client.Order, ticket string, n int) string {
 	// The note under a name is about the last ticket that had this name, so it does not count if the name was used
 	// again later. Nor does a note that names another purchase's order, which is from an earlier owner.
-	isReused := n < len(o.Removed) && (hasTicket(o, ticket) || endOf(o, ticket, n+1) >= 0)
+	hasEnded := n < len(o.Removed)
+	isReused := hasEnded && (hasTicket(o, ticket) || endOf(o, ticket, n+1) >= 0) // it is valid again, or ended again
 	noted := o.TicketMetadata[ticket][record.FirstName]
-	if !isReused && noted != "" && (g.hasOrderOf(noted) || g.HasLost(Part{o.Event, orderIn(noted)})) {
+	// An order of this purchase is among g.orders, unless a restored cluster has lost it.
+	isOwnOrder := func() bool { return g.hasOrderOf(noted) || g.HasLost(Part{o.Event, orderIn(noted)}) }
+	if !isReused && noted != "" && isOwnOrder() {
 		return noted
 	}
 
@@ -138,6 +144,8 @@ func (g lineage) trace(known []MovedTicket) []MovedTicket {
 		for i, gone := range slices.Backward(o.Removed) {
 			if gone.ReplacedBy == "" && !hasTicket(o, gone.Ticket) {
 				first := g.firstName(o, gone.Ticket, i)
+				// Only a cancellation ends the ticket itself, so only then is this its last name. After a change of
+				// seat or a move to another order, the ticket goes on under another name.
 				ended = append(ended, MovedTicket{
 					Name: gone.Ticket, First: first, SoldSeat: seats[first], IsLast: gone.Why == WhyCancelled,
 				})
@@ -178,6 +186,8 @@ func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 		// Entries stay for the orders that the core no longer has. All others are worked out anew.
 		l.Moved = slices.DeleteFunc(slices.Clone(known), func(m MovedTicket) bool { return g.hasOrderOf(m.Name) })
 		for _, t := range g.trace(known) {
+			// Only the numbers are compared. A move to another order changes the name, but keeps the number and the
+			// seat, so it does not count as a move here.
 			if TicketNumber(t.Name) != TicketNumber(t.First) {
 				l.Moved = append(l.Moved, t)
 			}
@@ -257,10 +267,12 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 	}
 
 	// The name may have ended several times. The ticket in question is the first that ended after the scan, or the
-	// last.
+	// last. So the loop skips each end that came before the scan, as long as a later end follows.
+	isBeforeScan := func(i int) bool { return scanned == nil || o.Removed[i].At.Before(*scanned) }
+	nextEnd := func(i int) int { return endOf(o, ticket, i+1) }
 	at := endOf(o, ticket, 0)
-	for at >= 0 && endOf(o, ticket, at+1) >= 0 && (scanned == nil || o.Removed[at].At.Before(*scanned)) {
-		at = endOf(o, ticket, at+1)
+	for at >= 0 && nextEnd(at) >= 0 && isBeforeScan(at) {
+		at = nextEnd(at)
 	}
 
 	// Each round follows the ticket to its next name. The loop ends at a name that has not ended, and so is valid.
