@@ -8,12 +8,23 @@ import (
 )
 
 // A request may state the total that it expects, and is refused if the real total differs. A refused request must
-// change nothing, so the functions here compute what a hold or order would cost before any place is taken.
+// change nothing, so the functions here compute what a hold or order would cost before any place is taken:
+//
+//   - checkNewTotal is for a new hold or a sale. It adds the new places to an empty quote.
+//   - checkChangedTotal is for a change of a hold. It copies the hold's places into a quote, and changes that.
+//   - changedOrderTotal is for a change of an order. Its tickets leave by number, so it needs no quote: it subtracts
+//     their prices from a running sum.
+//
+// Each total is the prices of the places, plus the fees. A feeBase counts the tickets from which appendFees computes
+// those fees.
 //
 // Picks (p, add, remove) are the places that a request names, after their names were looked up. A place is a slot, or
-// plan.slots plus an area's index. A feeBase counts the tickets from which the fees are computed.
+// plan.slots plus an area's index. A hold has a chain of slots, and a chain of claims, each of which counts places of
+// one area with one fare. A fare is a ticket type, perhaps with a price of its own. Otherwise the price comes from the
+// hold's book, the version of the price list that the hold uses.
 
-// quote is the places that a hold would have after a request, in the order of its claims.
+// quote is a draft of the places that a hold would have after a request. Changing it leaves the hold as it is. Its
+// lines keep the order of the hold's claims, since places leave an area newest first.
 type quote struct {
 	m     *Map
 	hold  *hold
@@ -57,6 +68,7 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 		return CodeOK
 	}
 
+	// Copy the hold into the quote: its slots without those that leave, and all its claims.
 	q := quote{m: m, hold: h}
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		if !slices.Contains(remove.slots, slot) {
@@ -68,6 +80,7 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 		q.lines = append(q.lines, quoteLine{place: c.place, quantity: int32(c.quantity), fare: m.fares.at(c.fare)})
 	}
 
+	// Change the fares, take out the places that leave areas, and add the new places.
 	q.swapFares(add.swaps)
 	for _, a := range remove.areas {
 		q.take(uint32(m.plan.slots)+a.area, a.named.Type, a.quantity)
@@ -76,7 +89,12 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 }
 
 // changedOrderTotal returns the total that an order would have after a change. leaving has the numbers of the tickets
-// that leave it, apart from those in replaced.
+// that leave it, and add has the places that join it. swaps says which new seat stands in for which old seat.
+// replaced has the tickets that get another place or fare; these are not in leaving.
+//
+// For example, an order has two seats at 30, and the fees are 1 for each ticket and 2 for the order. One seat leaves,
+// and two standing places at 10 join. The prices are 60 - 30 + 20 = 50. The fees for three tickets are 3 + 2, so the
+// total is 55.
 func (m *Map) changedOrderTotal(
 	h *hold, leaving []uint32, add *picks, swaps []swapped, replaced []replacing,
 ) (total int64) {
@@ -110,6 +128,7 @@ func (m *Map) changedOrderTotal(
 		}
 	}
 
+	// Add the places that join the order.
 	for i, slot := range add.slots {
 		count(slot, m.fareInOrder(h, slot, add.namedAt(i), swaps, replaced), 1)
 	}
@@ -124,7 +143,8 @@ func (m *Map) changedOrderTotal(
 	return total
 }
 
-// swapFares changes the fares of places, as Map.swapFares does.
+// swapFares changes the fares of the quote's places, as Map.swapFares does for a hold. A swap here keeps its place, and
+// changes only the fare.
 func (q *quote) swapFares(swaps []swap) {
 	var changed []quoteLine
 	for _, s := range swaps {
@@ -147,6 +167,8 @@ func (q *quote) swapFares(swaps []swap) {
 
 // take removes up to quantity places of one seat, table or area from the quote, the newest first, and returns them. It
 // takes only places of ticketType, or of any type if that is "". A fare without a type has the price list's first type.
+// For example, an area has a line of 3 places, and a newer line of 1. Taking 2 removes the newer line, and leaves 2
+// places in the older one.
 func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []quoteLine) {
 	firstType := q.m.books[q.hold.book].typeKey(0)
 	for i := len(q.lines) - 1; i >= 0 && quantity > 0; i-- {

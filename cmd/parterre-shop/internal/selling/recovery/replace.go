@@ -10,14 +10,27 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file repeats the changes of seat or fare that a cluster has lost when it was restored from a backup. A ticket
-// that is changed again keeps its barcode and its check-in. If the cluster refuses the change, the repair sells the new
-// ticket and cancels the old one instead (family.go). Staff are then told of a check-in that stays with the old ticket.
+// This file repeats the changes of seat or fare that a cluster has lost when it was restored from a backup. The shop's
+// copy of the orders still knows them. A ticket that is changed again keeps its barcode and its check-in.
 //
-// In these functions, t is a ticket as the shop's copy has it, and s is a valid ticket of the cluster. t.steps counts
-// how often a ticket was sold and has ended in the copy, and t.inCluster counts the same in the cluster: 1 = sold,
-// 2 = ended, 3 = sold again. So an odd count means that it is valid. A ticket is "lost" if only the copy knows that it
-// is valid.
+// A lostFamily is one order under repair, with all orders that were split off from it. Its method restore (family.go)
+// calls the functions of this file in this order:
+//
+//  1. vacateAgain repeats the moves away from seats that other tickets of the family need.
+//  2. repriceAgain repeats the changes of fare.
+//  3. moveAgain repeats the remaining moves. These three change tickets with replace, which ignores a refusal. restore
+//     then sells the tickets that are still missing, and cancels the old ones.
+//  4. Before that cancellation, reportCheckIns tells staff of the check-ins that stay with an old ticket.
+//  5. noteFirstNames ties the tickets that were sold again to the lost ones.
+//
+// In these functions, t is a ticket as the copy has it, and s is a valid ticket of the cluster. t.steps counts how
+// often a ticket's name was sold and has ended in the copy, and t.inCluster counts the same in the cluster:
+// 1 = sold, 2 = ended, 3 = sold again, as after a change of fare. So an odd count means that it is valid.
+//
+// A ticket is "lost" if only the copy knows that it is valid. f.match compares both sides anew at each call. Its pairs
+// are the lost tickets for which the cluster has a ticket on the same place at the same price, and missing are the
+// other lost tickets. ended are the cluster's tickets that have ended in the copy. So a lost move from seat 1 to seat 2
+// shows as an ended ticket on seat 1, and a missing ticket on seat 2.
 
 // vacateAgain repeats a lost move first if another ticket of the family has taken the old seat since. Say A moved from
 // seat 1 to seat 2, and then B got seat 1. If A stayed on seat 1 in the cluster, the repair would take it for B, and B
@@ -44,15 +57,15 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 	return nil
 }
 
-// displaced returns the ticket of the cluster that, according to the copy, has moved to t's seat, but is still on its
-// old seat in the cluster. It returns nil if there is none, or if no lost ticket needs that old seat.
+// displaced returns the ticket of the cluster that must move to t's seat to make room for another lost ticket, or nil.
+// In the example of vacateAgain, t is A on seat 2, and the result is A on seat 1, since B needs that seat.
 func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
 			s := clusterTicket{place, o}
 			was := f.copyOf(place.Ticket)
-			// Untouched: it is valid in the cluster, the copy knows later changes, and the repair has not repeated
-			// them.
+			// was is the copy's ticket with the name of s. It is untouched if it is valid in the cluster, the copy
+			// knows later changes, and the repair has not repeated them.
 			isUntouched := was != nil && was.steps > was.inCluster && was.inCluster%2 == 1 && !was.isRepriced
 			needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
 			if isUntouched && f.hasMoved(s, t) && slices.ContainsFunc(f.tickets, needsSeat) {
@@ -71,7 +84,9 @@ func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
 	return s.Seat != t.Seat && sale.TicketNumber(firstInCluster) == sale.TicketNumber(firstInCopy)
 }
 
-// repriceAgain gives the cluster's valid tickets each later fare of the copy, so that both count the same sales.
+// repriceAgain gives the cluster's valid tickets each later fare of the copy, so that both count the same sales. For
+// example, a ticket was sold for 30, and changed to 20 and then to 25, so t.steps is 5. If the cluster knows only the
+// sale, t.inCluster is 1, and the ticket is changed twice: to 20, and to 25.
 func (f *lostFamily) repriceAgain(ctx context.Context) error {
 	for _, t := range f.tickets {
 		// Skip a ticket that is up to date or not valid in the cluster, or that was dealt with already.
@@ -94,7 +109,7 @@ func (f *lostFamily) repriceAgain(ctx context.Context) error {
 	return nil
 }
 
-// moveAgain moves the tickets of the cluster that have another seat in the copy.
+// moveAgain moves the tickets of the cluster that have another seat in the copy, unless another buyer has that seat.
 func (f *lostFamily) moveAgain(ctx context.Context) error {
 	_, missing, ended := f.match()
 	for _, t := range missing {
@@ -154,8 +169,9 @@ func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 	return nil
 }
 
-// noteFirstNames gives the tickets that were issued again the first names of the lost tickets. A ticket's first name is
-// the name that it had before any change of seat. Its holder, its scans and its use of a code are stored under it.
+// noteFirstNames writes the first name of each lost ticket into the metadata of the cluster's ticket that now stands
+// for it. A ticket's first name is the name that it had before any change of seat. Its holder, its scans and its use of
+// a code are stored under it. A ticket that has never moved needs no note.
 func (f *lostFamily) noteFirstNames(ctx context.Context) error {
 	pairs, _, _ := f.match()
 	for t, s := range pairs {

@@ -17,12 +17,20 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A plan is the preview of a change of sold tickets. This file chooses its tickets and finds its "obstacles", the
-// reasons why it is refused. change_plan_money.go works out its sums, and change_accept.go carries it out.
+// A [Plan] is the preview of a change of sold tickets. [Sale.Plan] builds it, and change_accept.go carries it out. It
+// is built in this order:
 //
-// The "ticked" tickets are those that the user has selected on the form. Add-ons, such as parking, may "follow" them.
-// The core changes one order at a time, and only the first can still refuse the whole change: that order "decides".
-// The scans at the door are read from the copy of the cluster's orders in the shop's database, which may be behind.
+//  1. beginPlan reads the orders from the core, lists the valid tickets, and takes those that the user has "ticked" on
+//     the form.
+//  2. A function for the kind of change, such as planRefund, completes the tickets. Add-ons such as parking may
+//     "follow" them. It also notes the "obstacles", the reasons why the change is refused: the functions whose names
+//     begin with refuse add them to the plan, and planning goes on.
+//  3. planMoney (change_plan_money.go) works out the sums, and an "ending" for each order: what changes in that order.
+//  4. sortEndings chooses the order that "decides". The core changes one order at a time. If it refuses the first, the
+//     whole change is refused. If it refuses a later one, it is too late for that.
+//  5. planEarlier adds the add-ons that an exchange has left on an earlier purchase.
+//  6. refuseUnchecked deals with missing scans. Scans at the door are read from the "copy" of the cluster's orders in
+//     the shop's database, which may be behind.
 
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
@@ -66,6 +74,7 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*P
 		return nil, err
 	}
 
+	// The plan's tickets are known now. Work out the money, and the sequence in which the orders change.
 	pl.Stays = where(pl.valid, func(t Ticket) bool { return !pl.Has(t.Name) })
 	if err := s.planMoney(ctx, pl); err != nil {
 		return nil, err
@@ -113,8 +122,8 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 	return pl, nil
 }
 
-// readValid notes the valid tickets that the purchase owns according to the core. For a cancelled performance it
-// includes those that were passed on, since they end, too.
+// readValid fills pl.valid with the tickets that pl.old owns according to the core, order by order, and by their places
+// within each order. For a cancelled performance it includes those that were passed on, since they end, too.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	copied, err := s.Tickets(ctx, pl.old)
 	if err != nil {
@@ -156,9 +165,10 @@ func kindOf(place *client.Place) string {
 	return "seat"
 }
 
-// tick gives the plan the tickets that its request names: one by one, by their event, or by the key of an exchange (see
-// [Plan.Key]). A request is refused if it names a ticket that is gone. Only two requests need no ticket at their event:
-// the cancellation of a performance, and an exchange by staff of an order that has no tickets left (sellsAgain).
+// tick fills pl.Tickets with the valid tickets that the request names: one by one, by their event, or by the key of an
+// exchange (see [Plan.Key]). The request is refused if it names a ticket that is gone, or an event at which it has no
+// ticket. Two requests may do the latter: the cancellation of a performance, and an exchange by staff of an order that
+// has no tickets left (sellsAgain).
 func (pl *Plan) tick() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
@@ -181,7 +191,7 @@ func (pl *Plan) tick() {
 	}
 }
 
-// include adds valid tickets to the plan.
+// include adds the valid tickets with these names to pl.Tickets, which keeps the sequence of pl.valid.
 func (pl *Plan) include(names []string) {
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return pl.Has(t.Name) || slices.Contains(names, t.Name) })
 }
@@ -257,7 +267,8 @@ func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
 	return s.refuseCards(ctx, pl)
 }
 
-// rightTo returns how the buyer may return a ticket.
+// rightTo returns how the buyer may return a ticket. If the request brings no rights, the buyer may return every ticket
+// that does not come from a subscription.
 func (pl *Plan) rightTo(t Ticket) Right {
 	switch {
 	case pl.Request.Rights != nil:
@@ -310,7 +321,8 @@ func (pl *Plan) refuseCalledOff(ctx context.Context) error {
 	return nil
 }
 
-// refuseScanned refuses a buyer the tickets that were ever scanned, and staff those whose holders are inside.
+// refuseScanned adds an obstacle for tickets that were used. A buyer is refused every ticket that was ever scanned.
+// Staff are refused only the tickets whose holders are inside now, and may override that.
 func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 	switch {
 	case !pl.Request.ByStaff:
@@ -356,8 +368,9 @@ const (
 	stillInside whichScans = false
 )
 
-// scannedOf returns the tickets that were scanned, unless their event is cancelled. It reads the copy, since the
-// shop's key may not read tickets.
+// scannedOf returns those of some tickets that were scanned, unless their event is cancelled. It reads the copy, since
+// the shop's API key may not read tickets in the core. If the copy does not catch up within copyPatience, it answers
+// from what the copy has, and sets pl.lacksScans.
 func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) ([]Ticket, error) {
 	waiting, stop := context.WithTimeout(ctx, copyPatience)
 	defer stop()
@@ -417,7 +430,8 @@ func isIn(o *client.Order) func(Ticket) bool {
 	return func(t Ticket) bool { return strings.HasPrefix(t.Name, o.Order+"-") }
 }
 
-// refuseCards refuses the gift cards that must stay with the purchase.
+// refuseCards adds an obstacle for each gift card among the plan's tickets that must stay with the purchase. A card
+// is never passed on. For other changes, whyCardStays decides: a card stays if it was used, for example.
 func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 	cards, err := codes.BoughtBy(ctx, s.Store, pl.old.ID)
 	if err != nil {
@@ -436,8 +450,9 @@ func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
-// sortEndings puts the order of the performance nearest to now first. Only the first order can still refuse the whole
-// change, and a scan is most likely there. A performance without a starting time counts as the nearest.
+// sortEndings puts the order of the performance nearest to now first, whether it is past or to come. Only the first
+// order can still refuse the whole change, and a scan is most likely there. For example, tonight's performance comes
+// before next week's, and parking comes last. A performance without a starting time counts as the nearest.
 func (pl *Plan) sortEndings(ctx context.Context) error {
 	if len(pl.endings) < 2 {
 		return nil
@@ -461,7 +476,8 @@ func (pl *Plan) sortEndings(ctx context.Context) error {
 	return nil
 }
 
-// Digest returns a text that changes with the tickets and the sums of a plan.
+// Digest returns a text that changes with the tickets and the sums of a plan. [Sale.Accept] plans again, and compares
+// the digests, so that it does only what the user has seen.
 func (pl *Plan) Digest() string {
 	seen := []any{pl.Request.Kind, pl.Request.AreRegular, pl.Payer, pl.Fees, pl.Worth, pl.Back, pl.ToPay, pl.OwesLess}
 	for _, t := range pl.Tickets {

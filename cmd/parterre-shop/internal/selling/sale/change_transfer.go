@@ -14,11 +14,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A transfer passes tickets on to another person. It is a new purchase that costs nothing. Its step Take splits the
-// tickets off into orders of their own, which gives them new names and codes. The money stays with the giver's
-// purchase, which the new one has as its Payer.
+// A transfer passes tickets on to another person. It is a new purchase that costs nothing. The money stays with the
+// giver's purchase, which the new one has as its Payer. A transfer goes this way:
 //
-// The core splits one order at a time. The first order "decides": if it is refused, the whole transfer fails.
+//  1. [Sale.Accept] calls give with a [Plan], which says which tickets go. give stores the new purchase in the step
+//     Take, with the tickets' names in Request.Take. It has one line for each order of the giver that loses tickets.
+//  2. The queue runs that step, which is the function takeOver. After a crash or an error it runs it again.
+//  3. For each line, takePart has the core split the tickets off into a new order. That gives them new names and
+//     barcodes, so the giver's barcodes stop working.
+//  4. The purchase goes on to the step Settle, or fails if it has got no ticket.
+//
+// The core splits one order at a time. The first order "decides": if it is refused, the whole transfer fails. If a
+// later order is refused, takeTheRest takes as many of its tickets as it can. A [Part] names one order by its event and
+// ID.
 
 // give begins a transfer: it stores the purchase of the new owner of a plan's tickets, and runs its steps.
 func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
@@ -52,6 +60,7 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 			return ErrBusy
 		}
 
+		// Store the new purchase. If it exists already, the form has come twice.
 		isNew, err := insert(tx, p, Take)
 		if err != nil {
 			return err
@@ -66,6 +75,7 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 			}
 		}
 
+		// Write the entry in the giver's history, and the new owner's details.
 		if c.Action != nil {
 			if err := s.History().AddAs(tx, p.transferAction(), from.ID, c.Action); err != nil {
 				return err
@@ -89,13 +99,15 @@ func (s *Sale) hasGiven(ctx context.Context, giver, id string) (has bool, err er
 // ticket of a later order stays with the giver if its holder is inside, since a new code would admit a second person.
 // Staff then get a case about it.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	// A line's rank is the position of its order's first ticket in Take. A ticket's name begins with its order.
+	// Sort the lines as Request.Take has their tickets, so that the order that decides comes first. l.Hold is still the
+	// giver's order, with whose ID the names of its tickets begin.
 	lines := slices.Clone(p.Lines)
 	rank := func(l *Line) int {
 		return slices.IndexFunc(p.Request.Take, func(name string) bool { return strings.HasPrefix(name, l.Hold+"-") })
 	}
 	slices.SortStableFunc(lines, func(a, b *Line) int { return rank(a) - rank(b) })
 
+	// Split order after order. taken collects the lines that have got a new order, and write what the step will store.
 	var taken []*Line
 	write := p.writeLines
 	for _, l := range lines {
@@ -108,7 +120,8 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			break
 		}
 
-		// A later order is refused, or a call before a crash has taken only some of its tickets.
+		// A later order is refused, or a call before a crash has taken only some of its tickets. Take what can be had,
+		// and open a case about the places that stay with the giver.
 		if len(taken) > 0 && (o == nil || len(o.Places) < len(from.own(p.Request.Take))) {
 			var stayed []string
 			if o, stayed, err = s.takeTheRest(ctx, p, from, o); err != nil {
@@ -129,6 +142,7 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		p.Currency = o.Currency
 	}
 
+	// If no ticket has moved, the transfer fails, and its entry leaves the giver's history.
 	if len(taken) == 0 {
 		if err := s.History().Withdraw(p.transferAction()); err != nil {
 			return jobs.Next{}, err
@@ -136,6 +150,7 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{Step: jobs.Failed, Write: p.set(`reason = $2`, ReasonGone)}, nil
 	}
 
+	// The purchase keeps only the lines that have got tickets.
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return !slices.Contains(taken, l) })
 	p.Lines[0].IsExtra = false // a purchase's first line is never an extra
 	return jobs.Next{Step: Settle, Write: write}, nil
@@ -157,8 +172,11 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 }
 
 // takeTheRest takes what the core allows of an order that it has refused. If a call before a crash has made the new
-// order already, the caller passes it as taken. It returns the new order, if there is one, and the places that have
-// stayed.
+// order already, the caller passes it as taken, and nothing more is taken. It returns the new order, if there is one,
+// and the labels of the places that stay with the giver.
+//
+// For example, seats 1, 2 and 3 are to go, and the holder of seat 2 is inside. The first round is refused because of
+// seat 2. The second round takes seats 1 and 3, and seat 2 stays.
 func (s *Sale) takeTheRest(
 	ctx context.Context, p *Purchase, from Part, taken *client.Order,
 ) (_ *client.Order, stayed []string, _ error) {
@@ -167,7 +185,8 @@ func (s *Sale) takeTheRest(
 		return nil, nil, err
 	}
 
-	// Each round leaves out the tickets that the last refusal has named. The loop ends when that removes none.
+	// left has the tickets to ask for, at first all that the order still has. Each round leaves out those that the last
+	// refusal has named. tried is how many the last round has asked for, so the loop ends if a refusal removes none.
 	left := slices.DeleteFunc(from.own(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
 	for tried := 0; taken == nil && len(left) > 0 && len(left) != tried; {
 		tried = len(left)
@@ -184,6 +203,7 @@ func (s *Sale) takeTheRest(
 		}
 	}
 
+	// List the places that are not in the new order. A ticket that has moved there keeps its number.
 	for _, name := range from.own(p.Request.Take) {
 		if taken == nil || !hasTicket(taken, taken.Order+"-"+TicketNumber(name)) {
 			stayed = append(stayed, placeOf(old, name))
@@ -192,7 +212,8 @@ func (s *Sale) takeTheRest(
 	return taken, stayed, nil
 }
 
-// takenBefore returns the order that the tickets became, if it is this buyer's; nil = it is not.
+// takenBefore returns the order into which an earlier try has split the transfer's tickets, or nil. The history of the
+// giver's order (Removed) says where each ticket went. That order counts only if its buyer is this purchase.
 func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*client.Order, error) {
 	from, err := s.Core.Order(ctx, part.Event, part.Hold)
 	if IsRefusal(err) { // the event was deleted

@@ -9,17 +9,25 @@ import (
 	"strings"
 )
 
-// A key is a short text that names the old tickets of an exchange: in URLs, in the cart and in its record. It stays
-// valid when the tickets get new codes. For example:
+// A key is a short text that names the old tickets of an exchange: in URLs, in the cart and in its record. An exchange
+// is planned more than once, and the key carries its tickets from one [Plan] to the next:
+//
+//  1. The first plan has the tickets that the user has chosen ("ticked"). keyOf writes their key.
+//  2. The new purchase keeps the key in Request.Exchanged.
+//  3. A later plan gets it in [ChangeRequest.Key]. tickKey parses it with readKey, and finds the tickets again.
+//
+// A ticket's name is its order's ID, a dash and its number. New barcodes move a ticket to another order, so the key has
+// only the numbers. For example:
 //
 //	~,3fa9c1.17.18,77b0e2-2,_.signature
 //
-// After the prefix come "groups", with commas between them. A group begins with a hash of a line and an event. Then
-// come either the tickets' numbers (".17.18") or, if it means all tickets, their count ("-2"). The last word is
-// optional: a signature by which staff "force" the exchange of scanned tickets ([ChangeRequest.AllTheSame]).
+// After the prefix come "groups", with commas between them. A group is the tickets of one line of the old purchase at
+// one event, and begins with a hash of the two. Here the key names the tickets 17 and 18 of the first group, and all
+// tickets of the second, of which there were 2. If a later plan does not find 4 tickets, it is refused. The last word
+// is optional: a signature by which staff "force" the exchange of scanned tickets ([ChangeRequest.AllTheSame]).
 //
-// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing. The code calls such a key "released", after that
-// release; it has nothing to do with releasing a hold. "Ticked" tickets are those that were chosen for the exchange.
+// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing, with commas between them. The code calls such a
+// key "released", after that release; it has nothing to do with releasing a hold.
 
 const (
 	keyPrefix = "~"
@@ -84,11 +92,11 @@ func (s *Sale) isForced(purchase, key string) bool {
 	return isSigned && key == s.forced(purchase, plain)
 }
 
-// exchangeKey is what a key says.
+// exchangeKey is a parsed key.
 type exchangeKey struct {
-	numbers  map[string][]string // by group; a group without numbers has all its tickets
-	count    int                 // of the tickets; 0 = the key does not say
-	isTicked bool                // a person has chosen each ticket
+	numbers  map[string][]string // the tickets' numbers, by their group's hash; no numbers = all tickets of the group
+	count    int                 // how many tickets the key names; 0 = it does not say
+	isTicked bool                // the key has more than its first word, so its tickets count as chosen one by one
 }
 
 // readKey parses a key of a purchase's tickets. An empty key is read as the ID of the first line. There is no error: a
@@ -102,6 +110,7 @@ func readKey(old *Purchase, key string) exchangeKey {
 		return k
 	}
 
+	// Each word after the prefix is a group, either "hash.17.18" or "hash-2", until the signature comes.
 	for _, word := range words[1:] {
 		if strings.HasPrefix(word, forceMark) {
 			break
@@ -141,7 +150,8 @@ func (k *exchangeKey) names(l *Line, event, ticket string) bool {
 	return has && (len(numbers) == 0 || slices.Contains(numbers, TicketNumber(ticket)))
 }
 
-// tickKey gives the plan the tickets that the key of its request names.
+// tickKey fills pl.Tickets with the valid tickets that the key of the request names. It refuses the plan if the key has
+// no group, or if the tickets have changed since the key was written.
 func (pl *Plan) tickKey() {
 	k := readKey(pl.old, pl.Request.Key)
 	pl.Request.OnlyTicked = true // the key lists the add-ons, too, so no others are added
@@ -163,8 +173,8 @@ func (pl *Plan) sellsAgain() bool {
 	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
 }
 
-// goesWith reports whether a key of release 0.4.0 for one line names another line, too, as after seats were added to a
-// cart's date.
+// goesWith reports whether a key of release 0.4.0 that names the line other also names l. It names that line itself,
+// and further lines of the same event, as after seats were added to a cart. Seasons and extras stand alone.
 func (l *Line) goesWith(other *Line) bool {
 	return l == other || (l.Event == other.Event && !l.IsSeason() && !other.IsSeason() && !l.IsExtra && !other.IsExtra)
 }

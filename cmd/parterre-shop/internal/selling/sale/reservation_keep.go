@@ -16,12 +16,19 @@ import (
 )
 
 // This file keeps the places of a reservation held. A reservation is a cart that staff keep for a customer until a
-// deadline, which may be weeks away, while the core holds places for a day at most. So a reservation is woken, and goes
-// from the step Cart to Hold: twice a day, at its deadline, and when one of its performances is moved or cancelled.
-// That step extends its holds, and takes lost holds again.
+// deadline, which may be weeks away, while the core holds places for a day at most. So it goes round in a circle:
 //
-// A part is one hold of a line. A subscription (a season) has one part for each event. An event is "off" if it is
-// deleted, or cancelled for good.
+//  1. It rests in the step Cart until it is due: after 12 hours, at its deadline, or when it is woken because one of
+//     its performances is moved or cancelled (wakeReservations).
+//  2. checkAgain sends it to the step Hold (cart_hold.go).
+//  3. That step calls keepReserved, which ends the reservation if its deadline has passed. Otherwise keepLine gives up
+//     each line's places at events that are off, and takes its lost holds again (retakeLost, holdAgain).
+//  4. The step Hold goes on as for any cart. Near its end it calls extendReserved, which extends the holds, and rest,
+//     which sets the next wait in the step Cart.
+//
+// A [Part] is one hold of a line. A subscription (a season) has one part for each event. If those events are in one
+// group, the core ties the parts together as a group's hold, whose ID is in Line.Season.Hold. A hold is "lost" if the
+// core no longer has it, as after it has expired. An event is "off" if it is deleted, or cancelled for good.
 
 // keepEvery is how often the holds of a reservation are extended.
 const keepEvery = maxHoldTime / 2
@@ -65,8 +72,9 @@ func (p *Purchase) pinSeats(tx *sql.Tx) error {
 	return p.writeLines(tx)
 }
 
-// keepReserved runs first in the step Hold of a reservation. If the deadline or a line has to change, it returns the
-// step that writes the change. Otherwise next.Step is "", and the step Hold goes on.
+// keepReserved is the reservation's own share of the step Hold. If the deadline or a line has to change, it returns the
+// step that writes the change. That is mostly Hold again, so keepReserved runs until nothing is left to change. Then
+// next.Step is "", and the step Hold goes on.
 func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _ error) {
 	dates, err := s.readSchedule(ctx, p)
 	if err != nil {
@@ -129,8 +137,8 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
 
-// renewHolds releases the holds of a line at the events that are off. left has the line's other parts, in which it
-// replaces the lost holds.
+// renewHolds releases the holds of a line at the events that are off, and then takes the lost holds at its other events
+// again. left has the parts at those other events, and gets the IDs of the new holds.
 func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []string, left []Part) error {
 	for _, part := range l.Parts() {
 		if !slices.Contains(off, part.Event) {
@@ -157,8 +165,10 @@ func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) 
 	return err
 }
 
-// retakeLost replaces the lost holds among some parts of a line, and notes the new holds in those parts. A group that
-// has lost a hold is released, and held date by date, since a group's hold cannot override the rules of a sale.
+// retakeLost replaces the lost holds among some parts of a line, and notes the new holds in those parts.
+//
+// If a group's hold has lost a part, the whole group is released, and each event gets a hold of its own. The new holds
+// must override the rules of the sale, which a group's hold cannot do.
 func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Part) error {
 	for i, part := range parts {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
@@ -186,13 +196,15 @@ func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Par
 	return nil
 }
 
+// setParts is the reverse of [Line.Parts]: it stores parts as the line's holds. There must be at least one.
 func (l *Line) setParts(parts []Part) {
 	l.Event = parts[0].Event
 	l.Hold = parts[0].Hold
 	l.Season.Others = parts[1:]
 }
 
-// holdAgain holds the places of a line at the event of a part, at the prices that they had, and notes the hold there.
+// holdAgain holds the places of a line at the event of a part, at the prices that they had, and writes the ID of the
+// new hold into the part.
 func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) error {
 	isFound, err := s.findHold(ctx, p, l, part)
 	if err != nil {
@@ -222,11 +234,13 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	return nil
 }
 
-// HeldPlaces returns the places that each hold of a line has.
+// HeldPlaces returns the places that each hold of a line has: those in the cart, and those that were dropped from a
+// subscription's cart but are still held.
 func (l *Line) HeldPlaces() []client.Place { return merged(slices.Concat(l.Places, l.Season.Dropped)) }
 
-// pricedAt returns the places of a season with their prices at one of its events, where a place may be in another
-// category.
+// pricedAt returns the places of a season with their prices at one of its events. A line has only each place's sum for
+// all events, such as 50 for two evenings at 20 and 30, so the single prices come from the bill. A place may be in
+// another category at this event. If the bill lacks its category there, it gets the first price of its ticket type.
 func (b Bill) pricedAt(event string, places []client.Place) (priced []client.Place) {
 	for _, place := range places {
 		hasType := func(l BillLine) bool { return l.Category != "" && l.Event == event && l.Type == place.Type }
@@ -263,7 +277,8 @@ func (l *Line) HasPlacesOf(h *client.Hold) bool {
 	return samePlaces(labels(h.Places), labels(l.HeldPlaces()))
 }
 
-// extendReserved extends the holds of a reservation.
+// extendReserved extends the holds of a reservation up to its deadline, or by a day if the deadline is further away. It
+// overrides the event's limit on extensions.
 func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
 	// A hold is left alone if it lasts until the deadline, or if it is at most slack short of the longest hold time.
 	// Otherwise every tap at a till would extend all holds.
@@ -287,8 +302,9 @@ func holdSeconds(until int64) int {
 	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHoldTime).Seconds())
 }
 
-// rest takes cart, which leads a reservation to the step Cart, and shortens its wait. So the reservation is checked
-// again before its holds end. If it was woken while this step ran, that check comes at once.
+// rest takes the result of a step that leads a reservation to the step Cart, and returns it with a shorter wait: at
+// most keepEvery, and no longer than the first hold lasts. If the reservation was woken while the step ran, it does not
+// wait at all.
 func (p *Purchase) rest(cart jobs.Next) jobs.Next {
 	const minWait = time.Second // in case the core's clock is behind
 	cart.Wait = min(cart.Wait, keepEvery, max(minWait, time.Until(time.UnixMilli(p.deadline()))))

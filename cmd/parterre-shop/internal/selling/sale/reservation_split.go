@@ -16,16 +16,26 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file takes some places out of a reservation, which is a cart that staff keep for a customer. Staff tick the
-// places in a form. They are then released, or split off into a new reservation that can be paid by itself. No money
-// moves during a split.
+// This file takes some places out of a reservation, which is a cart that staff keep for a customer. The places are
+// released (ReleaseSome), or split off into a new reservation that can be paid by itself (SplitOff). Both go this way:
 //
-// Places that are split off must never be free in between, so the core has to split their hold in one step. That rules
-// out two cases: all places of a hold, since the core cannot give a whole hold another buyer, and the places of a
-// subscription, which has a hold at each of its events.
+//  1. beginSplit checks the request, stores it in the reservation's row, and moves that row to the step Split.
+//  2. The queue runs that step, which is the function split. After a crash or an error it runs it again.
+//  3. split changes the holds in the core, line by line. shrinkLine releases places, and splitLine moves them to a new
+//     hold.
+//  4. One transaction writes the lines that are left, and the new reservation if there is one (writeSplit).
+//  5. The step Hold (cart_hold.go) reads the holds of each reservation again, and works out what it costs now.
+//
+// A [Line] is one choice in the cart. It has one hold, unless it is a subscription (a season), which has a hold at each
+// of its events. An extra is a line such as parking.
+//
+// Places that are split off must never be free in between, so the core has to split their hold in one call. That rules
+// out the places of a subscription. It also rules out all places of one hold, since the core cannot give a whole hold
+// another buyer. Such places can only be released.
 
-// CartPlace names one place of a cart: a line, and an index into its Places. A tick is such a place that staff have
-// marked in a form. An area has a tick for each of its places.
+// CartPlace names one place of a cart by a line's ID, and an index into that line's Places. A "tick" is a CartPlace
+// that staff have marked in a form. One entry of Places can stand for several places of an area. To take two of those,
+// the same tick is given twice.
 type CartPlace struct {
 	Line  string
 	Index int
@@ -39,7 +49,7 @@ var (
 	ErrNotSplit     = errors.New("sale: not all ticked places were split off")
 )
 
-// splitRequest is what the step Split is to do.
+// splitRequest tells the step Split what to do. It is stored in the column edit of the reservation's row.
 type splitRequest struct {
 	Key   string      `json:"key"`            // the idempotency key for the core
 	Into  string      `json:"into,omitempty"` // the new reservation; "" = the places are released
@@ -47,15 +57,18 @@ type splitRequest struct {
 	Ticks []CartPlace `json:"ticks"`
 }
 
-// SplitOff moves places of a reservation into a new one with the same person and deadline, and returns its ID. form
-// names the request, so that sending it again gives the same ID. seen is the [Purchase.Version] that the ticks are for.
+// SplitOff moves the ticked places of the reservation id into a new one with the same person and deadline, and returns
+// the new ID. seen is the [Purchase.Version] that the form has shown; with another version the ticks could mean other
+// places, so they are refused. form identifies the form, so that sending it again gives the same new ID. who is the
+// member of staff.
 func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace, form, who string) (string, error) {
 	const idLength = 26
 	hash := s.Store.HashCode("split " + id + " " + seen + " " + form)
 	into := base32.StdEncoding.EncodeToString(hash)[:idLength]
 
-	// The error of beginSplit counts only if the new reservation does not exist. If a form is sent twice, the first
-	// request changes the cart's version, so the second is refused although the split has happened.
+	// Split the old reservation, run the steps of the new one, and then read it. The error of beginSplit
+	// counts only if the new reservation does not exist. If a form is sent twice, the first request changes the cart's
+	// version, so the second is refused although the split has happened.
 	refusal := s.beginSplit(ctx, id, seen, &splitRequest{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
 	p, err := s.Await(ctx, into, tillPatience)
@@ -102,8 +115,9 @@ func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []CartPla
 	return s.beginSplit(ctx, id, seen, &splitRequest{Ticks: ticks})
 }
 
-// beginSplit stores a request with the step Split, and works on it. The key for the core is stored, too, so that a step
-// that is repeated after a crash splits nothing twice.
+// beginSplit stores a request, moves the reservation from the step Cart to Split, and then has the queue run its steps.
+// It returns only the error of storing, and none of the steps. The idempotency key for the core is stored with the
+// request, so that a step that is repeated after a crash splits nothing twice.
 func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitRequest) error {
 	work.Key = rand.Text()
 	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
@@ -121,6 +135,7 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 			return err
 		}
 
+		// Store the request. Gift cards get back what they have paid towards the cart, whose sum is about to change.
 		if err := p.set(`edit = $2, refused = ''`, asJSON{work})(tx); err != nil {
 			return err
 		}
@@ -131,7 +146,9 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitReque
 // checkTicks returns an error unless each tick names a place that can leave the reservation. Neither the old
 // reservation nor a new one may be left with extras alone.
 func (p *Purchase) checkTicks(work *splitRequest) error {
-	var found, going, staying int // the ticks that name a place; the places that go and stay, without extras
+	// found counts the ticks that name a place of the cart. going and staying count the entries of places that go and
+	// that stay, without extras. inseparable is the reason why a ticked place cannot be split off, if there is one.
+	var found, going, staying int
 	var inseparable error
 	for _, l := range p.Lines {
 		ticked, others := l.divideByTicks(work.Ticks)
@@ -181,7 +198,7 @@ func (l *Line) divideByTicks(ticks []CartPlace) (ticked, others []client.Place) 
 	return ticked, others
 }
 
-// split takes the ticked places out of a reservation. The step Hold then reads what its holds have become.
+// split is the step Split. It carries out the request that beginSplit has stored, and leads to the step Hold.
 func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	var work splitRequest
 	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&work})
@@ -189,7 +206,8 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	// The core leaves the fee per order with the hold that is split.
+	// Take the ticked places out of each line. into is the new reservation, and stays without lines if the places are
+	// released. It has no fee per order, since the core leaves that fee with the old hold.
 	into := &Purchase{ID: work.Into, Bill: p.Bill, Request: Request{ByStaff: true, WaivesFee: true}}
 	for _, l := range p.Lines {
 		ticked, others := l.divideByTicks(work.Ticks)
@@ -204,7 +222,8 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		} else {
 			err = s.splitLine(ctx, l, ticked, into, work.Key)
 		}
-		if isHopeless(err) { // the later lines keep their places, and the step Hold reads what this line's hold has
+		// If the core refuses for good, the later lines keep their places. The step Hold reads what this line has left.
+		if isHopeless(err) {
 			break
 		}
 		if err != nil {
@@ -261,7 +280,7 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 	return nil
 }
 
-// shrinkHold changes one hold of a line, unless it already has just the line's places.
+// shrinkHold applies change to one hold of a line, unless that hold already has exactly the places that are to stay.
 func (s *Sale) shrinkHold(ctx context.Context, l *Line, part Part, change client.ChangeRequest, key string) error {
 	h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 	if IsRefusal(err) { // the hold has ended, and the step Hold takes the remaining places again
@@ -278,7 +297,8 @@ func (s *Sale) shrinkHold(ctx context.Context, l *Line, part Part, change client
 	return err
 }
 
-// splitLine gives some places of a line to a new reservation.
+// splitLine moves some places of a line to a new hold in the core, and adds a line with that hold to the new
+// reservation into. It changes into only in memory, and l not at all.
 func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, into *Purchase, key string) error {
 	// The new line is a copy. Its hold will have the new reservation as its buyer, which an empty Buyer means. It also
 	// drops the old line's note of a till's request (AtCounter), and the event that an extra depends on (With).
@@ -303,6 +323,7 @@ func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, in
 		part.Hold = h.Hold
 	}
 
+	// Each place that moves may take one use of the promo code along, as far as the line has uses.
 	moved.Hold = part.Hold
 	moved.IsSplitOff = true
 	into.Lines = append(into.Lines, &moved)
@@ -310,8 +331,9 @@ func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, in
 	return nil
 }
 
-// writeSplit writes the new reservation p, which was split off from the reservation from. It takes over the uses of the
-// promo code that its places had.
+// writeSplit inserts the row of the new reservation p, which was split off from the old reservation from. p gets the
+// person and the deadline of from, and some of its uses of the promo code. For example, if from has 3 uses and
+// splitLine has counted 2 for p, then from keeps 1.
 func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
 	p.Language = from.Language
 	p.Currency = from.Currency
@@ -328,7 +350,7 @@ func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
 		return nil
 	}
 
-	// The row is read again, since its person may have been erased meanwhile.
+	// Take the person from the old row as it is now, since the person may have been erased while the step ran.
 	current, _, err := readRow(context.Background(), tx, from.ID)
 	if err != nil {
 		return err
@@ -338,7 +360,8 @@ func (s *Sale) writeSplit(tx *sql.Tx, from, p *Purchase, who string) error {
 		return err
 	}
 
-	// The row gets the step Hold only now: for that step, insert would take its lines for new ones without holds.
+	// Complete the new row, and take its uses of the code from the old row. The new row gets the step Hold only now:
+	// for that step, insert would have treated its lines as new ones without holds.
 	action := &orderhistory.Action{Who: who, What: "Split off a reservation"}
 	return store.InOrder(
 		func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, person) },

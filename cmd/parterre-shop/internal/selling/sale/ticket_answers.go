@@ -14,10 +14,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// Buyers answer the questions of a show, such as the name of a ticket's holder. Answers are stored encrypted (sealed),
-// under the ticket's name: its order's ID, a dash and its number. That name changes when the ticket gets another seat
-// or a new barcode, or is exchanged. This file stores the answers, and moves them to the new names. An heir is a new
-// ticket that has no answers yet, and can take over those of an old one.
+// Buyers answer the questions of a show, such as the name of a ticket's holder. [Sale.Answer] stores the answers,
+// encrypted (sealed), under the ticket's name: its order's ID, a dash and its number. That name can change, and the
+// answers must then follow it:
+//
+//   - A ticket that gets a new barcode moves to another order, and keeps its number. followTickets finds it by that.
+//   - A ticket that gets another seat gets another number. If the shop knows which ticket it became, renameAnswers
+//     (ticket_identity.go) moves the answers. Otherwise followTickets guesses, with handDown.
+//   - An exchange makes a new purchase with new tickets. settleAnswers copies the answers to them, also with handDown.
+//
+// The step Settle calls renameAnswers and then settleAnswers. An "heir" is a valid ticket that has no answers yet, and
+// can take over those of an old one.
 
 // AnswerSubject names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
 type AnswerSubject struct{ Purchase, Event, Ticket string }
@@ -25,7 +32,7 @@ type AnswerSubject struct{ Purchase, Event, Ticket string }
 // row returns the text that binds the encrypted answers to their row, so that they cannot be read as another row's.
 func (a AnswerSubject) row() string { return a.Purchase + " " + a.Event + " " + a.Ticket }
 
-// Answered are rows of the table answers.
+// Answered has rows of the table answers, decrypted: for each subject, the answers to its questions.
 type Answered map[AnswerSubject]question.Answers
 
 // Answers returns the answers of a purchase.
@@ -112,6 +119,7 @@ func (s *Sale) Answer(
 		}
 		wasComplete := isComplete(all)
 
+		// Merge the changes into the stored answers, and write the rows that are new or differ.
 		for about, changed := range changes {
 			now := question.Answers{}
 			maps.Copy(now, all[about])
@@ -188,8 +196,10 @@ func answeredTickets(
 	return tickets, nil
 }
 
-// handDown gives the answers of old tickets to new tickets of the same event: first to those of the same type, and in
-// the order of their places.
+// handDown copies the answers of each old ticket to one heir at the same event. The first pass pairs tickets of the
+// same type, and the second pairs those that are left. Both go in the order of the places. For example, an adult and a
+// child had seats 1 and 2, and the heirs are a child's ticket for seat 5 and an adult's for seat 6. The answers go from
+// seat 1 to seat 6, and from seat 2 to seat 5.
 func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []answeredTicket) error {
 	done := map[AnswerSubject]bool{}
 	for _, anyType := range []bool{false, true} {
@@ -237,7 +247,10 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		}
 	}
 
-	var old, heirs []answeredTicket // changed tickets with answers, and valid tickets without
+	// Give those answers to the valid tickets with the same numbers. The same pass sorts the tickets for the two steps
+	// below: old has the tickets that have left a seat and have answers, and stays has the subjects that are still
+	// valid.
+	var old, heirs []answeredTicket
 	stays := map[AnswerSubject]bool{}
 	for _, one := range tickets {
 		isValid := one.endedWhy == ""
@@ -260,10 +273,13 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 			old = append(old, one)
 		}
 	}
+
+	// Guess where the tickets that have left a seat are now.
 	if err := s.handDown(tx, answers, old, heirs); err != nil {
 		return err
 	}
 
+	// Delete the answers of ended tickets, and those for an event at which no valid ticket is left.
 	for about := range answers {
 		if stays[about] {
 			continue
@@ -275,8 +291,9 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	return nil
 }
 
-// settleAnswers runs in the transaction that writes a purchase's tickets. A new purchase takes over the answers of the
-// purchase that the same buyer exchanges for it.
+// settleAnswers runs in the transaction of the step Settle that writes a purchase's tickets. If the purchase was
+// settled before, its answers follow its own tickets. If it is new and an exchange, it takes over the answers of the
+// old purchase, whose ID is p.Request.Instead.
 func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error {
 	if p.SoldAt > 0 { // it was settled before, so it is not new
 		return s.followTickets(ctx, tx, p)

@@ -15,9 +15,16 @@ import (
 // seat works again. That is harmless only if the same ticket comes back. Otherwise a guest could enter with the barcode
 // of a ticket that was refunded.
 //
-// An order's history is its list Removed, oldest first. Each entry is a name that has ended, and says why. After a
-// change of seats (WhyChanged), ReplacedBy has the ticket's next name. A cluster below the feature level replaceLevel
-// does not set ReplacedBy. There, only the shop's note in a ticket's metadata tells its first name.
+// For example, the ticket A-1 of the order A moves to seat 7, and is now A-7. It may move back to seat 1, but no other
+// ticket of A may go there. Once it is refunded, no ticket of A may take seat 1 or seat 7.
+//
+// MayTakeSeat enforces this rule before a change of seats. RevivedNames and DoubtfulNames find the barcodes of ended
+// tickets that work again all the same.
+//
+// All three read the order's history, which is its list Removed, oldest first. Each entry is a name that has ended, and
+// says why. After a change of seats (WhyChanged), ReplacedBy has the ticket's next name, its "successor". A cluster
+// below the feature level replaceLevel does not set ReplacedBy. There, only the shop's note in a ticket's metadata
+// tells its first name (ticket_identity.go).
 
 // endedSeats returns the seats that any ticket of an order has or had. No other ticket of the order may get them.
 func (s *Sale) endedSeats(ctx context.Context, o *client.Order) (map[string]bool, error) {
@@ -54,7 +61,9 @@ func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat st
 		return true, nil
 	}
 
-	isOwn := false // the copy does not say which ticket had the seat, so the cluster's history must show it
+	// Every ticket that has left the seat must be this ticket under an earlier name, and there must be at least one.
+	// Only the cluster's history can show that, since the copy does not say which ticket had the seat.
+	isOwn := false
 	for i := range o.Removed {
 		if o.Removed[i].Seat != seat {
 			continue
@@ -65,6 +74,7 @@ func (s *Sale) MayTakeSeat(ctx context.Context, o *client.Order, ticket, seat st
 		isOwn = true
 	}
 
+	// The copy may know of an ending on that seat that a restored cluster has lost.
 	copied, err := s.endedInCopy(ctx, Part{o.Event, o.Order})
 	if err != nil {
 		return false, err
@@ -133,11 +143,15 @@ func livesOnAs(o *client.Order, i int) string {
 // RevivedNames returns the barcodes of an ended ticket that work again. It takes the ticket that ended at
 // o.Removed[end], and returns those of its names, from any of its seats, that are valid in the order now. Such names
 // exist because release 1.0.0 allowed another ticket of the order to take an ended ticket's seat.
+//
+// For example, A-1 became A-7 and was refunded, and then another ticket moved to seat 1. For the entry of A-7, the
+// result is A-1.
 func RevivedNames(o *client.Order, end int) (names []string) {
 	if o.Removed[end].Why == WhyChanged {
 		return nil
 	}
 
+	// Walk back through the history, and collect the names that the ticket had before.
 	name := o.Removed[end].Ticket
 	names = append(names, name)
 	for _, gone := range slices.Backward(o.Removed[:end]) {
@@ -152,13 +166,18 @@ func RevivedNames(o *client.Order, end int) (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return !hasTicket(o, name) })
 }
 
-// DoubtfulNames returns the valid names of an order for which [RevivedNames] cannot tell whether they are revived. An
-// earlier ticket has left such a name without a known successor, and some ticket has ended since, which may have been
-// that one. A change of the chart, and a change of seats below replaceLevel, record only the seat that was left. So a
-// ticket that has come back leaves the same history as another ticket that has taken its seat.
+// DoubtfulNames returns the valid names of an order for which [RevivedNames] cannot tell whether they are revived. A
+// change of the chart, and a change of seats below replaceLevel, record only the seat that was left, and no successor.
+// A name is in doubt if a ticket has left it in that way, and some ticket has ended since, which may have been that
+// one.
+//
+// For example, the history says: A-1 left its seat, A-7 was refunded, A-2 left its seat. A-1 is valid now. Perhaps the
+// first ticket went to seat 2 and came back, which is harmless. Or it went to seat 7 and was refunded, and another
+// ticket has taken seat 1. Both leave the same history, so A-1 is in doubt.
 func DoubtfulNames(o *client.Order) map[string]bool {
-	// The history is read from its end. mayHaveEnded says, for each name, whether the ticket that left it may be one
-	// that has ended since, without the history showing that.
+	// The history is read from its end, so hasEndedLater says whether a ticket has ended after the present entry.
+	// mayHaveEnded says, for each name, whether the ticket that left it may have ended without the history showing
+	// that. An older entry for the name overwrites it, while isLeftInDoubt keeps each name for which it was ever true.
 	mayHaveEnded := map[string]bool{}
 	isLeftInDoubt := map[string]bool{}
 	hasEndedLater := false
