@@ -16,26 +16,40 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file repairs a cluster that was restored from a backup, and so is older than the shop's copy of its orders. It
-// compares both event by event, and makes the cluster catch up. family.go and replace.go repair a single order.
+// This file repairs a cluster that was restored from a backup, and so is older than the shop's copy of its orders. Both
+// phases of a recovery go through the events one by one, and begin each with compare:
 //
-// A ticket is lost if it is valid in the copy, and the cluster lacks its sale. A ticket ends when it is cancelled,
-// changed or passed on. Its name is its ID in the cluster. An order's reference is the ID of the purchase that has
-// paid.
+//  1. Plan calls countTickets, which only counts the differences for the operator.
+//  2. CarryOut calls repairCluster, which compares again, and has repairEvent make the cluster catch up. The repair of
+//     a single order is in family.go and replace.go.
+//  3. Last, CarryOut calls rejoinCluster, so that the copy follows the cluster's changes again.
+//
+// A ticket's name is its ID in the cluster. A ticket ends when it is cancelled, changed or passed on. An order's
+// reference is the ID of the purchase that has paid. A sale.Part names an order by its event and its ID (the field
+// Hold), and a sale.OrderSet has orders by their parts.
+//
+// To see which side knows more of a ticket, compare counts on each side how often the ticket was sold and how often it
+// has ended. Each is one step: 1 = sold, 2 = ended, 3 = sold again under the same name, as when its fare changes. So an
+// odd count means that the ticket is valid, and the side with the higher count has the newer state:
+//
+//	copy  cluster  what has happened                      what the repair does
+//	1     0        sold after the backup (isLost)         sells it again
+//	3     1        another fare since then (isLost)       repeats that change
+//	2     1        ended after the backup (hasEnded)      cancels it
+//	2     0        sold and ended after the backup        marks it in the copy (markUnknown)
+//	1     2        ended, and the copy has not seen that  has its purchase settled (settleChanged)
 
 // copiedTicket is a ticket of the shop's copy.
 type copiedTicket struct {
 	client.Place
-	order, owner, allotment string
+	order, owner, allotment string // owner is the order's buyer
 	why                     string // why it has ended; "" = it is valid
 	soldAt                  salesdb.Time
-	isUncopied              bool // the shop has written it, and it is not copied yet, so soldAt is that of its order
-	fees, orderFees         int64
-	isOthers                bool // another seller has sold it
+	isUncopied              bool  // the shop has written it, and it is not copied yet, so soldAt is that of its order
+	fees, orderFees         int64 // the ticket's own fees, and its order's fees per order
+	isOthers                bool  // another seller has sold it
 
-	// The same ticket name can be sold and end several times, as when its fare changes. steps counts these sales and
-	// ends in the copy, and inCluster those in the cluster: 1 = sold, 2 = ended, 3 = sold again. So an odd count means
-	// that the ticket is valid, and the side with the higher count has the newer state.
+	// steps counts the ticket's sales and ends in the copy, and inCluster those in the cluster: see the table above.
 	steps, inCluster int
 	earlier          []client.Place // its earlier sales, oldest first
 	isRepriced       bool           // the repair has repeated its changes of fare: see repriceAgain
@@ -61,7 +75,8 @@ func (t *copiedTicket) isOlderThan(other *copiedTicket) bool {
 	return t.soldAt.Before(other.soldAt.Time)
 }
 
-// comparison has the orders and tickets of an event, as the cluster and the copy know them.
+// comparison has the orders and tickets of an event, as the cluster and the copy know them. The names ahead and behind
+// describe the copy: it is ahead where it knows more than the cluster, and behind where it knows less.
 type comparison struct {
 	event    string
 	orders   sale.OrderSet              // as the cluster has them; the repair keeps them up to date
@@ -96,8 +111,8 @@ func (c *comparison) isTaken(t *copiedTicket, reference string) bool {
 	return isSold && by != reference
 }
 
-// findTaken notes who has bought each seat and table, and how full each area is. It leaves out the tickets that the
-// repair will void. byName has the copy's tickets.
+// findTaken fills c.taken and c.standing from the cluster's orders: who has bought each seat and table, and how full
+// each area is. It leaves out the tickets that the repair will void. byName has the copy's tickets.
 func (c *comparison) findTaken(byName map[string]*copiedTicket) {
 	c.taken = map[string]string{}
 	c.standing = map[string]int64{}
@@ -120,8 +135,9 @@ func (c *comparison) findTaken(byName map[string]*copiedTicket) {
 	}
 }
 
-// findLastBuyers keeps each free seat of a lost ticket for the reference that bought it last. The copy has a seat
-// twice if the copier has missed the end of its earlier ticket.
+// findLastBuyers adds to c.taken the seats of lost tickets that are free in the cluster. If several lost tickets have
+// the same seat, the reference that bought it last keeps it. That happens if the copier, which writes the cluster's
+// changes into the copy, has missed the end of the earlier ticket.
 func (c *comparison) findLastBuyers() {
 	last := map[string]*copiedTicket{}
 	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
@@ -162,6 +178,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	if c.orders, err = r.list(ctx, event); err != nil {
 		return nil, err
 	}
+	// At first c.ahead has all references of the copy. It is cut down below, once the cluster's steps are counted.
 	byName := map[string]*copiedTicket{}
 	if c.ahead, err = r.readCopy(ctx, event, byName); err != nil {
 		return nil, err
@@ -173,6 +190,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	}
 
 	// Count the cluster's steps. A valid ticket has one, its sale. A removed ticket or a former fare has its end, too.
+	// The copy is behind on an order if it lacks one of its tickets, or has counted fewer steps for one.
 	for _, o := range c.orders {
 		isBehind := false
 		sales := sale.EverSold(o)
@@ -199,13 +217,15 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 		return !slices.ContainsFunc(tickets, func(t *copiedTicket) bool { return t.steps > t.inCluster })
 	})
 
+	// Decide who gets each seat: its buyer in the cluster if it has one, and otherwise the last buyer in the copy.
 	c.findTaken(byName)
 	c.findLastBuyers()
 	return c, nil
 }
 
-// readCopy returns the tickets of an event by the references of their orders, and adds them to byName. It leaves out
-// the earlier sales that a restore has lost (their names contain "/lost"), since the cluster does not count them.
+// readCopy returns the tickets of an event by the references of their orders, with their steps in the copy. It also
+// adds them to byName. It leaves out the earlier sales that a restore has lost (their names contain "/lost"), since the
+// cluster does not count them.
 func (r *Recovery) readCopy(
 	ctx context.Context, event string, byName map[string]*copiedTicket,
 ) (map[string][]*copiedTicket, error) {
@@ -242,7 +262,9 @@ func (r *Recovery) readCopy(
 	return all, nil
 }
 
-// countTickets counts what repairCluster would do, and notes the losses in events that the cluster has.
+// countTickets counts what repairCluster would do, and changes nothing in the cluster or the copy. For the events that
+// the cluster has, it also lists in r.Losses the valid tickets that the repair cannot keep. The operator must agree to
+// those.
 func (r *Recovery) countTickets(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
@@ -253,6 +275,8 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 			return err
 		}
 
+		// Sort the tickets of which the copy knows more. lost gets this shop's lost tickets whose seats nobody else
+		// has.
 		var lost []*copiedTicket
 		taken := Loss{Event: c.event, Why: lossTaken}
 		for reference, tickets := range c.ahead {
@@ -274,7 +298,8 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 			r.Losses = append(r.Losses, taken)
 		}
 
-		// If the cluster lacks the whole event, compareEvents has noted its loss.
+		// Even these may be impossible to sell again, as when their event is cancelled: lossIn counts how many. If the
+		// cluster lacks the whole event, compareEvents has noted its loss already.
 		if len(lost) == 0 || r.events[c.event] == nil {
 			return nil
 		}
@@ -319,13 +344,15 @@ func (r *Recovery) rejoinCluster(ctx context.Context) error {
 	return newCopier(r.sale, r.sale.Inspect).Rejoin(ctx)
 }
 
-// repairEvent repairs the orders of an event. An order may need a seat that another gives up, so those that are refused
-// are tried again for as long as others succeed.
+// repairEvent gives the cluster the state that the copy has of an event's orders. It repairs one family (a lostFamily)
+// at a time. A family may need a seat that another gives up, so those that are refused are tried again for as long as
+// others succeed.
 func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 	if err := r.voidGivenUp(ctx, c); err != nil {
 		return err
 	}
 
+	// Collect the families that need a repair, purchase by purchase.
 	var left []*lostFamily
 	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
 		p, err := r.sale.Find(ctx, reference)
@@ -353,8 +380,9 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 		}
 	}
 
-	// A resort says how far a repair may go to get its places, from waiting for other orders to giving some places up.
-	// A round without any success goes on to the next resort. The last resort never gives errTaken, so the loop ends.
+	// Repair them in rounds. A resort says how far a repair may go to get its places, from waiting for other orders to
+	// giving some places up (family.go). A round without any success goes on to the next resort. The last resort never
+	// gives errTaken, so the loop ends.
 	for resort := waitForOthers; len(left) > 0; {
 		var refusedNow []*lostFamily
 		for _, f := range left {
@@ -401,6 +429,8 @@ func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
 // settleChanged schedules purchases for settling: those whose orders have changed without the copy seeing it, and those
 // whose records in the cluster are out of date. A record's serial is its version number.
 func (r *Recovery) settleChanged(ctx context.Context, c *comparison) error {
+	// A purchase keeps a signed summary of itself, its record, in the metadata of its orders. Find the newest one that
+	// the cluster has of each purchase.
 	serials := map[string]int64{}
 	for _, o := range c.orders {
 		// The error is not needed, since findRecords has read this record. Settling rewrites only the record in the

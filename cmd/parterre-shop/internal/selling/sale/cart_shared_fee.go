@@ -11,10 +11,21 @@ import (
 
 // A purchase with several lines pays the fee per order only once: one line bears it, and the others have NoFee. When
 // that line's last ticket is cancelled, the core gives the fee back. But the buyer still owes it while the other lines
-// have tickets. This file finds such a fee, and keeps it on the bill as a "kept" line. A subscription does not share in
-// this: each of its evenings has its own fee.
+// have tickets. A subscription does not share in this: each of its evenings has its own fee.
+//
+// Say one line has a ticket for 30 and bears a fee of 2, and another has a ticket for 20. If the first ticket is
+// cancelled, the core's orders cost 20. The shop makes that 22, so the buyer gets 30 back and not 32.
+//
+// Settling calls addSharedFee once it has added up the orders. That finds such a fee (sharedFee), makes sure that no
+// old exchange has given it back already (wasFeeCredited), and puts it on the new bill as a "kept" line (keep). The
+// plan of a change uses the same three functions (change_plan_money.go).
+//
+// Two bills take part. p.Bill is the stored one, from the last settling. A soldOrders has the purchase's present
+// orders, and the new bill that is being made from them. A Line is a choice in the purchase, while a BillLine is a row
+// of a bill.
 
-// sharesFee reports whether a line for a performance has tickets, and has its fee borne by another line.
+// sharesFee reports whether the purchase still needs a shared fee: whether a line for a performance has tickets, and
+// no fee of its own. The caller says which lines have tickets.
 func (p *Purchase) sharesFee(k eventKinds, hasTickets func(*Line) bool) bool {
 	return slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.NoFee && k.isPerformance(l) && hasTickets(l) })
 }
@@ -25,7 +36,8 @@ func (l *Line) mayBearFee() bool { return !l.NoFee && !l.IsSeason() }
 // sharedFee returns the fee that stays due although its own line has no tickets left, or nil. A fee that is no longer
 // on the stored bill is never charged again.
 func (s *soldOrders) sharedFee(p *Purchase) Bill {
-	// s.of has each line's orders. s.over has the events that the core has deleted, for which only the bill tells.
+	// s.of has each line's orders. s.over lists the events that the core has deleted. Their orders cannot be read, so
+	// the stored bill says whether they have tickets.
 	hasTickets := func(l *Line) bool {
 		return slices.ContainsFunc(s.of[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
 			(slices.Contains(s.over, l.Event) && p.Bill.hasPlacesOf(l.Event))
@@ -34,6 +46,7 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 		return nil
 	}
 
+	// Find the line that bore the fee, and has no tickets left.
 	for _, l := range p.Lines {
 		if !l.mayBearFee() || hasTickets(l) || slices.Contains(s.over, l.Event) {
 			continue
@@ -55,9 +68,9 @@ func (s *soldOrders) keep(fee Bill) {
 	s.fees += fee.total()
 }
 
-// orderFeeOf returns the fees per order of a family that the bill still charges, as kept lines. If a restored cluster
-// has lost the family, family is empty, and the result is the bill's own fee lines for the event.
+// orderFeeOf returns, as kept lines, the fees per order of a line's orders (family) that the bill b still charges.
 func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
+	// If a restored cluster has lost the orders, family is empty. Then only the fees that b has kept already are known.
 	for _, l := range b {
 		if len(family) == 0 && l.Event == event && l.IsFee && l.Quantity > 0 {
 			l.VAT = 0
@@ -65,6 +78,8 @@ func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 		}
 	}
 
+	// Otherwise the orders name their fees: fee.Each keeps the amount after the core has given a fee back. An order
+	// whose last ticket went to another order has passed its fee on with it.
 	for _, o := range family {
 		for _, fee := range o.Fees {
 			if isPerOrder(fee) && fee.Each > 0 && !wasPassedOn(o) && b.chargesOrderFee(o, fee.Each) {
@@ -75,8 +90,11 @@ func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
 	return fees
 }
 
-// chargesOrderFee reports whether the bill charges an order's fee per order of this amount. The bill adds up fees of
-// the same amount in one line, so a fee per ticket may be in that line, too.
+// chargesOrderFee reports whether the bill charges an order's fee per order of this amount.
+//
+// The bill adds up fees of the same amount in one line, so fees per ticket may be in that line, too. Say the fee per
+// order and the fee per ticket are both 2, and the bill has three tickets. If its line of fees has the quantity 4, the
+// fee per order is among them. With the quantity 3 it is not.
 func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
 	// count becomes the number of fees of this amount, less those that the tickets' own fees explain.
 	var count int64
@@ -91,7 +109,7 @@ func (b Bill) chargesOrderFee(o *client.Order, amount int64) bool {
 					count -= l.Quantity
 				}
 			}
-		case l.Price == amount:
+		case l.Price == amount: // a line of fees of this amount
 			count += l.Quantity
 		}
 	}
@@ -107,6 +125,7 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 	}
 
 	for _, part := range p.partsIf(func(l *Line) bool { return l.mayBearFee() && l.Event == fee[0].Event }) {
+		// Read the last exchange that has ended tickets of this order, and whose credit had at least this much in fees.
 		var r Request
 		var version uint32
 		err := s.Store.QueryRowContext(ctx, `select p.request, x.version from exchanges x

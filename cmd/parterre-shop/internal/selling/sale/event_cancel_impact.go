@@ -8,8 +8,16 @@ import (
 )
 
 // Before staff cancel a performance, a page shows what that would cost. This file works that out for all purchases at
-// once, from the stored bills and the copy, and reads no order from the core. It includes the add-ons, such as parking,
-// that "follow": they end with the performance, unless they were used.
+// once, from the stored bills and the copy, and reads no order from the core. ImpactOfCancelling counts the event's
+// tickets (holdingsAt), reads the purchases in batches (readBilled), and calls addPurchase for each. That works out:
+//
+//  1. which add-ons, such as parking, "follow": they end with the performance, unless they were used (following);
+//  2. what the purchase would still cost (costWithout), and so how much of its bill falls away;
+//  3. by which ways that amount goes back: through the provider, to gift cards, or from staff (free).
+//
+// Say a bill of 87 has tickets for 60 for the cancelled performance, a fee per order of 2, parking for 5 on that
+// evening, and a ticket for 20 for another day, which shares the fee. That ticket and the fee stay, so 65 go back. If
+// the parking was used already, it stays due as well, and 60 go back.
 
 // CancellationImpact has the valid orders and tickets of an event, and the money that goes back if it is cancelled.
 // Nothing goes back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
@@ -18,17 +26,18 @@ type CancellationImpact struct {
 	AddOns          int64 // that end with the tickets
 	RefundSplit
 	TooOldOrders int64 // orders with a payment that is too old for a refund through the provider
-	Elsewhere    int64 // the prices of what other sellers have sold
+	Elsewhere    int64 // what the tickets of other sellers have cost, with their fees
 }
 
-// holding is what the copy has of a purchase's valid tickets for one event.
+// holding sums up one purchase's valid tickets for one event, as the copy has them. It has nothing to do with a hold.
 type holding struct {
 	orders, tickets, prices, ticketFees int64
 	unused, unusedCost                  int64 // the number and the cost of the tickets that were never scanned
 	orderFees                           int64
 }
 
-// cancellationTally adds up what the cancellation of a performance would do to each purchase.
+// cancellationTally adds up what the cancellation of a performance would do to each purchase. Its eventCache reads
+// events, and knows which add-ons follow (settle_addons.go).
 type cancellationTally struct {
 	CancellationImpact
 	*eventCache
@@ -58,6 +67,8 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 		t.Elsewhere += h.prices + h.ticketFees + h.orderFees
 	}
 
+	// Go through the purchases that have paid for tickets of the event, and through the earlier purchases whose tickets
+	// were exchanged for these. An earlier purchase may still have add-ons that follow.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select purchase from visited`, event)
 	if err != nil {
 		return nil, err
@@ -78,7 +89,8 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 	return &t.CancellationImpact, nil
 }
 
-// holdingsAt returns the holdings of an event by their purchases.
+// holdingsAt returns the holdings of an event by the IDs of the purchases that have paid. It reads each event once, and
+// keeps the result in t.holdings.
 func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[string]holding, error) {
 	if all := t.holdings[event]; all != nil {
 		return all, nil
@@ -117,7 +129,7 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 	return all, nil
 }
 
-// billedPurchase has the lines, the bill and the money of a purchase.
+// billedPurchase is a purchase of which only the columns are read that this file needs: its lines, bill and money.
 type billedPurchase struct {
 	*Purchase
 	mayHaveExchanges bool // its tickets were exchanged or passed on
@@ -165,6 +177,7 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 		return err
 	}
 
+	// ended gets the events in which the purchase loses tickets: the performance, and those of the add-ons that follow.
 	ended := []string{t.event}
 	handedOut := int64(0) // the cost of the add-ons that were used, which stays due
 	for _, event := range following {
@@ -180,13 +193,14 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 		}
 	}
 
-	// What goes back is the bill, less all that the buyer still has to pay for.
+	// What falls away is the bill, less all that the buyer still has to pay for.
 	money, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
 	if err != nil {
 		return err
 	}
 	amount := max(0, p.Bill.total()-handedOut-t.costWithout(p.Purchase, ended))
 
+	// Divide that amount among the ways back. If the sum TooOld grows, this purchase has a payment that is too old.
 	tooOldBefore := t.TooOld
 	money.free(amount, t.freed, &t.RefundSplit)
 	if t.TooOld > tooOldBefore {
@@ -195,9 +209,12 @@ func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) e
 	return nil
 }
 
-// free works out where an amount would go back to, and adds that to split. The chain has a purchase, and then the
-// earlier ones whose exchanged tickets have paid for it. They draw on the same payments, so freed has what earlier
-// calls have taken from each purchase, and gets this amount, too.
+// free works out where the money goes if a purchase costs an amount less, and adds that to split. It moves no money.
+//
+// The chain has the money of that purchase, and then that of the earlier ones whose exchanged tickets have paid for it.
+// Each source gives back what it can, and passes on to the next the part that came from there. So two purchases of one
+// chain draw on the same payments. To count no money twice, freed has by how much earlier calls have lowered the cost
+// of each purchase, and this call adds to it.
 func (all fundingChain) free(amount int64, freed map[string]int64, split *RefundSplit) {
 	for _, source := range all {
 		source.cost = source.of.Bill.total() - freed[source.of.ID]
@@ -212,6 +229,7 @@ func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (ev
 		return nil, nil
 	}
 
+	// Sort the purchase's performances into those that end, were exchanged, or stay. follows decides by these lists.
 	var o orderPerformances
 	if err := t.addPerformancesOf(ctx, &o, p.Purchase, t.event, p.mayHaveExchanges); err != nil {
 		return nil, err
@@ -232,8 +250,11 @@ func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (ev
 	return events, nil
 }
 
-// costWithout returns what a purchase costs without the tickets of some events, with the fees per order that stay.
+// costWithout returns what a purchase costs without the tickets of the events in ended, but with the fees per order
+// that stay due. It leaves out the prices of used add-ons, which the caller adds.
 func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64) {
+	// A purchase pays its fee per order once for several lines (cart_shared_fee.go). keepsFee reports whether an
+	// event's line may bear that fee, and another line that shares it still has tickets afterwards.
 	stays := func(event string) bool { return !slices.Contains(ended, event) && p.Bill.hasPlacesOf(event) }
 	isShared := p.sharesFee(t.eventKinds, func(l *Line) bool { return stays(l.Event) })
 	keepsFee := func(event string) bool {
@@ -241,7 +262,9 @@ func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64
 	}
 
 	for _, l := range p.Bill {
-		// A line counts even if its event has no places on the bill, unless that event ends or the line is a fee.
+		// IsFee marks a fee per order that the bill keeps, although the core no longer charges it. It counts if its
+		// event still has places, or if the fee is still shared. Any other line of the bill counts unless its event
+		// ends.
 		isKeptFee := l.IsFee && keepsFee(l.Event)
 		isUntouched := !l.IsFee && !slices.Contains(ended, l.Event)
 		if stays(l.Event) || isKeptFee || isUntouched {

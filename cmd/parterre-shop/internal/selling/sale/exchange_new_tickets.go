@@ -10,10 +10,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// An exchange gives tickets back and buys others, and does not store which new ticket stands for which old one. This
-// file works that out: it sorts both lists in the same way, and pairs them by position. The sorting uses only facts
-// that later changes leave alone. Tickets at a subscription's price ("evenings") come first, from the dearest down; the
-// others follow by performance, and by the seat with which they were sold.
+// An exchange is a new purchase that gives tickets of an earlier one back. It does not store which new ticket stands
+// for which old one, but the staff's pages and the renewal of subscriptions need to know that. So NewTickets lists the
+// old tickets (oldTickets) and the new ones (ticketsToPair), both sorted in the same way, and pairs them by position.
+//
+// Tickets at a subscription's price ("evenings") come first, from the dearest down. Then the performance decides, and
+// then the seat with which a ticket was sold. The sorting uses only facts that later changes leave alone, and cancelled
+// tickets keep their positions.
+//
+// Say the seats A 5 and A 6 were exchanged for C 1 and C 2. Then C 1 stands for A 5, and C 2 for A 6. If staff move the
+// ticket for C 1 to D 9, it still sorts as C 1, and stands for A 5. If it is refunded, nothing stands for A 5, and C 2
+// still stands for A 6.
 
 // NewTicket is the valid ticket that stands for an exchanged one.
 type NewTicket struct {
@@ -21,8 +28,8 @@ type NewTicket struct {
 	Purchase string // the exchange that has sold it
 }
 
-// NewTickets returns the valid tickets that stand for the old tickets of an exchange, by the old names. It follows
-// moves, transfers and further exchanges.
+// NewTickets returns the valid tickets that stand for the old tickets of an exchange, by the old names. exchange is the
+// ID of the new purchase. It follows moves, transfers and further exchanges.
 func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewTicket, error) {
 	p, err := s.Find(ctx, exchange)
 	if err != nil {
@@ -38,7 +45,7 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 		return nil, err
 	}
 
-	// A new ticket that is no longer valid may have been exchanged again.
+	// A new ticket that is no longer valid may have been exchanged again. further has the tickets that stand for those.
 	later, err := s.laterExchanges(ctx, p)
 	if err != nil {
 		return nil, err
@@ -52,6 +59,7 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 		maps.Copy(further, some)
 	}
 
+	// Pair the lists. If one is longer, its last tickets have no partner.
 	all := map[string]NewTicket{}
 	for i := range min(len(had), len(got)) {
 		if got[i].isValid {
@@ -67,18 +75,20 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 type pairedTicket struct {
 	Ticket
 	soldSeat     string // the place with which it was sold, before any change of seats
-	eveningPrice int64  // -1 = it has no subscription's price
+	eveningPrice int64  // its price if that is a subscription's; otherwise -1, so that it sorts after those
 	isValid      bool
 }
 
-// oldTickets returns the tickets that an exchange has ended, in the order of pairing.
+// oldTickets returns the tickets that the exchange p has ended, in the order of pairing.
 func (s *Sale) oldTickets(ctx context.Context, p *Purchase) ([]pairedTicket, error) {
+	// Each row has the names of the tickets that were given back from one order, with spaces between them.
 	lists, err := s.Store.Texts(ctx, `select names from exchanges where purchase = $1`, p.ID)
 	if err != nil {
 		return nil, err
 	}
 	names := strings.Fields(strings.Join(lists, " "))
 
+	// List all tickets of the purchase that had paid for them, and keep those that have ended under one of these names.
 	payer, err := s.Find(ctx, p.CreditFrom())
 	if err != nil {
 		return nil, store.Optional(err)
@@ -92,7 +102,8 @@ func (s *Sale) oldTickets(ctx context.Context, p *Purchase) ([]pairedTicket, err
 	return slices.DeleteFunc(all, isOther), nil
 }
 
-// ticketsToPair returns the tickets for performances that a purchase was sold, in the order of pairing.
+// ticketsToPair returns the tickets for performances that a purchase was sold, valid or cancelled, in the order of
+// pairing. Add-ons, gift cards and donations are left out.
 func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTicket, _ error) {
 	kinds, err := readEventKinds(ctx, s.Store)
 	if err != nil {
@@ -103,8 +114,8 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 		return nil, err
 	}
 
-	// The tickets are in the purchase's own orders, in those that it has passed on, and in those that a restored
-	// cluster has lost.
+	// The tickets are in the purchase's own orders, in the orders of those to whom it has passed tickets on (given),
+	// and in the orders that a restored cluster has lost. Each part names one order.
 	for _, part := range slices.Concat(p.Parts(), given, p.lost) {
 		// LineOf takes a ticket's name, but looks only at its beginning, which is the order's ID and a hyphen.
 		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event))
@@ -149,6 +160,7 @@ func (s *Sale) readToPair(ctx context.Context, p *Purchase, l *Line, part Part) 
 			return nil, err
 		}
 
+		// Only the line that has noted a move of this ticket changes soldSeat.
 		t.soldSeat = t.Place
 		for _, line := range p.Lines { // a transferred order does not name its line
 			t.soldSeat = line.soldSeat(t.Name, t.soldSeat)

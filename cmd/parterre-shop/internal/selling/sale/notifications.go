@@ -15,9 +15,20 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file decides which mail a buyer gets. Settling compares the orders with what the buyer was told last (the column
-// told), and the difference is the "news". A mail is a row of the table mails, written in the same transaction, and
-// package mailer sends it. Each mail has a unique name, so a step that is repeated queues no second mail.
+// This file decides which mail a buyer gets. The step Settle ends by calling notifyBuyer, which goes through these
+// parts:
+//
+//  1. readNotified reads what the buyer was told last, from the purchase's column told.
+//  2. newsSince compares the present orders with that. The difference is the "news".
+//  3. A purchase that was just sold gets the mail with its tickets (notifyOfTickets). Any later mail tells the news,
+//     and the money that has gone back (notifyOfChange).
+//
+// An exchange is two purchases, and its buyer should get one mail. So the new purchase's mail waits for a short time,
+// and the settling of the old purchase puts its news into that mail (joinExchange).
+//
+// A mail is a row of the table mails, written in the transaction of the step, and package mailer sends it. Each mail
+// has a unique name, so a step that is repeated queues no second mail. AnnounceCancellation and ClaimFact use the same
+// table to take a name without sending anything, so that two different mails do not tell the same fact.
 
 // The mails that a purchase leads to.
 const (
@@ -89,10 +100,11 @@ func ReadNews(column string) (*News, error) {
 	return n, asJSON{n}.Scan(column)
 }
 
-// notifiedState is what a buyer knows of a purchase.
+// notifiedState is what a buyer knows of a purchase. It is stored in the column told. The core raises an order's
+// version with each change, so a higher sum of versions shows that something has changed.
 type notifiedState struct {
 	Changes uint32   `json:"changes"`         // the sum of the versions of the buyer's own orders
-	Ended   []string `json:"ended,omitempty"` // names of tickets
+	Ended   []string `json:"ended,omitempty"` // the names of the tickets that the buyer knows to have ended
 	IsAll   bool     `json:"all,omitempty"`   // set by a recovery: the buyer knows all that the orders show now
 
 	Repriced   map[string]int `json:"repriced,omitempty"`    // by order: how often a ticket has got another type or price
@@ -121,8 +133,9 @@ func (s *Sale) DueForTypes(ctx context.Context, p *Purchase) (int64, error) {
 // of it. A cart that gives a gift card's share back has refunded nothing.
 func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 	h := s.History()
-	// A refund that fails lowers the sum Refunded. So a sum that has fallen shows a failure, and the refunds that were
-	// made are the change of the sum plus the failures. A refund may also fail before the shop has seen it made.
+	// The provider's sum Refunded rises with each refund, and falls when one fails. So the refunds that were made are
+	// the change of the sum plus the failures: if 30 were refunded and an earlier refund of 10 has failed, the sum has
+	// risen by 20. The failures are those that the ledger has newly found, and at least as much as the sum has fallen.
 	change := l.money.Refunded - p.Refunded
 	failed := max(l.newlyFailed(), -change)
 	if err := h.AddRefund(tx, p.ID, orderhistory.Refunded, change+failed); err != nil {
@@ -142,6 +155,9 @@ func (s *Sale) noteRefunds(tx *sql.Tx, p *Purchase, l *ledger) error {
 }
 
 // notifyBuyer queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
+//
+// p is the purchase as it was before this settling, so p.SoldAt is still 0 in the first settling after the sale. sold
+// has its present orders. The ledger l has its present money, and the sums that this settling gives back.
 func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	money := l.money
 	// sold.over has the events that the core has deleted. If all are deleted, only the bank can have had news.
@@ -155,12 +171,13 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		return AddMail(tx, p.ID+".refunded", p.ID, MailRefunded)
 	}
 
-	// The new state is written even if no mail follows, so that a later mail does not bring this up as news.
+	// Find the news, and store what the buyer knows now. That is stored even if no mail follows, so that a later mail
+	// does not bring this up as news.
 	before, err := p.readNotified(tx, sold)
 	if err != nil {
 		return err
 	}
-	if before.IsAll { // the present state counts as known
+	if before.IsAll { // after a recovery, the present state takes the place of the known one, so it is no news
 		_, before = p.newsSince(before, sold)
 	}
 	news, now := p.newsSince(before, sold)
@@ -183,7 +200,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		return p.notifyOfTickets(tx, p.mailName(sold))
 	}
 
-	// p still has the sums of the last settling, so the differences are the news.
+	// Add the money to the news. p still has the sums of the last settling, so the differences are what is new.
 	news.Refunded = max(0, money.Refunded-p.Refunded)
 	news.ToEarlier = l.toCredit
 	news.Blocked = l.newlyBlocked
@@ -192,6 +209,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 	// An outstanding sum below 0 is money that staff must give back. The undecided part is told separately.
 	news.ToGiveBack = max(0, -l.outstanding-p.ToGiveBack()-news.Undecided)
 
+	// If these tickets were exchanged, the news goes into the waiting mail with the new tickets.
 	joined, err := p.joinExchange(tx, news)
 	if err != nil {
 		return err
@@ -200,6 +218,7 @@ func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
 		return nil
 	}
 
+	// Otherwise the news gets a mail of its own, if the orders have changed or the provider has refunded money.
 	name := p.mailName(sold)
 	haveOrdersChanged := len(news.Ended) > 0 || now.Changes != before.Changes
 	if !haveOrdersChanged {
@@ -231,8 +250,9 @@ func (n *News) markExchanged(tx *sql.Tx) error {
 	return nil
 }
 
-// mailName returns the name of the mail about a state of the orders. It has the sum of their versions, which rises with
-// each change, so each state is told once.
+// mailName returns the name of the mail about a state of the orders: the purchase's ID, a dot, and the sum of their
+// versions. Two orders with the versions 1 and 3 give "ID.4". The sum rises with each change, so each state is told
+// once.
 func (p *Purchase) mailName(sold *soldOrders) string {
 	changes := uint32(0)
 	for _, o := range sold.orders {
@@ -249,8 +269,7 @@ func (p *Purchase) mailName(sold *soldOrders) string {
 	return name
 }
 
-// readNotified reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that
-// happened before their last mail.
+// readNotified reads what the buyer knows. Before the sale that is nothing.
 func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedState, err error) {
 	if p.SoldAt == 0 {
 		return &notifiedState{}, nil
@@ -264,6 +283,8 @@ func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedSt
 		return known, nil
 	}
 
+	// Earlier releases did not write the column told. Their buyers know of the tickets that ended before their last
+	// mail.
 	var last int64
 	err = tx.QueryRow(`select coalesce(max(created), 0) from mails where purchase = $1 and template in ($2, $3)`,
 		p.ID, MailTickets, MailChanged).Scan(&last)
@@ -282,11 +303,15 @@ func (p *Purchase) readNotified(tx *sql.Tx, sold *soldOrders) (known *notifiedSt
 	return known, nil
 }
 
-// newsSince returns what the buyer does not know yet, and all that the buyer knows afterwards. Tickets that were passed
-// on concern the buyer only when they are cancelled, since their money goes back then.
+// newsSince compares a purchase's orders with what its buyer knew before. It returns what the buyer does not know yet,
+// and all that the buyer knows once that is told. The sums of money in the news are left for the caller.
+//
+// sold also has the orders of those to whom tickets were passed on. Such a ticket concerns this buyer again only when
+// it is cancelled, since its money goes back then.
 func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *notifiedState) {
 	news := &News{Purchase: p.ID}
 	now := &notifiedState{Repriced: map[string]int{}}
+	// These payments are money that the purchase had given to a later exchange, and has got back.
 	now.CreditBack = p.Payments.sum(func(m *Payment) bool { return m.isLent() && m.Amount > 0 })
 	news.IsCreditBack = now.CreditBack > before.CreditBack
 
@@ -297,6 +322,8 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			now.Changes += o.Version
 		}
 
+		// o.Repriced has an entry for each change of a ticket's type or price. The buyer knows the first so many of
+		// them.
 		for i := range o.Repriced {
 			now.Repriced[o.Order]++
 			if i >= before.Repriced[o.Order] {
@@ -309,6 +336,8 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			now.Changes -= 2
 		}
 
+		// o.Removed has the tickets that have left the order. Those that concern the buyer are news, unless they are
+		// known.
 		for i := range o.Removed {
 			r := &o.Removed[i]
 			isRefundedHere := r.Why == WhyCancelled && p.Payer == "" // without another payer, p has paid itself
@@ -407,8 +436,8 @@ func (p *Purchase) notifyOfChange(tx *sql.Tx, name string, news *News) error {
 	return err
 }
 
-// cancelledEvent returns the cancelled event with which all these tickets have ended; "" = they had another reason.
-// Add-ons that have followed them do not count.
+// cancelledEvent returns the event whose cancellation has ended all tickets of the news; "" = they had another reason.
+// Add-ons, such as parking, are of other events, and so are left out unless only add-ons have ended.
 func (n *News) cancelledEvent(tx *sql.Tx, p *Purchase) (event string, err error) {
 	ended := slices.DeleteFunc(slices.Clone(n.Ended), func(e EndedTicket) bool {
 		l := p.FirstLineFor(e.Event)

@@ -16,23 +16,35 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// When a restored cluster lacks tickets that the shop's copy has, a recovery sells them again. They may then have
-// new orders, new names and new barcodes. This file makes the database follow: it changes the purchases, the gift cards
-// and the answers to questions that name the old tickets, and tells the tickets' owners.
+// When a restored cluster lacks tickets that the shop's copy has, a recovery sells them again. They may then have new
+// orders, new names and new barcodes. This file makes the database follow. Package recovery first repairs one family of
+// orders in the cluster, and then calls ReplaceTickets. That writes, in one transaction:
+//
+//  1. the family's present orders into the copy;
+//  2. the new tickets into the gift cards that were sold as the old ones (renameCards);
+//  3. for each purchase that has paid for the tickets or owns some: the new ticket names (renameTickets), the new
+//     orders (moveOwner), its mails (notifyOwner), and its unfinished transfers (redirectTransfers);
+//  4. for the payer also a case for staff, if places are missing or the fees differ.
+//
+// A ticket's name is its order's ID, a dash and a number. A Part names one order by its event and its ID (the field
+// Hold). Most functions here do not write at once, but return a function that the transaction runs.
 
-// Replacement is an order of the shop's copy, with all that was split off from it, after a recovery has given the
-// cluster its tickets again.
+// Replacement says how a recovery has replaced one family: an order with all that was split off from it.
+//
+// Say a buyer had the order A, and has passed its ticket A-2 on to a friend, in whose order B it is called B-2. The
+// cluster has lost both orders. The recovery sells the order C, and splits D off for the friend. Then Root is A, Resold
+// is C, Orders has C and D, and NewNames maps A-1 to C-1 and B-2 to D-2.
 type Replacement struct {
-	Payer       *Purchase
-	Line        *Line
+	Payer       *Purchase // the purchase that has paid for the family
+	Line        *Line     // the payer's line in which it was sold
 	Event       string
-	Root        string          // the first order in the copy
-	Resold      string          // the order that was sold in its place; "" = the cluster still has it
-	Orders      []*client.Order // as the cluster has them now, with their owners' purchases as buyers
-	Tickets     []FormerTicket
-	NewNames    map[string]string // the new names of the lost tickets that were issued again, by their old names
+	Root        string            // the ID of the family's first order in the copy
+	Resold      string            // the ID of the order that was sold in place of Root; "" = there is none
+	Orders      []*client.Order   // as the cluster has them now; each Buyer is the ID of the owner's purchase
+	Tickets     []FormerTicket    // all tickets of the family in the copy, also those that have ended
+	NewNames    map[string]string // by old name, for each lost ticket that was issued again; the name may be the same
 	LostPlaces  []string          // the places of the lost tickets that could not be issued again
-	FormerTotal int64             // what the tickets with new names had cost, with all fees
+	FormerTotal int64             // what the tickets in NewNames had cost, with all fees
 }
 
 // FormerTicket is a ticket as the shop's copy had it before a recovery.
@@ -41,7 +53,7 @@ type FormerTicket struct {
 	IsLost             bool // it is valid, and the cluster did not know that
 }
 
-// ticketRepair joins a Repair with the Replacement that it is working on.
+// ticketRepair joins the whole recovery (f.sale, f.Began, f.kinds) with the one Replacement that it is working on.
 type ticketRepair struct {
 	*Repair
 	*Replacement
@@ -57,6 +69,7 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 		func(tx *sql.Tx) error { return f.renameCards(ctx, tx) },
 	}
 
+	// The payer is updated even if it has passed all its tickets on.
 	owners := map[string]bool{f.Payer.ID: true}
 	for _, t := range f.Tickets {
 		owners[t.Owner] = true
@@ -102,8 +115,11 @@ func (f *ticketRepair) hasOtherFees() bool {
 	return f.Resold != "" && now.total != f.FormerTotal
 }
 
-// moveOwner gives a purchase the family's orders in place of the lost ones, and returns the function that writes that.
+// moveOwner gives a purchase the family's present orders in place of the lost ones. It changes p at once, and returns
+// the function that writes the change and has the purchase settled again.
 func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
+	// List in p.lost each order of the copy that the family no longer has in the cluster. p.Reissued, the orders to
+	// which the purchase's tickets have moved for new barcodes, must not name such an order any more.
 	for _, t := range f.Tickets {
 		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
 		if part := (Part{Event: f.Event, Hold: t.Order}); !isKept && !p.HasLost(part) {
@@ -119,6 +135,9 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 			own[Part{Event: o.Event, Hold: o.Order}] = o
 		}
 	}
+
+	// Each of these orders that was not split off from another of them goes into a line. An order that was split off,
+	// and still belongs to this purchase, only has its tickets under new barcodes.
 	for root := range own.Roots() {
 		l := f.lineFor(p, root)
 		for _, o := range own.Family(root)[1:] { // the orders that were split off from root
@@ -129,7 +148,8 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 		p.Currency = own[root].Currency
 	}
 
-	// The buyer counts as notified, so that settling reports no change. notifyOwner sends the mails about the recovery.
+	// The column told says that the buyer knows everything, so that settling mails no change (notifications.go).
+	// notifyOwner sends the mails about the recovery.
 	settle := func(tx *sql.Tx) error { return SettleAgain(tx, p.ID) }
 	return store.InOrder(p.writeLines, settle, p.set(`lost = $2, reissued = $3, told = $4`,
 		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{notifiedState{IsAll: true}}))
@@ -142,7 +162,8 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 		return l
 	}
 
-	// In the step Take, the purchase is an unfinished transfer: it is still to receive tickets from another buyer.
+	// Look for the order of this family that the new one replaces. It is a lost order, or any order of the family if
+	// the purchase is in the step Take: an unfinished transfer, which is still to receive tickets from another buyer.
 	isReplaced := func(part Part) bool {
 		return (p.HasLost(part) || p.Step == Take) &&
 			slices.ContainsFunc(f.Tickets, func(t FormerTicket) bool { return t.Order == part.Hold })
@@ -166,7 +187,9 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 	return l
 }
 
-// renameTickets returns the function that moves to the new tickets what a purchase has noted about the lost ones.
+// renameTickets moves to the new tickets what a purchase has noted about the lost ones: which tickets it is about to
+// cancel, which have its promo code, and the buyer's answers to questions. It changes p at once, and returns the
+// function that writes the change.
 func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
 	// p.codeTickets, the tickets that have a promo code's uses, names them as useOf does. So both forms are renamed.
 	renames := maps.Clone(f.NewNames)
@@ -182,6 +205,7 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 	}
 
 	return func(tx *sql.Tx) error {
+		// An answer is stored under its ticket's name, so it is deleted and written again under the new name.
 		answers, err := f.sale.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 		if err != nil {
 			return err
@@ -204,8 +228,11 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 	}
 }
 
-// redirectTransfers makes the unfinished transfers of an owner's tickets take the new tickets. They would else name a
-// lost order, and fail.
+// redirectTransfers makes the unfinished transfers of an owner's tickets take the new tickets. Otherwise they would
+// name a lost order, and fail. names has the new ticket names by the old ones.
+//
+// A transfer is a purchase of the receiver. Its column payer names the giver, and its Request.Take lists the tickets.
+// While it is in the step Take, its lines name the giver's orders.
 func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[string]string) error {
 	ids, err := store.All(store.RowsIn(ctx, tx, `select purchase from purchases
 		where payer = $1 and payer != '' and step = $2`, owner, Take), func(id *string) []any { return []any{id} })
@@ -238,8 +265,9 @@ func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[
 	return nil
 }
 
-// renameCards moves gift cards to the tickets of an order that was sold again. Their codes stay. The purchases that
-// they have paid for are settled again, since their records name those tickets.
+// renameCards moves gift cards to the tickets of an order that was sold again. The core sells a gift card as a ticket,
+// and the card's row names that ticket. The cards keep their codes. The purchases that they have paid for are settled
+// again, since their records name those tickets.
 func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 	if !f.kinds.isGiftCard(f.Event) || f.Resold == "" {
 		return nil
@@ -256,10 +284,11 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 			return err
 		}
 
-		// The payments that were made with a gift card have the card's ID in the column till. They are also looked up
-		// by a second ID, for a rare case. If the backup is from before an earlier recovery, it knew no card for the new
-		// ticket. The restored payments then name an ID that no card has, and were never taken off a balance. They move
-		// to the real card here.
+		// Find the payments that were made with the card. They have its ID in the column till.
+		//
+		// In a rare case they have another ID, ticketCard, which follows from the new ticket's name. If the backup is
+		// from before an earlier recovery, it knew no card for the new ticket. The restored payments then name an ID
+		// that no card has, and were never taken off a balance. The loop charges them to the real card.
 		const noSeed = "" // only a card that replaces another has a seed
 		ticketCard := codes.IDOfTicket(f.sale.Store.Keys, name, noSeed)
 		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card, ticketCard)

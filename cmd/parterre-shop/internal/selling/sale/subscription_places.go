@@ -9,9 +9,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// A subscription (a season) has one ticket for each of its places at each of its events, or evenings. This file groups
-// those tickets by place, since a buyer may return a place only with all its evenings. A ticket belongs to the place
-// that it was sold for (soldSeat), even if it has changed seats since.
+// A subscription (a season) has one ticket for each of its places at each of its events, or evenings. Two seats for
+// five evenings are ten tickets in five orders, and two places with five tickets each. This file groups the tickets by
+// place, since a buyer may return a place only with all its evenings.
+//
+// seasonPlaces makes the groups. A ticket belongs to the place that it was sold for (soldSeat), even if it has changed
+// seats since. lossesOf tells it which places are "broken", because one of their evenings was passed on or exchanged.
+// keepPlacesWhole applies the result to a buyer's request for a refund.
 
 // SeasonPlace has the valid tickets of one place of a subscription. Its buyer can return them only together, since the
 // remaining tickets would cost less than single ones.
@@ -26,8 +30,8 @@ func (s *Sale) SeasonPlaces(ctx context.Context, p *Purchase, valid []Ticket) ([
 	return s.seasonPlaces(ctx, p, valid, nil /* read */)
 }
 
-// seasonPlaces works like SeasonPlaces. read has orders that were just read from the core, which it prefers to the
-// copy. It may be nil.
+// seasonPlaces works like SeasonPlaces. read has the purchase's orders if the caller has just read them from the core,
+// and is nil otherwise. Those orders are preferred to the copy, which may be behind.
 func (s *Sale) seasonPlaces(
 	ctx context.Context, p *Purchase, valid []Ticket, read orderFamilies,
 ) (all []SeasonPlace, _ error) {
@@ -41,8 +45,10 @@ func (s *Sale) seasonPlaces(
 			return nil, err
 		}
 
+		// The grouping needs the seat that each ticket was sold for. seats collects these labels, to check that the
+		// subscription really was sold with all of them.
 		tickets := where(valid, func(t Ticket) bool { return p.LineOf(t.Name) == l })
-		seats := slices.Clone(broken) // the labels that the broken places and the valid tickets were sold with
+		seats := slices.Clone(broken)
 		for _, t := range tickets {
 			seats = append(seats, l.soldSeat(t.Name, t.Place))
 		}
@@ -52,9 +58,10 @@ func (s *Sale) seasonPlaces(
 			continue
 		}
 
-		// The standing places of an area share a label. The nth such ticket of each event belongs to the nth place.
+		// Put each ticket into its place. A seat's label is enough for that, but the standing places of an area share a
+		// label. So the first "Floor" ticket of each evening goes to the place "Floor/1", and the second to "Floor/2".
 		index := map[string]int{}    // by label and n, such as "Floor/2": the index of that place in all
-		count := map[[2]string]int{} // by event and label
+		count := map[[2]string]int{} // by event and label: how many such tickets have a place so far
 		for _, t := range tickets {
 			seat := l.soldSeat(t.Name, t.Place)
 			at := [2]string{t.Event, seat}
@@ -70,13 +77,15 @@ func (s *Sale) seasonPlaces(
 	return all, nil
 }
 
-// lossesOf returns the labels of a line's places for which a ticket was transferred to somebody else or exchanged. It
-// also reports whether any ticket has got another seat. It is not about the orders that a restore has lost (p.lost).
+// lossesOf looks at the tickets that have left a subscription's orders. broken has the labels of the places for which a
+// ticket was transferred to somebody else or exchanged. hasMoved reports whether any ticket has got another seat.
 func (s *Sale) lossesOf(
 	ctx context.Context, p *Purchase, l *Line, read orderFamilies,
 ) (broken []string, hasMoved bool, _ error) {
+	// A Part names one order. p.lost has the orders that a restored cluster lacks, and that a recovery has replaced.
+	// The table exchanges still names those, so they are searched too, but only for exchanged tickets.
 	parts := p.PartsOf(l)
-	for _, part := range p.lost { // the exchanges still name the orders that a recovery has replaced
+	for _, part := range p.lost {
 		if slices.Contains(l.Events(), part.Event) {
 			parts = append(parts, part)
 		}
@@ -91,6 +100,8 @@ func (s *Sale) lossesOf(
 			continue
 		}
 
+		// The core only says that an exchanged ticket was cancelled. The column evenings of the table exchanges names
+		// those whose subscription's price an exchange has carried over.
 		rows, err := s.Store.Texts(ctx, `select evenings from exchanges where event = $1 and order_id = $2`,
 			part.Event, part.Hold)
 		if err != nil {
@@ -124,8 +135,11 @@ func (s *Sale) removedOf(
 	return s.removedFrom(ctx, p, part)
 }
 
-// keepPlacesWhole extends a buyer's return of some tickets to all evenings of their places. It refuses the tickets of a
-// place that is broken.
+// keepPlacesWhole extends a buyer's return of some tickets to the other evenings of their places, as far as the buyer
+// may return those. It refuses the tickets of a place that is broken.
+//
+// pl is the plan of that return. pl.old is the purchase that owns the tickets, pl.valid has all its valid tickets, and
+// pl.Has reports whether the plan returns one of them.
 func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {

@@ -14,8 +14,18 @@ import (
 
 // A subscription's regular seats are the seats that its buyer can renew for the next season. They are the seats that
 // were sold, until staff name others while they move the subscriber's tickets. In a record.Seat, Sold is the seat as it
-// was sold, and Regular is the one that staff have named instead, if any. This file finds and changes them, and
-// subscription_renewal.go says which of them still renew.
+// was sold, and Regular is the one that staff have named instead, if any. subscription_renewal.go says which of these
+// seats still renew.
+//
+// A new regular seat gets into Line.Regular in three steps:
+//
+//  1. While the move is planned, planRegular checks the wish, and notes it in the plan as a wantedSeat.
+//  2. Sale.replace (change_intent.go) stores the wish in the Intent of the purchase's first line, where a change is
+//     kept while it is under way. Then it asks the core to move the tickets.
+//  3. The step Settle calls adoptRegular, which writes the wish into the line if the tickets really have moved.
+//
+// findSoldSeats and soldSeatsIn have another task: they guess the sold seats of a subscription that a recovery has
+// restored without them.
 
 // The reasons for which a new regular seat is refused.
 var (
@@ -46,12 +56,13 @@ func (l *Line) wasSoldWith(seat string) bool {
 
 // findSoldSeats repairs the regular seats of a subscription that a recovery of release 0.4.0 has restored. That release
 // gave the line only the places that its first event still had, so seats may be missing. They are worked out from the
-// tickets in the shop's copy. Any other line is left as it is.
+// tickets in the shop's copy. It runs when a sold purchase is read, and changes only l.
 func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 	if l.Regular != nil || !l.IsSeason() || p.Payer != "" {
 		return nil
 	}
 
+	// Only a purchase whose history says that it was restored, or a line without any places, needs the guess.
 	var isRestored bool
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions where purchase = $1 and what = $2)`,
 		p.ID, string(actionRestored)).Scan(&isRestored)
@@ -62,8 +73,9 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 		return nil
 	}
 
-	// Only the seats and the reasons of their removal matter, so valid tickets are listed among the removed ones, too.
-	// A ticket with "/lost" in its name is a sale that a restored cluster has lost, of a seat that the order got again.
+	// Make up the orders that soldSeatsIn wants from the copy, one for each event. Only the seats and the reasons of
+	// their removal matter, so valid tickets are listed among the removed ones, too. A ticket with "/lost" in its name
+	// is a sale that a restored cluster has lost, of a seat that the order got again.
 	var orders []*client.Order
 	for _, part := range l.Parts() {
 		places, err := store.All(s.Store.Rows(ctx, `select place, cancelled_why from tickets
@@ -88,6 +100,9 @@ func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
 // soldSeatsIn guesses which seats a subscription was sold with, from its orders, of which it has one for each event. It
 // takes as many seats as the largest order was sold with, and prefers the seats that most orders have ever had. Among
 // equals, those that the line already names come first.
+//
+// Say three orders were sold with A1 and A2, and in one of them A2 was changed for B7. Each order was sold with two
+// seats. Three orders have had A1 and A2, and only one has had B7. So the guess is A1 and A2.
 func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 	times := map[string]int{} // how many orders had each seat
 	count := 0                // the most seats that an order was sold with
@@ -120,15 +135,17 @@ func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
 	return seats
 }
 
-// wantedSeat is a regular seat that staff have asked for in a change of seats. It is stored with the unfinished change
-// (the Intent of the first line), and counts only once the order has that seat.
+// wantedSeat is a regular seat that staff have asked for in a change of seats. Part names the order of the ticket that
+// is to move, and Line is the ID of the subscription's line. Sold is the seat that the subscription was sold with, and
+// Regular is the wanted one. Moving one seat on three evenings gives three of these, one for each ticket.
 type wantedSeat struct {
 	Part
 	record.Seat
 	Line string `json:"line"`
 }
 
-// adoptRegular gives the lines the wanted regular seats, if the orders have them all.
+// adoptRegular gives the lines the wanted regular seats, if the orders have them all. Otherwise it changes nothing, and
+// the wish stays in the intent. It changes only p, which the caller writes.
 func (p *Purchase) adoptRegular(orders []*client.Order) {
 	wanted := p.Lines[0].Intent.Regular
 	for _, w := range wanted {
@@ -142,6 +159,7 @@ func (p *Purchase) adoptRegular(orders []*client.Order) {
 		}
 	}
 
+	// All tickets have moved. Each wanted seat takes the place of the entry with the same sold seat.
 	for _, w := range wanted {
 		l := p.Line(w.Line)
 		l.Regular = l.regularSeats()
@@ -155,8 +173,10 @@ func (p *Purchase) adoptRegular(orders []*client.Order) {
 }
 
 // planRegular notes in a plan for other seats that they are to become the regular seats of their subscriptions. It
-// refuses the tickets for which that is not possible.
+// refuses the tickets for which that is not possible. pl.Tickets has the tickets that move, and pl.Becomes has each of
+// them with its new seat. pl.old is the purchase that owns them, and pl.payer the one that has paid.
 func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
+	// Find for each ticket which seat of its subscription it stands for. tickets[i] is the ticket of pl.regular[i].
 	var tickets []Ticket
 	for _, t := range pl.Tickets {
 		l := pl.soldIn(t)
@@ -199,6 +219,7 @@ func (w wantedSeat) contradicts(other wantedSeat) bool {
 // isOthersSeat reports whether another subscription for any of the same performances renews a wanted seat, and does not
 // give it up in the same plan.
 func (s *Sale) isOthersSeat(ctx context.Context, pl *Plan, w wantedSeat) (bool, error) {
+	// A renewal is one subscription's right to renew one seat. Its field seat is that regular seat as it is now.
 	all, err := s.renewalsAt(ctx, pl.payer.Line(w.Line).Events(), w.Regular)
 	if err != nil {
 		return false, err
