@@ -6,13 +6,20 @@ import (
 	"slices"
 )
 
-// This file chooses the seats of a best-available request whose party needs accessible seats. The party gets one block,
-// or else a split. allocation.go has the rules.
+// This file chooses the seats of a best-available request whose party needs accessible seats. allocation.go has the
+// rules. In the code, party is the number of people, and needs is how many of their seats must be accessible.
+// seatAccessible makes two attempts:
 //
-// A block is some free seats side by side, and a split is one block in each of several consecutive rows; its blocks are
-// also called groups. A single is a free seat that is left without a free neighbour, which the event's orphan rule may
-// forbid. A bank is the seats of one category in one row, and a span is a range of banks that the request's filter
-// allows. s.l is the chart's layout (layout.go). For ranks and scores, lower is better.
+//  1. accessibleBlock looks for one block, which is free seats side by side.
+//  2. splitAccessible looks for a split: one block in each of two to four consecutive rows. These blocks are also
+//     called groups. It calls splitFrom for each row in which a split may begin. There, layAccessible notes the best
+//     blocks of the rows in a table, and walk tries the combinations of these blocks. accessibleTable has an example.
+//
+// A bank is the seats of one category in one row, and a variable called number is a bank's number. s.l is the chart's
+// layout (layout.go), which numbers the banks of a category row by row. s.scratch.spans has the ranges of banks that
+// the request's filter allows. A single is a free seat that is left without a free neighbour; the event's orphan rule
+// says whether that matters. A seat's rank says how good it is, and a block's score is made of the sum of its ranks and
+// its first slot. For both, lower is better.
 
 // seatAccessible seats a party that needs accessible seats. It scans every row that has such seats, which is cheap
 // because both these parties and these rows are few. The orphan rule never refuses these parties (since
@@ -32,7 +39,8 @@ func (s *seating) seatAccessible(m *Map, w *BestAvailable) bool {
 }
 
 // accessibleBlock returns the first slot of the best block of party seats, of which at least needs are accessible, or
-// none. The best block wastes the fewest accessible seats; among equals, the score decides.
+// none. The best block wastes the fewest accessible seats; among equals, the score decides. Unless the orphan rule
+// allows singles, a block that leaves no single comes before all that do.
 func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 	type choice struct {
 		beyond int // accessible seats that the party does not need
@@ -41,14 +49,14 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 	const bestClean, bestOfAll = 0, 1 // a clean block leaves no single
 	best := [2]choice{{score: noScore}, {score: noScore}}
 
+	// Look at every block of every bank that has enough free accessible seats, and keep the best of both kinds.
 	for _, sp := range s.scratch.spans {
 		for _, number := range s.l.accessibleIn(sp) {
 			if s.freeAccessible(number) < needs {
 				continue
 			}
 
-			// look fills v with the bank's blocks. The class everyone allows seats of every kind. A score also has its
-			// block's first slot, which blockOf takes out again.
+			// look fills v with the bank's blocks. The class everyone allows seats of every kind.
 			v := &s.scratch.blocks
 			s.look(v, number, everyone, party, s.refusesAccessible())
 			for slot, clean := range v.blocks {
@@ -70,6 +78,7 @@ func (s *seating) accessibleBlock(m *Map, party, needs int) uint32 {
 		}
 	}
 
+	// blockOf takes the first slot out of a score, and returns none for noScore.
 	if m.config.Orphans != OrphansAllow && best[bestClean].score != noScore {
 		return blockOf(best[bestClean].score)
 	}
@@ -127,11 +136,21 @@ func (s *seating) accessibleSeats(v *bankBlocks, slot uint32) (seats int) {
 	return seats
 }
 
-// accessibleTable holds the first slots of the best blocks in consecutive rows: by row, then by size, then by number of
-// accessible seats.
+// accessibleTable has the best blocks of up to four consecutive rows. slots[row][size][n] is the first slot of that
+// row's best block with size seats, of which exactly n are accessible, or none. The table's first row has the index 0.
+//
+// For example, a party of three needs one accessible seat. Row A has the free neighbours A1 and A2, and the row behind
+// it has B1 and B2. Only A1 is accessible, and B1 has a better rank than B2. The table then has these blocks:
+//
+//	        size 1, n 0   size 1, n 1   size 2, n 0   size 2, n 1
+//	row 0   A2            A1            none          A1 A2
+//	row 1   B1            none          B1 B2         none
+//
+// walk first tries the sizes 1 and 2. A2 with B1 B2 has no accessible seat, and A1 must not be a group of its own. So
+// the sizes 2 and 1 win: A1 A2 with B1.
 type accessibleTable struct {
 	first uint32 // bank of the first row
-	rows  int
+	rows  int    // how many rows are filled
 	slots [MaxSplitGroups][maxTreeParty][maxTreeParty]uint32
 }
 
@@ -155,7 +174,8 @@ func (a *accessibleSplit) before(b *accessibleSplit) bool {
 	) < 0
 }
 
-// accessibleSearch is the search for the best split that begins in one row.
+// accessibleSearch is the state of one search for a split. Its table moves on from row to row, and best is the best
+// split of all rows so far.
 type accessibleSearch struct {
 	l            *layout
 	t            accessibleTable
@@ -171,11 +191,12 @@ func (s *seating) splitAccessible(party, needs int) bool {
 		return false
 	}
 
+	// Try each possible first row once. If the banks 5 and 7 of a span from 0 have accessible seats, bank 5 causes the
+	// tries from 2, 3, 4 and 5. Bank 7 then adds only those from 6 and 7.
 	x := accessibleSearch{l: s.l, party: party, needs: needs}
 	for _, sp := range s.scratch.spans {
 		next := sp.from // the first bank that was not tried yet
 		for _, number := range s.l.accessibleIn(sp) {
-			// Begin up to three banks before this one, but neither before the span nor at a bank that was tried.
 			first := next
 			if number-sp.from >= MaxSplitGroups {
 				first = max(next, number-MaxSplitGroups+1)
@@ -187,6 +208,7 @@ func (s *seating) splitAccessible(party, needs int) bool {
 		}
 	}
 
+	// Choose the seats of the best split. If none was found, all sizes are 0.
 	for row, size := range x.best.sizes {
 		if size > 0 {
 			s.take(x.best.slots[row], size)
@@ -195,7 +217,7 @@ func (s *seating) splitAccessible(party, needs int) bool {
 	return x.best.groups > 0
 }
 
-// splitFrom tries the splits that begin in a bank.
+// splitFrom tries the splits that begin in the bank first, and keeps the best in x.best.
 func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 	// A split can use the rows that follow without a gap. They must have enough accessible seats together.
 	rows := 1
@@ -208,17 +230,19 @@ func (s *seating) splitFrom(x *accessibleSearch, first, category uint32) {
 		return
 	}
 
-	// Fewer groups are always better, so splits with more groups than the best one are not tried.
 	s.layAccessible(&x.t, first, rows, x.party)
 	row := s.l.lines[s.l.banks[first].line].group // this field is the row's number in the plan, and no group of a split
+
+	// Fewer groups are always better, so splits with more groups than the best one are not tried.
 	for groups := 2; groups <= rows && (x.best.groups == 0 || groups <= x.best.groups); groups++ {
 		x.walk(0, x.party, 0, accessibleSplit{groups: groups, row: row, category: category}) // nobody is seated yet
 	}
 }
 
-// layAccessible fills the table with a bank and the rows behind it. It keeps the rows that the table already has.
+// layAccessible fills the table for so many rows, beginning with the bank first.
 func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party int) {
-	// The searches move on row by row, so the table's later rows are often the first ones now. They are moved up.
+	// Keep the rows that the table has from the last call. If it has the banks 2 to 5, and first is 3, then the banks 3
+	// to 5 move to the front, and known is 3.
 	known := 0
 	if t.rows > 0 && first > t.first && first-t.first < uint32(t.rows) {
 		known = copy(t.slots[:], t.slots[first-t.first:t.rows])
@@ -226,6 +250,7 @@ func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party in
 	t.first = first
 	t.rows = rows
 
+	// Scan the other rows. A group is smaller than the party, since a split has at least two groups.
 	v := &s.scratch.blocks
 	for row := known; row < rows; row++ {
 		for size := 1; size < party; size++ {
@@ -245,11 +270,11 @@ func (s *seating) layAccessible(t *accessibleTable, first uint32, rows, party in
 	}
 }
 
-// walk tries every way to seat the rest of the party from a row of the table on, and keeps the best in x.best. split
-// has the groups of the earlier rows, accessible counts their accessible seats, and left is the number of people who
-// still need a seat. An accessible seat is never a group of its own: another member of the party sits beside it.
+// walk chooses a block in one row of the table, and calls itself for the next row. It thus tries every split with
+// split.groups groups, and keeps the best in x.best. split has the blocks of the earlier rows, accessible counts their
+// accessible seats, and left is the number of people who still need a seat.
 func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit) {
-	rest := split.groups - row - 1 // rows behind this one
+	rest := split.groups - row - 1 // the groups that come after this one; each needs at least one person
 	from := 1
 	if rest == 0 {
 		from = left // the last row must take all who are left
@@ -257,10 +282,12 @@ func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit
 
 	for size := from; size <= left-rest && size < x.party; size++ {
 		for n, slot := range x.t.slots[row][size] { // the block has n accessible seats
+			// An accessible seat is never a group of its own: another member of the party must sit beside it.
 			if slot == none || (size == 1 && n > 0) {
 				continue
 			}
 
+			// Add the block to a copy of the split, so that the next turn begins with the same earlier rows.
 			next := split
 			next.sizes[row] = uint32(size)
 			next.slots[row] = slot
@@ -274,6 +301,7 @@ func (x *accessibleSearch) walk(row, left, accessible int, split accessibleSplit
 				continue
 			}
 
+			// The split is complete. It counts only if it has enough accessible seats.
 			next.beyond = accessible + n - x.needs
 			if next.beyond >= 0 && (x.best.groups == 0 || next.before(&x.best)) {
 				x.best = next

@@ -3,25 +3,38 @@ package seatmap
 import "slices"
 
 // When an event moves to another chart, this file finds each old seat's heir: the same seat in the new chart, perhaps
-// under another label. The heir gets the seat's category and allotment. This applies since feature.KeptCategories. A
-// transfer carries the old map, t.from, over to the new map, t.to.
+// under another label. The heir gets the seat's category and allotment. Heirs do not decide where a buyer sits;
+// chooseSeats (move.go) does that. All this applies since feature.KeptCategories.
 //
-// An entry "from A1 to B1" of MoveRequest.Places renames seat A1 if it is unsold. If A1 is sold, the entry has two
-// readings: A1 is now called B1, or only its buyer moves to the other seat B1. Where the charts do not settle that, the
-// move assumes a new name. It keeps the result of the other reading in t.otherHeirs, in order to refuse or warn if the
-// categories or allotments would differ.
+// A transfer (move.go) carries the old map, t.from, over to the new map, t.to. An entry is one pair of labels in
+// MoveRequest.Places, and t.names has these pairs. A seat's namesake is the new chart's seat with the same label.
+//
+// The entry "from A1 to B1" renames the seat A1 if it is unsold. If A1 is sold, the entry has two readings: A1 is now
+// called B1, or only its buyer moves to the other seat B1. In these examples, A1 is sold and has the only entry:
+//
+//	old chart   new chart   entry      heir of A1   why
+//	A1 A2       A1 A2       A1 to A2   A1           no label changes, so only the buyer moves
+//	A1 A2       A2          A1 to A2   none         A1 is removed, and its buyer gets a seat that stays
+//	A1 A2       B1 A2       A1 to B1   B1           A1 is gone and B1 is new, so it is a new name
+//	A1 A2       A1 A2 B1    A1 to B1   B1           both readings are possible, and a new name is assumed
+//
+// t.otherHeirs has the result of the reading that only buyers move. In the last example, its heir of A1 is A1. If the
+// two results would give different categories, the move is refused unless the request accepts that (movecategories.go).
+// For different allotments it warns (moveallotments.go).
 
 // findHeirs sets t.heirs, t.otherHeirs and t.addsSeats.
 func (t *transfer) findHeirs() {
 	// First assume that every entry for a sold seat only moves its buyer. That is certain if no label changes.
-	// Otherwise assume it only where a buyer goes from a removed seat to one that stays, and keep the first result as
-	// the other reading.
 	t.heirs = t.heirsIf(t.isSold)
+
+	// Otherwise that result becomes the other reading. Entries now count as new names, except where a buyer goes from a
+	// removed seat to one that stays.
 	if !t.onlyBuyersMove() {
 		t.otherHeirs = t.heirs
 		t.heirs = t.heirsIf(t.leavesRemovedSeat)
 	}
 
+	// A slot that is nobody's heir is a seat that the new chart adds.
 	isHeir := make([]bool, t.to.plan.slots)
 	for _, heir := range t.heirs {
 		if heir != none {
@@ -31,7 +44,8 @@ func (t *transfer) findHeirs() {
 	t.addsSeats = slices.Contains(isHeir, false)
 }
 
-// heirsIf returns each old slot's heir, or none. movesBuyer says whether the entry for a slot moves only its buyer.
+// heirsIf returns each old slot's heir, or none, for one reading of the entries. movesBuyer is that reading: it says
+// whether the entry for a slot moves only its buyer.
 func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	heirs := slices.Repeat([]uint32{none}, t.from.plan.slots)
 	isHeir := make([]bool, t.to.plan.slots)

@@ -2,12 +2,24 @@ package seatmap
 
 import "slices"
 
-// When an event moves to another chart, this file copies its orders, with their tickets and prices, from the old map
-// (t.from) to the new map (t.to).
+// When an event moves to another chart, a transfer (move.go) builds a new map, t.to, from the old map, t.from. This
+// file copies the orders, with their tickets and prices. Before it runs, chooseSeats has put the new slot of each sold
+// seat into t.seats, and t.names has the new labels that the request gives. carryOrders calls carry for each order,
+// which copies three things:
+//
+//  1. carryCancelled copies the order's history, which is the tickets that it has lost.
+//  2. carrySeats gives it its seats and whole tables. If some are missing, the order goes into t.unseated. findSeats
+//     (move.go) completes it after all orders are copied, and calls carryFare and reseat for that.
+//  3. carryAreas gives it its places in areas. An area that is missing or too full goes into t.unplaced, which makes
+//     the move fail.
+//
+// If the request renames a place, or findSeats replaces it, note adds its old ticket to the history. All other places
+// keep their tickets. Every place keeps its price, because its fare (its ticket type and price) is written out. So a
+// seat that was bought for 40 still costs 40 if the new chart puts it into a category for 60.
 //
 // Below, was is an order's record in the old map, h is its record in the new map, and number is the number of h. A slot
-// is in the old chart, and a seat in the new chart. In an order, h.position is the head of a chain of the tickets that
-// it has lost, newest first.
+// is in the old chart, and a seat in the new chart. h.position is the newest record of the order's history, and each
+// record names the one before it.
 
 // carryOrders creates the records of all orders. All get their new numbers first, since an order that was split refers
 // to the other order by number.
@@ -59,8 +71,8 @@ func (t *transfer) carry(was *hold, number uint32) {
 	to.holdIDs.Insert(hashID(h.id), number, to.eachHold)
 }
 
-// book returns the number of a price list with the fees of an old price list, and adds such a list if there is none.
-// Only the fees matter, since every carried place gets a price of its own.
+// book returns the number of a price list in the new map that has the same fees as the list old in the old map. It adds
+// such a list if there is none. Only the fees matter, since every carried place gets a price of its own.
 func (t *transfer) book(old uint16) uint16 {
 	to := t.to
 	fees := t.from.books[old].fees
@@ -77,8 +89,8 @@ func (t *transfer) book(old uint16) uint16 {
 	return uint16(len(to.books) - 1)
 }
 
-// fare describes an order's place in the old map, where it has the fare with the given number. It also returns the
-// number of a fare in the new map that has the same ticket type and price.
+// fare translates the fare of an order's place. place and fare are numbers in the old map. It returns the description
+// of that place, and the number of a fare in the new map that has the same ticket type and price.
 func (t *transfer) fare(was *hold, place uint32, fare uint16) (Place, uint16) {
 	p := Place{}
 	t.from.describePlace(&p, place, was.book, fare)
@@ -108,8 +120,10 @@ func (t *transfer) carryFare(was *hold, slot, seat uint32) {
 // findSeats.
 func (t *transfer) carrySeats(was, h *hold, number uint32) {
 	from, to := t.from, t.to
-	u := unseated{was: was, order: number}
-	var found []uint32
+	u := unseated{was: was, order: number} // it is kept only if a seat is missing
+	var found []uint32                     // u.slots without the missing seats
+
+	// Follow the chain of the order's old slots, and give each new seat its price.
 	for slot := was.firstSlot; slot != none; slot = *from.next.At(slot) {
 		seat := t.seats[slot]
 		u.old = append(u.old, slot)
@@ -125,6 +139,8 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 		}
 	}
 
+	// The order owns the seats that were found, even if others are missing. So findSeats cannot give them to another
+	// order.
 	to.own(number, h, found, StatusSold)
 	to.addPlaces(h, len(found))
 	if len(found) < len(u.slots) {
@@ -132,16 +148,18 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 	}
 }
 
-// reseat records that an order gets a different seat, which is a change of the order.
+// reseat calls note for an order that gets the new chart's seat in place of its old slot.
 func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
 	freed := t.from.slotMove(slot, StatusSold, StatusFree)
 	taken := t.to.slotMove(seat, StatusFree, StatusSold)
 	t.note(was, h, number, freed, taken)
 }
 
-// note records that an order has a different place, and voids the tickets for the old place. Here had is the order's
-// old record, was describes the old place, and is describes the new place. Their type, move, is the change of a place's
-// status, and has nothing to do with the move to another chart.
+// note records that an order has a different place. It raises the order's epoch, voids the tickets for the old place,
+// and lists the change in t.reseated.
+//
+// The names differ from the rest of this file: had is the order's old record, was is the old place, and is is the new
+// place. Their type, move, is the change of a place's status, and has nothing to do with the move to another chart.
 func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 	// All new places of an order are one change, and so share one epoch.
 	if !t.changed[number] {
@@ -149,6 +167,8 @@ func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 		h.epoch++
 	}
 
+	// Each old ticket becomes the newest record of the history. A seat has one ticket, and places in an area have
+	// consecutive numbers. formerPlace stores the old label, which the new chart may lack.
 	place, fare := t.fare(had, was.place, was.fare)
 	for i := range was.quantity {
 		void := t.to.cancelled.take()
@@ -167,11 +187,12 @@ func (t *transfer) note(had, h *hold, number uint32, was, is move) {
 	t.reseated = append(t.reseated, reseated{order: number, book: had.book, was: was, is: is})
 }
 
-// carryAreas gives an order its places in areas. Tickets name their area, so a renamed area gets new tickets.
+// carryAreas gives an order its places in areas, claim by claim. A claim is some places of one area with the same fare.
 func (t *transfer) carryAreas(was, h *hold, number uint32) {
 	from, to := t.from, t.to
 	last := none // the number of the claim that was last added to h
 	for i := was.firstClaim; i != none; i = from.claims.at(i).next {
+		// Find the area in the new chart, under its new name if the request gives one. It must have enough free places.
 		old := from.claims.at(i)
 		place, fare := t.fare(was, old.place, old.fare)
 		name, named := t.names[place.Label]
@@ -184,6 +205,8 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 			continue
 		}
 
+		// Copy the claim; records number the areas after the slots. Tickets name their area, so a renamed area gets new
+		// tickets.
 		c := *old
 		c.place = uint32(to.plan.slots + area)
 		c.fare = fare
@@ -195,6 +218,7 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 			t.note(was, h, number, freed, c.move(StatusFree, StatusSold))
 		}
 
+		// Count the places as sold, and add the claim to the order. keepAllotments later restores its allotment.
 		to.moveArea(c.move(StatusFree, StatusSold))
 		last = to.appendClaim(&h.firstClaim, last, c)
 		t.noteAllottedClaim(old, last, uint32(area))

@@ -6,24 +6,30 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file keeps the index with which best available finds seats quickly: bitmaps and counts of the free seats, and
-// search trees over them.
+// This file keeps the index with which best available (choose.go) finds seats quickly. A seating has a bitmap and
+// counts of the free seats. It also has two classes, one for the ordinary seats and one for all seats. Each class has
+// search trees (tree.go), which know the best block of each size. The bitmap and the counts are always up to date, but
+// the trees are updated only when a request needs them:
+//
+//  1. A seat becomes free or taken, and Map.setSlot calls change. That updates the bitmap and the counts, and marks the
+//     seat's row as dirty for every tree (class.mark).
+//  2. Later, a request for three seats calls class.ask(3). That calls refresh, which goes through the rows that are
+//     dirty for the size 3. renew scans each bank of such a row, and stores its best blocks in the trees.
+//
+// So a row that has changed ten times between two such requests is scanned only once for that size.
 //
 // A block is free seats of one category side by side, and its size is their number. A single is a free seat without a
 // free neighbour; the orphan rule says whether a choice may leave one. A split seats a party in rows behind each other.
-// Ordinary seats are neither accessible nor companion seats. Bitmaps have 64 seats or rows in a word: i>>6 is the word,
-// and i&63 the bit.
+// Ordinary seats are neither accessible nor companion seats. allocation.go has the exact rules.
+//
+// s.l is the chart's layout (layout.go). It calls a row a line. A bank is a line's seats of one category, and a cell is
+// a category within a section. Bitmaps have 64 seats or rows in a word: i>>6 is the word, and i&63 the bit. So seat 70
+// of a row is bit 6 of the row's second word.
 
 // seating is the state of best available for one event: the free seats, and trees over the best blocks. It is derived
 // from the slots at the event's first best-available request, and is in no snapshot or hash. A request always gets the
 // seats with the best score, no matter when or how often seating was built, so all replicas decide alike. An event
-// without such requests has no seating.
-//
-// setSlot reports every seat that becomes free or taken. That marks the row; the trees are brought up to date when they
-// are next asked, so that a row that was sold in ten steps is scanned only once.
-//
-// allocation.go has the exact rules. layout.go defines lines, banks and cells: a line is a row, a bank is its seats of
-// one category, and a cell is a category within a section.
+// without such requests has no seating. Requests that name allotments have seatings of their own (seatings.go).
 type seating struct {
 	plan    *Plan
 	l       *layout
@@ -53,6 +59,7 @@ func newSeating(m *Map, r *reach) *seating {
 		totals: make([][2]uint32, len(m.plan.categories)),
 	}
 
+	// Fill the two bitmaps, 64 seats at a time. replan then counts the free seats.
 	for number, row := range l.lines {
 		for from := uint32(0); from < row.count; from += 64 {
 			if free := m.takableBits(r, row.first+from, min(64, row.count-from)); free != 0 {
@@ -105,7 +112,7 @@ func (s *seating) replan(plan *Plan) {
 	}
 }
 
-// set marks a seat as free or taken. The seat may already be in that state.
+// set marks a seat as free or taken. Unlike change, it accepts a seat that is in that state already.
 func (s *seating) set(slot uint32, free bool) {
 	if group := s.plan.group[slot]; group != noGroup { // the group is the seat's row; a whole table has none
 		row := &s.l.lines[s.l.lineOf[group]]
@@ -126,6 +133,7 @@ func (s *seating) change(slot uint32, free bool) {
 		return
 	}
 
+	// Find the seat's row, its position i in that row, and the two counts that include it.
 	number := s.l.lineOf[group]
 	row := &s.l.lines[number]
 	i := slot - row.first
@@ -137,6 +145,7 @@ func (s *seating) change(slot uint32, free bool) {
 	count := &s.counts[s.l.banks[bank].cell][kind]
 	total := &s.totals[p.category[slot]][kind]
 
+	// Flip the seat's bit, and update the counts and the row's bit in open.
 	word := &s.free[row.word+i>>6]
 	*word ^= 1 << (i & 63)
 	if free {
@@ -149,6 +158,7 @@ func (s *seating) change(slot uint32, free bool) {
 		s.noteFull(number, row)
 	}
 
+	// The trees only learn that the row has changed.
 	for _, c := range s.classes {
 		if c != nil {
 			c.mark(number)
@@ -189,9 +199,10 @@ func (s *seating) setRule(rule OrphanRule, level uint8) {
 	}
 }
 
-// class holds the trees over the seats of one class, each made when it is first needed. For every size there are two
-// trees of blocks: those that leave no single, and all that may be taken. A request for the best seats wherever they
-// are uses a tree of single seats, and splits have a tree for every party size.
+// class holds the trees over the seats of one class, each made when it is first needed. The blocks of each size have
+// two trees, in clean and in blocks. blocks[0] is special: it has the blocks of one seat whatever the orphan rule says,
+// for requests that want the best seats wherever they are. splits has a tree for each party size, which refreshSplits
+// (split.go) brings up to date.
 type class struct {
 	s      *seating
 	kind   int                    // ordinary or everyone
@@ -199,14 +210,13 @@ type class struct {
 	blocks [maxTreeParty + 1]tree // by size: all blocks that may be taken; index 0 has single seats, without any rule
 	splits [maxTreeParty + 1]tree
 	// dirty has a bitmap for each tree, with a bit for every row that changed since that tree was brought up to date.
-	// The trees of blocks come first, by size, and then the trees of splits, by party.
+	// The two trees of blocks of one size share dirty[size]. A tree of splits has dirty[maxTreeParty+party].
 	dirty [2*maxTreeParty + 2][]uint64
 	last  uint32 // the row that was marked last, or none if a tree was brought up to date since
-	marks uint64 // how often a row was marked
-	// fresh has, by size, the value of marks when the trees of blocks were last brought up to date. asked has a bit for
-	// each size that was asked for.
+	marks uint64 // how often a row was marked; it serves as a clock
+	// fresh has, by size, the value of marks when the trees of blocks were last brought up to date.
 	fresh [maxTreeParty + 1]uint64
-	asked uint
+	asked uint // a bit for each size with which ask was ever called
 }
 
 // keepUpMarks is how many marks a tree may be behind before a request for another size brings it up to date: a size
@@ -240,6 +250,7 @@ func (c *class) mark(number uint32) {
 	}
 }
 
+// markAll marks every row as dirty for all trees.
 func (c *class) markAll() {
 	c.last = none
 	for i := range c.dirty {
@@ -249,7 +260,9 @@ func (c *class) markAll() {
 	}
 }
 
-// ask brings the trees of blocks of one size up to date, and also those of the stalest size if they are far behind.
+// ask brings the trees of blocks of one size up to date. It also refreshes one other size: the one that is furthest
+// behind, if that is more than keepUpMarks. For example, marks is 100, fresh[4] is 90, and fresh[7] is 70. Then ask(2)
+// refreshes the size 2, and also the size 7, which is 30 marks behind.
 func (c *class) ask(size int) {
 	c.refresh(size)
 	c.asked |= 1 << size
@@ -270,7 +283,7 @@ func (c *class) ask(size int) {
 
 // refresh brings the trees of blocks of one size up to date.
 func (c *class) refresh(size int) {
-	c.last = none
+	c.last = none // the dirty bits are cleared below, so mark must not skip its last row again
 	c.fresh[size] = c.marks
 	if c.blocks[size].nodes == nil {
 		// Size 0 stands for single seats. The argument false makes a tree of blocks, not of splits.
@@ -280,6 +293,7 @@ func (c *class) refresh(size int) {
 		}
 	}
 
+	// Scan the banks of each row that is dirty for this size, and clear the marks.
 	for word, rows := range c.dirty[size] {
 		if rows == 0 {
 			continue

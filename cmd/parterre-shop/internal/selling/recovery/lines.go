@@ -12,18 +12,27 @@ import (
 )
 
 // This file matches the lines of a purchase's record with the cluster's orders, so that a restored database can get the
-// purchase back. Each order carries a record of the whole purchase, in which Own is the index of that order's line.
-// kept is the newest of these records. A record's size is limited, so it may have nil in place of other lines.
+// purchase back. ordersByLine gives each order to a line. remainsOf then counts the orders that are missing, and its
+// result goes to [sale.Repair.RestorePurchase], which writes the purchase's row.
+//
+// Each order carries a record of the whole purchase, in which Own is the index of that order's line. kept is the newest
+// of these records. A record's size is limited, so it may have nil in place of the other lines. A line has one order.
+// A season ticket's line has one for each date, and Others counts the dates after the first.
+//
+// For example, a purchase has the lines A, B and C, and kept is the shortened record of A's order: [A, nil, nil]. The
+// own record of B's order is [nil, B, nil], and so supplies the second line. If the cluster has no order for C, that
+// line stays nil. Then the purchase is not complete, and it cannot be confirmed either, since C's hold is unknown.
 
-// remainsOf returns what the cluster has of a record's purchase.
+// remainsOf returns what the cluster has of a record's purchase. In the result, IsComplete says that no order is
+// missing. CanConfirm says that the holds of all missing orders are known, so that the shop could still confirm them.
 func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 	left := &sale.Remains{
 		Record: kept, Orders: r.ordersOf[kept.Purchase], CanConfirm: true,
 		Events: r.events, IsClusterOlder: r.IsClusterOlder,
 	}
 
-	// missing counts the orders that the record describes, and the cluster lacks. It falls below 0 if the cluster has
-	// orders that the record does not describe.
+	// missing counts the orders that the record expects and the cluster lacks. It begins below 0 if ordersByLine has
+	// added lines, so each order of such a line makes up for a missing one.
 	described, orders := r.ordersByLine(kept)
 	missing := len(kept.Lines) - len(described)
 	for i, d := range described {
@@ -33,10 +42,10 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 			continue
 		}
 
-		// A line has one order, and a season ticket has one more for each further date (Others).
+		// Count the line's dates that have no order, unless they were never sold.
 		if lacks := 1 + d.Others - len(orders[i]); lacks > 0 && !r.hasSkipped(d, orders[i], kept) {
 			missing += lacks
-			// CanConfirm means that the holds of all lines are known, and a line names only the hold of one date.
+			// A line names only the hold of its first date, so a season ticket that lacks an order cannot be confirmed.
 			left.CanConfirm = left.CanConfirm && d.Others == 0
 		}
 		left.Lines = append(left.Lines, sale.FoundLine{Line: d, Orders: orders[i]})
@@ -46,10 +55,10 @@ func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
 	return left
 }
 
-// ordersByLine returns the lines of a record, and for the index of each line its orders by date. An order gets a
-// further line if it has no record, and no line names it.
+// ordersByLine returns the lines of a record, completed from the orders' own records. It also returns the orders of
+// each line by the line's index, the earliest date first. Orders that were split off from another one are left out.
 func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
-	roots := r.ordersOf[kept.Purchase].Roots() // the orders that were not split off from another one
+	roots := r.ordersOf[kept.Purchase].Roots()
 	byDate := slices.SortedFunc(maps.Values(roots), func(a, b *client.Order) int {
 		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
 			strings.Compare(a.Event, b.Event), strings.Compare(a.Order, b.Order))
@@ -58,7 +67,8 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 	lines = slices.Clone(kept.Lines)
 	orders = map[int][]*client.Order{}
 	for _, o := range byDate {
-		// own is this order's own record, or nil if it has none. It may be older than kept.
+		// own is this order's own record, or nil if it has none. It may be older than kept. line is how own describes
+		// the order; without a record, only its event and ID are known.
 		own, _ := record.Read(r.sale.Store.Keys, o.Metadata) // findRecords has read it without an error
 		line := &record.Line{Event: o.Event, Hold: o.Order}
 		if own != nil {
@@ -90,8 +100,9 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 	return lines, orders
 }
 
-// hasSkipped reports whether a season ticket's line lacks orders only because the events of those dates are cancelled.
-// Such orders were never made, so they are not lost. Once a purchase is sold, its record no longer counts those dates.
+// hasSkipped reports whether the season ticket's line d lacks orders only because the events of those dates are
+// cancelled. Such orders were never made, so they are not lost. For example, a line of five dates has four orders, and
+// one other event of its group is cancelled. Once a purchase is sold, its record no longer counts such dates.
 func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *record.Record) bool {
 	if d.Group == "" || len(orders) == 0 || kept.IsSold {
 		return false

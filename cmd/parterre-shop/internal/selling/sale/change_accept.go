@@ -15,10 +15,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file carries out a plan: a refund, a transfer, other seats or other ticket types. It makes the plan again,
-// checks that it is the one that the user has seen, starts the steps that do it, and reads what they have done. An
-// "obstacle" is a reason why a plan is refused. A plan's "digest" is a hash of its tickets and sums, and its "endings"
-// are its changes, one for each order.
+// This file carries out a plan (change_plan.go) that a user has accepted: a refund, a transfer, other seats or other
+// ticket types. One attempt goes like this:
+//
+//  1. accept makes the plan again. It stops if the plan has an "obstacle", which is a reason to refuse it. It also
+//     stops if the plan's "digest", a hash of its tickets and sums, is not the one that the user has seen.
+//  2. refund, give (change_transfer.go) or replace stores the change in the database, and then carries it out. A refund
+//     runs as the step Cancel (change_end_tickets.go), and a transfer as the step Take of the new owner's purchase. If
+//     the shop crashes now, a worker goes on from what is stored.
+//  3. These steps return nothing to the request. So resultOf waits for them, and finds out what has happened: readDone
+//     asks the core about the tickets, and readMoved compares the money with what it was before.
+//
+// In a plan, old is the purchase that owns the tickets, and payer is the one that has paid for them. They differ after
+// a transfer. The plan's "endings" are its changes, one for each order.
 
 // Accept plans a change request again, and carries the plan out. It waits while the purchase is busy. With
 // ErrPlanChanged or the error of an obstacle nothing has changed, and the result has the plan to show. An exchange does
@@ -43,6 +52,9 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 	if err != nil {
 		return nil, err
 	}
+
+	// Every change waits while tickets are being cancelled. A refund also waits for any other step, since it would
+	// replace that step.
 	if Returning.Has(seen.step) || (request.Kind == ToRefund && !seen.isFree) {
 		return nil, ErrBusy
 	}
@@ -68,6 +80,7 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 		}
 	}
 
+	// Refuse a plan that has an obstacle, or that differs from the one that was shown.
 	if err := pl.Err(); err != nil {
 		return r, err
 	}
@@ -95,7 +108,8 @@ func (s *Sale) accept(ctx context.Context, id string, request ChangeRequest, c C
 	return s.resultOf(context.WithoutCancel(ctx), pl, worker)
 }
 
-// rowState is the state of a purchase's row before a plan reads anything else.
+// rowState is the state of a purchase's row before a plan reads anything else. readState reads it without a lock, and
+// seize later changes the row only if its version is still the same.
 type rowState struct {
 	id, step string
 	version  int64
@@ -164,8 +178,9 @@ func (s *Sale) refund(ctx context.Context, pl *Plan, seen rowState, a *orderhist
 // resultPatience is how long a result waits for a purchase that another worker settles.
 const resultPatience = 3 * time.Second
 
-// resultOf reads what a plan has done. worker is the purchase whose steps carry it out. They go on if the
-// database or the core fails now, so the result then says that the change is under way.
+// resultOf reads what a plan has done. worker is the ID of the purchase whose steps carry it out. There are three
+// outcomes: the change is still under way, it is done for at least one ticket, or the core has refused it. If the
+// database or the core fails while the result is read, the steps still go on, so that counts as under way.
 func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, error) {
 	r := &Result{Plan: pl, Payer: pl.payer}
 	underWay := func() (*Result, error) {
@@ -184,6 +199,7 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 		return underWay()
 	}
 
+	// The change has succeeded if any ticket shows it.
 	if err := s.readDone(ctx, r); err != nil {
 		return underWay()
 	}
@@ -206,7 +222,7 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, worker string) (*Result, 
 	return &Result{Plan: pl, Payer: pl.payer}, cmp.Or(pl.Err(), ErrPlanChanged)
 }
 
-// readDone asks the core which tickets of the plan have changed.
+// readDone asks the core which tickets of the plan have changed, and sorts them into r.Done and r.Stayed.
 func (s *Sale) readDone(ctx context.Context, r *Result) error {
 	for _, e := range r.Plan.endings {
 		o, err := s.Core.Order(ctx, e.Event, e.Hold)
@@ -227,6 +243,7 @@ func (s *Sale) readDone(ctx context.Context, r *Result) error {
 
 // isDone reports whether an order shows the planned change of a ticket.
 func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
+	// A ticket with a new seat or type is done if the order has such a place.
 	if next, has := pl.Becomes[t.Name]; has {
 		return slices.ContainsFunc(o.Places, func(p client.Place) bool {
 			isSame := p.Area == "" || p.Ticket == t.Name // standing places have one label
@@ -234,6 +251,7 @@ func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
 		})
 	}
 
+	// Any other ticket must have left the order for the planned reason.
 	why := WhyCancelled
 	if pl.Request.Kind == ToTransfer {
 		why = WhyPassedOn
@@ -241,7 +259,9 @@ func (pl *Plan) isDone(t Ticket, o *client.Order) bool {
 	return lastEnd(o, t.Name).Why == why
 }
 
-// readMoved settles the purchases whose money the plan moves, and notes how much of that money has moved.
+// readMoved settles the purchases whose money the plan moves. It notes in r.Back how much of the plan's money has gone
+// back, and in r.Waiting how much could not. It learns both from how the purchases' sums have grown since the plan read
+// them.
 func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 	pl := r.Plan
 	if pl.Request.Kind == ToTransfer {
@@ -275,11 +295,14 @@ func (s *Sale) readMoved(ctx context.Context, r *Result) error {
 		refunded += now.Refunded - now.Unfunded - (source.of.Refunded - source.of.Unfunded)
 		toCards += now.ToGiftCard() - source.of.ToGiftCard()
 		byHand += now.ToGiveBack() - source.of.ToGiveBack()
+
+		// Owed is what the buyer should get back, and the provider did not send.
 		r.Waiting += max(0, now.Owed+now.Unfunded-source.of.Owed-source.of.Unfunded)
 		r.IsUnderWay = r.IsUnderWay || !Resting.Has(now.Step)
 	}
 
-	// An earlier change may have been settled at the same time. So no sum counts for more than the plan has.
+	// An earlier change may have been settled at the same time. So no sum counts for more than the plan has: if the
+	// provider has refunded 50, and the plan has 30 for it, the result says 30.
 	r.Back = pl.Back
 	r.Back.ByProvider = min(pl.Back.ByProvider, max(0, refunded))
 	r.Back.ToGiftCards = min(pl.Back.ToGiftCards, max(0, toCards))

@@ -10,12 +10,23 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file works out the money of a plan. It makes the change in copies of the payer's orders, and adds up what they
-// then cost, with the same functions as settling. So the preview has the same sums as the money that moves later.
+// This file works out the money of a plan, which is the preview of a change of sold tickets (change_plan.go). It uses
+// the same functions as settling, so the preview has the same sums as the money that moves later. beginPlan has read
+// the payer's orders with readFamilies. planMoney then takes three steps:
 //
-// A plan's "worth" is the paid money that it sets free. "Credit" is the worth of exchanged tickets that has paid for a
-// later purchase; a refund goes back the same way. A "shared fee" is the one fee per order that a line pays for all
-// lines.
+//  1. costs makes the change in copies of these orders, and adds up what they cost before and afterwards. Each result
+//     is a soldOrders (settle.go), whose fields total and fees are used here.
+//  2. fundingOf reads the money that has paid for the orders. The plan's "worth" is the part of that money which the
+//     change sets free.
+//  3. RefundSplitOf divides the worth by the ways in which it goes back: the provider, gift cards, a till or the bank.
+//
+// For example, two tickets cost 40 each, and one is refunded. If all 80 were paid, Worth is 40. If only 50 were paid,
+// the other ticket still needs 40 of them. Then Worth is 10, and the buyer's debt of 30 ends (OwesLess).
+//
+// "Credit" is the worth of exchanged tickets that has paid for a later purchase: see fundingChain. A "shared fee" is
+// the one fee per order that a line pays for all lines. It stays due while the other lines have tickets, although the
+// core gives it back with its own line's last ticket (cart_shared_fee.go). A purchase's Bill is what it cost when it
+// was last settled.
 
 // orderFamilies has the orders that a purchase pays for.
 type orderFamilies []orderFamily
@@ -74,9 +85,9 @@ func (families orderFamilies) find(ticket string) (*Line, *client.Order) {
 	return nil, nil
 }
 
-// addUp returns what the orders cost, without a shared fee that the core has given back. It takes from the stored bill
-// what no order tells: deleted events, the spent parts of cancelled gift cards, and a sum that a recovery wrote in
-// place of lost lines (restoredSum).
+// addUp returns what the orders cost, without a shared fee that the core has given back. Three things are in no order,
+// and so are taken from the stored bill: deleted events, the spent parts of cancelled gift cards, and a sum that a
+// recovery wrote in place of lost lines (restoredSum). k tells which events sell gift cards.
 func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 	all := &soldOrders{kinds: k, of: map[*Line][]*client.Order{}}
 	for _, f := range families {
@@ -87,7 +98,8 @@ func (families orderFamilies) addUp(bill Bill, k eventKinds) *soldOrders {
 		all.of[f.line] = append(all.of[f.line], f.orders...)
 	}
 
-	// all.over has the deleted events. remember has already added all their lines, which must not count twice.
+	// Add the spent parts and the restored sums. all.over has the deleted events, whose lines remember has added
+	// already.
 	for _, l := range bill {
 		isSpent := l.Kept && !l.IsFee && k.isGiftCard(l.Event)
 		if (isSpent || l.Category == restoredSum) && !slices.Contains(all.over, l.Event) {
@@ -106,8 +118,8 @@ type ending struct {
 	prices, fees int64 // how much less the order's places and the purchase's fees cost afterwards
 }
 
-// changeOrders notes what each order loses, and returns what all orders cost before and afterwards. keepsFee says that
-// a shared fee stays for other lines.
+// changeOrders fills pl.endings and pl.Fees, and returns what all orders cost before and after the change. keepsFee
+// says that a shared fee stays due for other lines.
 func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 	copies := slices.Clone(pl.families)
 	cost := func() *soldOrders {
@@ -118,7 +130,8 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 		return all
 	}
 
-	// The orders are changed one by one, so that each gets its share of the fees that end.
+	// The orders are changed one by one, so that each gets its share of the fees that end. after is the cost with the
+	// changes so far. If it falls from 84 to 42 when a ticket for 40 ends, then e.prices is 40, and e.fees is 2.
 	before = cost()
 	after = before
 	for i, f := range pl.families {
@@ -132,7 +145,7 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 
 			copies[i].orders[k] = pl.changed(o)
 			now := cost()
-			e.prices = worth(o.Places) - worth(copies[i].orders[k].Places)
+			e.prices = worth(o.Places) - worth(copies[i].orders[k].Places) // the function worth only adds prices up
 			e.fees = after.total - now.total - e.prices
 			pl.Fees += e.fees
 			pl.endings = append(pl.endings, e)
@@ -142,7 +155,8 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 	return before, after
 }
 
-// changed returns an order as the plan would leave it. A transfer changes nothing for the payer.
+// changed returns a copy of an order as the plan would leave it: with the new prices and fees of replaced tickets, and
+// without the tickets that end. A transfer changes nothing for the payer.
 func (pl *Plan) changed(o *client.Order) *client.Order {
 	next := *o
 	next.Places = slices.Clone(o.Places)
@@ -157,7 +171,8 @@ func (pl *Plan) changed(o *client.Order) *client.Order {
 	return without(&next, func(place client.Place) bool { return ends && pl.Has(place.Ticket) })
 }
 
-// costs finds out whether a shared fee stays due, and then calls changeOrders.
+// costs returns what the payer's orders cost before and after the plan. It finds out whether a shared fee stays due,
+// and leaves the rest to changeOrders.
 func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, _ error) {
 	fee := pl.families.addUp(pl.payer.Bill, pl.events.eventKinds).sharedFee(pl.payer)
 	isCredited, err := s.wasFeeCredited(ctx, pl.payer, fee)
@@ -165,15 +180,16 @@ func (s *Sale) costs(ctx context.Context, pl *Plan) (before, after *soldOrders, 
 		return nil, nil, err
 	}
 
-	// isReleased marks an exchange that release 0.4.0 or an earlier one began. Such an exchange counts its line's fee
-	// into the credit, unless that fee stays due already.
+	// Exchanges of release 0.4.0 or earlier count the fee into their credit, so it does not stay due. isCredited says
+	// that such an exchange has done so. pl.isReleased says that this plan is such an exchange; it keeps only a fee
+	// that stays due already.
 	keepsFee := !isCredited && (!pl.isReleased || fee != nil)
 	before, after = pl.changeOrders(keepsFee)
 	return before, after, nil
 }
 
-// refreshCosts asks the core what those earlier purchases cost that have yet to be settled. Right after an exchange
-// their bills still have the old tickets.
+// refreshCosts lowers the costs of earlier purchases that have yet to be settled to what the core says. Right after an
+// exchange, their bills still have the old tickets.
 func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
 	for i, source := range earlier {
 		if Resting.Has(source.of.Step) {
@@ -194,7 +210,7 @@ func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
 	return nil
 }
 
-// planMoney works out who gets or pays what.
+// planMoney sets the sums of a plan whose tickets are chosen. The type Plan says what each sum means.
 func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 	p := pl.payer
 	before, after, err := s.costs(ctx, pl)
@@ -202,11 +218,13 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 		return err
 	}
 
+	// cost is what the purchase costs before the change, and after.total is what it costs afterwards.
 	cost := before.total
 	if pl.Request.Kind == ToCancelDate { // the core may have cancelled the tickets already
 		cost = max(cost, p.Bill.total())
 	}
 
+	// Read the payer's money, and that of the earlier purchases whose credit has paid for it.
 	if pl.funding, err = s.fundingOf(ctx, p, cost); err != nil {
 		return err
 	}
@@ -222,7 +240,7 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 	pl.Worth = max(0, own.cost-after.total)
 	pl.Back = pl.RefundSplitOf(pl.Worth)
 	pl.OwesLess = max(0, cost-after.total-pl.Worth)
-	pl.ToPay = max(0, after.total-max(cost, own.covered))
+	pl.ToPay = max(0, after.total-max(cost, own.covered)) // only what the change adds, without an older debt
 	pl.ToGiveBack = own.beyond(after.total).giveBack
 	pl.IsHeld = pl.Worth > 0 && (p.isSettledByHand || p.IsDoubted())
 
@@ -266,10 +284,17 @@ func (pl *Plan) PayeesOf(amount int64) []Payee {
 	return all
 }
 
-// fundingChain has the money of a purchase, and then that of the earlier purchases whose credit has paid for it.
+// fundingChain has the money of a purchase, and then that of the earlier purchases whose credit has paid for it. A
+// refund goes back along this chain.
+//
+// For example, purchase A has paid 60 by card. Its tickets were exchanged for those of B, which cost 80. So B was paid
+// with a credit of 60 and with 20 by card, and its chain is B, A. If all of B is refunded, 20 go back from B's payment.
+// The other 60 return to A, and go back from A's payment.
 type fundingChain []fundingSource
 
-// fundingSource is the money of one purchase, and the cost that it has to cover.
+// fundingSource is the money of one purchase, and the cost that it has to cover. The embedded funds (settle_ledger.go)
+// say how much came in which way. Their method beyond returns the money that exceeds a cost, divided by the ways in
+// which it goes back.
 type fundingSource struct {
 	funds
 	of      *Purchase
@@ -282,6 +307,8 @@ type fundingSource struct {
 // paid for it. The first source's cost leaves out what is not paid.
 func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (all fundingChain, err error) {
 	for {
+		// A ledger is settling's account of one purchase. This one is built from the stored sums, without asking the
+		// provider. It needs the purchase's cases, since staff may have waived a sum.
 		l := &ledger{p: p, money: &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}}
 		if p.hasCases {
 			if l.known, err = s.cases(ctx, `purchase = $1`, p.ID); err != nil {
@@ -315,8 +342,8 @@ func (all fundingChain) addToSplit(split *RefundSplit, amount int64) {
 
 // addToSplit adds where an amount would go from one source, and returns the part that goes back to an earlier purchase.
 func (source fundingSource) addToSplit(split *RefundSplit, amount int64) (toCredit int64) {
-	// beyond divides the money that exceeds a cost by the ways in which it goes back. So the difference between the old
-	// and the lower cost is what this amount adds to each way.
+	// The amount lowers the cost, so more money exceeds the cost. The difference is what goes back in each way. The
+	// lower cost may be below 0: in the example of fundingChain, A costs 0 and gets a credit of 60 back.
 	before := source.beyond(source.cost)
 	after := source.beyond(source.cost - amount - source.addOns)
 	split.add(before, after, source.of)

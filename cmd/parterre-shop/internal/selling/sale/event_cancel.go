@@ -13,8 +13,21 @@ import (
 )
 
 // This file cancels a performance, and ends the add-ons, such as parking, that "follow" it: they are of no use without
-// it. An add-on may stay if its buyer has tickets for another performance, also after an exchange, so the functions
-// here follow exchanges and transfers. The job in event_refunds.go cancels the performance's own orders.
+// it. A cancellation goes like this:
+//
+//  1. CancelEvent writes a job, and marks the event as cancelled in the core.
+//  2. When the job is due, its step cancelOrders (event_refunds.go) calls cancelAddOns until no purchase is left.
+//  3. For each purchase with add-ons, cancelAddOnsOf makes a plan of the kind ToCancelDate. [Sale.Plan] calls
+//     planCancellation, which finds the add-ons that follow. cancelAddOnsOf then ends them, and the purchase's tickets
+//     for the performance with them.
+//  4. The job cancels the performance's other orders. Settling refunds the money.
+//
+// Apart from that, CancellationOf works out how much a buyer gets back, for the mail about the cancellation.
+//
+// An add-on may stay if its buyer has tickets for another performance. Those may belong to a later purchase, since an
+// exchange makes a new one, and the add-on may have stayed with the old one. So the functions here follow exchanges and
+// transfers. The table exchanges has a row for each order that gave tickets back: its column purchase is the new
+// purchase.
 
 // CancelEvent cancels an event with a user's client of the core, and its orders after a delay. The job that cancels the
 // orders is written first, so that a crash cannot lose the refunds.
@@ -45,7 +58,9 @@ func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event strin
 	return err
 }
 
-// planCancellation adds to a plan the add-ons that must end with its cancelled performance.
+// planCancellation adds to a plan the add-ons that must end with its cancelled performance. It sorts the buyer's
+// performances into o: those whose tickets end, were exchanged, or stay. From these three lists, follow
+// (settle_addons.go) decides about each add-on.
 func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
@@ -64,8 +79,9 @@ const ownersSQL = `with recursive owners (purchase) as (
 	select purchase from purchases where purchase = $1
 	union select p.purchase from owners cross join purchases p where p.payer = owners.purchase and p.payer != '')`
 
-// addPerformancesOf adds the performances on a purchase's bill to o. The cancelled event ends, and the others stay
-// unless they are cancelled, too. It then adds the performances for which the tickets were exchanged, by any owner.
+// addPerformancesOf adds the performances on a purchase's bill to o. The event with the key cancelled ends, and the
+// others stay unless they are cancelled, too. It then calls itself for each purchase for which any owner has exchanged
+// the tickets. A caller that knows of no exchange can save that query with mayHaveExchanges.
 func (c *eventCache) addPerformancesOf(
 	ctx context.Context, o *orderPerformances, p *Purchase, cancelled string, mayHaveExchanges bool,
 ) error {
@@ -140,6 +156,11 @@ func (s *Sale) CancellationOf(ctx context.Context, p *Purchase, event string) (R
 // deductOthers keeps the same money from being promised twice. A purchase and its exchanges draw on the same payments
 // (pl.funding), and the cancellation may refund several of them. So they count in a fixed order, from the oldest
 // purchase on, and what those before the plan's payer get is taken out of its funding.
+//
+// For example, purchase A has paid 100 for two tickets: 60 through the provider, and 40 with a gift card. The first
+// ticket is for the cancelled event. The second was exchanged for purchase B, which has a ticket for 50 of that event.
+// Each plan alone would promise 50 through the provider, which has only 60. So A gets its 50 first. B then gets 10
+// through the provider, and 40 on the gift card.
 func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 	freed := map[string]int64{}                          // by purchase: what the plans so far have taken of its money
 	ids := []string{pl.funding[len(pl.funding)-1].of.ID} // the oldest purchase; the loop appends its exchanges
@@ -168,6 +189,8 @@ func (s *Sale) deductOthers(ctx context.Context, pl *Plan) error {
 		ids = append(ids, later...)
 	}
 
+	// With a lower cost, a purchase has more money that counts as given back already. The plan's refund comes after
+	// that.
 	for i := range pl.funding {
 		pl.funding[i].cost -= freed[pl.funding[i].of.ID]
 	}
@@ -185,9 +208,9 @@ const visitedSQL = `with recursive visited (purchase) as (
 // has finished. It returns the last purchase that this call has finished; "" = none is left. The oldest come first,
 // since a purchase's plan reads the bills of its later exchanges.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {
-	// The patterns find the purchases with add-ons in the stored JSON. "beside" is Choice.IsBeside, which marks an event
-	// that only accompanies others, as a car park does. "+ 0" keeps PostgreSQL from walking all purchases in the order
-	// of their index.
+	// The purchases come in the order of their creation, and of their IDs among equals. "+ 0" keeps PostgreSQL from
+	// walking all purchases in the order of their index. The patterns find the purchases with add-ons in the stored
+	// JSON. "beside" is Choice.IsBeside, which marks an event that only accompanies others, as a car park does.
 	ids, err := s.Store.Texts(ctx, visitedSQL+` select p.purchase from visited cross join purchases p
 		where p.purchase = visited.purchase
 		and (p.created + 0, p.purchase) > (coalesce((select created from purchases where purchase = $2), 0), $2)
@@ -214,6 +237,7 @@ func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last stri
 // cancelAddOnsOf ends a purchase's add-ons that follow a cancelled performance. If no step of the purchase is under
 // way, its step Cancel ends them together with its tickets, so that the buyer gets one refund and one mail.
 func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
+	// The row's state is read before the plan, so that seize notices any change that the plan may have missed.
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return err
@@ -227,6 +251,8 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		seen.isFree = false
 	}
 
+	// The plan has the performance's tickets, and the add-ons that follow them (Followers). Without such add-ons, the
+	// tickets are left to the job.
 	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToCancelDate, Event: event})
 	if IsRefusal(err) { // one purchase must not keep all others waiting
 		s.Log.Warn("the add-ons of a cancelled event could not be read", "event", event, "purchase", id, "error", err)
@@ -239,10 +265,12 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		return nil
 	}
 
+	// note marks the add-ons as called off, so that pages do not show them as returned by the buyer.
 	note := p.noteCalledOff(namesOf(pl.Followers)...)
+
+	// Leave the work to the step Cancel if no step was under way (isFree), and the purchase owns all these add-ons.
+	// seize moves the purchase to that step, or returns ErrBusy if the row has changed since it was read.
 	isAllOwn := !slices.ContainsFunc(pl.Followers, func(t Ticket) bool { return p.LineOf(t.Name) == nil })
-	// isFree says that no step was under way when the row was read. seize moves the purchase to the step Cancel, or
-	// returns ErrBusy if the row has changed since.
 	if seen.isFree && isAllOwn {
 		err := s.Store.Tx(store.InOrder(
 			func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0 /* wait */) },
@@ -262,7 +290,8 @@ func (s *Sale) cancelAddOnsOf(ctx context.Context, event, id string) error {
 		return err
 	}
 
-	// The performance's tickets end last: after a crash, the next plan needs them to find the add-ons.
+	// pl.endings has the plan's tickets order by order, with the performance first. It must end last: after a crash,
+	// the next plan needs its tickets to find the add-ons.
 	const overridesCheckIn = false
 	for _, e := range slices.Backward(pl.endings) {
 		if err := s.cancelFollowing(ctx, e.Part, namesOf(e.tickets), overridesCheckIn); err != nil {

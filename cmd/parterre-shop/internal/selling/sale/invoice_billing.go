@@ -13,9 +13,21 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// This file is the part of settling that concerns invoices, and the step Owed, in which a purchase waits for a bank
-// transfer. The buyer is reminded before the due day. The tickets' codes may be withheld until the money has come
-// ([Purchase.HidesCodes]), and such tickets are cancelled if it never does.
+// This file is the part of settling that concerns invoices, and the wait for an invoice's bank transfer.
+//
+//  1. For a purchase that gets invoices, settling (settle_ledger.go) calls planBilling, which only reads. It then calls
+//     bill, which adds the writes. If a transfer is awaited, the next step is Owed, and not Done.
+//  2. A worker runs that step, the function owed, when the reminder is due, and again when the wait ends.
+//  3. If the money comes before that, a booking such as PayInvoice has the purchase settled again. With nothing
+//     outstanding, planBilling awaits no transfer, and withheld tickets are sent.
+//  4. If it does not come, owed has the tickets cancelled, or leaves the missing sum to staff.
+//
+// For example, an invoice of Monday, 2 March, for an event in May is due at the end of 16 March. The reminder comes on
+// 13 March, and the wait ends three working days after the due day, at the end of 19 March. invoice_due.go has these
+// rules.
+//
+// A purchase's Billing is Withheld while the tickets' codes are hidden until the money has come, and Lapsed once such
+// tickets were not paid in time. [Purchase.HidesCodes] reports both. With Invoiced, the buyer has the codes.
 
 // billingUpdate is what settle changes for a purchase that gets invoices.
 type billingUpdate struct {
@@ -26,8 +38,8 @@ type billingUpdate struct {
 	isPaid   bool     // the invoice has just been paid, so the withheld codes are shown from now on
 }
 
-// planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger l has the sums of
-// this settling. If a transfer is awaited, l is told so, and opens no case for staff about the missing money.
+// planBilling works out a purchase's next invoice, and whether it waits for a transfer. sold has its orders and their
+// new bill. The ledger l compares their cost with what was paid, and l.outstanding is what the buyer still owes.
 func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) (b billingUpdate, err error) {
 	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
@@ -42,7 +54,8 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		b.isPaid = !isInDoubt
 	}
 
-	// A new invoice begins a wait for its transfer. A wait that is under way keeps its day, or follows its event.
+	// Work out the due day. An invoice begins a wait (isNew) if it is no credit note, and the purchase is just being
+	// sold or waits for nothing yet. A wait that is under way keeps its day, unless its event has moved.
 	isNew := b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0)
 	if p.Payment == ByInvoice && l.outstanding > 0 && (isNew || p.PayUntil > 0) {
 		begins, err := s.begins(ctx, p)
@@ -60,6 +73,7 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		}
 	}
 
+	// While a transfer is awaited, the ledger opens no case for staff about the missing money.
 	if b.payUntil > 0 {
 		l.await()
 	}
@@ -70,8 +84,8 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 	return b, nil
 }
 
-// bill adds invoices and the wait for a transfer to the end of settling. They are written in one transaction with the
-// step, so a settling that is repeated after a crash writes no invoice twice.
+// bill takes next, which is how settling would end, and returns it with the changes of b. They are written in one
+// transaction with the step, so a settling that is repeated after a crash writes no invoice twice.
 func (s *Sale) bill(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
 	if b.payUntil > 0 && next.Step == jobs.Done {
 		next.Step = Owed
@@ -130,6 +144,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{Step: Settle}, nil
 	}
 
+	// While the wait lasts, the step only sends the reminder and repeats itself later. repeatIfStale leads to settling
+	// instead if an order has changed meanwhile.
 	due := s.local(p.PayUntil)
 	now := time.Now()
 	if now.Before(lapsesAt(due)) {
@@ -143,6 +159,7 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: store.InOrder(remind, p.repeatIfStale)}, nil
 	}
 
+	// The wait is over. Read what decides whether the tickets may be cancelled.
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -169,8 +186,9 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	for i := range tickets {
 		names[i] = tickets[i].Name
 	}
-	// The column cancelling names the tickets for the step Cancel. The column accepted would have the terms of a
-	// refund, and there are none here.
+
+	// The invoice lapses, and the step Cancel ends the tickets that the column cancelling names. The column accepted
+	// would have the terms of a refund, and there are none here.
 	lapse := p.set(`pay_until = 0, billing = $2, cancelling = $3, accepted = ''`, Lapsed, asJSON{names})
 	return jobs.Next{Step: Cancel, Write: store.InOrder(lapse, p.noteCalledOff(names...))}, nil
 }
@@ -178,8 +196,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 // ErrNotOwed says that a purchase does not wait for a bank transfer, or not for that sum.
 var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
 
-// changeUnpaid changes a purchase of which a sum is outstanding, and settles it. It returns ErrNotOwed if another sum
-// is outstanding by now, as when a form was sent twice.
+// changeUnpaid runs write for a purchase that owes exactly sum on an invoice, and then settles it. a is the entry for
+// the purchase's history. It returns ErrNotOwed if another sum is outstanding by now, as when a form was sent twice.
 func (s *Sale) changeUnpaid(
 	ctx context.Context, id string, sum int64, a *orderhistory.Action, write func(*sql.Tx) error,
 ) error {
