@@ -12,21 +12,33 @@ import (
 )
 
 // This file decides commands about a group: several events whose keys begin with the group's name and a colon. Such a
-// command has a part for each event, and succeeds in all of them or in none. So it takes two steps: in the trial
-// (GroupTry) each event answers without changing anything, and only then is each part done (GroupDo).
+// command holds, extends, releases or confirms places. It has a part for each event, and succeeds in all of them or in
+// none. decideGroup is the entry, and groupStep.decide has the flow:
 //
-// A hold that is made this way is a group hold (groupholds.go). A joint command has no group hold: it confirms holds of
-// several events that were made one by one. "The key" is always the request's idempotency key. A payment's key is spent
-// once it has bought, or has got a refusal after which the shop refunds (grouppayments.go).
+//  1. begin builds the parts. Each is an ordinary command for one event.
+//  2. take(GroupTry) is the trial: each event answers its part without changing anything.
+//  3. If an event refuses, refuse makes that the answer. disagreement then checks that the parts fit together.
+//  4. do calls take(GroupDo), and each event applies its part. answer joins their results.
+//
+// For example, a buyer asks for a seat in both "season:may" and "season:june", and in June it is taken. The trial
+// passes in May and fails in June. So only June gets GroupDo, to remember its refusal, and nothing is held in May.
+//
+// A hold that is made this way is a group hold: the partition records which parts belong together (groupholds.go). A
+// joint command has no group hold: it confirms holds of several events that were made one by one.
+//
+// "The key" is the request's idempotency key. The events remember their answers under it, so the trial of a retry gets
+// those answers again, marked as Replayed. A payment is a confirmation. Its key is spent once it has bought, or has got
+// a refusal after which the shop refunds (grouppayments.go).
 
-// groupStep holds a command about several events while it is decided.
+// groupStep is one command about several events while it is decided. It lasts through both the trial and the real
+// step, which seatmap.GroupStep names.
 type groupStep struct {
 	p       *Partition
 	c       *command.Command
 	hold    *groupHold // nil = there is none yet, or the command is joint
 	spent   *spentKey  // nil = the key may still buy
 	parts   []command.Command
-	results []command.Result // of the parts
+	results []command.Result // results[i] answers parts[i]; each call of take replaces them
 
 	boughtInEvent bool // the key has bought in a request to one of the events alone
 }
@@ -44,10 +56,10 @@ func (s *groupStep) holdsAtTotal() bool {
 		s.p.Level() >= feature.LivePrices
 }
 
-// decideGroup decides a command about several events. Each event tries its part. If no event refuses, each event
-// applies its part. If an event refuses, it is asked again alone, so that it remembers its refusal. All earlier
-// commands of the entry are decided first, and no command comes in between. So a retry finds the first answers in the
-// events, and a delayed first attempt finds the refusal that a later attempt received.
+// decideGroup decides a command about several events. All earlier commands of the entry are decided first, and no
+// command comes between the trial and the real step. So what has passed the trial also succeeds.
+//
+// A payment takes a detour through decidePayment, which calls decide and records whether the key is now spent.
 func (p *Partition) decideGroup(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
 
@@ -76,6 +88,7 @@ func (s *groupStep) decide() (result command.Result, err error) {
 	if err := s.recallInEvents(); err != nil {
 		return result, err
 	}
+	// Run the trial. From here on, s.results has its answers.
 	if err := s.take(seatmap.GroupTry); err != nil {
 		return result, err
 	}
@@ -94,10 +107,13 @@ func (s *groupStep) decide() (result command.Result, err error) {
 			return earlier, nil
 		}
 	}
+	// A spent key must not buy. It gets the answer that the events remember, if that still holds, and else one from the
+	// partition's own record.
 	if s.spent != nil && !s.repeatsValidAnswer() {
 		return s.answerSpent()
 	}
 
+	// Refuse the command if one event has refused its part, or if the parts do not fit together.
 	if part := s.refusing(); part >= 0 {
 		return s.refuse(part)
 	}
@@ -109,6 +125,7 @@ func (s *groupStep) decide() (result command.Result, err error) {
 		return command.Result{Answer: refusal}, nil
 	}
 
+	// All parts have passed. For a retry, the trial has already brought the first answers, and nothing is left to do.
 	if s.repeated() {
 		s.keepKnown()
 		return s.answer(), nil
@@ -119,7 +136,9 @@ func (s *groupStep) decide() (result command.Result, err error) {
 	return s.answer(), nil
 }
 
-// begin finds the events and builds their parts, or returns a refusal.
+// begin fills s.parts. A new hold and a joint command list their events themselves. Every other command is about an
+// existing group hold, which begin stores in s.hold. Like the other functions here that return a seatmap.Answer, it
+// returns a refusal, or the zero Answer, whose code is CodeOK.
 func (s *groupStep) begin() seatmap.Answer {
 	if s.joint() {
 		return s.addParts()
@@ -205,6 +224,8 @@ func (s *groupStep) addParts() seatmap.Answer {
 			return seatmap.Answer{Code: seatmap.CodeUnknownEvent, Field: s.fieldOfPart(last, "")}
 		}
 
+		// A joint part is the whole request with the id of that event's hold. The part of a new hold has its own
+		// places.
 		if s.joint() {
 			own := command.Command{Kind: command.KindEvent, Event: last, Request: s.c.Request}
 			own.Request.ID = part.Request.ID
@@ -217,7 +238,8 @@ func (s *groupStep) addParts() seatmap.Answer {
 	return seatmap.Answer{}
 }
 
-// add adds the command for one event, with the fields that all parts share.
+// add appends an event's part of a group hold to s.parts. It copies the fields that all parts share from the whole
+// command, and derives the part's id from hold, the id of the group hold.
 func (s *groupStep) add(event string, part command.Command, hold seatmap.ID) {
 	q := &part.Request
 	all := &s.c.Request
@@ -291,6 +313,7 @@ func (p *Partition) decideParts(parts []command.Command, results []command.Resul
 		w.next = outerNext
 	}()
 
+	// Put each part into its event's batch, e.touched, which the flush sends.
 	for i := range parts {
 		if e := p.state.byKey[parts[i].Event]; e != nil {
 			w.addToBatch(e, int32(i))
@@ -332,8 +355,9 @@ func (s *groupStep) dropReleased() {
 	}
 }
 
-// refusing returns the first refused part, or -1. A part that was refused under this key before comes first, since the
-// other parts may be decided differently by now.
+// refusing returns the index of a refused part, or -1 if all have passed. That is the first refused part, unless an
+// event repeats a refusal that it gave under this key before. Such a part is preferred, since the other parts may be
+// decided differently by now.
 func (s *groupStep) refusing() (part int) {
 	part = -1
 	for i := range s.results {
@@ -345,7 +369,7 @@ func (s *groupStep) refusing() (part int) {
 	return part
 }
 
-// refuse answers with the refusal of one event.
+// refuse answers with the refusal that one part got in the trial. It drops all other parts from s.parts.
 func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	s.keepKnown()
 	refused = s.results[part]
@@ -356,9 +380,11 @@ func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 		return command.Result{Answer: s.keyHasSucceeded()}, nil
 	}
 
-	// The event is asked again alone, so that it remembers its refusal under the key. Two refusals leave the key free:
-	// after CodeWaitingRoom the caller comes back with a pass, and after CodeInGroup the payment needs its key for the
-	// group's hold.
+	// A trial is not remembered. So the event is asked again alone and for real, and remembers its refusal under the
+	// key. A retry then finds that refusal, and so does an earlier attempt that arrives late.
+	//
+	// Two refusals leave the key free: after CodeWaitingRoom the caller comes back with a pass, and after CodeInGroup
+	// the payment needs its key for the group's hold.
 	leavesKeyFree := refused.Answer.Code == seatmap.CodeWaitingRoom ||
 		(refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments)
 	if !leavesKeyFree && !refused.Answer.Replayed {
@@ -405,7 +431,8 @@ func (s *groupStep) total() (total int64) {
 	return total
 }
 
-// fieldOfPart returns the name that a field of an event's part has in the whole request.
+// fieldOfPart returns the name that a field of an event's part has in the whole request. For the event "season:june",
+// "seats" becomes "events.june.seats". In a joint command the name is always "holds.june".
 func (s *groupStep) fieldOfPart(event, field string) string {
 	_, name, _ := strings.Cut(event, ":")
 	if s.joint() {
@@ -429,7 +456,7 @@ func (s *groupStep) do() error {
 	q := &s.c.Request
 	nowMillis := s.p.entry.nowMillis
 
-	// A confirmation and a release end the group hold now.
+	// The group hold is written first. A confirmation and a release end it now, and the other two give it a deadline.
 	untilMillis := nowMillis
 	ended := true
 	switch q.Op {
@@ -476,7 +503,8 @@ func (s *groupStep) keepKnown() {
 	}
 }
 
-// answer returns the fields that the parts have in common, and the parts.
+// answer joins the parts' results into the result of the whole command. It has the fields that the parts have in
+// common, the sum of their totals, and each part's own result.
 func (s *groupStep) answer() (result command.Result) {
 	first := &s.results[0].Answer
 	whole := &result.Answer

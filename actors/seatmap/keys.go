@@ -6,13 +6,25 @@ import (
 )
 
 // This file stores, finds and forgets receipts, so that a retry with the same idempotency key gets its first answer
-// again. receipt.go builds that answer. Receipts are kept in three queues, called ledgers: m.changes for requests that
-// changed the state, m.kept for payments that did not, and m.recent for other requests that did not.
+// again. A receipt (records.go) has a key, the request's fingerprint (a hash of its content), and the facts from which
+// receipt.go builds the answer. A refusal's texts are in the arena, and the receipt's field "about" points to them.
 //
-// A payment is a sale or a confirmation, and has stricter rules (payments.go). A refusal's texts are stored in the
-// arena, and the field named "about" of its receipt points to them. A fingerprint is the hash of a request's content.
+// For a request with a key, Do and decide (do.go) call these functions in order:
+//
+//  1. forget drops the receipts that are old enough, usually after a day.
+//  2. replay looks the key up. With the same fingerprint, the request gets its first answer again. With another
+//     fingerprint it gets CodeIdempotencyMismatch.
+//  3. followMends withdraws that mismatch if the request corrects a refused confirmation.
+//  4. remember stores the receipt of a request that was decided anew.
+//
+// Receipts are kept in three queues, called ledgers:
+//
+//   - m.changes is for the requests that changed the state.
+//   - m.kept is for the payments that changed nothing, such as refused ones. A payment is a sale or a confirmation, and
+//     its answer must not be forgotten early (payments.go).
+//   - m.recent is for all other requests that changed nothing. When it is full, it drops its oldest receipts early.
 
-// ledger remembers keys in the order in which they were used, and so forgets the oldest first.
+// ledger is a queue of receipts with an index by key. New receipts join at the tail, and the oldest leave at the head.
 type ledger struct {
 	records pages.Queue[receipt]
 	keys    pages.Index
@@ -26,6 +38,9 @@ func newLedger(seed uint64) ledger {
 
 // number returns a record's full number from its low bits. Records are numbered on for ever, but the index keeps only
 // the number modulo pages.Capacity. A ledger has fewer records than that, so the distance from its head is unique.
+//
+// Suppose that the capacity is 16 and the head is record 30. The index keeps record 33 as 1. Its distance from the head
+// is (1 - 30) modulo 16 = 3, and 30 + 3 = 33.
 func (l *ledger) number(low uint32) uint64 {
 	head := l.records.Head
 	return head + uint64((low-uint32(head))&(pages.Capacity-1))
@@ -43,6 +58,7 @@ func (l *ledger) rehash(low uint32) uint64 { return hashID(l.records.At(l.number
 
 // find returns the receipt of a key, and its number in the ledger.
 func (l *ledger) find(key Key) (r *receipt, number uint64, ok bool) {
+	// The index knows only hashes, so it offers candidates, whose keys must be compared.
 	for at := l.keys.Start(hashID(key)); ; {
 		low, ok := l.keys.Next(&at)
 		if !ok {
@@ -71,7 +87,7 @@ func (m *Map) note(l *ledger, r *receipt) {
 	}
 }
 
-// drop forgets the oldest receipt.
+// drop forgets the oldest receipt of a ledger. It undoes all that note has done, and frees a refusal's texts.
 func (m *Map) drop(l *ledger) {
 	number := l.records.Head
 	r := *l.records.At(number)
@@ -104,7 +120,8 @@ func (m *Map) receiptOf(key Key) *receipt {
 	return r
 }
 
-// receiptAnywhere returns the receipt of a key and the map that has it, which may be from before a move, or nil.
+// receiptAnywhere returns the receipt of a key, or nil, and the map that has it. A move to another chart gives an event
+// a new map, and the earlier receipts stay in the old one, m.moved.before.
 func (m *Map) receiptAnywhere(key Key) (*receipt, *Map) {
 	r := m.receiptOf(key)
 	if r == nil && m.moved != nil {
@@ -113,13 +130,15 @@ func (m *Map) receiptAnywhere(key Key) (*receipt, *Map) {
 	return r, m
 }
 
-// replay answers a request whose key is known, and reports whether the key is known.
+// replay answers a request whose key is known, and reports whether the key is known. If this map does not know the key,
+// replayBefore asks the event's map from before a move.
 func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 	r := m.receiptOf(d.key)
 	if r == nil {
 		return m.replayBefore(d, wantsAnswer)
 	}
 
+	// Another request has used the key. What that request got is noted for followMends.
 	if r.fingerprint != d.req.Fingerprint {
 		d.ans.Code = CodeIdempotencyMismatch
 		d.ans.Reason = "the key was used with another request"
@@ -129,6 +148,7 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 		return true
 	}
 
+	// The same request has come again, so it gets its first answer.
 	d.ans.Replayed = true
 	// A receipt has no room for the answer to a move to another chart, so m.moved keeps that answer.
 	if m.moved != nil && m.moved.key == r.key {
@@ -155,8 +175,12 @@ const maxMends = 8
 // caller must decide the request under d.key.
 //
 // A mend is a corrected confirmation under the key of one that came too late or with a wrong total. The refusal stays
-// under its key, and the mend is decided under the key's successor. So each request gets its own first answer again,
-// and a key still buys at most one hold.
+// under its key, and the mend is decided under the key's successor. So a key still buys at most one hold.
+//
+// For example, a hold costs 100, and a confirmation with the key K expects 90. Its refusal is stored under K. A second
+// confirmation with K expects 100, and replay gives it a mismatch. followMends withdraws that, and sets d.key to
+// K.successor(), which is unknown. So the request is decided, and its order is stored under the successor. A retry of
+// the second request takes the same way, and finds that receipt. A retry of the first request gets the order, too.
 func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
 	for mends := 0; d.ans.Code == CodeIdempotencyMismatch && m.level >= feature.FreeKeys; mends++ {
 		if d.req.Op != OpConfirm || !d.mendable || mends == maxMends {
@@ -199,8 +223,8 @@ func (m *Map) Remembers(key Key) bool {
 	return key != (Key{}) && r != nil
 }
 
-// remember keeps the receipt of a request: for every change, and for a request that changed nothing if the caller chose
-// the key.
+// remember stores a request's receipt in the right ledger. A change is always remembered. A request that changed
+// nothing is remembered only if the caller chose the key (CallerKey), and not a node.
 func (m *Map) remember(r *receipt, d *decision) {
 	// If the shop gives the money back after this refusal, no mend may buy the hold afterwards.
 	if r.code.mendable() && m.level >= feature.FinalPayments && d.req.IsRefundedAfter(r.code) {
@@ -218,7 +242,8 @@ func (m *Map) remember(r *receipt, d *decision) {
 		// A ledger of their own keeps a rush of refused holds from pushing a payment's receipt out.
 		m.noteAmongNewest(&m.recent, r, d.ans)
 	case r.code != CodeOK || m.hasRoomFor(d.req.Op):
-		// A payment's refusal always has room: otherwise decide has replaced it with CodeOverloaded.
+		// This is a payment that changed nothing. A success is kept only if there is room. A refusal always has room:
+		// otherwise decide has replaced it with CodeOverloaded.
 		m.noteUnchanged(&m.kept, r, d.ans)
 	}
 
@@ -249,7 +274,8 @@ func (m *Map) noteAmongNewest(l *ledger, r *receipt, ans *Answer) {
 	}
 }
 
-// forget clears away keys and tombstones that are old enough, a bounded number at a time.
+// forget clears away the receipts and tombstones that are old enough. To keep a command short, it takes at most
+// forgetPerCommand from each queue, and leaves the rest to later commands.
 func (m *Map) forget(now int64) {
 	for _, l := range m.ledgers() {
 		for range forgetPerCommand {

@@ -7,19 +7,25 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file checks whether one of an event's tables is full, such as that of its orders or of its fares, and words the
-// refusal. If the table has records that the event will forget by itself, the refusal is CodeOverloaded, and the caller
-// may try again later. Otherwise it is CodeLimitReached, and says what the organiser can do. Such a limit is called
-// lasting, since it can stay reached for ever.
+// This file checks whether one of an event's tables is full, such as that of its orders, and words the refusal. Such a
+// limit is called lasting, since it can stay reached for ever.
+//
+//  1. Before each operation, checkLimits (limits.go) asks reachedLimit whether a table that it needs is full. The few
+//     operations that add price lists, allotments or banks check those tables themselves.
+//  2. refuseAt asks waitingMayHelp whether the table has records that the event will forget by itself. If so, the
+//     refusal is CodeOverloaded, and the caller may try again later.
+//  3. Otherwise refuseForGood refuses with CodeLimitReached, and says what the organiser can do.
+//
+// A fare is the ticket type and price of a place. The table m.fares has each different fare once, and never shrinks.
 
 // lastingLimit names a table of an event that can be full.
 type lastingLimit int
 
 const (
-	limitOrders lastingLimit = iota
-	limitClaims
-	limitTexts
-	limitAreaTickets
+	limitOrders      lastingLimit = iota // the records of holds and orders, including tombstones
+	limitClaims                          // the records of places in areas, of rosters' places, and of cancelled tickets
+	limitTexts                           // the bytes in the arena
+	limitAreaTickets                     // the numbers that tickets of standing areas have used up
 	limitFares
 	limitPriceLists
 	limitAllotments
@@ -91,8 +97,9 @@ func (m *Map) limitUses() limitUses {
 	}
 }
 
-// fareLimit returns the number of fares at which new prices are refused. Below it, the table has room for a largest
-// hold in which every place has a new fare. m.live is set if the event has live prices (liveprices.go).
+// fareLimit returns the number of fares at which new prices are refused. The table can have 65,536 fares, and one hold
+// can bring 1,000 new ones. So the limit is 64,537: below it, even that hold still fits. An event with live prices
+// (m.live, see liveprices.go) has a lower limit, and keeps the rest of the table for the prices in force.
 func (m *Map) fareLimit() int {
 	if m.live != nil {
 		return maxLiveFares
@@ -111,6 +118,7 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 		return limitFares, true
 	}
 
+	// Only some operations add records, and only those that make a new hold or order need room in m.holds.
 	switch req.Op {
 	case OpHold, OpSale, OpSplit, OpSplitOrder:
 		// A buyer who has passed places on keeps a record even without a hold, so there may be more buyers than holds.
@@ -128,6 +136,7 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 		return 0, false
 	}
 
+	// The operations that have come this far may need numbers for tickets, claims and texts.
 	switch {
 	case m.areaTickets >= m.maxAreaTickets():
 		return limitAreaTickets, true
@@ -137,14 +146,15 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	return limitTexts, m.text.live >= m.limits.textBytes
 }
 
-// lacksFares reports whether a request must be refused now that the table of fares has reached fareLimit. Requests that
-// need no new fare may go on. The room between fareLimit and maxFares is for changes of orders, in which any added
-// place may need a fare.
+// lacksFares reports whether a request must be refused now that the table of fares has reached fareLimit. A request
+// that needs no new fare may go on. Below feature.LastingLimits, every request that names a fare is refused.
 func (m *Map) lacksFares(req *Request) bool {
 	if m.level < feature.LastingLimits {
 		return req.namesFares()
 	}
 
+	// A change of an order may use the room between fareLimit and maxFares. Each seat, table or area that joins the
+	// order may need one new fare. With live prices, that room is not for prices that the caller sets.
 	if req.Op == OpChangeOrder {
 		joining := len(req.Add.Seats) + len(req.Add.Tables) + len(req.Add.Areas) +
 			len(req.swaps()) + len(req.Replacements())
@@ -154,12 +164,14 @@ func (m *Map) lacksFares(req *Request) bool {
 		return false
 	}
 
-	// A changed hold keeps the price list that it was made with.
+	// The request names fares. Find the price list (book) that they refer to: a changed hold keeps the list that it was
+	// made with, and all other requests use the newest.
 	book := &m.books[m.newestBook()]
 	if number, ok := m.findNamed(req); ok && req.Op == OpChange {
 		book = &m.books[m.holds.at(number).book]
 	}
 
+	// Collect the fares that it names. PartyTypes are the ticket types of a best-available request.
 	b := req.BoxOffice
 	named := slices.Concat(b.SeatFares, b.TableFares, b.AreaFares)
 	for _, party := range b.PartyTypes {
@@ -185,14 +197,14 @@ func (m *Map) waitingMayHelp(limit lastingLimit, op Op) bool {
 		return int(m.cancelled.high) < m.limits.claimsFor(op, m.level) &&
 			(m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
 	case limitTexts:
-		// Texts go away with holds that are not orders, and with the receipts of refusals, which are in the two ledgers
-		// m.kept and m.recent.
+		// Texts go away with the holds that are not orders. They also go away with the receipts of refusals, which are
+		// in m.kept and m.recent: that helps if the other texts alone are below the limit.
 		return int(m.holds.live()) > orders || m.text.live-m.kept.bytes-m.recent.bytes < m.limits.textBytes
 	}
 	return false
 }
 
-// refuseAt ends a decision at a limit.
+// refuseAt refuses a request because a table is full, with a code that says whether waiting may help.
 func (m *Map) refuseAt(d *decision, limit lastingLimit) Code {
 	reason := lastingLimits[limit].reason
 	if m.waitingMayHelp(limit, d.req.Op) {
@@ -201,9 +213,10 @@ func (m *Map) refuseAt(d *decision, limit lastingLimit) Code {
 	return m.refuseForGood(d, reason)
 }
 
-// refuseForGood refuses a request at a limit that will still be reached later. A sale or confirmation gets
-// CodeOverloaded even so. After CodeLimitReached, clients of earlier releases would give the money back, although the
-// refusal is not remembered, and a retry with the same key could still buy.
+// refuseForGood refuses a request with CodeLimitReached, since the limit will still be reached later.
+//
+// A sale or confirmation gets CodeOverloaded even so. Clients of earlier releases would give the money back after
+// CodeLimitReached. But that refusal is not remembered, so a retry with the same key could still buy the places.
 func (m *Map) refuseForGood(d *decision, reason string) Code {
 	if m.level < feature.LastingLimits || d.req.Op.pays() {
 		return d.refuse(CodeOverloaded, reason)

@@ -2,9 +2,16 @@ package seatmap
 
 // This file decides from which allotments a request may take places, and checks its places against them.
 //
+//  1. findReach turns the allotments that a request names into its reach, d.reach.
+//  2. The operation looks up the places that the request names. The result has the type picks (picks.go): a list of
+//     slots, and a list of areas with a quantity each.
+//  3. checkReach checks each slot against the reach, and divides each area's quantity among the allotments.
+//
+// The late payment of an expired hold uses checkReturn instead, which looks at where the hold once took its places.
+//
 // General sale counts as an allotment, with the number openPlaces. An unsold place of another allotment has the status
-// blocked, until that allotment is released to general sale. A share is the places of one area in one allotment. Picks
-// are the places that a request names, after their names were looked up.
+// blocked, until that allotment is released to general sale. The places of a standing area are only counted: each
+// allotment has a number of them, its share. Shares are numbered across the whole event.
 
 // reach is the set of allotments from which a request may take places. A free place outside the reach counts as taken,
 // also for best available and for the orphan rule. Most requests have no reach and may take only open places.
@@ -28,7 +35,7 @@ func (s *allotmentSet) takes(status Status, in uint8) bool {
 		((status == StatusFree || status == StatusBlocked) && s.has(in))
 }
 
-// find returns the number of an allotment.
+// find returns the number of an allotment. Every event has the open and the blocked places, even while a is nil.
 func (a *allotments) find(name string) (in uint8, ok bool) {
 	switch {
 	case name == OpenPlaces:
@@ -42,7 +49,8 @@ func (a *allotments) find(name string) (in uint8, ok bool) {
 	return uint8(max(0, at)), at >= 0
 }
 
-// findReach sets the reach of a request that names allotments: the named allotments that are on sale.
+// findReach sets the reach of a request that names allotments. It leaves out those that are not on sale now, and
+// refuses the request if none is left, or if a name is unknown.
 func (m *Map) findReach(d *decision, names []string) Code {
 	found := reach{order: make([]uint8, 0, len(names))}
 	reason := ""
@@ -85,7 +93,12 @@ func (m *Map) mayTake(r *reach, slot uint32) bool {
 	return r.set.takes(*m.status.At(slot), m.allotments.slots.At(slot).in)
 }
 
-// checkReach checks that a request may take everything picked, and finds out which shares of areas it takes.
+// checkReach checks that a request may take everything picked. A refusal lists the missing places in the answer's
+// labels.
+//
+// It also rewrites p.areas: before the call each entry names an area, and afterwards a share. For example, a request
+// names the allotments "press" and "open", and asks for 5 places in an area where "press" has 3 free places and "open"
+// has 10. Its one entry becomes two: 3 places of the first share, and 2 of the second.
 func (m *Map) checkReach(d *decision, p *picks) Code {
 	for _, slot := range p.slots {
 		if !m.mayTake(d.reach, slot) {
@@ -101,7 +114,7 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 		order = d.reach.order
 	}
 
-	// p.areas is filled anew: each area that was asked for becomes the shares from which its places are taken.
+	// The areas that were asked for move to a.asked, so that p.areas can be filled with shares.
 	a := m.allotments
 	a.asked = append(a.asked[:0], p.areas...)
 	p.areas = p.areas[:0]
@@ -116,8 +129,8 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 	return CodeOK
 }
 
-// pickShares picks places of an area from allotments in the given order, and reports whether there are enough. Released
-// allotments follow the open places.
+// pickShares adds the places that were asked for in one area to p.areas, and reports whether there are enough. It
+// empties the allotments one after the other, in the given order.
 func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 	for _, in := range order {
 		a.pickShare(p, &asked, in)
@@ -132,15 +145,16 @@ func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 	return asked.quantity == 0
 }
 
-// pickShare picks an allotment's places of an area, and subtracts them from asked.
+// pickShare adds to p.areas as many of the asked places as one allotment has free in the area. It lowers
+// asked.quantity by that number.
 func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 	number, ok := a.shareOf(asked.area, in)
 	if !ok {
 		return
 	}
 
-	// In p.areas, the field area now has the number of a share. Earlier picks of this request may have taken from the
-	// same share. If one of them has the same fare, it grows, and no new pick is added; same is its index.
+	// Nothing is taken yet, so the share still counts as free what this request has picked from it before. That is
+	// subtracted here. same is the index of such an earlier pick with the same ticket type and price (its fare), or -1.
 	free := a.shares.At(number).free
 	same := -1
 	for i := range p.areas {
@@ -152,6 +166,7 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 		}
 	}
 
+	// The places join that earlier pick, or become a new one. Its field area has the number of the share.
 	taken := min(asked.quantity, free)
 	asked.quantity -= taken
 	if taken > 0 && same >= 0 {
@@ -161,9 +176,9 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 	}
 }
 
-// ticketFrom returns what an expired hold's roster stores in the ticket field of a slot. The hold has no tickets, so
-// the field remembers the allotment that the slot was taken from. It is stored as none - from, which is far above every
-// slot's number. For an open slot it is the slot's number, as in events without allotments.
+// ticketFrom returns what a roster stores in the ticket field of a slot: the allotment that the slot was taken from,
+// which checkReturn needs. For slot 7 from allotment 2 the value is none - 2, far above every slot's number. For slot 7
+// from the open places it is 7, as in events without allotments.
 func ticketFrom(slot uint32, from uint8) uint32 {
 	if from == openPlaces {
 		return slot
@@ -179,8 +194,11 @@ func (m *Map) takenFrom(slot uint32) uint8 {
 	return m.allotments.slots.At(slot).from
 }
 
-// checkReturn checks that a late payment can get the places of a roster back. They must be free, and either open or
-// still in the allotment that they were taken from. first is the roster's first claim.
+// checkReturn checks that a late payment can get the places of its expired hold back. They must be free, and either
+// open or still in the allotment that they were taken from. Like checkReach, it fills p.areas with shares.
+//
+// The hold's roster lists those places as a chain of claims, which begins at first. The slots come first, with their
+// numbers in the field place. The areas follow, and their place is m.plan.slots plus the number of a share.
 func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	a := m.allotments
 	slots := uint32(m.plan.slots)
@@ -188,7 +206,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 		return m.checkFree(d, p)
 	}
 
-	// A roster has its slots first, and then its areas. The areas are picked anew below, share by share.
+	// Check the slots. The loop stops at the first claim of an area.
 	p.areas = p.areas[:0]
 	number := first
 	for ; number != none && m.claims.at(number).place < slots; number = m.claims.at(number).next {
@@ -204,6 +222,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 		return CodeSeatUnavailable
 	}
 
+	// Pick the places of the areas anew: from their former allotment, and then from the open places.
 	for ; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		share := a.shares.At(c.place - slots)

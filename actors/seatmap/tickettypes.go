@@ -6,12 +6,20 @@ import (
 	"strconv"
 )
 
-// A request may name a ticket type or a price for the places that it takes (see BoxOfficeRequest), and the total that
-// it expects to pay. This file checks both.
+// This file checks the fares that a request names, and the total that it expects to pay. Both are fields of
+// BoxOfficeRequest. A Fare is a ticket type and, rarely, a price of its own. The zero Fare is the first ticket type at
+// its list price.
 //
-// The fares go through three steps. nameFares checks them, and stores them with the picks: the places that the request
-// takes. nameParty does the storing for seats that best available has chosen. After all other checks, numberFares gives
-// each fare its number in the event's table of fares.
+// The places that a request takes are collected in a value of the type picks (picks.go). Their fares go through three
+// steps:
+//
+//  1. nameFares checks the fares against a price list (a book), and stores them with the picks, in the fields "named".
+//  2. nameParty does that storing for a best-available request, once its seats are chosen. Its party says how many
+//     tickets of each type it wants.
+//  3. After all other checks, numberFares looks each fare up in the event's table of fares, or adds it there. The hold
+//     keeps only the fare's number in that table.
+//
+// The functions from expectsTotal on are about the expected total.
 
 // TypeQuantity is a number of tickets of one type.
 type TypeQuantity struct {
@@ -46,8 +54,8 @@ const (
 	ReasonMissingPrice = "missing: prices must name every category"
 )
 
-// fareOfArea returns the fare that a request names for an area. a must point to element i of r.Add.Areas or of
-// r.Remove.Areas, and not to a copy.
+// fareOfArea returns the fare that a request names for an area that it adds, or the ticket type for one that it
+// removes. a must point to element i of r.Add.Areas or of r.Remove.Areas, and not to a copy.
 func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
 	b := r.BoxOffice
 	switch {
@@ -62,18 +70,21 @@ func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
 	return fare
 }
 
-// nameFares checks the fares of the places in Add against a price list, and stores them. All places must have been
-// found. prefix begins the name of the field that a refusal is about.
+// nameFares checks the fares of the places in Add against a price list, and stores them in add. All places must have
+// been found. prefix begins the name of the field that a refusal is about, such as "add." in a change.
 func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Code {
 	if !d.req.namesFares() {
 		return CodeOK
 	}
 
+	// add.slots has the seats and then the whole tables, and add.named gets their fares in the same order. The areas
+	// have got theirs when they were picked (fareOfArea).
 	b := d.req.BoxOffice
 	add.named = append(add.named[:0], make([]Fare, len(add.slots))...) // one zero Fare for each slot
 	copy(add.named[:add.seats], b.SeatFares)
 	copy(add.named[add.seats:], b.TableFares)
 
+	// Check each fare. part is 0, 1 or 2, and selectionParts has its name in the request.
 	for part, fares := range [...][]Fare{b.SeatFares, b.TableFares, b.AreaFares} {
 		for i := range fares {
 			if code := m.checkFare(d, book, &fares[i], field(prefix, selectionParts[part], i)); code != CodeOK {
@@ -98,7 +109,8 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 
 var selectionParts = [...]string{"seats", "tables", "areas"}
 
-// checkFare checks the fare of a place. at is the place's field in the request.
+// checkFare checks that a fare's ticket type exists, and that the caller may use that type and set a price. at is the
+// place's field in the request, which a refusal names.
 func (m *Map) checkFare(d *decision, book uint16, fare *Fare, at string) Code {
 	b := &m.books[book]
 	number := b.typeNumber(fare.Type)
@@ -115,7 +127,8 @@ func (m *Map) checkFare(d *decision, book uint16, fare *Fare, at string) Code {
 	return CodeOK
 }
 
-// checkParty checks the ticket types of a best-available request.
+// checkParty checks the ticket types of a best-available request. Each must be allowed and be named once, and their
+// quantities must add up to the number of seats that the request wants.
 func (m *Map) checkParty(d *decision, book uint16) Code {
 	const at = "best_available.types"
 	party := d.req.BoxOffice.PartyTypes
@@ -138,6 +151,9 @@ func (m *Map) checkParty(d *decision, book uint16) Code {
 
 // nameParty assigns the ticket types of a best-available request to the seats that were chosen. It hands the types out
 // in the order of the price list: to accessible seats first, and then in the order of the answer.
+//
+// For example, the price list has "adult" before "child", and the party is two children and one adult. Of the seats
+// only A-3 is accessible. So the adult gets A-3, and the children get.
 func (m *Map) nameParty(r *Request, p *picks) {
 	if !r.namesFares() {
 		return
@@ -156,6 +172,7 @@ func (m *Map) nameParty(r *Request, p *picks) {
 		return cmp.Compare(m.plan.flags[p.slots[j]]&SeatAccessible, m.plan.flags[p.slots[i]]&SeatAccessible)
 	})
 
+	// Each type, in the order of the price list, takes its seats from the front of order.
 	b := &m.books[m.newestBook()]
 	party := slices.Clone(r.BoxOffice.PartyTypes)
 	slices.SortFunc(party, func(t, u TypeQuantity) int {
@@ -169,7 +186,8 @@ func (m *Map) nameParty(r *Request, p *picks) {
 	}
 }
 
-// numberFares assigns numbers to the fares of picked places, after all checks have passed.
+// numberFares writes the number of each picked place's fare into p. It adds new fares to the event's table, which
+// changes the state. So it must not be called before all checks have passed.
 func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 	// Without live prices and named fares, every place has the default fare, 0.
 	if m.live == nil && !r.namesFares() {
@@ -188,7 +206,9 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 	})
 }
 
-// eachPickedFare calls show with the fare that each picked place gets in a hold, and with the field for its number.
+// eachPickedFare calls show for each slot, area and swap in p. show gets the fare that the place would have in a hold,
+// and the field of p that is to store the fare's number. That fare is a keptFare: with live prices, it also has the
+// price and the category that are in force now.
 func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, number *uint16)) {
 	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...) // one zero for each slot
 	var fare keptFare
@@ -210,7 +230,7 @@ func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, num
 	}
 }
 
-// plainest returns the fare without its type if that is the default type.
+// plainest returns a fare in the form in which it is stored and compared: the first ticket type is written as "".
 func (b *priceBook) plainest(fare Fare) Fare {
 	if b.typeNumber(fare.Type) == 0 {
 		fare.Type = ""
@@ -231,6 +251,7 @@ func (r *Request) CheckTotal(total int64) Answer {
 	return Answer{Code: CodeTotalMismatch, Total: total, Reason: reason}
 }
 
+// checkTotal applies CheckTotal to a decision. A refusal puts the real total into the answer.
 func (d *decision) checkTotal(total int64) Code {
 	refusal := d.req.CheckTotal(total)
 	if refusal.Code != CodeOK {
@@ -240,7 +261,8 @@ func (d *decision) checkTotal(total int64) Code {
 	return refusal.Code
 }
 
-// checkHoldTotal checks the total of a hold that is to be paid, even if it has expired.
+// checkHoldTotal checks the total of a hold that is to be paid, even if it has expired. It passes a part of a group's
+// request, whose expected total is that of all parts.
 func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
 	if !d.req.expectsTotal() || d.req.Group != GroupNone {
 		return CodeOK
@@ -248,7 +270,8 @@ func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
 	return d.checkTotal(m.totalAfter(d.req, number))
 }
 
-// totalAfter returns the total that a hold has after a confirmation. An order keeps its fees.
+// totalAfter returns the total that a hold would have after a confirmation, which may waive the fees per order. If the
+// hold is an order already, it keeps its fees.
 func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 	total := m.totalToPay(number)
 	if confirm.WaivesOrderFees() && !m.holds.at(number).ordered() {
@@ -264,7 +287,8 @@ func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
 
 // totalToPay returns the total of a hold or order, and leaves its places and fees in m.scratch.priced.
 func (m *Map) totalToPay(number uint32) int64 {
-	// The total comes from an answer to a made-up receipt, so that it is computed as in every real answer.
+	// The total is computed as in every real answer. Answers are built from receipts, so this one is made up: it asks
+	// for the hold's present places, or for its last places if it has expired.
 	h := m.holds.at(number)
 	shown := receipt{hold: number, state: HoldHeld, about: h.epoch} // about is the epoch whose places are listed
 	if h.state == HoldExpired {

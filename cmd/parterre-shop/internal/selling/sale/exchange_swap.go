@@ -12,12 +12,24 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An exchange is a purchase that gives back tickets of an old purchase, whose money ("credit") pays for the new ones.
-// It ends the old tickets after the new ones are sold and paid, in two steps. ClaimOld halts the old purchase, which
-// would otherwise refund the tickets as soon as they are cancelled. Swap cancels them, and moves their money.
+// This file ends the old tickets of an exchange, and moves their money. An exchange is a purchase that gives back
+// tickets of an old purchase (Request.Instead), whose money pays for the new ones. That money is the credit. In the
+// functions of the steps, p is the exchange. A worker takes it through these steps:
+//
+//  1. Settle (settle.go) captures the payment for the new tickets, which are sold by then.
+//  2. ClaimOld (claimOld) moves the old purchase to the step Halted. Otherwise that purchase would refund the old
+//     tickets as soon as they are cancelled. It lists the old orders in the table exchanges.
+//  3. Swap (swap) reads that list, cancels the old tickets, moves the credit, and lets the old purchase go on.
+//  4. Settle runs again: first for the exchange, and then for the old purchase, which refunds any money that is left.
 //
 // The credit is a pair of [Payment] rows, one in each purchase. The Source of both is the old purchase: it has "lent"
-// the money, and the exchange has "borrowed" it.
+// the money, and the exchange has "borrowed" it. If the old tickets came by a transfer, the lender is the purchase that
+// paid for them: see [Purchase.CreditFrom].
+//
+// For example, old tickets are worth 50, and the new ones cost 80. The buyer pays 30 online. swap books -50 in the old
+// purchase, and +50 in the exchange. Later the buyer returns a new ticket for 40. The provider refunds its 30, and
+// returnCredit books 10 back to the old purchase, which refunds them. For the exchange, FromExchanged is now 50,
+// ToEarlier is 10, and borrowed is 40. For the old purchase, ToExchanges is 40.
 
 // maxClaims is how often an exchange may find the old purchase busy before the exchange is undone. That many tries take
 // about three minutes.
@@ -26,7 +38,8 @@ const maxClaims = 24
 // claimOld checks for the last time that an exchange is allowed. It then halts the old purchase, unless that has
 // changed since the check. So no other exchange and no return gets the same tickets.
 func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
-	// The versions are read before the exchange is judged, so that seize notices any change that comes later.
+	// Read the step and the version of each purchase that is to be halted. This comes before the exchange is judged, so
+	// that seize notices any later change. If one is busy, the step fails with ErrBusy, and the worker tries again.
 	var halting []rowState
 	for _, id := range p.halts() {
 		seen, err := s.readState(ctx, id)
@@ -50,6 +63,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 		return p.undo(client.CodeHoldExpired), nil
 	}
 
+	// Check the exchange once more. The plan says which old tickets it gives back.
 	plan, why, err := s.judgeExchange(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -58,8 +72,9 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 		return p.undo(why), nil
 	}
 
-	// admit checks the limit for each person again, since old tickets may have been passed on, and then still count.
-	// It also counts by the card of this purchase's payment, if it is given one. This step has none to give.
+	// admit returns the step that it is given, or Undo if the buyer is over the limit for each person. That limit is
+	// checked again, since old tickets may have been passed on, and then still count. admit can also count by the
+	// payment's card, but this step has none to give.
 	const noCard = ""
 	if len(plan.Tickets) == 0 { // there is nothing to cancel
 		return s.admit(ctx, p, noCard, jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
@@ -79,7 +94,10 @@ func (p *Purchase) halts() []string {
 	return slices.Compact([]string{p.CreditFrom(), p.Request.Instead})
 }
 
-// noteExchanged returns the function that writes which tickets an exchange gives back, with one row for each old order.
+// noteExchanged returns the function that writes which tickets an exchange gives back. The purchase's column cancelling
+// gets all their names, and the table exchanges gets a row for each of x.endings. An ending is one old order, with the
+// tickets that it loses and the version at which the plan has read it.
+//
 // The column place is no seat: it is the order's position in the sequence in which swap cancels them. The column
 // evenings has the tickets of a subscription whose price the exchange carries over.
 func (p *Purchase) noteExchanged(x *Plan) func(*sql.Tx) error {
@@ -100,15 +118,18 @@ func (p *Purchase) noteExchanged(x *Plan) func(*sql.Tx) error {
 	}
 }
 
-// releaseOld lets the purchases that an exchange has halted go on, after wait milliseconds.
+// releaseOld returns the write that moves the halted purchases to the step Settle, due after wait milliseconds.
 func (p *Purchase) releaseOld(wait int64) func(*sql.Tx) error {
 	return store.Statement(`update purchases set step = $4, due = $5, busy = 0, tries = 0, version = version + 1
 		where purchase in ($1, $2) and step = $3`, p.CreditFrom(), p.Request.Instead, Halted, Settle, jobs.Now()+wait)
 }
 
-// swap cancels the old tickets. One transaction then moves their money, and lets the old purchase go on. The first
-// order decides: if the core refuses it, the new purchase is undone.
+// swap cancels the old tickets. One transaction then moves their money, and lets the old purchase go on.
+//
+// The tickets may be in several orders, and each order is cancelled by a call of its own. So the first order decides:
+// if the core refuses it, nothing has ended yet, and the exchange is undone. A refusal of a later order is accepted.
 func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	// Read the old orders, which noteExchanged has listed, and then the exchange's own new orders (sold).
 	const query = `select event, order_id, version from exchanges where purchase = $1 order by place`
 	orders, err := store.All(s.Store.Rows(ctx, query, p.ID), func(e *ending) []any {
 		return []any{&e.Event, &e.Hold, &e.version}
@@ -135,7 +156,8 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return p.undoSwap(ReasonNotExchanged), nil
 	}
 
-	// AllTheSame cancels a ticket even if its holder is inside. That needs a signed list of old tickets.
+	// Cancel the tickets of the first order, if it still has the version that claimOld has seen. AllTheSame cancels a
+	// ticket even if its holder is inside. Only staff may do that, with a signed list of the old tickets.
 	terms := &acceptedPlan{First: orders[0].Part, Version: orders[0].version}
 	terms.AllTheSame = p.Request.ByStaff && s.isForced(p.Request.Instead, p.Request.Exchanged)
 	firstTickets := orders[0].own(p.Cancelling)
@@ -163,7 +185,8 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		}
 	}
 
-	// The old purchase is settled after this one, so that one mail can tell of both: see affectOthers.
+	// The credit was only a promise in p.Credit so far, and now becomes a pair of payments. The old purchase is given a
+	// wait, so that it is settled after this one, and one mail can tell of both. affectOthers ends that wait.
 	return jobs.Next{Step: Settle, Write: store.InOrder(
 		p.releaseOld(exchangePatience.Milliseconds()),
 		p.set(`credit = 0, swapped = 1`),
@@ -183,8 +206,7 @@ func (p *Purchase) undoSwap(reason string) jobs.Next {
 	return next
 }
 
-// cancelExchanged cancels an exchange's tickets in an order that follows the first. If the exchange's key (its list of
-// old tickets) means all tickets of the order, a seat that the box office has changed since goes, too.
+// cancelExchanged cancels an exchange's old tickets in one of the orders after the first.
 func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) error {
 	old, err := s.Find(ctx, p.Request.Instead)
 	if err != nil {
@@ -198,6 +220,9 @@ func (s *Sale) cancelExchanged(ctx context.Context, p *Purchase, part Part) erro
 		return err
 	}
 
+	// A ticket goes if claimOld has listed it in p.Cancelling, or if the exchange's key names it. The key is the
+	// buyer's choice of old tickets, and may say "all of this order". Then a seat that the box office has changed since
+	// goes, too.
 	var tickets []string
 	key := readKey(old, p.Request.Exchanged)
 	l := old.LineOf(part.Hold + "-") // the names of an order's tickets begin like this
@@ -231,8 +256,8 @@ func moveCredit(tx *sql.Tx, m Payment, from, to string) error {
 	return err
 }
 
-// returnCredit books credit back to the purchase that has paid for an exchange, which then refunds it: an amount, or
-// all that is left if that is less.
+// returnCredit books an amount of credit back from the exchange p to its lender, but no more than p still has. It then
+// has the lender settled again, which refunds that money.
 func (p *Purchase) returnCredit(tx *sql.Tx, amount int64) error {
 	if amount <= 0 {
 		return nil

@@ -11,12 +11,20 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
-// This file blocks and replaces gift cards. A card ends when staff block it, or when the ticket that bought it is
-// cancelled ("returned").
+// This file blocks and replaces gift cards, and tells how much ended cards have paid of a purchase. A card is a row of
+// the table codes (codes.Code). It ends when staff block it, or when the ticket that bought it is cancelled
+// (giftcard_sold.go).
 //
-// An ended card may have paid for tickets that are refunded later. Where that money goes depends on why the card has
-// ended. After fraud nobody gets it; for a returned card staff pay it out; and for a card that was blocked without a
-// reason it is "undecided". So each change of a card makes the purchases that wait for it settle again.
+// A card concerns two kinds of purchases: the one that has bought it (card.Purchase), and those that it has paid for.
+// If tickets of the latter are refunded, the card's state says where its share of the money goes:
+//
+//   - cardValid: back to the card.
+//   - codes.Returned, after its ticket was cancelled: staff pay it out.
+//   - codes.Fraud: to the blocked card, so that nobody gets it.
+//   - cardUndecided, after a block without a reason: it waits for staff, and the buyer is promised nothing.
+//
+// So a change of a card can change a refund that waits. BlockCard and ReplaceLostCard therefore go through changeCard,
+// which has those purchases settled again.
 
 // The states of a gift card that has paid, besides codes.Fraud and codes.Returned. A card that a restored database
 // lacks counts as returned.
@@ -47,10 +55,13 @@ func (p *Purchase) ToBlockedCards() int64 {
 
 // Undecided returns the part of [Purchase.ToGiveBack] that is not promised, since it was paid with a gift card that is
 // blocked without a reason.
+//
+// Staff first give back what they took by hand. Of the rest, as much is undecided as such cards have paid. For example,
+// a buyer has paid 20 in cash and 40 with such a card, and is to get 50 back. Then 20 are promised, and 30 undecided.
 func (p *Purchase) Undecided() int64 {
-	// Staff first give back what they took by hand. Of the rest, as much is undecided as such cards have paid.
+	// f divides the purchase's money by where it came from. f.outside is all that was paid without the provider, and
+	// byHand is computed from it. p.unclaimed does not count: staff were to give it back, and closed its case unpaid.
 	f := p.funds(0) // the provider's share does not matter here
-	// f.outside was paid without the provider. p.unclaimed was to be given back, but staff closed its case unpaid.
 	f.outside -= p.unclaimed
 	rest := p.ToGiveBack() - max(0, f.byHand())
 	return max(0, min(rest, f.undecided))
@@ -70,7 +81,7 @@ func (s *Sale) EndedCardsOf(ctx context.Context, p *Purchase) (ended []*codes.Co
 	return ended, nil
 }
 
-// BlockCard blocks a gift card for [codes.Fraud], or without a reason. Repeating it changes nothing.
+// BlockCard blocks a gift card. why is [codes.Fraud], or "" for no reason. Repeating it changes nothing.
 func (s *Sale) BlockCard(ctx context.Context, card *codes.Code, why string, by Author) error {
 	if card.IsBlocked() && (why == "" || why == card.EndedWhy) {
 		return nil
@@ -98,6 +109,7 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 		}
 	}
 
+	// Unblock fails for a card that has ended for a reason, so such a card gets no new code.
 	err := s.changeCard(ctx, card, by, codes.Replaced, func(tx *sql.Tx) (err error) {
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
@@ -116,11 +128,13 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 	return successor, err
 }
 
-// changeCard changes a gift card, records who did it, and schedules purchases for settling: those whose refunds wait
-// for it, and the purchase that has bought it, whose record in the cluster must show the change.
+// changeCard runs write, which changes a gift card, and records who did it. In the same transaction it schedules
+// purchases for settling: those that the card has paid for, if their refunds may wait for it, and the one that has
+// bought it, whose record in the cluster must show the change.
 func (s *Sale) changeCard(
 	ctx context.Context, card *codes.Code, by Author, what codes.ActionKind, write func(*sql.Tx) error,
 ) error {
+	// change is the work that every card needs, whether it was bought or not.
 	change := func(tx *sql.Tx) error {
 		// The purchases are locked before the card, in the same order as at a checkout.
 		waiting, err := lockPaidBy(tx, card.ID)
@@ -143,7 +157,8 @@ func (s *Sale) changeCard(
 		return s.Store.Tx(change)
 	}
 
-	// A card that was bought also gets a line in the history of the purchase that bought it.
+	// A card that was bought also gets a line in the history of the purchase that bought it. s.change, unlike the
+	// function change above, commits a transaction and then runs that purchase's steps.
 	text := (&codes.Action{What: what, Name: card.Name}).Text()
 	a := &orderhistory.Action{Who: by.Key, What: text.Key, Values: text.Values}
 	return s.change(ctx, card.Purchase, func(tx *sql.Tx) error {
@@ -157,8 +172,9 @@ func (s *Sale) changeCard(
 	})
 }
 
-// lockPaidBy locks the purchases that a gift card has paid for, by an update that changes nothing. It returns those
-// that have money to give back, or are being worked on. The statement returns "" for the others.
+// lockPaidBy locks all purchases that a gift card has paid for, by an update that changes nothing. It returns only
+// those for which staff have money to give back (outstanding < 0), or that a worker has now (busy = 1). The statement
+// returns "" for the others. In a gift card's payments, the column till has the card's ID.
 func lockPaidBy(tx *sql.Tx, card string) (waiting []string, err error) {
 	waiting, err = store.All(store.RowsIn(context.Background(), tx, `update purchases set stale = stale
 		where purchase in (select purchase from payments where till = $1 and till != '')
@@ -170,9 +186,9 @@ func lockPaidBy(tx *sql.Tx, card string) (waiting []string, err error) {
 	return slices.DeleteFunc(waiting, func(id string) bool { return id == "" }), nil
 }
 
-// replaceCard returns a gift card with another code, as [codes.Code.Replace] makes it. Its payments follow it, so that
-// their refunds go to the new code. edition is the purchase's new edition after its address was corrected, or "" if the
-// card was lost.
+// replaceCard gives a gift card another code, and with it another ID, and returns the changed card. Its payments get
+// the new ID, so that their refunds go to the new code. edition is "" if the card was lost. If the card was mailed to a
+// wrong address, it is the new edition of the purchase that has bought it.
 func (s *Sale) replaceCard(tx *sql.Tx, card codes.Code, edition string) (*codes.Code, error) {
 	old := card.ID
 	if _, err := lockPaidBy(tx, old); err != nil {

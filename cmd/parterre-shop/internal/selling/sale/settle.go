@@ -16,10 +16,23 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file has the step Settle. It reads what the core has sold to a purchase, works out what that costs (the bill),
-// captures the payment, and writes the result. settle_ledger.go gives back what was paid beyond that.
+// This file has the step Settle, which makes a purchase's money agree with its tickets. A worker runs it after the sale
+// (the step Confirm), and again after each later change, such as a returned ticket. The flow is:
 //
-// A part is a line's order at one event. An exchange is a purchase that replaces tickets of an old one
+//  1. sold reads the purchase's orders from the core, and works out what they cost now (the bill).
+//  2. settle checks whether the sale can stand. If not, it leaves for the step Undo, or opens a case for staff.
+//  3. capture takes the money that the provider has reserved.
+//  4. settleMoney (settle_ledger.go) gives back what was paid beyond the cost. Its ledger compares the two, and says
+//     how much goes back by which way.
+//  5. finish returns the transaction that stores the result, and queues the buyer's mail.
+//
+// For example, a buyer pays 60 online for two tickets. The first settling captures 60. The buyer then returns one
+// ticket. The second settling finds orders for 30 and a payment of 60, and refunds 30.
+//
+// A step returns a jobs.Next: the next step, and the writes that are committed together with it. p.SoldAt is 0 until
+// the first settling has finished, although the core has sold the places before that.
+//
+// A Part is a line's order at one event. An exchange is a purchase that replaces tickets of an old one
 // (Request.Instead). A purchase is doubted if a recovery has left it uncertain, so that staff must decide before money
 // goes back.
 
@@ -40,6 +53,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return jobs.Next{Step: Reissue}, nil
 	}
 
+	// Find out what the buyer has now, and what it costs.
 	sold, err := s.sold(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -62,7 +76,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	// If the purchase gets stuck from here on, its case and its postings use these orders.
 	p.settling = sold
 
-	// This empty payment stands in if no provider takes part. With it, there is nothing to capture or to refund.
+	// Read the online payment. If no provider takes part, an empty one stands in, with nothing to capture or to refund.
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the tickets came by a transfer, and the payer's purchase settles their money
 		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
@@ -84,12 +98,13 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	}
 	reason = cmp.Or(reason, unpaid(p, sold, money))
 
-	dueOnline := p.leftOf(sold.total)
-	hasMoney := money.Kept() > 0
+	// Each case of this switch is a reason to stop before money moves. Without one, the sale stands.
+	dueOnline := p.leftOf(sold.total) // the cost, less all that is paid outside the provider
+	hasMoney := money.Kept() > 0      // the provider has captured money, and has not given all of it back
 	lacksOrders := len(sold.never) > 0
 	isUnsoldInDoubt := p.doubted > 0 && p.SoldAt == 0
 	switch {
-	case money.State == pay.Arriving:
+	case money.State == pay.Arriving: // the bank has not said yet whether the money comes
 		return s.lookAgain(p, Arriving), nil
 	case p.mayHaveTickets() && hasMoney && sold.places > 0 && (lacksOrders || money.Kept() > dueOnline):
 		// A recovery has found only a part of a paid purchase. Undoing it would void tickets that the buyer may have.
@@ -111,6 +126,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return p.undo(reason), nil
 	}
 
+	// Take the money. The bank may need time for this, too.
 	if money, err = s.capture(ctx, p, t, money, dueOnline); err != nil {
 		return jobs.Next{}, err
 	}
@@ -119,7 +135,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	}
 
 	// An exchange ends its old tickets only now, so that nobody loses them with a payment that fails. The new tickets
-	// go into the copy first, from which a recovery would sell them again.
+	// go into the copy first, from which a recovery would sell them again. The exchange comes back to this step after
+	// ClaimOld and Swap (exchange_swap.go).
 	if p.isSwapDue() && sold.places > 0 {
 		if err := s.copyOwn(ctx, p, sold.orders); err != nil {
 			return jobs.Next{}, err
@@ -130,13 +147,14 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	return s.settleMoney(ctx, p, t, sold, money)
 }
 
-// soldOrders is what the buyer has paid for, or is to pay.
+// soldOrders is what the core has sold to a purchase, as it is now, and what the buyer must pay for it in all.
+// [Sale.sold] builds it. Variables of this type are called sold.
 type soldOrders struct {
 	orders []*client.Order
 	of     map[*Line][]*client.Order // the same orders, grouped by their lines
-	places int
-	total  int64
-	fees   int64 // the part of the total that is fees per order
+	places int                       // the valid tickets; for a deleted event, its lines on the bill
+	total  int64                     // the cost, including fees, and whatever stays due for ended tickets
+	fees   int64                     // the part of the total that is fees per order
 	bill   Bill
 	never  []Part       // the parts without an order, such as events of a season that were cancelled before the sale
 	cards  []codes.Code // the valid gift cards among the places
@@ -166,6 +184,8 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 		}
 	}
 
+	// Add what is still due although no order shows it: for orders that a recovery has lost, and for a fee that several
+	// lines share. The VAT comes last, since it needs the whole bill.
 	if err := s.addLost(ctx, p, all); err != nil {
 		return nil, err
 	}
@@ -178,7 +198,8 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 	return all, nil
 }
 
-// addPart adds a part of a line to what is sold.
+// addPart reads the orders of one part of a line, and adds them to all. A part without an order is listed in all.never.
+// For gift cards it also ends the cards whose tickets are cancelled (giftcard_sold.go).
 func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *soldOrders) error {
 	paysForCards := p.Payer == "" && all.kinds.isGiftCard(part.Event)
 
@@ -239,6 +260,7 @@ func (s *soldOrders) remember(bill Bill, event string) {
 func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (orders []*client.Order, err error) {
 	seen := map[Part]bool{}
 	heldAs := "" // the owner's name in the core, if it is not the purchase's ID
+	// left is the queue of the orders that are still to be read.
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
 		left = left[1:]
@@ -264,6 +286,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 			return nil, err
 		}
 
+		// Learn the seat map's name for the buyer from the first order, and replace it in each order that has it.
 		if next == first && o.Reference == p.ID && o.Buyer != p.ID {
 			heldAs = o.Buyer
 		}
@@ -275,6 +298,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 			p.Reissued = append(p.Reissued, NewOrder{next, l.ID})
 		}
 
+		// A removed ticket that names an order was split off into that order, which is read later.
 		orders = append(orders, o)
 		for i := range o.Removed {
 			if other := o.Removed[i].Order; other != "" {
@@ -288,10 +312,13 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 // add adds a family of orders to the sums and the bill. A family pays its fees per order once, and they stay due for as
 // long as any of its tickets is valid. But the core drops them when the order that has them loses its last ticket, even
 // if split-off orders still have tickets. So add charges such dropped fees again, as kept fees.
+//
+// For example, an order has two tickets for 30 each, and a fee of 2. The buyer passes one ticket on, and then returns
+// the other. The core's orders now cost 0 and 30, but the buyer must pay 32.
 func (s *soldOrders) add(family []*client.Order) {
 	places := 0
 	isFeeCharged := false
-	var givenBack Bill
+	var givenBack Bill // the fees per order that the core has dropped: their Amount is 0, and Each has their price
 	for _, o := range family {
 		places += len(o.Places)
 		s.total += o.Total
@@ -311,6 +338,7 @@ func (s *soldOrders) add(family []*client.Order) {
 	s.orders = append(s.orders, family...)
 	s.places += places
 
+	// The dropped fees are due only if a ticket is left, and no order of the family charges a fee per order.
 	if places == 0 || isFeeCharged {
 		return
 	}
@@ -341,7 +369,9 @@ func unpaid(p *Purchase, sold *soldOrders, money *pay.Payment) string {
 	return ""
 }
 
-// capture takes what the order costs of a reserved payment, or gives the payment up if it costs nothing.
+// capture takes total from a payment that the provider has reserved (Authorised), and returns the payment's new state.
+// It cancels the payment instead if nothing is to pay, or if the buyer has not paid (Open). A payment in any other
+// state stays as it is, so a later settling captures nothing.
 func (s *Sale) capture(
 	ctx context.Context, p *Purchase, t *jobs.Task, money *pay.Payment, total int64,
 ) (*pay.Payment, error) {
@@ -359,9 +389,11 @@ func (s *Sale) capture(
 	return money, nil
 }
 
-// finish returns the last step of settling. Its transaction writes the tickets and the sums, and queues a mail if they
-// have changed.
+// finish returns the result of a settling. It writes nothing itself. The worker runs its two functions in one
+// transaction: next.Update stores the sums in the purchase's row, and next.Write stores the tickets and all that
+// depends on them, such as gift cards and the buyer's mail.
 func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *ledger) jobs.Next {
+	// The first settling decides whether the purchase is sold or has failed.
 	next := jobs.Next{Step: jobs.Done}
 	soldAt := p.SoldAt
 	switch {
@@ -388,9 +420,11 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 		p.dates(), cmp.Or(methodOf(money), p.Method), cmp.Or(money.RefundUntilMillis, p.RefundUntil),
 	}
 
-	// The row is stale if an order has changed while this step ran: see settleAgain. The update locks the row, so
-	// isStale stays true or false until the transaction ends. If the first line's event changes, cart_event keeps the
-	// former one. The doubt of a recovery ends if the purchase was unsold so far, whether it is now sold or fails.
+	// The row is stale if an order has changed while this step ran: see settleAgain. next.Update reads that mark for
+	// next.Write. It also locks the row, so the mark cannot change until the transaction ends.
+	//
+	// Two columns are computed in SQL. If the first line's event changes, cart_event keeps the former one. And doubted
+	// is cleared if the purchase was unsold so far, whether it is now sold or fails.
 	var isStale bool
 	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
 		err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,

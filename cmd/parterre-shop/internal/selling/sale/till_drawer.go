@@ -11,9 +11,18 @@ import (
 )
 
 // This file keeps the cash drawers of the tills. A drawer has no table of its own: it is the rows of the table payments
-// that name a till. At a closing, staff count the cash. The closing is a row of payments, too. Its amount is the
-// difference between the counted and the expected cash, and the rows that it has closed have its ID in their column
-// closing.
+// that name a till. Each row is a [Payment], whose Means says how the money moved. There are three kinds of rows:
+//
+//   - A buyer's payment or refund names a purchase. Its means is Cash, or Terminal for a card.
+//   - Cash that staff put in or take out names no purchase (MoveCash).
+//   - A closing is written when staff count the cash (CloseTill). Its amount is the counted less the expected cash. It
+//     writes its ID into the column closing of itself and of all rows that were still open, where that column was "".
+//
+// So the cash in a till is the sum of all its rows, except for those of the terminal. For example, staff put 100 in,
+// and a buyer pays 40 in cash. Staff expect 140, but count 138. The closing has the amount -2, and the three rows add
+// up to 138. That is the Start of the next drawer.
+//
+// Cash may be rounded to the smallest coin. A row's Amount is exact, and Handed adds its rounding (till_rounding.go).
 
 // Drawer is what a till has taken in one currency between two closings.
 type Drawer struct {
@@ -86,11 +95,12 @@ func (d *Drawer) Expected() int64 { return d.Start + d.Payments.Handed(Cash) }
 // Counted returns the cash that was in the drawer at its closing.
 func (d *Drawer) Counted() int64 { return d.Expected() + d.Closing.Amount }
 
-// ofTill is the condition for the rows of a till $1 in a currency $2. The means are listed since, for gift cards, the
-// column till has a card's ID.
+// ofTill is the condition for the rows of a till $1 in a currency $2. It lists the means to keep out the payments by
+// gift card, whose column till has the card's ID.
 const ofTill = `till = $1 and till != '' and currency = $2 and means in ('cash', 'terminal', 'closing')`
 
-// sumOfCash is the beginning of a query for the cash in a till $1, in a currency $2.
+// sumOfCash is a query for the cash in a till $1, in a currency $2: the sum of its cash rows and its closings. Callers
+// append a condition to sum only some of them.
 const sumOfCash = `select cast(coalesce(sum(amount + rounding), 0) as bigint) from payments where ` + ofTill + `
 	and means != 'terminal'`
 
@@ -116,7 +126,8 @@ func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
 	return s.drawer(ctx, &Drawer{Till: c.Till, Currency: c.Currency, Closing: c}, c)
 }
 
-// drawer reads the rows of a closing into d, and the cash that the earlier closings have left.
+// drawer fills d for one closing. d.Start is the sum of all rows that earlier closings have closed, and d.Payments are
+// the rows that this closing has closed.
 func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Drawer, err error) {
 	err = s.Store.QueryRowContext(ctx, sumOfCash+` and closing in (select payment from payments where `+ofTill+`
 		and means = 'closing' and at < $3)`, d.Till, d.Currency, closing.At).Scan(&d.Start)
@@ -184,9 +195,9 @@ func lockDrawers(tx *sql.Tx) error {
 	return err
 }
 
-// CloseTill books the difference between the cash that was counted and the cash that should be there, and closes all
-// rows so far. The closing's ID comes with the form. If the expected cash is not what staff saw, the error is
-// ErrSumChanged.
+// CloseTill closes a till's open drawer. counted is the cash that staff have found in it, and expected is the sum that
+// their page showed. If the drawer's cash has changed since, nothing is closed, and the error is ErrSumChanged. The
+// closing's ID comes with the form, so a form that is sent twice closes once.
 func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 	closing.Means = Closing
 	closing.Closing = closing.ID
@@ -197,6 +208,7 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 			return err
 		}
 
+		// Book the closing's own row, with a time after that of the till's last closing.
 		c := closing
 		err := tx.QueryRow(`select coalesce(max(at), 0) from payments where `+ofTill+` and means = 'closing'`,
 			c.Till, c.Currency).Scan(&c.At)
@@ -213,7 +225,9 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 			return nil
 		}
 
-		// Sales do not wait for the lock. So the rows are closed first, and exactly those are compared with the count.
+		// Close the open rows, and then check the sum of all closed rows. It includes the difference that was just
+		// booked, so it equals counted exactly if expected was right. Sales do not wait for the lock: if the check came
+		// first, a sale could be closed without being checked.
 		_, err = tx.Exec(`update payments set closing = $3 where `+ofTill+` and closing = ''`, c.Till, c.Currency, c.ID)
 		if err != nil {
 			return err
@@ -226,7 +240,7 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 			return ErrSumChanged
 		}
 
-		// The ledger file checks the journal against the cash that was counted last.
+		// Keep the count. The ledger file (finance/reports) checks the shop's books against it.
 		_, err = tx.Exec(`insert into till_counts (till, currency, counted) values ($1, $2, $3)
 			on conflict (till, currency) do update set counted = excluded.counted`, c.Till, c.Currency, counted)
 		return err
@@ -243,7 +257,9 @@ const (
 	redoing = "/right"
 )
 
-// SwapMeans puts right a buyer's payment that was booked as cash and came by card, or the reverse. It adds two rows.
+// SwapMeans corrects a buyer's payment that was booked as cash and came by card, or the reverse. The payment's row
+// stays, and two rows are added. If the row "P" has 40 in cash, "P/wrong" gets -40 in cash, and "P/right" gets 40 by
+// the terminal. A payment that a closing has counted cannot be corrected, and gives ErrClosed.
 func (s *Sale) SwapMeans(id, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		// The statement changes nothing, and only locks the payment, so that no closing takes it meanwhile. It finds no
@@ -269,6 +285,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 		base.Corrects = id
 		base.sealedNote = nil
 
+		// wrong is the row that undoes the payment, including its rounding.
 		wrong := base
 		wrong.ID = id + undoing
 		wrong.Amount = -base.Amount
@@ -277,6 +294,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 			return err
 		}
 
+		// right has the other means. If that is cash, book rounds it anew.
 		right := base
 		right.ID = id + redoing
 		right.Means = map[string]string{Cash: Terminal, Terminal: Cash}[base.Means]
