@@ -7,46 +7,64 @@ import (
 )
 
 // This file arranges a chart's seats for best available, the search that chooses seats for a buyer. The search looks
-// for blocks, which are free seats side by side, with the lowest sum of ranks. It works on bitmaps of rows, and on
-// trees over the rows of each category (tree.go). Everything here is computed from the plan, and never changes
-// afterwards.
-
-// layout is a plan as best available sees it. Its rows are the rows of the plan and the tables sold by seat, ordered by
-// section (rows without a section first), within a section as in the plan. It is compiled with the plan and shared by
-// its events. In a bitmap, each row begins with a new 64-bit word, and the row's bit i stands for its seat i.
+// for blocks, which are free seats side by side, with the lowest sum of ranks. A seat's rank says how good it is, 0
+// best. The search works on bitmaps of rows, and on a tree for each category (tree.go).
 //
-// A line is a row in this order. A bank is the seats of one category in one line, and a cell is the banks of one
-// category in one section. A group is a row or table by its number in the plan.
+// The layout divides the seats in three ways:
+//   - A line is a row, or a table that is sold by seat. Lines are ordered by section, those without one first, and
+//     within a section as in the plan. The plan has another number for a row or table, which is called its group.
+//   - A bank is the seats of one category in one line. The banks of a category are the leaves of its tree.
+//   - A cell is the banks of one category in one section.
+//
+// Take one section with two lines. The digits are the seats' categories, and | is an aisle:
+//
+//	line 0:  0 0 | 1 1
+//	line 1:  0 0 0
+//
+// Banks are numbered by category, and then by line. A bank's mask has bit i set if the line's seat i is in the bank:
+//
+//	bank  category  line  mask    cell
+//	0     0         0     0b0011  0
+//	1     0         1     0b0111  0
+//	2     1         0     0b1100  1
+//
+// So firstBank is {0, 2, 3}: category 0 has the banks from 0 to before 2, and category 1 those from 2 to before 3. In
+// the same way, firstOfLine {0, 2, 3} cuts lineBanks {0, 2, 1} into the banks 0 and 2 of line 0, and bank 1 of line 1.
+// The bitmap linked has 0b0101 for line 0, since only its seats 0 and 2 have a neighbour after them.
+
+// layout is a plan as best available sees it. It is computed from the plan, never changes, and is shared by the plan's
+// events. In a bitmap of seats, each line begins with a new 64-bit word, and the line's bit i stands for its seat i.
+// Each list whose name begins with "first" has one more entry at its end, which says where the last range ends.
 type layout struct {
 	rowLayout
 	banks           []bank   // by category, then line
 	masks           []uint64 // the bitmaps of the banks' seats, one after another; see bank.mask
 	category        []uint16 // by slot; the same slice as Plan.category
 	accessibleBanks []uint32 // banks that have accessible seats
-	firstBank       []uint32 // by category, plus an end marker
-	firstNode       []uint32 // by category, plus an end marker: tree nodes over its banks
+	firstBank       []uint32 // by category: its first bank
+	firstNode       []uint32 // by category: the first inner node of its tree
 	lineBanks       []uint32 // banks of line i: lineBanks[firstOfLine[i]:firstOfLine[i+1]]
-	firstOfLine     []uint32 // by line, plus an end marker
+	firstOfLine     []uint32 // by line: where its banks begin in lineBanks
 	cells           []cell
-	firstCell       []uint32 // by category, plus an end marker
+	firstCell       []uint32 // by category: its first cell
 }
 
 // rowLayout is the part of a layout that does not depend on categories.
 type rowLayout struct {
 	lines      []line
-	lineOf     []uint32 // by group; none for a whole table
+	lineOf     []uint32 // by group: its line; none for a table that is sold whole
 	linked     []uint64 // a bit is set if the next seat is a neighbour: no aisle or end of the row is between them
-	ordinary   []uint64 // neither accessible nor companion
+	ordinary   []uint64 // the seats that are neither accessible nor companion seats
 	accessible []uint64
 	soldAlone  []uint64 // seats, such as accessible ones, that may be left without a free neighbour
 	sums       []uint64 // sums[slot] is the sum of the ranks of all slots before
-	longest    uint32   // seats of the longest run between aisles
+	longest    uint32   // the most neighbours that any line has side by side
 }
 
 // line is a row in the layout's order.
 type line struct {
-	first, count uint32 // slots
-	word         uint32 // first word in the bitmaps
+	first, count uint32 // its first slot, and the number of its seats
+	word         uint32 // its first word in the bitmaps of seats
 	group        uint32
 	section      int32 // -1 for none
 }
@@ -57,7 +75,7 @@ func (l *line) words() int { return int(l.count+63) / 64 }
 // bank is the seats of one category in one row: a leaf of the trees.
 type bank struct {
 	line     uint32
-	mask     uint32 // first word in masks; none in a row of many categories
+	mask     uint32 // its first word in masks; none if its row has no masks: see maxMaskedBanks
 	cell     uint32
 	category uint16
 }
@@ -69,6 +87,7 @@ type cell struct {
 	first   uint32
 }
 
+// newLayout computes the layout of a plan: first the lines, then their bitmaps, and then the banks and cells.
 func newLayout(p *Plan) *layout {
 	l := &layout{category: p.category}
 	l.layRows(p)
@@ -77,7 +96,8 @@ func newLayout(p *Plan) *layout {
 	}
 	l.layBanks(p)
 
-	// With these running sums, the sum of a block's ranks is one subtraction.
+	// With these running sums, the sum of a block's ranks is one subtraction. The ranks 5, 1, 2 give the sums 0, 5, 6,
+	// 8, so the last two seats have 8 - 5 = 3.
 	l.sums = make([]uint64, p.slots+1)
 	for slot, rank := range p.rank {
 		l.sums[slot+1] = l.sums[slot] + uint64(rank)
@@ -98,6 +118,7 @@ func (l *layout) layRows(p *Plan) {
 	}
 	slices.SortStableFunc(l.lines, func(a, b line) int { return cmp.Compare(a.section, b.section) })
 
+	// Tell each group its line, and give each line its words in the bitmaps.
 	l.lineOf = make([]uint32, len(p.rows)+len(p.tables))
 	for i := range l.lineOf {
 		l.lineOf[i] = none
@@ -162,15 +183,17 @@ func (l *rowLayout) eachBank(bySlot []uint16, categories int, show func(bank)) {
 	}
 }
 
-// layBanks divides the rows by category.
+// layBanks divides the lines into banks, and computes all that depends on them: cells, sizes of trees, and masks.
 func (l *layout) layBanks(p *Plan) {
+	// Number the banks by category. Within a category they stay in the order of their lines, and so of their sections.
 	byCategory := make([][]bank, len(p.categories))
 	l.eachBank(p.category, len(p.categories), func(b bank) {
 		byCategory[b.category] = append(byCategory[b.category], b)
 	})
 	l.banks = slices.Concat(byCategory...)
 
-	// A new cell begins where the category or the section changes. A category ends where the next one begins.
+	// Make the cells: a new one begins where the category or the section changes. Each bank also moves the end of its
+	// category behind itself. That end is stored as the beginning of the next category.
 	l.firstBank = make([]uint32, len(p.categories)+1)
 	l.firstCell = make([]uint32, len(p.categories)+1)
 	for i := range l.banks {
@@ -184,7 +207,7 @@ func (l *layout) layBanks(p *Plan) {
 		l.firstCell[b.category+1] = uint32(len(l.cells))
 	}
 
-	// A category without banks has no end yet: it ends where it begins.
+	// A category without banks has no end yet: it ends where it begins. Then count the inner nodes of each tree.
 	l.firstNode = []uint32{0}
 	for c := range p.categories {
 		l.firstBank[c+1] = max(l.firstBank[c+1], l.firstBank[c])
@@ -192,6 +215,7 @@ func (l *layout) layBanks(p *Plan) {
 		l.firstNode = append(l.firstNode, l.firstNode[c]+treeNodes(l.firstBank[c+1]-l.firstBank[c]))
 	}
 
+	// List the banks of each line, and make their masks.
 	l.listBanks()
 	bankOf := make([]uint32, len(p.categories))
 	for i := range l.lines {
@@ -203,7 +227,7 @@ func (l *layout) layBanks(p *Plan) {
 	l.accessibleBanks = slices.Compact(l.accessibleBanks)
 }
 
-// listBanks lists the banks of every line, by category.
+// listBanks fills lineBanks and firstOfLine. The banks of a line are in the order of their categories.
 func (l *layout) listBanks() {
 	// This is a counting sort: the counts by line add up to the place where each line's list begins.
 	l.firstOfLine = make([]uint32, len(l.lines)+1)
@@ -214,6 +238,7 @@ func (l *layout) listBanks() {
 		l.firstOfLine[i+1] += l.firstOfLine[i]
 	}
 
+	// Put each bank into its line's list. next has the next unused place of each list.
 	l.lineBanks = make([]uint32, len(l.banks))
 	next := slices.Clone(l.firstOfLine)
 	for i := range l.banks {
@@ -230,6 +255,7 @@ func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
 	banks := l.ofLine(number)
 	masked := at.words() <= 1 || len(banks) <= maxMaskedBanks
 
+	// Give each bank an empty mask, if the line gets masks, and note in bankOf which bank each category has here.
 	for _, b := range banks {
 		bankOf[l.banks[b].category] = b
 		l.banks[b].mask = none
@@ -239,6 +265,7 @@ func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
 		}
 	}
 
+	// Enter each seat into its bank.
 	for i := range at.count {
 		b := bankOf[p.category[at.first+i]]
 		if p.flags[at.first+i]&SeatAccessible != 0 {

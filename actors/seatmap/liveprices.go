@@ -6,14 +6,20 @@ import (
 	"github.com/parterre/parterre/actors/coder"
 )
 
-// This file implements live prices, a setting of an event. Normally each change of prices adds a book, and a hold pays
-// the prices of the book that it was made with. With live prices, a place costs the price in force when it joins a
-// hold, and a change of prices adds no book, so it can happen any number of times. m.live has the prices in force, and
-// is nil in other events.
+// This file implements live prices, a setting of an event. Normally each change of prices adds a book (pricebook.go),
+// and a hold pays the prices of the book that it was made with. With live prices, a place costs the price in force when
+// it joins a hold. A change of prices then adds no book, so it can happen any number of times: reprice only replaces
+// m.live, which has the prices in force, and is nil in other events.
 //
-// A place's fare keeps the price and the category at which it was taken, so a change of prices touches no hold or
-// order. The event stores each distinct fare once, in the table m.fares (fares.go). A parameter with the name "named"
-// is the fare that the request asks for. An "own price" is one that the caller chose, in place of the listed one.
+// A hold still has a book, and each of its places has a fare, which stores what differs from that book. Say the book
+// has 30.00 for a category, and the price in force rises to 35.00. A seat that was taken before has a fare without a
+// price, and costs 30.00. A seat that joins the same hold afterwards gets a fare with 35.00. So a change of prices
+// touches no hold or order.
+//
+// A Fare is a ticket type and a price, and both are optional. A parameter "named" is the Fare that the request asks
+// for. A keptFare is what the event stores. It adds the category in which the place was taken, and tells a "listed"
+// price, which was in force, from an "own" price, which the caller chose. The event stores each distinct keptFare once,
+// in the table m.fares (fares.go). That table has a limited size, which lacksLiveFares guards.
 
 // maxLiveFares is the number of fares at which an event with live prices refuses new prices, and moves of seats to
 // other categories. The rest of the table is a reserve, so that places can still be sold at all prices in force.
@@ -27,7 +33,7 @@ func (m *Map) pricesNow() *priceBook {
 	return &m.books[m.newestBook()]
 }
 
-// offeredBook returns the price list whose ticket types a change of a hold may name.
+// offeredBook returns the number of the book whose ticket types a change of a hold may name.
 func (m *Map) offeredBook(h *hold) uint16 {
 	if m.live != nil {
 		return m.newestBook()
@@ -35,7 +41,8 @@ func (m *Map) offeredBook(h *hold) uint16 {
 	return h.book
 }
 
-// reprice puts the prices, ticket types and fees of new settings in force, or refuses them.
+// reprice puts the prices, ticket types and fees of the new settings next in force, or refuses them. It serves all
+// events, with or without live prices.
 func (m *Map) reprice(d *decision, next *Config) Code {
 	was := m.config
 	switch {
@@ -47,7 +54,8 @@ func (m *Map) reprice(d *decision, next *Config) Code {
 		return m.refuseAt(d, limitFares)
 	}
 
-	// Live prices need a new price list only for other fees or ticket types.
+	// Add a book. With live prices, that is needed only if the fees differ, or the ticket types in more than their
+	// prices.
 	keepsBook := next.LivePrices && slices.Equal(next.Fees, was.Fees) && sameOffer(next.TicketTypes, was.TicketTypes)
 	if !keepsBook {
 		if added := m.addBook(next); !added {
@@ -75,6 +83,7 @@ func (m *Map) setLivePrices(config *Config) {
 	}
 }
 
+// livePricesElement returns what the prices in force add to the state hash.
 func (m *Map) livePricesElement() uint64 {
 	if m.live == nil {
 		return 0
@@ -84,7 +93,8 @@ func (m *Map) livePricesElement() uint64 {
 }
 
 // fareNow returns the fare that gives a place its present price and category in a hold with the given book, which may
-// be an older one.
+// be an older one. Changes of orders use it in events without live prices, too. now is the price list in force, and own
+// is the hold's book.
 func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
 	now := m.pricesNow()
 	own := &m.books[book]
@@ -106,7 +116,8 @@ func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
 	return fare
 }
 
-// joiningFare returns the fare of a place that joins a hold.
+// joiningFare returns the fare of a place that joins a hold. Without live prices, the hold's book decides the price,
+// unless the request sets one.
 func (m *Map) joiningFare(book uint16, place uint32, named Fare) keptFare {
 	if m.live != nil {
 		return m.fareNow(book, place, named)
@@ -114,9 +125,11 @@ func (m *Map) joiningFare(book uint16, place uint32, named Fare) keptFare {
 	return keptFare{Fare: m.books[book].plainest(named)}
 }
 
-// swappedFare returns the new fare of places that stay in a hold while the request names another fare for them. With
-// live prices, a seat that keeps its ticket type keeps the category in which it was taken. It also keeps its price,
-// unless the request sets a price of its own, or gives up such a price.
+// swappedFare returns the new fare of places that stay in a hold while the request names another fare for them. That is
+// the fare of a joining place, with one exception: with live prices, a seat or whole table that keeps its ticket type.
+//   - If the request sets an own price, the seat gets it, and keeps the category in which it was taken.
+//   - If it sets none, and the seat had none, nothing changes. The seat does not get the price in force.
+//   - If it sets none, and the seat had one, the seat gets the price and the category in force.
 func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	next := m.joiningFare(book, s.place, s.named)
 	if m.live == nil || s.place >= uint32(m.plan.slots) { // the numbers after the slots are areas
@@ -135,14 +148,14 @@ func (m *Map) swappedFare(book uint16, s *swap) keptFare {
 	return next
 }
 
-// lacksLiveFares reports whether prices are live, and the table has no room for the fares of the places p that a
-// request takes.
+// lacksLiveFares reports whether a request must be refused because prices are live and the table of fares is too full.
+// p has the places that the request takes, with the fares that it names, and book is that of their hold.
 func (m *Map) lacksLiveFares(p *picks, book uint16) bool {
 	return len(m.fares.table) >= maxLiveFares && m.live != nil && m.exceedsReserve(p, book)
 }
 
-// exceedsReserve reports whether picked places need fares for which the table has no room. Its part beyond maxLiveFares
-// is reserved for the prices in force, so it takes no new price that a caller has chosen.
+// exceedsReserve reports whether the places p need new fares that the table's reserve, its part beyond maxLiveFares,
+// cannot take. The reserve is for the prices in force, so it takes no new fare with an own price.
 func (m *Map) exceedsReserve(p *picks, book uint16) bool {
 	unknown := map[keptFare]bool{}
 	ownPrice := false
@@ -209,6 +222,8 @@ func (s *snapshot) livePrices() {
 		s.ticketType(t)
 	}
 
+	// The books were read before, and have given the settings their ticket types. Those that were just read replace
+	// them, and may differ only in their prices.
 	if s.Reads {
 		s.Want("live prices", sameOffer(types, m.config.TicketTypes))
 		m.config.LivePrices = true

@@ -7,9 +7,16 @@ import (
 	"strings"
 )
 
-// This file has the event's price lists (books), with their ticket types and fees. It builds and checks them, looks up
-// the price of a place, and computes the amount due after a change of an order. A change of prices adds a book, so that
-// earlier holds keep their prices.
+// This file has the event's price lists (books), with their ticket types and fees. A change of prices adds a book, so
+// that earlier holds keep their prices. liveprices.go has the exception.
+//
+// The event's settings (Config) have a price for each category, the ticket types and the fees. checkTypes checks the
+// types and fees, ownTypes copies them, and addBook makes a book of it all. A book has one flat table of prices. Say
+// the stalls cost 5000 and the balcony 3000. A second ticket type, for children, has the Price 1000, and 2000 for the
+// stalls in its Prices. The table is then {5000, 3000, 2000, 1000}, and a price is at type*categories + category.
+//
+// Each place of a hold has a Fare (fares.go), which may name a ticket type, and a price that overrides the book's.
+// fareIn and priceOf find what such a place costs. answerDue uses these prices to tell what a change of an order costs.
 
 // Amount is an optional amount of money in minor units. The zero value means that no amount was given, so a given
 // amount is stored plus one.
@@ -49,7 +56,8 @@ type priceBook struct {
 	fees   []Fee
 }
 
-// newBook makes a price list of the first type's prices and of ticket types and fees that were checked.
+// newBook makes a price list. prices has those of the first ticket type, by category. types and fees must have been
+// checked.
 func newBook(plan *Plan, prices []int64, types []TicketType, fees []Fee) priceBook {
 	b := priceBook{prices: prices, types: types, fees: fees}
 	for i := 1; i < len(types); i++ {
@@ -58,7 +66,8 @@ func newBook(plan *Plan, prices []int64, types []TicketType, fees []Fee) priceBo
 	return b
 }
 
-// addType appends the prices of a ticket type, whose own prices are in the chart's order of categories.
+// addType appends a ticket type's price for each category: the one in t.Prices, or else t.Price, or else that of the
+// first type. t.Prices must be in the chart's order of categories, so only its first unused entry can match.
 func (b *priceBook) addType(plan *Plan, t *TicketType) {
 	own := t.Prices
 	for category := range plan.categories {
@@ -116,7 +125,7 @@ func (m *Map) addBook(config *Config) bool {
 // newestBook returns the number of the price list in force.
 func (m *Map) newestBook() uint16 { return uint16(len(m.books) - 1) }
 
-// book returns the price list of settings whose prices are in the chart's order of categories.
+// book makes a price list of the settings. Their prices must be in the chart's order of categories.
 func (c *Config) book(plan *Plan) priceBook {
 	prices := make([]int64, len(plan.categories))
 	for i := range c.Prices {
@@ -146,7 +155,8 @@ func (b *priceBook) priceOf(category int, fare Fare) int64 {
 	return b.prices[ticketType*categories+category]
 }
 
-// answerDue sets the amount to be paid or refunded after an order was changed. r is the receipt of that request.
+// answerDue sets ans.Due, the amount to be paid after an order was changed; below 0, it is to be refunded. That is the
+// order's total in ans, less its total before the change. r is the request's receipt, so a retry gets the same amount.
 func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.code != CodeOK || limit.discards(ans) { // the caller will discard an answer that is too long
 		return
@@ -156,8 +166,9 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 		return
 	}
 
-	// r.about is the hold's epoch after the change. The total before the change comes from the roster of the epoch
-	// before it. Without that roster, the amount is unknown.
+	// Look for the places before the change. Each change of places begins a new epoch, and r.about is the epoch after
+	// this one. h.past begins a list of rosters, which have the places of past epochs. Without the roster of the epoch
+	// before, the amount is unknown.
 	ans.HasDue = false
 	h := m.holds.at(r.hold)
 	for i := h.past; i != none; i = m.rosters.at(i).next {
@@ -168,9 +179,10 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 	}
 }
 
-// totalOf returns a hold's total while it had the places of a roster.
+// totalOf returns a hold's total, with its fees, while it had the places of a roster. A roster lists them as a chain of
+// claims: one for each seat or table, and for the places of an area that have one fare.
 func (m *Map) totalOf(h *hold, past *roster) (total int64) {
-	var charged feeBase
+	var charged feeBase // counts the places on which fees are charged
 	for i := past.first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
 		var place Place
@@ -187,7 +199,7 @@ func (m *Map) totalOf(h *hold, past *roster) (total int64) {
 	return total
 }
 
-// checkTypes checks ticket types and fees.
+// checkTypes checks the ticket types and fees of the settings: first their numbers, and then each by itself.
 func (c *Config) checkTypes(plan *Plan) *ConfigError {
 	types, fees := len(c.TicketTypes), len(c.Fees)
 	switch {
@@ -237,6 +249,7 @@ func checkKey(key string, seen map[string]bool) *ConfigError {
 	return nil
 }
 
+// check checks a ticket type. first says that it is the first of its list, and seen has the keys of those before it.
 func (t *TicketType) check(plan *Plan, first bool, seen map[string]bool) *ConfigError {
 	if e := checkKey(t.Key, seen); e != nil {
 		return e
@@ -283,9 +296,10 @@ func sameType(a, b TicketType) bool {
 	return a.Key == b.Key && a.Price == b.Price && a.BoxOfficeOnly == b.BoxOfficeOnly && slices.Equal(a.Prices, b.Prices)
 }
 
-// element returns what a price list adds to the state hash. fold and finish are the steps of the hash function
-// (hash.go). Where two values share a word, the one that fits into a byte has the low 8 bits.
+// element returns what the price list with that number adds to the state hash. fold and finish are the steps of the
+// hash function (hash.go). Where two values share a word, the one that fits into a byte has the low 8 bits.
 func (b *priceBook) element(number int) (sum uint64) {
+	// Only the first type's prices are hashed from the table. The others follow from the ticket types.
 	categories := len(b.prices) / max(1, len(b.types))
 	for category, price := range b.prices[:categories] {
 		sum += bookElement(number*categories+category, price)

@@ -5,22 +5,28 @@ import (
 	"slices"
 )
 
-// This file has two ways in which best available chooses seats that need not be neighbours. scatter is the last resort
-// for a party that can sit neither side by side nor in rows behind each other. takeBest serves a party that wants the
-// best seats wherever they are. Both leave their choice in s.scratch.chosen.
+// This file has two ways in which best available chooses seats that need not be neighbours. seatFrom (choose.go) calls
+// both, and they leave their choice in s.scratch.chosen. takeBest serves a party that wants the best seats wherever
+// they are. scatter is the last resort for a party that can sit neither side by side nor in rows behind each other.
 //
-// s.l is the chart's layout (layout.go): a line is a row, and a bank is the seats of one category in one row. A seat's
-// rank says how good it is, 0 best. kind says whether only ordinary seats may be used, or accessible and companion
-// seats, too. Bitmaps have 64 rows or seats in a word, and x &= x - 1 clears the lowest set bit.
+// scatter walks over the free seats in the order of their slots, and looks at each run of as many seats as the party
+// has: a window. slide feeds it the seats of one row, and push scores each window. For a party of 3, the free slots 2,
+// 7, 8, 10 and 15 give three windows: 2 to 8, 7 to 10, and 8 to 15. Their distances are 6, 3 and 7, so the party gets
+// the slots 7, 8 and 10.
+//
+// A seating is the event's state for best available: s.free has a bit for each free seat, and s.open one for each row
+// with a free seat. s.l is the chart's layout (layout.go): a line is a row, and a bank is the seats of one category in
+// one row. A seat's rank says how good it is, 0 best. kind says whether only ordinary seats may be used, or accessible
+// and companion seats, too. Bitmaps have 64 rows or seats in a word, and x &= x - 1 clears the lowest set bit.
 
 // window holds the last free seats of a walk through the hall, one for each member of the party.
 type window struct {
-	slots []uint32 // a ring
+	slots []uint32 // a ring: each new seat overwrites the oldest
 	next  int      // index for the next seat: in a full ring, the oldest seat
 	full  bool
 	ranks uint64 // sum of the ranks of the seats in the ring
-	best  uint64 // score of the best window so far: its distance from first to last slot, then its ranks
-	first uint32 // its first slot
+	best  uint64 // score of the best window so far (see push); noScore = no window was full yet
+	first uint32 // the first slot of that best window
 }
 
 // scatter chooses the free seats that are nearest to each other in the order of slots, in one section if one has
@@ -32,7 +38,8 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 	}
 	w := &window{slots: s.scratch.window[:party], best: noScore}
 
-	// First walk section by section, over the rows that have a free seat. s.open is the bitmap of these rows.
+	// First walk section by section, over the rows that have a free seat. The window is emptied at each new section, so
+	// it never has seats of two.
 	section := int32(-2) // no row has this section: -1 means none
 	for word, rows := range s.open {
 		for ; rows != 0; rows &= rows - 1 {
@@ -57,7 +64,7 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 	return w.best != noScore
 }
 
-// slide moves the window over those free seats of a row that the request allows, and keeps the best window in
+// slide moves the window over those free seats of the line number that the request allows, and keeps the best window in
 // scratch.chosen.
 func (s *seating) slide(w *window, number uint32, kind int) {
 	l := s.l
@@ -84,15 +91,17 @@ func (s *seating) slide(w *window, number uint32, kind int) {
 	}
 }
 
+// empty takes all seats out of the window. The best score so far stays.
 func (w *window) empty() {
 	w.next = 0
 	w.full = false
 	w.ranks = 0
 }
 
-// push moves the window to the next seat, and reports whether it is the best so far.
+// push adds a seat to the window, in place of the oldest if it is full. It reports whether the window is now full, and
+// the best so far.
 func (w *window) push(l *layout, slot uint32) bool {
-	// layout.sums has running sums, so the difference of two neighbours is a seat's rank.
+	// Keep the sum of the ranks up to date. l.sums has running sums, so l.sums[slot+1] - l.sums[slot] is a seat's rank.
 	oldest := &w.slots[w.next]
 	if w.full {
 		w.ranks -= l.sums[*oldest+1] - l.sums[*oldest]
@@ -121,7 +130,7 @@ func (w *window) push(l *layout, slot uint32) bool {
 	return true
 }
 
-// allowed reports whether a bank is in the categories and sections that the request asks for.
+// allowed reports whether the bank with that number is in the categories and sections that the request asks for.
 func (s *seating) allowed(number uint32) bool {
 	filter := &s.scratch
 	b := &s.l.banks[number]
@@ -132,8 +141,9 @@ func (s *seating) allowed(number uint32) bool {
 	return ok
 }
 
-// takeBest chooses the best single seats one by one. It removes each seat from the tree before it looks for the next.
-// Afterwards it puts all seats back, since only the hold takes them.
+// takeBest chooses the best single seats one by one. A search tree (tree.go) gives the best free seat that the request
+// allows. flip hides that seat, so that the tree gives the next best. At the end all seats are made free again, since
+// this is only a choice: the hold takes them later.
 func (s *seating) takeBest(party, kind int) {
 	c := s.class(kind) // the search trees for this kind of seats
 	c.ask(0)           // updates the tree of single seats, which has the index 0
@@ -148,7 +158,7 @@ func (s *seating) takeBest(party, kind int) {
 	}
 }
 
-// flip takes a seat temporarily, for the choice of best ranks, or puts it back.
+// flip marks a free seat as taken, or a taken seat as free, in s.free and in c's tree of single seats.
 func (s *seating) flip(c *class, slot uint32) {
 	number := s.l.lineOf[s.plan.group[slot]] // plan.group has the plan's number of the seat's row
 	row := &s.l.lines[number]

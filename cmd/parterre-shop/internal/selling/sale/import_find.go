@@ -11,9 +11,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file reads what imports from another ticket system have brought. Staff may load a file again, or a later export
-// of the same orders. So an "old order" from a file is compared with the purchase that it has become, and its places
-// are matched with that purchase's tickets. An "evening" is one event of a subscription.
+// This file reads what imports from another ticket system have brought. An OldOrder is an order as the import's file
+// has it. Each of its places is an OldPlace, which names one event, or all coming events ("evenings") of a
+// subscription. The import turns the old order into a purchase.
+//
+// Staff may load a file again, or a later export of the same orders. So compareImport tells whether an old order still
+// agrees with its purchase, and ticketsFor finds the ticket that each of its places has become. [Sale.Import] calls
+// both, and FindImported only compares. The functions at the end of the file list the imports and sum them up.
 
 // FindImported compares an old order with its purchase, and writes nothing. It returns nil if the order is not
 // imported, or is taken back.
@@ -43,16 +47,17 @@ func (s *Sale) HasImport(ctx context.Context, key string) (bool, error) {
 	return exists, err
 }
 
-// compareImport compares an old order with what its purchase was sold with. A later file lacks the events that have
-// begun since, so these do not count, and neither does the price of a subscription with such an event.
+// compareImport compares an old order with what its purchase was sold with: the places, the prices, and whether it is
+// paid. A later file lacks the events that have begun since, so these do not count. If a subscription has lost evenings
+// in that way, the prices of subscriptions are not compared.
 func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*ImportedOrder, error) {
 	found := &ImportedOrder{ID: p.ID, Import: p.Import, IsNew: p.IsNew}
 	if p.IsNew { // it has just been made from this order, so there is nothing to compare
 		return found, nil
 	}
 
-	// asked counts the places of the old order, and has counts those of the purchase. Each side has two sums of prices,
-	// whose key says whether they are for subscriptions.
+	// Count the old order's side, which is called "asked". A PlaceAt is a place at one event, so a subscription's seat
+	// for five evenings counts as five. askedSum has two sums of prices: of single tickets, and of subscriptions.
 	const ofSingles, ofSubscriptions = false, true
 	asked := map[PlaceAt]int{}
 	askedSum := map[bool]int64{}
@@ -65,6 +70,7 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 		}
 	}
 
+	// Count the purchase's side, which is called "has", in the same way. A "season" is a subscription.
 	has := map[PlaceAt]int{}
 	hasSum := map[bool]int64{}
 	isShortened := false // a subscription has evenings that do not count
@@ -84,6 +90,8 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 		}
 	}
 
+	// Compare the two sides. The difference has room for one pair of sums: those of the single tickets if they differ,
+	// and else those of the subscriptions. IsPaidBefore says that the purchase was imported as a paid order.
 	isPaid := o.ReserveUntil == 0
 	d := ImportDifference{OnlyAsked: placesBeyond(asked, has), OnlyHere: placesBeyond(has, asked), Currency: p.Currency}
 	switch {
@@ -112,7 +120,8 @@ func placesBeyond(one, other map[PlaceAt]int) (places []PlaceAt) {
 	return places
 }
 
-// withoutPast returns the events that are asked for, or have yet to take place.
+// withoutPast returns those of a line's events that count in a comparison: the events that the old order names
+// (isAsked), and any others that have not begun and are neither cancelled nor deleted.
 func (s *Sale) withoutPast(ctx context.Context, events []string, isAsked map[string]bool) (left []string, _ error) {
 	for _, key := range events {
 		if isAsked[key] {
@@ -138,9 +147,11 @@ type soldTicket struct {
 	total                   int64
 }
 
-// ticketsFor returns the names of the tickets of an old order's places, by place and then by evening. A name is "" if
-// the ticket has ended or is not found. Equal places of an area get their tickets in the order of the sale.
+// ticketsFor returns the names of the tickets that an old order's places have become. names[i][k] belongs to the place
+// o.Places[i] at its event k. A name is "" if the ticket has ended or is not found. Equal places of an area get their
+// tickets in the order of the sale.
 func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]string, error) {
+	// Read the purchase's tickets from the copy, and group them by event, with those of subscriptions apart.
 	type kind struct {
 		event    string
 		isSeason bool
@@ -160,6 +171,7 @@ func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]st
 		}
 	}
 
+	// Each place takes the best match out of its group, so that no ticket is given twice.
 	names := make([][]string, len(o.Places))
 	for i, place := range o.Places {
 		names[i] = make([]string, len(place.Events))
@@ -174,12 +186,13 @@ func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]st
 	return names, nil
 }
 
-// findTicket returns the index of the ticket that is most like the place at one of its evenings, or -1.
+// findTicket returns the index of the ticket that is most like the place at one of its evenings, or -1. The ticket must
+// have the place's label. In an area many do, so the price and the type decide, and then the order of the list.
 func (pl *OldPlace) findTicket(tickets []soldTicket, evening int) int {
 	best := -1
 	bestLikeness := -1
 	for i, t := range tickets {
-		// The same price counts more than the same type.
+		// The likeness is 3 for the same price and type, 2 for the price alone, 1 for the type alone, and else 0.
 		hasSamePrice := t.total == pl.PriceAt(evening)
 		hasSameType := t.ticketType == cmp.Or(pl.Type, t.ticketType) // a place without a type matches any
 		likeness := 2*store.Bit(hasSamePrice) + store.Bit(hasSameType)
@@ -214,8 +227,8 @@ func (s *Sale) Imports(ctx context.Context) ([]ImportSum, error) {
 	})
 }
 
-// ImportedAmounts returns the old prices of an import's paid orders and the old balances of its gift cards, by
-// currency.
+// ImportedAmounts returns, by currency, the sum of the old prices of an import's paid orders and the old balances of
+// its gift cards. What was paid in the old system is a payment with the means Opening.
 func (s *Sale) ImportedAmounts(ctx context.Context, name string) (map[string]int64, error) {
 	const query = `select currency, cast(sum(amount) as bigint) from (
 			select currency, (select coalesce(sum(m.amount), 0) from payments m

@@ -13,12 +13,20 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
-// This file writes and reads invoices. An invoice never changes: whenever settling finds that a purchase's bill differs
-// from all that was invoiced so far, it writes a further invoice or a credit note about the difference.
+// This file writes and reads invoices. A purchase's Bill says what it costs now, line by line. An invoice is not
+// corrected: when the bill changes, the purchase gets a further invoice, or a credit note, about the difference. If
+// three tickets at 20.00 were invoiced and one is returned, the credit note has one line: -1 ticket at 20.00.
 //
-// A new invoice is hidden ("unrecorded") until the purchase's record in the cluster has its number. So a database that
-// is restored from a backup cannot give out a number again that somebody has seen. A "restored" invoice is one that a
-// recovery has rebuilt from such a record.
+// An invoice comes about in these steps:
+//  1. beginBilling marks the purchase as one that gets invoices, at its checkout or later through AskForInvoice.
+//  2. A worker runs the step Settle. There planBilling (invoice_billing.go) calls nextInvoice for the difference.
+//  3. The transaction that ends the step calls writeInvoice. The invoice has its number now, but is still hidden
+//     ("unrecorded").
+//  4. Settle runs once more. keepRecord (repair_record.go) writes the number into the purchase's record in the cluster,
+//     and only then shows the invoice and queues its mail.
+//
+// So the cluster has every number that anybody has seen, and a database that is restored from a backup cannot give it
+// out again. A recovery rebuilds the lost invoices from those records (repair_invoices.go). They are called "restored".
 
 // ByInvoice stands in place of a payment's name where the buyer pays by bank transfer.
 const ByInvoice = "invoice"
@@ -35,8 +43,8 @@ func (p *Purchase) HidesCodes() bool { return p.Billing == Withheld || p.Billing
 
 // Invoice is a row of invoices. It is a credit note if its total is below 0.
 type Invoice struct {
-	Number    int64  // its key, which people never see
-	Printed   string // its number on paper
+	Number    int64  // the shop's own count of all invoices, and the row's key
+	Printed   string // the number that people see, such as R2027-0042
 	Reference string // the payment reference for a bank transfer, as programs write it
 	Purchase  string
 	At        int64
@@ -47,8 +55,8 @@ type Invoice struct {
 	PayUntil  int64
 	Account   remittance.Account
 	To        remittance.Address
-	Facts     *InvoiceFacts // nil = an earlier version wrote it
-	// IsRestored says that a recovery has written it. Its number and sums are those that were sent, but nothing else.
+	Facts     *InvoiceFacts // what was true of the purchase at that time; nil = an earlier version wrote it
+	// IsRestored says that a recovery has written it. Only its numbers and sums are sure to be those that were sent.
 	IsRestored   bool
 	isUnrecorded bool
 }
@@ -56,7 +64,7 @@ type Invoice struct {
 // InvoiceLine is a line of a bill with its name, which outlives the event.
 type InvoiceLine struct {
 	BillLine
-	Name string `json:"name"`          // its event, and in a second line the kind of place
+	Name string `json:"name"`          // the event's name and, in a second line of text, the kind of place
 	Day  string `json:"day,omitempty"` // of its event, as 2027-03-26; "" = it has none
 	// IsUntaxed marks gift cards and donations, to which VAT does not apply.
 	IsUntaxed bool `json:"untaxed,omitempty"`
@@ -106,14 +114,13 @@ func (s *Sale) InvoicesOf(ctx context.Context, p *Purchase) (Invoices, error) {
 	return s.FindInvoices(ctx, `purchase = $1 order by number`, p.ID)
 }
 
-// InvoicesBelow returns the newest invoices whose numbers are below a number. If number is 0, it returns the newest of
-// all invoices.
+// InvoicesBelow returns up to limit invoices whose Number is below number, the newest first. If number is 0, it begins
+// with the newest of all invoices.
 func (s *Sale) InvoicesBelow(ctx context.Context, number int64, limit int) (Invoices, error) {
 	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, limit)
 }
 
-// FindInvoices returns the invoices that meet a condition in SQL. It leaves out an invoice until the cluster has its
-// number, so that no number which anybody has seen comes again after a restore.
+// FindInvoices returns the invoices that meet which, a condition in SQL. It leaves out those that are still unrecorded.
 func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (Invoices, error) {
 	all, err := s.readInvoices(ctx, which, args...)
 	if err != nil {
@@ -122,7 +129,7 @@ func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (Inv
 	return slices.DeleteFunc(all, func(i Invoice) bool { return i.isUnrecorded }), nil
 }
 
-// readInvoices works like [Sale.FindInvoices], and includes the invoices that no record has yet.
+// readInvoices works like [Sale.FindInvoices], and includes the unrecorded invoices.
 func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all Invoices, err error) {
 	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address,
 		taxes, printed, facts, reference, restored = 1, unrecorded = 1 from invoices where `
@@ -157,7 +164,8 @@ func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
 	return json.Unmarshal([]byte(text), into)
 }
 
-// beginBilling makes settle write invoices for a purchase. The purchase's row in people must exist.
+// beginBilling makes the step Settle write invoices for the purchase id from now on. billing is Invoiced or Withheld,
+// and to is the recipient. The purchase's row in people must exist.
 func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *remittance.Address) error {
 	seller, err := ReadSeller(context.Background(), tx)
 	if err != nil {
@@ -206,7 +214,8 @@ func (s *Sale) ReplacesImported(ctx context.Context, p *Purchase) (bool, error) 
 	return slices.ContainsFunc(earlier, (*Purchase).IsPaidBefore), nil
 }
 
-// AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.
+// AskForInvoice gets an invoice for a purchase that was paid without one. It has the purchase settled again, which
+// writes the invoice. From then on, changes of the purchase get further invoices or credit notes.
 func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Address) error {
 	if p.Billing != "" { // the form was sent twice
 		return nil
@@ -216,7 +225,7 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 	}
 
 	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
-		// resume has the purchase settled again, which writes the invoice. nil = there is no action of staff to record.
+		// resume makes the step Settle due. nil = there is no action of staff to record.
 		if err := s.resume(tx, p.ID, nil); err != nil {
 			return err
 		}
@@ -224,8 +233,9 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Ad
 	})
 }
 
-// nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does. It does not
-// write that invoice, but it may give a restored invoice its lines.
+// nextInvoice returns the invoice or credit note that is due for a purchase, or nil if none is. bill is what the
+// purchase costs now. The ledger l (settle_ledger.go) says which money goes back with this settling. The result has no
+// number yet, and is not written. The only write here gives a restored invoice its real lines.
 func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledger) (*Invoice, error) {
 	earlier, err := s.InvoicesOf(ctx, p)
 	if err != nil {
@@ -235,10 +245,10 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 		return nil, nil
 	}
 
-	// The difference is the bill less all that was invoiced so far.
+	// Work out the difference: the bill, less the lines of all earlier invoices and credit notes (net).
 	var differs Bill
 	for _, line := range bill {
-		line.IsFee = false // invoices of earlier versions lack this mark, and equal lines must compare as equal
+		line.IsFee = false // invoices do not store this mark, and equal lines must compare as equal
 		differs.add(&line)
 	}
 	for _, billed := range earlier.net() {
@@ -246,9 +256,10 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 		differs.add(&billed.BillLine)
 	}
 
+	// Make an invoice of the difference, with the VAT that no earlier invoice has stated. None is due if nothing
+	// differs, or if only lines of fees differ and their sum is 0.
 	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs), VAT: earlier.taxesLeft(bill)}
 	isFee := func(l InvoiceLine) bool { return l.Category == "" }
-	// No invoice is due if the total is the same and only lines of fees differ.
 	if next.Total() == 0 && len(slices.DeleteFunc(slices.Clone(next.Lines), isFee)) == 0 {
 		return nil, nil
 	}
@@ -256,10 +267,13 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 		return nil, err
 	}
 
-	// A restored invoice has only sums, in lines of the category restoredSum. If the real lines come to the same total
-	// and VAT, they become its lines, and no new invoice is due. next.VAT is empty if the VAT is the same. A bill may
-	// itself have a restored sum in place of the lines of deleted events. That sum has only one of their VAT rates, so
-	// the VAT is not compared then.
+	// Complete a restored invoice, if that explains the difference. Such an invoice has only sums, in lines of the
+	// category restoredSum. Say it has a sum of 60.00, and the bill has three tickets at 20.00. The difference then
+	// takes the sum off and adds the tickets, so its total is 0 and it has no VAT. Added to the restored invoice, it
+	// leaves just the three tickets, and no new invoice is due.
+	//
+	// A bill may itself have a restored sum in place of the lines of deleted events. That sum has only one of their VAT
+	// rates, so the VAT is not compared then.
 	isVATRight := len(next.VAT) == 0 ||
 		slices.ContainsFunc(bill, func(l BillLine) bool { return l.Category == restoredSum })
 	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight {
@@ -269,7 +283,8 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 		return nil, err
 	}
 
-	// The ledger has the sums after this settling, and p those before it.
+	// Note what was paid, and where money goes back to with this invoice. l has the sums after this settling, and p
+	// those before it, so their difference is what is new.
 	next.Facts = s.factsOf(next, earlier, p, l.money.Captured)
 	next.Facts.Refunded = max(0, l.money.Refunded-p.Refunded) + l.toCredit
 	next.Facts.ToGiftCard = l.toGiftCard + l.newlyBlocked
@@ -277,7 +292,8 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	next.Facts.Undecided = l.undecided
 	next.Facts.Owed = max(0, l.owed()-p.Owed)
 
-	// Only [Sale.Readdress] changes the recipient.
+	// Find the recipient. The first invoice goes to the buyer's stored address, and each later one to the address of
+	// the one before. Only [Sale.Readdress] changes it.
 	if len(earlier) > 0 {
 		next.To = earlier.Last().To
 		return next, nil
@@ -296,8 +312,8 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledge
 	return next, nil
 }
 
-// linesOf turns the lines of a bill into lines of an invoice, with the names that they had on the last invoice that
-// lists them. It leaves out lines whose quantity is 0.
+// linesOf turns the lines of a bill into lines of an invoice, and leaves out those whose quantity is 0. A line that one
+// of these invoices lists gets the name that it had on the last of them. Any other line has no name yet.
 func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
 	known := map[BillLine]InvoiceLine{} // by the line without its quantity
 	for i := range all {
@@ -329,8 +345,8 @@ func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language stri
 	return nil
 }
 
-// writeInvoice gives an invoice the next number, and writes it. The number rises in the same transaction, so none is
-// skipped. The purchase's next settling publishes it.
+// writeInvoice gives an invoice its two numbers, its time, the seller's account and a payment reference, and writes it.
+// The counter rises in the same transaction, so no number is skipped.
 func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
 	i.Account = remittance.Account{} // a repeated transaction must not scan into the values of its first try
 	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).

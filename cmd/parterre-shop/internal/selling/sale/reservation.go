@@ -16,10 +16,16 @@ import (
 
 // A reservation is a cart of the till that is kept for a person until a deadline. No money is booked for it until it is
 // paid, which works as for any cart. This file has what staff do with it, and reservation_keep.go what the shop does
-// meanwhile.
+// meanwhile. Reserve makes a reservation, which then waits in the step Cart. TakeToTill opens it at a till, PutBack
+// leaves it again, and Release ends it.
 //
-// Staff can also send a caller a link for paying online. Such an order waits in the step Pay, and this file lets staff
-// release it, or take it back to the till.
+// Staff can also send a caller a link for paying online. Such an order waits in the step Pay, with a page open at the
+// provider. TakeToTill and Release work for it, too. Both first call closeLink, which moves it to the step Back. That
+// step closes the page, and leads through Hold to Cart. If the buyer has paid meanwhile, the sale goes on instead.
+//
+// Sale.change commits a write, and then runs the purchase's steps until it has to wait. A purchase is "busy" while a
+// worker runs one of its steps. A change then fails with ErrBusy, and whenFree and changeWhenFree try it again.
+// Reservable, PageOpen, GivenUp and BeforeConfirm are sets of steps (purchase_steps.go).
 
 // Reasons why a reservation has ended.
 const (
@@ -65,8 +71,8 @@ func (s *Sale) ReservedFor(ctx context.Context, event string) ([]string, error) 
 }
 
 // Reserve keeps a cart of the till for a person, or gives a reservation another person and deadline. until is in
-// milliseconds; 0 = the usual deadline. Gift cards get back what they have paid of the cart (their "shares"). A cart
-// that has changed since p was read gives ErrSumChanged. a is the entry for the order's history.
+// milliseconds; 0 = the usual deadline. Gift cards get back what they have paid of the cart. a is the entry for the
+// order's history. If the cart has changed since p was read, the error is ErrSumChanged.
 func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64, a *orderhistory.Action) error {
 	until, begins, err := s.checkReservation(ctx, p, until)
 	if err != nil {
@@ -74,6 +80,7 @@ func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64
 	}
 
 	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
+		// Lock the cart, and check that it is still the one that staff have seen.
 		current, err := seizeCart(tx, p.ID, Cart)
 		if err != nil {
 			return err
@@ -89,7 +96,7 @@ func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64
 			}
 		}
 
-		// A new edition ends the link that was mailed to another person.
+		// Write the person and the deadline. If the link was mailed to another person, a new edition ends that link.
 		if s.WasMailedToOther(current, who.Mail) {
 			current.Edition = rand.Text()
 		}
@@ -107,7 +114,8 @@ func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64
 	})
 }
 
-// checkReservation returns the deadline of a cart that can be reserved, and when its first performance begins.
+// checkReservation checks that a cart can be reserved until the wanted time; 0 = the usual deadline. It returns the
+// deadline, and when the first performance begins. A cart with Request.Instead is an exchange of tickets.
 func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) (until, begins int64, err error) {
 	switch {
 	case !p.Request.ByStaff || !Reservable.Has(p.Step):
@@ -129,10 +137,11 @@ func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) 
 	return until, begins, nil
 }
 
-// checkMayKeep returns ErrMayNotReserve unless the shop can extend a purchase's holds as often as it likes.
+// checkMayKeep returns ErrMayNotReserve unless the shop can extend a purchase's holds as often as it likes. It finds
+// that out by extending the hold of the first line.
 func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
-	// An overriding extension does not use up one of the extensions that the event allows, but needs the role box_office.
-	// One is tried here, on a copy of the first line so that p stays as it is.
+	// An overriding extension does not use up one of the extensions that the event allows, but needs the role
+	// box_office. The line is copied, so that p stays as it is.
 	first := *p.Lines[0]
 	const isOverriding = true
 	const noKey = "" // the call needs no idempotency key
@@ -143,9 +152,9 @@ func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
 	return err
 }
 
-// reserve returns the function that writes a reservation's deadline. begins is when its first performance begins. It
-// goes into the column reserved_for, which so holds a time and not a person, and lets the deadline follow if the
-// performance is moved. If it is 0, the next step Hold fits the deadline to the performances.
+// reserve returns the function that writes a reservation's deadline, until. begins is when its first performance
+// begins, and is stored in the column reserved_for. When the step Hold finds another beginning there than the present
+// one, it fits the deadline to the performance. So a caller can pass 0 to have that done.
 func (p *Purchase) reserve(until, begins int64) func(*sql.Tx) error {
 	return p.set(`reserved_until = $2, pay_until = $2, reserved_for = $3`, until, begins)
 }
@@ -171,7 +180,7 @@ func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
 	return p, ErrNoCart
 }
 
-// PutBack ends a till's work on a reservation. Gift cards get their shares back, and added places stay reserved.
+// PutBack ends a till's work on a reservation. Gift cards get back what they have paid, and added places stay reserved.
 func (s *Sale) PutBack(ctx context.Context, id string) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		// The move from Cart to Cart makes the reservation due now, so that it is checked.
@@ -195,6 +204,7 @@ func (s *Sale) TakeToTill(ctx context.Context, id string) error {
 		return err
 	}
 
+	// Only an order that waits for its link gets a write, which makes it a reservation as it leaves the step Pay.
 	var reserve func(*sql.Tx) error
 	switch {
 	case p.IsReserved(): // waking it makes a worker compare it with its holds before anybody pays
@@ -235,8 +245,8 @@ func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) erro
 	return p.reserve(until, dates.begins), nil
 }
 
-// closeLink closes the payment page of a purchase from staff. write, if not nil, runs in the transaction that moves the
-// purchase to the step Back. The result says where the purchase then stands:
+// closeLink closes the payment page of a purchase from staff, if it waits for its link. write, if not nil, runs in the
+// transaction that moves the purchase to the step Back. With or without a link, the result says where it then stands:
 //   - nil: it waits as a cart.
 //   - ErrNoCart: it is not from staff, or has ended without a sale.
 //   - ErrCancelling: it is a reservation, and one of its performances is being cancelled.
@@ -292,6 +302,7 @@ func (s *Sale) Release(ctx context.Context, id string, a *orderhistory.Action) e
 			return err
 		}
 
+		// The purchase waits as a cart now. The step Undo gives its places back.
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			isSeized, err := moveOn(tx, id, Cart, Undo)
 			if err != nil {

@@ -16,41 +16,53 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// This file is the second half of settling. It compares all that was paid for a purchase (its funds) with what its
-// orders cost, gives the surplus back, and opens cases for the money that needs a person.
+// This file is the second half of the step Settle. The first half (settle.go) has found what the purchase's orders
+// cost, and has captured the payment. Then settleMoney, near the end of this file, does the rest:
+//  1. newLedger adds up what was paid (funds), and divides what exceeds the cost by the ways back (surplus). Money that
+//     needs a person becomes a Case, which staff see as an open item. settle_cases.go lists the kinds.
+//  2. The provider is asked for its part of the surplus. refundFailed handles an error.
+//  3. The step's last transaction calls ledger.write, which writes the cases and books the parts that go to gift cards
+//     and to an earlier purchase. Staff pay out their part later; a case tells them to.
 //
-// Credit is money that moves between purchases when tickets are exchanged: the old purchase lends it, and the new one
-// borrows it. "By hand" is money that staff take or give, at a till or by bank transfer.
+// Money goes back through the provider first, then by hand, then to gift cards, and last as credit. Each way gives back
+// at most what came that way, except that staff also pay out for some gift cards that have ended. Say a buyer has paid
+// 50.00 online, 20.00 in cash and 30.00 by gift card, and keeps tickets for 10.00. Of the surplus of 90.00, the
+// provider refunds 50.00, staff hand out 20.00, and the card gets 20.00.
+//
+// "By hand" is money that staff take or give, at a till or by bank transfer. Credit is money that moves between
+// purchases when tickets are exchanged: the old purchase lends it, and the new one borrows it. A case is "settled" when
+// staff have closed it.
 
 // undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
 const undecidedFor = 24 * time.Hour
 
-// ledger compares all that was paid with what the order costs. Money goes back through the provider first, then from
-// staff by hand, then to gift cards, and last to the purchase that has paid for an exchange. Each way gives back at
-// most what came that way.
+// ledger is what one settling is to do with a purchase's money: what goes back by which way, and which cases apply.
 type ledger struct {
 	p     *Purchase
 	money *pay.Payment // the payment, as the provider reports it
-	known []Case       // open and settled ones, as the table has them
+	known []Case       // the purchase's cases before this settling, open and settled ones
 	found []Case       // the cases that apply now
 	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
 	// staff may be paying that in another way.
 	refund int64
-	// toGiftCard and toCredit go back when the ledger is written. outstanding becomes [Purchase.Outstanding].
+	// toGiftCard and toCredit go back when the ledger is written. outstanding is what the buyer still has to pay, or,
+	// below 0, what staff have to hand out.
 	toGiftCard, toCredit, outstanding int64
 	doubted                           int64 // would go back, and waits for staff after a recovery
 	blocked, undecided                int64 // see the fields of these names in the type surplus
-	newlyBlocked                      int64 // the share of blocked cards that the buyer has not been told of yet
+	newlyBlocked                      int64 // the part of blocked that the buyer has not been told of yet
 }
 
 // funds are what the shop has of a purchase's money.
 type funds struct {
-	// provider is what the provider has kept. outside is the sum of the purchase's rows in the table payments.
+	// provider is what the provider has kept. outside is all other money: the sum of the purchase's Payments.
 	provider, outside int64
-	// These are parts of outside: from gift cards, from the old tickets of an exchange, and to later exchanges. lent is
-	// not above 0.
+	// These are parts of outside. gifts came from gift cards, and borrowed from the old tickets of an exchange. lent
+	// went to later exchanges, and so is 0 or negative. The rest of outside is byHand.
 	gifts, borrowed, lent int64
-	// These are parts of gifts, from cards that have ended: returned, blocked without a reason, and blocked for fraud.
+	// These are the parts of gifts whose cards have ended since (giftcard_ended.go). returned: the ticket that bought
+	// the card was cancelled. undecided: staff have blocked the card without a reason. blocked: they have done so for
+	// fraud.
 	returned, undecided, blocked int64
 }
 
@@ -98,12 +110,14 @@ func (f funds) beyond(total int64) (s surplus) {
 	return s
 }
 
-// shareAmongCards adds money that gift cards have paid to a surplus. Staff pay out the shares of ended cards first,
-// since nobody could spend the money there. Valid cards follow, and cards that are blocked for fraud come last.
+// shareAmongCards adds amount, which gift cards have paid, to the surplus s. The shares of returned and of undecided
+// cards come first. Staff pay these out, since nobody could spend the money on such a card. Valid cards follow, and
+// cards that are blocked for fraud come last. If a returned card has paid 10.00 and a valid one 20.00, an amount of
+// 25.00 is 10.00 from staff and 15.00 to the valid card.
 func (f funds) shareAmongCards(s *surplus, amount int64) {
-	// Staff may have paid out more than the provider and the tills have taken. That excess was the gift cards' money,
-	// and has used up their shares in the same order. take returns how much of amount a share still covers, and deducts
-	// it.
+	// Staff may have paid out more than the provider and the tills have taken. That excess, paidOut, was the gift
+	// cards' money, and has used up their shares in the same order. take returns how much of amount the rest of a share
+	// covers, and lowers amount by that.
 	paidOut := max(0, -f.provider-f.byHand())
 	take := func(share int64) int64 {
 		taken := min(amount, max(0, share-paidOut))
@@ -121,8 +135,9 @@ func (f funds) shareAmongCards(s *surplus, amount int64) {
 
 // newLedger works out what goes back for a purchase that costs a total, and which cases apply. It moves no money.
 //
-// The calls of add and owe below name a case's kind, the last part of its ID, its amount, and a detail for staff, which
-// may be "". A call with the amount 0 adds no case.
+// It begins with the whole surplus, and then takes out of it what must not be sent now. add only notes a case; owe also
+// takes the case's amount off l.refund. Both get the case's kind, the last part of its ID, its amount, and a detail for
+// staff, which may be "". With the amount 0, they do nothing.
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
 	back := l.funds().beyond(total)
@@ -132,8 +147,8 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 	l.blocked = back.blocked
 	l.undecided = back.undecided
 
-	// The money of a failed refund is with the seller again, so it counts as a surplus. owe keeps the shop from sending
-	// it a second time.
+	// Note the refunds that have not reached the buyer. The money of a failed one is with the seller again, so it
+	// counts as a surplus. owe keeps the shop from sending it a second time.
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:
@@ -145,6 +160,7 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		}
 	}
 
+	// Note the buyer's complaints to the bank.
 	for _, d := range money.Disputes {
 		kind := CaseDispute
 		if d.IsLost {
@@ -153,8 +169,9 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		l.add(kind, d.ID, d.Amount, d.Why)
 	}
 
-	// The provider lists no refund that it has refused or left undecided. Only the cases from refundFailed tell of
-	// those. A refused refund waits for staff. An unclear refund waits until the provider can no longer make it.
+	// Do not repeat a refund that the provider has refused or left unclear. The provider does not list these, so only
+	// the cases from refundFailed tell of them. A refused refund waits for staff. An unclear refund waits until the
+	// provider can no longer make it.
 	for _, kind := range []string{CaseRefused, CaseUnclear} {
 		c := l.find(p.caseID(kind, l.serial(kind)))
 		if c != nil && (kind == CaseRefused || time.Since(time.UnixMilli(c.Since)) < undecidedFor) {
@@ -162,7 +179,8 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		}
 	}
 
-	// No money moves by itself if staff may have paid it already, or if a recovery has left it in doubt.
+	// Hold all money back if staff may have paid it already, since they have dealt with the purchase while it was stuck
+	// (isSettledByHand). Do the same if a recovery has left the purchase in doubt.
 	l.holdBlocked()
 	if p.isSettledByHand {
 		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard+l.toCredit, "")
@@ -177,10 +195,12 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		l.toCredit = 0
 	}
 
+	// If the payment's method takes no refunds any more, staff must send the money in another way.
 	if isTooOld(money.RefundUntilMillis) {
 		l.owe(CaseTooOld, l.serial(CaseTooOld), l.refund, "")
 	}
 
+	// Note what staff have to collect, or to hand out.
 	missing := max(0, total-l.covered())
 	l.add(CaseMissing, l.serial(CaseMissing), missing, "")
 	l.add(CaseGiveBack, l.serial(CaseGiveBack), back.giveBack, "")
@@ -222,6 +242,7 @@ func (l *ledger) funds() funds {
 	return f
 }
 
+// caseID returns the ID of a case. The same cause gives the same ID in each settling, so it opens only one case.
 func (p *Purchase) caseID(kind, name string) string { return p.ID + "/" + kind + "/" + name }
 
 func (p *Purchase) newCase(kind, name string, amount int64, detail string) *Case {
@@ -235,6 +256,7 @@ func (p *Purchase) newCase(kind, name string, amount int64, detail string) *Case
 	return c
 }
 
+// newCase works like Purchase.newCase, but names the payment as the provider shows it, if that name is known.
 func (l *ledger) newCase(kind, name string, amount int64, detail string) *Case {
 	c := l.p.newCase(kind, name, amount, detail)
 	c.Payment = cmp.Or(l.money.Reference, c.Payment)
@@ -242,8 +264,10 @@ func (l *ledger) newCase(kind, name string, amount int64, detail string) *Case {
 }
 
 // serial returns the last part of the ID for a case of a kind that has no ID at the provider. It is the number of such
-// cases that staff have settled, so a later case gets a new ID. For an unclear refund it also has the number of the
-// payment's refunds: when another appears, the provider has made it after all, and the old case no longer applies.
+// cases that staff have settled: "0" at first, and "1" once they have settled that case, so that the next one is new.
+//
+// For an unclear refund it also has the number of the payment's refunds, as in "0.2". When another refund appears, the
+// provider has made it after all. The ID then changes, and the old case no longer applies.
 func (l *ledger) serial(kind string) string {
 	settled := 0
 	for i := range l.known {
@@ -258,6 +282,7 @@ func (l *ledger) serial(kind string) string {
 	return fmt.Sprint(settled)
 }
 
+// find returns the known case with an ID, or nil.
 func (l *ledger) find(id string) *Case {
 	if i := slices.IndexFunc(l.known, func(c Case) bool { return c.ID == id }); i >= 0 {
 		return &l.known[i]
@@ -286,7 +311,7 @@ func (l *ledger) add(kind, name string, amount int64, detail string) bool {
 	return true
 }
 
-// owe adds a case for money that the provider is not to be asked for.
+// owe adds a case like add. If it does, it takes the amount off l.refund, so that the provider is not asked for it.
 func (l *ledger) owe(kind, name string, amount int64, detail string) {
 	if l.add(kind, name, amount, detail) {
 		l.refund -= amount
@@ -300,7 +325,8 @@ func (l *ledger) await() {
 
 // write writes the cases, and books what goes back to gift cards and to an earlier purchase.
 func (l *ledger) write(tx *sql.Tx) error {
-	// A case ends with its cause. The ledger does not know the causes of some kinds, and leaves those cases alone.
+	// Drop the open cases that no longer apply. The ledger does not know the causes of some kinds, and leaves those
+	// alone.
 	for i := range l.known {
 		c := &l.known[i]
 		isFromElsewhere := c.Kind == CaseUnknown || c.Kind == CaseRestored || c.Kind == CaseUnfinished ||
@@ -314,6 +340,7 @@ func (l *ledger) write(tx *sql.Tx) error {
 		}
 	}
 
+	// Open the cases that apply now, or bring their amounts up to date.
 	for i := range l.found {
 		if err := l.found[i].open(tx); err != nil {
 			return err
@@ -323,6 +350,7 @@ func (l *ledger) write(tx *sql.Tx) error {
 		}
 	}
 
+	// Book the money that goes back without the provider and without staff.
 	if err := returnToGiftCards(tx, l.p.ID, l.toGiftCard); err != nil {
 		return err
 	}
@@ -398,7 +426,8 @@ func (s *Sale) logCase(c *Case) {
 		"payment", c.Payment, "amount", c.Amount, "currency", c.Currency, "detail", c.Detail)
 }
 
-// settleMoney gives back what was taken beyond the order's cost, and finishes the purchase. The payment's state decides
+// settleMoney gives back what was taken beyond the cost of the orders, and returns the end of the step Settle. sold has
+// those orders with their total and their bill, and money is the payment at the provider. The payment's state decides
 // what is to be done, since the provider forgets idempotency keys after a day.
 func (s *Sale) settleMoney(
 	ctx context.Context, p *Purchase, t *jobs.Task, sold *soldOrders, money *pay.Payment,
@@ -411,6 +440,7 @@ func (s *Sale) settleMoney(
 		}
 	}
 
+	// Have the provider refund its part. The ledger is then made again, from the payment that shows this refund.
 	l := newLedger(p, money, known, sold.total)
 	if l.refund > 0 {
 		// The key counts the earlier refunds. So a repeated step sends the same key until the payment shows this
@@ -422,7 +452,8 @@ func (s *Sale) settleMoney(
 		l = newLedger(p, money, known, sold.total)
 	}
 
-	// Only a purchase that gets invoices has a Billing. For all others, b stays empty.
+	// Prepare two further writes. b has the next invoice, and stays empty for a purchase that gets no invoices.
+	// reverseOldIncome is for orders that were imported from another system (import_books.go).
 	var b billingUpdate
 	if p.Billing != "" {
 		if b, err = s.planBilling(ctx, p, sold, l); err != nil {
@@ -434,6 +465,7 @@ func (s *Sale) settleMoney(
 		return jobs.Next{}, err
 	}
 
+	// Put the step's last transaction together: the tickets and sums (finish), the ledger, and the invoice (bill).
 	s.report(l)
 	next := s.finish(ctx, p, sold, l)
 	next.Write = store.InOrder(next.Write, l.write)
@@ -453,10 +485,14 @@ func (s *Sale) settleMoney(
 	return next, nil
 }
 
-// refundFailed handles an error from a refund. If the provider has refused it, or has left open whether it was made, it
-// opens a case and schedules another settling. An undecided partial refund must not be sent again with a new
-// idempotency key, since it could be made twice. A refund of all that is left is safe, since the provider refuses a
-// second one. So that error is returned, as any other is, and the step is tried again.
+// refundFailed handles an error from a refund. In two cases it opens a case and schedules another settling, in which
+// newLedger finds that case and holds the refund back:
+//   - The provider has refused the refund.
+//   - The provider has left open whether it has made a partial refund. Sent again with a new idempotency key, that
+//     refund could be made twice.
+//
+// Any other error is returned, and the step is tried again. That includes an undecided refund of all that is left,
+// which is safe to repeat, since the provider refuses a second one.
 func (s *Sale) refundFailed(l *ledger, t *jobs.Task, err error) (jobs.Next, error) {
 	kind := CaseRefused
 	switch {

@@ -17,9 +17,17 @@ import (
 // tickets are refunded, or until they are exchanged for another subscription. Passing a ticket on, or exchanging it for
 // another date, keeps the right.
 //
-// Past events may be deleted from the cluster by then, so the tickets come from the shop's copy.
+// subscribedSeats does the work, for one Line of a purchase. Such a line has one Part, which is one order, for each
+// performance. For each of them, seasonTickets reads the tickets, markExchanged finds out what has become of the
+// cancelled ones, and assignTickets gives each seat its ticket. A subscribedSeat then tells whether it renews, and with
+// which label and ticket type. Past events may be deleted from the cluster by then, so the tickets come from the shop's
+// copy.
+//
+// RegularSeats asks this for one line. SeatsToKeep and SubscribersAt ask it for all subscriptions of some events,
+// through renewalsAt.
 
-// subscribedSeat is a seat of a subscription with its ticket for each performance.
+// subscribedSeat is a seat of a subscription with its ticket for each performance. Its record.Seat has two labels: Sold
+// is the seat that the subscription was sold with, and Regular is the seat that staff have put in its place, or "".
 type subscribedSeat struct {
 	record.Seat
 	tickets []seasonTicket
@@ -38,18 +46,23 @@ type seasonTicket struct {
 // keepsRight reports whether the ticket keeps the right to renew its seat.
 func (t seasonTicket) keepsRight() bool { return t.isValid || t.isExchanged }
 
+// has reports whether a ticket is one of the seat's, and is valid.
 func (s *subscribedSeat) has(ticket string) bool {
 	return slices.ContainsFunc(s.tickets, func(t seasonTicket) bool { return t.name == ticket && t.isValid })
 }
 
+// renews reports whether the seat may be renewed: at least one ticket keeps the right, and none was given up.
 func (s *subscribedSeat) renews() bool {
 	isGivenUp := func(t seasonTicket) bool { return t.isGivenUp }
 	return slices.ContainsFunc(s.tickets, seasonTicket.keepsRight) && !slices.ContainsFunc(s.tickets, isGivenUp)
 }
 
-// label returns the regular seat. That is Regular if it is set, and otherwise the seat that the subscription was sold
-// with. There is one exception: if all tickets have gone to one other seat, and the line has no note of that, it
-// returns that seat. In releases up to 0.4.0 staff could not name a regular seat, and another chart may rename a seat.
+// label returns the regular seat. The seat must have a ticket. The first of these that applies is the result:
+//   - Regular, if staff have named one.
+//   - The soldSeat of the tickets, if they all agree. That is normally Sold. It is another seat if all tickets have
+//     gone there and the line has no note of that: in releases up to 0.4.0 staff could not name a regular seat, and
+//     another chart may rename a seat.
+//   - Sold.
 func (s *subscribedSeat) label() string {
 	seat := s.tickets[0].soldSeat
 	if slices.ContainsFunc(s.tickets, func(t seasonTicket) bool { return t.soldSeat != seat }) {
@@ -76,7 +89,8 @@ func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client
 	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
 }
 
-// RegularSeatsAfter works like [Sale.RegularSeats], without the tickets that a plan refunds.
+// RegularSeatsAfter works like [Sale.RegularSeats], but as if a plan had been carried out: the tickets that it refunds
+// do not count as valid. pl.old is the purchase that the plan would change.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
 	seats, err := s.subscribedSeats(ctx, pl.old, l)
 	if err != nil {
@@ -96,7 +110,8 @@ func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regula
 	return regular, nil
 }
 
-// subscribedSeats returns the seats of a sold subscription.
+// subscribedSeats returns the seats of a sold subscription with their tickets, also those that no longer renew. It
+// returns nil for a line that is no subscription, or is not sold.
 func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats []*subscribedSeat, _ error) {
 	for _, seat := range l.regularSeats() {
 		seats = append(seats, &subscribedSeat{Seat: seat})
@@ -106,13 +121,15 @@ func (s *Sale) subscribedSeats(ctx context.Context, p *Purchase, l *Line) (seats
 	}
 	slices.SortFunc(seats, func(a, b *subscribedSeat) int { return CompareLabels(a.Sold, b.Sold) })
 
-	// A ticket that was passed on to a friend still keeps the subscriber's right, so the friends' orders count, too.
+	// Collect all orders that may have the tickets. A ticket that was passed on to a friend still keeps the
+	// subscriber's right, so the friends' orders count, too.
 	given, err := s.givenParts(ctx, p.ID)
 	if err != nil {
 		return nil, err
 	}
 	parts := slices.Concat(p.PartsOf(l), given, p.lost) // p.lost has the orders that a restored cluster lacks
 
+	// For each performance, read the tickets of its orders, and give them to the seats.
 	for _, event := range l.Events() {
 		var tickets []seasonTicket
 		for _, part := range parts {
@@ -182,7 +199,8 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 		return nil
 	}
 
-	// names lists the tickets that an exchange has cancelled, and evenings those of them that became single tickets.
+	// Read the exchanges of this order's tickets. purchase has the new tickets. names lists the tickets that the
+	// exchange has cancelled, and evenings those of them that became single tickets, both with spaces between them.
 	type exchange struct{ purchase, names, evenings string }
 	const query = `select purchase, names, evenings from exchanges where event = $1 and order_id = $2 and at > 0`
 	all, err := store.All(s.Store.Rows(ctx, query, part.Event, part.Hold), func(x *exchange) []any {
@@ -192,6 +210,8 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 		return err
 	}
 
+	// A ticket that became a single ticket, or that a friend has exchanged, keeps the right while its new ticket is
+	// valid. Any other was given up. kept has the valid new tickets, by the names of the old ones.
 	for _, x := range all {
 		kept, err := s.NewTickets(ctx, x.purchase)
 		if err != nil {
@@ -201,7 +221,7 @@ func (s *Sale) markExchanged(ctx context.Context, part Part, tickets []seasonTic
 			switch t := &tickets[i]; {
 			case t.isValid || !slices.Contains(strings.Fields(x.names), t.name): // this exchange did not cancel it
 			case slices.Contains(strings.Fields(x.evenings), t.name) || !isSubscribers:
-				_, t.isExchanged = kept[t.name] // its new ticket is still valid
+				_, t.isExchanged = kept[t.name]
 			default:
 				t.isGivenUp = true
 			}
@@ -230,8 +250,9 @@ func (s *Sale) laterExchanges(ctx context.Context, p *Purchase) (all []string, _
 	return slices.Compact(all), nil
 }
 
-// assignTickets gives each seat its ticket among the tickets of one performance. A ticket whose sold seat is unknown,
-// since it was moved and the line has no note of that, goes to a seat that has got none.
+// assignTickets gives each seat its ticket among the tickets of one performance: first the ticket that was sold for it.
+// A ticket matches no seat if it was moved and the line has no note of that. Such tickets go to the seats that have got
+// none, in order. With the seats A-1 and A-2, and tickets for A-2 and C-7, A-1 gets the ticket for C-7.
 func assignTickets(seats []*subscribedSeat, tickets []seasonTicket) {
 	var remaining []*subscribedSeat
 	for _, seat := range seats {
@@ -253,11 +274,11 @@ func assignTickets(seats []*subscribedSeat, tickets []seasonTicket) {
 // seat now. For another seller's subscription, only seat and ticketType are set.
 type renewal struct{ purchase, line, sold, seat, ticketType string }
 
-// renewalsAt returns the rights of the subscriptions for any of some events. With a seat, it reads only the
-// subscriptions that ever had a ticket for it.
+// renewalsAt returns the rights of the subscriptions for any of some events. If seat is not "", it reads only the
+// purchases that ever had a subscription's ticket for that seat, but returns their other seats as well.
 func (s *Sale) renewalsAt(ctx context.Context, events []string, seat string) ([]renewal, error) {
-	// The shop's own subscriptions are worked out from their purchases. Of other sellers', only the valid tickets are
-	// known.
+	// Find the subscriptions by their tickets, whose types begin with "season". An order without a purchase is another
+	// seller's. Nothing more is known of it, so each of its valid tickets counts as a right.
 	purchases, others := map[string]bool{}, map[renewal]bool{}
 	for _, event := range events {
 		for scan := range s.Store.Rows(ctx, `select coalesce(p.purchase, ''), t.place, t.ticket_type
@@ -277,6 +298,7 @@ func (s *Sale) renewalsAt(ctx context.Context, events []string, seat string) ([]
 		}
 	}
 
+	// The rights of the shop's own subscriptions are worked out from their purchases.
 	all := slices.Collect(maps.Keys(others))
 	for id := range purchases {
 		own, err := s.renewalsOf(ctx, id, events)
