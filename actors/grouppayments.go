@@ -8,21 +8,34 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// This file decides payments, which are confirmations, for groups of events. It keeps the rule for payments: a shop
-// gives the money back after a final refusal, so an idempotency key that got such a refusal must never buy, and a key
-// that has bought must never get one. Either answer spends the key.
+// This file keeps the rule for payments in confirmations for a group of events. A shop gives the money back after a
+// final refusal. So an idempotency key that has got such a refusal must never buy, and a key that has bought must never
+// get one. Either answer spends the key.
 //
 // The events remember the answers, and the partition remembers that a key is spent. Both forget after a day, but not at
-// the same moment, while orders stay. So a confirmation looks for its orders before it is refused. It knows them by its
-// key, or by its reference, which is the shop's own name for the payment. The trial is the first step, in which each
-// event answers without changing anything. Joint holds were made one by one, and are paid together.
+// the same moment, while orders stay. So a confirmation looks for its orders before it is refused (readOrders). It
+// knows them by its key, or by its reference, which is the shop's own name for the payment.
+//
+// A groupStep (group.go) is one command while it is decided. s.parts has a command for each event. s.results has their
+// answers in the trial, in which nothing changes. A fingerprint is the hash of a request's content, and tells a retry
+// from another request with the same key. Joint holds were made one by one, and are paid together.
+//
+// decidePayment looks the key up, calls decide in group.go, and records the key afterwards. decide calls back into this
+// file at four points, in this order:
+//
+//  1. confirmForgotten answers in place of the trial if the partition does not know the hold.
+//  2. paidBefore answers after the trial if the payment has orders already.
+//  3. answerSpent answers if the key is spent, unless the events repeat a valid answer (repeatsValidAnswer).
+//  4. refuseTotal answers if the parts do not cost what the caller expects.
 
 // decidePayment decides a confirmation whose key the caller chose, and records the key if the answer spends it. If the
 // table of spent keys has no room, it answers "overloaded" in place of a final refusal that it could not remember.
 func (s *groupStep) decidePayment() (command.Result, error) {
 	keys := &s.p.state.spentKeys
 	limit := s.p.limits.spentKeys
-	// The key is stored under one or two names (grouproutes.go). The last is its name in requests for the group.
+
+	// A key that is spent already needs no new record, and s.spent keeps decide from selling. Any other key needs room.
+	// It is stored under one or two names (grouproutes.go), of which the last is its name in requests for the group.
 	names := s.namesOfKey()
 	s.spent = keys.find(names[len(names)-1])
 	if s.spent != nil {
@@ -32,6 +45,7 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 		return tooManyPayments(), nil
 	}
 
+	// Decide, and go on only if the answer spends the key.
 	result, err := s.decide()
 	if err != nil {
 		return result, err
@@ -42,14 +56,15 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	}
 
 	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
-	// Here only an event knew that another request has spent the key. That request's fingerprint is unknown, and the
-	// event's refusal names the answer that it got.
+	// The partition did not know the key, so a mismatch means that another request has used it in an event. That
+	// request's fingerprint is unknown, and the event's refusal names the answer that it got.
 	if answer.Code == seatmap.CodeIdempotencyMismatch {
 		spent.fingerprint = 0
 		spent.code = firstAnswer(answer)
 	}
 
-	// Refusals may fill only a quarter of the table, so that they leave room for purchases.
+	// Record the key. A new purchase (Created) is always recorded. All other answers may fill only a quarter of the
+	// table, so that they leave room for purchases.
 	switch {
 	case answer.Created || keys.count() < limit/4:
 		for _, name := range names {
@@ -88,12 +103,14 @@ func (s *groupStep) repeatsValidAnswer() bool {
 	return s.repeated()
 }
 
-// answerSpent answers a confirmation whose key is spent, if the events have no answer to repeat. It sells nothing.
+// answerSpent answers a confirmation whose key is spent, if the events have no answer to repeat. It sells nothing. The
+// answer is the payment's orders, or else the refusal that this same request has got, or else CodeIdempotencyMismatch.
 func (s *groupStep) answerSpent() (command.Result, error) {
 	bought := s.spent.code == seatmap.CodeOK
 	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
 
-	// The orders answer the request that bought them. After a refusal, the request's reference may still have orders.
+	// If the key has bought, only the same request gets the orders. If it was refused, there may still be orders with
+	// the request's reference.
 	if (bought && sameRequest) || (!bought && s.c.Request.Reference != "") {
 		result, found, err := s.readOrders(bought)
 		if err != nil {
@@ -110,13 +127,14 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 	return command.Result{Answer: keyWasUsed(s.spent.code)}, nil
 }
 
-// paidBefore reports whether this payment has bought before although its trial does not simply repeat that purchase,
-// and then returns the answer. That happens if the trial has refused a part, or if the events know the key from
-// different requests.
+// paidBefore runs after the trial, and keeps a payment that has bought from being refused. The trial may refuse it if
+// an event has forgotten the key, for example. If paid is true, result is the answer: the orders, or else
+// CodeIdempotencyMismatch, after which no shop refunds. Otherwise decide goes on. It also does for a plain retry, in
+// which all events repeat their orders.
 func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
-	// The trial shows what the events know about the key.
-	bought := false      // under this key
-	sameRequest := false // an event knows the key from this very request
+	// Collect what the events know about the key.
+	bought := false      // an event has sold under this key, to this request or to another
+	sameRequest := false // an event has answered this very request before, with an order or a refusal
 	for i := range s.results {
 		a := &s.results[i].Answer
 		repeatsOrder := a.Replayed && a.Code == seatmap.CodeOK
@@ -125,6 +143,7 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 		bought = bought || repeatsOrder || boughtForOther
 	}
 
+	// Choose whether to look for the orders.
 	passed := s.refusing() < 0 // no part was refused in the trial
 	switch {
 	case passed && (s.repeated() || (!bought && s.disagreement().Code == seatmap.CodeOK)):
@@ -143,6 +162,7 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 		}
 	}
 
+	// No orders answer the request. If the key has bought all the same, the refusal must be one that causes no refund.
 	if !bought {
 		return command.Result{}, false, nil
 	}
@@ -157,6 +177,7 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 // orders. If only some are, and the trial's refusal would cause a refund, the answer is CodeIdempotencyMismatch, after
 // which no shop refunds.
 func (s *groupStep) readOrders(anyReference bool) (result command.Result, found bool, err error) {
+	// Ask each event for the order that has the ID of its part.
 	reads := make([]command.Command, len(s.parts))
 	results := make([]command.Result, len(s.parts))
 	for i := range s.parts {
@@ -170,7 +191,7 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 		return result, false, err
 	}
 
-	// The matching orders form a step of their own, only to be joined into one answer.
+	// Collect the orders that count. They are put into a second groupStep only so that its method answer can join them.
 	orders := groupStep{c: s.c, hold: &groupHold{id: s.c.Request.ID}}
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK && (anyReference || a.Reference == s.c.Request.Reference) {
@@ -183,6 +204,7 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 	if len(orders.parts) == 0 {
 		return result, false, nil
 	}
+	// If only some joint holds are orders, the mismatch counts as found only where it prevents a refund.
 	if s.joint() && len(orders.parts) < len(s.parts) {
 		return command.Result{Answer: s.keyHasSucceeded()}, s.wouldRefundReference(), nil
 	}
@@ -202,6 +224,7 @@ func (s *groupStep) wouldRefundReference() bool {
 // confirmForgotten answers the confirmation of a group's hold that the partition does not know. It forgets a hold after
 // a day, but the events keep its orders.
 func (s *groupStep) confirmForgotten() (command.Result, error) {
+	// Without the hold, its events are unknown. So each event that may have an order gets a part, for readOrders.
 	events, err := s.eventsToAsk()
 	if err != nil {
 		return command.Result{}, err

@@ -2,13 +2,25 @@ package seatmap
 
 import "math/bits"
 
-// This file finds the blocks of a bank, for best available. A bank is the seats of one category in one row, a block is
-// some free neighbours among them, and a single is a free seat that is left without a free neighbour (allocation.go).
-// All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
-// means the lower seats, and "right" the higher ones.
+// This file finds the blocks of one bank, for best available (allocation.go has the rules). A bank is the seats of one
+// category in one row, and a block is some free neighbours among them. A single is a free seat that is left without a
+// free neighbour. Some seats, such as accessible ones, are sold alone by their nature, and never count as singles. The
+// orphan rule is the event's setting that may forbid leaving a single.
 //
-// Some seats, such as accessible ones, are sold alone by their nature, and never count as singles. The orphan rule is
-// the event's setting that may forbid leaving a single. A run is a longest chain of free neighbours.
+// A caller first calls look, which finds all blocks of one size, and then bestOf, which picks the best of them. Both
+// are methods of seating, the state of the search. It has the free seats (s.free), and the layout of the rows (s.l).
+//
+// All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
+// means the lower seats, and "right" the higher ones. For example, these are the bitmaps for blocks of three, in a row
+// without an aisle in which seat 5 is sold:
+//
+//	seat    0 1 2 3 4 5 6 7
+//	free    1 1 1 1 1 0 1 1
+//	joints  1 1 1 1 0 0 1 0   this seat and the next are free neighbours
+//	starts  1 1 1 0 0 0 0 0   two joints in a row begin here, and so does a block of three
+//	clean   1 0 1 0 0 0 0 0   the block 1-2-3 is not clean, since it leaves the singles 0 and 4
+//
+// If the orphan rule refuses singles, seat 1 is also taken out of starts.
 
 // bankBlocks are the blocks of one size in one bank.
 type bankBlocks struct {
@@ -20,7 +32,7 @@ type bankBlocks struct {
 	free      []uint64 // the free seats of the row, of any category
 	soldAlone []uint64 // these seats are never singles; nil = every seat can be one
 	joints    []uint64 // this seat and the next one are free neighbours
-	run       []uint64 // scratch memory of look
+	run       []uint64 // scratch memory, in which look counts the joints in a row
 }
 
 // look fills v with the blocks of size seats in the bank of that number. kind is the class of seats that may be used:
@@ -32,6 +44,7 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 	v.size = uint32(size)
 	v.at = &l.lines[v.bank.line]
 
+	// Take this row's part of the bitmaps of the whole chart.
 	words := v.at.words()
 	first := int(v.at.word)
 	v.free = s.free[first : first+words]
@@ -54,19 +67,22 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 	v.joints = v.joints[:words]
 	v.run = v.run[:words]
 
+	// A row of up to 64 seats takes a shorter way to the same result.
 	if words == 1 {
 		v.lookWord(linked[0], refuse)
 		return
 	}
 
-	// A joint is a pair of free neighbours. v.run gets the joints between seats that fit, and size-1 of these in a row
-	// are a block. later(bitmap, i, 1) gives each seat the bit of the seat on its right.
+	// Find the joints. v.joints gets all of them, since a seat of any category can become a single. v.run gets only
+	// those between seats that fit. later(bitmap, i, 1) gives each seat the bit of the seat on its right.
 	for i := range linked {
 		v.joints[i] = v.free[i] & later(v.free, i, 1) & linked[i]
 		v.run[i] = fit[i] & later(fit, i, 1) & linked[i]
 	}
+
+	// A block begins where size-1 joints of v.run follow each other. In the loop, a bit of v.run says that "have"
+	// joints in a row begin at its seat. A round can double that number: for a block of 6, it is 1, 2, 4, 5.
 	if size > 1 {
-		// A bit of v.run says that "have" joints in a row begin at its seat. A step can double that number.
 		for have := 1; have < size-1; {
 			step := min(have, size-1-have)
 			for i := range v.run {
@@ -117,9 +133,11 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 	v.clean[0] = clean
 }
 
-// markClean finds the starts that leave no single: a single is left on a side where exactly one free seat is joined to
-// the block, and is not sold alone by its nature. The orphan rule allows a single where the run has exactly one seat
-// more than the block: no choice avoids it.
+// markClean fills v.clean with the starts of the blocks that leave no single. If refuse is set, it also takes the
+// blocks that the orphan rule forbids out of v.starts.
+//
+// The rule allows a single on one side if the other side has no free neighbour, since no choice avoids it then. For
+// example, three of four free neighbours always leave one.
 func (v *bankBlocks) markClean(refuse bool) {
 	last := int(v.size) - 1
 	for i := range v.starts {
@@ -130,6 +148,7 @@ func (v *bankBlocks) markClean(refuse bool) {
 		right := later(v.joints, i, last)
 		right2 := later(v.joints, i, last+1)
 
+		// A neighbour that has no further one would be a single, unless it is sold alone by its nature.
 		leftOne, rightOne := left&^left2, right&^right2
 		if v.soldAlone != nil {
 			leftOne &^= earlier(v.soldAlone, i, 1)
@@ -143,7 +162,8 @@ func (v *bankBlocks) markClean(refuse bool) {
 	}
 }
 
-// later returns word i of the bitmap shifted down by some seats: bit j is about seat j+by.
+// later returns word i of a bitmap in which each seat has the bit of the seat that is "by" seats to its right. Beyond
+// the end of the bitmap, all bits are 0.
 func later(bitmap []uint64, i, by int) uint64 {
 	at := i + by>>6 // a word has 64 seats
 	shift := by & 63
@@ -158,7 +178,7 @@ func later(bitmap []uint64, i, by int) uint64 {
 	return word
 }
 
-// earlier returns word i of the bitmap shifted up by one or two seats: bit j is about seat j-by.
+// earlier is like later, for the seat that is one or two seats to the left.
 func earlier(bitmap []uint64, i, by int) uint64 {
 	word := bitmap[i] << by
 	if i > 0 {

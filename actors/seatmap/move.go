@@ -9,13 +9,22 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file decides a move, which gives an event another chart and keeps its orders. A move never edits the event's
-// map. It builds a new map in the other chart, and carries the orders, categories and allotments over (type transfer).
-// The new map replaces the old one only after every check has passed, so a refusal or a dry run changes nothing. The
-// old map stays for a day to answer retries (moved.go).
+// This file decides a move, which gives an event another chart and keeps its orders. It builds a new map in the other
+// chart, and only at the end puts that in the place of the old map. So a refusal or a dry run changes nothing.
 //
-// The heir of a seat is the same seat in the new chart, perhaps under another label (moveheirs.go). A variable called
-// in is the number of an allotment.
+//  1. Map.move checks that the event may move now, and makes an empty map in the new chart.
+//  2. transfer.run fills that map with the categories (movecategories.go), the orders (moveorders.go), the blocked
+//     places and the allotments. It refuses the move if a sold place finds no place there.
+//  3. transfer.end carries the check-ins and the metadata over, and replaces the old map. That stays for a day, to
+//     answer retries (moved.go).
+//
+// Two questions are asked about an old seat. Its target is the seat that its buyer gets: the one that the request
+// names, or else the one with the same label. Its heir is the same seat in the new chart, which takes over its category
+// and allotment (moveheirs.go). The two differ if the request only gives a buyer another seat. An order is reseated if
+// one of its places is renamed or replaced, and the old ticket for that place is then void.
+//
+// The type move (recorder.go) has nothing to do with OpMove: it describes a place whose status changes. A variable or
+// field called "in" is the number of an allotment.
 
 // MoveRequest holds the fields of OpMove, which moves the event to another chart.
 type MoveRequest struct {
@@ -61,6 +70,7 @@ func (m *Map) move(d *decision) Code {
 		return CodeUnknownChart
 	}
 
+	// An event keeps only maxKeptMaps earlier maps, so it may have to wait until the oldest is dropped.
 	if at := m.nextMoveMillis(); m.level >= feature.KeptMaps && at > d.now {
 		next := time.UnixMilli(at + 999).UTC().Format(time.RFC3339) // rounded up
 		return d.refuse(CodeInUse, "The event was moved eight times within a day. The next move is possible at "+next+".")
@@ -74,6 +84,7 @@ func (m *Map) move(d *decision) Code {
 		return d.refuse(CodeHoldsOpen, "The last hold expires at "+time.UnixMilli(last).UTC().Format(time.RFC3339)+".")
 	}
 
+	// Make the empty new map. It has the event's settings, with the request's prices if there are any.
 	config := *m.config
 	if len(q.Prices) > 0 {
 		config.Prices = q.Prices
@@ -93,6 +104,7 @@ func (m *Map) move(d *decision) Code {
 		to.setCategories(m.plan.category)
 	}
 
+	// Fill the new map. The old one is not changed yet.
 	t := transfer{
 		from:       m,
 		to:         to,
@@ -108,6 +120,7 @@ func (m *Map) move(d *decision) Code {
 		return code
 	}
 
+	// A dry run gets the warnings, too.
 	if m.level >= feature.KeptCategories {
 		d.warnings = m.priceWarnings(m.config, to.config)
 		if t.losesAllotments() || t.hasUnclearAllotments() {
@@ -170,19 +183,19 @@ func (m *Map) lastDeadline() (last int64) {
 	return last
 }
 
-// transfer carries the orders of an event over to a map in another chart. Records keep their order, so all replicas
-// make the same map.
+// transfer is the work of one move: it carries the old map, from, over to the new map, to. It has nothing to do with
+// passing tickets on. Records keep their order, so all replicas make the same map.
 type transfer struct {
 	from, to *Map
 	req      *MoveRequest
 	now      int64
-	names    map[string]string      // new names of the places that the request renames, by their old names
-	seats    []uint32               // by old slot: its owner's new slot; none = no seat yet
-	numbers  []uint32               // of the orders in the new map, by their old ones
-	former   map[formerPlace]uint32 // numbers of the entries of to.former
-	changed  map[uint32]bool        // orders whose places changed, by their new numbers
-	reseated []reseated
-	unseated []unseated
+	names    map[string]string       // new names of the places that the request renames, by their old names
+	seats    []uint32                // by old slot: the new slot of its buyer; none = it is unsold, or has no seat yet
+	numbers  []uint32                // by an order's number in the old map: its number in the new map
+	former   map[formerPlace]uint32  // the new map's number for each place that an order has lost
+	changed  map[uint32]bool         // orders whose places changed, by their new numbers
+	reseated []reseated              // the places of orders that were renamed or replaced
+	unseated []unseated              // the orders that findSeats has to complete
 	unplaced []string                // labels of sold places that get no place in the new chart
 	category func(key string) string // returns a key as the new chart writes it
 	// categories caches the numbers that keys have in the new chart; -1 = it lacks the key.
@@ -199,19 +212,21 @@ type transfer struct {
 type reseated struct {
 	order   uint32 // number in the new map
 	book    uint16 // price list in the old map
-	was, is move   // the old and the new place; this type describes one place (recorder.go)
+	was, is move   // the old place, which is freed, and the new place, which is sold
 }
 
-// unseated is an order with seats that the new chart does not have.
+// unseated is an order with seats that have no free target. If it had the slots 4, 5 and 6, and the new chart lacks the
+// middle seat, then old is [4, 5, 6], and slots may be [4, none, 5].
 type unseated struct {
 	was   *hold    // its record in the old map
 	order uint32   // number in the new map
-	slots []uint32 // its places there, and none where one is missing
-	old   []uint32 // its old slots
+	slots []uint32 // for each entry of old: the slot in the new map, or none
+	old   []uint32 // its slots in the old map
 }
 
 // run fills the new map, or refuses the move. It leaves the old map as it is.
 func (t *transfer) run(d *decision) Code {
+	// Check the places that the request renames, and note their new names.
 	for i, p := range t.req.Places {
 		_, isInOld := t.from.plan.place(p.From)
 		_, isInNew := t.to.plan.place(p.To)
@@ -225,6 +240,8 @@ func (t *transfer) run(d *decision) Code {
 
 	t.to.limits = t.from.limits
 	t.to.level = t.from.level
+
+	// Seats that were put into other categories than the chart draws keep those categories.
 	if t.from.level >= feature.KeptCategories {
 		t.findHeirs()
 		if code := t.keepCategories(d); code != CodeOK {
@@ -232,7 +249,8 @@ func (t *transfer) run(d *decision) Code {
 		}
 	}
 
-	// The order matters: best available must find only the seats that no order has kept and that were not blocked.
+	// Give out the places. The sold seats get their targets, and then the blocked places are blocked again. Only after
+	// that does findSeats look for the missing seats, so that it takes neither of those.
 	t.to.keepTickets(t.from)
 	t.chooseSeats()
 	t.carryOrders()
@@ -242,6 +260,7 @@ func (t *transfer) run(d *decision) Code {
 	}
 	t.keepAllotments()
 
+	// Refuse the move if an order lacks a place, or if the new map exceeds a limit.
 	if len(t.unplaced) > 0 {
 		d.ans.Labels = append(d.ans.Labels, t.unplaced...)
 		return d.refuse(CodeNotEnoughSeats, "the places listed have none in the other chart, or one that is taken")
@@ -291,8 +310,9 @@ func (t *transfer) targetArea(area uint32) (target int, ok bool) {
 	return t.to.plan.Area(key)
 }
 
-// chooseSeats gives each sold seat its slot in the new chart, in t.seats. The first pass handles the seats that keep
-// their labels, so that no renamed seat of the second pass takes their slots.
+// chooseSeats notes the target of each sold seat in t.seats. The first pass handles the seats that keep their labels,
+// and the second those that the request renames. So if A1 and A2 are sold, and the request renames only A2 to A1, then
+// the buyer of A1 keeps that seat, and the buyer of A2 has none yet.
 func (t *transfer) chooseSeats() {
 	t.seats = make([]uint32, t.from.plan.slots)
 	taken := make([]bool, t.to.plan.slots)
@@ -315,6 +335,7 @@ func (t *transfer) chooseSeats() {
 // keepBlocked blocks the places that were blocked, unless an order has got them.
 func (t *transfer) keepBlocked() {
 	from, to := t.from, t.to
+	// A blocked seat blocks its heir. Below feature.KeptCategories there are no heirs, and it blocks its target.
 	for slot := range uint32(from.plan.slots) {
 		if *from.status.At(slot) != StatusBlocked {
 			continue
@@ -329,6 +350,7 @@ func (t *transfer) keepBlocked() {
 		}
 	}
 
+	// An area gets as many blocked places as it had, as far as it has free ones.
 	for i := range from.plan.areas {
 		area, ok := t.targetArea(uint32(i))
 		if !ok {
@@ -354,11 +376,13 @@ func (t *transfer) keepAllotments() {
 		return
 	}
 
+	// Each allotment keeps its number and its settings.
 	to.useAllotments()
 	for in := range a.list {
 		to.setAllotment(uint8(in), a.list[in])
 	}
 
+	// The seats go back into their allotments. Since feature.KeptCategories, the sold places of areas do, too.
 	if t.from.level >= feature.KeptCategories {
 		t.keepAllottedSeats()
 		t.keepAllottedClaims()
@@ -386,8 +410,8 @@ func (t *transfer) keepAllotments() {
 	}
 }
 
-// findSeats replaces an order's seats that the new chart lacks with the best free seats, of the same category if
-// possible.
+// findSeats replaces an order's missing seats with the best free seats, of the same category if possible. If the
+// request does not allow that, or too few seats are free, it adds to t.unplaced, and run refuses the move.
 func (t *transfer) findSeats(u *unseated) {
 	from, to := t.from, t.to
 
@@ -399,6 +423,7 @@ func (t *transfer) findSeats(u *unseated) {
 		wanted.Categories[0] = t.category(wanted.Categories[0])
 	}
 
+	// Count the seats that best available has to find.
 	for i, slot := range u.slots {
 		switch {
 		case slot != none: // this seat has its place already
@@ -409,6 +434,7 @@ func (t *transfer) findSeats(u *unseated) {
 		}
 	}
 
+	// Search as for a buyer's request, but without the orphan rule. choose puts the seats that it finds into p.slots.
 	var p picks
 	if wanted.Quantity > 0 {
 		choice := decision{req: &Request{BestAvailable: wanted}}
@@ -496,17 +522,18 @@ func (t *transfer) end(d *decision) {
 		before.allotments.seatings = reachedSeatings{}
 	}
 
+	// The new map takes the old one's place. From the last line of this paragraph on, m is the new map.
 	to.revision = m.revision
 	to.configured = m.configured
 	to.recorder = m.recorder
-	// The new map takes over the count of changes of the settings, also in its state hash. The move is one more change.
+	// configured counts the changes of the settings, and is part of the state hash. The move is one more change.
 	to.sum += scalarElement(seedConfigured, uint64(to.configured))
 	to.countConfigured()
 	to.moved = &moved{atMillis: d.now, key: d.req.Key, before: &before, answer: d.ans.Moved}
 	to.sum += to.moved.element(before.Hash())
 	*m = *to
 
-	// Each reseated order gets one revision and one record, with all its new places.
+	// Each reseated order gets one revision and one record. In the loop, rest[:n] has all new places of one order.
 	slices.SortStableFunc(t.reseated, func(a, b reseated) int { return int(a.order) - int(b.order) })
 	for rest := t.reseated; len(rest) > 0; {
 		n := 1
@@ -521,7 +548,8 @@ func (t *transfer) end(d *decision) {
 	}
 }
 
-// recordReseated records that an order has new places. The previous map describes its old places.
+// recordReseated writes into the feed of changes that one order has new places. before is the map from before the move,
+// which describes the old places.
 func (m *Map) recordReseated(before *Map, all []reseated, now int64) {
 	r := m.recorder
 	number := all[0].order

@@ -6,18 +6,32 @@ import (
 )
 
 // This file makes the answers to payments (sales and confirmations) final. A shop refunds the buyer after certain
-// refusals, so a retry must not turn such a refusal into an order. Since feature.FinalRefusals, the refusal is
-// therefore remembered for the full KeyLifeMillis, even in a rush. Nor may a shop refund a payment that has an order,
-// so a retry gets the order in place of a remembered refusal.
+// refusals (IsRefundedAfter). So a retry must not turn such a refusal into an order, and a payment that has an order
+// must not get such a refusal.
 //
-// A ledger is a queue of receipts. Map.kept is the ledger that forgets no receipt early.
+// A receipt is the remembered answer to an idempotency key, and a ledger is a queue of receipts (keys.go). The ledger
+// m.changes has the requests that changed something, and a busy event forgets those early. Since feature.FinalRefusals,
+// the ledger m.kept has the payments that changed nothing, and keeps them for the full KeyLifeMillis.
 //
-// A caller can mend some refusals of a confirmation: it sends the confirmation again under the same key, as a retake or
-// with the right total. That second request is the mend. It is remembered under the key's successor, a second key that
-// is derived from the first (keys.go). So the refusal and its mends form a chain of receipts.
+// A caller can correct some refused confirmations under the same key: with a retake, or with the right total. The
+// corrected request is a mend. Its receipt is stored under the key's successor, which is derived from the key. For
+// example, a confirmation with the key K comes too late, and is followed by a retake with K:
+//
+//	K              CodeHoldExpired   the refusal
+//	K.successor()  CodeOK            the mend, which has made the order
+//
+// A retry knows only K, so it finds the mend only while the refusal is remembered.
+//
+// The functions here are called at different moments, from do.go and keys.go:
+//
+//   - If the key is known and was refused, preferOrder answers with the payment's order, if there is one by now.
+//   - If the key is new here, refundedByGroup checks that the event's group has not refused it for good.
+//   - After a refusal, cannotBeFinal checks that there is room to remember it.
+//   - After a mend, keepMended makes sure that the refusals before it are in m.kept.
+//   - When a receipt is old, retire forgets it, unless a payment still needs it.
 
-// maxKeptReceipts bounds the ledger Map.kept where it takes receipts over from other ledgers. The index of a ledger
-// cannot number more than pages.Capacity.
+// maxKeptReceipts is the size of Map.kept at which keepMended and retire copy no more receipts from other ledgers into
+// it. The index of a ledger cannot number more than pages.Capacity.
 const maxKeptReceipts = pages.Capacity / 2
 
 // pays reports whether a buyer has paid when o is sent.
@@ -39,10 +53,11 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 	return false
 }
 
-// mendable reports whether a confirmation with this refusal may be sent again with another body under its key.
+// mendable reports whether a refusal with this code is of the kind that a mend can correct.
 func (c Code) mendable() bool { return c == CodeHoldExpired || c == CodeTotalMismatch }
 
-// mendable reports whether the receipt is a refusal that another confirmation may follow under its key.
+// mendable reports whether a mend may follow this receipt. Its code must allow that, and the refusal must not have made
+// the shop refund, which the state beyondMending marks.
 func (r *receipt) mendable() bool { return r.code.mendable() && r.state != beyondMending }
 
 // IsRefundedAfter reports whether a code, as the answer to r, tells a shop to give the money back.
@@ -82,17 +97,17 @@ func (m *Map) cannotBeFinal(req *Request, code Code) bool {
 		!code.LeavesKeyFree(req.Op, m.level) && !m.hasRoomFor(req.Op)
 }
 
-// keepMended copies the refusals that came before a mend into m.kept, since their own ledger may forget them earlier
-// than the mend. A retry finds the mend only by following them, from the caller's key (d.req.Key) to the mend's
-// (d.key).
+// keepMended runs after the mend d was remembered. It copies the refusals that lead to the mend into m.kept, unless
+// they are there already: elsewhere they could be forgotten before the mend. The chain of refusals begins at the
+// caller's key, d.req.Key, and ends before the mend's key, d.key.
 func (m *Map) keepMended(d *decision) {
 	for key := d.req.Key; key != d.key && m.kept.records.Count() < maxKeptReceipts; key = key.successor() {
 		if _, _, kept := m.kept.find(key); kept {
 			continue
 		}
 
-		// The copy gets the time of the mend. In a refusal, about refers to its texts in the arena. The copy needs its
-		// own texts, since those of the original are dropped with it.
+		// The copy gets the time of the mend. A refusal's field "about" points to its texts in the arena (m.text). The
+		// copy needs its own texts, since those of the original are freed when the original is forgotten.
 		r, keeper := m.receiptAnywhere(key)
 		copied := *r
 		copied.atMillis = d.now
@@ -115,9 +130,12 @@ func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
 	return last, in
 }
 
-// retire forgets the oldest receipt of a ledger. If a payment still needs the receipt, retire moves it to the end of
-// m.kept instead. That applies to the receipt of a recent order, and to a refusal whose mend has not expired yet. It
-// returns false, and does nothing, if m.kept has no room.
+// retire forgets the oldest receipt of a ledger, whose time is over. In two cases a payment still needs the receipt,
+// and retire moves it to the end of m.kept instead:
+//
+//   - It may have made an order, and is younger than KeyLifeMillis. If m.kept has no room for it, retire does nothing
+//     and returns false.
+//   - It is a refusal in m.kept, and its last mend is younger than KeyLifeMillis.
 func (m *Map) retire(l *ledger, now int64) bool {
 	r := *l.records.At(l.records.Head)
 	if now-r.atMillis < KeyLifeMillis && m.madeOrder(&r) {
@@ -125,7 +143,8 @@ func (m *Map) retire(l *ledger, now int64) bool {
 		if m.kept.records.Count() >= maxKeptReceipts {
 			return false
 		}
-		// The copy is noted before the original is dropped, so that the order keeps its rosters (see tidy).
+		// note adds the copy before drop removes the original. Otherwise the order could be without a receipt for a
+		// moment, and tidy would free the rosters that a retry needs.
 		m.note(&m.kept, &r)
 	} else if l == &m.kept && r.mendable() {
 		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
@@ -155,9 +174,8 @@ func (m *Map) madeOrder(r *receipt) bool {
 	return confirmed == 0 || r.atMillis <= confirmed/microsPerMilli
 }
 
-// preferOrder answers with a payment's order in place of its remembered refusal, if there is an order by now. It
-// changes no state. This applies to a refused sale, too: below feature.FinalPayments, a confirmation may mend its
-// CodeTotalMismatch.
+// preferOrder replaces the refusal in d.ans with the payment's order, if there is an order by now. It changes no state.
+// This applies to a refused sale, too: below feature.FinalPayments, a confirmation may mend its CodeTotalMismatch.
 func (m *Map) preferOrder(d *decision) {
 	number, ok := m.orderOfPayment(d)
 	if !ok {
@@ -196,7 +214,7 @@ func (m *Map) orderOfReference(r *Request) (number uint32, ok bool) {
 }
 
 // spentInGroup reports whether a payment's key was already used for a request to the event's whole group, and got
-// orders or a final refusal there.
+// orders or a final refusal there. The partition then puts the code of that answer into GroupAnswer.
 func (r *Request) spentInGroup() bool { return r.BoxOffice != nil && r.BoxOffice.GroupAnswer != nil }
 
 // refundedByGroup reports whether the event's group has refused a payment for good, and the payment has no order.
@@ -208,7 +226,8 @@ func (m *Map) refundedByGroup(r *Request) bool {
 	return !ordered
 }
 
-// referToGroup refuses a payment, and names the answer that its key has got in the event's group.
+// referToGroup refuses a payment with CodeIdempotencyMismatch, after which no shop refunds. The refusal's label is the
+// answer that the key has got in the event's group.
 func (m *Map) referToGroup(d *decision) {
 	d.ans.Code = CodeIdempotencyMismatch
 	d.ans.Revision = m.revision

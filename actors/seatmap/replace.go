@@ -5,9 +5,21 @@ import (
 	"slices"
 )
 
-// This file handles one part of a change of an order (orderchange.go): giving a ticket another seat, ticket type or
-// price. Below, h is the order's record and number is its number. remove and add collect the places that leave and join
-// the order, and at is the field that a refusal names.
+// This file handles one part of a change of an order: giving a ticket another seat, ticket type or price. changeOrder
+// (orderchange.go) calls it in this order, and nothing changes before the last step:
+//
+//  1. pickReplacements looks up each ticket, its new seat (findSeat) and its new fare (findFare).
+//  2. withoutReplaced takes the replaced tickets out of the list of those that end.
+//  3. repricesAny tells whether a request in which no place joins or leaves changes anything.
+//  4. replaceTickets writes the order's history, and passes check-ins on or changes fares.
+//
+// A ticket either moves to another seat, or stays in its place. For one that moves, this file only adds the old seat to
+// remove and the new seat to add. These are picks: lists of the places that leave and join the order. changeOrder then
+// frees and takes those seats with all others. A seat's ticket number follows from the seat, so the ticket gets a new
+// number. A ticket that stays keeps its number, and repriceTicket changes its fare.
+//
+// Below, h is the order's record and number is its number. A claim has a place with its ticket number and fare. A place
+// below m.plan.slots is a seat or a whole table, and any other is in an area.
 
 // Replacement gives a ticket of an order another place or fare. The ticket keeps its check-in and its metadata. In the
 // same place it keeps its number, too.
@@ -66,7 +78,7 @@ func (m *Map) pickReplacements(d *decision, number uint32, remove, add *picks) (
 	return all, CodeOK
 }
 
-// findSeat sets the place that a replaced ticket gets. at is the seat's field in the request.
+// findSeat sets r.to, the place that a replaced ticket gets. at is the seat's field in the request, for a refusal.
 func (m *Map) findSeat(d *decision, number uint32, r *replacing, seat string, add *picks, at string) Code {
 	r.to = r.was.place
 	if seat == "" {
@@ -90,11 +102,15 @@ func (m *Map) findSeat(d *decision, number uint32, r *replacing, seat string, ad
 	return CodeOK
 }
 
-// findFare sets the fare that a replaced ticket gets. A ticket may keep a type that the caller could not choose.
+// findFare sets r.fare, the fare that a replaced ticket gets. named has the type and price from the request.
+//
+// For example, a ticket for the stalls was bought for 50. In another seat of the stalls it still costs 50, even if
+// prices have risen. On the balcony, or with another type, it costs today's price. A named price overrides all that.
 func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string) Code {
+	// Only a new type is checked. So a ticket may keep a type that the caller could not choose.
 	ownType, _ := m.fareIn(h.book, 0, r.was.fare) // only the type is needed, so any category will do
 	if named.Type == ownType {
-		named.Type = "" // unchanged, so it needs no check
+		named.Type = ""
 	}
 	if code := m.checkFare(d, m.newestBook(), &named, at); code != CodeOK {
 		return code
@@ -115,8 +131,9 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, at string
 	return CodeOK
 }
 
-// withoutReplaced returns the tickets that leave an order for good. It refuses a replaced ticket that is among the
-// removed places of its area.
+// withoutReplaced returns the tickets that leave an order for good. leaving has the tickets of all removed places, and
+// so also the replaced tickets that move. Removing places of an area ends the order's last tickets there. If one of
+// those is also to be replaced, the request is refused.
 func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uint32, Code) {
 	for i := range replaced {
 		switch at := slices.Index(leaving, replaced[i].was.ticket); {
@@ -130,8 +147,9 @@ func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uin
 	return leaving, CodeOK
 }
 
-// replaceTickets adds the replaced tickets to the history of an order that is being changed. A ticket that moves passes
-// its check-in on to its new number. A ticket that stays gets its new fare.
+// replaceTickets applies the replacements to an order that is being changed. A ticket that moves passes its check-in on
+// to its new number, and a ticket that stays gets its new fare. noteCancelled adds each to the order's history as it
+// was before, although it is not cancelled. A ticket that changes neither place nor fare is skipped.
 func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 	for i := range replaced {
 		r := &replaced[i]
@@ -158,7 +176,7 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 }
 
 // keepsFare reports whether a ticket that stays in its place gets the type and price that it has. It adds the new fare
-// to the table of fares, which is part of the state.
+// to the table of fares, which is part of the state. So it may be called only while a change is applied.
 func (m *Map) keepsFare(h *hold, r *replacing) bool {
 	var was, is Place
 	m.describePlace(&was, r.to, h.book, r.was.fare)
@@ -166,8 +184,8 @@ func (m *Map) keepsFare(h *hold, r *replacing) bool {
 	return was == is
 }
 
-// repricesAny reports whether any of the tickets, which stay in their places, gets another type or price. Unlike
-// keepsFare, it adds no fare to the table.
+// repricesAny reports whether any of the tickets gets another type or price. The caller knows that none of them moves.
+// Unlike keepsFare, it adds no fare to the table, so it may be called before a change is certain.
 func (m *Map) repricesAny(h *hold, replaced []replacing) bool {
 	defaultType := m.books[h.book].typeKey(0) // a fare without a type has the book's first type
 	return slices.ContainsFunc(replaced, func(r replacing) bool {
@@ -186,8 +204,8 @@ func (m *Map) passCheckIn(from, to uint32) {
 	}
 }
 
-// repriceTicket gives a ticket its new fare. A ticket for an area is cut out of its claim, and gets a claim of its own
-// at the end of the order.
+// repriceTicket gives a ticket its new fare. All places of a claim have the same fare. So a ticket for an area is cut
+// out of its claim, and gets a claim of its own at the end of the order.
 func (m *Map) repriceTicket(h *hold, r *replacing) {
 	c := r.was
 	c.fare = m.fareNumber(r.fare)

@@ -14,10 +14,18 @@ import (
 )
 
 // This file is the step Cancel, which ends the tickets that a purchase lists in Cancelling. Settling then refunds them.
+// A refund comes here with an acceptedPlan, which change_accept.go has stored with that list. A lapsed invoice and the
+// add-ons of a cancelled performance come without one.
 //
-// The core cancels one order at a time. So the first order of a plan decides: it is cancelled only as it was planned,
-// and its refusal stops everything. After that there is no way back, since a cancelled seat may be sold at once. The
-// other orders follow even if a ticket is scanned meanwhile, and also after a crash.
+// The core cancels one order at a time, and a Part names one order. So the orders of a plan have two roles:
+//
+//   - The first order "decides" (cancelFirst). It is cancelled only as it was planned, and its refusal stops
+//     everything. After that there is no way back, since a cancelled seat may be sold at once.
+//   - The other orders "follow" (cancelIn, which calls cancelFollowing for each). They are cancelled even if a ticket
+//     is scanned meanwhile, and also after a crash. If the core refuses a ticket, staff get a case.
+//
+// Without a plan no order decides: all are cancelled as far as the core allows, and no check-in is overridden. Both
+// ways call the core through cancelTickets. The step Swap of an exchange uses cancelFirst and cancelFollowing, too.
 
 // acceptedPlan says how the step Cancel carries out a plan.
 type acceptedPlan struct {
@@ -27,8 +35,9 @@ type acceptedPlan struct {
 	Action     string `json:"action,omitempty"`       // the ID of its line in the history
 }
 
-// cancel cancels the tickets of an accepted plan. Without one, as for a lapsed invoice, it cancels what the core allows.
+// cancel is the step Cancel. Whether the core cancels the tickets or refuses, the next step is Settle.
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	// Read the plan. p.accepted stays nil if there is none.
 	err := s.Store.QueryRowContext(ctx, `select accepted from purchases where purchase = $1`, p.ID).
 		Scan(asJSON{&p.accepted})
 	if err != nil {
@@ -51,6 +60,7 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		}
 	}
 
+	// Cancel the order that decides. Afterwards, parts has only the orders that follow.
 	terms := p.accepted
 	parts := p.Parts()
 	if terms != nil {
@@ -68,11 +78,12 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		parts = slices.DeleteFunc(parts, func(part Part) bool { return part == terms.First })
 	}
 
-	// From here on there is no way back. A ticket that the core refuses stays valid and paid.
+	// Cancel the orders that follow. A ticket that the core refuses stays valid and paid.
 	openItems, err := s.cancelIn(ctx, p, p.ID, parts)
 	if err != nil {
 		return jobs.Next{}, err
 	}
+
 	// Add-ons, such as parking, may belong to a purchase whose tickets were exchanged for these.
 	var settleEarlier func(*sql.Tx) error
 	if terms != nil {
@@ -86,8 +97,9 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return next, nil
 }
 
-// cancelIn cancels the tickets of p.Cancelling in some orders, which belong to the purchase owner. It returns the write
-// that opens a case for staff about the tickets of an accepted plan that the core has refused to cancel.
+// cancelIn cancels the tickets of p.Cancelling in some orders that follow. owner is the purchase that has those orders:
+// p itself, or an earlier purchase with add-ons. If p has a plan, cancelIn returns the write that opens cases for staff
+// about the tickets that the core has refused to cancel.
 func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []Part) (open func(*sql.Tx) error, _ error) {
 	for _, part := range parts {
 		tickets := part.own(p.Cancelling)
@@ -96,6 +108,7 @@ func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []
 			return nil, err
 		}
 
+		// cancelFollowing reports no refusal, so the order is read again to see which tickets have stayed.
 		var stayed []string
 		if p.accepted != nil && len(tickets) > 0 {
 			var err error
@@ -108,7 +121,8 @@ func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []
 	return open, nil
 }
 
-// refundsSeveralOrders reports whether the step Cancel has read a plan in which orders follow the first.
+// refundsSeveralOrders reports whether p has a plan with tickets in more than one order. It needs p.accepted, which the
+// step Cancel reads.
 func (p *Purchase) refundsSeveralOrders() bool {
 	return p.accepted != nil && len(p.accepted.First.own(p.Cancelling)) < len(p.Cancelling)
 }
@@ -151,8 +165,8 @@ func (s *Sale) ticketsOfKeylessExchange(ctx context.Context, p *Purchase) ([]str
 	return pl.Names(), nil
 }
 
-// cancelFirst cancels the tickets of the order that decides, and returns when they were cancelled. They may be
-// cancelled already, as by a call before a crash.
+// cancelFirst cancels the tickets of the order that decides, and returns when they were cancelled. It also succeeds if
+// they are all cancelled already, as by a call before a crash. The core refuses an order that is not as planned.
 func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []string) (at int64, _ error) {
 	if len(tickets) == 0 { // a recovery has sold them again, in another order
 		return 0, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
@@ -173,6 +187,7 @@ func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []s
 		}
 	}
 
+	// Either way, the order must now list each ticket as cancelled.
 	for _, name := range tickets {
 		end := lastEnd(o, name)
 		if end.Why != WhyCancelled {
@@ -234,8 +249,8 @@ func (s *Sale) cancelTickets(
 	return o, err
 }
 
-// readOld reads an order whose tickets are to end. If the cluster has lost it, the copy tells which tickets the
-// recovery has not sold again. Those count as cancelled.
+// readOld reads an order whose tickets are to end. If a restored cluster has lost the order, the result has only the
+// tickets that have ended in the shop's copy. The recovery has not sold those again, and they count as cancelled.
 func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
 	if client.CodeOf(err) != client.CodeUnknownOrder {

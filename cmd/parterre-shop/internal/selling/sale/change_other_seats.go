@@ -12,10 +12,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file lets staff give sold tickets other seats, at the same price. It plans the moves, and sends them to the
-// core, one order at a time. From the feature level replaceLevel on, the core replaces a ticket's seat. Below it, the
-// shop removes the old seat and adds the new one. A ticket's name changes with its seat, so its "first name", with
-// which it was sold, is noted in its metadata.
+// This file lets staff give sold tickets other seats, at the same price. The work has three parts:
+//
+//  1. planSeats completes the Plan, the preview of the change (change_plan.go). pl.Request.To has the wanted seats, and
+//     pl.Becomes gets each ticket as it will be, both by the tickets' names. A reason against the change is no error:
+//     pl.refuse notes it in the plan.
+//  2. When staff accept the plan, seatMoves turns it into one seatMove for each order. change_intent.go stores those in
+//     the purchase, and then calls moveSeats, which sends them to the core one by one.
+//  3. If that is interrupted, a worker reads the stored moves (completeIntent). isMadeIn tells it which orders have
+//     moved. If any has, it sends the other moves.
+//
+// From the feature level replaceLevel on, the core replaces a ticket's seat. Below it, the shop removes the old seat
+// and adds the new one. Either way a ticket's name changes with its seat. So its "first name", with which it was sold,
+// is noted in its metadata.
 
 // Reasons why a plan for other seats is refused, besides the core's refusals of an unknown or taken seat.
 var (
@@ -35,6 +44,7 @@ var ErrPartlyMoved = i18n.NewText("Only some of the seats were changed. Open the
 // planSeats notes the new seats of the plan's tickets in pl.Becomes. A ticket that has its seat already leaves the
 // plan, unless that seat is to become a regular seat, which a subscription keeps when it is renewed.
 func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
+	// Check each new seat. A ticket keeps its price, and so also what a promo code has taken off it.
 	for i, t := range pl.Tickets {
 		next := t
 		next.Place = pl.Request.To[t.Name]
@@ -63,6 +73,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 		pl.refuseIf(ErrGuestIn, among(inside))
 	}
 
+	// Only the tickets that move stay in the plan, unless the request is about regular seats.
 	if pl.Request.AreRegular {
 		return s.planRegular(ctx, pl)
 	}
@@ -76,8 +87,9 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 // moves reports whether the plan gives a ticket another seat.
 func (pl *Plan) moves(t Ticket) bool { return pl.Becomes[t.Name].Place != t.Place }
 
-// findSeat looks up the new seat of the plan's i-th ticket, and fills in next. It adds an obstacle to the plan if the
-// ticket cannot have that seat. Whether an allotment allows the seat is left to the core.
+// findSeat looks up the new seat of the plan's i-th ticket. next comes with the seat's label as staff have given it,
+// and gets the core's label and the seat's category. If the ticket cannot have that seat, findSeat notes the reason in
+// the plan. Whether an allotment allows the seat is left to the core.
 func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) error {
 	t := pl.Tickets[i]
 	refuse := func(status int, code string) {
@@ -95,11 +107,13 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 	next.Place = seat.Seat
 	next.Category = seat.Category
 
+	// If another ticket of this order once had the seat, that ticket's barcode would become valid again.
 	mayTake, err := s.MayTakeSeat(ctx, pl.orderOf(t.Name), t.Name, next.Place)
 	if err != nil {
 		return err
 	}
 
+	// The seat must be free by the time that this ticket moves. The first reason against it is noted.
 	isVacated := pl.isVacated(i, next.Place)
 	isThere := func(other Ticket) bool { return other.Event == t.Event && other.Place == next.Place }
 	switch {
@@ -116,7 +130,8 @@ func (s *Sale) findSeat(ctx context.Context, pl *Plan, i int, next *Ticket) erro
 }
 
 // isVacated reports whether a seat will be free by the time that the plan's i-th ticket moves. That is so if an earlier
-// ticket of the plan has it now, and belongs to another order, since the orders are changed one after the other.
+// ticket of the plan has it now, and belongs to another order, since the orders are changed one after the other. For
+// example, if the first order moves from seat 5 to seat 6, the second can move from seat 4 to seat 5.
 func (pl *Plan) isVacated(i int, seat string) bool {
 	t := pl.Tickets[i]
 	return slices.ContainsFunc(pl.Tickets[:i], func(other Ticket) bool {
@@ -124,20 +139,22 @@ func (pl *Plan) isVacated(i int, seat string) bool {
 	})
 }
 
-// seatMove gives tickets of one order other seats.
+// seatMove gives tickets of one order other seats. Part names that order. It implements orderChange (change_intent.go).
 type seatMove struct {
 	Part
-	Version    uint32            `json:"version"`
+	Version    uint32            `json:"version"` // of the order, as the plan has read it
 	Removed    int               `json:"removed"` // how many places the order had lost at that version
 	Seats      map[string]string `json:"seats"`   // the new seats by the present ones
 	First      map[string]string `json:"first"`   // the tickets' first names, by their present and their new seats
 	Allotments []string          `json:"allotments,omitempty"`
-	CanReplace bool              `json:"can_replace,omitempty"`
+	CanReplace bool              `json:"can_replace,omitempty"` // the cluster had replaceLevel when the plan was made
 }
 
-// moveSeats makes all changes or none. The core changes one order at a time, so the seats of several orders are first
-// held together: a refusal then ends no ticket. If another buyer gets a seat in the next moment, the earlier orders get
-// their seats back.
+// moveSeats sends the moves, and tries to make all of them or none. The core changes one order at a time. So if there
+// are several orders, trySeats first checks that all new seats can be held. If another buyer gets one of them in the
+// next moment, moveBack gives the earlier orders their seats back.
+//
+// Two errors say that only some orders may have moved: errUnfinished and ErrPartlyMoved.
 func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMove) error {
 	if len(all) > 1 {
 		if err := pl.trySeats(ctx, core); err != nil {
@@ -155,7 +172,7 @@ func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMo
 			// The core has not refused, so this order may have moved, too. Nothing is taken back: the worker that
 			// settles the purchase finishes the change.
 			return errUnfinished
-		default:
+		default: // the core has refused, or this is the first order, and moveBack has nothing to do
 			if backErr := moveBack(ctx, core, all, moved); backErr != nil {
 				return backErr
 			}
@@ -165,8 +182,8 @@ func (pl *Plan) moveSeats(ctx context.Context, core *client.Client, all []seatMo
 	return nil
 }
 
-// moveBack gives the moved orders their old seats again. The last order goes first, since it may have taken a seat that
-// an earlier order gave up.
+// moveBack gives the moved orders their old seats again. moved[i] is the order after the move all[i]. The last order
+// goes first, since it may have taken a seat that an earlier order gave up.
 func moveBack(ctx context.Context, core *client.Client, all []seatMove, moved []*client.Order) error {
 	for i, o := range slices.Backward(moved) {
 		back := all[i]
@@ -206,7 +223,8 @@ func (pl *Plan) seatMoves() (all []seatMove) {
 	return all
 }
 
-// trySeats holds and releases the new seats that must be free.
+// trySeats checks that the new seats can be had, by holding them and releasing them at once. It leaves out the seats
+// that the plan itself vacates.
 func (pl *Plan) trySeats(ctx context.Context, core *client.Client) error {
 	byEvent := map[string][]string{}
 	for i, t := range pl.Tickets {
@@ -254,7 +272,8 @@ func (m seatMove) describe(*client.Order) (all []string) {
 	return all
 }
 
-// send changes an order. Below replaceLevel the old tickets end, and the new tickets get their first names afterwards.
+// send makes the move in the order o, and returns the changed order. A replaced ticket keeps its metadata, so the first
+// names are noted before the change. Below replaceLevel the old tickets end, so the new ones get the notes afterwards.
 func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order) (*client.Order, error) {
 	if o.Version != m.Version { // its seats may belong to other tickets now
 		return nil, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
@@ -266,6 +285,7 @@ func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order
 		}
 	}
 
+	// Build the request. It names each ticket's present price, so that the new seat costs the same.
 	r := client.OrderChangeRequest{Override: true, Allotments: m.Allotments, IfVersion: o.Version}
 	if !m.CanReplace {
 		r.Remove, r.Add = &client.Selection{}, &client.Selection{}
@@ -283,6 +303,7 @@ func (m seatMove) send(ctx context.Context, core *client.Client, o *client.Order
 		}
 	}
 
+	// From here on, o is the order with its new seats.
 	o, err := core.ChangeOrder(ctx, o.Event, o.Order, r)
 	if err != nil {
 		return nil, err

@@ -11,11 +11,23 @@ import (
 )
 
 // An exchange is a cart that gives back tickets of an earlier purchase. What was paid for those is their "worth". The
-// part of it that pays for the new tickets is the "credit", and the rest is refunded. This file says what an exchange
-// may give back, and for how much. exchange_swap.go carries it out.
+// part of it that pays for the new tickets is the "credit", and the rest, the "surplus", is refunded. If old tickets
+// worth 50 are exchanged for new ones at 30, the credit is 30 and the surplus 20. If the new ones cost 80, the credit
+// is 50, and the buyer pays 30.
 //
-// "Ticked" tickets are those that the user has selected, and a "key" is a short text that lists them (exchange_key.go).
-// An "evening" is a ticket at a subscription's price, which its new ticket may take over.
+// This file says what an exchange may give back, and for how much. An exchange goes through it in this order:
+//
+//  1. The user ticks (selects) old tickets. [Sale.Plan] makes a Plan, the preview of the change, and calls
+//     planExchange. A reason against the exchange is no error: pl.refuse notes it in the plan, and pl.Err returns it.
+//  2. MakeExchange makes a new cart an exchange. The cart does not store the plan, but its "key": a short text that
+//     names the old tickets (exchange_key.go). From that, ExchangeOf makes the plan again whenever it is needed.
+//  3. While the cart is filled, noteWorth and noteCredit work out its sums.
+//  4. judgeExchange checks several times that the exchange is still allowed.
+//  5. After the new tickets are sold and paid, exchange_swap.go cancels the old ones.
+//
+// Below, p is the new cart, and pl or x is the plan. The plan's old is the purchase that owns the old tickets, and its
+// payer the one that has paid for them. An "evening" is a ticket at a subscription's price, which its new ticket may
+// take over.
 
 // Reasons why an exchange came to nothing.
 const (
@@ -44,14 +56,15 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 		return err
 	}
 
+	// The key is made only now, since it names the followers, too.
 	pl.key = s.keyOf(pl)
 	pl.Evenings = len(where(pl.Tickets, pl.isEvening))
 	if pl.isReleased { // release 0.4.0 or an earlier one began the cart, which keeps its key and its rules
 		pl.key = request.Key
 	}
 
-	// A subscription's place is broken if one of its evenings was passed on or exchanged. Only the rules up to release
-	// 0.4.0 (isReleased) refuse that.
+	// Check the subscriptions. Each place of a subscription has a ticket for each evening. It is broken if one of those
+	// was passed on or exchanged. Only the rules up to release 0.4.0 (isReleased) refuse that.
 	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
 	if err != nil {
 		return err
@@ -65,9 +78,9 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 		return err
 	}
 
+	// Check the tickets and their money. Evenings need one of two rights: to pass their price on to new tickets, or to
+	// be exchanged for another subscription.
 	pl.refuseMixture()
-	// Evenings need one of two rights: to pass their price on to new tickets, or to be exchanged for another
-	// subscription.
 	if !pl.mayCarryPrices() && !pl.AllowsSeason {
 		pl.refuseIf(ErrNoExchange, pl.isEvening)
 	}
@@ -78,7 +91,8 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 		return err
 	}
 
-	// For a cart that has begun, judgeExchange checks deadlines and scans, so that its buyer learns the exact reason.
+	// Check deadlines and scans, but only before there is a cart. For a cart that has begun, judgeExchange checks them,
+	// so that its buyer learns the exact reason.
 	if request.BeganMillis > 0 {
 		return nil
 	}
@@ -141,7 +155,8 @@ func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
-// isInTime reports whether the deadlines allow an exchange. Staff have none, and neither has an add-on that follows.
+// isInTime reports whether the deadlines allow an exchange. Evenings must be within the deadline for moving them, and
+// other tickets within that for returns. Staff have no deadline, and neither has an add-on that follows.
 func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 	if pl.Request.ByStaff {
 		return true, nil
@@ -220,8 +235,9 @@ func (p *Purchase) isSwapDue() bool { return p.Request.Instead != "" && p.mayBeU
 // mayBeUndone reports whether a purchase can still be refused. An exchange cannot once its old tickets are cancelled.
 func (p *Purchase) mayBeUndone() bool { return p.SoldAt == 0 && !p.isSwapped }
 
-// noteWorth gives a cart the worth of the tickets that it exchanges, and reports whether the cart is to have a fee per
-// order: only if that worth includes one. An exchange that release 0.3.0 began is paid in full, and has no key.
+// noteWorth sets p.Worth to the worth of the tickets that a cart exchanges. It reports whether the cart is to have a
+// fee per order. An exchange has one only if that worth includes one, and any other cart always has. An exchange that
+// release 0.3.0 began has no key: it gets no worth, and is paid in full.
 func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
 	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {
@@ -235,9 +251,12 @@ func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err err
 	return !x.WaivesFee, nil
 }
 
-// noteCredit works out how much of the old tickets' worth pays for a cart. As with a gift card, the rest to pay is
-// either nothing, or at least the provider's smallest payment. The credit pays nothing of a cart that buys a gift card:
-// if the cart's other tickets were returned later, the credit would have paid for that card.
+// noteCredit sets p.Credit, the part of the old tickets' worth that pays for a cart. As with a gift card, the rest to
+// pay is either nothing, or at least the provider's smallest payment. If that is 0.50, a worth of 50.00 gives a cart of
+// 50.20 a credit of 49.70.
+//
+// The credit pays nothing of a cart that buys a gift card: if the cart's other tickets were returned later, the credit
+// would have paid for that card.
 func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	p.Credit = 0
 	if p.Worth == 0 {
@@ -260,8 +279,9 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	return nil
 }
 
-// judgeExchange returns why a purchase may not replace the tickets that it exchanges, or "". It runs when the cart is
-// filled, before money is asked for, before it is taken, and once more as the old purchase is claimed.
+// judgeExchange returns why a purchase may not replace the tickets that it exchanges, or else their plan and "". If the
+// purchase has no old tickets to cancel, it returns neither. It runs when the cart is filled, before money is asked
+// for, before it is taken, and once more in claimOld, just before the old tickets are cancelled.
 func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why string, _ error) {
 	if !p.isSwapDue() {
 		return nil, "", nil
@@ -270,6 +290,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 		return nil, p.Reason, nil
 	}
 
+	// The old tickets must still be exchangeable, and be worth at least what the cart has counted on.
 	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return nil, "", err
@@ -284,6 +305,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 		return nil, ReasonExchangeCurrency, nil
 	}
 
+	// The deadlines and the rules for a subscription's evenings must allow the exchange.
 	isInTime, err := s.isInTime(ctx, x)
 	if err != nil {
 		return nil, "", err
@@ -295,8 +317,8 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 		return nil, why, nil
 	}
 
-	// The cart may have taken over uses of its promo code from old tickets. It keeps them only if it still cancels
-	// those.
+	// The cart may have borrowed uses of its promo code from old tickets. lendable lists the tickets that it still
+	// cancels and that have such a use, and each borrowed use must be among them.
 	lendable := x.lendable(p)
 	if p.CodeUses > 0 && slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) {
 		return nil, ReasonCodeKept, nil
@@ -332,6 +354,7 @@ func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Plan) (bool, e
 			return true, nil
 		}
 
+		// For staff, a scan counts only if it came after the cart began, or if the holder is still inside.
 		var isUsed bool
 		err := s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions
 			where event = $1 and order_id = $2 and ticket = $3 and (at > $4 or left_at is null))`,

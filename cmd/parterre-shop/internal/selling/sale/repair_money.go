@@ -17,13 +17,23 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file restores the money of purchases in a recovery: the gift cards that they have bought, their payments outside
-// the provider, their exchanges, and online payments that the backup lacks. kept is always the purchase's record as the
-// cluster has kept it.
+// This file restores the money of purchases in a recovery. Package recovery first restores their rows
+// (repair_purchase.go). It then takes these steps, each for all purchases before the next:
 //
-// An exchange is a purchase that cancels (swaps) tickets of an old purchase, and takes their money as credit. A gift
-// card is sold as a ticket, and its code is derived from that ticket's name. A card that is reported lost gets a new
-// code. Its field Losses counts the new codes that it has got from the first loss on.
+//  1. IssueCards stores the gift cards that were bought, and replaces or blocks them as the records say.
+//  2. RefundCardsInCarts gives the cards back what they have paid towards the backup's unfinished carts.
+//  3. RestoreMoney books the payments outside the provider (bookUpTo), the invoices, and the exchange
+//     (restoreExchange).
+//  4. EndCancelledCards ends the cards whose tickets are cancelled. It comes after the payments, since the buyer of
+//     such a card still pays what was spent of it.
+//  5. AdoptPayments asks the provider for the online payments that the backup lacks.
+//
+// kept is always the purchase's record as the cluster has kept it (repair_record.go). An OrderSet has orders of the
+// cluster, by event and ID.
+//
+// A gift card is sold as a ticket, and its code is derived from that ticket's name. A card that is reported lost gets a
+// new code. Its field Losses counts the new codes that it has got from the first loss on. An exchange is a purchase
+// that cancels (swaps) tickets of an old purchase, and takes their money as credit (exchange_swap.go).
 
 // cardOrders returns each order of gift cards that a purchase has paid for, with its family.
 func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.Order) {
@@ -46,13 +56,15 @@ func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Recor
 		return nil
 	}
 
+	// cards has those that the database knows already.
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
 	if err != nil {
 		return err
 	}
 
-	var all soldOrders
-	var report func(*sql.Tx) error
+	// Issue a card for each ticket that was ever sold. A ticket that has its card gets no second one.
+	var all soldOrders             // only its list of cards is used
+	var report func(*sql.Tx) error // opens a case for staff; nil = none is needed
 	for _, family := range r.cardOrders(p, orders) {
 		// A card's code is made of its ticket's name. If an earlier recovery has sold the order again, the customer's
 		// code was made of the lost ticket, and cannot be made again.
@@ -97,6 +109,7 @@ func (r *Repair) restoreCards(ctx context.Context, p *Purchase, kept *record.Rec
 		}
 	}
 
+	// Find what each card should be. If wanted stays zero, the card has had no loss, and needs no block.
 	for _, card := range cards {
 		var wanted record.Card
 		if at := slices.IndexFunc(kept.Cards, func(c record.Card) bool { return c.Ticket == card.Ticket }); at >= 0 {
@@ -111,7 +124,7 @@ func (r *Repair) restoreCards(ctx context.Context, p *Purchase, kept *record.Rec
 	return nil
 }
 
-// restoreCard gives a gift card the wanted code and block.
+// restoreCard gives a gift card the wanted code and block. After each replaceCard, card is the card with the new code.
 func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kept *record.Record) (err error) {
 	// A correction of the buyer's address has given the purchase's cards the codes of a new edition.
 	if kept.HasNewCards && card.Losses == 0 && card.ID != codes.IDOfTicket(s.Store.Keys, card.Ticket, kept.Edition) {
@@ -121,7 +134,8 @@ func (s *Sale) restoreCard(tx *sql.Tx, card *codes.Code, wanted record.Card, kep
 	}
 
 	// The codes after a loss are numbered. So repeating each loss makes the same codes again, and ends the earlier
-	// ones.
+	// ones: a card with 1 loss in the database and 3 in the record is replaced twice. A block that has no reason is
+	// lifted first.
 	if card.Losses < wanted.Losses && card.EndedWhy == "" {
 		if err := codes.Unblock(tx, card.ID); err != nil {
 			return err
@@ -188,6 +202,7 @@ func (r *Repair) RestoreMoney(
 		wanted = append(wanted, sum)
 	}
 
+	// These two calls only prepare their writes, which run below.
 	invoices, err := r.restoreInvoices(ctx, p, kept)
 	if err != nil {
 		return err
@@ -203,8 +218,9 @@ func (r *Repair) RestoreMoney(
 	return s.Store.Tx(store.InOrder(payments, invoices, exchange, p.set(`recorded = $2`, kept.Serial)))
 }
 
-// bookUpTo books the difference between a purchase's payments and those that it should have. So repeating it books
-// nothing.
+// bookUpTo books the difference between a purchase's payments and those that it should have. For example, the record
+// has 30 in cash and 20 from a gift card, and the database has the 30 in cash and 5 from that card. Then 15 from the
+// card is booked. Repeating the call books nothing.
 func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 	has, err := paymentsOf(tx, p.ID)
 	if err != nil {
@@ -250,8 +266,12 @@ func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
 	return nil
 }
 
-// restoreExchange returns the function that writes which old tickets an exchange has cancelled. An exchange that was
-// stopped in the middle of that goes on in the step Swap. If it had cancelled none, it is judged again.
+// restoreExchange returns the function that restores the rows of the table exchanges, which list the old tickets of the
+// exchange p. x is what the record says of the exchange; nil = p is none. The work depends on how far it had come:
+//
+//   - If it had cancelled the old tickets and moved their money (x.IsSwapped), the rows are written as final.
+//   - If it was stopped after it had cancelled some or all of them, the rows are written, and the step Swap goes on.
+//   - If it had cancelled none, no row is written, and it is judged again.
 func (r *Repair) restoreExchange(
 	ctx context.Context, p *Purchase, x *record.Exchange, ordersOf map[string]OrderSet,
 ) (func(*sql.Tx) error, error) {
@@ -259,6 +279,7 @@ func (r *Repair) restoreExchange(
 		return nil, nil
 	}
 
+	// old owns the old tickets, and payer has paid for them. They differ after a transfer.
 	old, err := r.sale.Find(ctx, x.Instead)
 	if errors.Is(err, ErrNotFound) && !x.IsSwapped { // the cluster has lost it, too, so nothing is left to exchange
 		p.Request.Instead = ""
@@ -274,7 +295,8 @@ func (r *Repair) restoreExchange(
 		return nil, store.Optional(err)
 	}
 
-	// The record has only the plan's key. The plan itself is worked out again from the cluster's orders.
+	// The record has only the key, a short text that names the old tickets. replay works the rest of the plan out again
+	// from the cluster's orders.
 	plan := &Plan{Request: ChangeRequest{Kind: ToExchange, Key: x.Key, BeganMillis: p.Created}}
 	plan.old = old
 	plan.payer = payer
@@ -295,7 +317,7 @@ func (r *Repair) restoreExchange(
 		}
 
 		switch {
-		case isKnown:
+		case isKnown: // the database has the final rows already
 			return nil
 		case isSwapping: // the old purchases wait, or they would refund the tickets whose money is to be the credit
 			return store.InOrder(p.noteExchanged(plan), p.restart(Swap), payer.restart(Halted), old.restart(Halted))(tx)
@@ -308,9 +330,11 @@ func (r *Repair) restoreExchange(
 	}, nil
 }
 
-// replay works out which old tickets an exchange has taken, from the plan's key and the payer's orders, and stores them
-// in the plan. It returns when the last of them was cancelled; 0 = none was.
+// replay works out which old tickets an exchange takes, from the plan's key and the payer's orders. It fills in
+// pl.Tickets, and pl.endings, which says what each order loses. It returns when the last of those tickets was
+// cancelled; 0 = none was.
 func (pl *Plan) replay(orders OrderSet) (at int64) {
+	// Collect the payer's orders. A family is an order with those that were split off from it.
 	for _, l := range pl.payer.Lines {
 		for _, part := range l.Parts() {
 			pl.families = append(pl.families, orderFamily{line: l, event: part.Event, orders: orders.Family(part)})
@@ -329,7 +353,9 @@ func (pl *Plan) replay(orders OrderSet) (at int64) {
 		}
 	}
 
-	// Each order is put back as it was before the exchange, and the plan takes the tickets that its key names.
+	// Each order is put back as it was before the exchange: withBack returns a copy that has the exchanged tickets
+	// again. Those are the tickets that the key names, and that were cancelled after the exchange began. The plan then
+	// takes all tickets that the key names, whether they were cancelled yet or not.
 	key := readKey(pl.old, pl.Request.Key)
 	ended := map[string]int{} // 1 for each order whose tickets the exchange has cancelled
 	for _, f := range pl.families {
@@ -371,7 +397,9 @@ func (r *Repair) AdoptPayments(ctx context.Context) error {
 	return nil
 }
 
-// adopt works like [Sale.compare]. It also continues a cart of the backup that was paid since, and has no order.
+// adopt handles one payment of the provider, and reports whether it has scheduled the purchase for a step. If the
+// backup has the purchase as a cart that does not know this payment, adopt continues it in the step Pay. It leaves all
+// other payments to [Sale.compare].
 func (r *Repair) adopt(ctx context.Context, provider string, money *pay.Payment) (differed bool, _ error) {
 	s := r.sale
 	p, err := s.Find(ctx, money.Purchase)
@@ -387,6 +415,7 @@ func (r *Repair) adopt(ctx context.Context, provider string, money *pay.Payment)
 		return s.compare(ctx, provider, money)
 	}
 
+	// If the core knows none of the payment's holds, it may be a payment of another shop, and a person has to check it.
 	isKnown, err := s.isKnown(ctx, money)
 	if err != nil {
 		return false, err

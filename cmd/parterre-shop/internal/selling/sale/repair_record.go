@@ -17,12 +17,20 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file writes and checks a purchase's record: its signed summary in the metadata of its orders, from which a
-// recovery can write the row again. The step Confirm sends a record with each order. Later, settling rewrites the
-// record of the first order whenever it differs, with a higher serial number.
+// This file writes and checks a purchase's record: its signed summary in the metadata of its orders. If the database is
+// lost, a recovery writes the purchase's row again from that record. Package record has the format.
 //
-// The row counts that number in the column recorded, and is always written before the record. So a record with a higher
-// number than its row proves that the database is older than the cluster.
+// recordOf builds a record, and sendRecord sends it. That happens in two ways:
+//
+//   - The step Confirm sends a record with each order that it makes (purchase_worker.go).
+//   - keepRecord runs in each settling, and before some changes of sold tickets. If the newest record is out of date
+//     (isKept), rewriteRecord gives the first order a new one, with the next serial number. keepRecord gets the
+//     purchase's orders as a soldOrders, whose field "of" has them by line.
+//
+// The row has that serial number in its column recorded, and is always written before the record. So a row with 3 and a
+// record with 2 mean only that a record has not arrived. But a row with 2 and a record with 3 prove that the database
+// is older than the cluster. RecordsAhead finds such records, for a recovery and for Inspect, which checks the orders
+// that the shop copies from the cluster.
 
 // ErrOlderDatabase says that the cluster has the record of something that the database lacks.
 var ErrOlderDatabase = errors.New("the database is older than the cluster, or is the wrong one")
@@ -85,8 +93,9 @@ func (l *Line) recorded(bill Bill) *record.Line {
 	r.Evenings = l.eveningPrices()
 	r.Seats = l.regularSeats()
 
-	// These are the rates of VAT, by category. A rate names its event only if it differs from the rate at the line's
-	// first event. Such rates are sorted first, since the first rate that fits counts.
+	// Note the rates of VAT, by category. A rate names its event only if it differs from the rate at the line's first
+	// event. Such rates are sorted first, since the first rate that fits counts. For example, three events with 7%, 7%
+	// and 19% give two rates: 19% for the third event, and then 7% without an event.
 	events := l.Events()
 	for _, billed := range bill {
 		rate := record.Rate{Event: billed.Event, Category: billed.Category, VAT: billed.VAT}
@@ -111,7 +120,8 @@ func (l *Line) recorded(bill Bill) *record.Line {
 	return r
 }
 
-// sums adds payments up by means and gift card. It leaves out the money that this purchase has passed on to later
+// sums adds up the payments outside the provider: one sum for each means, gift card and source of credit. So 30 in cash
+// and a refund of 10 in cash become one sum of 20. It leaves out the money that this purchase has lent to later
 // exchanges of its tickets, since their own records have it.
 func (all Payments) sums() (sums []record.Sum) {
 	for i := range all {
@@ -145,7 +155,8 @@ func addUp(parts []record.Sum) (sums []record.Sum) {
 	return slices.DeleteFunc(sums, func(o record.Sum) bool { return o.Amount == 0 })
 }
 
-// recordCards adds what a record says of the gift cards that have paid, and of those that were bought.
+// recordCards does two things for a record. It gives the gift cards that have paid names that never change, and it
+// notes whether the cards that the purchase has bought have got new codes.
 func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
 	// A card's ID changes with its code. So the record names the card by its ticket, or else by its first ID.
 	for i := range r.Sums {
@@ -204,8 +215,9 @@ func changedCards(bought []*codes.Code) (changed []record.Card) {
 // need feature level 5.
 const recordPause = time.Minute
 
-// sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale, so it
-// is no error. After any other error it reports true, since the record may have arrived.
+// sendRecord turns a record into metadata, and calls send with that. It reports false if the record is too large, or
+// the cluster cannot keep records yet. That must stop no sale, so it is no error. With any other error it reports true,
+// since the record may have arrived.
 func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (isSent bool, err error) {
 	if jobs.Now() < s.noRecordsUntil.Load() {
 		return false, nil
@@ -234,6 +246,7 @@ func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (i
 // keepRecord brings a purchase's record up to date, and only then publishes its new invoices. So the cluster has each
 // number that anybody has seen, and no restore of the database gives it out again.
 func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (err error) {
+	// Build the record as it should be now, and write it if the cluster has another.
 	var invoices Invoices
 	if p.Billing != "" {
 		if invoices, err = s.readInvoices(ctx, `purchase = $1 order by number`, p.ID); err != nil {
@@ -255,13 +268,14 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 	}
 
 	// A purchase without orders has nowhere to keep its record. So the number of the newest invoice is noted in another
-	// purchase's order.
+	// purchase's order: if this purchase has a new invoice, or if a restored cluster has lost its orders.
 	if len(sold.orders) == 0 && len(invoices) > 0 && (invoices.Last().isUnrecorded || len(p.lost) > 0) {
 		if err := s.noteLastInvoice(ctx); err != nil {
 			return err
 		}
 	}
 
+	// Publish the invoices that have waited for the record.
 	for i := range invoices {
 		if !invoices[i].isUnrecorded {
 			continue
@@ -273,14 +287,16 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 	return nil
 }
 
-// rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
+// rewriteRecord gives the first order of a purchase the record r, unless the newest record of its orders says the same.
+// r comes with the serial number of the row.
 func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders, r *record.Record) error {
-	// Own is the line whose first order gets the record.
+	// The record goes to the first line that has an order. Own is the index of that line.
 	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 })
 	if r.Own < 0 {
 		return nil
 	}
 
+	// Add what only the settled orders tell: the event whose shared fee stays due, and the kinds of the events.
 	r.KeptFeeOf = sold.keptFeeOf
 	r.Kinds = map[string]string{} // which events sell gift cards or donations; the step Confirm does not know that
 	for _, l := range p.Lines {
@@ -297,6 +313,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 		return nil
 	}
 
+	// The record has changed. sendRecord calls this function only if the record fits and records are not paused.
 	r.Serial++
 	_, err = s.sendRecord(r, func(m client.Metadata) error {
 		// The row's serial number rises first. Otherwise a crash could leave the record ahead of its row, which would
@@ -324,6 +341,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 // isKept reports whether the newest record of some orders says the same as r. It returns ErrOlderDatabase if that
 // record is newer than r.
 func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
+	// Find the newest record. The orders may have different ones, since only the first is rewritten.
 	var newest *record.Record
 	var text string
 	for _, o := range orders {
@@ -391,8 +409,11 @@ func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
 	return nil
 }
 
-// RecordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
+// RecordsAhead returns the newest record of each purchase whose row is older than that record, or missing. all has the
+// metadata of some orders. Age is compared by the serial number, and then by the round, which counts the purchase's
+// attempts to buy.
 func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[string]*record.Record, error) {
+	// At first, ahead gets the newest record of every purchase.
 	var ids []string
 	ahead := map[string]*record.Record{}
 	for _, m := range all {
@@ -406,6 +427,7 @@ func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[str
 		}
 	}
 
+	// Then each purchase whose row is up to date is taken out again. A purchase without a row stays.
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, recorded, round, step from purchases
 			where purchase`+store.InBatch, batch...) {
