@@ -7,14 +7,26 @@ import (
 )
 
 // This file has the state of an event's allotments, and keeps it up to date when places change. allot.go decides the
-// requests about them.
+// requests about allotments, and reach.go decides from which of them a request may take places.
 //
-// Allotments control who may take a place, independently of who owns it. A slot is open or in one allotment, whether it
-// has an owner or not. In a standing area, each allotment has a number of places: its share. A free place that is not
-// open has the status blocked. So searches for free places skip it, and only requests that name allotments look
-// further.
+// An allotment says who may take a place, whoever owns that place now. A variable "in" is the number of an allotment.
+// A place without an owner is "idle". It has the status free if it is open, and blocked if it is in an allotment. So
+// searches for free places skip it, and only requests that name the allotment look further. To release an allotment
+// means to open it to everybody: its places stay in it, but the idle ones get the status free.
 //
-// A variable "in" is the number of an allotment. To release an allotment means to open its places to everybody.
+// Each slot is open or in one allotment. The places of a standing area have no names, so they are counted instead: a
+// "share" is one allotment's part of one area. Say a chart has two areas, and the first has 100 places:
+//
+//	                                  share 0 (open)   share 2 (press)   the area's statuses
+//	at first                          100 idle         -                 100 free
+//	"press" gets 10 places            90 idle          10 idle           90 free, 10 blocked
+//	a hold takes 3 from "press"       90 idle          7 idle            90 free, 7 blocked, 3 held
+//
+// Share 1 has the open places of the second area. The hold's claim names share 2, by the number plan.slots + 2. So its
+// places go back to "press" when the hold ends.
+//
+// The code for holds and orders need not know all this. It sets places to StatusFree, with setSlot and moveArea
+// (places.go). Those call allottedStatus and moveShare, which put the real status in its place.
 
 // The numbers of the allotments that every event has. Open places are not an allotment, but have a number and a name
 // like one.
@@ -36,9 +48,9 @@ const (
 type allotments struct {
 	list   []Allotment            // by number; replaced, never changed
 	slots  pages.Array[allotted]  // by slot
-	shares pages.Array[areaShare] // the first shares are the open places, by area
-	high   uint32                 // number of shares, including vacant shares
-	counts []tally                // by number: places by status (derived)
+	shares pages.Array[areaShare] // by number; the open places of the area i have the share i
+	high   uint32                 // the length of shares, including vacant (unused) shares
+	counts []tally                // by the allotment's number: how many places have each status (derived)
 
 	// Only the map has these fields: the copies for readers lack them.
 	byArea   map[shareKey]uint32 // the number of each share, except for those of open places
@@ -56,12 +68,12 @@ type Allotment struct {
 	Version        uint32 // counts its changes
 }
 
-// allotted holds the allotment that a slot is in, and the allotment from which its owner took it. Without an owner,
-// both are the same.
+// allotted has the allotment that a slot is in, and the allotment from which its owner took it. They differ only if the
+// slot was put into another allotment while it had that owner.
 type allotted struct{ in, from uint8 }
 
-// areaShare counts the free places of an area in one allotment. Claims on area places name a share instead of the area.
-// A vacant share is zero.
+// areaShare is one allotment's part of one area. free counts its idle places, even if their status is blocked. Its held
+// and sold places are counted by the claims that name the share. A vacant share is zero.
 type areaShare struct {
 	area uint32
 	free int32
@@ -91,7 +103,8 @@ func (m *Map) useAllotments() *allotments {
 		}
 	}
 
-	// Each area gets a share of open places, with the area's own number. So the existing claims stay valid.
+	// Each area gets a share of open places, with the area's own number. So the existing claims stay valid. An area
+	// with blocked places gets a second share for those.
 	for area := range a.vacant { // newAllotments has set it to the number of areas
 		a.shares.Grow(area)
 		a.high++
@@ -159,7 +172,7 @@ func (m *Map) setShare(number uint32, to areaShare) {
 	*at = to
 }
 
-// shareOf returns the share of an area that an allotment has.
+// shareOf returns the number of the share that an allotment has of an area, if it has one.
 func (a *allotments) shareOf(area uint32, in uint8) (number uint32, ok bool) {
 	if in == openPlaces {
 		return area, true
@@ -168,13 +181,13 @@ func (a *allotments) shareOf(area uint32, in uint8) (number uint32, ok bool) {
 	return number, ok
 }
 
-// moveOf returns a move of places of an area that have no owner. Here a move is a change of status, from was to is, and
-// has nothing to do with charts. Its place is the number of slots plus the area's number.
+// moveOf returns a move (recorder.go) of idle places of an area: the note that so many places go from the status was to
+// the status is. It has nothing to do with charts.
 func (m *Map) moveOf(area uint32, was, is Status, places int32) move {
 	return move{place: uint32(m.plan.slots) + area, quantity: uint32(places), was: was, is: is}
 }
 
-// freeIn returns how many free places an allotment has of an area.
+// freeIn returns how many idle places an allotment has of an area.
 func (a *allotments) freeIn(area uint32, in uint8) int32 {
 	if number, ok := a.shareOf(area, in); ok {
 		return a.shares.At(number).free
@@ -216,8 +229,8 @@ func (a *allotments) idle(in uint8) Status {
 	return StatusBlocked
 }
 
-// allottedStatus returns the status that a slot really gets when status is requested, and updates everything that
-// counts by allotment.
+// allottedStatus is called by setSlot before it stores a slot's status. It returns the status that the slot really
+// gets, and updates everything that counts by allotment.
 func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	a := m.allotments
 	at := *a.slots.At(slot)
@@ -233,7 +246,8 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	a.counts[at.in][*m.status.At(slot)]--
 	a.counts[at.in][status]++
 
-	// Tell each cached search state of best available whether its set of allotments may take the slot now.
+	// A seating is the search state of best available, and one is cached for each set of allotments that requests have
+	// named. Tell each of them whether its set may take the slot now.
 	for i := range a.seatings.kept {
 		s := &a.seatings.kept[i]
 		s.seating.set(slot, s.set.takes(status, at.in))
@@ -258,8 +272,9 @@ func (m *Map) allot(slot uint32, in uint8) {
 	}
 }
 
-// moveShare counts a change of status of places in an area. On entry v.place names a share, as a claim does. moveShare
-// updates that share, and then rewrites v for the caller: with the share's area, its allotment, and the real statuses.
+// moveShare is called by moveArea, and counts a change of status in the share that v.place names. It then rewrites v
+// for moveStatus, which knows only areas: v gets the share's area, its allotment, and the real statuses. In the example
+// above, the hold's move "share 2, from free to held" becomes "area 0, from blocked to held".
 func (m *Map) moveShare(v *move) {
 	a := m.allotments
 	number := v.place - uint32(m.plan.slots)
@@ -284,8 +299,9 @@ func (m *Map) moveShare(v *move) {
 	v.from = s.in
 }
 
-// soldFrom returns the allotment from which a change sells places, or "". A sale after an allotment's release does not
-// count for the allotment, even if the places were held before.
+// soldFrom returns the name of the allotment from which a move sells places, for the feed of changes. It returns "" if
+// the move is no sale, or if the places are open. A sale after an allotment's release does not count for the allotment,
+// even if the places were held before.
 func (m *Map) soldFrom(v *move) string {
 	if m.allotments == nil || v.was == StatusSold || v.is != StatusSold {
 		return ""
@@ -302,10 +318,10 @@ func (m *Map) soldFrom(v *move) string {
 	return m.allotments.list[from].Name
 }
 
-// allotArea puts free places of an area from one allotment into another. The loop runs once for each side: it subtracts
-// the places from the share of the first allotment, and then adds them to the share of the second.
+// allotArea puts idle places of an area from one allotment into another.
 func (m *Map) allotArea(area uint32, from, to uint8, places int32) {
 	a := m.allotments
+	// The loop runs twice: it takes the places from the first allotment's share, and then adds them to the second's.
 	for _, side := range [...]struct {
 		in     uint8
 		places int32
@@ -336,7 +352,7 @@ func (m *Map) placeOf(claimed uint32) uint32 {
 	return slots + m.allotments.shares.At(claimed-slots).area
 }
 
-// updateFreeStatus updates the status of an allotment's free places after it was released or its release was undone.
+// updateFreeStatus updates the status of an allotment's idle places after it was released or its release was undone.
 // was is the status that they had until now.
 func (m *Map) updateFreeStatus(in uint8, was Status) {
 	a := m.allotments
@@ -346,7 +362,7 @@ func (m *Map) updateFreeStatus(in uint8, was Status) {
 		}
 	}
 
-	// The first shares, one for each area, are those of the open places.
+	// The same for the areas. The loop skips the first shares, one for each area, which are those of the open places.
 	for number := uint32(len(m.plan.areas)); number < a.high; number++ {
 		if s := a.shares.At(number); s.in == in && s.free > 0 {
 			a.counts[in][was] -= s.free
@@ -388,7 +404,7 @@ func (m *Map) releaseDue(now int64) {
 	}
 }
 
-// countAllotted counts places by allotment and status.
+// countAllotted computes allotments.counts from scratch: from the slots, the shares, and the claims of live holds.
 func (m *Map) countAllotted() {
 	a := m.allotments
 	a.counts = make([]tally, len(a.list))
@@ -396,7 +412,7 @@ func (m *Map) countAllotted() {
 		a.counts[a.slots.At(slot).in][*m.status.At(slot)]++
 	}
 
-	// A share counts only its free places. The held and sold places of areas are in the claims.
+	// A share counts only its idle places. The held and sold places of areas are in the claims.
 	for number := range a.high {
 		s := a.shares.At(number)
 		a.counts[s.in][a.idle(s.in)] += s.free

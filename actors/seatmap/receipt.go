@@ -7,8 +7,16 @@ import (
 )
 
 // This file builds answers from receipts. A receipt (records.go) is what the map remembers of a decided request. Every
-// success is answered from its receipt, the first time as well as on a retry, so the two answers cannot differ. The end
-// of the file packs the texts of remembered refusals.
+// success is answered from its receipt, the first time as well as on a retry, so the two answers cannot differ.
+//
+// decide (do.go) makes the receipt with describe, and calls answerTo. On a retry, replay (keys.go) finds the receipt by
+// the request's key, and calls answerTo again.
+//
+// A receipt is too small to list places. It notes only the hold's epoch, which counts the changes of its places, in the
+// field about. Say a request holds seat 1, and a later one exchanges it for seat 2. The hold then keeps a roster, a
+// list of the places of the earlier epoch. A retry of the first request is answered from that roster, and lists seat 1.
+//
+// The end of the file packs the texts of remembered refusals.
 
 // describe copies into r those facts about a hold that the answer needs and that may change later. number is the hold's
 // number, or none.
@@ -27,6 +35,7 @@ func (m *Map) describe(r *receipt, number uint32) {
 	}
 }
 
+// extensionsLeft returns how often a hold can still be extended.
 func (m *Map) extensionsLeft(h *hold) uint8 {
 	if h.state != HoldHeld {
 		return 0
@@ -43,8 +52,9 @@ func (m *Map) answerTo(d *decision, r *receipt) {
 	}
 }
 
-// answer builds the answer of a receipt. It equals the first answer, except that it has the hold's current state: a
-// caller that retries must not believe that an ended hold is still held. The texts of a refusal are already in ans.
+// answer builds the answer of a receipt. It equals the first answer, except that it has the hold's current state and
+// metadata: a caller that retries must not believe that an ended hold is still held. limit bounds the answer's lists.
+// For a refusal, the caller has put the texts into ans already.
 func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	ans.Code = r.code
 	ans.Created = r.created
@@ -59,6 +69,7 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 		return
 	}
 
+	// These facts come from the hold as it is now.
 	h := m.holds.at(r.hold)
 	ans.State = h.now()
 	ans.ID = h.id
@@ -82,7 +93,7 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 		m.listCancelled(r, h, ans, limit)
 	}
 
-	// The fees are computed from the listed places, so they come last.
+	// List the places, and then add the fees, which are computed from them. h.book is the hold's price list.
 	if r.state == HoldHeld || r.state == HoldConfirmed {
 		m.listPlaces(r, h, ans, limit.places)
 	}
@@ -92,7 +103,8 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 	}
 }
 
-// listPlaces lists the places that the hold had in the receipt's epoch, up to a limit.
+// listPlaces lists the places that the hold had in the receipt's epoch, up to a limit. It also adds their prices to the
+// answer's total, and says whether they are together.
 func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 	l := lister{m: m, ans: ans, book: h.book, order: r.state == HoldConfirmed}
 
@@ -101,8 +113,9 @@ func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 		ans.Places = append(make([]Place, 0, capacity), ans.Places...)
 	}
 
-	// The present places are a chain of slots and a chain of claims. A past epoch has all its places as claims of a
-	// roster.
+	// If the hold is still in that epoch, its places are in two linked lists: one of slots, and one of claims on areas.
+	// Otherwise they are in a roster, which is one list of claims: there, a claim can also name a slot. So the second
+	// loop walks the claims of either kind.
 	first := h.firstClaim
 	if r.about == h.epoch {
 		for slot := h.firstSlot; slot != none && len(ans.Places) < limit; slot = *m.next.At(slot) {
@@ -121,6 +134,7 @@ func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer, limit int) {
 		number = c.next
 	}
 
+	// Say whether the places are together. If there are slots, they alone decide.
 	if l.near.count > 0 {
 		ans.Together = l.near.together(m.plan)
 		return
@@ -134,8 +148,8 @@ type lister struct {
 	m     *Map
 	ans   *Answer
 	near  neighbours // finds out whether the listed seats are side by side
-	book  uint16
-	order bool // each place has a ticket
+	book  uint16     // the hold's price list; a fare picks a ticket type and a price from it
+	order bool       // the places are those of an order, so each has a ticket
 }
 
 // slot lists a seat or whole table.
@@ -155,7 +169,7 @@ func (l *lister) area(c *claim, limit int) {
 	}
 }
 
-// add appends an entry, and adds its price to the total. number is a slot, or Plan.Slots() plus an area's index.
+// add appends an entry, and adds its price to the total. number names the place, as for describePlace.
 func (l *lister) add(number uint32, fare uint16, quantity int32, ticket uint32) {
 	l.ans.Places = append(l.ans.Places, Place{Quantity: quantity})
 	place := &l.ans.Places[len(l.ans.Places)-1]
@@ -170,8 +184,9 @@ func (l *lister) add(number uint32, fare uint16, quantity int32, ticket uint32) 
 	}
 }
 
-// join merges the last listed places of an area into an equal earlier entry. Such entries arise if places came from
-// different allotments, or have the same price for different reasons.
+// join merges the last entry, which has places of an area, into an equal earlier entry if there is one. A hold has
+// several claims that look alike if its places came from different allotments, or have the same price by different
+// fares. So 2 open places and 1 from an allotment are listed as 3 places.
 func (l *lister) join() {
 	end := len(l.ans.Places) - 1
 	last := l.ans.Places[end]
@@ -186,7 +201,12 @@ func (l *lister) join() {
 	}
 }
 
-// describePlace fills in the description of a slot or of a place in an area, and its price by a book and a fare.
+// describePlace fills in a place's kind, label and category, and the ticket type and price that a fare has in a book.
+// number is one of three things:
+//
+//   - Below plan.slots, it is a slot: a seat or a whole table.
+//   - From plan.slots on, it is the place of a claim on an area. placeOf finds that area.
+//   - From formerPlaces on, it is a place of an earlier chart (moved.go).
 func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
 	plan := m.plan
 	if number >= formerPlaces { // a place of an earlier chart, whose fare has a price of its own
@@ -217,8 +237,9 @@ func (m *Map) describePlace(place *Place, number uint32, book, fare uint16) {
 	place.Type, place.Price = m.fareIn(book, category, fare)
 }
 
-// neighbours finds out, slot by slot, whether a choice sits together: at one table, or in one row with no seat and no
-// aisle in between.
+// neighbours finds out whether slots sit together: at one table, or in one row with no seat and no aisle in between.
+// add is called with each slot, and together gives the result. In one row, the slots 7, 5 and 6 are together, since
+// there are 3 slots from the lowest to the highest. The slots 5 and 7 are not.
 type neighbours struct {
 	group, lowest, highest, count uint32 // group is the first slot's row or table
 	scattered                     bool   // some slot is in another group
@@ -254,9 +275,11 @@ func (n *neighbours) together(p *Plan) bool {
 	return true
 }
 
-// A remembered refusal keeps its texts as one string: field, reason and labels, each with its length first. After a
-// total mismatch, the total replaces the field.
+// A remembered refusal keeps its texts as one string: field, reason and labels, each with its length first. Without a
+// field or a reason, the labels A1 and A2 give 0, 0, 2, "A1", 2, "A2". After a total mismatch, the total replaces the
+// field.
 
+// appendRefusal appends the packed texts of a refusal to b.
 func appendRefusal(b []byte, code Code, ans *Answer) []byte {
 	field := ans.Field
 	if code == CodeTotalMismatch {

@@ -14,12 +14,25 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file repairs one order in a cluster that was restored from a backup. The shop's copy says which tickets should
-// be valid. A ticket is lost if it is valid there, and the cluster lacks its sale. The repair sells lost tickets again,
-// cancels those that have ended since the backup, and splits orders to give tickets to their present owners.
+// This file repairs one family, which is an order with all that were split off from it, in a cluster that was restored
+// from a backup. The shop's copy of the orders is newer, and says which tickets should be valid.
 //
-// A ticket's name is its order's ID and a number, so a ticket that is sold again may get a new name. The repair ends by
-// writing these names to the database. restore has the steps in their order.
+// A copiedTicket (cluster.go) is a ticket as the copy has it. It is "lost" if it is valid there, and the cluster lacks
+// its sale. It has "ended" if it was cancelled, changed or passed on. Both sides were compared before the repair, so a
+// ticket still counts as lost after it is sold again. A ticket's name is its order's ID and a number, such as A-1.
+//
+// repairEvent finds the families with familiesOf, and calls restore for each. restore takes these steps, and each of
+// them asks match what is left to do:
+//
+//  1. It repeats lost changes of seat or fare (replace.go).
+//  2. sell sells the lost tickets whose places the family does not have in the cluster.
+//  3. cancel cancels the tickets that have ended.
+//  4. split moves tickets to new orders, for their present owners.
+//  5. write tells the database the names that the lost tickets have now.
+//
+// For example, the cluster has. After the backup, A-1 was returned, A-2 was passed on and became B-2, and
+// staff added A-3. So B-2 and A-3 are lost. match pairs B-2 with A-2, which has its seat. It finds A-3 missing, and A-1
+// ended. The repair sells A-3, cancels A-1, and splits A-2 off into a new order C. The new name of B-2 is C-2.
 
 // lostFamily is an order of the copy with all that was split off from it, of which the cluster has lost something.
 // Each call to the cluster is worked out from what the cluster has at that moment. So an interrupted repair can be
@@ -28,17 +41,18 @@ type lostFamily struct {
 	*Recovery   // the whole recovery, with the shop (f.sale) and the counts of the result, such as f.Issued
 	*comparison // the family's event (f.event), its orders in the cluster (f.orders), and those sold again (f.resold)
 
-	payer   *sale.Purchase
-	line    *sale.Line
-	root    string // the first order in the copy
-	tickets []*copiedTicket
+	payer   *sale.Purchase  // the purchase that has paid for the family, whoever owns its tickets now
+	line    *sale.Line      // the payer's line that has bought the root order
+	root    string          // the ID of the order with which the family begins in the copy
+	tickets []*copiedTicket // all tickets of the family in the copy, both valid and ended
 }
 
 // familiesOf returns the families of a purchase in an event that need a repair.
 func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamily) {
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
-			// c.ahead has all tickets of the purchase if the copy knows more than the cluster about one of them.
+			// A part is the line's order at one event, and part.Hold is that order's ID. c.ahead has all tickets of the
+			// purchase if the copy knows more than the cluster about one of them.
 			tickets := descendants(c.ahead[p.ID], part.Hold, p)
 			f := &lostFamily{Recovery: r, comparison: c, payer: p, line: l, root: part.Hold, tickets: tickets}
 			if part.Event == c.event && slices.ContainsFunc(f.tickets, f.needsRepair) {
@@ -52,16 +66,17 @@ func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamil
 // descendants returns the tickets of an order, and of the orders that were split off from it. A ticket keeps its number
 // when it moves to another order, which ties the two orders together.
 func descendants(tickets []*copiedTicket, root string, p *sale.Purchase) (found []*copiedTicket) {
-	// An order that the purchase has bought itself begins a family of its own, even if a ticket number repeats there.
-	// An order has the ID of the hold from which it was made. p.Parts also has the reissued orders, which were only
-	// split off to give tickets new barcodes, and so are no roots.
+	// isRoot reports whether the purchase has bought an order itself. Such an order begins a family of its own, even if
+	// a ticket number repeats there. p.Parts also lists the reissued orders, which are no roots: they were only split
+	// off to give tickets new barcodes.
 	isRoot := func(order string) bool {
 		return slices.ContainsFunc(p.Parts(), func(o sale.Part) bool {
 			return o.Hold == order && !p.IsReissued(o.Event, order)
 		})
 	}
 
-	// The list grows while it is walked: each order adds the orders to which it has passed tickets on.
+	// The list of orders grows while it is walked. Each round first takes the tickets of one order, and notes the
+	// numbers of those that were passed on. It then adds the other orders that have tickets with these numbers.
 	orders := []string{root}
 	for i := 0; i < len(orders); i++ {
 		passed := map[string]bool{}
@@ -94,7 +109,8 @@ func (f *lostFamily) inCluster() []*client.Order {
 	return f.orders.Family(sale.Part{Event: f.event, Hold: cmp.Or(f.resold[f.root], f.root)})
 }
 
-// owner returns the ID of the purchase for an order's buyer. The core may know the payer by another name.
+// owner returns the ID of the purchase that a buyer's name stands for. The name is that ID already, unless a seat map
+// has held the payer's places under a name of its own (Line.Buyer).
 func (f *lostFamily) owner(buyer string) string {
 	if buyer == f.line.Buyer {
 		return f.payer.ID
@@ -108,13 +124,15 @@ type clusterTicket struct {
 	order *client.Order
 }
 
-// match compares the family's tickets on both sides, and changes nothing. pairs has, for each lost ticket, a valid
-// ticket of the cluster with the same place that can stand in for it. missing has the lost tickets without one, which
-// must be sold again. ended has the tickets that are valid only in the cluster, and must be cancelled.
+// match compares the family's tickets in the copy with those that the cluster has now. It changes nothing.
+//
+//   - pairs gives a lost ticket the valid ticket of the cluster that stands in for it, with the same place and price.
+//   - missing has the lost tickets without such a partner. They must be sold again.
+//   - ended has the tickets that are still valid in the cluster, and stand in for none. They must be cancelled.
 func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*copiedTicket, ended []clusterTicket) {
-	// A ticket of the cluster is spare if it can stand in for a lost one. That is so if the copy does not know it, if
-	// the copy has a newer state of it, or if its name is borrowed (see isBorrowed). The copy's state is newer if the
-	// name was sold and ended more often there (t.steps) than in the cluster (t.inCluster).
+	// Collect the spare tickets of the cluster, which may stand in for lost ones. A ticket is spare if the copy does
+	// not know its name, if the copy has a newer state of it, or if its name is borrowed (see isBorrowed). The copy's
+	// state is newer if it counts more sales and ends of that name (t.steps) than the cluster did (t.inCluster).
 	var spare []clusterTicket
 	for _, o := range f.inCluster() {
 		for _, place := range o.Places {
@@ -124,9 +142,9 @@ func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*
 		}
 	}
 
-	// Place and price must always agree. Standing places look alike, so the closest likeness is tried first for all
-	// tickets: the same number, then the same owner and type, then the same type, and then any. Numbers are not compared
-	// if the order was sold again, since the new order has numbered its tickets anew.
+	// Pair lost tickets with spare ones. Place and price must always agree, but that is true of many standing places.
+	// So there are four passes, from the closest likeness to the weakest: the same number, the same owner and type, the
+	// same type, and any. Numbers are not compared if the order was sold again, since it has numbered its tickets anew.
 	likenesses := []func(*copiedTicket, clusterTicket) bool{
 		func(t *copiedTicket, s clusterTicket) bool {
 			return sale.TicketNumber(t.Ticket) == sale.TicketNumber(s.Ticket) && f.resold[f.root] == ""
@@ -158,7 +176,7 @@ func (f *lostFamily) match() (pairs map[*copiedTicket]clusterTicket, missing []*
 		})
 	}
 
-	// A spare ticket that the copy does not know at all has not ended, and stays.
+	// The spare tickets that are left over must end, except for those that the copy does not know at all.
 	ended = slices.DeleteFunc(spare, func(s clusterTicket) bool { return f.copyOf(s.Ticket) == nil })
 	return pairs, missing, ended
 }
@@ -181,12 +199,12 @@ func (f *lostFamily) copyOf(ticket string) *copiedTicket {
 }
 
 // A resort says how far a repair may go if the places that it needs are not free. The mildest comes first, and each
-// includes those before it.
+// includes those before it. repairEvent goes on to the next resort when restore has failed for all families left.
 const (
-	waitForOthers = iota // the repair of another order may free them
-	cancelFirst          // two orders may have swapped their seats
-	releaseHolds         // a buyer who has paid comes before a cart
-	giveUpPlaces         // the buyer keeps the places that can be had
+	waitForOthers = iota // try again later, since the repair of another family may free the places
+	cancelFirst          // cancel ended tickets before selling, since two orders may have swapped their seats
+	releaseHolds         // release the holds on the places, since a buyer who has paid comes before a cart
+	giveUpPlaces         // sell the places that can be had, and give the others up
 )
 
 // These are the values of the argument evicts of sell.
@@ -227,6 +245,7 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 			err = f.sell(ctx, missing, evictHolds)
 		}
 
+		// If the cluster still refuses, the caller tries again later. Only the last resort goes on without all places.
 		switch {
 		case sale.IsRefusal(err) && resort < giveUpPlaces:
 			return errTaken
@@ -242,12 +261,12 @@ func (f *lostFamily) restore(ctx context.Context, resort int) error {
 		}
 	}
 
-	// reportCheckIns must run before cancel, since it asks the cluster about the check-ins of tickets that are about to
-	// be cancelled. The database is written last, when all new names are known.
+	// Finish the repair. reportCheckIns must run before cancel, since it asks the cluster about the check-ins of
+	// tickets that are about to be cancelled. The database is written last, when all new names are known.
 	return runInOrder(ctx, f.reportCheckIns, f.cancel, f.split, f.noteFirstNames, f.write)
 }
 
-// cancel cancels the tickets that have ended for good.
+// cancel cancels the cluster's tickets that have ended in the copy, and stand in for no lost ticket.
 func (f *lostFamily) cancel(ctx context.Context) error {
 	_, _, ended := f.match()
 	for _, s := range ended {
@@ -289,6 +308,7 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copiedTicket, evicts b
 		return nil
 	}
 
+	// The cluster has no ticket of the family, so a new hold is made and confirmed. Its order replaces the root order.
 	h, err := core.Hold(ctx, f.event, request)
 	if err != nil {
 		return err
@@ -318,6 +338,7 @@ func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (clie
 	// "open" stands for the places that are in no allotment.
 	r := client.HoldRequest{Buyer: f.line.BuyerIn(f.payer), Override: true, Allotments: []string{"open"}}
 
+	// Name the places. AddPlace joins equal places of an area into one entry with a quantity.
 	var places []client.Place
 	for _, t := range missing {
 		place := t.Place
@@ -340,8 +361,9 @@ func (f *lostFamily) request(ctx context.Context, missing []*copiedTicket) (clie
 		return r, err
 	}
 
-	// A request can name only so many allotments, so the likeliest come first: those that the tickets came from. All
-	// others follow as guesses, unless each ticket is a standing place whose allotment is known.
+	// Name the allotments from which the places may be taken. A request has room for only 16, so a first pass adds the
+	// likeliest: those that the tickets came from. A second pass adds all others as guesses, unless each ticket is a
+	// standing place whose allotment is known.
 	const maxAllotments = 16
 	const ownAllotments, guessedAllotments = false, true // the two passes
 	for _, isGuess := range []bool{ownAllotments, guessedAllotments} {
@@ -388,6 +410,7 @@ func (f *lostFamily) release(ctx context.Context, missing []*copiedTicket, evict
 // split moves tickets to new orders: to give them to their owners, or to give them new names. A ticket needs a new name
 // if its name has ended in the copy, since a returned ticket's printout would else be valid again.
 func (f *lostFamily) split(ctx context.Context) error {
+	// Group the tickets by their present order and their new buyer. Each group becomes one new order.
 	type move struct{ from, to string } // an order, and the new buyer; "" = the buyer stays
 	moves := map[move][]string{}
 	pairs, _, _ := f.match()
@@ -439,6 +462,8 @@ func (f *lostFamily) write(ctx context.Context) error {
 	f.Issued += len(pairs)
 	f.NotIssued += len(missing)
 
+	// Describe the repair for package sale: the new name of each lost ticket, what these tickets had cost, the places
+	// that could not be sold again, and the family's tickets before the repair.
 	with := &sale.Replacement{
 		Payer: f.payer, Line: f.line, Event: f.event, Root: f.root, Resold: f.resold[f.root],
 		NewNames: map[string]string{}, FormerTotal: f.tickets[0].orderFees,
@@ -455,6 +480,7 @@ func (f *lostFamily) write(ctx context.Context) error {
 		former := sale.FormerTicket{Name: t.Ticket, Order: t.order, Owner: f.owner(t.owner), IsLost: t.isLost()}
 		with.Tickets = append(with.Tickets, former)
 	}
+
 	// The database gets copies of the cluster's orders, with the ID of a purchase as each buyer.
 	for _, o := range f.inCluster() {
 		own := *o
@@ -463,6 +489,8 @@ func (f *lostFamily) write(ctx context.Context) error {
 		with.Orders = append(with.Orders, &own)
 	}
 
+	// ReplaceTickets changes the owners' purchases, and tells the owners. In the same transaction, the function ends
+	// the lost names in the copy, and moves stored barcodes to the new names.
 	return f.repair.ReplaceTickets(ctx, with, func(tx *sql.Tx) error {
 		if err := endInCopy(ctx, tx, f.event, f.tickets, with.NewNames); err != nil {
 			return err

@@ -13,8 +13,16 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// The books are a double-entry journal. This file works out what a purchase's postings must add up to, and journal.Post
-// books the difference from those that exist. So settling can be repeated, and books nothing twice.
+// This file keeps a purchase's postings in the books, which are a double-entry journal. A journal.Row moves an amount
+// from its account Credit to its account Debit. The account Buyers has what buyers owe: a sale raises it, and a payment
+// lowers it.
+//
+// The file does not book single events. At the end of each settling, post gathers the purchase's purchaseTotals, and
+// rows turns them into what all its postings must add up to. journal.Post then books only the difference from the
+// postings that exist. So settling can be repeated, and books nothing twice.
+//
+// Say two tickets at 30 are paid online. rows returns a sale of 60 and a payment of 60. After one ticket is refunded,
+// it returns a sale of 30, a payment of 60 and a refund of 30. journal.Post adds a sale of -30 and the refund.
 
 // eventKinds has the events that sell gift cards or take donations, by their keys.
 type eventKinds map[string]shows.Kind
@@ -49,20 +57,21 @@ func (k eventKinds) account(l *BillLine) string {
 	return journal.Tickets
 }
 
-// purchaseTotals is all that the books need to know of a purchase. Its payments are in the journal by themselves.
+// purchaseTotals is all that the books need to know of a purchase. Its sums cover the purchase's whole life. The money
+// in outside gets no posting here, since the journal has those payments already. It only lowers what is due.
 type purchaseTotals struct {
 	purchase, currency                        string
 	at                                        int64 // the time at which new postings count
 	bill                                      Bill  // empty = nothing is sold
 	captured, refunded, unfunded, chargedBack int64 // the provider's sums
 	outside                                   int64 // paid without the provider: cash, terminal, bank, gift cards
-	waived                                    int64 // was missing, and staff have closed its case without the money
-	unclaimed                                 int64 // was to go back, and staff have closed its case without paying it
+	waived                                    int64 // the buyer owed it, and staff have closed the case without it
+	unclaimed                                 int64 // staff were to give it back, and have closed the case unpaid
 	outstanding                               int64 // still to pay when it was last settled; nothing is posted for it
 }
 
-// due returns what the buyer has yet to pay. A sum that staff have waived still counts as due here. The result is
-// negative if the buyer is to get money back.
+// due returns what the buyer has yet to pay: the bill, less all that was paid and not refunded. It ignores charge-backs
+// and what staff have waived. The result is negative if the buyer is to get money back.
 func (t *purchaseTotals) due() int64 {
 	due := t.refunded - t.captured - t.outside
 	for i := range t.bill {
@@ -71,14 +80,15 @@ func (t *purchaseTotals) due() int64 {
 	return due
 }
 
-// post brings the purchase's postings up to date, at the end of settling. The ledger has the sums that settling has
-// worked out. If an invoice or a credit note (paper) was written with it, the entry gets that paper's time, by which
-// [journal.Lines] finds the paper.
+// post brings the purchase's postings up to date, at the end of settling. The ledger (settle_ledger.go) is not the
+// journal: it is settling's comparison of what was paid with what the orders cost. If settling has written an invoice
+// or a credit note (paper), the entry gets that paper's time, by which [journal.Lines] finds the paper.
 func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
-	sold := l.p.settling
+	sold := l.p.settling // the orders that settling has read, with their present bill
 	now := purchaseTotals{
 		purchase: l.p.ID, currency: l.p.Currency, at: jobs.Now(), bill: sold.bill,
-		// The three sums that are taken off go back with this settling, and are not among the Payments yet.
+		// Three sums go back with this settling, and are not among the Payments yet: to gift cards, to blocked gift
+		// cards, and to the purchase whose credit has paid for an exchange.
 		outside: l.p.Payments.Sum() - l.toGiftCard - l.blocked - l.toCredit,
 		waived:  l.waived(CaseMissing), unclaimed: l.waived(CaseGiveBack),
 	}
@@ -102,6 +112,8 @@ func (t *purchaseTotals) takeProviderSums(money *pay.Payment) {
 // of their sale. A purchase that is not sold has an empty bill. So has a transfer, since its tickets are on the payer's
 // bill.
 func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals, error) {
+	// sum begins a subquery that adds up amounts, and settled one for the purchase's settled cases of a kind. The three
+	// subqueries in columns give outside, waived and unclaimed.
 	const (
 		sum     = `(select cast(coalesce(sum(amount), 0) as bigint) from `
 		settled = sum + `money_cases c where c.purchase = p.purchase and settled_at > 0 and kind = `
@@ -120,7 +132,8 @@ func readPurchaseTotals(tx *sql.Tx, which string, args ...any) ([]purchaseTotals
 	})
 }
 
-// rows returns what the purchase's postings must add up to.
+// rows returns what the purchase's postings must add up to: its sales, the money that has moved through the provider,
+// and the sums that will never be paid.
 func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
 	rows := t.sales(k)
 	move := func(kind, debit, credit string, amount int64) {
@@ -134,8 +147,11 @@ func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
 	move(journal.KindRefund, journal.Buyers, journal.Provider, t.refunded-t.unfunded)
 	move(journal.KindChargeBack, journal.Buyers, journal.Provider, t.chargedBack)
 
-	// A charge-back is a loss only as far as the buyer still owes that money. In the same way, a sum that staff have
-	// waived or left unclaimed counts only as far as it is still open, since the order may have changed since.
+	// A charge-back is money that the buyer's bank has taken back. It is a loss only as far as the buyer still owes
+	// that money. Say 60 were paid and charged back. While the bill is 60, due is 0 and the loss is 60. If all tickets
+	// are then cancelled without a refund, due is -60 and there is no loss.
+	//
+	// In the same way, a sum that staff have waived or left unclaimed counts only as far as it is still open.
 	due := t.due()
 	move(journal.KindLoss, journal.ChargeBacks, journal.Buyers, min(t.chargedBack, due+t.chargedBack))
 	move(journal.KindWaiver, journal.WrittenOff, journal.Buyers, min(t.waived, due))
@@ -143,9 +159,10 @@ func (t *purchaseTotals) rows(k eventKinds) []journal.Row {
 	return rows
 }
 
-// sales returns a row for each account, event and VAT rate. The VAT of a rate is rounded once, as on the receipt. So
-// each row gets the VAT of the rate's total up to and including that row, less the VAT of the total before it.
+// sales returns the bill as rows of the journal, one for each account, event and VAT rate.
 func (t *purchaseTotals) sales(k eventKinds) (rows []journal.Row) {
+	// Add each line of the bill to its row. The rows are kept sorted, so the VAT below does not depend on the order of
+	// the bill's lines.
 	order := func(a, b journal.Row) int {
 		return cmp.Or(cmp.Compare(a.Credit, b.Credit), cmp.Compare(a.Event, b.Event), a.Rate-b.Rate)
 	}
@@ -162,6 +179,9 @@ func (t *purchaseTotals) sales(k eventKinds) (rows []journal.Row) {
 		rows[at].Amount += l.Quantity * l.Price
 	}
 
+	// The VAT of a rate is rounded once, as on the receipt. So each row gets the VAT of the rate's total up to and
+	// including that row, less the VAT of the total before it. At 19%, 10.00 contain 1.60 and 20.00 contain 3.19. So
+	// two rows of 10.00 get 1.60 and 1.59.
 	sums := map[int]int64{} // by rate
 	for i := range rows {
 		r := &rows[i]

@@ -18,12 +18,21 @@ import (
 //
 // It counts the places on bills. A bill has the places that a purchase pays for. Tickets that were passed on to another
 // person stay on it, and returned tickets do not. A bill counts only from the step Confirm on, since anybody can type
-// an address into a cart. The table counted_as has the identities that a purchase has been counted against.
+// an address into a cart.
+//
+// The limit is checked at three moments. Each time, limitsOf finds the limits, and checkLimits counts:
+//
+//   - CheckLimit warns the buyer at the checkout, and knows only the mailbox.
+//   - admit decides, just before the step Confirm. For an exchange it runs again before the old tickets are cancelled.
+//   - limitCorrection checks the new mailbox when the address of a sold purchase is corrected.
+//
+// The table counted_as has the identities that a purchase has been counted against. So the purchase still counts for a
+// mailbox after its address has changed.
 
 // ErrOverLimit says that a person would have more places than an event allows.
 var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each person")
 
-// personLimit is how many places of an event a person may have.
+// personLimit is the limit of one event of a purchase: a person may have at most maxPlaces there.
 type personLimit struct {
 	line      *Line // the purchase's first line with places at the event
 	event     string
@@ -31,7 +40,7 @@ type personLimit struct {
 	returned  int64 // the places that an exchange gives back
 }
 
-// identity is a mailbox or a card.
+// identity is either a mailbox or a card. The fields of the other kind are empty.
 type identity struct {
 	// mailbox and wide are keyed hashes of an address without the parts that do not change its mailbox, such as a
 	// +suffix. wide knows the rules of more providers: see [mailaddr.NarrowMailbox] and [mailaddr.Mailbox].
@@ -97,9 +106,12 @@ func (s *Sale) CheckLimit(ctx context.Context, p *Purchase, address string) erro
 	return p.checkLimits(ctx, s.Store, limits, []identity{s.mailboxOf(address)})
 }
 
-// admit checks the limits before a purchase is sold. It returns next if they are kept, and else the step that undoes
-// the purchase. The transaction that writes next counts again, under a lock for each mailbox and card. If another
-// purchase was faster, the step fails, and its next try refuses.
+// admit checks the limits before a purchase is sold. next is the step with which the caller wants to go on, and card is
+// the card that pays, or "". If a limit would be exceeded, admit returns the step that undoes the purchase instead.
+//
+// It counts twice, since two purchases of one person may be here at the same time. The first count decides. The second
+// is made in the transaction that writes next, under a lock for each mailbox and card. If the other purchase was
+// faster, that transaction fails. The step is then repeated, and its first count refuses.
 func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {
@@ -109,6 +121,7 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 		return next, nil
 	}
 
+	// The first count takes no lock. A refusal is noted with its rule and its numbers, for staff.
 	known, err := p.identities(ctx, s.Store, card)
 	if err != nil {
 		return next, err
@@ -123,6 +136,7 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 		return next, err
 	}
 
+	// The second count comes with the write of the next step, and also notes the identities in counted_as.
 	ctx = context.WithoutCancel(ctx) // Write runs after the step has returned, when its context is cancelled
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
 		all, err := p.identities(ctx, tx, card) // the buyer may have corrected the address meanwhile
@@ -165,7 +179,8 @@ func (p *Purchase) countAs(tx *sql.Tx, who identity) error {
 	return err
 }
 
-// excess is an ErrOverLimit with its line, and with the rule and the numbers that staff see.
+// excess is an ErrOverLimit with details. line is the line that has too many places. risk, the type in which the fraud
+// rules report a decision, has the rule and the numbers that staff see.
 type excess struct {
 	risk
 	line *Line
@@ -174,11 +189,15 @@ type excess struct {
 func (e *excess) Error() string { return e.rule + ": " + e.facts }
 func (e *excess) Unwrap() error { return ErrOverLimit }
 
-// checkLimits returns an excess if a purchase would take an identity beyond a limit. An order that is larger than the
-// limit, as from before it was set, can still be exchanged place for place.
+// checkLimits returns an excess if a purchase would take one of the identities beyond one of the limits.
+//
+// Say the limit is 6, a mailbox has 4 places, and the purchase has 3. That makes 7, so it is refused. But if it is an
+// exchange that gives 2 of the 4 places back, it gains only 1, and is allowed. A purchase that gains nothing is always
+// allowed. So an order that is above the limit, as from before it was set, can still be exchanged place for place.
 func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []personLimit, all []identity) error {
-	// The query finds the identity's other purchases that are sold or being sold, and whose bills name the event.
-	// Transfers (payer) do not count. mail_hash finds the plain addresses among the rows that have no mailbox yet.
+	// The query finds an identity's other purchases that are sold or being sold, and whose bills name the event. $1 is
+	// this purchase, $2 the mailbox, $3 the card, $4 the event, and $5 the wide mailbox. Transfers (payer) do not
+	// count. mail_hash finds the plain addresses among the rows that have no mailbox yet.
 	query := `select purchase, bill from purchases where purchase in (
 			select purchase from people where mailbox in ($2, $5) union select purchase from people where mail_hash = $2
 			union select purchase from people where wide_mailbox = $5
@@ -191,8 +210,8 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 
 	for _, l := range limits {
 		for _, who := range all {
-			var had int64                    // in the identity's other purchases
-			gain := p.Bill.placesAt(l.event) // by this purchase
+			var had int64                    // the places in the identity's other purchases
+			gain := p.Bill.placesAt(l.event) // the places that this purchase adds to them
 			for scan := range store.RowsIn(ctx, db, query, p.ID, who.mailbox, who.card, l.event, who.wide) {
 				var other Purchase
 				if err := scan(&other.ID, asJSON{&other.Bill}); err != nil {

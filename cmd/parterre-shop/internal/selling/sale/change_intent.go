@@ -16,12 +16,20 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file carries out a change of seats or ticket types. The core is called with the API key of the staff, which no
-// worker has, so the staff's request makes the calls itself.
+// This file carries out a change of seats or ticket types, which staff have accepted as a Plan. The core is called with
+// the API key of the staff, which no worker has. So the staff's request makes the calls itself, in replace:
 //
-// To survive a crash, it first stores what it is about to do, its "intent", in the first line of the payer's purchase.
-// It also "claims" that purchase: it marks the row as busy for a time, as a worker would. After a crash the claim
-// expires, and a worker completes a change that has begun, with the shop's key.
+//  1. noteIntent stores what is about to be done, the "intent", in the first line of the payer's purchase. It also
+//     "claims" that purchase: it marks the row as busy for a time, as a worker would.
+//  2. sendIntent changes the orders in the core, one after the other.
+//  3. endClaim removes the intent and frees the purchase, which is then settled.
+//
+// The intent stays in the row after a crash, after a call without an answer, or if only some orders were changed. The
+// purchase's next step, Settle or Reissue, finds it there and calls completeIntent. That drops a change which has not
+// begun, and finishes any other with the shop's key.
+//
+// The payer is the purchase that has paid for the tickets, and the owner is the one that has them. They differ only
+// after a transfer.
 
 // How long a request may call the core, and when its claim expires. The claim lasts longer, so that no worker begins
 // while the request is still calling.
@@ -33,13 +41,13 @@ const (
 // errUnfinished says that some orders are changed, and that settling has to change the others.
 var errUnfinished = errors.New("sale: the change is not finished")
 
-// intent is an accepted change of seats or types.
+// intent is an accepted change of seats or types. Either Seats or Types is set, with one entry for each order.
 type intent struct {
 	Regular []wantedSeat `json:"regular,omitempty"` // new seats that a subscription is to keep when it is renewed
 	Seats   []seatMove   `json:"seats,omitempty"`
 	Types   []typeChange `json:"types,omitempty"`
 	Owner   string       `json:"owner,omitempty"`  // the purchase that has the tickets
-	Action  string       `json:"action,omitempty"` // the ID of its line in the owner's history
+	Action  string       `json:"action,omitempty"` // the ID of the change's entry in the owner's history
 }
 
 // orders returns the number of orders that the intent changes; 0 = none is pending.
@@ -48,7 +56,8 @@ func (in *intent) orders() int { return len(in.Seats) + len(in.Types) }
 // isDenied reports whether the core has refused a request, or the key with which it came.
 func isDenied(err error) bool { return IsRefusal(err) || client.CodeOf(err) == client.CodeNotAllowed }
 
-// replace carries out a plan for other seats or types. It returns ErrBusy if an order has changed since the plan.
+// replace carries out a plan for other seats or types. c has the client with the staff's key, and the entry for the
+// history. It returns ErrBusy if the purchase is busy, or if an order has changed since the plan.
 func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it halfway
 
@@ -59,7 +68,7 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 		in.Types = pl.typeChanges()
 	}
 
-	// The intent is stored before the core is called, so that settling finds it after a crash.
+	// The intent and the entry in the history are stored before the core is called, so that a crash loses neither.
 	var claim int64 // the row's version, by which endClaim knows that the claim is still this request's
 	err := s.Store.Tx(func(tx *sql.Tx) (err error) {
 		if claim, err = pl.noteIntent(ctx, tx, in); err != nil {
@@ -72,11 +81,13 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	}
 
 	outcome := s.sendIntent(ctx, pl, in, cmp.Or(c.Core, s.Core))
-	// A failure here changes nothing for staff: the claim expires, and a worker settles the purchase.
+
+	// If endClaim fails, nothing changes for staff: the claim expires, and a worker settles the purchase.
 	if err := s.endClaim(ctx, pl.Payer, claim, in, outcome); err != nil {
 		s.Log.Warn("a change of tickets is settled later", "purchase", pl.Payer, "error", err)
 	}
 
+	// Turn the outcome into the answer for staff.
 	switch {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
@@ -93,6 +104,8 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 // noteIntent claims the payer's purchase, and writes an intent and the plan's discounts into its lines. It returns the
 // version of the row.
 func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim int64, _ error) {
+	// Claim the row, unless a worker has it or tickets are being cancelled. The row is due when the claim expires, and
+	// a purchase that was at rest gets the step Settle. So a worker takes over if this request never ends the claim.
 	err := tx.QueryRow(`update purchases set busy = 1, due = $2, version = version + 1,
 		step = case when step in `+StepsWith(Resting)+` then $3 else step end
 		where purchase = $1 and busy = 0 and step not in `+StepsWith(Returning)+` returning version`,
@@ -158,8 +171,13 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 	return changeTypes(ctx, core, in.Types)
 }
 
-// endClaim frees the payer's purchase, and has it and the owner's purchase settled. outcome is the error of sendIntent.
-// If the first order got no answer, the claim is left to expire, since that request may still arrive.
+// endClaim frees the payer's purchase, and has it and the owner's purchase settled. claim is the version that
+// noteIntent has returned. outcome is the error of sendIntent, and decides what becomes of the intent:
+//
+//   - If all orders were changed, or the core has refused the change, the intent is removed.
+//   - If only some orders were changed, it stays for completeIntent.
+//   - After any other error, endClaim does nothing and returns that error. A request without an answer may still reach
+//     the core, so the claim is left to expire.
 func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in intent, outcome error) error {
 	isPartial := errors.Is(outcome, errUnfinished) || errors.Is(outcome, ErrPartlyMoved)
 	if isDenied(outcome) { // nothing was changed, so the history must not tell of a change
@@ -170,6 +188,7 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 		return outcome
 	}
 
+	// Free the row. s.change then runs the purchase's step, which settles it.
 	err := s.change(ctx, payer, func(tx *sql.Tx) error {
 		isMine, err := store.Changed(tx.Exec(`update purchases set busy = 0, due = $3, version = version + 1
 			where purchase = $1 and version = $2`, payer, claim, jobs.Now()))
@@ -197,13 +216,15 @@ func (s *Sale) endClaim(ctx context.Context, payer string, claim int64, in inten
 	return s.change(ctx, in.Owner, func(tx *sql.Tx) error { return SettleAgain(tx, in.Owner) })
 }
 
-// endIntent writes that no order is pending. The wanted regular seats stay for adoptRegular.
+// endIntent writes that no order is pending. Only the wanted regular seats stay in the intent: adoptRegular moves them
+// into the lines once the orders have those seats.
 func (p *Purchase) endIntent(tx *sql.Tx) error {
 	p.Lines[0].Intent = intent{Regular: p.Lines[0].Intent.Regular}
 	return p.set(`lines = $2`, asJSON{p.Lines})(tx)
 }
 
-// orderChange is what an intent does with one order. It names the order's version, so that it is not made twice.
+// orderChange is what an intent does with one order: a seatMove or a typeChange. It names the order's version, so that
+// it is not made twice.
 type orderChange interface {
 	order() Part
 	// isMadeIn reports whether the order shows the change already.
@@ -227,12 +248,13 @@ func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 	return kind, all
 }
 
-// completeIntent changes the remaining orders with the shop's key, and opens a case for staff for each order that the
-// core refuses. It drops an intent that has changed no order. The caller's step is then repeated.
+// completeIntent deals with an intent that replace has left in the row. It is called by a worker's step, whose name is
+// step, and returns that same step, so that it begins again without the intent.
 func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jobs.Next, error) {
 	in := p.Lines[0].Intent
 	kind, all := in.changes()
 
+	// Ask the core which orders show their change already.
 	left := map[Part]*client.Order{} // the orders that are not changed yet
 	for _, c := range all {
 		o, err := s.readFollowing(ctx, c.order())
@@ -244,7 +266,8 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 		}
 	}
 
-	// An order that a restored cluster has lost may have been changed, so the intent is not dropped then.
+	// If none does, the change has not begun, and is dropped with its entry in the history. That is not so if a
+	// restored cluster has lost one of the orders, since that order may have been changed.
 	isLost := func(c orderChange) bool { return p.HasLost(c.order()) }
 	if len(left) == len(all) && !slices.ContainsFunc(all, isLost) {
 		if err := s.History().Withdraw(in.Action); err != nil {
@@ -253,6 +276,7 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 		return jobs.Next{Step: step, Write: p.endIntent}, nil
 	}
 
+	// Change the other orders. For each one that the core refuses, unfinished opens a case for staff.
 	write := p.endIntent
 	for _, c := range all {
 		o := left[c.order()]

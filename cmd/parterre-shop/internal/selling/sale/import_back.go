@@ -14,9 +14,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Staff can take an import back, for example after loading a wrong file. That ends each order from the other system
-// that nobody has touched since, without a mail or a refund. A paid order ([Purchase.IsPaidBefore]) has its tickets
-// cancelled, and a reservation is released. The purchase then "leaves its import": Purchase.Import becomes "".
+// An import brings orders from another ticketing system into the shop. Staff can take it back, for example after
+// loading a wrong file. That ends each of its orders that nobody has touched since, without a mail or a refund.
+//
+// TakeBack only marks the purchase (Request.Old.IsTakenBack) and sets its next step. The steps do the rest:
+//
+//   - An order that was paid in the other system ([Purchase.IsPaidBefore]) goes from cancelImported to the step Cancel,
+//     which cancels its tickets. The step Settle then calls endImport, which removes its payment.
+//   - A reservation goes from releaseImported to the step Undo, which releases its places. The purchase fails, and the
+//     worker then calls forgetFailedImport.
+//
+// Both ways end in forgetImport, by which the purchase "leaves its import": Purchase.Import becomes "". Request.Old
+// stays, and still shows that the purchase was imported. An order whose import fails leaves it in the same way.
 
 // ErrTouched says that an order stays, since it was changed, scanned, refunded or paid after its import.
 var ErrTouched = errors.New("sale: the order was changed or used after its import")
@@ -32,7 +41,8 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 		return err
 	}
 
-	// A purchase that is still in its import has kept its tickets: see endImport.
+	// Wait for the steps. If the purchase is still in its import after them, the core has refused to cancel its
+	// tickets: see endImport.
 	p, err := s.awaitImport(ctx, id)
 	if err != nil {
 		return err
@@ -43,11 +53,12 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 	return nil
 }
 
-// beginTakingBack writes the step that ends an imported order, and works on it.
+// beginTakingBack marks an imported order as taken back, and sets and runs the step that ends it.
 func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
 	s.Queue().Run(ctx, id) // finishes any step that is due
 
-	// The row's version is read before the purchase. So any change after this read makes the write fail with ErrBusy.
+	// seen has the row's version, and is read before the purchase. seen.seize later sets the step only if the row still
+	// has that version, and else returns ErrBusy. So no change after this read goes unnoticed.
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return err
@@ -58,7 +69,7 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 	}
 
 	switch {
-	case p.Request.Old == nil:
+	case p.Request.Old == nil: // it was never imported
 		return ErrNotFound
 	case p.Import == "" || p.IsTakenBack(): // the request is repeated
 		return nil
@@ -66,6 +77,7 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 		return ErrBusy
 	}
 
+	// The mark is stored only together with the next step, and so not for an order that stays.
 	p.Request.Old.IsTakenBack = true
 	if p.IsPaidBefore() {
 		return s.cancelImported(ctx, p, seen, a)
@@ -73,10 +85,11 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 	return s.releaseImported(ctx, p, seen, a)
 }
 
-// cancelImported cancels all tickets of an imported order, as a refund does.
+// cancelImported begins to cancel all tickets of a paid, imported order, as a refund does. It returns ErrTouched if the
+// order's money or tickets have changed since the import.
 func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
-	// The order was touched if it has an invoice, an open sum, or a doubt after a recovery. So it was if it has any
-	// payment but the imported one, whose means is Opening.
+	// Check the money. An untouched order has no invoice, no open sum, and no doubt after a recovery. Its only payment
+	// is the one from the other system, whose means is Opening.
 	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
 	if p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney) {
 		return ErrTouched
@@ -85,6 +98,7 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 		return ErrBusy
 	}
 
+	// Plan a refund of all tickets, which changes nothing yet, and find the tickets that were ever scanned.
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return err
@@ -101,13 +115,16 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 		return err
 	}
 
+	// Check the tickets. The plan must be allowed, leave no ticket, and have an ending for each order of the purchase.
+	// No ticket may have been scanned, and no order may have lost a ticket or changed a price.
 	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
 	endsAll := pl.Err() == nil && len(pl.Stays) == 0 && len(pl.endings) == len(p.Parts())
 	if !endsAll || len(used) > 0 || slices.ContainsFunc(pl.families.orders(), isChanged) {
 		return ErrTouched
 	}
 
-	// The terms have the order's version, so that the core refuses if the order changes before it is cancelled.
+	// Hand the tickets to the step Cancel. The terms have the first order's version, so that the core refuses if that
+	// order changes before it is cancelled.
 	terms := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
 	return s.change(ctx, p.ID, store.InOrder(
 		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) }, // the step Cancel is due at once (0)
@@ -118,6 +135,8 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 
 // releaseImported releases an imported reservation, unless some of it is paid. It may have ended already.
 func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
+	// Request.Old.Places is the number of places with which the reservation was imported. PayUntil is 0 until it has
+	// got its places and its deadline.
 	next := Undo
 	switch {
 	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places: // it has ended, and need only leave its import
@@ -135,23 +154,25 @@ func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, 
 	))
 }
 
-// endImport returns the write that must be made before a paid, imported order is settled, or nil. If the order was
-// never sold or is taken back, and has no tickets, it loses its payment, so that settling refunds nothing. If the core
-// has refused to cancel its tickets, it is not taken back after all.
+// endImport is called by the step Settle, with the orders that it has read. For a paid, imported order it may return a
+// write that must be made first, after which settling begins again. Otherwise it returns nil.
 func (s *Sale) endImport(p *Purchase, sold *soldOrders) func(*sql.Tx) error {
 	switch {
 	case !p.IsPaidBefore() || p.Import == "": // it is no paid import, or has left its import already
 	case sold.places == 0 && (p.SoldAt == 0 || p.IsTakenBack()):
+		// It has no tickets, since it was never sold or is taken back. Its payment is reversed, so that settling
+		// refunds nothing.
 		return store.InOrder(p.unbookOpening, s.forgetImport(p))
 	case p.IsTakenBack():
+		// It still has tickets, since the core has refused to cancel them. So it is not taken back after all.
 		p.Request.Old.IsTakenBack = false
 		return p.set(`request = $2`, asJSON{&p.Request})
 	}
 	return nil
 }
 
-// forgetFailedImport works like forgetImport for a purchase that fails. A reservation that has lapsed or was released
-// stays in its import, so that the same file does not bring it back.
+// forgetFailedImport returns the write of forgetImport for an imported purchase that fails, or nil. A reservation that
+// has lapsed, or was released in the usual way, stays in its import, so that the same file does not bring it back.
 func (s *Sale) forgetFailedImport(p *Purchase) func(*sql.Tx) error {
 	isEndedReservation := !p.IsPaidBefore() && !p.IsTakenBack() && p.PayUntil > 0
 	if p.Import == "" || isEndedReservation {

@@ -14,11 +14,19 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 )
 
-// This file repairs invoices after the database was restored from an older backup. It writes the lost invoices again
-// from the numbers and sums in the purchases' records, and raises the counters so that no number is used twice.
+// This file repairs invoices after the database was restored from an older backup, so that no number is used twice.
 //
-// An invoice has two numbers. Number is the shop's own count of all invoices. Printed is the number that people see,
-// such as R2027-0042, which is a series (R2027-) and a count within it.
+// An invoice has two numbers, each with a counter of its own. Number is the shop's own count of all invoices, from
+// which the payment reference is made; its counter is shop.invoices. Printed is the number that people see, such as
+// R2027-0042. That is a series (R2027-) and a count within it; the table invoice_series has a counter for each series.
+//
+// A recovery uses the file in three steps:
+//
+//  1. The operator may know of later invoices than the cluster does, and can make the numbering skip ahead.
+//     ReadNextInvoice checks a number that was typed for that, and InvoicesAhead proposes some. Neither writes.
+//  2. restoreInvoices writes a purchase's lost invoices again from its record, the summary that its orders in the
+//     cluster carry. It leaves the counters as they are.
+//  3. CountInvoices raises the counters. Staff get a case for each gap, a run of numbers that have no invoice.
 
 // restoreInvoices returns the function that writes the invoices which the database lacks. It finds them in kept, the
 // purchase's record in the cluster. Each gets a case for staff, and no mail. The record has only sums, so each gets one
@@ -69,14 +77,15 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 	return store.InOrder(writes...), nil
 }
 
-// restoredInvoice returns an invoice with the numbers and sums that a record has kept of it.
+// restoredInvoice returns an invoice with the numbers and sums that a record has kept of it. It has one line for each
+// rate of VAT, and one for what is left of the total.
 func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
 	i := &Invoice{
 		Number: lost.Number, Printed: lost.Printed, Reference: lost.Reference, Purchase: p.ID, At: lost.At,
 		Currency: p.Currency, ToPay: lost.ToPay, VAT: []Tax{}, IsRestored: true,
 	}
 
-	// A price is never below 0, so a credited sum gets the quantity -1.
+	// add appends a line for a sum, unless that is 0. A price is never below 0, so a credited sum gets the quantity -1.
 	add := func(rate int, sum int64) {
 		if sign := int64(cmp.Compare(sum, 0)); sign != 0 {
 			l := BillLine{Event: p.Event, Category: restoredSum, Quantity: sign, Price: sign * sum, VAT: rate}
@@ -114,6 +123,7 @@ func (r *Repair) ReadNextInvoice(
 		series, _ = seriesOf(&account.Numbering, r.sale.local(r.Began))
 	}
 
+	// Find the highest count of that series that is known to be used.
 	issued, err := r.sale.issuedIn(ctx, series)
 	if err != nil {
 		return "", false, err
@@ -130,9 +140,10 @@ func (r *Repair) ReadNextInvoice(
 	return printedNumber(series, count), count > issued+1, nil
 }
 
-// InvoicesAhead proposes numbers with which to go on, for when it is unknown how many invoices were lost. It returns
-// one for the current series, and one for each series among the lost numbers. Each lies distance above the highest
-// number that is known. It skips numbers even if the database has no invoice, since the first ones may be lost.
+// InvoicesAhead proposes numbers with which to go on, for when it is unknown how many invoices were lost. lost has the
+// printed numbers of those that are known. It returns one number for the current series, and one for each other series
+// in lost. Each lies distance above the highest known number: R2027-0042 and a distance of 100 give R2027-0142. It
+// skips numbers even if the database has no invoice, since the first ones may be lost.
 func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []string) (next []string, _ error) {
 	account, err := r.sale.Account(ctx)
 	if err != nil {
@@ -162,11 +173,15 @@ func (r *Repair) InvoicesAhead(ctx context.Context, distance int64, lost []strin
 	return next, nil
 }
 
-// CountInvoices raises the counters of invoices, so that no number is used again. They go past the restored invoices,
-// past last, and up to each of skips. last is the newest invoice that an order in the cluster notes, and skips has the
-// next numbers that the operator has chosen. There are two kinds of counters: the shop's, for Number and for payment
-// references, and one for the printed numbers of each series.
+// CountInvoices raises the counters of invoices, so that no number is used again. last is the newest invoice that is
+// noted on another purchase's order (invoice_last.go); its Number is 0 if there is none. skips has the printed numbers
+// with which the operator wants to go on.
+//
+// Say a series has counted to 40, and the invoices 41 and 43 were restored. last is 45, and the operator has chosen
+// 100. The counter goes to 43, then to 45, and then to 99. Staff get three cases: for 42, for 44 to 45, and for 46 to
+// 99.
 func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips []string) error {
+	// The restored invoices are those whose Number is above the shop's counter.
 	restored, err := r.sale.Store.Texts(ctx, `select printed from invoices where number > (select invoices from shop)
 		order by number`)
 	if err != nil {
@@ -174,6 +189,7 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 	}
 
 	return r.sale.Store.Tx(func(tx *sql.Tx) error {
+		// First both kinds of counters go past the restored invoices.
 		_, err := tx.Exec(`update shop set invoices = (select max(number) from invoices)
 			where invoices < (select max(number) from invoices)`)
 		if err != nil {
@@ -185,7 +201,8 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 			}
 		}
 
-		// Only the number of the noted invoice is known. So it is not restored, and belongs to the gap.
+		// Then they go past last. Only the numbers of that invoice are known, so it is not restored, and belongs to the
+		// gap.
 		if last.Number > 0 {
 			series, count, _ := readNumber(last.Printed)
 			if _, err := countUpTo(tx, printedNumber(series, count+1), numberIsNext); err != nil {
@@ -196,7 +213,8 @@ func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips 
 			}
 		}
 
-		// References are made of the shop's counter, so it skips as many numbers as the series does.
+		// Last come the operator's numbers. The skipped invoices may have had payment references, too, so the shop's
+		// counter skips as many numbers as the series does.
 		for _, next := range skips {
 			gap, err := countUpTo(tx, next, numberIsNext)
 			if err != nil {
@@ -216,8 +234,9 @@ const (
 	numberIsTaken = 1 // an invoice has it already
 )
 
-// countUpTo raises the counter of a series up to a printed number, and includes that number if it is taken. It opens a
-// case about the numbers that this skips, and returns how many they are.
+// countUpTo raises the counter of a series. With numberIsNext, the next invoice will get the printed number. With
+// numberIsTaken, it will get the number after that. countUpTo opens a case about the numbers that this skips, and
+// returns how many they are. It never lowers a counter.
 func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	series, count, _ := readNumber(printed)
 	var issued int64

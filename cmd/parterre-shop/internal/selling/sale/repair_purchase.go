@@ -16,13 +16,24 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file writes a purchase's row again in a recovery, when the database lacks the purchase or has an older state of
-// it. The sources are the purchase's orders in the cluster, and the record in them, which the functions call kept.
+// This file writes a purchase's row again after the database was restored from a backup, which lacks the purchase or
+// has an older state of it. The sources are the purchase's orders in the cluster, and its record. A record is the
+// summary of a purchase that the shop stores in those orders. In the functions below, kept is the newest record, left
+// is all that the cluster has of the purchase (its Remains), and p is the row.
 //
-// Each record has a serial number, and the row stores the number that it has reached (the column recorded). A record
-// has little room, so that of a large purchase may be shortened, and then lacks some lines. A season is a subscription:
-// one line with an order at each of several events. A purchase is "doubted" while a case keeps all its money where it
-// is, until staff have settled that case; the field has the time at which the doubt began, or 0.
+// Package recovery calls RestorePurchase, which copies the record's values into the row. If the row is not sold yet,
+// restoreSale also rebuilds the lines, and chooses the step with which the purchase goes on. RestoreMoney later adds
+// payments and invoices. None of them moves money: that is left to the purchase's own steps.
+//
+// The hard case is an order that the record names, and the cluster lacks. There are three possible causes:
+//
+//   - The sale was stopped half-way. It is then completed or undone.
+//   - The cluster was restored, too, and has lost the order. The purchase is then "doubted": a case keeps all its money
+//     where it is, until staff have settled that case. Fields of that name have the time when the doubt began, or 0.
+//   - The order was deleted with its event. The bill then gets one sum for it, so that it is not refunded.
+//
+// A record has little room, so that of a large purchase may be "shortened": it has nil in place of some lines. A season
+// is a subscription, which is one line with an order at each of several events, its dates.
 
 // Remains is what the cluster has of a purchase that the database lacks, or has in an older state.
 type Remains struct {
@@ -37,7 +48,7 @@ type Remains struct {
 	IsClusterOlder bool
 }
 
-// FoundLine is a line of a record, with its orders by date.
+// FoundLine is a line of a record, with the orders that the cluster has of it, the earliest date first.
 type FoundLine struct {
 	*record.Line
 	Orders []*client.Order
@@ -46,9 +57,11 @@ type FoundLine struct {
 // actionRestored is in the history of each purchase that a recovery has restored, also in release 0.4.0.
 const actionRestored = i18n.Label("Restored in a recovery")
 
-// RestorePurchase writes the row of a purchase from what the cluster has of it. The row gets the serial number -1, and
-// so counts as older than its record until [Repair.RestoreMoney] has run. A recovery that is interrupted in between
-// therefore finds the purchase again.
+// RestorePurchase writes the row of a purchase from what the cluster has of it.
+//
+// Each record has a serial number, and the row stores the number that it has reached (p.recorded). Here the row gets
+// -1, and so counts as older than its record until [Repair.RestoreMoney] has run. A recovery that is interrupted in
+// between therefore finds the purchase again.
 func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	s := r.sale
 	kept := left.Record
@@ -73,13 +86,16 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		}
 	}
 
-	// These writes depend on the row as the backup has it, so they are chosen before p takes the record's values.
+	// The function collects writes, and makes them in one transaction at its end. The first three depend on the row as
+	// the backup has it, so they are chosen before p takes the record's values.
 	var writes []func(*sql.Tx) error
-	// An imported order that the backup lacks has lost its buyer's name and its old barcodes. Imported reservations are
-	// reported elsewhere.
+
+	// An imported order that the backup lacks has lost its buyer's name and its old barcodes, so staff must import it
+	// again. Imported reservations (ReserveUntil is not 0) are reported elsewhere.
 	if p.SoldAt == 0 && kept.Import != "" && kept.Old != nil && kept.Old.ReserveUntil == 0 {
 		writes = append(writes, askToImportAgain)
 	}
+
 	// The backup has this exchange in the middle of cancelling its old tickets, with the old purchase halted. That
 	// purchase goes on without a wait, and restoreExchange halts it again if need be.
 	if p.Step == Swap {
@@ -87,8 +103,8 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		writes = append(writes, p.releaseOld(waitMillis))
 	}
 
-	// The buyer may have corrected the mail address since the backup, or typed another one. A stranger may have the old
-	// address, so it must get no tickets.
+	// Remove the mail address if the buyer may have corrected it since the backup, which begins a new edition, or may
+	// have typed another one at a new checkout. A stranger may have the old address, so it must get no tickets.
 	hasOtherPayment := p.Payment != kept.Payment && p.Step != Open
 	isRowOlder := p.recorded < kept.Serial
 	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) && (hasOtherPayment || isRowOlder)
@@ -97,6 +113,8 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
 	}
 
+	// From here on, p has the record's values. A row that is not sold gets its lines and its step from the orders. A
+	// sold row keeps its lines, and is only settled again, unless it is halted and waits for its exchange.
 	p.takeValuesOf(kept)
 	switch {
 	case p.SoldAt == 0:
@@ -109,6 +127,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		writes = append(writes, p.restart(Settle))
 	}
 
+	// Restore the seats that a subscriber may renew, the import, and a doubt from an earlier recovery.
 	writeRegular := p.restoreRegular(left)
 	writes = append(writes, writeRegular, p.set(`imported = $2`, kept.Import))
 	if p.Import != "" && kept.Import == "" { // the import was taken back since
@@ -128,17 +147,21 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 		c := p.newCase(CaseStuck, CaseRestored, p.Amount, noDetail)
 		writes = append(writes, c.open, func(tx *sql.Tx) error { _, err := c.settle(tx, byNobody, nil); return err })
 	}
+
+	// Note the recovery in the order's history.
 	if p.recorded >= 0 { // else an interrupted recovery has added this entry
 		writes = append(writes, func(tx *sql.Tx) error {
 			return s.History().Add(tx, p.ID, &orderhistory.Action{What: actionRestored})
 		})
 	}
+
 	// The purchase needs an invoice, and has none yet. Settling will write it without the buyer's address.
 	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" {
 		writes = append(writes, r.openCase(p, "invoice", whyInvoice))
 	}
 
-	// restoreChange comes last, since it replaces the step and the column cancelling.
+	// Write the other columns. restoreChange, which resumes a refund that was under way, must come after that: it
+	// replaces the step and the column cancelling.
 	row := p.set(`recorded = -1, round = $2, language = $3, payment = $4,
 		provider = $5, amount = $6, request = $7, billing = $8, edition = $9, old_codes = $10, worth = $11, credit = $12,
 		swapped = $13, pay_until = $14, due_for = $15, cancelling = ''`,
@@ -173,9 +196,15 @@ func (p *Purchase) takeValuesOf(kept *record.Record) {
 	}
 }
 
-// restoreSale gives its orders to a purchase that the database has not seen sold. It chooses the step with which the
-// purchase goes on, and returns the function that writes it.
-// A purchase that lacks some of its orders was stopped half-way, or the cluster has lost or deleted them.
+// restoreSale rebuilds a purchase that the database has not seen sold. It gives p its lines, and returns the function
+// that writes them, with the step at which the purchase goes on:
+//
+//   - Settle, if it was sold. If orders are missing, staff also get a case.
+//   - Settle, but not as sold, if it is an exchange that has all its orders, and has yet to cancel its old tickets.
+//   - Confirm, if only some of its holds have become orders, and the other holds are known.
+//   - Undo, if it was failing already, has no ticket left, or cannot be completed.
+//
+// With Confirm and Undo, the purchase is doubted.
 func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (func(*sql.Tx) error, error) {
 	kept := left.Record
 	p.restoreLines(left.Lines)
@@ -183,6 +212,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 		p.Bill = append(p.Bill, BillLine{Event: kept.KeptFeeOf, Kept: true, IsFee: true})
 	}
 
+	// Collect the orders that the cluster has, with those that were split off from them. found sums up their places and
+	// their prices.
 	var found soldOrders
 	for _, part := range p.Parts() {
 		found.add(left.Orders.Family(part))
@@ -193,6 +224,7 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 		}
 	}
 
+	// The first order tells when the purchase was sold, and so how old it is.
 	first := &client.Order{CreatedAt: time.UnixMilli(r.Began)} // stands in if no order is left
 	if len(found.orders) > 0 {
 		first = found.orders[0]
@@ -201,8 +233,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	age := time.UnixMilli(r.Began).Sub(soldAt)
 	isOld := age > 24*time.Hour // too old for a restored cluster to have lost it
 
-	// Orders that are missing may have been deleted with their events. A shortened record does not name all its events.
-	// Then the age decides, since an event can be deleted (retired) 30 days after its end.
+	// Find out whether the missing orders were deleted with their events. A shortened record does not name all its
+	// events. Then the age decides, since an event can be deleted (retired) 30 days after its end.
 	deleted := left.lineOfDeleted(p, isOld)
 	lacksLines := !left.CanConfirm && found.places > 0 && slices.Contains(kept.Lines, nil) // the record was shortened
 	if deleted == nil && lacksLines && age > 30*24*time.Hour {
@@ -210,12 +242,15 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	}
 	hasDeleted := !left.IsComplete && kept.Doubted == 0 && deleted != nil
 
-	// The record that the step Confirm sends does not say yet that the purchase is sold, so the orders must tell. If
-	// some are missing and there is an online payment, that payment tells later: see keepsWhatIsLeft.
+	// Find out whether the purchase was sold. It certainly was if the record says so, if its exchange has cancelled the
+	// old tickets, or if its tickets came by a transfer (Payer). But the record that the step Confirm sends does not
+	// say so yet, and then the orders must tell. If some of them are missing and there is an online payment, that
+	// payment tells later: see keepsWhatIsLeft.
 	isKnownAsSold := kept.IsSold || p.isSwapped || p.Payer != ""
 	mayBeSold := left.IsComplete || (isOld && lacksLines && !p.HasProvider())
 	looksSold := kept.Reason == "" && (hasDeleted || (mayBeSold && kept.Exchange == nil))
 
+	// Choose the step.
 	step := Settle
 	var reason string
 	var doubted int64
@@ -231,7 +266,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 		doubted = r.Began
 	}
 
-	var notify func(*sql.Tx) error // tells staff or the buyer; nil = nobody is told
+	// Choose who is told of a sold purchase: staff if orders are missing, and else the buyer.
+	var notify func(*sql.Tx) error // nil = nobody is told
 	switch {
 	case p.SoldAt == 0: // it is not sold yet, so its further steps send the mails and open the cases
 	case !left.IsComplete:
@@ -259,16 +295,19 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	), nil
 }
 
-// lineOfDeleted returns a line that lacks orders because they went with their events, or nil.
+// lineOfDeleted returns a line that lacks orders because their events were deleted, or nil. isOld says that the sale is
+// too old for a restored cluster to have lost it.
 func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 	kept := left.Record
 	for _, l := range p.Lines {
-		// A restored cluster lacks only what is recent. Any other missing event was deleted.
+		// The line's own event may be missing. A restored cluster lacks only what is recent, so in any other case the
+		// event was deleted.
 		if left.Events[l.Event] == nil && (isOld || !left.IsClusterOlder) {
 			return l
 		}
 
-		// A season lacks dates if the record counts more further dates (d.Others) than orders were found for.
+		// Otherwise only a season can have deleted events. It lacks dates if the record counts more further dates
+		// (d.Others) than orders were found for.
 		lacksDates := slices.ContainsFunc(kept.Lines, func(d *record.Line) bool {
 			return d != nil && cmp.Or(d.ID, d.Hold) == l.ID && len(l.Season.Others) < d.Others
 		})
@@ -277,7 +316,8 @@ func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 			continue
 		}
 
-		// Dates of a season that was sold whole can only have been deleted. A group is always sold in one step.
+		// The missing dates were deleted if the season was sold whole. A season that has one hold for a group of events
+		// (Season.Hold) always was, since the core confirms that hold in one step.
 		wasSoldWhole := l.Season.Hold != "" || (isOld && len(first.Places) > 0) || (kept.IsSold && !left.IsClusterOlder)
 		if wasSoldWhole {
 			return l
@@ -286,8 +326,11 @@ func (left *Remains) lineOfDeleted(p *Purchase, isOld bool) *Line {
 	return nil
 }
 
-// billOfDeleted returns one sum for the orders of deleted events, so that their money is not refunded. The sum is
-// billed under the given event. total is what the other orders cost now.
+// billOfDeleted returns a bill with one sum for the orders of deleted events, so that their money is not refunded. The
+// sum is billed under the given event. total is what the other orders cost now.
+//
+// Say the buyer paid 90, and the orders that are left were sold for 60. The sum is 30, even if those orders have lost
+// tickets since.
 func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill {
 	kept := left.Record
 
@@ -301,7 +344,7 @@ func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill 
 		}
 	}
 
-	// Invoices are the better source, since they know of returns.
+	// Invoices are the better source, since they know of returns. The sum is then all that was invoiced, less total.
 	if len(kept.Invoices) > 0 {
 		rest = -total
 		for _, i := range kept.Invoices {
@@ -322,14 +365,15 @@ func (left *Remains) billOfDeleted(p *Purchase, event string, total int64) Bill 
 	return Bill{sum}
 }
 
-// restoreLines gives a purchase the lines of its record.
+// restoreLines gives a purchase the lines of its record. It replaces the bill with one that has only rates of VAT.
 func (p *Purchase) restoreLines(found []FoundLine) {
 	var lines []*Line
 	p.Bill = nil
 	for _, d := range found {
 		l := d.line(p.IsPaidBefore())
 
-		// The backup's line is kept if it has the same hold, since only that line has the code and the greeting.
+		// The backup's line is kept if it has the same hold, since only that line has the promo code and the greeting.
+		// It takes over what the record and the orders know better.
 		if known := p.Line(l.ID); known != nil && known.Hold == l.Hold {
 			known.Places = known.atListPrices(l.Places)
 			known.Season.Hold = l.Season.Hold
@@ -354,7 +398,8 @@ func (p *Purchase) restoreLines(found []FoundLine) {
 // returns the function that writes them.
 func (p *Purchase) restoreRegular(left *Remains) func(*sql.Tx) error {
 	for _, d := range left.Lines {
-		// A line that the newest record lacks comes from the record of the sale, so the backup may know more.
+		// A line that the newest record lacks comes from an older record, that of the sale. The backup may know more
+		// than that one, so its seats stay if it has any.
 		isNewest := slices.Contains(left.Record.Lines, d.Line)
 		if l := p.Line(cmp.Or(d.ID, d.Hold)); l != nil && d.Seats != nil && (isNewest || l.Regular == nil) {
 			l.Regular = d.Seats
@@ -390,6 +435,7 @@ func (d FoundLine) line(isImported bool) *Line {
 		l.Choice.Season = &SeasonRequest{ID: d.Season[0], Group: d.Season[1], Type: d.Season[2]}
 	}
 
+	// The first order gives the line its event, its hold and its places. Any further order is another date of a season.
 	for i, o := range d.Orders {
 		if isImported { // a repeated import compares its file with what was sold
 			o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged })

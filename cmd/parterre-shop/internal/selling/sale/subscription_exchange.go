@@ -16,8 +16,14 @@ import (
 // season, and its ticket for one performance is an evening.
 //
 // An evening keeps its subscription price in an exchange: that price is "carried" to the new place. If the new seat's
-// full price is higher than the old seat's, the difference is added as a surcharge. The step Hold works that out, and
-// the step Price sets it in the core.
+// full price is higher than the old seat's, the difference is added as a surcharge. The order of events is this:
+//
+//  1. planExchange counts the evenings among the old tickets (Plan.Evenings). It also asks allowsSeason whether the
+//     cart may have another subscription instead of single tickets.
+//  2. In the cart's step Hold, carryPrices pairs the new places with the evenings, and notes each carried price in the
+//     place's line (Line.Evenings).
+//  3. carried lists a line's places at these prices. The step Price then sets them in the core.
+//  4. judgeEvenings checks the result, whenever judgeExchange checks the exchange.
 
 // Reasons why the exchange of a subscription's tickets was refused.
 const (
@@ -25,14 +31,15 @@ const (
 	ReasonPartOfSeason = "part_of_season" // another subscription needs all coming evenings
 )
 
-// Evening is a place of a line that takes over the price of a subscription's ticket.
+// Evening is a new place of an exchange that takes over the price of a subscription's ticket.
 type Evening struct {
-	Place     client.Place `json:"place,omitzero"` // at its list price; a recovery does not know it
-	Price     int64        `json:"price"`
+	Place     client.Place `json:"place,omitzero"`      // at its list price; a recovery does not know it
+	Price     int64        `json:"price"`               // what the buyer pays for it
 	Surcharge int64        `json:"surcharge,omitempty"` // for a dearer seat; it is in Price unless it is waived
 }
 
-// IsFromSeason reports whether the line has tickets that stand for evenings of a subscription.
+// IsFromSeason reports whether the line has single tickets that an exchange has given a subscription's prices. A line
+// that is a subscription itself has [Line.IsSeason] instead.
 func (l *Line) IsFromSeason() bool { return len(l.Evenings) > 0 }
 
 // IsEvening reports whether a ticket of the line has a subscription's price. That is so if the line is a subscription,
@@ -50,6 +57,8 @@ func (l *Line) eveningPrices() (prices []int64) {
 	return prices
 }
 
+// eveningsAt is the reverse of eveningPrices. A purchase's record has only the prices, so a recovery gets evenings
+// without their places.
 func eveningsAt(prices []int64) (evenings []Evening) {
 	for _, price := range prices {
 		evenings = append(evenings, Evening{Price: price})
@@ -96,7 +105,8 @@ func (s *Sale) WaiveSurcharge(ctx context.Context, id string, waives bool, who s
 // hasSeason reports whether a subscription is among the lines.
 func (p *Purchase) hasSeason() bool { return slices.ContainsFunc(p.Lines, (*Line).IsSeason) }
 
-// valuedPlace is a place with the full price of its seat.
+// valuedPlace is a place with two prices. Place.Price is what was paid for an old ticket, or the list price of a new
+// place. full is the full price of its seat, by which old and new seats are compared.
 type valuedPlace struct {
 	client.Place
 	line *Line // the cart's line that has the place; nil for an old ticket
@@ -114,8 +124,12 @@ func (c *eventCache) value(ctx context.Context, event string, place client.Place
 	return valuedPlace{Place: place, line: l, full: max(place.Price, usualPrice)}, nil
 }
 
-// carryPrices gives places of a cart the prices of the evenings that it exchanges. The dearest seats are paired first,
-// which keeps the surcharge lowest. x is nil if the cart is no exchange.
+// carryPrices gives places of a cart the prices of the evenings that it exchanges, in Line.Evenings. x is nil if the
+// cart is no exchange. A cart with another subscription gets no carried prices.
+//
+// The dearest seats are paired first, which keeps the surcharge lowest. Say two evenings cost 40 and 24, on seats with
+// the full prices 50 and 30. The new seats have the full prices 60 and 25. The first costs 40 and a surcharge of 10.
+// The second costs 24: a cheaper seat does not lower the price.
 func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 	for _, l := range p.Lines {
 		l.Evenings = nil
@@ -124,7 +138,8 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 		return nil
 	}
 
-	var had, gets []valuedPlace // the old evenings, and the new places
+	// Find the full prices of the old evenings (had) and of the new places (gets). Add-ons and gift cards take no part.
+	var had, gets []valuedPlace
 	for _, t := range where(x.Tickets, x.isEvening) {
 		place, err := x.events.value(ctx, t.Event, client.Place{Category: t.Category, Price: t.Price}, nil)
 		if err != nil {
@@ -145,6 +160,7 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 		}
 	}
 
+	// Pair them. If there are more new places than evenings, the cheapest get no carried price.
 	dearestFirst := func(a, b valuedPlace) int { return cmp.Or(cmp.Compare(b.full, a.full), cmp.Compare(b.Price, a.Price)) }
 	slices.SortStableFunc(had, dearestFirst)
 	slices.SortStableFunc(gets, dearestFirst)
@@ -158,8 +174,10 @@ func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
 	return nil
 }
 
-// carried returns an entry for each single place of a line: at a subscription's price, or else at its list price.
+// carried returns an entry for each single place of a line, at its price before any promo code. That is the carried
+// price if the place is among l.Evenings, and else its list price.
 func (l *Line) carried() (places []claimedPlace) {
+	// Equal standing places may have different carried prices, so each evening is used only once.
 	left := slices.Clone(l.Evenings)
 	for _, single := range singles(l.Places) {
 		place := claimedPlace{Place: single, line: l}
@@ -172,7 +190,8 @@ func (l *Line) carried() (places []claimedPlace) {
 	return places
 }
 
-// judgeEvenings returns why a cart may not take the place of a subscription's tickets, or "".
+// judgeEvenings returns why a cart may not take the place of a subscription's tickets, or "". x is the exchange's plan
+// as it is now, which may have fewer evenings than when the cart got its prices.
 func (p *Purchase) judgeEvenings(x *Plan) string {
 	if x.Evenings == 0 {
 		return ""
@@ -194,6 +213,7 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 	}
 
 	switch {
+	// The cart has more carried prices than evenings are given back, or the buyer may not carry prices at all.
 	case carried > x.Evenings, !x.mayCarryPrices():
 		return ReasonNotExchanged
 	// A buyer must take a new place for each evening, and no more places than tickets are given back.
@@ -203,10 +223,11 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 	return ""
 }
 
-// allowsSeason reports whether the plan's tickets may be exchanged for another subscription. For each place of the old
-// subscription that it touches, the plan must include all evenings that are still to come. A buyer may get money back
-// by such an exchange, and so also needs the right to return the old tickets.
+// allowsSeason reports whether the plan's tickets may be exchanged for another subscription. places has the old
+// purchase's subscriptions: a SeasonPlace is one subscriber's place, with its valid tickets for all evenings.
 func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace) (bool, error) {
+	// A place must be exchanged as a whole, or not at all. A buyer must give back all its evenings, and none of them
+	// may have been passed on or exchanged before (IsBroken).
 	for _, place := range places {
 		// left has the evenings that the exchange leaves out.
 		left := slices.DeleteFunc(slices.Clone(place.Tickets), among(pl.Tickets))
@@ -229,6 +250,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		}
 	}
 
+	// A buyer may get money back by such an exchange, and so also needs the right to return the old tickets.
 	switch {
 	case pl.Request.ByStaff || pl.Evenings == 0:
 		return true, nil

@@ -19,13 +19,19 @@ import (
 // For example, a ticket is sold as A-1. It gets another seat, and is now A-7. Then it is split off into the order B,
 // where it keeps its number and is B-7. Its first name is still A-1.
 //
-// Without that note, the order's history tells: o.Removed lists the names that have ended, oldest first. In an entry,
-// ReplacedBy is the ticket's next name in the same order, and Order is the order that it has moved to.
+// Without that note, the order's history tells. o.Removed lists the names that have ended, oldest first. In the
+// example, A has two entries: A-1 with ReplacedBy A-7, and A-7 with Order B.
 //
-// Settling lists the moved tickets in their line, so that pages need not ask the core. It also moves the buyer's
-// answers to questions, and the uses of a promo code, to the new names.
+// The file has three parts:
+//
+//   - firstName goes back from any name to the first one: from B-7 to A-1.
+//   - followMoves runs when a purchase is settled, or gets new barcodes. It lists the tickets with other seats in
+//     Line.Moved, so that pages need not ask the core. The uses of a promo code and the buyer's answers to questions
+//     (renameAnswers) follow to the new names.
+//   - PresentName goes forward from an old name to the valid one, for a ticket that was scanned offline.
 
-// MovedTicket is a ticket that is not for the seat for which it was sold.
+// MovedTicket is a name of a ticket, with what the ticket was at its sale. Line.Moved has those whose seat has changed.
+// In the example above, it has B-7 and A-7. Both have the first name A-1, and only B-7 has IsLast.
 type MovedTicket struct {
 	Name     string `json:"name"`
 	First    string `json:"first"`          // its first name, which is its identity
@@ -55,23 +61,26 @@ func orderIn(ticket string) string {
 	return order
 }
 
-// lineage has the orders of a line of a purchase, with those that were split off from them.
+// lineage is where a ticket's history is looked up: the orders of one line of a purchase, with those that were split
+// off from them.
 type lineage struct {
 	*Purchase
 	orders []*client.Order
 }
 
+// hasOrderOf reports whether a ticket's name belongs to one of the lineage's orders.
 func (g lineage) hasOrderOf(ticket string) bool {
 	return slices.ContainsFunc(g.orders, func(o *client.Order) bool { return o.Order == orderIn(ticket) })
 }
 
-// firstName returns the first name of a ticket of the order o. n is the index in o.Removed at which the ticket's name
-// ended, or len(o.Removed) if it is valid. Without a usable note it follows the history, as for a move that another
-// program has made. It does not look beyond the purchase's own orders, so a ticket that came by a transfer has its
-// first name from that transfer.
+// firstName returns the first name of a ticket of the order o. A name can be used again after it has ended, so n says
+// which use is meant: it is the index in o.Removed at which the name ended, or len(o.Removed) if the ticket is valid.
+//
+// It does not look beyond the purchase's own orders. So a ticket that came by a transfer has its first name from that
+// transfer.
 func (g lineage) firstName(o *client.Order, ticket string, n int) string {
-	// The note under a name is about the last ticket that had this name, so it does not count if the name was used
-	// again later. Nor does a note that names another purchase's order, which is from an earlier owner.
+	// Try the note first. The note under a name is about the last ticket that had this name, so it does not count if
+	// the name was used again later. Nor does a note that names another purchase's order: it is from an earlier owner.
 	hasEnded := n < len(o.Removed)
 	isReused := hasEnded && (hasTicket(o, ticket) || endOf(o, ticket, n+1) >= 0) // it is valid again, or ended again
 	noted := o.TicketMetadata[ticket][record.FirstName]
@@ -81,6 +90,8 @@ func (g lineage) firstName(o *client.Order, ticket string, n int) string {
 		return noted
 	}
 
+	// There is no usable note, as after a move that another program has made. So walk back through the order's history,
+	// from each name to the one that it has replaced.
 	for _, gone := range slices.Backward(o.Removed[:n]) {
 		switch ticket {
 		case gone.ReplacedBy:
@@ -90,7 +101,7 @@ func (g lineage) firstName(o *client.Order, ticket string, n int) string {
 		}
 	}
 
-	// The ticket may have come from another order, in which its history goes on.
+	// ticket is now the oldest name in this order. If it was split off from another order, its history goes on there.
 	for _, parent := range g.orders {
 		for i, gone := range parent.Removed {
 			if gone.Order == o.Order && TicketNumber(gone.Ticket) == TicketNumber(ticket) {
@@ -120,8 +131,9 @@ func endOf(o *client.Order, ticket string, from int) int {
 	return -1
 }
 
-// trace returns the tickets of the orders with their first names and sold seats, the valid tickets first. It leaves out
-// the names that were replaced. known is the result of the last settling.
+// trace returns the names in the lineage's orders, each with its first name and its sold seat. The valid tickets come
+// first, and then the ended names, except for those that have a ReplacedBy. Tickets that have never moved are included.
+// known is Line.Moved as the last settling has left it.
 func (g lineage) trace(known []MovedTicket) []MovedTicket {
 	// seats has the label of each ticket's place, by the ticket's name. It begins with the known tickets, since the
 	// cluster may have lost the orders in which they were sold.
@@ -166,7 +178,7 @@ func (g lineage) trace(known []MovedTicket) []MovedTicket {
 	return all
 }
 
-// renaming is a ticket of a line that has moved since the last settling.
+// renaming is a ticket of a line that has got another seat since the last settling, with its names then and now.
 type renaming struct {
 	line     *Line
 	from, to string
@@ -186,8 +198,8 @@ func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 		// Entries stay for the orders that the core no longer has. All others are worked out anew.
 		l.Moved = slices.DeleteFunc(slices.Clone(known), func(m MovedTicket) bool { return g.hasOrderOf(m.Name) })
 		for _, t := range g.trace(known) {
-			// Only the numbers are compared. A move to another order changes the name, but keeps the number and the
-			// seat, so it does not count as a move here.
+			// Only the numbers are compared, since a move to another order keeps the number and the seat. The ticket is
+			// listed if its seat is not the first one. It is returned if its seat is not that of the last settling.
 			if TicketNumber(t.Name) != TicketNumber(t.First) {
 				l.Moved = append(l.Moved, t)
 			}
@@ -197,6 +209,7 @@ func (p *Purchase) followMoves(sold *soldOrders) (all []renaming) {
 		}
 	}
 
+	// The uses of the promo code follow their tickets. useOf gives the key under which a ticket's use is stored.
 	for i, use := range p.codeTickets {
 		if at := slices.IndexFunc(all, func(r renaming) bool { return r.line.useOf(r.from) == use }); at >= 0 {
 			p.codeTickets[i] = all[at].line.useOf(all[at].to)
@@ -257,17 +270,19 @@ func (s *Sale) renameAnswers(ctx context.Context, tx *sql.Tx, p *Purchase, moves
 }
 
 // PresentName takes a ticket's name that is no longer valid, and returns the name under which that ticket is valid now;
-// "" = it has none. scanned is when the old name was scanned, or nil. A move to another order, by a transfer or for a
-// new barcode, is followed only if it came after the scan: a former holder who enters with the old barcode must not
-// lock the new owner out.
+// "" = it has none. scanned is when the old name was scanned, or nil.
+//
+// A change of seat is followed whenever it was made. A move to another order, by a transfer or for a new barcode, is
+// followed only if it came after the scan. Say A-7 was scanned at 19:00. If it became B-7 at 19:05, the result is B-7.
+// If it did so at 18:00, the result is "": a former holder with the old barcode must not lock the new owner out.
 func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *time.Time) (string, error) {
 	o, err := s.Core.Order(ctx, event, orderIn(ticket), client.Strong())
 	if err != nil {
 		return "", err
 	}
 
-	// The name may have ended several times. The ticket in question is the first that ended after the scan, or the
-	// last. So the loop skips each end that came before the scan, as long as a later end follows.
+	// Find at, the entry of o.Removed at which the scanned ticket lost this name. The name may have ended several
+	// times. Then the first end after the scan is meant, or the last end if all came before the scan.
 	isBeforeScan := func(i int) bool { return scanned == nil || o.Removed[i].At.Before(*scanned) }
 	nextEnd := func(i int) int { return endOf(o, ticket, i+1) }
 	at := endOf(o, ticket, 0)
