@@ -10,18 +10,30 @@ import (
 )
 
 // This file decides a retake: the late payment of an expired hold, which becomes an order if its places are still free.
-// The hold's newest roster, h.past, lists those places. A refusal is final, and the buyer gets a refund, except that
-// a wrong total can be corrected.
+// A refusal is final, and the buyer gets a refund, except that a wrong total can be corrected.
 //
-// Below, p has the places that are to be taken again, and in is the number of an allotment.
+// confirm calls retake, which changes nothing until checkRetake has passed these steps:
+//  1. pickPast lists the places that the hold had.
+//  2. guard checks the buyer's limits, among them that of the waiting rooms (roomLimitOfRetake).
+//  3. checkReturn (reach.go) checks that the places are free.
+//  4. checkPartnersRetake checks that a partner, which is another seller, may still sell them.
+//  5. checkOldPrice refuses a very late payment if they have become dearer.
+//  6. checkHoldTotal compares the total with the one that the caller expects.
+//
+// An expired hold owns no places. Its newest roster, h.past, remembers them as a linked list of claims. Each claim
+// there is one seat or table (a slot), or some places of one standing area. p is a picks: the same places in the form
+// in which operations check and take them. A variable "in" is the number of an allotment, and openPlaces is the number
+// for the places that are in none.
 
 // maxLateAtOldPriceMillis is how long after its deadline a hold can be paid although its places have become dearer.
 const maxLateAtOldPriceMillis = 30 * 60 * 1000
 
-// expiredMillis returns the time of ending to store for a hold that expires now. That is its deadline, even if the
-// expiry is handled late, as after an outage. But a long outage must not use up the day for which the hold can be
-// retaken, which begins at the stored time. So that time is at most 30 minutes and one millisecond ago: just far enough
-// for checkOldPrice to see that a payment is very late. Before feature.GuardedSteps, the stored time is now.
+// expiredMillis returns the time of ending to store for a hold that expires now. checkOldPrice measures from that time,
+// and the day in which the hold can be retaken begins at it.
+//
+// Normally it is the hold's deadline. But an outage must not use up that day, so it is at most 30 minutes and one
+// millisecond ago: just far enough for checkOldPrice to see that a payment is very late. A hold that was due at 12:00
+// gets 12:00 if it expires at 12:10, and 14:29:59.999 if it expires at 15:00. Before feature.GuardedSteps, it gets now.
 func (m *Map) expiredMillis(now int64, h *hold) int64 {
 	if m.level < feature.GuardedSteps {
 		return now
@@ -45,6 +57,7 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	// cancelled ticket, and this order has none yet.
 	h.position = none
 
+	// Take the places back as sold, with the fares that they had.
 	m.setFares(p)
 	m.own(number, h, p.slots, StatusSold)
 	m.claimAreas(h, p.areas, StatusSold)
@@ -57,7 +70,7 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	return CodeOK
 }
 
-// checkRetake picks the places that an expired hold had, and checks that its buyer may have them again.
+// checkRetake fills p with the places that an expired hold had, and checks that its buyer may have them again.
 func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 	if m.config.State == SaleDraft && !d.req.Overrides() {
 		return d.refuse(CodeNotOnSale, "the event is a draft")
@@ -65,7 +78,8 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 
 	h := m.holds.at(number)
 	m.pickPast(p, h.past)
-	// guard checks the buyer's limits, including the waiting rooms' limit that is set here.
+
+	// guard checks the buyer's limits. It reads the waiting rooms' limit from m.terms, so that is set first.
 	if m.terms.Rooms != nil {
 		m.terms.PlacesPerBuyer = m.roomLimitOfRetake(d.now, h)
 	}
@@ -89,7 +103,7 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 	return m.checkHoldTotal(d, number)
 }
 
-// pickPast picks the places of a roster.
+// pickPast fills into with the places of the roster that has this number.
 func (m *Map) pickPast(into *picks, number uint32) {
 	into.reset()
 	slots := uint32(m.plan.slots)
@@ -108,10 +122,11 @@ func (m *Map) pickPast(into *picks, number uint32) {
 
 // roomLimitOfRetake returns the limit that the waiting rooms set for the buyer of an expired hold; 0 = none.
 //
-// A hold does not know through which room it came, or when. If the buyer has no other places, the highest limit of the
-// rooms applies, since the hold has met one of those limits before. Otherwise the lowest limit applies: only that keeps
-// a buyer from letting many holds expire and then paying them all.
+// A hold does not know through which room it came, or when. Say that two rooms guard its places, with the limits 2 and
+// 6. A buyer who has no other places gets the highest limit, 6, since the hold has met one of those limits before. Any
+// other buyer gets the lowest, 2: only that keeps a buyer from letting many holds expire and then paying them all.
 func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
+	// Find the lowest and the highest limit among the rooms of all allotments that the places came from.
 	past := m.rosters.at(h.past)
 	lowest, highest := int32(math.MaxInt32), int32(0)
 	var seen allotmentSet
@@ -140,8 +155,9 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 
 // allotmentOfPast returns the allotment from which the places of a roster's claim were taken, or openPlaces for none.
 //
-// For a seat or table, the claim's field ticket says that. It is the slot itself if the place was in no allotment, and
-// otherwise none minus the allotment's number: see ticketFrom.
+// For an area, the claim names a share: the places that one allotment has in that area. For a seat or table, the
+// claim's field ticket tells, since an expired hold has no tickets. It is the slot itself if the place was in no
+// allotment, and otherwise the constant none minus the allotment's number: see ticketFrom.
 func (m *Map) allotmentOfPast(c *claim) uint8 {
 	slots := uint32(m.plan.slots)
 	switch {
@@ -176,6 +192,8 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 		return d.refuse(CodeNotOnSale, "The hold has expired, and a new hold would need a buyer. Give the payment back.")
 	}
 
+	// In an event without allotments, the partner only has to be allowed the open places. With allotments, each place
+	// is checked by the allotment that it is in now.
 	allowed := m.partnersAllotments(d)
 	mayTake := allowed.has(openPlaces)
 	if a := m.allotments; a != nil {
@@ -199,7 +217,8 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 	for _, name := range m.SellableAllotments() {
 		in, _ := m.allotments.find(name) // the name is known
-		// The three empty cases leave the allotment out.
+		// The three empty cases leave the allotment out: the sender's key does not allow it, it is not on sale, or a
+		// waiting room asks for a pass.
 		switch {
 		case !d.req.keyAllows(name):
 		case m.offSale(d, in) != "":
@@ -234,6 +253,8 @@ func (m *Map) checkOldPrice(d *decision, h *hold) Code {
 		return CodeOK
 	}
 
+	// Add up what the places cost then and now, each time with the fees per ticket. A price that the caller chose stays
+	// as it is. Only the totals count: if one seat has risen by 500 and another has fallen by 500, the payment passes.
 	var oldTotal, newTotal int64
 	for i := m.rosters.at(h.past).first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)

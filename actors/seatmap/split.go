@@ -3,12 +3,29 @@ package seatmap
 import "math/bits"
 
 // This file finds the best split for best available (try 3 of allocation.go). A party that cannot sit side by side in
-// one row is split into groups, which sit in rows behind each other. Each group gets a block: free seats of one
-// category side by side.
+// one row is split into two to four groups, which sit in rows behind each other. Each group gets a block: free seats of
+// one category side by side. A seat's rank says how good it is. Ranks, costs and scores are all best when lowest.
 //
-// A seat's rank says how good it is, 0 best; costs and scores are also best when lowest. A bank is the seats of one
-// category in one row, and a span is a range of banks that the request allows. kind says whether accessible and
-// companion seats may be used. A field called group is a row's number in the plan, and no group of the party.
+// A splitTable solves the problem for one first row. It has the cost of the best block of each size, in that row and in
+// the rows behind it. Say that the first row has three free seats with the ranks 1 to 3, and the next has four with the
+// ranks 4 to 7:
+//
+//	size    1   2   3   4
+//	row 0   1   3   6   -
+//	row 1   4   9  15  22
+//
+// A party of five can sit as 1+4 for 23, as 2+3 for 18, or as 3+2 for 15, which wins. 1+4 would lose even if it were
+// the cheapest, since it has a group of one.
+//
+// seating.split is the entry, and finds the first row whose table gives the best score. It has two ways:
+//   - Parties of up to maxTreeParty have a tree (tree.go) with the score of every first row. refreshSplits renews the
+//     scores that are out of date, and fills each table with lay.
+//   - For larger parties, splitByScan tries every first row, and fills the table with layByScan.
+//
+// A seating is an event's search state, and a class has its trees for one kind of seats: with or without the accessible
+// and companion seats. The layout l is the chart, prepared for the search, and calls a row a line. A bank is the seats
+// of one category in one row, and a span is a range of banks that the request allows. A field called group is a row's
+// number in the plan, and no group of the party.
 
 const (
 	splitRankBits = 38              // bits for the sum of the ranks of a party that can be split
@@ -19,8 +36,9 @@ const (
 type splitTable struct {
 	rows  int
 	slots [MaxSplitGroups][MaxSplitParty + 1]uint32 // by size: first slot of the best block
-	// costs has the sum of a block's ranks, and in the bit above that sum whether it is a group of one; noCost without
-	// a block. Adding costs therefore counts both.
+	// costs has, by row and size, the sum of the best block's ranks; noCost = there is no block. A block of one also
+	// has the bit above splitRankBits set. So a sum of costs counts the groups of one in its high bits, where they
+	// outweigh all ranks.
 	costs   [MaxSplitGroups][MaxSplitParty + 1]uint64
 	largest [MaxSplitGroups]int // largest size that has a block
 	group   uint32              // the first row's number in the plan
@@ -61,10 +79,12 @@ func (t *splitTable) solve(party int) uint64 {
 	return noScore
 }
 
-// divide finds the least cost of a party in exactly so many rows. If there is such a split, it sets t.sizes.
+// divide returns the least cost of seating a party in the table's first rows, with one group in each of them. If there
+// is such a split, it sets t.sizes. Otherwise the cost is noCost.
 func (t *splitTable) divide(party, groups int) uint64 {
-	// The walk goes from the last row to the first. costs[n] is the least cost of n seats in the rows behind the
-	// present one, and choice[row][n] is how many of n seats that row takes.
+	// Walk from the last row to the first. costs[n] is the least cost of n seats in the rows behind the present one,
+	// and next[n] becomes the same with the present row included. choice[row][n] is how many of n seats that row takes.
+	// In the example at the top, costs begins as row 1, next[5] is min(1+22, 3+15, 6+9), and so choice[0][5] is 3.
 	var choice [MaxSplitGroups][MaxSplitParty + 1]uint8
 	costs := t.costs[groups-1]
 	for row := groups - 2; row >= 0; row-- {
@@ -75,6 +95,7 @@ func (t *splitTable) divide(party, groups int) uint64 {
 			if seats < least || (row == 0 && seats < party) { // the first row needs only the whole party
 				continue
 			}
+			// Try each size in this row that leaves at least one seat for each row behind it.
 			for size := 1; size <= min(t.largest[row], seats-least+1); size++ {
 				if cost := t.costs[row][size] + costs[seats-size]; cost < next[seats] {
 					next[seats] = cost
@@ -98,14 +119,14 @@ func (t *splitTable) divide(party, groups int) uint64 {
 	return costs[party]
 }
 
-// split chooses the best split of a party, and reports whether there is one.
+// split adds the seats of a party's best split to scratch.chosen, and reports whether there is a split.
 func (s *seating) split(party, kind int) bool {
 	if party < 2 || party > MaxSplitParty {
 		return false
 	}
 
+	// Both branches leave the best split in t. With trees, that is the lowest score in any of the request's spans.
 	t := &s.scratch.split
-	// Small parties have search trees, which keep the best split of each span. Larger parties scan all rows.
 	if party > maxTreeParty {
 		if !s.splitByScan(party, kind) {
 			return false
@@ -131,6 +152,7 @@ func (s *seating) split(party, kind int) bool {
 		t.solve(party) // sets t.sizes
 	}
 
+	// Choose each group's block.
 	for row, size := range t.sizes {
 		if size > 0 {
 			s.take(t.slots[row][size], uint32(size))
@@ -139,7 +161,8 @@ func (s *seating) split(party, kind int) bool {
 	return true
 }
 
-// lay fills a table with a bank and the rows behind it, from the trees of blocks.
+// lay fills a table with the bank numbered first and the banks behind it. It reads their best blocks from the trees of
+// blocks, which must be up to date. No group is the whole party, so the sizes end below it.
 func (c *class) lay(t *splitTable, first uint32, party int) {
 	l := c.s.l
 	t.group = l.lines[l.banks[first].line].group
@@ -156,9 +179,10 @@ func (c *class) lay(t *splitTable, first uint32, party int) {
 	}
 }
 
-// refreshSplits brings the tree of one party up to date. A row affects the splits that begin in it or in one of the
-// three before it.
+// refreshSplits brings the tree of splits for one size of party up to date. A split has up to four rows, so a sale in
+// row 10 changes the scores of the splits that begin in the rows 7 to 10.
 func (c *class) refreshSplits(party int) {
+	// Make the tree if it is new, and renew the trees of blocks from which lay reads.
 	if c.splits[party].splits == nil {
 		c.splits[party] = newTree(c.s.l, party, true) // true: a tree of splits
 	}
@@ -175,6 +199,8 @@ func (c *class) refreshSplits(party int) {
 			rows |= later(dirty, word, before)
 		}
 		dirty[word] = 0
+
+		// Solve the table anew for each bank of these rows.
 		for ; rows != 0; rows &= rows - 1 { // each turn clears the lowest set bit
 			line := uint32(word<<6 + bits.TrailingZeros64(rows))
 			for _, number := range c.s.l.ofLine(line) {
@@ -185,8 +211,8 @@ func (c *class) refreshSplits(party int) {
 	}
 }
 
-// splitByScan runs try 3 for parties that have no trees: it looks at every row, and leaves the best split in the
-// scratch.
+// splitByScan finds the best split without trees: it solves the table for each bank of the request's spans as the first
+// row. It leaves the best table in scratch.split, and reports whether there is a split.
 func (s *seating) splitByScan(party, kind int) bool {
 	t := &s.scratch.split
 	var best splitTable
@@ -224,7 +250,8 @@ func (t *splitTable) step() {
 	copy(t.largest[:], t.largest[1:])
 }
 
-// layByScan adds the row of a bank to the table.
+// layByScan adds the bank with that number to the table as its last row. It searches the free seats for the best block
+// of each size.
 func (s *seating) layByScan(t *splitTable, number uint32, party, kind int) {
 	t.largest[t.rows] = 0
 	count := int(s.l.lines[s.l.banks[number].line].count) // the seats in the row: no block can be larger

@@ -14,10 +14,21 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file repairs a database that was restored from a backup. The cluster's orders carry a record of each purchase. A
-// record is "ahead" if the database lacks its purchase, or has an older state of it. The file finds these records, and
-// restores the purchases and their money from them. An order's Reference is the ID of the purchase that has paid for
-// it, and its Buyer names the owner of the tickets.
+// This file repairs a database that was restored from a backup. The metadata of the cluster's orders carries a record
+// of each purchase: a signed summary of it. A record is "ahead" if the database lacks its purchase, or has an older
+// state of it.
+//
+// Plan runs the first two steps, which only read. CarryOut runs the other two:
+//  1. findRecords puts the records that are ahead into r.records.
+//  2. findOrders puts the orders of their purchases into r.ordersOf.
+//  3. restorePurchases writes the purchases' rows. findOwners adds people who have got tickets, but no record.
+//  4. restoreMoney writes their gift cards, payments and invoices.
+//
+// r.repair, a sale.Repair, does the writing. An OrderSet has orders by their Part, which is an event and an order's ID.
+//
+// An order's Reference is the ID of the purchase that has paid for it, and its Buyer names the owner of the tickets. If
+// Anna passes a ticket on to Ben (a transfer), it is split off into a new order. That order's Reference is still Anna's
+// purchase, and its Buyer is a new purchase for Ben. Anna's order is the root, and both orders are its family.
 
 // list reads all orders of an event. It returns an empty set if the cluster lacks the event.
 func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error) {
@@ -35,7 +46,7 @@ func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error
 	return all, nil
 }
 
-// findRecords finds the records that are ahead of the database.
+// findRecords reads the orders of all events, and puts the records that are ahead of the database into r.records.
 func (r *Recovery) findRecords(ctx context.Context) error {
 	for event := range r.events {
 		orders, err := r.list(ctx, event)
@@ -57,8 +68,8 @@ func (r *Recovery) findRecords(ctx context.Context) error {
 	return nil
 }
 
-// noteRecords keeps what the metadata of some orders has beyond the database: the newest record of each purchase, and
-// the highest invoice number.
+// noteRecords looks through the metadata of some orders for what the database lacks. It keeps the highest such invoice
+// number in r.lastInvoice, and the newest such record of each purchase in r.records.
 func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error {
 	last, err := r.sale.InvoiceAhead(ctx, all)
 	if err != nil {
@@ -110,7 +121,7 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 			}
 		}
 
-		// After a transfer, an order's payer and its owner are two purchases.
+		// Give each order to the marked purchases that it belongs to: its payer's, and its owner's.
 		for part, o := range orders {
 			for _, id := range []string{o.Reference, o.Buyer} {
 				if wanted := r.ordersOf[id]; wanted != nil {
@@ -122,8 +133,9 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 	return nil
 }
 
-// restorePurchases writes the rows of the purchases in r.records. The records still count as ahead of these rows until
-// restoreMoney has run, so a recovery that is interrupted in between finds them again.
+// restorePurchases writes the rows of the purchases in r.records, and then those of owners without a record. The
+// records still count as ahead of these rows until restoreMoney has run, so a recovery that is interrupted in between
+// finds them again.
 func (r *Recovery) restorePurchases(ctx context.Context) error {
 	for id, kept := range r.records {
 		if err := r.repair.RestorePurchase(ctx, r.remainsOf(kept)); err != nil {
@@ -151,8 +163,8 @@ func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *s
 	return nil
 }
 
-// findOwners restores the new owners of a purchase's tickets who have no record. The cluster's backup may have fallen
-// between a transfer's split of the order and the new owner's record.
+// findOwners restores the people to whom p has passed tickets on, and of whom the database knows nothing. A transfer
+// first splits the order, and then writes the new owner's record. The cluster's backup may have fallen in between.
 func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 	for _, part := range p.Parts() {
 		family := r.ordersOf[p.ID].Family(part) // the order of part comes first
@@ -161,6 +173,7 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 				continue
 			}
 
+			// Nothing is missing if the database has the owner's purchase, or if its copy has the order.
 			var isKnown bool
 			err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1)
 				or exists (select 1 from orders where event = $2 and order_id = $3)`, o.Buyer, o.Event, o.Order).Scan(&isKnown)
@@ -179,9 +192,9 @@ func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
 	return nil
 }
 
-// restoreOwner opens a case about an order whose owner has neither record nor address. It also restores the owner's
-// purchase, so that its link works. If the box office has split the order through the API, the order's buyer is no
-// purchase of the shop, and there is none to restore.
+// restoreOwner handles the order o, whose owner has neither record nor address. It opens a case for staff, and restores
+// the owner's purchase, so that its link works. If the box office has split the order through the API, the order's
+// buyer is no purchase of the shop, and there is none to restore.
 func (r *Recovery) restoreOwner(
 	ctx context.Context, payer *sale.Purchase, o *client.Order, family []*client.Order,
 ) error {
@@ -192,7 +205,8 @@ func (r *Recovery) restoreOwner(
 		return nil
 	}
 
-	// The giver is the buyer of the order from which this order was split off.
+	// Find the giver: the purchase from which the owner has got the tickets. Tickets can be passed on several times, so
+	// it need not be the payer. It is the buyer of the order that lists tickets as removed to o.
 	at := slices.IndexFunc(family, func(from *client.Order) bool {
 		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
 	})
@@ -203,7 +217,8 @@ func (r *Recovery) restoreOwner(
 		return err
 	}
 
-	// A minimal record stands in for the missing one, so that the owner is restored like any other purchase.
+	// Restore the owner like any other purchase, from those of the payer's orders that are the owner's. A minimal
+	// record stands in for the missing one.
 	own := maps.Clone(r.ordersOf[payer.ID])
 	maps.DeleteFunc(own, func(_ sale.Part, other *client.Order) bool { return other.Buyer != o.Buyer })
 	r.ordersOf[o.Buyer] = own
@@ -211,9 +226,10 @@ func (r *Recovery) restoreOwner(
 	return r.repair.RestorePurchase(ctx, r.remainsOf(r.records[o.Buyer]))
 }
 
-// restoreMoney books what the records have beyond the database. Gift cards are issued before their payments are booked,
-// and end only after that: the buyer of a cancelled card still pays what was spent of it.
+// restoreMoney books the money that the records have beyond the database. It goes through all purchases three times,
+// since one purchase may have paid with a gift card that another has bought.
 func (r *Recovery) restoreMoney(ctx context.Context) error {
+	// First issue the gift cards that were bought since the backup.
 	err := r.eachPurchase(ctx, func(ctx context.Context, p *sale.Purchase) error {
 		return r.repair.IssueCards(ctx, p, r.records[p.ID], r.ordersOf[p.ID])
 	})
@@ -221,7 +237,8 @@ func (r *Recovery) restoreMoney(ctx context.Context) error {
 		return err
 	}
 
-	// The cards are read only now, so that those which were just issued are among them.
+	// Then book payments, invoices and exchanges. The cards are read only now, so that the new ones are among them.
+	// Before that, cards get back what they have paid towards the backup's carts, which may have been given up since.
 	cards, err := codes.ByTicket(ctx, r.sale.Store)
 	if err != nil {
 		return err
@@ -238,6 +255,7 @@ func (r *Recovery) restoreMoney(ctx context.Context) error {
 		return err
 	}
 
+	// End the cancelled cards last: the buyer of such a card still pays what was spent of it, which is known only now.
 	return r.eachPurchase(ctx, func(_ context.Context, p *sale.Purchase) error {
 		return r.repair.EndCancelledCards(p, r.ordersOf[p.ID])
 	})

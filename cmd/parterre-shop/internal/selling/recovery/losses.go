@@ -12,11 +12,21 @@ import (
 )
 
 // This file finds the tickets that a recovery cannot keep, so that the operator can agree before anything changes. A
-// ticket is lost if it is valid in the shop's copy, and the restored cluster lacks its sale. Most lost tickets are sold
-// again. They become a Loss only if that is impossible, as when their event or seat is gone.
+// ticket is lost if it is valid in the shop's copy of the orders, and the restored cluster lacks its sale. Most lost
+// tickets are sold again. They become a Loss only if that is impossible, as when their event or seat is gone.
 //
 // A second restore can also bring back what an earlier one had lost. Whole orders that come back are called revived,
-// and single tickets disputed.
+// and single tickets disputed. They can be a Loss, too, since the recovery would cancel them.
+//
+//  1. Plan fills r.Losses. compareEvents (events.go) adds the missing events. countTickets (cluster.go) adds the seats
+//     that others have bought, and calls findDisputed and lossIn for each event. findRevived comes last.
+//  2. The command refuses to go on while there are UnconfirmedLosses. The operator agrees by naming the events in
+//     --give-up-events, which calls GiveUp.
+//  3. CarryOut calls voidRevived. repairCluster then sells lost tickets again, in the events that maySellIn allows.
+//
+// A comparison, c, has one event's orders from the cluster beside its tickets from the copy. A copiedTicket is one of
+// those tickets. Its isLost says that only the copy has its sale, and its hasEnded that only the copy has its end. An
+// order's reference is the ID of the purchase that has paid for it.
 
 // Loss is an event whose valid tickets a recovery cannot keep. The operator must agree to each with [Recovery.GiveUp].
 type Loss struct {
@@ -64,8 +74,9 @@ func (r *Recovery) UnconfirmedLosses() []Loss {
 	return slices.DeleteFunc(slices.Clone(r.Losses), func(l Loss) bool { return slices.Contains(r.givenUp, l.Event) })
 }
 
-// maySellIn reports whether lost tickets are sold again in the event that has this key in the cluster. An event with
-// another currency or date may be another performance, so it gets none once the operator has given its tickets up.
+// maySellIn reports whether lost tickets are sold again in an event. The cluster must have the event. If it has another
+// currency or date there, it may be another performance under the same key. It then gets no tickets once the operator
+// has given them up.
 func (r *Recovery) maySellIn(event string) bool {
 	isAnother := slices.ContainsFunc(r.Losses, func(l Loss) bool {
 		return l.Event == event && (l.Why == lossCurrency || l.Why == lossDate)
@@ -88,7 +99,7 @@ func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copiedTick
 		loss.Why = lossCancelled
 	case was.currency != "" && was.currency != now.Currency:
 		loss.Why = lossCurrency
-	case was.hasOtherDate(now) && !c.sharesTickets:
+	case was.hasOtherDate(now) && !c.sharesTickets: // with a ticket in common, it would be the same performance
 		loss.Why = lossDate
 	default:
 		loss.Why = lossPlaces
@@ -97,7 +108,8 @@ func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copiedTick
 	return loss, err
 }
 
-// countPlaceless counts the tickets for which an event's chart has no seat or table, or no room in their area.
+// countPlaceless counts the lost tickets for which an event's chart has no seat or table, or no room in their area. If
+// an area has 100 places and 98 stay sold, then 3 of 5 lost tickets for it have no place.
 func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*copiedTicket) (count int, _ error) {
 	hall, err := r.sale.Core.SeatMap(ctx, c.event, client.Strong())
 	if err != nil {
@@ -138,8 +150,7 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 // second restore has brought them back, or the order has bought their seats again before the shop could copy that.
 func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 	var names []string
-	// c.ahead has the tickets of the purchases of which the copy knows more than the cluster. An order's reference is
-	// the ID of its purchase.
+	// c.ahead has, by reference, all tickets of the purchases of which the copy knows more than the cluster.
 	for reference, tickets := range c.ahead {
 		for _, t := range tickets {
 			// A ticket can be disputed only if this shop has sold it, if it has ended in the copy but is valid in the
@@ -148,6 +159,7 @@ func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 				continue
 			}
 
+			// It is disputed only if an earlier recovery has marked it as lost in the copy.
 			wasLost, err := salesdb.IsTicketLost(ctx, r.sale.Store.DB, c.event, t.order, t.Ticket)
 			if err != nil {
 				return err
@@ -169,15 +181,19 @@ func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
 	return nil
 }
 
-// isReplacedBy reports whether an ended ticket's place has gone to another ticket, which the repair issues again.
+// isReplacedBy reports whether the ended ticket t has given its place to other, a lost ticket that the repair issues
+// again. A cancelled ticket is never replaced.
 func (t *copiedTicket) isReplacedBy(other *copiedTicket) bool {
 	isSamePlace := t.Seat == other.Seat && t.Table == other.Table && t.Area == other.Area
 	return t.why != sale.WhyCancelled && isSamePlace && other.isLost()
 }
 
-// findRevived finds the valid orders of the cluster that their purchases list as lost. That is harmless if an earlier
-// recovery has sold their tickets again: repairCluster then cancels the old orders. But if cancelling would leave a
-// purchase with fewer tickets, the earlier recovery may have run against the wrong cluster, so it counts as a Loss.
+// findRevived finds the valid orders of the cluster that their purchases list as lost.
+//
+// Say that a restore has lost an order of two tickets, and a second restore brings it back. If the first recovery has
+// sold both tickets again, the purchase has two valid tickets in the copy, and needs no more. Its surplus is 0, and
+// repairCluster simply cancels the old order. If they were not sold again, its surplus is 2: cancelling would leave it
+// with fewer tickets. The first recovery may have run against the wrong cluster, so these two count as a Loss.
 func (r *Recovery) findRevived(ctx context.Context) error {
 	lostIn, err := r.repair.LostOrders(ctx)
 	if err != nil {
@@ -194,7 +210,9 @@ func (r *Recovery) findRevived(ctx context.Context) error {
 			return err
 		}
 
-		revived := map[string]int{} // tickets, by purchase
+		// Note the revived orders of purchases with a surplus, for voidRevived. An order's family is the order itself
+		// and all that were split off from it.
+		revived := map[string]int{} // how many tickets these orders have, by purchase
 		for _, part := range lostIn[event] {
 			for _, o := range orders.Family(part) {
 				order := sale.Part{Event: event, Hold: o.Order}
@@ -217,8 +235,9 @@ func (r *Recovery) findRevived(ctx context.Context) error {
 	return nil
 }
 
-// countSurplus counts the valid tickets of each purchase in an event's orders, less the tickets that repairCluster
-// keeps or issues for that purchase.
+// countSurplus returns, by purchase, how many more valid tickets it has in an event's orders than the repair would
+// leave it. repairCluster keeps or issues the tickets that are valid in the copy. It runs only for an older cluster,
+// so otherwise every ticket counts as surplus.
 func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.OrderSet) (map[string]int, error) {
 	surplus := map[string]int{}
 	for _, o := range orders {

@@ -10,18 +10,27 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// An add-on, such as parking, is bought with tickets, and ends when the last of them is refunded. If the tickets are
-// exchanged, the new ones belong to a new purchase, but the add-on stays on the earlier one. This file makes a refund
-// of the new tickets end such add-ons, too: they "follow" it. Request.Instead leads from an exchange to the purchase
-// before it.
+// This file lets a refund end add-ons, such as parking or a programme, that an exchange has left on an earlier
+// purchase.
+//
+// Say that purchase A has a ticket for 4000 and a programme for 500. The buyer exchanges the ticket. The new ticket
+// belongs to a new purchase B, whose Request.Instead names A, but the programme stays on A. If the buyer now returns
+// B's ticket, the programme "follows" it: it ends, too, and 4500 go back. settle_addons.go says which add-ons follow.
+//
+// A Plan says what a refund would do, and changes nothing. Its field old is the purchase that has the tickets.
+//  1. Sale.Plan makes B's plan, pl, and then calls planEarlier.
+//  2. planAddOnsOf makes a second plan for A, called earlier, which has only the add-ons that follow. To find them,
+//     addFollowersOf must know which tickets stay, and addLaterTickets tells it about those of B.
+//  3. joinPlan adds that plan's tickets and money to pl.
+//  4. Once the plan is accepted, a worker runs B's step Cancel. That calls cancelEarlier, which cancels A's add-ons.
 
-// EarlierAddOns are the unused add-ons of a purchase whose tickets were exchanged for those of a plan.
+// EarlierAddOns are the unused add-ons that an exchange has left on an earlier purchase.
 type EarlierAddOns struct {
 	Purchase *Purchase
 	Tickets  []Ticket // the add-ons; only those that are also in the plan's Tickets end
 }
 
-// earlierPurchases returns the purchases whose tickets were exchanged for those of another, the newest first.
+// earlierPurchases follows p's exchanges backwards. If A was exchanged for B, and B for p, it returns B and A.
 func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purchase, err error) {
 	for p.Request.Instead != "" {
 		if p, err = s.Find(ctx, p.Request.Instead); err != nil {
@@ -33,14 +42,15 @@ func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purcha
 	return all, nil
 }
 
-// addLaterTickets looks at the purchases for which p's tickets were exchanged, also through several exchanges. It adds
-// the performances of their valid tickets to o, which notes for each whether the plan pl ends its tickets.
+// addLaterTickets follows p's exchanges forwards, and adds the performances of the valid tickets that it finds to o.
+// o sorts them by whether the plan pl ends a ticket, exchanges it or lets it stay.
 func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
 	exchanges, err := s.ExchangedFor(ctx, p)
 	if err != nil {
 		return err
 	}
 
+	// exchanges names a later purchase once for each ticket that it has replaced. Each is visited only once.
 	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
 		later, err := s.Find(ctx, id)
 		if err != nil {
@@ -59,7 +69,8 @@ func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformanc
 	return nil
 }
 
-// planEarlier lists the add-ons of earlier purchases in a finished plan, and adds those that follow its refund.
+// planEarlier completes the plan of a refund or an exchange. It lists the add-ons of earlier purchases in pl.Earlier. A
+// refund also ends those that follow its tickets.
 func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 	if pl.Request.Kind != ToRefund && pl.Request.Kind != ToExchange {
 		return nil
@@ -83,8 +94,9 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 	return nil
 }
 
-// planAddOnsOf plans the refund of an earlier purchase's add-ons, and joins it to a plan.
+// planAddOnsOf lists the unused add-ons of the earlier purchase p in pl, and adds those that follow to pl's refund.
 func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
+	// Begin a refund for p that has no tickets yet. That reads p's valid tickets into earlier.valid.
 	earlier, err := s.beginPlan(ctx, p, ChangeRequest{
 		Kind: ToRefund, Keep: pl.Request.Keep, OnlyTicked: pl.Request.OnlyTicked,
 	})
@@ -107,6 +119,8 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 		return nil
 	}
 
+	// Find the add-ons that follow pl's tickets. All of them become Followers, but only those that the request does not
+	// keep become Tickets of the plan, and end.
 	if err := s.addFollowersOf(ctx, earlier, pl); err != nil {
 		return err
 	}
@@ -115,6 +129,7 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 		return nil
 	}
 
+	// Work out what these add-ons are worth, and make the two plans one.
 	if err := s.planMoney(ctx, earlier); err != nil {
 		return err
 	}
@@ -136,10 +151,12 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 	return may, err
 }
 
-// joinPlan adds the tickets and the money of an earlier purchase's plan to pl. Both may draw on the same payments.
+// joinPlan adds the tickets and the money of an earlier purchase's plan to pl. The two sums cannot simply be added,
+// since both may come out of the same payment. So the way back of the money, pl.Back, is worked out anew for both.
 func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
-	// pl.funding lists the purchases whose money has paid for pl's tickets, the newest first. It stops at an exchange
-	// that has used no credit, so it may have to be extended as far as the payer of the add-ons.
+	// pl.funding lists the purchases whose money has paid for pl's tickets, the newest first: B and then A, if the
+	// value of A's old ticket (its credit) has paid for B. The list stops at an exchange that has used no credit.
+	// Extend it until it has the purchase that paid for the add-ons.
 	isPayers := func(source fundingSource) bool { return source.of.ID == earlier.Payer }
 	for !slices.ContainsFunc(pl.funding, isPayers) {
 		p, err := s.Find(ctx, cmp.Or(pl.funding[len(pl.funding)-1].of.CreditFrom(), earlier.Payer))
@@ -158,8 +175,8 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 		pl.funding = append(pl.funding, more...)
 	}
 
-	// The add-ons' cost has a paid part (Worth), and a part that was never paid (OwesLess). Their money is not added to
-	// pl.Worth. RefundSplitOf finds it in the field addOns, and so includes it in pl.Back.
+	// Note the add-ons' cost at their payer. It has a paid part (Worth), and a part that was never paid (OwesLess).
+	// RefundSplitOf adds the field addOns by itself. So in the example, pl.Worth stays 4000, and pl.Back comes to 4500.
 	payerAt := slices.IndexFunc(pl.funding, isPayers)
 	pl.funding[payerAt].addOns += earlier.Worth + earlier.OwesLess
 	pl.Back = pl.RefundSplitOf(pl.Worth)
@@ -173,9 +190,10 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	return nil
 }
 
-// cancelEarlier ends the add-ons of earlier purchases that an accepted refund names. It returns the write that
-// schedules their owners and payers for settling, and opens a case for staff about any add-on that the core has refused
-// to cancel.
+// cancelEarlier cancels those tickets of p.Cancelling, the list of an accepted refund, that belong to earlier
+// purchases. It returns a write for the step's transaction. That write schedules the add-ons' owners and payers for
+// settling, which refunds the money. It also opens a case for staff about any add-on that the core has refused to
+// cancel.
 func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.Tx) error, _ error) {
 	all, err := s.earlierPurchases(ctx, p)
 	if err != nil {

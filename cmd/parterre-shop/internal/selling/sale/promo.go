@@ -18,8 +18,19 @@ import (
 // prices, or lets the buyer have places and ticket types that are otherwise closed ("opens" them). A code may have a
 // limited number of uses, and each place that it applies to takes one use.
 //
-// A cart with a code takes two steps. The step Hold writes the list prices and takes the uses, in one transaction. The
-// step Price then sets the prices of all places in the core, which is safe to repeat.
+// A cart with a code goes this way:
+//  1. UseCode stores the code, and sends the cart to the step Hold, which notes the list prices in the lines.
+//  2. That step ends with takeUses. It marks the lines that the code applies to (markCoded), works out how many uses
+//     the cart wants (claim), and takes as many as it can get. Their number is stored as p.CodeUses.
+//  3. A worker then runs the step Price. price works out the same claim again, gives the uses to its first places
+//     (priced), and sets the prices in the core, which is safe to repeat.
+//  4. price ends with fillCart, whose check turns down a line that needs a use and has got none (lack).
+//  5. The buyer is known only at the checkout. limitBuyer then sends the cart back to the step Hold if it is over the
+//     code's limit for each buyer. promo_uses.go takes over after the sale.
+//
+// Say that a code takes 10% off, and has two uses left. The cart has seats for 3000 and 5000, and one for 1000 with a
+// ticket type that only the code opens. The claim needs one use and wants three, in the order 1000, 5000, 3000. The
+// cart gets two, so the seats cost 900, 4500 and 3000.
 //
 // Two special cases run through the same steps. An exchange is a cart that replaces the tickets of an earlier purchase
 // (Request.Instead), and can borrow their uses. And if a subscriber exchanges one date of a subscription for another,
@@ -81,13 +92,13 @@ func (c *Choice) mayTake(ticketType string) bool {
 	return !catalog.IsHidden(ticketType) && (c.IsMember || !catalog.IsForMembers(ticketType))
 }
 
-// promoClaim is what a cart wants of its code.
+// promoClaim is what a cart wants of its code. It is not stored, but worked out from the lines whenever it is needed.
 type promoClaim struct {
 	code *codes.Code // nil = it has none
 	// places has an entry for each single place at its list price. The first places get the uses.
 	places []claimedPlace
-	needed int64  // places that the buyer may have only with a use
-	wanted int64  // those, and the places that would gain by a use
+	needed int64  // how many places the buyer may have only with a use
+	wanted int64  // needed, plus how many other places would gain by a use
 	barred *Line  // a line with a place that needs a use and cannot get one; nil = there is no such line
 	why    string // the reason why that line is refused
 }
@@ -99,7 +110,7 @@ const (
 	needsUse
 )
 
-// claimedPlace is a place of a line.
+// claimedPlace is one single place in a promoClaim, with the line that it belongs to and its rank.
 type claimedPlace struct {
 	client.Place
 	line *Line
@@ -126,7 +137,8 @@ func (p *Purchase) claim(code *codes.Code) *promoClaim {
 		for _, place := range l.carried() { // each single place, at its price before the code
 			switch {
 			case !p.needsCodeIn(l)(place.Place):
-				// A code that allows a bank transfer needs a use for each place, even if it reduces none.
+				// The buyer may have the place anyway. It wants a use if the code would reduce it. A code that allows a
+				// bank transfer wants one for each place, even if it reduces none.
 				if hasCode && (code.Bank || (code.Reduces() && place.Price > 0 && !place.isEvening)) {
 					place.rank = wantsUse
 					c.wanted++
@@ -136,6 +148,7 @@ func (p *Purchase) claim(code *codes.Code) *promoClaim {
 				c.barred = l
 				c.why = ReasonCodeNeeded
 			default:
+				// The place needs a code, and the cart's code opens it.
 				place.rank = needsUse
 				c.needed++
 				c.wanted++
@@ -215,8 +228,11 @@ func (p *Purchase) hasCodePrices() bool {
 	return p.Code != "" || p.Discount != 0 || p.Request.HasEvenings
 }
 
-// takeUses ends the step Hold of a cart that has a code, had one or needs one, or that exchanges evenings.
+// takeUses ends the step Hold of a cart that has a code, had one or needs one, or that exchanges evenings. It returns
+// the step Price, with the write that takes the uses.
 func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	// Prepare the lines: mark those that the code applies to, and give evenings their subscription's prices. x is the
+	// plan that says which old tickets the cart replaces; nil = the cart is no exchange.
 	code, err := s.markCoded(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
@@ -229,6 +245,7 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
+	// Work out how many uses to ask for: what the places want, but no more than one buyer may have.
 	c := p.claim(code)
 	if c.barred != nil {
 		return p.turnDown(c.barred, c.why), nil
@@ -241,7 +258,10 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	case c.code.PerBuyer > 0:
 		wanted = min(wanted, c.code.PerBuyer)
 	}
-	own := max(0, p.CodeUses-int64(len(p.borrowed))) // the cart keeps these uses, even if the code has ended
+
+	// The cart has a right to the uses that it has taken before (own), and to those that it borrows from old tickets,
+	// even if the code has ended. Only further uses must be free.
+	own := max(0, p.CodeUses-int64(len(p.borrowed)))
 
 	// The uses are taken in the transaction that writes the step, so a crash neither loses them nor takes them twice.
 	// The cart may get fewer than it wants. The step Price then turns down a line that lacks a use which it needs.
@@ -274,11 +294,13 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return jobs.Next{Step: Hold}, nil
 		}
 
+		// Work out what the line's places should cost, and read its holds from the core.
 		priced, uses, reductions := c.priced(p, l)
 		if held[l], err = s.holdLine(ctx, p, l); err != nil {
 			return s.afterFailedPrice(p, l, err)
 		}
 
+		// Set those prices in the hold. No code applies to an extra or a season, so their holds stay as they are.
 		if !l.IsExtra && !l.IsSeason() {
 			h := &held[l][0]
 			if !samePlaces(l.atListPrices(h.Places), l.Places) { // the seat map has changed the hold meanwhile
@@ -314,8 +336,8 @@ func (s *Sale) afterFailedPrice(p *Purchase, l *Line, err error) (jobs.Next, err
 	return jobs.Next{}, err
 }
 
-// newest returns the newest of the lines for which counts reports true, or nil. Lines that are just joining the cart,
-// whose Until is still 0, are newer than all others. Among lines of the same sort, the last one is the newest.
+// newest returns the newest of the lines for which counts reports true, or nil. That is the last one that is just
+// joining the cart (its Until is still 0), or else the last one of all.
 func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
 	for _, l := range p.Lines {
 		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
@@ -332,6 +354,8 @@ func (c *promoClaim) lack(p *Purchase) (lacking *Line, why string) {
 		return c.barred, c.why
 	}
 
+	// The cart has fewer uses than it needs. Either the code is not valid, or the buyer's limit is too low, or else
+	// others have taken the uses.
 	lacking = p.newest(p.needsCode)
 	switch {
 	case p.CodeUses == 0 && !c.code.IsValid():
@@ -342,8 +366,9 @@ func (c *promoClaim) lack(p *Purchase) (lacking *Line, why string) {
 	return lacking, ReasonCodeUsedUp
 }
 
-// priced returns the places of a line with their prices for the uses of the cart, how many uses go to the line, and
-// its Reductions.
+// priced returns the places of the line l at the prices that they have with the cart's uses. The first p.CodeUses
+// places of the claim have a use, whichever lines they are in. uses is how many of them are in l, and reductions is the
+// value for l.Reductions.
 func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses int64, reductions []reduction) {
 	for i, place := range c.places {
 		if place.line != l {
@@ -358,6 +383,8 @@ func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses i
 			}
 		}
 
+		// If equal standing places have several list prices, their tickets will not show which had which. So each one's
+		// discount is noted: see promo_reductions.go.
 		if l.IsCoded && !place.isEvening && l.hasSeveralPrices(listed) {
 			reductions = append(reductions, reduction{
 				Area: place.Area, Type: place.Type, Price: place.Price, Discount: listed.Price - place.Price,
@@ -378,7 +405,8 @@ func atPrice(places []client.Place, price int64) client.ChangeRequest {
 	return repricing(priced)
 }
 
-// repricing returns the change that gives all places of a hold their prices.
+// repricing returns the request that gives all places of a hold the prices in places. It "adds" the seats and tables
+// although the hold has them already: the core then only changes their prices.
 func repricing(places []client.Place) client.ChangeRequest {
 	r := client.ChangeRequest{Add: &client.Selection{}, Override: true}
 	var standing []client.Place
@@ -408,8 +436,10 @@ func repricing(places []client.Place) client.ChangeRequest {
 }
 
 // limitBuyer sends a cart that is being checked out back to the step Hold if its buyer has used the code too often, and
-// reports whether it did.
+// reports whether it did. Say that each buyer may have 4 uses, this buyer has 3 in other purchases, and the cart has 2.
+// The cart then gets the CodeLimit 1, and takeUses gives one use back.
 func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
+	// p gets only the few fields that are needed here. The column lender is the purchase whose uses it has borrowed.
 	p := &Purchase{ID: id}
 	var perBuyer, others int64
 	err = tx.QueryRow(`select p.code, p.code_uses, p.lender, p.borrowed, c.per_buyer

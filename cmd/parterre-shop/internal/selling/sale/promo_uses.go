@@ -13,15 +13,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file tracks the uses of a promo code after the sale. A code may have a limited number of uses. Each use that a
-// purchase has taken belongs to one of its tickets, and goes back to the code when that ticket is cancelled.
+// This file tracks the uses of a promo code after the sale; promo.go takes them for the cart. A code may have a limited
+// number of uses. Each use that a purchase has taken belongs to one of its tickets, and goes back to the code when that
+// ticket is cancelled.
+//
+// The step Settle calls settleCode when it writes its result, with the orders as the core has them now (sold). Say
+// that a purchase has two uses and the tickets X-7, X-8 and X-9. At the first settling, assignUses gives the uses to
+// the two reduced tickets, and p.codeTickets becomes "7" and "8". After X-8 is refunded, codedTickets finds only "7",
+// and keepUses gives one use back. The variables called number or numbers have such names of uses: see useOf.
 //
 // An exchange is a new purchase that replaces tickets of an old one (Request.Instead). It borrows the uses of the
-// tickets that it will cancel, so it needs no free use for them, even if the code has ended. Its sale is undone unless
-// it does cancel these tickets.
+// tickets that it will cancel, so it needs no free use for them, even if the code has ended. takeUses calls lendable to
+// find these tickets, and borrow to reserve their uses. The exchange's sale is undone unless it does cancel them.
 
-// useOf returns the name under which a ticket's use is stored: the ticket's number, after the line's ID and a slash
-// unless it is the first line. Unlike the ticket's own name, it stays the same when the ticket moves to another order.
+// useOf returns the name under which a ticket's use is stored. For the ticket X-7 of the order X, that is "7" in the
+// line with the ID FirstLine, and "B/7" in a line with the ID B. Unlike the ticket's own name, it stays the same when
+// the ticket moves to another order.
 func (l *Line) useOf(ticket string) string {
 	if l.ID == FirstLine {
 		return TicketNumber(ticket)
@@ -33,6 +40,7 @@ func (l *Line) useOf(ticket string) string {
 // If such a ticket has changed seats and the shop cannot tell which ticket it has become, its use goes to a valid
 // ticket of the same type and price.
 func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []string) {
+	// Collect the line's valid tickets, and those that have left an order.
 	var valid, cancelled []client.Place
 	ended := map[string]*client.RemovedPlace{} // by number
 	for _, o := range orders {
@@ -53,6 +61,8 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 		had = p.assignUses(l, slices.Concat(valid, cancelled))
 	}
 
+	// Each use stays with its ticket if that is valid. If the ticket was changed, the use goes to a like ticket that
+	// has none. Otherwise it is left out. A ticket that has got a use leaves valid, so that it gets no second one.
 	for _, number := range had {
 		at := slices.IndexFunc(valid, func(t client.Place) bool { return l.useOf(t.Ticket) == number })
 		if old := ended[number]; at < 0 && old != nil && old.Why == WhyChanged {
@@ -68,8 +78,8 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 	return numbers
 }
 
-// assignUses returns the names of the tickets that get a line's uses: first the tickets that need the code,
-// then the reduced tickets.
+// assignUses chooses the l.Uses tickets that get a line's uses, and returns their names as useOf gives them. The
+// tickets that need the code come first, then the reduced ones, and then the rest.
 func (p *Purchase) assignUses(l *Line, tickets []client.Place) (numbers []string) {
 	rank := func(t client.Place) int {
 		if p.needsCodeIn(l)(t) {
@@ -95,18 +105,20 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 		return p.set(`discount = 0`)(tx)
 	}
 
-	// The tickets of a deleted event cannot be read, and keep their uses.
+	// There is nothing to do without uses or orders. The tickets of a deleted event cannot be read: if that is the
+	// first line's event and the uses were never assigned, the purchase keeps them all.
 	cannotAssign := p.codeTickets == nil && p.SoldAt > 0 && sold.of[p.Lines[0]] == nil
 	if p.CodeUses == 0 || len(sold.orders) == 0 || cannotAssign {
 		return nil
 	}
 
+	// Go through the lines, and collect the uses that stay, and the discount that is left.
 	var numbers []string
 	var discount int64
 	for _, l := range p.Chosen() {
 		if sold.of[l] == nil { // its event is deleted, so it keeps the names that are stored for it
-			// A stored name is "7" in the first line, and "ID/7" in any other. "-7" stands in for a ticket with that
-			// number, since useOf reads only what follows the last dash. If l names it otherwise, it is not l's ticket.
+			// p.codeTickets has the names of all lines, such as "7" and "B/7". To test one, make up a ticket with its
+			// number, "-7". The name is this line's if useOf gives that ticket the same name.
 			isOfOtherLine := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
 			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOfOtherLine)...)
 		} else if l.IsCoded {
@@ -140,11 +152,12 @@ func (l *Line) discountOf(tickets ...client.Place) (discount int64) {
 	return discount + worth(l.atListPrices(unchanged)) - worth(unchanged)
 }
 
-// discountKey returns a ticket's key in Line.Discounts, from the number that it was sold with and its price. The price
-// is in the key since a discount is noted before a change, and must not count if the core refuses that change.
+// discountKey returns a ticket's key in Line.Discounts, such as "7@4500": the number that it was sold with, and its
+// price. The price is in the key since a discount is noted before a change, and must not count if the core refuses that
+// change.
 func discountKey(firstNumber string, price int64) string { return fmt.Sprint(firstNumber, "@", price) }
 
-// keepUses gives back the uses that a purchase has beyond a number.
+// keepUses lets a purchase keep at most maxUses uses, and gives the others back to the code.
 func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 	// The row is read again, since p may be stale. So a repeat gives nothing back twice.
 	var code string
@@ -164,8 +177,8 @@ func (p *Purchase) keepUses(tx *sql.Tx, maxUses int64) error {
 	return p.set(`code_uses = $2`, maxUses)(tx)
 }
 
-// lendable returns the old tickets whose uses the cart p may borrow, as useOf names them: those that the exchange x
-// would cancel, and that have a use of the cart's code. x is nil if the cart is no exchange.
+// lendable returns the uses that the cart p may borrow, as useOf names them. x is the plan of the cart's exchange,
+// or nil. A use is lendable if the old purchase (x.old) has the same code, and the plan cancels the use's ticket.
 func (x *Plan) lendable(p *Purchase) (numbers []string) {
 	if x == nil || x.old.Code != p.Code || x.old.CodeUses == 0 {
 		return nil
@@ -200,7 +213,8 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 	return uses, p.set(`borrowed = $2, lender = $3`, asJSON{lendable[:uses]}, p.Request.Instead)(tx)
 }
 
-// lentBy returns the exchanges that have borrowed the uses of a purchase's tickets, by the tickets' numbers.
+// lentBy returns the uses that exchanges have borrowed from the purchase lender. It maps the name of each use to the ID
+// of the exchange that has it.
 func lentBy(tx *sql.Tx, lender string) (map[string]string, error) {
 	const query = `select purchase, borrowed from purchases where lender = $1 and lender != '' and code_uses > 0`
 	lent := map[string]string{}

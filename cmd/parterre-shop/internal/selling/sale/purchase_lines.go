@@ -16,14 +16,20 @@ import (
 // This file has the lines of a purchase. A Choice is what the buyer has asked for, and a Line adds what the shop has
 // held for it and what that costs. Both are stored as JSON in the purchase's row.
 //
-// A line has places at one event (a date), or the same places at several events (a season, or subscription), or an
-// extra such as a programme or a donation. "The code" is the purchase's promo code.
+// A line is one of three things:
+//   - places at one event, which is called a date;
+//   - the same places at several events, which is called a season or a subscription;
+//   - an extra, such as a programme or a donation.
+//
+// The step Hold (cart_hold.go) holds a line's places, and notes them in Places at their list prices: the prices without
+// "the code", which is the purchase's promo code. The step Price (promo.go) lowers the prices in the core, but not in
+// Places. After the sale, Hold names the order, and the last fields of Line note what has changed since.
 
 // Choice is what one line of a purchase asks for.
 type Choice struct {
 	client.HoldRequest
-	// TypedSeats has the seats with their ticket types. HoldRequest.Tickets has the same role, but is not stored as
-	// JSON.
+	// TypedSeats has the seats that are asked for with their ticket types. It stands in for HoldRequest.Tickets, which
+	// is not stored as JSON.
 	TypedSeats []client.SeatTicket `json:"typed_seats,omitempty"`
 	// Pass is the buyer's pass, if the event has a waiting room.
 	Pass string `json:"pass,omitempty"`
@@ -42,7 +48,8 @@ type Choice struct {
 	Greeting string `json:"greeting,omitempty"`
 	// HasEnded says that the shop no longer sells the date or season, though the core might. The line is then refused.
 	HasEnded bool `json:"ended,omitempty"`
-	// Season is for the places to be held at several events; nil = at the line's own.
+	// Season asks for the same places at several events; nil = only at the line's own. Line.Season is the result: what
+	// is held at those events.
 	Season *SeasonRequest `json:"season,omitempty"`
 }
 
@@ -74,7 +81,9 @@ type Line struct {
 	// With is the event without which an extra leaves the cart; "" = it goes with any.
 	With string `json:"with,omitempty"`
 
-	// Evenings are the places that have the prices of a subscription's tickets, for which they were exchanged.
+	// Evenings is set in an exchange by which a subscriber gives one date of the subscription back, and takes a place
+	// at another. That place costs what the old ticket did, with a surcharge if it is a dearer seat. Evenings lists the
+	// line's places that have such a price, each with that price: see carryPrices.
 	Evenings []Evening `json:"evenings,omitempty"`
 
 	// Old has the places of an order that is imported from another ticketing system, until the step MoveIn has held
@@ -91,23 +100,32 @@ type Line struct {
 	// such fees for this one, but would charge them again for a new hold or after a recovery.
 	IsSplitOff bool `json:"split,omitempty"`
 
-	Season   Season         `json:"season,omitzero"`    // what is held at other events with it
-	Places   []client.Place `json:"places,omitempty"`   // at their list prices
-	Until    int64          `json:"until,omitempty"`    // when its hold ends; 0 = it has not been in the cart yet
-	Total    int64          `json:"total,omitempty"`    // in the cart, with its fees
-	NoFee    bool           `json:"no_fee,omitempty"`   // it is sold without fees per order
-	IsCoded  bool           `json:"coded,omitempty"`    // the purchase's code counts for it
-	Uses     int64          `json:"uses,omitempty"`     // how many of that code's uses the line takes in the cart
-	Discount int64          `json:"discount,omitempty"` // that the code takes off Places
-	// Reductions are those of standing places with several list prices, until the line is sold.
+	Season Season         `json:"season,omitzero"`  // the holds at a season's other events
+	Places []client.Place `json:"places,omitempty"` // what is held, at its list prices
+	Until  int64          `json:"until,omitempty"`  // when its hold ends; 0 = it has not been in the cart yet
+	Total  int64          `json:"total,omitempty"`  // what it costs in the cart, with its fees
+	NoFee  bool           `json:"no_fee,omitempty"` // it is sold without fees per order
+
+	IsCoded bool  `json:"coded,omitempty"` // the code applies to this line
+	Uses    int64 `json:"uses,omitempty"`  // how many of its places have a use of the code in the cart
+	// Discount is one sum for the whole line: how much less it costs than its list prices. Two seats of 5000 with 10%
+	// off have a Discount of 1000. After the sale, settleCode counts only the tickets that are still valid.
+	Discount int64 `json:"discount,omitempty"`
+	// Reductions has what the code takes off single standing places, as long as they have no tickets. It is needed only
+	// if equal places have several list prices, since a ticket does not show which of them it had. After the sale,
+	// assignReductions moves these amounts into Discounts.
 	Reductions []reduction `json:"reductions,omitempty"`
 
-	Moved   []MovedTicket `json:"moved,omitempty"`   // the tickets that have got other seats since the sale
-	Regular []record.Seat `json:"regular,omitempty"` // the seats that a subscriber may renew; nil = those of Places
-	// Discounts has what the code takes off single tickets, by discountKey. It lists only the tickets for which Places
-	// does not tell: those with other seats or types than at the sale, and those from Reductions.
+	Moved []MovedTicket `json:"moved,omitempty"` // the tickets that have got other seats since the sale
+	// Regular has the seats that a subscriber may renew; nil = those of Places.
+	Regular []record.Seat `json:"regular,omitempty"`
+	// Discounts has what the code takes off single tickets, by discountKey. Most tickets need no entry, since their
+	// discount is the list price in Places less their own price. Entries are for the tickets whose seat or type was
+	// changed after the sale, and for those from Reductions.
 	Discounts map[string]int64 `json:"discounts,omitempty"`
-	Intent    intent           `json:"intent,omitzero"` // a change under way; only the first line has it
+	// Intent is a change of seats or ticket types that was accepted, and is under way. It is about the whole purchase,
+	// and is stored in the first line only.
+	Intent intent `json:"intent,omitzero"`
 }
 
 // FirstLine is the ID of the line with which a purchase of a single choice begins.
@@ -156,13 +174,15 @@ func (p *Purchase) Dates() (keys []string) {
 }
 
 // HasDate returns an SQL condition: the event is among the [Purchase.Dates] of the row p of purchases. event is an SQL
-// expression, such as "$1". The column season counts for rows of release 0.3.0.
+// expression, such as "$1". The condition looks at the first line's event, at the column dates, and at the column
+// season, in which release 0.3.0 has stored a season's events.
 func HasDate(event string) string {
 	return `(p.event = ` + event + ` or ` + store.Contains(`p.dates`, `' ' || `+event+` || ' '`) +
 		` or ` + store.Contains(`p.season`, `'"event":"' || `+event+` || '"'`) + `)`
 }
 
-// dates returns the column dates: the keys of Dates with a space on both sides of each.
+// dates returns the value for the column dates, such as " may-1 may-2 ". Each key has a space on both sides, so that
+// HasDate does not find "may-1" in "may-10".
 func (p *Purchase) dates() string { return " " + strings.Join(p.Dates(), " ") + " " }
 
 // PlaceCount returns how many places the cart has, without extras.
@@ -173,7 +193,8 @@ func (p *Purchase) PlaceCount() (count int) {
 	return count
 }
 
-// Version returns a text that changes with the places, the prices and the code of a cart.
+// Version returns a text that changes with the places, the prices and the code of a cart. Callers compare two versions
+// to find out whether the cart has changed since somebody saw it.
 func (p *Purchase) Version() string {
 	seen := []any{p.Amount, p.Code, p.Worth}
 	for _, l := range p.Lines {

@@ -11,9 +11,20 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
-// This file has what the steps of a purchase do after a recovery has found that some of its orders are lost. Such a
-// purchase is called doubted: p.doubted is the time of that recovery, and none of its money goes back until staff have
-// settled its case.
+// This file has what the steps of a purchase do after a recovery has found that some of its orders are lost.
+//
+// The recovery marks such a purchase as "doubted" (doubt), and opens a case for staff. None of its money goes back
+// until staff settle that case (endDoubt). p.doubted is the time of the recovery, and p.lost lists the lost orders.
+// Each is a Part: an event and an order's ID.
+//
+// The hard case is a purchase that was paid, but whose row comes from a backup and says "unsold". Its buyer may have
+// the tickets already (mayHaveTickets). Normally a purchase is undone as a whole if one line cannot be sold. This one
+// is not:
+//  1. The steps Confirm and Undo ask keepsWhatIsLeft, and then leave the other lines alone.
+//  2. The step Settle calls sellWhatIsLeft, which marks the purchase as sold with the orders that exist.
+//
+// Settling adds up what a purchase's orders cost, in a soldOrders. Lost orders are not among them, so addLost adds what
+// the buyer still has to pay for those.
 
 // mayHaveTickets reports whether the buyer may have tickets although the row says "unsold", because the row comes from
 // a backup. That applies to a doubted purchase that has an online payment and is no exchange.
@@ -22,8 +33,8 @@ func (p *Purchase) mayHaveTickets() bool {
 	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && !isExchange
 }
 
-// keepsWhatIsLeft reports whether a purchase keeps its other lines when one is lost. Once the money is taken, undoing
-// them would void tickets that the buyer may have.
+// keepsWhatIsLeft reports whether a purchase keeps its other lines when one is lost. It does if its buyer may have
+// tickets, and the provider has taken money that was not given back.
 func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 	if !p.mayHaveTickets() {
 		return false, nil
@@ -36,11 +47,12 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 	return money.Kept() > 0, nil
 }
 
-// sellWhatIsLeft returns the step that marks such a purchase as sold with the orders that it still has. sold.never has
-// the parts for which the core has no order. They are listed as lost, and their money waits for staff.
+// sellWhatIsLeft marks a purchase as sold with the orders that it still has, and returns the step Settle to run again.
+// sold.never has the parts for which the core has no order. They are listed as lost, and their money waits for staff.
 func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	p.leaveOut(sold.never)
 	p.Refused = nil
+
 	// The case tells staff that a part of the order was lost (whyPartly). The purchase is doubted already, so doubt
 	// ignores the time that it is given.
 	const unusedTime = 0
@@ -50,6 +62,7 @@ func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	)}
 }
 
+// notifyOfLoss queues the mail that tells the buyer of the loss.
 func (p *Purchase) notifyOfLoss(tx *sql.Tx) error {
 	return AddMail(tx, p.ID+"."+MailLost, p.ID, MailLost)
 }
@@ -79,12 +92,12 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 }
 
 // addLost adds to sold.bill and sold.total what a purchase must still pay for orders that the cluster has lacked since
-// a recovery. There are two such amounts. One is a line of the stored bill that stands for lost lines; it has the
-// category restoredSum. The other is what was spent of gift cards whose orders are lost; addLost also ends those cards.
+// a recovery. It also ends the gift cards of those orders.
 //
-// Both loops skip the events in sold.over, which the core has deleted since they are long over. Their lines were taken
-// from the stored bill already, and must not count twice.
+// It skips the events in sold.over, which the core has deleted since they are long over. Their lines were taken from
+// the stored bill already, and must not count twice.
 func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error {
+	// The stored bill may have one sum in place of lines that are lost. It has the category restoredSum, and stays due.
 	for _, l := range p.Bill {
 		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(sold.over, l.Event) {
 			sold.bill.add(&l)
@@ -92,6 +105,8 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error
 		}
 	}
 
+	// A gift card whose order is lost ends, but what was spent of it stays due. If 2000 of a card of 5000 were spent,
+	// its buyer still pays 2000.
 	for _, part := range p.lost {
 		if !sold.kinds.isGiftCard(part.Event) || slices.Contains(sold.over, part.Event) {
 			continue
