@@ -59,7 +59,7 @@ func (s *groupStep) holdsAtTotal() bool {
 // decideGroup decides a command about several events. All earlier commands of the entry are decided first, and no
 // command comes between the trial and the real step. So what has passed the trial also succeeds.
 //
-// A payment takes a detour through decidePayment, which calls decide and records whether the key is now spent.
+// A payment whose key the caller chose goes through decidePayment, which calls decide and records a spent key.
 func (p *Partition) decideGroup(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
 

@@ -68,8 +68,8 @@ type Allotment struct {
 	Version        uint32 // counts its changes
 }
 
-// allotted has the allotment that a slot is in, and the allotment from which its owner took it. They differ only if the
-// slot was put into another allotment while it had that owner.
+// allotted has the allotment that a slot is in, and the allotment from which its owner took it. Without an owner, both
+// are the same. They differ if the slot was put into another allotment while it had that owner, for example.
 type allotted struct{ in, from uint8 }
 
 // areaShare is one allotment's part of one area. free counts its idle places, even if their status is blocked. Its held

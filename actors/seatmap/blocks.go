@@ -7,8 +7,8 @@ import "math/bits"
 // free neighbour. Some seats, such as accessible ones, are sold alone by their nature, and never count as singles. The
 // orphan rule is the event's setting that may forbid leaving a single.
 //
-// A caller first calls look, which finds all blocks of one size, and then bestOf, which picks the best of them. Both
-// are methods of seating, the state of the search. It has the free seats (s.free), and the layout of the rows (s.l).
+// look finds all blocks of one size, and bestOf then picks the best of them. Both are methods of seating, the state of
+// the search. It has the free seats (s.free), and the layout of the rows (s.l).
 //
 // All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
 // means the lower seats, and "right" the higher ones. For example, these are the bitmaps for blocks of three, in a row
@@ -125,8 +125,7 @@ func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
 
 	clean := starts &^ leftOne &^ rightOne
 	if refuse {
-		// The orphan rule also allows a single on one side if the other side has no free neighbour. The run then has
-		// just one seat more than the block, so no choice avoids the single.
+		// The orphan rule also allows a single on one side if the other side has no free neighbour: see markClean.
 		starts &= clean | (leftOne &^ right) | (rightOne &^ left)
 	}
 	v.starts[0] = starts

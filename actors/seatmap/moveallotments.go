@@ -14,9 +14,9 @@ import "slices"
 //  3. losesAllotments and hasUnclearAllotments decide whether the answer gets the warning WarnLostAllotments.
 //
 // A seat's "heir" is the same seat in the new chart, perhaps under another label (moveheirs.go). The allotment goes to
-// the heir, even if the seat's buyer goes elsewhere. For example, A1 is in the allotment "press" and was sold from it,
-// and the move gives its buyer the open seat B1. A1 stays in "press". B1 stays an open seat, and only remembers that
-// its buyer took a place from "press".
+// the heir, even if the seat's buyer goes elsewhere. For example, both charts have the same seats. A1 is in the
+// allotment "press" and was sold from it, and the move only gives its buyer the open seat B1. A1 stays in "press". B1
+// stays an open seat, and only remembers that its buyer took a place from "press".
 //
 // A variable called in is the number of an allotment, and openPlaces is the number for general sale.
 

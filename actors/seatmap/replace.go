@@ -6,7 +6,7 @@ import (
 )
 
 // This file handles one part of a change of an order: giving a ticket another seat, ticket type or price. changeOrder
-// (orderchange.go) calls it in this order, and nothing changes before the last step:
+// (orderchange.go) calls it in this order, and only the last of these steps changes the state:
 //
 //  1. pickReplacements looks up each ticket, its new seat (findSeat) and its new fare (findFare).
 //  2. withoutReplaced takes the replaced tickets out of the list of those that end.

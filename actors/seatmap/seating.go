@@ -260,9 +260,9 @@ func (c *class) markAll() {
 	}
 }
 
-// ask brings the trees of blocks of one size up to date. It also refreshes one other size: the one that is furthest
-// behind, if that is more than keepUpMarks. For example, marks is 100, fresh[4] is 90, and fresh[7] is 70. Then ask(2)
-// refreshes the size 2, and also the size 7, which is 30 marks behind.
+// ask brings the trees of blocks of one size up to date. Of the other sizes that were ever asked for, it also refreshes
+// the one that is furthest behind, if that is more than keepUpMarks. Say these sizes are 4 and 7, marks is 100,
+// fresh[4] is 90, and fresh[7] is 70. Then ask(2) refreshes the size 2, and also the size 7, which is 30 marks behind.
 func (c *class) ask(size int) {
 	c.refresh(size)
 	c.asked |= 1 << size

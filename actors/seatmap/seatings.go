@@ -47,7 +47,7 @@ type extent struct {
 type slotRun struct{ from, to uint32 }
 
 // seatingOf returns the seating for a reach, and creates it if needed. A nil reach means the open places, which are
-// those in no allotment.
+// those in no allotment or in a released one.
 func (m *Map) seatingOf(r *reach) *seating {
 	if r == nil {
 		if m.seating == nil {

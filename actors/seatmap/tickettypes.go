@@ -207,8 +207,7 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 }
 
 // eachPickedFare calls show for each slot, area and swap in p. show gets the fare that the place would have in a hold,
-// and the field of p that is to store the fare's number. That fare is a keptFare: with live prices, it also has the
-// price and the category that are in force now.
+// and the field of p that is to store the fare's number. liveprices.go explains what such a keptFare has.
 func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, number *uint16)) {
 	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...) // one zero for each slot
 	var fare keptFare
