@@ -72,8 +72,8 @@ func (l *Line) fits(bill Bill, event string, places, cart []client.Place) bool {
 		return false
 	}
 
-	// For an ordinary line, each single place must also have the type and the price that the cart gives it. For extras
-	// and seasons the cart has only the sums of the prices.
+	// For an ordinary line, each single place must also have the type and the price that the cart gives it. The
+	// prices of extras and seasons are compared only with the bill.
 	hasOwnPrices := !l.IsExtra && !l.IsSeason()
 	return !hasOwnPrices || samePlaces(merged(places), cart)
 }
@@ -115,8 +115,8 @@ func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []clie
 		return &client.Problem{Status: http.StatusConflict, Code: ReasonPriceChanged}
 	}
 
-	// No browser can change the holds of a season, or places that staff have chosen. They are simply copied, unless a
-	// code may have lowered their prices.
+	// No browser can change the holds of a season, or places that staff have chosen. A season's places are always
+	// copied as they are. The places of staff are, too, unless a code may have lowered their prices.
 	isStaffChoice := p.Request.ByStaff && !l.IsExtra && !p.hasCodePrices()
 	if l.IsSeason() || isStaffChoice {
 		l.Places = places

@@ -235,9 +235,9 @@ func (p *Purchase) isSwapDue() bool { return p.Request.Instead != "" && p.mayBeU
 // mayBeUndone reports whether a purchase can still be refused. An exchange cannot once its old tickets are cancelled.
 func (p *Purchase) mayBeUndone() bool { return p.SoldAt == 0 && !p.isSwapped }
 
-// noteWorth sets p.Worth to the worth of the tickets that a cart exchanges. It reports whether the cart is to have a
-// fee per order. An exchange has one only if that worth includes one, and any other cart always has. An exchange that
-// release 0.3.0 began has no key: it gets no worth, and is paid in full.
+// noteWorth sets p.Worth to the worth of the tickets that a cart exchanges. It reports false if the exchange waives
+// the cart's fee per order: if that worth includes no such fee, and the shop may waive fees. An exchange that release
+// 0.3.0 began has no key: it gets no worth, and is paid in full.
 func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
 	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file decides which mail a buyer gets. The step Settle ends by calling notifyBuyer, which goes through these
-// parts:
+// This file decides which mail a buyer gets. The step Settle calls notifyBuyer in the transaction that stores its
+// result. notifyBuyer goes through these parts:
 //
 //  1. readNotified reads what the buyer was told last, from the purchase's column told.
 //  2. newsSince compares the present orders with that. The difference is the "news".

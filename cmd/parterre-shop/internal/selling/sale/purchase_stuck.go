@@ -27,7 +27,7 @@ import (
 //   - Case.SettledAt (the column settled_at) is when staff closed a case. It is 0 while the case is open.
 //   - p.isSettledByHand says that staff have closed a CaseStuck of this purchase, as in 2 above.
 //   - p.settling has the purchase's orders and their total cost, as the step Settle has just read them from the core.
-//     It is nil if that step got stuck earlier, or if another step is stuck.
+//     It is nil if that step has not got so far, or if another step is stuck.
 
 // stuckPause is how long a purchase that needs a person waits until it is tried again by itself.
 const stuckPause = 6 * time.Hour
@@ -94,7 +94,7 @@ func (p *Purchase) heldRefund(known []Case) *Case {
 
 // postStuck writes what is known of a stuck purchase into the journal, which is the shop's bookkeeping. It starts from
 // the sums in the purchase's row, and replaces one side with what the step Settle has just read. For a sold purchase
-// that is the bill. For a purchase that never came to tickets it is the money that the provider has taken.
+// that is the bill. For a purchase that is not sold yet, it is the money that the provider has taken.
 func (p *Purchase) postStuck(tx *sql.Tx) error {
 	sold := p.settling
 	if sold == nil || (p.SoldAt == 0 && sold.money == nil) { // nothing new is known

@@ -20,7 +20,7 @@ import (
 // leaves it again, and Release ends it.
 //
 // Staff can also send a caller a link for paying online. Such an order waits in the step Pay, with a page open at the
-// provider. TakeToTill and Release work for it, too. Both first call closeLink, which moves it to the step Back. That
+// provider. TakeToTill and Release work for it, too. Both call closeLink, which moves it to the step Back. That
 // step closes the page, and leads through Hold to Cart. If the buyer has paid meanwhile, the sale goes on instead.
 //
 // Sale.change commits a write, and then runs the purchase's steps until it has to wait. A purchase is "busy" while a

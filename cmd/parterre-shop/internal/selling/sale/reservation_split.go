@@ -66,9 +66,8 @@ func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []CartPlace,
 	hash := s.Store.HashCode("split " + id + " " + seen + " " + form)
 	into := base32.StdEncoding.EncodeToString(hash)[:idLength]
 
-	// Split the old reservation, run the steps of the new one, and then read it. The error of beginSplit
-	// counts only if the new reservation does not exist. If a form is sent twice, the first request changes the cart's
-	// version, so the second is refused although the split has happened.
+	// The error of beginSplit counts only if the new reservation does not exist. If a form is sent twice, the first
+	// request changes the cart's version, so the second is refused although the split has happened.
 	refusal := s.beginSplit(ctx, id, seen, &splitRequest{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
 	p, err := s.Await(ctx, into, tillPatience)

@@ -11,7 +11,7 @@ import (
 
 // A subscription (a season) has one ticket for each of its places at each of its events, or evenings. Two seats for
 // five evenings are ten tickets in five orders, and two places with five tickets each. This file groups the tickets by
-// place, since a buyer may return a place only with all its evenings.
+// place, since a buyer can usually return a place only with all its evenings (see [Right]).
 //
 // seasonPlaces makes the groups. A ticket belongs to the place that it was sold for (soldSeat), even if it has changed
 // seats since. lossesOf tells it which places are "broken", because one of their evenings was passed on or exchanged.
