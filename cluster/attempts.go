@@ -116,7 +116,7 @@ func (m *Many) attempt() error {
 		return m.part.group.Submit(&m.batch)
 	}
 
-	// The link sends the commands of several callers in one message. One that the peer cannot read would spoil that
+	// The link sends the commands of several callers in one message. A command that the peer cannot read would spoil that
 	// message for all of them.
 	for i := range commands {
 		if err := commands[i].Validate(); err != nil {

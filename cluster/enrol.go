@@ -18,7 +18,7 @@ import (
 // "learner", a member that receives the log and has no vote yet.
 
 // PutJoinKey stores a new key of the role join, whose secret comes from k.MakeSecret. The key expires after the time
-// life. Whoever has it may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
+// life. Its holder may become a member, so only a node's owner may cause this call. Errors are as for PutKey.
 func (n *Node) PutJoinKey(ctx context.Context, k access.Key, life time.Duration) error {
 	if err := n.permitsLevel(feature.JoinKeys); err != nil {
 		return err

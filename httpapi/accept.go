@@ -65,7 +65,7 @@ func weight(header, media string) float64 {
 }
 
 // quality returns the parameter q of one entry of a header, such as 0.5 for "text/csv;q=0.5". parameters is the text
-// after the first semicolon. A missing q counts as 1. One that is malformed, or outside 0 to 1, counts as 0.
+// after the first semicolon. A missing q counts as 1. A q that is malformed, or outside 0 to 1, counts as 0.
 func quality(parameters string) float64 {
 	for p := range strings.SplitSeq(parameters, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(p), "=")

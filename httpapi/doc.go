@@ -34,9 +34,9 @@
 // left). Buffers of answers are pooled, because an answer never outlives its request.
 //
 // Batches and streams carry many operations in one request. An operationReader reads them without copying, and sorts
-// them by partition. Those of one partition travel as one cluster.Many, and each operation is answered as on its own
-// route (outcome.go). Only here do strings point into reused memory: a batch's body and a stream's buffers are reused
-// only after all their operations have ended. See the type stream for a stream's costs and limits.
+// them by partition. The commands of one partition travel as one cluster.Many, and each operation is answered as on its
+// own route (outcome.go). Only here do strings point into reused memory: a batch's body and a stream's buffers are
+// reused only after all their operations have ended. See the type stream for a stream's costs and limits.
 //
 // Live seat maps. A follower is a client that receives a seat map's changes as they happen. While an event has
 // followers, one goroutine compares its views and encodes the differences, once for all followers (live.go). Each

@@ -99,7 +99,7 @@ type operationReader struct {
 // next reads one operation into its partition's batch, or returns its problem. After malformed input no further
 // operation can be read, so the caller must check the decoder for that.
 func (g *operationReader) next() *problem {
-	// An operation's errors are its own. Those of the batch around it are set aside meanwhile.
+	// An operation's errors are its own. The errors of the batch around it are set aside meanwhile.
 	d := &g.d
 	outerErrors := d.Errors
 	outerScope := d.Enter()

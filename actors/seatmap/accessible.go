@@ -100,7 +100,7 @@ func (l *layout) accessibleIn(sp span) []uint32 {
 func (s *seating) freeAccessible(number uint32) (seats int) {
 	b := &s.l.banks[number]
 	at := &s.l.lines[b.line] // a line is a row of seats
-	// The bitmaps have one bit for each seat. Those of this row begin at the word at.word.
+	// The bitmaps have one bit for each seat. This row's bits begin at the word at.word.
 	for i := range at.words() {
 		word := s.free[int(at.word)+i] & s.l.accessible[int(at.word)+i]
 		seats += bits.OnesCount64(s.l.inBank(b, i, word))

@@ -65,7 +65,7 @@ func (v *visit) hold(number uint32, h *hold) error {
 		return broken("order %d goes with other events", number)
 	}
 
-	// Each ticket that has left an order names a place. Those of earlier charts are numbered from formerPlaces on; for
+	// Each ticket that has left an order names a place. Places of earlier charts are numbered from formerPlaces on; for
 	// a lower number, the unsigned subtraction wraps around and fails the comparison.
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		place := m.cancelled.at(i).place
@@ -293,7 +293,7 @@ func (v *visit) keys() error {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			r := l.records.At(number)
 
-			// A ledger is a queue of receipts. Those of requests that changed the state (r.created) belong in
+			// A ledger is a queue of receipts. Receipts of requests that changed the state (r.created) belong in
 			// m.changes, and no others do. The exception is the receipt of a payment, which retire may move to m.kept.
 			mayBeRetired := l == &m.kept && r.state == HoldConfirmed
 			misplaced := r.created != (l == &m.changes) && !mayBeRetired

@@ -138,7 +138,7 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 		return m.replayBefore(d, wantsAnswer)
 	}
 
-	// Another request has used the key. What that request got is noted for followMends.
+	// Another request has used the key. That request's outcome is noted for followMends.
 	if r.fingerprint != d.req.Fingerprint {
 		d.ans.Code = CodeIdempotencyMismatch
 		d.ans.Reason = "the key was used with another request"

@@ -222,7 +222,7 @@ func (s *snapshot) livePrices() {
 		s.ticketType(t)
 	}
 
-	// The books were read before, and have given the settings their ticket types. Those that were just read replace
+	// The books were read before, and have given the settings their ticket types. The types that were just read replace
 	// them, and may differ only in their prices.
 	if s.Reads {
 		s.Want("live prices", sameOffer(types, m.config.TicketTypes))

@@ -97,7 +97,7 @@ func (x *Exchange) requestLine(line string) bool {
 func (x *Exchange) target(target string) bool {
 	x.Request.URL = &x.url
 
-	// A usual target needs no unescaping and no allocation. One that ends in a bare "?", or has a "#", is left to
+	// A usual target needs no unescaping and no allocation. A target that ends in a bare "?", or has a "#", is left to
 	// package url.
 	path, query, hasQuery := strings.Cut(target, "?")
 	if isPlainPath(path) && (query != "" || !hasQuery) && !strings.Contains(query, "#") {

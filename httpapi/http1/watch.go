@@ -8,9 +8,10 @@ import (
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
-// This file has the one goroutine that waits for input on all idle connections, and starts others to answer. Whoever
-// sets a connection's state from idle to busy owns it. Requests that arrive on several connections at once can be
-// served by one goroutine, as a round, so that their handlers share work. Together.Group says which may share a round.
+// This file has the one goroutine that waits for input on all idle connections, and starts others to answer. The
+// goroutine that sets a connection's state from idle to busy owns it. Requests that arrive on several connections at
+// once can be served by one goroutine, as a round, so that their handlers share work. Together.Group says which may
+// share a round.
 
 // watch waits for input on idle connections, until the listener and all its connections are closed.
 func (l *Listener) watch() {

@@ -56,7 +56,7 @@ func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Ca
 }
 
 // CloseBooks closes the books up to the end of a day in the shop's zone, for good. The time of day in the argument is
-// ignored. What is booked later for a closed day counts at the first open moment. Closing the same day again changes
+// ignored. A later booking for a closed day counts at the first open moment. Closing the same day again changes
 // nothing. The writes in also are made in the same transaction.
 func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
 	ctx := context.Background()

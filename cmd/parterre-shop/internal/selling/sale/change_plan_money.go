@@ -234,8 +234,8 @@ func (s *Sale) planMoney(ctx context.Context, pl *Plan) error {
 		}
 	}
 
-	// own.cost leaves out what is unpaid or charged back, so the worth is only money that the shop has. What the change
-	// saves beyond the worth was not paid, and so only lowers the debt.
+	// own.cost leaves out what is unpaid or charged back, so the worth is only money that the shop has. The money that
+	// the change saves beyond the worth was not paid, and so only lowers the debt.
 	own := pl.funding[0]
 	pl.Worth = max(0, own.cost-after.total)
 	pl.Back = pl.RefundSplitOf(pl.Worth)

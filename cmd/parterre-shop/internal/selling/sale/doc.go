@@ -43,9 +43,9 @@
 // (cart_person_limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
-// asked for the total less that list, and what a purchase owes follows from it. What the shop keeps in its own tables,
-// such as the money on a gift card, is taken in the transaction that writes a step. It is given back in the transaction
-// that writes the step failed.
+// asked for the total less that list, and what a purchase owes follows from it. Everything that the shop keeps in its
+// own tables, such as the money on a gift card, is taken in the transaction that writes a step. It is given back in the
+// transaction that writes the step failed.
 //
 // Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
 // charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its

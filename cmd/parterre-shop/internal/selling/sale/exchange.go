@@ -10,10 +10,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An exchange is a cart that gives back tickets of an earlier purchase. What was paid for those is their "worth". The
-// part of it that pays for the new tickets is the "credit", and the rest, the "surplus", is refunded. If old tickets
-// worth 50 are exchanged for new ones at 30, the credit is 30 and the surplus 20. If the new ones cost 80, the credit
-// is 50, and the buyer pays 30.
+// An exchange is a cart that gives back tickets of an earlier purchase. The money paid for those tickets is their
+// "worth". The part of it that pays for the new tickets is the "credit", and the rest, the "surplus", is refunded. If
+// old tickets worth 50 are exchanged for new ones at 30, the credit is 30 and the surplus 20. If the new ones cost 80,
+// the credit is 50, and the buyer pays 30.
 //
 // This file says what an exchange may give back, and for how much. An exchange goes through it in this order:
 //

@@ -228,7 +228,7 @@ func (s *Sale) Imports(ctx context.Context) ([]ImportSum, error) {
 }
 
 // ImportedAmounts returns, by currency, the sum of the old prices of an import's paid orders and the old balances of
-// its gift cards. What was paid in the old system is a payment with the means Opening.
+// its gift cards. The money paid in the old system is a payment with the means Opening.
 func (s *Sale) ImportedAmounts(ctx context.Context, name string) (map[string]int64, error) {
 	const query = `select currency, cast(sum(amount) as bigint) from (
 			select currency, (select coalesce(sum(m.amount), 0) from payments m

@@ -173,8 +173,8 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff. What gift cards
-	// have paid does not count as a part payment here.
+	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff. The money that gift
+	// cards have paid does not count as a part payment here.
 	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
 	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
 	hasBegun := begins != nil && begins.Before(now)

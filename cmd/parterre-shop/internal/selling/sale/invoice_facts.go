@@ -19,7 +19,7 @@ type PaymentShare struct {
 	Amount int64  `json:"amount"`
 }
 
-// PaidBy returns what was paid by each means, with captured as the provider's share. What went back is not taken off.
+// PaidBy returns what was paid by each means, with captured as the provider's share. Refunds are not taken off.
 func (all Payments) PaidBy(captured int64) (shares []PaymentShare) {
 	isIncoming := map[string]bool{} // by the payment's ID
 	sums := map[string]int64{Online: captured}

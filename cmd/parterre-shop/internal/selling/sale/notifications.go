@@ -336,7 +336,7 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 			now.Changes -= 2
 		}
 
-		// o.Removed has the tickets that have left the order. Those that concern the buyer are news, unless they are
+		// o.Removed has the tickets that have left the order. The tickets that concern the buyer are news, unless they are
 		// known.
 		for i := range o.Removed {
 			r := &o.Removed[i]

@@ -135,8 +135,8 @@ func (s *Sale) payByBank(tx *sql.Tx, id string, to *remittance.Address) error {
 	return s.beginBilling(tx, id, Withheld, to)
 }
 
-// MayPayFor reports whether a case of money that staff must give back is enough to pay for a cart instead. What came
-// from a blocked gift card (Undecided) does not count, since a return of the new tickets would turn it into cash.
+// MayPayFor reports whether a case of money that staff must give back is enough to pay for a cart instead. Money that
+// came from a blocked gift card (Undecided) does not count, since a return of the new tickets would turn it into cash.
 func (s *Sale) MayPayFor(ctx context.Context, c *Case, cart *Purchase) (bool, error) {
 	if c.Kind != CaseGiveBack || c.Currency != cart.Currency {
 		return false, nil
