@@ -206,6 +206,10 @@ type transfer struct {
 	otherHeirs     []uint32        // the heirs if Places moves only the buyers of sold seats; nil = same as heirs
 	addsSeats      bool            // the new chart has slots that are the heirs of no old slot
 	allottedClaims []allottedClaim // the new map's claims whose places were in an allotment
+
+	// Since feature.FreshTickets: void caches the void tickets of the old map's order voidOf.
+	void   map[uint32]bool
+	voidOf *hold
 }
 
 // reseated is a replaced place of an order: the place in the old map and its replacement in the new map.
@@ -259,6 +263,7 @@ func (t *transfer) run(d *decision) Code {
 		t.findSeats(&t.unseated[i])
 	}
 	t.keepAllotments()
+	t.to.sum += t.to.ticketsElement() // only now are the ticket numbers final
 
 	// Refuse the move if an order lacks a place, or if the new map exceeds a limit.
 	if len(t.unplaced) > 0 {

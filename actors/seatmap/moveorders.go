@@ -1,6 +1,10 @@
 package seatmap
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/parterre/parterre/actors/feature"
+)
 
 // When an event moves to another chart, a transfer (move.go) builds a new map, t.to, from the old map, t.from. This
 // file copies the orders, with their tickets and prices. Before it runs, chooseSeats has put the new slot of each sold
@@ -150,9 +154,26 @@ func (t *transfer) carrySeats(was, h *hold, number uint32) {
 
 // reseat calls note for an order that gets the new chart's seat in place of its old slot.
 func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
+	if t.from.level >= feature.FreshTickets {
+		t.avoidVoidTicket(was, seat)
+	}
+
 	freed := t.from.slotMove(slot, StatusSold, StatusFree)
 	taken := t.to.slotMove(seat, StatusFree, StatusSold)
 	t.note(was, h, number, freed, taken)
+}
+
+// avoidVoidTicket gives a seat a new ticket number if the order that gets the seat has a void ticket with the present
+// number. A ticket's name is its order and its number, so the printout of a refunded ticket would open the door again.
+func (t *transfer) avoidVoidTicket(was *hold, seat uint32) {
+	if t.voidOf != was {
+		t.void = t.from.voidTickets(was)
+		t.voidOf = was
+	}
+
+	if t.void[t.to.tickets[seat]] {
+		t.to.tickets[seat] = t.to.areaTicket(1) // the next number that no ticket has had
+	}
 }
 
 // note records that an order has a different place. It raises the order's epoch, voids the tickets for the old place,

@@ -31,6 +31,7 @@ func (m *Map) slotWithTicket(orderNumber uint32, h *hold, ticket uint32) uint32 
 }
 
 // keepTickets gives places the ticket numbers that they had in the previous chart, and gives new places new numbers.
+// The move may renew some of them later, so the caller adds the table to the state hash.
 func (m *Map) keepTickets(before *Map) {
 	nextNumber := uint32(before.plan.slots) + before.areaTickets
 	m.tickets = make([]uint32, m.plan.slots)
@@ -46,7 +47,17 @@ func (m *Map) keepTickets(before *Map) {
 
 	// The next ticket in an area gets the number plan.slots + areaTickets (see areaTicket). That must be nextNumber.
 	m.areaTickets = nextNumber - uint32(m.plan.slots)
-	m.sum += m.ticketsElement()
+}
+
+// voidTickets returns the numbers of the tickets that an order has lost, and has not got again.
+func (m *Map) voidTickets(order *hold) map[uint32]bool {
+	void := map[uint32]bool{}
+	for i := order.lastCancelled(); i != none; i = m.cancelled.at(i).before {
+		void[m.cancelled.at(i).ticket] = true
+	}
+
+	m.eachTicket(order, func(_, ticket uint32) { delete(void, ticket) })
+	return void
 }
 
 // ticketsElement returns what the table adds to the state hash. fold and finish are the steps of the hash function

@@ -152,7 +152,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/events/{event}/holds/{hold}/extend", names: { event, hold }, body, ...options });
   }
 
-  /** Move an event to another chart. The chart may be another hall, or an edited drawing of the same hall. Places keep their names and their tickets, unless the field places maps them to other names. Orders keep their ids and prices, and seats keep the categories that they were moved to: see accept_category_loss. The event must not be on sale and must have no open holds: holds_open says when they end. not_enough_seats lists the places that have no counterpart in the new chart. After eight moves within 24 hours, in_use says when the next move is possible. */
+  /** Move an event to another chart. The chart may be another hall, or an edited drawing of the same hall. Places keep their names and their tickets, unless the field places maps them to other names. From feature level 8, no void ticket becomes valid again. Orders keep their ids and prices, and seats keep the categories that they were moved to: see accept_category_loss. The event must not be on sale and must have no open holds: holds_open says when they end. not_enough_seats lists the places that have no counterpart in the new chart. After eight moves within 24 hours, in_use says when the next move is possible. */
   moveEvent(event: string, body: S.MoveRequest, options?: CallOptions): Promise<S.Moved> {
     return this.call({ method: "POST", route: "/v1/events/{event}/move", names: { event }, body, ...options });
   }

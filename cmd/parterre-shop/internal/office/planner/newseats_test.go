@@ -122,6 +122,30 @@ func TestAChangeRevivesNoCodeIfALostSeatIsTakenAtTheLastMoment(t *testing.T) {
 	}
 }
 
+func TestAChangeRevivesNoCodeIfTheOrderGetsAndReturnsItsNewSeatAtTheLastMoment(t *testing.T) {
+	h := newHouse(t)
+	o := h.sellAtTheDoor("A-1-1")
+	h.begin(20, "A-1-1")
+	h.step(Decision{}, false, "paused")
+
+	var returned string
+	late := h.interrupted(func() {
+		add := client.OrderChangeRequest{Add: &client.Selection{Seats: []string{"A-1-3"}}, Override: true}
+		changed, err := h.core.ChangeOrder(t.Context(), "gig", o.Order, add)
+		h.must(err)
+
+		returned = changed.Places[1].Ticket
+		_, err = h.core.CancelTickets(t.Context(), "gig", o.Order, []string{returned})
+		h.must(err)
+	})
+	hasEnded, err := late.Step(t.Context(), h.stored(), new(h.chooses("A-1-1", "A-1-3")))
+	h.must(err)
+	if !hasEnded {
+		t.Fatal("the change has not ended")
+	}
+	h.wantVoid(returned)
+}
+
 // inRowsOf100 moves the event to a hall with some rows, sells seats in it, and begins a change that renames all.
 func (h *house) inRowsOf100(rows, sold int) {
 	ctx := h.t.Context()
