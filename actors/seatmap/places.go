@@ -21,14 +21,14 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 	storedNext := m.next.Edit(slot)
 	m.sum += slotElement(slot, status, owner, next) - slotElement(slot, *storedStatus, *storedOwner, *storedNext)
 
-	if was := *storedStatus; was != status {
+	if oldStatus := *storedStatus; oldStatus != status {
 		category := m.plan.CategoryOf(slot)
 		section := m.plan.SectionOf(slot)
-		m.moveTally(category, section, was, status, 1)
+		m.moveTally(category, section, oldStatus, status, 1)
 		if m.recorder != nil {
-			m.recorder.moves = append(m.recorder.moves, m.slotMove(slot, was, status))
+			m.recorder.moves = append(m.recorder.moves, m.slotMove(slot, oldStatus, status))
 		}
-		if m.seating != nil && (was == StatusFree || status == StatusFree) {
+		if m.seating != nil && (oldStatus == StatusFree || status == StatusFree) {
 			m.seating.change(slot, status == StatusFree) // keeps the search trees of best available current
 		}
 
@@ -44,40 +44,40 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 }
 
 // slotMove returns a move of a seat or whole table.
-func (m *Map) slotMove(slot uint32, was, is Status) move {
-	return move{place: slot, quantity: 1, ticket: m.ticketOf(slot), fare: m.fareAt(slot), was: was, is: is}
+func (m *Map) slotMove(slot uint32, from, to Status) move {
+	return move{place: slot, quantity: 1, ticket: m.ticketOf(slot), fare: m.fareAt(slot), was: from, is: to}
 }
 
-// moveArea moves places of an area from one status to another. With allotments, v names a share: one allotment's part
-// of the area. moveShare then counts the change there, and makes v name the area.
-func (m *Map) moveArea(v move) {
+// moveArea moves places of an area from one status to another. With allotments, change names a share: one allotment's
+// part of the area. moveShare then counts the change there, and makes it name the area.
+func (m *Map) moveArea(change move) {
 	if m.allotments != nil {
-		m.moveShare(&v)
+		m.moveShare(&change)
 	}
-	m.moveStatus(v)
+	m.moveStatus(change)
 }
 
 // moveStatus moves places of an area, whatever allotment they are in.
-func (m *Map) moveStatus(v move) {
+func (m *Map) moveStatus(change move) {
 	if m.recorder != nil {
-		m.recorder.moves = append(m.recorder.moves, v)
+		m.recorder.moves = append(m.recorder.moves, change)
 	}
 
-	area := v.place - uint32(m.plan.slots)
-	places := int32(v.quantity)
+	area := m.plan.areaIndex(change.place)
+	places := int32(change.quantity)
 	a := m.areas.Edit(area)
 	m.sum -= areaElement(area, a)
-	*a.places(v.was) -= places
-	*a.places(v.is) += places
+	*a.places(change.was) -= places
+	*a.places(change.is) += places
 	m.sum += areaElement(area, a)
 
 	spec := &m.plan.areas[area]
-	m.moveTally(spec.Category, spec.Section, v.was, v.is, places)
+	m.moveTally(spec.Category, spec.Section, change.was, change.is, places)
 }
 
 // move returns a move of all places of a claim on an area.
-func (c *claim) move(was, is Status) move {
-	return move{place: c.place, quantity: uint32(c.quantity), ticket: c.ticket, fare: c.fare, was: was, is: is}
+func (c *claim) move(from, to Status) move {
+	return move{place: c.place, quantity: uint32(c.quantity), ticket: c.ticket, fare: c.fare, was: from, is: to}
 }
 
 // places returns a pointer to the number of an area's places that have a status.
@@ -104,17 +104,17 @@ func (m *Map) tally(category, section int, status Status, places int32) {
 }
 
 // moveTally counts places that went from one status to another.
-func (m *Map) moveTally(category, section int, was, is Status, places int32) {
-	m.tallies.Edit(0).move(was, is, places)
-	m.tallies.Edit(uint32(1+category)).move(was, is, places)
+func (m *Map) moveTally(category, section int, from, to Status, places int32) {
+	m.tallies.Edit(0).move(from, to, places)
+	m.tallies.Edit(uint32(1+category)).move(from, to, places)
 	if section >= 0 {
-		m.tallies.Edit(uint32(1+len(m.plan.categories)+section)).move(was, is, places)
+		m.tallies.Edit(uint32(1+len(m.plan.categories)+section)).move(from, to, places)
 	}
 }
 
-func (t *tally) move(was, is Status, places int32) {
-	t[was] -= places
-	t[is] += places
+func (t *tally) move(from, to Status, places int32) {
+	t[from] -= places
+	t[to] += places
 }
 
 // own links free slots to an opened hold as its chain, in this order, and gives them a status.
@@ -137,7 +137,7 @@ func (m *Map) own(number uint32, h *hold, slots []uint32, status Status) {
 func (m *Map) claimAreas(h *hold, areas []areaPick, status Status) {
 	last := none
 	for _, a := range areas {
-		c := claim{place: uint32(m.plan.slots) + a.area, quantity: uint16(a.quantity), fare: a.fare, next: none}
+		c := claim{place: m.plan.areaPlace(a.area), quantity: uint16(a.quantity), fare: a.fare, next: none}
 		if status == StatusSold {
 			c.ticket = m.areaTicket(uint32(c.quantity))
 		}
@@ -208,7 +208,7 @@ func (m *Map) block(d *decision) Code {
 		}
 	}
 	for _, a := range p.areas {
-		m.moveArea(move{place: uint32(m.plan.slots) + a.area, quantity: uint32(a.quantity), was: from, is: to})
+		m.moveArea(move{place: m.plan.areaPlace(a.area), quantity: uint32(a.quantity), was: from, is: to})
 		d.changed = true
 	}
 	return CodeOK

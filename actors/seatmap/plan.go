@@ -129,8 +129,8 @@ type Plan struct {
 	layout     *layout // the rows, prepared for best available
 	extraBanks int     // how many banks changes of categories have added; a bank is one category's seats in one row
 
-	listed []uint32 // by slot of a row: its number in chart order; nil where that is the slot's own
-	long   bool     // some text fits its limit in characters, but not in bytes: see Level
+	listed      []uint32 // by slot of a row: its number in chart order; nil where that is the slot's own
+	hasLongText bool     // some text fits its limit in characters, but not in bytes: see Level
 
 	// names numbers all names in one range. A seat or whole table has its slot, an area has slots + its index, and a
 	// table sold by seat has slots + len(areas) + its index.
@@ -206,7 +206,7 @@ func (p *Plan) CategoryOf(slot uint32) int { return int(p.category[slot]) }
 
 // SectionOf returns the section of a slot, as an index into Sections; -1 for none.
 func (p *Plan) SectionOf(slot uint32) int {
-	if group := p.group[slot]; group < uint32(len(p.rows)) {
+	if group := p.group[slot]; p.isRow(group) {
 		return int(p.rows[group].section)
 	}
 	return -1
@@ -238,6 +238,18 @@ func (p *Plan) place(label string) (number uint32, ok bool) {
 	return name, ok && int(name) < p.slots+len(p.areas)
 }
 
+// areaPlace returns the place number of an area, or of an allotment's share of one: these follow the slots.
+func (p *Plan) areaPlace(index uint32) uint32 { return uint32(p.slots) + index }
+
+// areaIndex is the inverse of areaPlace.
+func (p *Plan) areaIndex(place uint32) uint32 { return place - uint32(p.slots) }
+
+// isSlot reports whether a place number names a seat or a whole table, and not an area.
+func (p *Plan) isSlot(place uint32) bool { return place < uint32(p.slots) }
+
+// isRow reports whether a group is a row, and not a table.
+func (p *Plan) isRow(group uint32) bool { return group < uint32(len(p.rows)) }
+
 // soldBySeat reports whether key names a table that is sold seat by seat.
 func (p *Plan) soldBySeat(key string) bool {
 	name, ok := p.name(key)
@@ -252,9 +264,9 @@ func (p *Plan) numberOf(slot uint32) uint32 {
 	return slot
 }
 
-// belongs returns the reason for refusing a label or key that is in the wrong part of a selection. The reason names the
-// right part. It is "" if the chart does not have the name.
-func (p *Plan) belongs(label string) string {
+// wrongPartReason returns the reason for refusing a label or key that is in the wrong part of a selection. The reason
+// names the right part. It is "" if the chart does not have the name.
+func (p *Plan) wrongPartReason(label string) string {
 	name, ok := p.name(label)
 	switch {
 	case !ok:
@@ -275,7 +287,7 @@ func (p *Plan) Level() uint8 {
 	if p.listed != nil {
 		level = feature.StandingOrder
 	}
-	if p.long {
+	if p.hasLongText {
 		level = max(level, feature.LongTexts)
 	}
 	return level

@@ -8,8 +8,9 @@ import (
 )
 
 // This file compiles a PlanSpec into a Plan: it checks the chart, numbers its seats and whole tables as slots, and
-// builds the indexes of names. Each slot appends one entry to plan.category, so the length of that list is the next
-// slot. A group is here a row, or a table that is sold by seat.
+// builds the indexes of names. A group is here a row, or a table that is sold by seat.
+//
+// Strings are cloned, so that the plan does not keep the memory of its source alive.
 
 // These bound a category's colour, which the seat map only carries along. A character has up to 4 bytes in UTF-8.
 const (
@@ -23,7 +24,10 @@ func NewPlan(spec *PlanSpec) (*Plan, error) {
 	c := compiler{spec: spec, plan: &Plan{}}
 	// The sequence of the steps matters. It numbers the slots: the rows' seats come before those of tables. And the
 	// last two steps build indexes, which need all names.
-	steps := []func() error{c.categoriesAndSections, c.rows, c.order, c.tables, c.areas, c.names, c.indexForms}
+	steps := []func() error{
+		c.checkLengths, c.addCategories, c.addSections, c.addRows, c.setChartOrder, c.addTables, c.addAreas,
+		c.indexNames, c.indexForms,
+	}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadPlan, err)
@@ -47,36 +51,55 @@ type compiler struct {
 // fits reports whether a text has at most chars characters, like FitsChars. It also records if the text has more than
 // chars bytes, since such a plan needs feature.LongTexts.
 func (c *compiler) fits(s string, chars int) bool {
-	c.plan.long = c.plan.long || len(s) > chars
+	c.plan.hasLongText = c.plan.hasLongText || len(s) > chars
 	return FitsChars(s, chars)
 }
 
-// categoriesAndSections checks the lengths of the chart's lists, and copies its categories and sections. Here and
-// below, strings are cloned so that the plan does not keep the memory of its source alive.
-func (c *compiler) categoriesAndSections() error {
+func (c *compiler) isKey(s string) bool { return s != "" && c.fits(s, MaxLabelChars) }
+
+func (c *compiler) isCategory(index int) bool { return index >= 0 && index < len(c.spec.Categories) }
+
+// isSectionOrNone accepts the index of a section, and -1 for no section.
+func (c *compiler) isSectionOrNone(index int) bool {
+	return index >= -1 && index < len(c.spec.Sections)
+}
+
+// slotCount returns the number of slots so far, which is also the next slot.
+func (c *compiler) slotCount() int { return len(c.plan.category) }
+
+// checkLengths checks the lengths of the chart's lists.
+func (c *compiler) checkLengths() error {
 	spec := c.spec
-	p := c.plan
 	if len(spec.Categories) > MaxCategories || len(spec.Sections) > MaxSections || len(spec.Rows) > MaxRows ||
 		len(spec.Tables) > MaxTables || len(spec.Areas) > MaxAreas {
 		return fmt.Errorf("more than %d categories, %d sections, %d rows, %d tables or %d areas",
 			MaxCategories, MaxSections, MaxRows, MaxTables, MaxAreas)
 	}
+	return nil
+}
 
-	seen := make(map[string]bool, len(spec.Categories))
-	for i, category := range spec.Categories {
-		if category.Key == "" || !c.fits(category.Key, MaxLabelChars) || seen[category.Key] ||
-			!c.fits(category.Name, MaxNameChars) || !c.fits(category.Color, maxColorChars) {
+// addCategories checks and copies the categories.
+func (c *compiler) addCategories() error {
+	seen := make(map[string]bool, len(c.spec.Categories))
+	for i, category := range c.spec.Categories {
+		hasUniqueKey := c.isKey(category.Key) && !seen[category.Key]
+		if !hasUniqueKey || !c.fits(category.Name, MaxNameChars) || !c.fits(category.Color, maxColorChars) {
 			return fmt.Errorf("category %d: its key must be unique and have 1-%d characters, its name at most %d",
 				i, MaxLabelChars, MaxNameChars)
 		}
 
 		seen[category.Key] = true
-		p.categories = append(p.categories, CategorySpec{
+		c.plan.categories = append(c.plan.categories, CategorySpec{
 			Key: strings.Clone(category.Key), Name: strings.Clone(category.Name), Color: strings.Clone(category.Color),
 		})
 	}
+	return nil
+}
 
-	for i, section := range spec.Sections {
+// addSections checks and copies the sections.
+func (c *compiler) addSections() error {
+	p := c.plan
+	for i, section := range c.spec.Sections {
 		if !c.fits(section.Key, MaxLabelChars) || !c.fits(section.Name, MaxNameChars) {
 			return fmt.Errorf("section %d: key or name is too long", i)
 		}
@@ -85,18 +108,17 @@ func (c *compiler) categoriesAndSections() error {
 	return nil
 }
 
-// rows appends the seats of the rows as the first slots.
-func (c *compiler) rows() error {
+// addRows appends the seats of the rows as the first slots.
+func (c *compiler) addRows() error {
 	var keys textsBuilder
 	for i := range c.spec.Rows {
 		r := &c.spec.Rows[i]
-		// The section -1 means that the row is in no section.
-		if r.Section < -1 || r.Section >= len(c.spec.Sections) || !c.fits(r.Key, MaxLabelChars) {
+		if !c.isSectionOrNone(r.Section) || !c.fits(r.Key, MaxLabelChars) {
 			return fmt.Errorf("row %d: no such section, or its key is too long", i)
 		}
 
-		first := len(c.plan.category)
-		if err := c.seats(r.Seats, uint32(i)); err != nil {
+		first := c.slotCount()
+		if err := c.addSeats(r.Seats, uint32(i)); err != nil {
 			return fmt.Errorf("row %d: %w", i, err)
 		}
 		c.plan.rows = append(c.plan.rows, row{
@@ -120,38 +142,38 @@ func markSoldAlone(row []SeatFlags) {
 	}
 }
 
-// order checks and stores spec.Listed, which gives each seat of the rows its position in the API's list of states
-// (chart order). Every position must occur exactly once.
-func (c *compiler) order() error {
+// setChartOrder checks and stores spec.Listed, which gives each seat of the rows its position in the API's list of
+// states (chart order). Every position must occur exactly once.
+func (c *compiler) setChartOrder() error {
 	listed := c.spec.Listed
 	if listed == nil {
 		return nil
 	}
 
-	seen := make([]bool, len(c.plan.category))
+	seen := make([]bool, c.slotCount())
 	if len(listed) != len(seen) {
 		return fmt.Errorf("%d seats of rows, %d numbers in chart order", len(seen), len(listed))
 	}
 
-	same := true
+	isSlotOrder := true
 	for slot, number := range listed {
 		if int(number) >= len(seen) || seen[number] {
 			return fmt.Errorf("seat %d: no such number in chart order, or another seat's: %d", slot, number)
 		}
 		seen[number] = true
-		same = same && int(number) == slot
+		isSlotOrder = isSlotOrder && int(number) == slot
 	}
 
 	// If chart order equals the order of the slots, Listed must be nil. Otherwise one plan would have two encodings.
-	if same {
+	if isSlotOrder {
 		return errors.New("a chart order that says nothing")
 	}
 	c.plan.listed = slices.Clone(listed)
 	return nil
 }
 
-// seats appends the seats of a group as slots.
-func (c *compiler) seats(seats []SeatSpec, group uint32) error {
+// addSeats appends the seats of a group as slots.
+func (c *compiler) addSeats(seats []SeatSpec, group uint32) error {
 	c.chairs += len(seats)
 	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
@@ -166,7 +188,7 @@ func (c *compiler) seats(seats []SeatSpec, group uint32) error {
 		if s.AisleAfter {
 			flags |= aisleAfter
 		}
-		if err := c.slot(s.Label, s.Category, group, s.Rank, flags); err != nil {
+		if err := c.addSlot(s.Label, s.Category, group, s.Rank, flags); err != nil {
 			return err
 		}
 	}
@@ -175,12 +197,12 @@ func (c *compiler) seats(seats []SeatSpec, group uint32) error {
 	return nil
 }
 
-// slot appends one slot: a seat, or a table that is sold whole.
-func (c *compiler) slot(label string, category int, group, rank uint32, flags SeatFlags) error {
-	if label == "" || !c.fits(label, MaxLabelChars) {
+// addSlot appends one slot: a seat, or a table that is sold whole.
+func (c *compiler) addSlot(label string, category int, group, rank uint32, flags SeatFlags) error {
+	if !c.isKey(label) {
 		return fmt.Errorf("label %q: want 1-%d characters", label, MaxLabelChars)
 	}
-	if category < 0 || category >= len(c.spec.Categories) {
+	if !c.isCategory(category) {
 		return fmt.Errorf("%q: no such category: %d", label, category)
 	}
 
@@ -193,24 +215,18 @@ func (c *compiler) slot(label string, category int, group, rank uint32, flags Se
 	return nil
 }
 
-// tables appends the seats of tables sold by seat, then the tables sold whole.
-func (c *compiler) tables() error {
+// addTables appends the seats of tables sold by seat, then the tables sold whole.
+func (c *compiler) addTables() error {
 	p := c.plan
 	p.tables = make([]table, len(c.spec.Tables))
-	// There are two passes over the tables. After the first, all seats have their slots.
-	for _, whole := range []bool{false, true} {
-		for i := range c.spec.Tables {
-			if t := &c.spec.Tables[i]; t.Whole == whole {
-				if err := c.table(i, t); err != nil {
-					return fmt.Errorf("table %d: %w", i, err)
-				}
-			}
-		}
-		if !whole {
-			p.seats = len(p.category)
-		}
+	if err := c.addTablesSold(false /* whole */); err != nil {
+		return err
 	}
-	p.slots = len(p.category)
+	p.seats = c.slotCount()
+	if err := c.addTablesSold(true /* whole */); err != nil {
+		return err
+	}
+	p.slots = c.slotCount()
 
 	var keys textsBuilder
 	for i := range c.spec.Tables {
@@ -221,32 +237,46 @@ func (c *compiler) tables() error {
 	return nil
 }
 
-func (c *compiler) table(i int, t *TableSpec) error {
-	if t.Key == "" || !c.fits(t.Key, MaxLabelChars) || t.Category < 0 || t.Category >= len(c.spec.Categories) {
+// addTablesSold appends the tables that are sold whole, or else those that are sold by seat.
+func (c *compiler) addTablesSold(whole bool) error {
+	for i := range c.spec.Tables {
+		t := &c.spec.Tables[i]
+		if t.Whole != whole {
+			continue
+		}
+		if err := c.addTable(i, t); err != nil {
+			return fmt.Errorf("table %d: %w", i, err)
+		}
+	}
+	return nil
+}
+
+func (c *compiler) addTable(i int, t *TableSpec) error {
+	if !c.isKey(t.Key) || !c.isCategory(t.Category) {
 		return fmt.Errorf("its key must have 1-%d characters and its category exist", MaxLabelChars)
 	}
 
 	c.plan.tables[i] = table{
-		first: uint32(len(c.plan.category)), chairs: uint32(len(t.Seats)), rank: t.Rank,
+		first: uint32(c.slotCount()), chairs: uint32(len(t.Seats)), rank: t.Rank,
 		category: uint16(t.Category), whole: t.Whole,
 	}
 	if !t.Whole {
-		return c.seats(t.Seats, uint32(len(c.plan.rows)+i)) // tables are numbered as groups after the rows
+		return c.addSeats(t.Seats, uint32(len(c.plan.rows)+i)) // tables are numbered as groups after the rows
 	}
 
 	c.chairs += len(t.Seats)
 	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
 	}
-	return c.slot(t.Key, t.Category, noGroup, t.Rank, 0) // a whole table has no flags
+	return c.addSlot(t.Key, t.Category, noGroup, t.Rank, 0) // a whole table has no flags
 }
 
-// areas checks and copies the standing areas. They have no slots. The section -1 means that an area is in no section.
-func (c *compiler) areas() error {
+// addAreas checks and copies the standing areas. They have no slots.
+func (c *compiler) addAreas() error {
 	for i, a := range c.spec.Areas {
-		if a.Key == "" || !c.fits(a.Key, MaxLabelChars) || !c.fits(a.Name, MaxNameChars) ||
-			a.Category < 0 || a.Category >= len(c.spec.Categories) ||
-			a.Section < -1 || a.Section >= len(c.spec.Sections) || a.Capacity < 1 || a.Capacity > MaxAreaCapacity {
+		hasValidTexts := c.isKey(a.Key) && c.fits(a.Name, MaxNameChars)
+		hasValidCapacity := a.Capacity >= 1 && a.Capacity <= MaxAreaCapacity
+		if !hasValidTexts || !c.isCategory(a.Category) || !c.isSectionOrNone(a.Section) || !hasValidCapacity {
 			return fmt.Errorf("area %d (%q): key, category, section or capacity out of bounds", i, a.Key)
 		}
 		a.Key, a.Name = strings.Clone(a.Key), strings.Clone(a.Name)
@@ -255,21 +285,21 @@ func (c *compiler) areas() error {
 	return nil
 }
 
-// names fills the index of names, which numbers the slots first, then the areas, and then the tables. The variable name
-// is such a number. The key of a whole table is added only once, as the label of its slot.
-func (c *compiler) names() error {
+// indexNames fills the index of names, which numbers the slots first, then the areas, and then the tables. The key of a
+// whole table is added only once, as the label of its slot.
+func (c *compiler) indexNames() error {
 	p := c.plan
 	p.names.Reserve(p.slots + len(p.areas) + len(p.tables))
-	for name := range uint32(p.slots + len(p.areas)) {
-		if !p.addName(name) {
-			return fmt.Errorf("two things are called %q", p.nameText(name))
+	for number := range uint32(p.slots + len(p.areas)) {
+		if !p.addName(number) {
+			return fmt.Errorf("two things are called %q", p.nameText(number))
 		}
 	}
 
 	for i := range p.tables {
-		name := uint32(p.slots + len(p.areas) + i)
-		if !p.tables[i].whole && !p.addName(name) {
-			return fmt.Errorf("two things are called %q", p.nameText(name))
+		number := uint32(p.slots + len(p.areas) + i)
+		if !p.tables[i].whole && !p.addName(number) {
+			return fmt.Errorf("two things are called %q", p.nameText(number))
 		}
 	}
 	return nil

@@ -108,10 +108,10 @@ func (s *respelling) keys(list *[]string, known keyList) {
 	respellEach(s, list, itself, known.speller())
 }
 
-func (s *respelling) selection(of *Selection, p *Plan) {
-	respellEach(s, &of.Seats, itself, p.Spell)
-	respellEach(s, &of.Tables, itself, p.Spell)
-	respellEach(s, &of.Areas, func(a *AreaQuantity) *string { return &a.Area }, p.Spell)
+func (s *respelling) selection(places *Selection, p *Plan) {
+	respellEach(s, &places.Seats, itself, p.Spell)
+	respellEach(s, &places.Tables, itself, p.Spell)
+	respellEach(s, &places.Areas, func(a *AreaQuantity) *string { return &a.Area }, p.Spell)
 }
 
 func (s *respelling) prices(list *[]CategoryPrice, spell func(string) string) {
@@ -148,21 +148,7 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 		b.Category = &CategoryPatch{Key: key[0], AddWhere: s.where(b.Category.AddWhere, p)}
 	}
 
-	// Ticket types are spelled as the operation will look them up: in a price list, or among the types that the hold
-	// has.
-	offered := m.books[m.newestBook()].typeKeys()
-	var held keyList
-	if number, ok := m.findNamed(r); ok {
-		h := m.holds.at(number)
-		held = m.heldTypes(h)
-		switch r.Op {
-		case OpChange: // a change takes types from the price list that is offered to this hold
-			offered = m.books[m.offeredBook(h)].typeKeys()
-		case OpSplit: // a split can only name types that the hold has
-			offered = held
-		}
-	}
-
+	offered, held := m.ticketTypesFor(r)
 	ticketType := offered.speller()
 	respellEach(s, &b.SeatFares, fareType, ticketType)
 	respellEach(s, &b.TableFares, fareType, ticketType)
@@ -173,16 +159,36 @@ func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
 	return &b
 }
 
+// ticketTypesFor returns the lists in which a request's operation will look ticket types up: offered for the places
+// that it takes, and held for those that it removes.
+func (m *Map) ticketTypesFor(r *Request) (offered, held keyList) {
+	offered = m.books[m.newestBook()].typeKeys()
+	number, ok := m.findNamed(r)
+	if !ok {
+		return offered, keyList{}
+	}
+
+	h := m.holds.at(number)
+	held = m.heldTypes(h)
+	switch r.Op {
+	case OpChange: // a change takes types from the price list that is offered to this hold
+		offered = m.books[m.offeredBook(h)].typeKeys()
+	case OpSplit: // a split can only name types that the hold has
+		offered = held
+	}
+	return offered, held
+}
+
 // where returns a respelled copy of a filter of places.
-func (s *respelling) where(of *Where, p *Plan) *Where {
-	if of == nil {
+func (s *respelling) where(filter *Where, p *Plan) *Where {
+	if filter == nil {
 		return nil
 	}
 
-	w := *of
+	w := *filter
 	s.keys(&w.Sections, p.sectionKeys())
 	s.keys(&w.Categories, p.categoryKeys())
-	s.keys(&w.Rows, keyList{len(p.rows), p.rowName}) // the number of rows, and the function that names each
+	s.keys(&w.Rows, keyList{count: len(p.rows), key: p.rowName})
 	respellEach(s, &w.Areas, itself, p.Spell)
 	return &w
 }
@@ -196,35 +202,37 @@ func (m *Map) respellMove(d *decision) {
 	}
 
 	s := &respelling{}
-	q := *b.Move
-	respellEach(s, &q.Places, swapFrom, m.plan.Spell)
-	respellEach(s, &q.Places, swapTo, q.To.Spell)
-	q.Places = slices.Concat(q.Places, m.inOtherForm(&q))
+	moveReq := *b.Move
+	respellEach(s, &moveReq.Places, swapFrom, m.plan.Spell)
+	respellEach(s, &moveReq.Places, swapTo, moveReq.To.Spell)
+	moveReq.Places = slices.Concat(moveReq.Places, m.inOtherForm(&moveReq))
 
 	r := *d.req
-	b.Move = &q
+	b.Move = &moveReq
 	r.BoxOffice = &b
 	d.req = &r
 }
 
 // inOtherForm returns a renaming for each place that the other chart writes in another Unicode form, unless the move
 // names the place itself. A new name voids a ticket, so sold places are included only if the move may reseat orders
-// (q.BestAvailable).
-func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
-	named := make(map[string]bool, len(q.Places))
-	for _, p := range q.Places {
+// (BestAvailable).
+func (m *Map) inOtherForm(moveReq *MoveRequest) (renamed []Swap) {
+	named := make(map[string]bool, len(moveReq.Places))
+	for _, p := range moveReq.Places {
 		named[p.From] = true
 	}
 
-	from := m.plan
-	for place := range uint32(from.slots + len(from.areas)) {
-		oldName := from.nameText(place)
-		newName := q.To.Spell(oldName)
-		// The last condition skips a new name that the old chart would not read as this very place.
-		if newName == oldName || named[oldName] || from.Spell(newName) != oldName {
+	oldPlan := m.plan
+	for place := range uint32(oldPlan.slots + len(oldPlan.areas)) {
+		oldName := oldPlan.nameText(place)
+		newName := moveReq.To.Spell(oldName)
+		if newName == oldName || named[oldName] {
 			continue
 		}
-		if _, there := q.To.place(newName); there && (q.BestAvailable || !m.isSold(place)) {
+		if oldPlan.Spell(newName) != oldName { // the old chart would not read the new name as this very place
+			continue
+		}
+		if _, exists := moveReq.To.place(newName); exists && (moveReq.BestAvailable || !m.isSold(place)) {
 			renamed = append(renamed, Swap{From: oldName, To: newName})
 		}
 	}
@@ -233,8 +241,8 @@ func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
 
 // isSold reports whether a slot is sold, or any place of an area.
 func (m *Map) isSold(place uint32) bool {
-	if slots := uint32(m.plan.slots); place >= slots {
-		return m.areas.At(place-slots).Sold > 0
+	if !m.plan.isSlot(place) {
+		return m.areas.At(m.plan.areaIndex(place)).Sold > 0
 	}
 	return *m.status.At(place) == StatusSold
 }

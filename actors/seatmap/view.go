@@ -84,26 +84,26 @@ func (t *tally) counts() Counts {
 }
 
 // Plan returns the compiled chart, with the present categories of its seats.
-func (p *View) Plan() *Plan { return p.plan }
+func (v *View) Plan() *Plan { return v.plan }
 
 // Config returns the settings. Shared: read only.
-func (p *View) Config() *Config { return p.config }
+func (v *View) Config() *Config { return v.config }
 
 // SettingsVersion returns the version of the settings.
-func (p *View) SettingsVersion() uint32 { return p.version }
+func (v *View) SettingsVersion() uint32 { return v.version }
 
 // Revision returns the revision that the view shows.
-func (p *View) Revision() uint64 { return p.revision }
+func (v *View) Revision() uint64 { return v.revision }
 
 // Status returns the state of a seat or whole table.
-func (p *View) Status(slot uint32) Status { return *p.status.At(slot) }
+func (v *View) Status(slot uint32) Status { return *v.status.At(slot) }
 
 // AppendStates appends one letter for each numbered seat: f(ree), h(eld), s(old), b(locked). The letters are in chart
 // order, in which the chart lists the seats.
-func (p *View) AppendStates(b []byte) []byte {
+func (v *View) AppendStates(b []byte) []byte {
 	first := len(b)
-	left := p.plan.seats // the slots after the seats are whole tables
-	for _, cells := range p.status.Pages() {
+	left := v.plan.seats // the slots after the seats are whole tables
+	for _, cells := range v.status.Pages() {
 		for _, status := range cells[:min(left, len(cells))] {
 			b = append(b, status.Letter())
 		}
@@ -112,49 +112,49 @@ func (p *View) AppendStates(b []byte) []byte {
 
 	// That was the order of the slots. If chart order differs, plan.listed has the number in chart order for each slot
 	// of a row, and those letters are written again at their numbers. Otherwise plan.listed is nil.
-	for slot, number := range p.plan.listed {
-		b[first+int(number)] = p.Status(uint32(slot)).Letter()
+	for slot, number := range v.plan.listed {
+		b[first+int(number)] = v.Status(uint32(slot)).Letter()
 	}
 	return b
 }
 
 // Changes calls show for each seat and whole table whose state differs from an older view of the same event. A seat's
 // number is the index of its letter in AppendStates; a table's number is its slot.
-func (p *View) Changes(older *View, show func(number uint32, s Status)) {
-	for first, cells := range p.status.Pages() { // first is the page's first slot
+func (v *View) Changes(older *View, show func(number uint32, s Status)) {
+	for first, cells := range v.status.Pages() { // first is the page's first slot
 		before := older.status.Page(first)
 		if &cells[0] == &before[0] { // a shared page is unchanged
 			continue
 		}
 		for j, status := range cells {
 			if status != before[j] {
-				show(p.plan.numberOf(first+uint32(j)), status)
+				show(v.plan.numberOf(first+uint32(j)), status)
 			}
 		}
 	}
 }
 
 // AreaState returns the counts of the plan's area i.
-func (p *View) AreaState(i int) AreaState { return *p.areas.At(uint32(i)) }
+func (v *View) AreaState(i int) AreaState { return *v.areas.At(uint32(i)) }
 
 // Counts counts places and live records.
-func (p *View) Counts() Counts { return p.counts }
+func (v *View) Counts() Counts { return v.counts }
 
 // CategoryCounts counts places by category, in the plan's order.
-func (p *View) CategoryCounts() []Counts {
-	return p.countsFrom(1, len(p.plan.categories)) // tally 0 is the whole event's
+func (v *View) CategoryCounts() []Counts {
+	return v.countsFrom(1, len(v.plan.categories)) // tally 0 is the whole event's
 }
 
 // SectionCounts counts places by section, in the plan's order. Places without a section are in none of them.
-func (p *View) SectionCounts() []Counts {
-	return p.countsFrom(1+len(p.plan.categories), len(p.plan.sections))
+func (v *View) SectionCounts() []Counts {
+	return v.countsFrom(1+len(v.plan.categories), len(v.plan.sections))
 }
 
 // countsFrom returns the counts of so many tallies, beginning with the tally at the index first.
-func (p *View) countsFrom(first, number int) []Counts {
+func (v *View) countsFrom(first, number int) []Counts {
 	counts := make([]Counts, number)
 	for i := range counts {
-		counts[i] = p.tallies.At(uint32(first + i)).counts()
+		counts[i] = v.tallies.At(uint32(first + i)).counts()
 	}
 	return counts
 }

@@ -44,10 +44,10 @@ func (c *Config) markups(t *TicketType) map[string]int64 {
 	return markups
 }
 
-// priceWarnings returns the warnings about a change of the settings from was to next.
-func (m *Map) priceWarnings(was, next *Config) Warnings {
+// priceWarnings returns the warnings about a change of the settings from old to next.
+func (m *Map) priceWarnings(old, next *Config) Warnings {
 	for i := range next.TicketTypes {
-		if m.isDearReduction(was, next, &next.TicketTypes[i]) {
+		if m.isDearReduction(old, next, &next.TicketTypes[i]) {
 			return WarnDearReduction
 		}
 	}
@@ -57,23 +57,30 @@ func (m *Map) priceWarnings(was, next *Config) Warnings {
 // isDearReduction reports whether a change makes a reduced ticket type cost more than the full price in some category.
 // No setting says which types are reductions, so that is guessed from their prices. A type that has always cost more,
 // such as a VIP ticket, is no reduction.
-func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
+func (m *Map) isDearReduction(oldConfig, newConfig *Config, t *TicketType) bool {
 	var before map[string]int64
-	if i := slices.IndexFunc(was.TicketTypes, func(u TicketType) bool { return u.Key == t.Key }); i >= 0 {
-		before = was.markups(&was.TicketTypes[i])
+	if i := slices.IndexFunc(oldConfig.TicketTypes, func(u TicketType) bool { return u.Key == t.Key }); i >= 0 {
+		before = oldConfig.markups(&oldConfig.TicketTypes[i])
 	}
-	after := next.markups(t)
-	isCheaperSomewhere := slices.ContainsFunc(next.Prices, func(p CategoryPrice) bool { return after[p.Category] < 0 })
+	after := newConfig.markups(t)
+	isCheaper := func(p CategoryPrice) bool { return after[p.Category] < 0 }
+	isCheaperSomewhere := slices.ContainsFunc(newConfig.Prices, isCheaper)
 
 	var changedAbove []string // the categories in which the markup has changed, and is above 0 both before and after
-	for _, p := range next.Prices {
-		old, existed := before[p.Category]
-		switch markup := after[p.Category]; {
-		case markup <= 0, markup == old: // not above the full price, or not touched by this change
-		case existed && old > 0:
-			changedAbove = append(changedAbove, p.Category)
-		case existed, isCheaperSomewhere: // it has risen above the full price, or is new here and a reduction elsewhere
+	for _, p := range newConfig.Prices {
+		oldMarkup, existed := before[p.Category]
+		markup := after[p.Category]
+		if markup <= 0 || markup == oldMarkup { // not above the full price, or not touched by this change
+			continue
+		}
+
+		roseAboveFullPrice := existed && oldMarkup <= 0
+		isNewReduction := !existed && isCheaperSomewhere
+		if roseAboveFullPrice || isNewReduction {
 			return true
+		}
+		if existed {
+			changedAbove = append(changedAbove, p.Category)
 		}
 	}
 	// A type that cost more already is a reduction only if it began below the full price.
