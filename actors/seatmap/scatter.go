@@ -21,12 +21,12 @@ import (
 
 // window holds the last free seats of a walk through the hall, one for each member of the party.
 type window struct {
-	slots []uint32 // a ring: each new seat overwrites the oldest
-	next  int      // index for the next seat: in a full ring, the oldest seat
-	full  bool
-	ranks uint64 // sum of the ranks of the seats in the ring
-	best  uint64 // score of the best window so far (see push); noScore = no window was full yet
-	first uint32 // the first slot of that best window
+	slots     []uint32 // a ring: each new seat overwrites the oldest
+	next      int      // index for the next seat: in a full ring, the oldest seat
+	full      bool
+	ranks     uint64 // sum of the ranks of the seats in the ring
+	bestScore uint64 // score of the best window so far (see push); noScore = no window was full yet
+	bestFirst uint32 // the first slot of that best window
 }
 
 // scatter chooses the free seats that are nearest to each other in the order of slots, in one section if one has
@@ -36,54 +36,55 @@ func (s *seating) scatter(m *Map, party, kind int) bool {
 	if cap(s.scratch.window) < party {
 		s.scratch.window = make([]uint32, party)
 	}
-	w := &window{slots: s.scratch.window[:party], best: noScore}
+	w := &window{slots: s.scratch.window[:party], bestScore: noScore}
 
 	// First walk section by section, over the rows that have a free seat. The window is emptied at each new section, so
 	// it never has seats of two.
-	section := int32(-2) // no row has this section: -1 means none
+	const beforeFirstRow = -2 // differs from every row's section, also from -1 for none
+	section := int32(beforeFirstRow)
 	for word, rows := range s.open {
 		for ; rows != 0; rows &= rows - 1 {
-			number := uint32(word<<6 + bits.TrailingZeros64(rows))
-			if s.l.lines[number].section != section {
-				section = s.l.lines[number].section
-				w.empty()
+			line := uint32(word<<6 + bits.TrailingZeros64(rows))
+			if s.l.lines[line].section != section {
+				section = s.l.lines[line].section
+				w.reset()
 			}
-			s.slide(w, number, kind)
+			s.slide(w, line, kind)
 		}
 	}
 
 	// No section has enough seats, so walk the whole chart in the order of its slots.
-	if w.best == noScore {
-		w.empty()
-		for _, number := range s.l.lineOf {
-			if number != none { // none stands for a table that is sold whole
-				s.slide(w, number, kind)
+	if w.bestScore == noScore {
+		w.reset()
+		for _, line := range s.l.lineOf {
+			if line != none { // none stands for a table that is sold whole
+				s.slide(w, line, kind)
 			}
 		}
 	}
-	return w.best != noScore
+	return w.bestScore != noScore
 }
 
-// slide moves the window over those free seats of the line number that the request allows, and keeps the best window in
+// slide moves the window over those free seats of a line that the request allows, and keeps the best window in
 // scratch.chosen.
-func (s *seating) slide(w *window, number uint32, kind int) {
+func (s *seating) slide(w *window, line uint32, kind int) {
 	l := s.l
-	row := &l.lines[number]
-	first := int(row.word) // where the row's words begin in the bitmaps of seats
+	row := &l.lines[line]
+	firstWord := int(row.word) // in the bitmaps of seats
 	for i := range row.words() {
-		// fit gets a bit for each allowed free seat in the row's word i.
-		fit := uint64(0)
-		for _, b := range l.ofLine(number) {
-			if s.free[first+i] != 0 && s.allowed(b) {
-				fit |= l.inBank(&l.banks[b], i, s.free[first+i])
+		// candidates gets a bit for each allowed free seat in the row's word i.
+		candidates := uint64(0)
+		for _, bank := range l.ofLine(line) {
+			if s.free[firstWord+i] != 0 && s.allowed(bank) {
+				candidates |= l.inBank(&l.banks[bank], i, s.free[firstWord+i])
 			}
 		}
 		if kind == ordinary {
-			fit &= l.ordinary[first+i]
+			candidates &= l.ordinary[firstWord+i]
 		}
 
-		for ; fit != 0; fit &= fit - 1 {
-			slot := row.first + uint32(i<<6+bits.TrailingZeros64(fit))
+		for ; candidates != 0; candidates &= candidates - 1 {
+			slot := row.first + uint32(i<<6+bits.TrailingZeros64(candidates))
 			if isBest := w.push(l, slot); isBest {
 				s.scratch.chosen = append(s.scratch.chosen[:0], w.slots...)
 			}
@@ -91,8 +92,8 @@ func (s *seating) slide(w *window, number uint32, kind int) {
 	}
 }
 
-// empty takes all seats out of the window. The best score so far stays.
-func (w *window) empty() {
+// reset takes all seats out of the window. The best score so far stays.
+func (w *window) reset() {
 	w.next = 0
 	w.full = false
 	w.ranks = 0
@@ -101,13 +102,12 @@ func (w *window) empty() {
 // push adds a seat to the window, in place of the oldest if it is full. It reports whether the window is now full, and
 // the best so far.
 func (w *window) push(l *layout, slot uint32) bool {
-	// Keep the sum of the ranks up to date. l.sums has running sums, so l.sums[slot+1] - l.sums[slot] is a seat's rank.
 	oldest := &w.slots[w.next]
 	if w.full {
-		w.ranks -= l.sums[*oldest+1] - l.sums[*oldest]
+		w.ranks -= l.rankSum(*oldest, 1)
 	}
 	*oldest = slot
-	w.ranks += l.sums[slot+1] - l.sums[slot]
+	w.ranks += l.rankSum(slot, 1)
 
 	w.next++
 	if w.next == len(w.slots) {
@@ -122,11 +122,11 @@ func (w *window) push(l *layout, slot uint32) bool {
 	// slot wins.
 	from := w.slots[w.next]
 	score := uint64(slot-from)<<rankBits | w.ranks
-	if score > w.best || (score == w.best && from > w.first) {
+	if score > w.bestScore || (score == w.bestScore && from > w.bestFirst) {
 		return false
 	}
-	w.best = score
-	w.first = from
+	w.bestScore = score
+	w.bestFirst = from
 	return true
 }
 
@@ -134,8 +134,11 @@ func (w *window) push(l *layout, slot uint32) bool {
 func (s *seating) allowed(number uint32) bool {
 	filter := &s.scratch
 	b := &s.l.banks[number]
-	if !filter.wanted[b.category] || !filter.bySection { // then the category alone decides
-		return filter.wanted[b.category]
+	if !filter.wanted[b.category] {
+		return false
+	}
+	if !filter.bySection {
+		return true
 	}
 	_, ok := slices.BinarySearch(filter.sections, s.l.lines[b.line].section)
 	return ok
@@ -146,9 +149,9 @@ func (s *seating) allowed(number uint32) bool {
 // this is only a choice: the hold takes them later.
 func (s *seating) takeBest(party, kind int) {
 	c := s.class(kind) // the search trees for this kind of seats
-	c.ask(0)           // updates the tree of single seats, which has the index 0
+	c.ask(anySeat)     // updates the tree of single seats
 	for range party {
-		slot := s.bestBlock(&c.blocks[0])
+		slot := s.bestBlock(&c.blocks[anySeat])
 		s.take(slot, 1) // adds this one seat to the choice
 		s.flip(c, slot)
 	}
@@ -160,12 +163,12 @@ func (s *seating) takeBest(party, kind int) {
 
 // flip marks a free seat as taken, or a taken seat as free, in s.free and in c's tree of single seats.
 func (s *seating) flip(c *class, slot uint32) {
-	number := s.l.lineOf[s.plan.group[slot]] // plan.group has the plan's number of the seat's row
-	row := &s.l.lines[number]
-	i := slot - row.first // the seat's position in its row
-	word := row.word + i>>6
-	s.free[word] ^= 1 << (i & 63)
-	for _, b := range s.l.ofLine(number) {
-		c.renew(b, 0) // updates the bank in the tree of single seats
+	line := s.l.lineOf[s.plan.group[slot]] // plan.group has the plan's number of the seat's row
+	row := &s.l.lines[line]
+	position := slot - row.first
+	word := row.word + position>>6
+	s.free[word] ^= 1 << (position & 63)
+	for _, bank := range s.l.ofLine(line) {
+		c.rescanBank(bank, anySeat)
 	}
 }

@@ -11,8 +11,7 @@ import (
 // seats that a request may take. It depends on the request's reach: the set of allotments that it may take from.
 //
 // There may be any number of such sets, so an event keeps only a few seatings. A further set takes over the most
-// similar seating, which only needs updating for the slots in which the two sets differ. A variable called in is the
-// number of an allotment.
+// similar seating, which only needs updating for the slots in which the two sets differ.
 
 const (
 	// maxReachedSeatings bounds the memory, and the work for each slot that changes.
@@ -56,64 +55,70 @@ func (m *Map) seatingOf(r *reach) *seating {
 		return m.seating
 	}
 
-	all := &m.allotments.seatings
-	all.requests++
-	if all.requests%idleRequests == 0 {
-		all.kept = slices.DeleteFunc(all.kept, func(s reachedSeating) bool {
-			return all.requests-s.lastRequest > idleRequests
+	cache := &m.allotments.seatings
+	cache.requests++
+	if cache.requests%idleRequests == 0 {
+		cache.kept = slices.DeleteFunc(cache.kept, func(s reachedSeating) bool {
+			return cache.requests-s.lastRequest > idleRequests
 		})
 	}
 
-	at := slices.IndexFunc(all.kept, func(s reachedSeating) bool { return s.set == r.set })
+	at := slices.IndexFunc(cache.kept, func(s reachedSeating) bool { return s.set == r.set })
 	if at < 0 {
 		at = m.provideSeating(r)
 	}
-	all.kept[at].lastRequest = all.requests
-	return all.kept[at].seating
+	cache.kept[at].lastRequest = cache.requests
+	return cache.kept[at].seating
 }
 
 // provideSeating creates or takes over a seating for a reach that has none, and returns its index.
 func (m *Map) provideSeating(r *reach) int {
-	all := &m.allotments.seatings
-	released := m.allotments.released()
-	wanted := r.set.including(released)
-
-	// Find the kept seating that differs in the fewest slots.
-	nearest := 0
-	least := math.MaxInt
-	for i := range all.kept {
-		slots := 0
-		for in := range wanted.difference(all.kept[i].set.including(released)) {
-			slots += m.extentOf(in).slots
-		}
-		if slots < least {
-			nearest = i
-			least = slots
-		}
+	cache := &m.allotments.seatings
+	nearest, differingSlots := m.nearestSeating(r.set)
+	if differingSlots > fewSlots && len(cache.kept) < maxReachedSeatings {
+		cache.kept = append(cache.kept, reachedSeating{set: r.set, seating: newSeating(m, r)})
+		return len(cache.kept) - 1
 	}
 
-	if least > fewSlots && len(all.kept) < maxReachedSeatings {
-		all.kept = append(all.kept, reachedSeating{set: r.set, seating: newSeating(m, r)})
-		return len(all.kept) - 1
-	}
-
-	// Take the nearest seating over: only the slots of the allotments in which the two sets differ can change. The
-	// difference uses wanted, since a set with the open places also reaches the released allotments. The update can use
-	// r.set, since takes recognises their unsold slots by the status StatusFree.
-	s := &all.kept[nearest]
-	for in := range wanted.difference(s.set.including(released)) {
-		for _, run := range m.extentOf(in).runs {
-			for slot := run.from; slot < run.to; slot++ {
-				s.seating.set(slot, r.set.takes(*m.status.At(slot), in))
-			}
-		}
-	}
-	s.set = r.set
+	m.takeOverSeating(&cache.kept[nearest], r.set)
 	return nearest
 }
 
+// nearestSeating returns the index of the kept seating that differs from a set in the fewest slots, and the number of
+// those slots. That number is math.MaxInt if no seating is kept.
+func (m *Map) nearestSeating(set allotmentSet) (nearest, fewest int) {
+	released := m.allotments.released()
+	wanted := set.including(released)
+	fewest = math.MaxInt
+	for i, kept := range m.allotments.seatings.kept {
+		slots := 0
+		for allotment := range wanted.difference(kept.set.including(released)) {
+			slots += m.extentOf(allotment).slots
+		}
+		if slots < fewest {
+			nearest = i
+			fewest = slots
+		}
+	}
+	return nearest, fewest
+}
+
+// takeOverSeating makes a kept seating serve another set. It updates the allotments that only one of the sets reaches.
+func (m *Map) takeOverSeating(s *reachedSeating, set allotmentSet) {
+	released := m.allotments.released()
+	for allotment := range set.including(released).difference(s.set.including(released)) {
+		for _, run := range m.extentOf(allotment).runs {
+			for slot := run.from; slot < run.to; slot++ {
+				// takes recognises the unsold slots of released allotments by the status StatusFree.
+				s.seating.set(slot, set.takes(*m.status.At(slot), allotment))
+			}
+		}
+	}
+	s.set = set
+}
+
 // extentOf returns the slots of an allotment. It lists the slots of all allotments anew if the lists are stale.
-func (m *Map) extentOf(in uint8) *extent {
+func (m *Map) extentOf(allotment uint8) *extent {
 	a := m.allotments
 	if len(a.seatings.extents) != len(a.list) {
 		a.seatings.extents = make([]extent, len(a.list))
@@ -121,7 +126,7 @@ func (m *Map) extentOf(in uint8) *extent {
 			a.seatings.extents[a.slots.At(slot).in].add(slot)
 		}
 	}
-	return &a.seatings.extents[in]
+	return &a.seatings.extents[allotment]
 }
 
 func (e *extent) add(slot uint32) {
@@ -135,9 +140,9 @@ func (e *extent) add(slot uint32) {
 
 // released returns the allotments whose unsold places have gone to general sale.
 func (a *allotments) released() (released allotmentSet) {
-	for in := range a.list {
-		if a.list[in].Released {
-			released.add(uint8(in))
+	for number := range a.list {
+		if a.list[number].Released {
+			released.add(uint8(number))
 		}
 	}
 	return released

@@ -3,8 +3,8 @@ package seatmap
 import "math/bits"
 
 // This file finds the best split for best available (try 3 of allocation.go). A party that cannot sit side by side in
-// one row is split into two to four groups, which sit in rows behind each other. Each group gets a block: free seats of
-// one category side by side. A seat's rank says how good it is. Ranks, costs and scores are all best when lowest.
+// one row gets two to four blocks, in rows behind each other. A block is free seats of one category side by side. A
+// seat's rank says how good it is. Ranks, costs and scores are all best when lowest.
 //
 // A splitTable solves the problem for one first row. It has the cost of the best block of each size, in that row and in
 // the rows behind it. Say that the first row has three free seats with the ranks 1 to 3, and the next has four with the
@@ -15,17 +15,14 @@ import "math/bits"
 //	row 1   4   9  15  22
 //
 // A party of five can sit as 1+4 for 23, as 2+3 for 18, or as 3+2 for 15, which wins. 1+4 would lose even if it were
-// the cheapest, since it has a group of one.
+// the cheapest, since it has a block of one.
 //
 // seating.split is the entry, and finds the first row whose table gives the best score. It has two ways:
-//   - Parties of up to maxTreeParty have a tree (tree.go) with the score of every first row. refreshSplits renews the
-//     scores that are out of date, and fills each table with lay.
-//   - For larger parties, splitByScan tries every first row, and fills the table with layByScan.
+//   - splitByTrees serves parties of up to maxTreeParty, which have a tree (tree.go) with the score of every first row.
+//   - splitByScan serves larger parties, and tries every first row.
 //
-// A seating is an event's search state, and a class has its trees for one kind of seats: with or without the accessible
-// and companion seats. The layout l is the chart, prepared for the search, and calls a row a line. A bank is the seats
-// of one category in one row, and a span is a range of banks that the request allows. A field called group is a row's
-// number in the plan, and no group of the party.
+// A bank is the seats of one category in one row, and a span is a range of banks that the request allows. kind says
+// whether only ordinary seats may be used, or accessible and companion seats, too.
 
 const (
 	splitRankBits = 38              // bits for the sum of the ranks of a party that can be split
@@ -37,11 +34,11 @@ type splitTable struct {
 	rows  int
 	slots [MaxSplitGroups][MaxSplitParty + 1]uint32 // by size: first slot of the best block
 	// costs has, by row and size, the sum of the best block's ranks; noCost = there is no block. A block of one also
-	// has the bit above splitRankBits set. So a sum of costs counts the groups of one in its high bits, where they
+	// has the bit above splitRankBits set. So a sum of costs counts the blocks of one in its high bits, where they
 	// outweigh all ranks.
 	costs   [MaxSplitGroups][MaxSplitParty + 1]uint64
 	largest [MaxSplitGroups]int // largest size that has a block
-	group   uint32              // the first row's number in the plan
+	planRow uint32              // the first row's number in the plan
 	// sizes is the best split, after solve.
 	sizes [MaxSplitGroups]int
 }
@@ -54,42 +51,52 @@ func (t *splitTable) set(l *layout, row, size int, slot uint32) {
 		return
 	}
 
-	t.costs[row][size] = l.sums[slot+uint32(size)] - l.sums[slot] // l.sums has running sums of the ranks
+	t.costs[row][size] = l.rankSum(slot, uint32(size))
 	if size == 1 {
 		t.costs[row][size] |= 1 << splitRankBits
 	}
 	t.largest[row] = size
 }
 
-// solve finds the best split that begins in the first row: fewest groups, fewest groups of one, least ranks, then the
+// solve finds the best split that begins in the first row: fewest blocks, fewest blocks of one, least ranks, then the
 // smallest sizes from the front. It returns the split's score, or noScore if there is no split.
 func (t *splitTable) solve(party int) uint64 {
-	room := t.largest[0] // the largest party that so many rows can seat
-	for groups := 2; groups <= t.rows; groups++ {
-		room += t.largest[groups-1]
-		if room < party {
+	capacity := t.largest[0] // the largest party that so many rows can seat
+	for blocks := 2; blocks <= t.rows; blocks++ {
+		capacity += t.largest[blocks-1]
+		if capacity < party {
 			continue
 		}
-		if cost := t.divide(party, groups); cost < noCost {
-			// From the high bits down, the score has the number of groups, the cost, and the first row.
-			groupsAndCost := uint64(groups-2)<<(splitRankBits+onesBits) | cost
-			return groupsAndCost<<groupBits | uint64(t.group)
+		if cost := t.divide(party, blocks); cost < noCost {
+			return splitScore(blocks, cost, t.planRow)
 		}
 	}
 	return noScore
 }
 
-// divide returns the least cost of seating a party in the table's first rows, with one group in each of them. If there
+// splitScore packs, from the high bits down, a split's number of blocks, its cost, and its first row in the plan.
+func splitScore(blocks int, cost uint64, planRow uint32) uint64 {
+	blocksAndCost := uint64(blocks-2)<<(splitRankBits+onesBits) | cost
+	return blocksAndCost<<rowBits | uint64(planRow)
+}
+
+// planRowOfSplit returns the first row that splitScore has packed.
+func planRowOfSplit(score uint64) uint32 { return uint32(score & (1<<rowBits - 1)) }
+
+// planRowOfBank returns the number that a bank's row has in the plan.
+func (l *layout) planRowOfBank(bank uint32) uint32 { return l.lines[l.banks[bank].line].group }
+
+// divide returns the least cost of seating a party in the table's first rows, with one block in each of them. If there
 // is such a split, it sets t.sizes. Otherwise the cost is noCost.
-func (t *splitTable) divide(party, groups int) uint64 {
+func (t *splitTable) divide(party, blocks int) uint64 {
 	// Walk from the last row to the first. costs[n] is the least cost of n seats in the rows behind the present one,
 	// and next[n] becomes the same with the present row included. choice[row][n] is how many of n seats that row takes.
 	// In the example at the top, costs begins as row 1, next[5] is min(1+22, 3+15, 6+9), and so choice[0][5] is 3.
 	var choice [MaxSplitGroups][MaxSplitParty + 1]uint8
-	costs := t.costs[groups-1]
-	for row := groups - 2; row >= 0; row-- {
+	costs := t.costs[blocks-1]
+	for row := blocks - 2; row >= 0; row-- {
 		var next [MaxSplitParty + 1]uint64
-		least := groups - row // each row from here on takes a seat
+		least := blocks - row // each row from here on takes a seat
 		for seats := range next[:party+1] {
 			next[seats] = noCost
 			if seats < least || (row == 0 && seats < party) { // the first row needs only the whole party
@@ -106,16 +113,18 @@ func (t *splitTable) divide(party, groups int) uint64 {
 		costs = next
 	}
 
-	// Follow the choices from the first row on.
-	if costs[party] < noCost {
-		left := party
-		for row := range groups - 1 {
-			t.sizes[row] = int(choice[row][left])
-			left -= t.sizes[row]
-		}
-		t.sizes[groups-1] = left
-		clear(t.sizes[groups:])
+	if costs[party] >= noCost {
+		return costs[party]
 	}
+
+	// Follow the choices from the first row on.
+	left := party
+	for row := range blocks - 1 {
+		t.sizes[row] = int(choice[row][left])
+		left -= t.sizes[row]
+	}
+	t.sizes[blocks-1] = left
+	clear(t.sizes[blocks:])
 	return costs[party]
 }
 
@@ -125,34 +134,17 @@ func (s *seating) split(party, kind int) bool {
 		return false
 	}
 
-	// Both branches leave the best split in t. With trees, that is the lowest score in any of the request's spans.
-	t := &s.scratch.split
-	if party > maxTreeParty {
-		if !s.splitByScan(party, kind) {
-			return false
-		}
+	var found bool
+	if party <= maxTreeParty {
+		found = s.splitByTrees(party, kind)
 	} else {
-		c := s.class(kind)
-		c.refreshSplits(party)
-		category := uint32(0)
-		best := noScore
-		for _, sp := range s.scratch.spans {
-			if score := c.splits[party].best(s.l, sp); score < best {
-				category = sp.category
-				best = score
-			}
-		}
-		if best == noScore {
-			return false
-		}
-
-		// The tree keeps only scores, so the split is solved again in the row that the score names.
-		group := best & (1<<groupBits - 1) // the score's low bits
-		c.lay(t, s.l.bankOf(s.l.lineOf[group], uint16(category)), party)
-		t.solve(party) // sets t.sizes
+		found = s.splitByScan(party, kind)
+	}
+	if !found {
+		return false
 	}
 
-	// Choose each group's block.
+	t := &s.scratch.split
 	for row, size := range t.sizes {
 		if size > 0 {
 			s.take(t.slots[row][size], uint32(size))
@@ -161,19 +153,45 @@ func (s *seating) split(party, kind int) bool {
 	return true
 }
 
-// lay fills a table with the bank numbered first and the banks behind it. It reads their best blocks from the trees of
-// blocks, which must be up to date. No group is the whole party, so the sizes end below it.
-func (c *class) lay(t *splitTable, first uint32, party int) {
+// splitByTrees finds the split with the lowest score in any of the request's spans. It leaves the solved table in
+// scratch.split, and reports whether there is a split.
+func (s *seating) splitByTrees(party, kind int) bool {
+	c := s.class(kind)
+	c.refreshSplits(party)
+
+	bestScore := noScore
+	var bestCategory uint16
+	for _, sp := range s.scratch.spans {
+		if score := c.splits[party].best(s.l, sp); score < bestScore {
+			bestScore = score
+			bestCategory = uint16(sp.category)
+		}
+	}
+	if bestScore == noScore {
+		return false
+	}
+
+	// The tree keeps only scores, so the split is solved again in the row that the score names.
+	t := &s.scratch.split
+	firstBank := s.l.bankOf(s.l.lineOf[planRowOfSplit(bestScore)], bestCategory)
+	c.fillFromTrees(t, firstBank, party)
+	t.solve(party) // sets t.sizes
+	return true
+}
+
+// fillFromTrees fills a table with a bank and the banks behind it. It reads their best blocks from the trees of blocks,
+// which must be up to date. No block is the whole party, so the sizes end below it.
+func (c *class) fillFromTrees(t *splitTable, firstBank uint32, party int) {
 	l := c.s.l
-	t.group = l.lines[l.banks[first].line].group
+	t.planRow = l.planRowOfBank(firstBank)
 	t.rows = 0
-	for number := first; ; number++ {
+	for bank := firstBank; ; bank++ {
 		t.largest[t.rows] = 0
 		for size := 1; size < party; size++ {
-			t.set(l, t.rows, size, c.blocks[size].blocks[number])
+			t.set(l, t.rows, size, c.blocks[size].blocks[bank])
 		}
 		t.rows++
-		if t.rows == MaxSplitGroups || !l.behind(number) { // the next bank is not in the row directly behind
+		if t.rows == MaxSplitGroups || !l.behind(bank) { // the next bank is not in the row directly behind
 			return
 		}
 	}
@@ -182,17 +200,16 @@ func (c *class) lay(t *splitTable, first uint32, party int) {
 // refreshSplits brings the tree of splits for one size of party up to date. A split has up to four rows, so a sale in
 // row 10 changes the scores of the splits that begin in the rows 7 to 10.
 func (c *class) refreshSplits(party int) {
-	// Make the tree if it is new, and renew the trees of blocks from which lay reads.
+	// Make the tree if it is new, and renew the trees of blocks from which fillFromTrees reads.
 	if c.splits[party].splits == nil {
-		c.splits[party] = newTree(c.s.l, party, true) // true: a tree of splits
+		c.splits[party] = newSplitTree(c.s.l, party)
 	}
 	for size := 1; size < party; size++ {
 		c.refresh(size)
 	}
 
 	t := &c.s.scratch.split
-	// c.dirty has the bitmaps for the trees of blocks first, and then those for the trees of splits.
-	dirty := c.dirty[maxTreeParty+party] // a bit for each row that has changed, 64 to a word
+	dirty := c.dirtyForSplits(party)
 	for word, rows := range dirty {
 		// Add the rows that are up to three before a changed row: later shifts the bitmap by so many rows.
 		for before := 1; before < MaxSplitGroups; before++ {
@@ -203,9 +220,9 @@ func (c *class) refreshSplits(party int) {
 		// Solve the table anew for each bank of these rows.
 		for ; rows != 0; rows &= rows - 1 { // each turn clears the lowest set bit
 			line := uint32(word<<6 + bits.TrailingZeros64(rows))
-			for _, number := range c.s.l.ofLine(line) {
-				c.lay(t, number, party)
-				c.splits[party].setSplit(c.s.l, number, t.solve(party))
+			for _, bank := range c.s.l.ofLine(line) {
+				c.fillFromTrees(t, bank, party)
+				c.splits[party].setSplit(c.s.l, bank, t.solve(party))
 			}
 		}
 	}
@@ -219,15 +236,10 @@ func (s *seating) splitByScan(party, kind int) bool {
 	bestScore := noScore
 	for _, sp := range s.scratch.spans {
 		t.rows = 0
-		for number := sp.from; number < sp.to; number++ {
+		for firstBank := sp.from; firstBank < sp.to; firstBank++ {
 			// The table slides over the rows, so that each row is scanned only once.
-			t.step()
-			// Rows are added until the table is full, or the next bank is not in the row directly behind.
-			for t.rows == 0 || (t.rows < MaxSplitGroups && s.l.behind(number+uint32(t.rows)-1)) {
-				s.layByScan(t, number+uint32(t.rows), party, kind)
-			}
-
-			t.group = s.l.lines[s.l.banks[number].line].group
+			t.dropFirstRow()
+			s.fillByScan(t, firstBank, party, kind)
 			if score := t.solve(party); score < bestScore {
 				best = *t
 				bestScore = score
@@ -239,8 +251,8 @@ func (s *seating) splitByScan(party, kind int) bool {
 	return bestScore < noScore
 }
 
-// step drops the table's first row, so that the row behind it becomes the first.
-func (t *splitTable) step() {
+// dropFirstRow drops the table's first row, so that the row behind it becomes the first.
+func (t *splitTable) dropFirstRow() {
 	if t.rows == 0 {
 		return
 	}
@@ -250,20 +262,35 @@ func (t *splitTable) step() {
 	copy(t.largest[:], t.largest[1:])
 }
 
-// layByScan adds the bank with that number to the table as its last row. It searches the free seats for the best block
-// of each size.
-func (s *seating) layByScan(t *splitTable, number uint32, party, kind int) {
+// fillByScan adds the rows that a table for a bank still lacks: until it is full, or the next bank is not in the row
+// directly behind.
+func (s *seating) fillByScan(t *splitTable, firstBank uint32, party, kind int) {
+	t.planRow = s.l.planRowOfBank(firstBank)
+	if t.rows == 0 {
+		s.addRowByScan(t, firstBank, party, kind)
+	}
+	for t.rows < MaxSplitGroups {
+		lastBank := firstBank + uint32(t.rows) - 1
+		if !s.l.behind(lastBank) {
+			return
+		}
+		s.addRowByScan(t, lastBank+1, party, kind)
+	}
+}
+
+// addRowByScan adds a bank to the table as its last row. It searches the free seats for the best block of each size.
+func (s *seating) addRowByScan(t *splitTable, bank uint32, party, kind int) {
 	t.largest[t.rows] = 0
-	count := int(s.l.lines[s.l.banks[number].line].count) // the seats in the row: no block can be larger
+	maxSize := int(s.l.lines[s.l.banks[bank].line].count) // the seats in the row
 	for size := 1; size < party; size++ {
 		slot := none
-		if size <= count {
+		if size <= maxSize {
 			// look finds the bank's blocks, and bestOf's second result is the best of them. s.refuse excludes blocks
 			// that leave a lone free seat, so with it a larger block may be allowed where a smaller one is not.
-			s.look(&s.scratch.blocks, number, kind, size, s.refuse)
+			s.look(&s.scratch.blocks, bank, kind, size, s.refuse)
 			_, slot = s.bestOf(&s.scratch.blocks)
 			if slot == none && !s.refuse {
-				count = 0 // without a block of this size, there is no larger block
+				maxSize = size - 1
 			}
 		}
 		t.set(s.l, t.rows, size, slot)

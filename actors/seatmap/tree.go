@@ -11,10 +11,10 @@ package seatmap
 // bits, and the tie-break is in the low bits. Parts never overflow into each other: ranks have 32 bits, parties at most
 // MaxPlacesPerHold < 2^10 seats.
 const (
-	slotBits  = 18 // holds any slot: MaxSeats + MaxTables < 2^18
-	groupBits = 17 // holds the number of any row or table: MaxRows + MaxTables < 2^17
-	rankBits  = 42 // holds the sum of 2^10 ranks
-	onesBits  = 3  // holds how many blocks of a split have only one seat
+	slotBits = 18 // holds any slot: MaxSeats + MaxTables < 2^18
+	rowBits  = 17 // holds the number of any row or table: MaxRows + MaxTables < 2^17
+	rankBits = 42 // holds the sum of 2^10 ranks
+	onesBits = 3  // holds how many blocks of a split have only one seat
 
 	noScore = ^uint64(0)
 )
@@ -22,11 +22,14 @@ const (
 // These limits are checked at compile time: a negative constant does not convert to uint.
 const (
 	_ = uint(1<<slotBits - MaxSeats - MaxTables)
-	_ = uint(1<<groupBits - MaxRows - MaxTables)
+	_ = uint(1<<rowBits - MaxRows - MaxTables)
 	_ = uint(1<<(rankBits-32) - MaxPlacesPerHold)
 	_ = uint(64 - slotBits - rankBits)
-	_ = uint(64 - splitRankBits - groupBits - onesBits - 2) // a split's score; 2 bits count its blocks
+	_ = uint(64 - splitRankBits - rowBits - onesBits - 2) // a split's score; 2 bits count its blocks
 )
+
+// rankSum returns the sum of the ranks of size seats that begin at slot. l.sums has running sums of the ranks.
+func (l *layout) rankSum(slot, size uint32) uint64 { return l.sums[slot+size] - l.sums[slot] }
 
 // blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none. The score
 // has the sum of the seats' ranks in its high bits, and the slot in its low bits.
@@ -34,8 +37,7 @@ func (l *layout) blockScore(slot, size uint32) uint64 {
 	if slot == none {
 		return noScore
 	}
-	ranks := l.sums[slot+size] - l.sums[slot] // sums has running sums of the ranks
-	return ranks<<slotBits | uint64(slot)
+	return l.rankSum(slot, size)<<slotBits | uint64(slot)
 }
 
 // blockOf returns the first slot of the block with the given score.
@@ -69,20 +71,24 @@ func treeNodes(leaves uint32) (nodes uint32) {
 	return nodes
 }
 
-// newTree returns an empty tree for blocks of size seats, or for splits if split is set.
-func newTree(l *layout, size int, split bool) tree {
-	nodes := l.firstNode[len(l.firstNode)-1] // the end marker: the inner nodes of all categories
-	t := tree{size: uint32(size), nodes: noScores(int(nodes))}
-	if split {
-		t.splits = noScores(len(l.banks))
-		return t
-	}
-
-	t.blocks = make([]uint32, len(l.banks))
+// newBlockTree returns an empty tree for blocks of size seats.
+func newBlockTree(l *layout, size int) tree {
+	t := tree{size: uint32(size), blocks: make([]uint32, len(l.banks)), nodes: emptyNodes(l)}
 	for i := range t.blocks {
 		t.blocks[i] = none
 	}
 	return t
+}
+
+// newSplitTree returns an empty tree for the splits of a party.
+func newSplitTree(l *layout, party int) tree {
+	return tree{size: uint32(party), splits: noScores(len(l.banks)), nodes: emptyNodes(l)}
+}
+
+// emptyNodes returns the inner nodes of all categories for an empty tree.
+func emptyNodes(l *layout) []uint64 {
+	count := l.firstNode[len(l.firstNode)-1] // the end marker
+	return noScores(int(count))
 }
 
 func noScores(n int) []uint64 {
@@ -93,36 +99,37 @@ func noScores(n int) []uint64 {
 	return scores
 }
 
-// score returns the score of the leaf of the bank with that number.
-func (t *tree) score(l *layout, number uint32) uint64 {
+// score returns the score of a bank's leaf.
+func (t *tree) score(l *layout, bank uint32) uint64 {
 	if t.splits != nil {
-		return t.splits[number]
+		return t.splits[bank]
 	}
-	return l.blockScore(t.blocks[number], t.size)
+	return l.blockScore(t.blocks[bank], t.size)
 }
 
-// setBlock stores the first slot of the best block of the bank with that number.
-func (t *tree) setBlock(l *layout, number, slot uint32) {
-	if was := t.blocks[number]; was != slot {
-		t.blocks[number] = slot
-		t.climb(l, number, l.blockScore(was, t.size), l.blockScore(slot, t.size))
-	}
-}
-
-func (t *tree) setSplit(l *layout, number uint32, score uint64) {
-	if was := t.splits[number]; was != score {
-		t.splits[number] = score
-		t.climb(l, number, was, score)
+// setBlock stores the first slot of a bank's best block.
+func (t *tree) setBlock(l *layout, bank, slot uint32) {
+	if old := t.blocks[bank]; old != slot {
+		t.blocks[bank] = slot
+		t.climb(l, bank, l.blockScore(old, t.size), l.blockScore(slot, t.size))
 	}
 }
 
-// climb updates the nodes above the leaf of a bank whose score changed from was to score. It goes up level by level,
+// setSplit stores the score of the best split that begins in a bank.
+func (t *tree) setSplit(l *layout, bank uint32, score uint64) {
+	if old := t.splits[bank]; old != score {
+		t.splits[bank] = score
+		t.climb(l, bank, old, score)
+	}
+}
+
+// climb updates the nodes above the leaf of a bank whose score changed from old to score. It goes up level by level,
 // and stops where a node does not change.
-func (t *tree) climb(l *layout, number uint32, was, score uint64) {
-	category := l.banks[number].category
+func (t *tree) climb(l *layout, bank uint32, old, score uint64) {
+	category := l.banks[bank].category
 	first := l.firstBank[category]
 	width := l.firstBank[category+1] - first // number of nodes in the level below
-	at := number - first                     // index within that level
+	at := bank - first                       // index within that level
 
 	var below []uint64 // nil while the level below is the leaves
 	for level := t.nodes[l.firstNode[category]:]; width > 1; {
@@ -130,7 +137,7 @@ func (t *tree) climb(l *layout, number uint32, was, score uint64) {
 		node := level[at]
 		switch {
 		case score < node: // a new winner
-		case was != node: // another child wins, as before
+		case old != node: // another child wins, as before
 			return
 		default: // the winner has become worse, so all children are compared again
 			from, to := at*treeFan, min(at*treeFan+treeFan, width)
@@ -145,7 +152,7 @@ func (t *tree) climb(l *layout, number uint32, was, score uint64) {
 			}
 		}
 
-		was = node
+		old = node
 		level[at] = score
 		width = (width + treeFan - 1) / treeFan
 		below = level
