@@ -84,9 +84,9 @@ func (m *Map) hasRoomFor(op Op) bool {
 		maxBytes += maxBytes / 4
 	}
 
-	for move := m.moved; move != nil; move = move.before.moved {
-		maxCount -= int(move.before.kept.records.Count())
-		maxBytes -= move.before.kept.bytes
+	for earlier := m.moved; earlier != nil; earlier = earlier.before.moved {
+		maxCount -= int(earlier.before.kept.records.Count())
+		maxBytes -= earlier.before.kept.bytes
 	}
 	return int(m.kept.records.Count()) < maxCount && m.kept.bytes < maxBytes
 }
@@ -106,28 +106,32 @@ func (m *Map) keepMended(d *decision) {
 			continue
 		}
 
-		// The copy gets the time of the mend. A refusal's field "about" points to its texts in the arena (m.text). The
-		// copy needs its own texts, since those of the original are freed when the original is forgotten.
-		r, keeper := m.receiptAnywhere(key)
-		copied := *r
-		copied.atMillis = d.now
-		texts := keeper.text.get(text(r.about)) // keeper is m, or the event's map from before a move
-		copied.about = uint32(m.text.put(texts))
+		refusal, keeper := m.receiptAnywhere(key) // keeper is m, or the event's map from before a move
+		copied := m.copyRefusal(refusal, keeper, d.now)
 		m.note(&m.kept, &copied)
 	}
 }
 
+// copyRefusal returns a copy of a refusal's receipt from the map keeper, with another time. The copy has texts of its
+// own in m, since the original's texts are freed when it is forgotten.
+func (m *Map) copyRefusal(r *receipt, keeper *Map, atMillis int64) receipt {
+	copied := *r
+	copied.atMillis = atMillis
+	copied.about = uint32(m.text.put(keeper.text.get(r.refusalTexts())))
+	return copied
+}
+
 // lastMend returns the receipt of the newest mend of a key and the map that has it, or nil.
-func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
+func (m *Map) lastMend(key Key) (last *receipt, lastKeeper *Map) {
 	for range maxMends {
 		key = key.successor()
 		r, keeper := m.receiptAnywhere(key)
 		if r == nil {
 			break
 		}
-		last, in = r, keeper
+		last, lastKeeper = r, keeper
 	}
-	return last, in
+	return last, lastKeeper
 }
 
 // retire forgets the oldest receipt of a ledger, whose time is over. In two cases a payment still needs the receipt,
@@ -146,15 +150,16 @@ func (m *Map) retire(l *ledger, now int64) bool {
 		// note adds the copy before drop removes the original. Otherwise the order could be without a receipt for a
 		// moment, and tidy would free the rosters that a retry needs.
 		m.note(&m.kept, &r)
-	} else if l == &m.kept && r.mendable() {
+		m.drop(l)
+		return true
+	}
+
+	if l == &m.kept && r.mendable() {
 		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
-			// A retry finds the mend only through this refusal, so the refusal must live as long. Its texts are copied,
-			// since drop frees them.
-			r.atMillis = mend.atMillis
-			texts := m.text.get(text(r.about))
-			r.about = uint32(m.text.put(texts))
+			// A retry finds the mend only through this refusal, so the refusal must live as long.
+			renewed := m.copyRefusal(&r, m, mend.atMillis)
 			m.drop(l)
-			m.note(l, &r)
+			m.note(l, &renewed)
 			return true
 		}
 	}
@@ -196,9 +201,9 @@ func (m *Map) preferOrder(d *decision) {
 // orderOfPayment finds the order that a mend has made under the request's key, or that the request's hold has become
 // with the request's reference.
 func (m *Map) orderOfPayment(d *decision) (number uint32, ok bool) {
-	if mend, in := m.lastMend(d.key); mend != nil && mend.code == CodeOK && mend.hold != none {
+	if mend, keeper := m.lastMend(d.key); mend != nil && mend.code == CodeOK && mend.hold != none {
 		// The mend may be in a map from before a move, in which the order had another number.
-		return m.findHold(in.holds.at(mend.hold).id)
+		return m.findHold(keeper.holds.at(mend.hold).id)
 	}
 	return m.orderOfReference(d.req)
 }

@@ -15,8 +15,6 @@ package seatmap
 
 // reach is the set of allotments from which a request may take places. A free place outside the reach counts as taken,
 // also for best available and for the orphan rule. Most requests have no reach and may take only open places.
-//
-// The number of an allotment is called in, here and elsewhere: the allotment that a place is in.
 type reach struct {
 	set   allotmentSet
 	order []uint8 // as named: places of areas are taken in this order
@@ -25,18 +23,18 @@ type reach struct {
 // allotmentSet has a bit for each number of an allotment.
 type allotmentSet [4]uint64 // 256 bits, 64 to a word
 
-func (s *allotmentSet) add(in uint8)      { s[in>>6] |= 1 << (in & 63) }
-func (s *allotmentSet) has(in uint8) bool { return s[in>>6]>>(in&63)&1 != 0 }
+func (s *allotmentSet) add(allotment uint8)      { s[allotment>>6] |= 1 << (allotment & 63) }
+func (s *allotmentSet) has(allotment uint8) bool { return s[allotment>>6]>>(allotment&63)&1 != 0 }
 
 // takes reports whether a request with this set may take a slot of that status and allotment. A free slot is on general
 // sale, even if it is still in a released allotment. Any unsold slot may be taken through its own allotment.
-func (s *allotmentSet) takes(status Status, in uint8) bool {
+func (s *allotmentSet) takes(status Status, allotment uint8) bool {
 	return (status == StatusFree && s.has(openPlaces)) ||
-		((status == StatusFree || status == StatusBlocked) && s.has(in))
+		((status == StatusFree || status == StatusBlocked) && s.has(allotment))
 }
 
 // find returns the number of an allotment. Every event has the open and the blocked places, even while a is nil.
-func (a *allotments) find(name string) (in uint8, ok bool) {
+func (a *allotments) find(name string) (allotment uint8, ok bool) {
 	switch {
 	case name == OpenPlaces:
 		return openPlaces, true
@@ -53,24 +51,26 @@ func (a *allotments) find(name string) (in uint8, ok bool) {
 // refuses the request if none is left, or if a name is unknown.
 func (m *Map) findReach(d *decision, names []string) Code {
 	found := reach{order: make([]uint8, 0, len(names))}
-	reason := ""
+	offSaleReason := ""
 	for _, name := range names {
-		in, ok := m.allotments.find(name)
+		allotment, ok := m.allotments.find(name)
 		if !ok {
 			return d.refuse(CodeUnknownAllotment, "The event has no allotment "+name+".")
 		}
-		if why := m.offSale(d, in); why != "" {
-			reason = why
-		} else if !found.set.has(in) {
-			found.set.add(in)
-			found.order = append(found.order, in)
+		if reason := m.offSale(d, allotment); reason != "" {
+			offSaleReason = reason
+			continue
+		}
+		if !found.set.has(allotment) {
+			found.set.add(allotment)
+			found.order = append(found.order, allotment)
 		}
 	}
 
-	switch {
-	case len(found.order) == 0:
-		return d.refuse(CodeNotOnSale, reason)
-	case len(found.order) > 1 || found.order[0] != openPlaces: // the open places alone need no reach
+	if len(found.order) == 0 {
+		return d.refuse(CodeNotOnSale, offSaleReason)
+	}
+	if onlyOpen := len(found.order) == 1 && found.order[0] == openPlaces; !onlyOpen { // open places need no reach
 		m.useAllotments() // creates m.allotments if the event has none yet
 		d.reach = &found
 	}
@@ -78,9 +78,9 @@ func (m *Map) findReach(d *decision, names []string) Code {
 }
 
 // opensMillis returns when an allotment's places begin to sell, if the event is on sale.
-func (m *Map) opensMillis(in uint8) int64 {
-	if in != openPlaces && m.allotments != nil && m.allotments.list[in].OpensMillis != 0 {
-		return m.allotments.list[in].OpensMillis
+func (m *Map) opensMillis(allotment uint8) int64 {
+	if allotment != openPlaces && m.allotments != nil && m.allotments.list[allotment].OpensMillis != 0 {
+		return m.allotments.list[allotment].OpensMillis
 	}
 	return m.config.SaleOpensMillis
 }
@@ -132,12 +132,15 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 // pickShares adds the places that were asked for in one area to p.areas, and reports whether there are enough. It
 // empties the allotments one after the other, in the given order.
 func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
-	for _, in := range order {
-		a.pickShare(p, &asked, in)
+	for _, allotment := range order {
+		a.pickShare(p, &asked, allotment)
+		if allotment != openPlaces {
+			continue
+		}
 
 		// The places of released allotments are open to everybody, so they count as further open places.
 		for other := range a.list {
-			if in == openPlaces && a.list[other].Released {
+			if a.list[other].Released {
 				a.pickShare(p, &asked, uint8(other))
 			}
 		}
@@ -147,33 +150,36 @@ func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 
 // pickShare adds to p.areas as many of the asked places as one allotment has free in the area. It lowers
 // asked.quantity by that number.
-func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
-	number, ok := a.shareOf(asked.area, in)
+func (a *allotments) pickShare(p *picks, asked *areaPick, allotment uint8) {
+	share, ok := a.shareOf(asked.area, allotment)
 	if !ok {
 		return
 	}
 
-	// Nothing is taken yet, so the share still counts as free what this request has picked from it before. That is
-	// subtracted here. same is the index of such an earlier pick with the same ticket type and price (its fare), or -1.
-	free := a.shares.At(number).free
-	same := -1
+	// Nothing is taken yet, so the share still counts as free what this request has picked from it before.
+	free := a.shares.At(share).free
+	var sameFare *areaPick
 	for i := range p.areas {
-		if p.areas[i].area == number {
-			free -= p.areas[i].quantity
-			if p.areas[i].fare == asked.fare && p.areas[i].named == asked.named {
-				same = i
-			}
+		earlier := &p.areas[i]
+		if earlier.share() != share {
+			continue
+		}
+		free -= earlier.quantity
+		if earlier.fare == asked.fare && earlier.named == asked.named {
+			sameFare = earlier
 		}
 	}
 
-	// The places join that earlier pick, or become a new one. Its field area has the number of the share.
 	taken := min(asked.quantity, free)
 	asked.quantity -= taken
-	if taken > 0 && same >= 0 {
-		p.areas[same].quantity += taken
-	} else if taken > 0 {
-		p.areas = append(p.areas, areaPick{area: number, quantity: taken, fare: asked.fare, named: asked.named})
+	if taken <= 0 {
+		return
 	}
+	if sameFare != nil {
+		sameFare.quantity += taken
+		return
+	}
+	p.areas = append(p.areas, areaPick{area: share, quantity: taken, fare: asked.fare, named: asked.named})
 }
 
 // ticketFrom returns what a roster stores in the ticket field of a slot: the allotment that the slot was taken from,
@@ -184,6 +190,14 @@ func ticketFrom(slot uint32, from uint8) uint32 {
 		return slot
 	}
 	return none - uint32(from)
+}
+
+// pastAllotment returns the allotment that ticketFrom has stored in a roster's claim on a slot.
+func (c *claim) pastAllotment() uint8 {
+	if c.ticket == c.place {
+		return openPlaces
+	}
+	return uint8(none - c.ticket)
 }
 
 // takenFrom returns the allotment from which a slot's owner took it.
@@ -197,11 +211,9 @@ func (m *Map) takenFrom(slot uint32) uint8 {
 // checkReturn checks that a late payment can get the places of its expired hold back. They must be free, and either
 // open or still in the allotment that they were taken from. Like checkReach, it fills p.areas with shares.
 //
-// The hold's roster lists those places as a chain of claims, which begins at first. The slots come first, with their
-// numbers in the field place. The areas follow, and their place is m.plan.slots plus the number of a share.
+// The hold's roster lists those places as a chain of claims, which begins at first: slots, and then shares.
 func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	a := m.allotments
-	slots := uint32(m.plan.slots)
 	if a == nil {
 		return m.checkFree(d, p)
 	}
@@ -209,11 +221,11 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	// Check the slots. The loop stops at the first claim of an area.
 	p.areas = p.areas[:0]
 	number := first
-	for ; number != none && m.claims.at(number).place < slots; number = m.claims.at(number).next {
+	for ; number != none && m.plan.isSlot(m.claims.at(number).place); number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		status := *m.status.At(c.place)
-		in := a.slots.At(c.place).in
-		freeInSameAllotment := status == StatusBlocked && c.ticket == ticketFrom(c.place, in)
+		allotment := a.slots.At(c.place).in
+		freeInSameAllotment := status == StatusBlocked && c.ticket == ticketFrom(c.place, allotment)
 		if status != StatusFree && !freeInSameAllotment {
 			d.ans.Labels = append(d.ans.Labels, m.plan.Label(c.place))
 		}
@@ -225,7 +237,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	// Pick the places of the areas anew: from their former allotment, and then from the open places.
 	for ; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
-		share := a.shares.At(c.place - slots)
+		share := a.shares.At(m.plan.areaIndex(c.place))
 		asked := areaPick{area: share.area, quantity: int32(c.quantity), fare: c.fare}
 		if enough := a.pickShares(p, asked, []uint8{share.in, openPlaces}); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[share.area].Key)

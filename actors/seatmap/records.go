@@ -63,6 +63,14 @@ func (h *hold) live() bool      { return h.state == HoldHeld || h.state == HoldC
 func (h *hold) ordered() bool   { return h.state == HoldConfirmed || h.state == HoldCancelled }
 func (h *hold) tombstone() bool { return h.state == HoldReleased || h.state == HoldExpired }
 
+// placeStatus returns the status of the places of a live hold.
+func (h *hold) placeStatus() Status {
+	if h.state == HoldConfirmed {
+		return StatusSold
+	}
+	return StatusHeld
+}
+
 // claim is a number of places: in a live hold the places of one area, in a roster also a slot. A free record has
 // quantity 0. In an event with allotments, a claim names one allotment's share of an area, and not the area itself:
 // Map.placeOf finds the area.
@@ -105,17 +113,8 @@ type buyer struct {
 	passed  uint32 // places that went to other buyers: see passed.go
 }
 
-// A receipt without a hold has no use for its field state. So the two marks below are stored there. They borrow values
-// of HoldState, and have nothing to do with what those values mean for a hold.
-
-// unpriced is the state in the receipt of a settings change after which all places cost nothing.
-const unpriced = HoldHeld
-
-// beyondMending is the state in the receipt of a final refusal. Other refusals with the same code let the caller
-// correct the confirmation and send it again under the same key (payments.go), but this one does not.
-const beyondMending = HoldReleased
-
-// receipt is a remembered key and the data to rebuild its first answer.
+// receipt is a remembered key and the data to rebuild its first answer. Three of its fields serve different kinds of
+// receipts differently, and the methods below read each of those meanings.
 type receipt struct {
 	key         Key
 	fingerprint uint64 // hash of the request, to notice another request with the same key
@@ -124,12 +123,33 @@ type receipt struct {
 	hold        uint32 // the hold that the answer is about; none for block, unblock, configure and refusals
 	// expiresAfterMillis is the deadline at that time, counted from atMillis; 0 = no deadline.
 	expiresAfterMillis uint32
-	// about is the hold's epoch at that time if code is CodeOK, else the refusal's texts in the arena.
-	about   uint32
-	code    Code
-	state   HoldState // where hold is none: unpriced, beyondMending, or nothing
-	created bool      // the request changed something
-	// extensionsLeft is how often the hold could still be extended. Two kinds of receipts use the field otherwise. One
-	// without a hold has its Warnings here, and that of an offline scan has the Code of the scan's conflict.
-	extensionsLeft uint8
+	about              uint32 // holdEpoch or refusalTexts
+	code               Code
+	state              HoldState // the hold's state at that time; without a hold: unpriced, beyondMending or 0
+	created            bool      // the request changed something
+	extensionsLeft     uint8     // how often the hold could still be extended; or warnings, or scanConflict
 }
+
+// holdEpoch returns the epoch that the hold of a success had at the time of the receipt.
+func (r *receipt) holdEpoch() uint32 { return r.about }
+
+// refusalTexts returns where the arena has the packed texts of a refusal.
+func (r *receipt) refusalTexts() text { return text(r.about) }
+
+// warnings returns the warnings of a success without a hold.
+func (r *receipt) warnings() Warnings { return Warnings(r.extensionsLeft) }
+
+// scanConflict returns the refusal that an offline scan would have got online, or CodeOK.
+func (r *receipt) scanConflict() Code { return Code(r.extensionsLeft) }
+
+// leftUnpriced reports whether the request changed the settings so that all places cost nothing.
+func (r *receipt) leftUnpriced() bool { return r.hold == none && r.state == unpriced }
+
+// These marks are the states of receipts without a hold. They only borrow the numbers of two states of a hold.
+const (
+	// unpriced marks a change of settings after which all places cost nothing.
+	unpriced = HoldHeld
+	// beyondMending marks a refusal as final. Other refusals with the same code let the caller correct the confirmation
+	// and send it again under the same key (payments.go).
+	beyondMending = HoldReleased
+)

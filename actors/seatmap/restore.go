@@ -10,9 +10,9 @@ import (
 // This file restores a Map from a snapshot. It reads the stored records (snapshot.go), checks them, and rebuilds all
 // that follows from them. Last, it compares the state hash with the hash in the snapshot.
 
-// decodeClaims bounds the numbers of claims and rosters in a snapshot: MaxClaims, plus the records that expiring holds
-// and the last command may have added.
-const decodeClaims = 1 << 28
+// maxRestoredClaims bounds the numbers of claims and rosters in a snapshot: MaxClaims, plus the records that expiring
+// holds and the last command may have added.
+const maxRestoredClaims = 1 << 28
 
 // Restore reads a snapshot that Encode wrote for the same plan; r must end where the snapshot ends. Inconsistent data
 // (lengths, links, counts, the state hash) causes an error that wraps ErrDamaged. No input makes Restore panic, or
@@ -47,6 +47,24 @@ func (m *Map) rebuild() error {
 		return err
 	}
 
+	m.recountHolds()
+	m.recountRefusalBytes()
+	if m.allotments != nil {
+		m.countAllotted()
+	}
+
+	// The steps above have added to the sum, so it is computed from scratch after them.
+	m.sum = m.recomputeSum()
+	for _, check := range []func() error{m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones} {
+		if err := check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recountHolds counts the holds by state, fills the heap of deadlines, and finds the time of the last confirmation.
+func (m *Map) recountHolds() {
 	for number := range m.holds.high {
 		h := m.holds.at(number)
 		if h.state == 0 { // a free record
@@ -65,29 +83,17 @@ func (m *Map) rebuild() error {
 			m.byState[h.state]++
 		}
 	}
+}
 
-	// A ledger is a queue of receipts. It counts the bytes of its refusals' texts. In the receipt of a refusal, about
-	// says where that text is in the arena, m.text.
+// recountRefusalBytes counts the bytes of the refusals' texts in each ledger, which is a queue of receipts.
+func (m *Map) recountRefusalBytes() {
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
-				refusal := m.text.get(text(r.about))
-				l.bytes += textSize(refusal)
+				l.bytes += textSize(m.text.get(r.refusalTexts()))
 			}
 		}
 	}
-
-	if m.allotments != nil {
-		m.countAllotted()
-	}
-	// The steps above have added to the sum, so it is computed from scratch after them.
-	m.sum = m.recomputeSum()
-	for _, check := range []func() error{m.checkAreas, m.checkAllotments, m.checkHeap, m.checkTombstones} {
-		if err := check(); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // fillIndexes fills the empty indexes. It fails if two holds have the same id, two buyers the same name, or two
@@ -137,13 +143,9 @@ func (m *Map) recount() {
 			continue
 		}
 
-		status := StatusHeld
-		if h.state == HoldConfirmed {
-			status = StatusSold
-		}
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
-			taking := c.move(StatusFree, status)
+			taking := c.move(StatusFree, h.placeStatus())
 			taking.place = m.placeOf(c.place) // the claim may name an allotment's share of the area
 			m.moveStatus(taking)
 		}

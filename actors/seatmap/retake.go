@@ -3,7 +3,6 @@ package seatmap
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/actors/feature"
@@ -20,10 +19,7 @@ import (
 //  5. checkOldPrice refuses a very late payment if they have become dearer.
 //  6. checkHoldTotal compares the total with the one that the caller expects.
 //
-// An expired hold owns no places. Its newest roster, h.past, remembers them as a linked list of claims. Each claim
-// there is one seat or table (a slot), or some places of one standing area. p is a picks: the same places in the form
-// in which operations check and take them. A variable "in" is the number of an allotment, and openPlaces is the number
-// for the places that are in none.
+// An expired hold owns no places. Its newest roster, h.past, remembers them as a chain of claims.
 
 // maxLateAtOldPriceMillis is how long after its deadline a hold can be paid although its places have become dearer.
 const maxLateAtOldPriceMillis = 30 * 60 * 1000
@@ -106,17 +102,18 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 // pickPast fills into with the places of the roster that has this number.
 func (m *Map) pickPast(into *picks, number uint32) {
 	into.reset()
-	slots := uint32(m.plan.slots)
 	for i := m.rosters.at(number).first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
 		into.places += int64(c.quantity)
-		if c.place < slots { // seats and tables are numbered first, and the areas follow them
+		if m.plan.isSlot(c.place) {
 			into.slots = append(into.slots, c.place)
 			into.fares = append(into.fares, c.fare)
-		} else {
-			into.areas = append(into.areas, areaPick{area: c.place - slots, quantity: int32(c.quantity), fare: c.fare})
-			into.repeats = len(into.areas) > 1 // several claims may be on one area
+			continue
 		}
+
+		area := m.plan.areaIndex(c.place)
+		into.areas = append(into.areas, areaPick{area: area, quantity: int32(c.quantity), fare: c.fare})
+		into.repeats = len(into.areas) > 1 // several claims may be on one area
 	}
 }
 
@@ -126,22 +123,7 @@ func (m *Map) pickPast(into *picks, number uint32) {
 // 6. A buyer who has no other places gets the highest limit, 6, since the hold has met one of those limits before. Any
 // other buyer gets the lowest, 2: only that keeps a buyer from letting many holds expire and then paying them all.
 func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
-	// Find the lowest and the highest limit among the rooms of all allotments that the places came from.
-	past := m.rosters.at(h.past)
-	lowest, highest := int32(math.MaxInt32), int32(0)
-	var seen allotmentSet
-	for i := past.first; i != none; i = m.claims.at(i).next {
-		in := m.allotmentOfPast(m.claims.at(i))
-		if seen.has(in) {
-			continue
-		}
-		seen.add(in)
-
-		rules := m.roomRules(now, m.allotmentName(in))
-		lowest = min(lowest, rules.LowestLimit)
-		highest = max(highest, rules.HighestLimit)
-	}
-
+	lowest, highest := m.roomLimitsOfPast(now, m.rosters.at(h.past))
 	places, passed := m.countOf(m.buyerID(h.buyer)) // passed counts the places that the buyer has transferred to others
 	limit := lowest
 	if places+passed == 0 {
@@ -153,29 +135,41 @@ func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
 	return limit
 }
 
+// roomLimitsOfPast returns the lowest and the highest limit among the rooms of all allotments that the places of a
+// roster came from.
+func (m *Map) roomLimitsOfPast(now int64, past *roster) (lowest, highest int32) {
+	lowest = math.MaxInt32
+	var seen allotmentSet
+	for i := past.first; i != none; i = m.claims.at(i).next {
+		allotment := m.allotmentOfPast(m.claims.at(i))
+		if seen.has(allotment) {
+			continue
+		}
+		seen.add(allotment)
+
+		rules := m.roomRules(now, m.allotmentName(allotment))
+		lowest = min(lowest, rules.LowestLimit)
+		highest = max(highest, rules.HighestLimit)
+	}
+	return lowest, highest
+}
+
 // allotmentOfPast returns the allotment from which the places of a roster's claim were taken, or openPlaces for none.
-//
-// For an area, the claim names a share: the places that one allotment has in that area. For a seat or table, the
-// claim's field ticket tells, since an expired hold has no tickets. It is the slot itself if the place was in no
-// allotment, and otherwise the constant none minus the allotment's number: see ticketFrom.
 func (m *Map) allotmentOfPast(c *claim) uint8 {
-	slots := uint32(m.plan.slots)
 	switch {
 	case m.allotments == nil:
 		return openPlaces
-	case c.place >= slots:
-		return m.allotments.shares.At(c.place - slots).in
-	case c.ticket == c.place:
-		return openPlaces
+	case m.plan.isSlot(c.place):
+		return c.pastAllotment()
 	}
-	return uint8(none - c.ticket)
+	return m.allotments.shares.At(m.plan.areaIndex(c.place)).in // a share is one allotment's part of an area
 }
 
-func (m *Map) allotmentName(in uint8) string {
+func (m *Map) allotmentName(allotment uint8) string {
 	if m.allotments == nil {
 		return OpenPlaces
 	}
-	return m.allotments.list[in].Name
+	return m.allotments.list[allotment].Name
 }
 
 func (m *Map) roomRules(now int64, allotment string) RoomRules {
@@ -192,19 +186,7 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 		return d.refuse(CodeNotOnSale, "The hold has expired, and a new hold would need a buyer. Give the payment back.")
 	}
 
-	// In an event without allotments, the partner only has to be allowed the open places. With allotments, each place
-	// is checked by the allotment that it is in now.
-	allowed := m.partnersAllotments(d)
-	mayTake := allowed.has(openPlaces)
-	if a := m.allotments; a != nil {
-		isClosedSlot := func(slot uint32) bool { return !allowed.takes(*m.status.At(slot), a.slots.At(slot).in) }
-		isClosedArea := func(picked areaPick) bool {
-			in := a.shares.At(picked.area).in     // a share is the places of one area in one allotment
-			return !allowed.takes(a.idle(in), in) // idle is the status of the allotment's unsold places
-		}
-		mayTake = !slices.ContainsFunc(p.slots, isClosedSlot) && !slices.ContainsFunc(p.areas, isClosedArea)
-	}
-	if mayTake {
+	if m.mayTakeAll(m.partnersAllotments(d), p) {
 		return CodeOK
 	}
 
@@ -213,19 +195,39 @@ func (m *Map) checkPartnersRetake(d *decision, h *hold, p *picks) Code {
 		"Give the payment back.")
 }
 
+// mayTakeAll reports whether a set of allotments reaches all picked places, by the allotments that they are in now.
+func (m *Map) mayTakeAll(allowed allotmentSet, p *picks) bool {
+	a := m.allotments
+	if a == nil {
+		return allowed.has(openPlaces)
+	}
+
+	for _, slot := range p.slots {
+		if !allowed.takes(*m.status.At(slot), a.slots.At(slot).in) {
+			return false
+		}
+	}
+	for i := range p.areas {
+		allotment := a.shares.At(p.areas[i].share()).in
+		unsoldStatus := a.idle(allotment)
+		if !allowed.takes(unsoldStatus, allotment) {
+			return false
+		}
+	}
+	return true
+}
+
 // partnersAllotments returns the allotments from which the sender of a request could now hold places without a pass.
 func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
 	for _, name := range m.SellableAllotments() {
-		in, _ := m.allotments.find(name) // the name is known
-		// The three empty cases leave the allotment out: the sender's key does not allow it, it is not on sale, or a
-		// waiting room asks for a pass.
-		switch {
-		case !d.req.keyAllows(name):
-		case m.offSale(d, in) != "":
-		case m.terms.Rooms != nil && m.roomRules(d.now, name).NeedsPass:
-		default:
-			set.add(in)
+		allotment, _ := m.allotments.find(name) // the name is known
+		if !d.req.keyAllows(name) || m.offSale(d, allotment) != "" {
+			continue
 		}
+		if m.terms.Rooms != nil && m.roomRules(d.now, name).NeedsPass {
+			continue
+		}
+		set.add(allotment)
 	}
 	return set
 }
@@ -258,14 +260,14 @@ func (m *Map) checkOldPrice(d *decision, h *hold) Code {
 	var oldTotal, newTotal int64
 	for i := m.rosters.at(h.past).first; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
-		var then Place
-		m.describePlace(&then, c.place, h.book, c.fare)
+		var held Place
+		m.describePlace(&held, c.place, h.book, c.fare)
 
-		priceNow := then.Price
+		priceNow := held.Price
 		if fare := m.fares.at(c.fare); !fare.hasOwnPrice() {
-			priceNow = m.pricesNow().priceOf(m.categoryNow(c.place), Fare{Type: then.Type})
+			priceNow = m.pricesNow().priceOf(m.categoryNow(c.place), Fare{Type: held.Type})
 		}
-		oldTotal += withTicketFees(then.Price, m.books[h.book].fees) * int64(c.quantity)
+		oldTotal += withTicketFees(held.Price, m.books[h.book].fees) * int64(c.quantity)
 		newTotal += withTicketFees(priceNow, m.config.Fees) * int64(c.quantity)
 	}
 	if newTotal <= oldTotal {

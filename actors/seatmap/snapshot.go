@@ -74,6 +74,13 @@ func (f *Frozen) Encode(w io.Writer) error { return f.state.code(coder.NewWriter
 
 const snapshotMagic = "SEATMAP"
 
+// The versions of the format. Each has all that the one before has.
+const (
+	snapshotPlain       = 1
+	snapshotWithHistory = 2 // each order ends with its cancelled tickets
+	snapshotWithParts   = 3 // further parts follow at the end (snapshotparts.go)
+)
+
 // snapshot lists the fields of a map once, for writing and for reading. It leaves out everything that follows from the
 // rest: owners, links between slots, the heap, the indexes, the counts.
 //
@@ -85,8 +92,7 @@ const snapshotMagic = "SEATMAP"
 // Octet codes a byte, Words codes numbers of 32 bits, Link codes a record's number or none, and Mark codes a fixed
 // text. Want makes a reader reject the snapshot as damaged if a condition is false.
 //
-// A map is written in the lowest version that can hold it. From version 2 on each order ends with its cancelled
-// tickets. Version 3 has further parts at the end (snapshotparts.go).
+// A map is written in the lowest version that can hold it.
 type snapshot struct {
 	*coder.Coder
 	m       *Map
@@ -96,11 +102,11 @@ type snapshot struct {
 func (m *Map) snapshotVersion() uint64 {
 	switch {
 	case slices.ContainsFunc(snapshotParts(), func(p snapshotPart) bool { return p.used(m) }):
-		return 3
+		return snapshotWithParts
 	case m.cancelled.high > 0:
-		return 2
+		return snapshotWithHistory
 	}
-	return 1
+	return snapshotPlain
 }
 
 // code writes the map, or reads a snapshot into the empty map.
@@ -112,7 +118,7 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 
 	s.Mark(snapshotMagic)
 	coder.Number(c, "version", &s.version, 1<<32)
-	if s.version < 1 || s.version > 3 {
+	if s.version < snapshotPlain || s.version > snapshotWithParts {
 		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
 	}
 	plan := m.plan.hash // a reader overwrites this copy with the stored hash
@@ -128,14 +134,13 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 
 	codeSlab(s, "buyers", &m.buyers, MaxHolds, s.buyer)
 	codeSlab(s, "holds", &m.holds, MaxHolds, s.hold)
-	// decodeClaims is no function, but the highest number of claims, and of rosters, that a reader accepts.
-	codeSlab(s, "claims", &m.claims, decodeClaims, s.claim)
-	codeSlab(s, "rosters", &m.rosters, decodeClaims, s.roster)
+	codeSlab(s, "claims", &m.claims, maxRestoredClaims, s.claim)
+	codeSlab(s, "rosters", &m.rosters, maxRestoredClaims, s.roster)
 	codeQueue(s, "tombstones", &m.tombstones, pages.Capacity, func(h *uint32) { s.Link("tombstone", h, m.holds.high) })
 	codeQueue(s, "keys", &m.changes.records, pages.Capacity-1, s.receipt)
 	codeQueue(s, "keys", &m.kept.records, pages.Capacity-1, s.receipt)
 
-	if s.version > 2 && s.OK() {
+	if s.version >= snapshotWithParts && s.OK() {
 		s.parts()
 	}
 	// Only the lowest version is accepted, so that a restored map encodes to the same bytes.
@@ -306,8 +311,8 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	s.Link("hold", &h.buyer, s.m.buyers.high)
 	s.text("hold", &h.reference, MaxReferenceBytes)
 	s.slots(number, h)
-	s.Link("hold", &h.firstClaim, decodeClaims)
-	s.Link("hold", &h.past, decodeClaims)
+	s.Link("hold", &h.firstClaim, maxRestoredClaims)
+	s.Link("hold", &h.past, maxRestoredClaims)
 	s.Words("hold", &h.epoch, &h.receipts)
 	if h.tombstone() {
 		s.Words("hold", &h.position) // its place in the queue of tombstones
@@ -315,16 +320,16 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	coder.Number(s.Coder, "hold", &h.places, math.MaxUint16)
 	coder.Number(s.Coder, "hold", &h.book, MaxPriceBooks)
 
-	marks := h.extensions | octetOf(h.grouped)<<groupedShift
-	coder.Octet(s.Coder, "hold", &marks, 255)
+	packed := h.extensions | octetOf(h.grouped)<<groupedShift
+	coder.Octet(s.Coder, "hold", &packed, 255)
 	if s.Reads {
-		h.extensions = marks &^ (1 << groupedShift)
-		h.grouped = marks>>groupedShift == 1
+		h.extensions = packed &^ (1 << groupedShift)
+		h.grouped = packed>>groupedShift == 1
 		s.m.grouped = s.m.grouped || h.grouped
 		s.Want("hold", h.extensions <= MaxHoldExtensions)
 	}
 
-	if s.version > 1 && h.ordered() {
+	if s.version >= snapshotWithHistory && h.ordered() {
 		s.cancelled(h)
 	}
 }
@@ -372,7 +377,7 @@ func (s *snapshot) claim(_ uint32, c *claim) {
 	coder.Number(s.Coder, "claim", &c.quantity, MaxPlacesPerHold)
 	if c.quantity > 0 { // else the record is free
 		s.Words("claim", &c.place, &c.ticket)
-		s.Link("claim", &c.next, decodeClaims)
+		s.Link("claim", &c.next, maxRestoredClaims)
 	}
 }
 
@@ -381,7 +386,7 @@ func (s *snapshot) roster(_ uint32, r *roster) {
 	if r.places > 0 { // else the record is free
 		s.Words("roster", &r.epoch)
 		s.Link("roster", &r.first, s.m.claims.high)
-		s.Link("roster", &r.next, decodeClaims)
+		s.Link("roster", &r.next, maxRestoredClaims)
 	}
 }
 
@@ -392,40 +397,68 @@ func (s *snapshot) receipt(r *receipt) {
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
 	s.receiptCode(r)
 
-	// A refusal has no hold, and r.about refers to its texts.
 	if r.code != CodeOK {
-		s.text("key", (*text)(&r.about), MaxRefusalBytes)
-		if s.Reads {
-			r.hold = none
-		}
-		return
+		s.refusalReceipt(r)
+	} else {
+		s.successReceipt(r)
 	}
+}
 
-	// Bit 0 of the flags is r.created. The other bits are only for a receipt without a hold. Bit 1 says that its state
-	// is unpriced: after a change of settings, all places cost nothing. The bits above have the warnings, which such a
-	// receipt keeps in extensionsLeft.
-	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
-	if r.hold == none {
-		flags |= r.extensionsLeft << warningsShift
-	}
-	coder.Octet(s.Coder, "key", &flags, 0b11|uint8(allWarnings)<<warningsShift)
+// refusalReceipt codes the rest of a refusal's receipt, which has texts and no hold.
+func (s *snapshot) refusalReceipt(r *receipt) {
+	texts := r.refusalTexts()
+	s.text("key", &texts, MaxRefusalBytes)
 	if s.Reads {
-		r.created = flags&1 != 0
-		r.state = HoldState(flags>>1&1) * unpriced // unpriced if bit 1 is set, else 0
-		r.extensionsLeft = flags >> warningsShift
+		r.about = uint32(texts)
+		r.hold = none
+	}
+}
+
+// successReceipt codes the rest of a success's receipt: its flags, and then the facts about its hold, if it has one.
+func (s *snapshot) successReceipt(r *receipt) {
+	flags := r.packedFlags()
+	coder.Octet(s.Coder, "key", &flags, createdFlag|unpricedFlag|uint8(allWarnings)<<warningsShift)
+	if s.Reads {
+		r.unpackFlags(flags)
 	}
 
 	s.Link("key", &r.hold, s.m.holds.high)
 	if r.hold != none {
-		s.Want("key", flags <= 1) // with a hold, only bit 0 may be set
+		s.Want("key", flags&^createdFlag == 0)
 		s.Words("key", &r.about, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)
 		coder.Octet(s.Coder, "key", &r.extensionsLeft, MaxHoldExtensions)
 	}
 }
 
-// warningsShift is the position of the Warnings among the flags of a receipt.
-const warningsShift = 2
+// The flags of a success's receipt. A receipt with a hold can have only the first.
+const (
+	createdFlag   = 1 << 0
+	unpricedFlag  = 1 << 1
+	warningsShift = 2 // the bits above have the Warnings
+)
+
+func (r *receipt) packedFlags() (flags uint8) {
+	if r.created {
+		flags |= createdFlag
+	}
+	if r.leftUnpriced() {
+		flags |= unpricedFlag
+	}
+	if r.hold == none {
+		flags |= uint8(r.warnings()) << warningsShift
+	}
+	return flags
+}
+
+func (r *receipt) unpackFlags(flags uint8) {
+	r.created = flags&createdFlag != 0
+	r.state = 0
+	if flags&unpricedFlag != 0 {
+		r.state = unpriced
+	}
+	r.extensionsLeft = flags >> warningsShift // the field of the warnings
+}
 
 // beyondMendingBit is added to the Code of a receipt in the state beyondMending, since feature.FinalPayments. That
 // state marks a refusal as final, although the caller may correct other refusals with that Code (payments.go).

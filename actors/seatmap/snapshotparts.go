@@ -77,35 +77,44 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 	}
 }
 
-// sparse is like some, for elements that have no index. walk visits all elements in a fixed order, and set says which
+// sparse is like some, for elements that have no index. walk visits all elements in a fixed order, and used says which
 // of them are to be coded. Each of these is preceded by its distance from the one before, and a zero ends the list.
-func sparse[T any](s *snapshot, what string, walk func(func(*T)), set func(*T) bool, code func(*T)) {
-	var distance uint64
-	codeDistance := func() { coder.Number(s.Coder, what, &distance, 1<<40) }
-
-	if !s.Reads {
-		walk(func(v *T) {
-			distance++
-			if set(v) {
-				codeDistance()
-				code(v)
-				distance = 0
-			}
-		})
-		distance = 0
-		codeDistance()
-		return
+func sparse[T any](s *snapshot, what string, walk func(func(*T)), used func(*T) bool, code func(*T)) {
+	if s.Reads {
+		readSparse(s, what, walk, used, code)
+	} else {
+		writeSparse(s, what, walk, used, code)
 	}
+}
 
-	// A reader counts the distance down. At 0 it has read the closing zero, and skips the rest of the walk.
-	codeDistance()
+// maxSparseDistance bounds the distance between two elements of a sparse list.
+const maxSparseDistance = 1 << 40
+
+func writeSparse[T any](s *snapshot, what string, walk func(func(*T)), used func(*T) bool, write func(*T)) {
+	var distance uint64
+	walk(func(v *T) {
+		distance++
+		if used(v) {
+			coder.Number(s.Coder, what, &distance, maxSparseDistance)
+			write(v)
+			distance = 0
+		}
+	})
+
+	var end uint64
+	coder.Number(s.Coder, what, &end, maxSparseDistance)
+}
+
+func readSparse[T any](s *snapshot, what string, walk func(func(*T)), used func(*T) bool, read func(*T)) {
+	var distance uint64 // to the next coded element; 0 after the end of the list
+	coder.Number(s.Coder, what, &distance, maxSparseDistance)
 	walk(func(v *T) {
 		if distance > 1 {
 			distance--
 		} else if distance == 1 {
-			code(v)
-			s.Want(what, set(v))
-			codeDistance()
+			read(v)
+			s.Want(what, used(v))
+			coder.Number(s.Coder, what, &distance, maxSparseDistance)
 		}
 	})
 	s.Want(what, distance == 0)
@@ -144,33 +153,40 @@ func (s *snapshot) fares() {
 // newest list.
 func (s *snapshot) types() {
 	m := s.m
-	s.some("ticket types", len(m.books), func(i int) bool { return !m.books[i].plain() }, func(i int) {
-		c := Config{TicketTypes: m.books[i].types, Fees: m.books[i].fees}
-		for _, t := range coder.List(s.Coder, "ticket types", &c.TicketTypes, MaxTicketTypes) {
-			s.ticketType(t)
-		}
-
-		for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
-			s.Text("fee", &fee.Key, MaxLabelBytes)
-			per := fee.Per.Stored(fee.PaidOnly)  // one byte for both fields
-			highest := FeePerTicket.Stored(true) // the highest such byte: a fee per ticket, with PaidOnly
-			coder.Octet(s.Coder, "fee", &per, highest)
-			if s.Reads {
-				fee.Per, fee.PaidOnly = readFeePer(per)
-			}
-			s.long("fee", &fee.Amount)
-		}
-
-		if s.Reads && s.OK() {
-			m.books[i] = newBook(m.plan, m.books[i].prices, c.TicketTypes, c.Fees)
-			s.Want("ticket types and fees", c.checkTypes(m.plan) == nil && !m.books[i].plain())
-		}
-	})
+	hasTypes := func(i int) bool { return !m.books[i].plain() }
+	s.some("ticket types", len(m.books), hasTypes, func(i int) { s.typesOfBook(&m.books[i]) })
 
 	if s.Reads {
 		newest := &m.books[m.newestBook()]
 		m.config.TicketTypes, m.config.Fees = newest.types, newest.fees
 	}
+}
+
+// typesOfBook codes the ticket types and fees of one price list. A reader then completes its table of prices.
+func (s *snapshot) typesOfBook(b *priceBook) {
+	c := Config{TicketTypes: b.types, Fees: b.fees}
+	for _, t := range coder.List(s.Coder, "ticket types", &c.TicketTypes, MaxTicketTypes) {
+		s.ticketType(t)
+	}
+	for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
+		s.fee(fee)
+	}
+
+	if s.Reads && s.OK() {
+		*b = newBook(s.m.plan, b.prices, c.TicketTypes, c.Fees)
+		s.Want("ticket types and fees", c.checkTypes(s.m.plan) == nil && !b.plain())
+	}
+}
+
+func (s *snapshot) fee(fee *Fee) {
+	s.Text("fee", &fee.Key, MaxLabelBytes)
+	per := fee.Per.Stored(fee.PaidOnly) // one byte for both fields
+	highest := FeePerTicket.Stored(true /* paidOnly */)
+	coder.Octet(s.Coder, "fee", &per, highest)
+	if s.Reads {
+		fee.Per, fee.PaidOnly = readFeePer(per)
+	}
+	s.long("fee", &fee.Amount)
 }
 
 func (s *snapshot) ticketType(t *TicketType) {
@@ -214,32 +230,41 @@ func (s *snapshot) recent() {
 }
 
 // withOrderFees returns the part that lists the holds with one kind of exception from the usual fees per order.
-func withOrderFees(why orderFees) snapshotPart {
-	const what = "hold with special fees"
-	used := func(m *Map) bool {
-		for number := range m.holds.high {
-			if m.holds.at(number).orderFees == why {
-				return true
-			}
-		}
-		return false
+func withOrderFees(exception orderFees) snapshotPart {
+	return snapshotPart{
+		used: func(m *Map) bool { return m.hasOrderFees(exception) },
+		code: func(s *snapshot) { s.orderFees(exception) },
 	}
+}
 
-	return snapshotPart{used: used, code: func(s *snapshot) {
-		holds := func(visit func(*hold)) {
-			for number := range s.m.holds.high {
-				visit(s.m.holds.at(number))
-			}
+// hasOrderFees reports whether any hold has this exception from the usual fees per order.
+func (m *Map) hasOrderFees(exception orderFees) bool {
+	for number := range m.holds.high {
+		if m.holds.at(number).orderFees == exception {
+			return true
 		}
-		sparse(s, what, holds, func(h *hold) bool { return h.orderFees == why }, func(h *hold) {
-			if s.Reads && h.state != 0 { // state 0 is a free record
-				// A hold has at most one exception, so it must still have the usual value, feesCharged. Only
-				// feesParted, for a hold or order that was split off, also applies to unpaid holds.
-				s.Want(what, h.orderFees == feesCharged && (why == feesParted || h.ordered()))
-				h.orderFees = why
-			}
-		})
-	}}
+	}
+	return false
+}
+
+// orderFees codes which holds have this exception.
+func (s *snapshot) orderFees(exception orderFees) {
+	const what = "hold with special fees"
+	eachHold := func(visit func(*hold)) {
+		for number := range s.m.holds.high {
+			visit(s.m.holds.at(number))
+		}
+	}
+	hasException := func(h *hold) bool { return h.orderFees == exception }
+
+	sparse(s, what, eachHold, hasException, func(h *hold) {
+		if s.Reads && h.state != 0 { // state 0 is a free record
+			// A hold has at most one exception, so it must still have the usual value, feesCharged. Only feesParted,
+			// for a hold or order that was split off, also applies to unpaid holds.
+			s.Want(what, h.orderFees == feesCharged && (exception == feesParted || h.ordered()))
+			h.orderFees = exception
+		}
+	})
 }
 
 // removals codes the tickets that left an order otherwise than by a cancellation.
@@ -259,27 +284,65 @@ func (s *snapshot) removals() {
 	})
 }
 
-// allotments codes the list of allotments, the allotment of each slot, and the shares. A share is the places of one
-// area in one allotment. A field called in is the number of an allotment.
+// allotments codes the list of allotments, and which places they have. A field called in is the number of an allotment.
 func (s *snapshot) allotments() {
 	if s.Reads {
 		s.m.allotments = s.m.newAllotments()
 	}
 	a := s.m.allotments
-	areas := uint32(len(s.m.plan.areas))
 
-	for _, v := range coder.List(s.Coder, "allotments", &a.list, MaxAllotments+1) {
-		s.Text("allotment", &v.Name, MaxAllotmentBytes)
-		s.long("allotment", &v.OpensMillis, &v.ReleasesMillis)
-		s.Flag("allotment", &v.Released)
-		s.Words("allotment", &v.Version)
+	for _, allotment := range coder.List(s.Coder, "allotments", &a.list, MaxAllotments+1) {
+		s.Text("allotment", &allotment.Name, MaxAllotmentBytes)
+		s.long("allotment", &allotment.OpensMillis, &allotment.ReleasesMillis)
+		s.Flag("allotment", &allotment.Released)
+		s.Words("allotment", &allotment.Version)
 	}
 	s.Want("allotments", len(a.list) > int(blockedPlaces)) // the open and the blocked places are always listed
 
 	maxNumber := uint8(len(a.list) - 1)
 	s.allottedSlots(a, maxNumber)
+	s.takenElsewhere(a, maxNumber)
+	s.areaShares(a, maxNumber)
+}
 
-	for number := range s.Count("shares of areas", uint64(a.high), decodeClaims) {
+// allottedSlots codes the slots' allotments as runs: a length and an allotment for each.
+func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
+	slots := uint32(s.m.plan.slots)
+	previous := -1
+	for slot := uint32(0); slot < slots && s.OK(); {
+		in := a.slots.At(slot).in
+		length := uint32(0)
+		for !s.Reads && slot+length < slots && a.slots.At(slot+length).in == in {
+			length++
+		}
+
+		coder.Number(s.Coder, "allotted", &length, uint64(slots-slot))
+		coder.Octet(s.Coder, "allotted", &in, maxNumber)
+		s.Want("allotted", length > 0 && int(in) != previous) // neighbouring runs differ
+		for i := uint32(0); s.Reads && i < length; i++ {
+			*a.slots.Edit(slot + i) = allotted{in: in, from: in}
+		}
+		slot += length
+		previous = int(in)
+	}
+}
+
+// takenElsewhere codes the owned slots that are now in another allotment (in) than the one that they were taken from.
+func (s *snapshot) takenElsewhere(a *allotments, maxNumber uint8) {
+	elsewhere := func(slot int) bool {
+		at := a.slots.At(uint32(slot))
+		return at.from != at.in
+	}
+	s.some("allotted", s.m.plan.slots, elsewhere, func(slot int) {
+		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).from, maxNumber)
+		s.Want("allotted", elsewhere(slot))
+	})
+}
+
+// areaShares codes the shares: the places of one area in one allotment.
+func (s *snapshot) areaShares(a *allotments, maxNumber uint8) {
+	areas := uint32(len(s.m.plan.areas))
+	for number := range s.Count("shares of areas", uint64(a.high), maxRestoredClaims) {
 		if s.Reads {
 			a.shares.Grow(a.high)
 			a.high++
@@ -293,38 +356,6 @@ func (s *snapshot) allotments() {
 		}
 	}
 	s.Want("shares of areas", a.high >= areas) // every area has a share of open places
-}
-
-// allottedSlots codes the slots' allotments as runs: a length and an allotment for each. Then it codes the owned slots
-// that are now in another allotment (in) than the one that they were taken from (from).
-func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
-	slots := uint32(s.m.plan.slots)
-	last := -1
-	for slot := uint32(0); slot < slots && s.OK(); {
-		in := a.slots.At(slot).in
-		length := uint32(0)
-		for !s.Reads && slot+length < slots && a.slots.At(slot+length).in == in {
-			length++
-		}
-
-		coder.Number(s.Coder, "allotted", &length, uint64(slots-slot))
-		coder.Octet(s.Coder, "allotted", &in, maxNumber)
-		s.Want("allotted", length > 0 && int(in) != last) // neighbouring runs differ
-		for i := uint32(0); s.Reads && i < length; i++ {
-			*a.slots.Edit(slot + i) = allotted{in: in, from: in}
-		}
-		slot += length
-		last = int(in)
-	}
-
-	elsewhere := func(slot int) bool {
-		at := a.slots.At(uint32(slot))
-		return at.from != at.in
-	}
-	s.some("allotted", int(slots), elsewhere, func(slot int) {
-		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).from, maxNumber)
-		s.Want("allotted", elsewhere(slot))
-	})
 }
 
 // checkIns codes the tickets that are checked in. It sorts them by ticket number, since replicas may have the records
@@ -373,12 +404,12 @@ func (s *snapshot) moved() {
 	if s.Reads {
 		m.moved = &moved{answer: &MoveAnswer{}}
 	}
-	v := m.moved
-	s.long("move", &v.atMillis)
-	s.Bytes("move", v.key[:])
-	s.formerMap(v)
-	coder.Number(s.Coder, "orders", &v.answer.Orders, MaxHolds)
-	for _, r := range coder.List(s.Coder, "reseated", &v.answer.Reseated, MaxClaims) {
+	lastMove := m.moved
+	s.long("move", &lastMove.atMillis)
+	s.Bytes("move", lastMove.key[:])
+	s.formerMap(lastMove)
+	coder.Number(s.Coder, "orders", &lastMove.answer.Orders, MaxHolds)
+	for _, r := range coder.List(s.Coder, "reseated", &lastMove.answer.Reseated, MaxClaims) {
 		s.Bytes("reseated", r.Order[:])
 		s.Text("reseated", &r.From, MaxLabelBytes)
 		s.Text("reseated", &r.To, MaxLabelBytes)
@@ -389,12 +420,12 @@ func (s *snapshot) moved() {
 const maxMapBytes = 1 << 29
 
 // formerMap codes the plan and the snapshot of the map from before a move, each as a text.
-func (s *snapshot) formerMap(v *moved) {
+func (s *snapshot) formerMap(lastMove *moved) {
 	var plan string
 	var state bytes.Buffer
 	if !s.Reads {
-		plan = string(v.before.plan.AppendBinary(nil))
-		frozen := Frozen{state: v.before, hash: v.before.Hash()}
+		plan = string(lastMove.before.plan.AppendBinary(nil))
+		frozen := Frozen{state: lastMove.before, hash: lastMove.before.Hash()}
 		if err := frozen.Encode(&state); err != nil {
 			s.Fail("former map: " + err.Error())
 		}
@@ -411,7 +442,7 @@ func (s *snapshot) formerMap(v *moved) {
 		s.Fail("former map: " + err.Error())
 		return
 	}
-	v.before, err = Restore(decoded, bytes.NewReader(read))
+	lastMove.before, err = Restore(decoded, bytes.NewReader(read))
 	if err != nil {
 		s.Fail("former map: " + err.Error())
 	}
