@@ -40,6 +40,18 @@ func (m *Map) rememberCancelled(h *hold, d *decision) {
 	}
 }
 
+// Removal is the reason why a place left an order. Numbers are stored in snapshots: never renumber.
+type Removal uint8
+
+// The reasons.
+const (
+	RemovedCancelled Removal = 0
+	RemovedChanged   Removal = 1 // other places may have replaced it
+	RemovedSplit     Removal = 2 // it is another order's now
+	RemovedReplaced  Removal = 3 // its ticket has another place and number now
+	RemovedRepriced  Removal = 4 // only its fare has ended: the ticket stayed valid
+)
+
 // removal says when and why tickets leave an order. Its zero reason is RemovedCancelled. In a split, into is the number
 // of the order that gets the tickets. In a replacement, it is the number of the new ticket.
 type removal struct {
@@ -62,13 +74,13 @@ func (m *Map) claimOfTicket(h *hold, ticket uint32) claim {
 	if number := m.claimWithTicket(h, ticket); number != none {
 		c.place = m.claims.at(number).place
 		c.fare = m.claims.at(number).fare
-	} else {
-		// The ticket is for a slot. slotWithTicket needs the order's number, which h does not have. But the order has a
-		// first slot, and the owner of that slot is this number.
-		orderNumber := *m.owner.At(h.firstSlot)
-		c.place = m.slotWithTicket(orderNumber, h, ticket)
-		c.fare = m.fareAt(c.place)
+		return c
 	}
+
+	// The ticket is for a slot, so the order has a first slot.
+	orderNumber := *m.owner.At(h.firstSlot)
+	c.place = m.slotWithTicket(orderNumber, h, ticket)
+	c.fare = m.fareAt(c.place)
 	return c
 }
 
@@ -113,4 +125,23 @@ func (h *hold) lastCancelled() uint32 {
 		return h.position
 	}
 	return none
+}
+
+// hasRemovals reports whether any place has left an order for another reason than a cancellation.
+func (m *Map) hasRemovals() bool {
+	found := false
+	m.eachRemoved(func(c *cancelledTicket) { found = found || c.why != RemovedCancelled })
+	return found
+}
+
+// eachRemoved calls visit with each ticket that left an order, always in the same order.
+func (m *Map) eachRemoved(visit func(c *cancelledTicket)) {
+	if m.cancelled.high == 0 {
+		return
+	}
+	for number := range m.holds.high {
+		for i := m.holds.at(number).lastCancelled(); i != none; i = m.cancelled.at(i).before {
+			visit(m.cancelled.at(i))
+		}
+	}
 }

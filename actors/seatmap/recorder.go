@@ -6,7 +6,7 @@ import (
 )
 
 // This file writes the records for the journal of changes: one for each change of an event, with the places that it
-// affects. The list at Recorder defines the format, and the array lengths in the code are positions in that list.
+// affects. The comment of Recorder defines the format. recordersettings.go writes the event's settings.
 
 // Recorder collects the changes while requests are decided: one record for each revision, in bytes that are the same on
 // every replica. setSlot and moveArea note each place whose status changes, and Map.record writes the record when the
@@ -33,11 +33,11 @@ import (
 // of an array, and is written only if a field of the command or the entry's feature level calls for it.
 type Recorder struct {
 	records     []byte
-	moves       []move         // of the change that is being decided
-	replaced    []replacedMove // by that change
-	fees        []Charge       // of its hold
-	before      int64          // total of its order before the change
-	categorized int            // slots that the change has moved to another category
+	moves       []move           // of the change that is being decided
+	replaced    []replacedTicket // by that change
+	fees        []Charge         // of its hold
+	totalBefore int64            // of its order, before the change
+	categorized int              // slots that the change has moved to another category
 	// GroupHold is the group hold that the current changes belong to; zero = none.
 	GroupHold ID
 }
@@ -52,11 +52,44 @@ type move struct {
 	from     uint8 // allotment of places of an area
 }
 
-// replacedMove is a ticket as it was before it was replaced, and its number now.
-type replacedMove struct {
-	was move
-	by  uint32
+// replacedTicket is a ticket as it was before it was replaced, and its number now.
+type replacedTicket struct {
+	former    move
+	newTicket uint32
 }
+
+// The positions of the values in a record, counted from 1. An array's length is the position of its last value.
+const (
+	recordPlaces = 3 + iota
+	recordHold
+	recordBy
+	recordRequestID
+	recordSettings
+	recordGroupHold
+	recordSplitFrom
+	recordAllotment
+	recordScan
+	recordCategory
+	recordReplaced
+)
+
+// The positions at which the array of a hold can end. A partner's hold always has valuesWithAccount values.
+const (
+	holdDeadlineAt    = 5
+	holdFeesAt        = 6
+	holdMetadataAt    = 7
+	holdTotalAt       = 9
+	holdTotalBeforeAt = 10
+	valuesWithAccount = 11
+)
+
+// The positions at which the array of a place can end.
+const (
+	placePriceAt      = 6
+	placeTicketAt     = 8
+	placeTicketTypeAt = 9
+	placeAllotmentAt  = 10
+)
 
 // maxKeptRecords is how many bytes of the buffer Reset keeps for the next log entry. The records of a full entry about
 // one event take a quarter of that.
@@ -79,7 +112,7 @@ func (r *Recorder) Bytes() []byte { return r.records }
 
 // Created records the creation of an event and its caller.
 func (r *Recorder) Created(revision uint64, chart string, config *Config, by, requestID string) {
-	b := pack.AppendArray(r.records, 7) // up to the settings
+	b := pack.AppendArray(r.records, recordSettings)
 	b = pack.AppendUint(b, uint64(CauseCreated))
 	b = pack.AppendUint(b, revision)
 	b = pack.AppendArray(b, 0) // no places
@@ -92,79 +125,87 @@ func (r *Recorder) Created(revision uint64, chart string, config *Config, by, re
 // RecordTo makes r record every change from now on. nil turns recording off.
 func (m *Map) RecordTo(r *Recorder) { m.recorder = r }
 
+// noteMove adds places to the journal's record of a change that leaves their status as it is, such as a new owner.
+func (m *Map) noteMove(v move) {
+	if m.recorder != nil {
+		v.place = m.placeOf(v.place)
+		m.recorder.moves = append(m.recorder.moves, v)
+	}
+}
+
+// noteTotalBefore notes the total of an order that is about to change.
+func (m *Map) noteTotalBefore(order ID) {
+	if number, ok := m.findHold(order); ok && m.level >= feature.MoneyInChanges {
+		m.recorder.totalBefore = m.totalToPay(number)
+	}
+}
+
 // record writes the record of the change that has just got its revision. number is the hold that it is about, or none.
 // conflict is the refusal that an offline scan would have got online.
-func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Code) {
+func (m *Map) record(cause Op, number uint32, now int64, req *Request, conflict Code) {
 	r := m.recorder
 
-	// The record ends with the last value that it needs. length is that value's position in the list at Recorder.
-	length := 3 // places
+	// The record ends with the last value that it needs.
+	last := recordPlaces
 	switch {
 	case cause.scans():
-		length = 11 // scan
+		last = recordScan
 	case cause == OpCategorize:
-		length = 12 // category
+		last = recordCategory
 	case len(r.replaced) > 0:
-		length = 13 // replaced tickets
-	case q.BoxOffice != nil && q.BoxOffice.Allotment != nil:
-		length = 10 // allotment
+		last = recordReplaced
+	case req.BoxOffice != nil && req.BoxOffice.Allotment != nil:
+		last = recordAllotment
 	case cause == OpSplit || cause == OpSplitOrder:
-		length = 9 // what the hold was split off from
+		last = recordSplitFrom
 	case !r.GroupHold.IsZero():
-		length = 8 // id of the group's hold
+		last = recordGroupHold
 	case cause == OpConfigure, cause == OpMove:
-		length = 7 // settings
-	case q.RequestID != "":
-		length = 6 // request id
-	case q.By != "":
-		length = 5 // by
+		last = recordSettings
+	case req.RequestID != "":
+		last = recordRequestID
+	case req.By != "":
+		last = recordBy
 	case number != none:
-		length = 4 // hold
+		last = recordHold
 	}
 
-	b := pack.AppendArray(r.records, length)
+	b := pack.AppendArray(r.records, last)
 	b = pack.AppendUint(b, uint64(cause))
 	b = pack.AppendUint(b, m.revision)
 	b = m.appendMoves(b, r.moves, number)
-	if length > 3 {
-		b = m.appendHold(b, number, now, cause, q.Tickets)
+	if last >= recordHold {
+		b = m.appendHold(b, number, now, cause, req.Tickets)
 	}
-	if length > 4 {
-		b = pack.AppendString(b, q.By)
+	if last >= recordBy {
+		b = pack.AppendString(b, req.By)
 	}
-	if length > 5 {
-		b = pack.AppendString(b, q.RequestID)
+	if last >= recordRequestID {
+		b = pack.AppendString(b, req.RequestID)
 	}
 
 	// A record has at most one of the further values. The values before that one are nil.
-	switch length {
-	case 7:
+	for position := recordSettings; position < last; position++ {
+		b = pack.AppendNil(b)
+	}
+	switch last {
+	case recordSettings:
 		chart := ""
 		if cause == OpMove {
-			chart = q.BoxOffice.Move.Chart
+			chart = req.BoxOffice.Move.Chart
 		}
 		b = appendSettings(b, chart, m.config)
-	case 8:
-		b = pack.AppendNil(b) // settings
+	case recordGroupHold:
 		b = pack.AppendBytes(b, r.GroupHold[:])
-	case 9:
-		b = pack.AppendNil(b) // settings
-		b = pack.AppendNil(b) // id of the group's hold
-		b = m.appendFrom(b, q.ID)
-	case 10:
-		b = pack.AppendNil(b) // settings
-		b = pack.AppendNil(b) // id of the group's hold
-		b = pack.AppendNil(b) // what the hold was split off from
-		b = m.appendAllotment(b, q.BoxOffice.Allotment.Name)
-	case 11:
-		b = pack.AppendNil(b) // settings
-		b = pack.AppendNil(b) // id of the group's hold
-		b = pack.AppendNil(b) // what the hold was split off from
-		b = pack.AppendNil(b) // allotment
-		b = appendScan(b, q, conflict)
-	case 12:
-		b = r.appendCategory(b, q.BoxOffice.Category.Key)
-	case 13:
+	case recordSplitFrom:
+		b = m.appendSplitFrom(b, req.ID)
+	case recordAllotment:
+		b = m.appendAllotment(b, req.BoxOffice.Allotment.Name)
+	case recordScan:
+		b = appendScan(b, req, conflict)
+	case recordCategory:
+		b = appendCategorized(b, req.BoxOffice.Category.Key, r.categorized)
+	case recordReplaced:
 		b = m.appendReplaced(b, r.replaced, m.holds.at(number).book)
 		r.replaced = nil
 	}
@@ -173,68 +214,52 @@ func (m *Map) record(cause Op, number uint32, now int64, q *Request, conflict Co
 	r.moves = r.moves[:0]
 }
 
-// appendCategory ends the record of a change that gives slots another category. b has the record up to the request id.
-func (r *Recorder) appendCategory(b []byte, key string) []byte {
-	for range 5 { // from the settings to the scan
-		b = pack.AppendNil(b)
-	}
+// appendCategorized appends a category, and the number of slots that have moved to it.
+func appendCategorized(b []byte, key string, slots int) []byte {
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendString(b, key)
-	return pack.AppendUint(b, uint64(r.categorized))
+	return pack.AppendUint(b, uint64(slots))
 }
 
-// appendReplaced ends the record of a change that has replaced tickets. b has the record up to the request id.
-func (m *Map) appendReplaced(b []byte, replaced []replacedMove, book uint16) []byte {
-	for range 6 { // from the settings to the category
-		b = pack.AppendNil(b)
-	}
-
+// appendReplaced appends the tickets that a change has replaced.
+func (m *Map) appendReplaced(b []byte, replaced []replacedTicket, book uint16) []byte {
 	b = pack.AppendArray(b, len(replaced))
 	for i := range replaced {
 		b = pack.AppendArray(b, 2)
-		b = m.appendMove(b, &replaced[i].was, true /* ordered */, book)
-		b = pack.AppendUint(b, uint64(replaced[i].by))
+		b = m.appendMove(b, &replaced[i].former, true /* ordered */, book)
+		b = pack.AppendUint(b, uint64(replaced[i].newTicket))
 	}
 	return b
 }
 
-func appendScan(b []byte, q *Request, conflict Code) []byte {
-	scan := q.boxOffice()
+func appendScan(b []byte, req *Request, conflict Code) []byte {
+	scan := req.boxOffice()
 	b = pack.AppendString(pack.AppendArray(b, 3), scan.Gate)
 	b = pack.AppendUint(b, uint64(scan.ScannedAtMillis))
 	return pack.AppendUint(b, uint64(conflict))
 }
 
-// appendFrom appends the hold or order from which a part was split off.
-func (m *Map) appendFrom(b []byte, id ID) []byte {
+// appendSplitFrom appends the hold or order from which a part was split off.
+func (m *Map) appendSplitFrom(b []byte, id ID) []byte {
 	number, _ := m.findHold(id) // the split has just found it
 	b = pack.AppendBytes(pack.AppendArray(b, 2), id[:])
 	return pack.AppendUint(b, uint64(m.holds.at(number).state))
 }
 
-// noteTotalBefore notes the total of an order that is about to change.
-func (m *Map) noteTotalBefore(order ID) {
-	if number, ok := m.findHold(order); ok && m.level >= feature.MoneyInChanges {
-		m.recorder.before = m.totalToPay(number)
-	}
-}
-
-// valuesWithAccount is how many values the record of a partner's hold or order has.
-const valuesWithAccount = 11
-
 // valuesOfHold returns how many values the record of a hold or order has, apart from an account.
 func (m *Map) valuesOfHold(h *hold, cause Op, metadata string) int {
-	switch money := h.ordered() && m.level >= feature.MoneyInChanges && !cause.scans(); {
-	case money && cause.settles(): // up to the total before the change
-		return 10
-	case money: // up to the total
-		return 9
-	case metadata != "": // up to the metadata
-		return 7
-	case len(m.books[h.book].fees) > 0: // up to the fees
-		return 6
+	hasTotal := h.ordered() && m.level >= feature.MoneyInChanges && !cause.scans()
+	switch {
+	case hasTotal && cause.settles():
+		return holdTotalBeforeAt
+	case hasTotal:
+		return holdTotalAt
+	case metadata != "":
+		return holdMetadataAt
+	case len(m.books[h.book].fees) > 0:
+		return holdFeesAt
 	}
-	return 5 // up to the deadline
+	return holdDeadlineAt
 }
 
 // appendHold appends a hold or order. For a scan, tickets has the scanned ticket, and the metadata of the other tickets
@@ -270,18 +295,18 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 	}
 	b = pack.AppendUint(b, uint64(ttl))
 
-	if length > 5 {
+	if length >= holdFeesAt {
 		b = appendCharges(b, fees)
 	}
-	if length > 6 {
+	if length >= holdMetadataAt {
 		b = pack.AppendString(b, metadata)
 	}
-	if length > 7 {
+	if length >= holdTotalAt {
 		b = pack.AppendString(b, m.config.Currency)
 		b = pack.AppendUint(b, uint64(m.totalToPay(number)))
 	}
-	if length > 9 {
-		b = pack.AppendUint(b, uint64(m.recorder.before))
+	if length >= holdTotalBeforeAt {
+		b = pack.AppendUint(b, uint64(m.recorder.totalBefore))
 	}
 
 	// The account is the last value, so nil fills the gap before it.
@@ -308,16 +333,16 @@ func appendCharges(b []byte, fees []Charge) []byte {
 
 // appendAllotment appends an allotment's current settings, or only its name if it was deleted.
 func (m *Map) appendAllotment(b []byte, name string) []byte {
-	v := Allotment{Name: name}
-	if in, ok := m.allotments.find(name); ok {
-		v = m.allotments.list[in]
+	allotment := Allotment{Name: name}
+	if number, ok := m.allotments.find(name); ok {
+		allotment = m.allotments.list[number]
 	}
 
 	b = pack.AppendArray(b, 4)
-	b = pack.AppendString(b, v.Name)
-	b = pack.AppendUint(b, uint64(v.OpensMillis))
-	b = pack.AppendUint(b, uint64(v.ReleasesMillis))
-	return pack.AppendUint(b, uint64(v.Version))
+	b = pack.AppendString(b, allotment.Name)
+	b = pack.AppendUint(b, uint64(allotment.OpensMillis))
+	b = pack.AppendUint(b, uint64(allotment.ReleasesMillis))
+	return pack.AppendUint(b, uint64(allotment.Version))
 }
 
 // appendMoves appends the places of a change, at the prices of the hold that it is about. number may be none.
@@ -338,127 +363,56 @@ func (m *Map) appendMoves(b []byte, moves []move, number uint32) []byte {
 }
 
 // appendMove appends one place in the form that Recorder describes.
-func (m *Map) appendMove(b []byte, v *move, ordered bool, book uint16) []byte {
+func (m *Map) appendMove(b []byte, change *move, ordered bool, book uint16) []byte {
 	p := m.plan
 	kind := PlaceSeat
 	var label string
 	var category int
-	if slots := uint32(p.slots); v.place < slots {
-		label = p.Label(v.place)
-		category = m.takenIn(v.place, v.fare)
-		if p.IsTable(v.place) {
+	if p.isSlot(change.place) {
+		label = p.Label(change.place)
+		category = m.takenIn(change.place, change.fare)
+		if p.IsTable(change.place) {
 			kind = PlaceTable
 		}
 	} else {
-		area := &p.areas[v.place-slots]
+		area := &p.areas[p.areaIndex(change.place)]
 		kind = PlaceArea
 		label = area.Key
 		category = area.Category
 	}
 
-	ticketType, price := m.fareIn(book, category, v.fare)
-	if m.live != nil && !v.was.owned() && !v.is.owned() {
+	ticketType, price := m.fareIn(book, category, change.fare)
+	if m.live != nil && !change.was.owned() && !change.is.owned() {
 		// A place without an owner has no fare that keeps a live price, so it gets the price in force.
-		category = m.categoryNow(v.place)
+		category = m.categoryNow(change.place)
 		price = m.live.prices[category]
 	}
 
-	allotment := m.soldFrom(v)
-	length := 6 // up to the price
+	allotment := m.soldFrom(change)
+	length := placePriceAt
 	switch {
 	case allotment != "":
-		length = 10 // up to the allotment
+		length = placeAllotmentAt
 	case ticketType != "":
-		length = 9 // up to the ticket type
+		length = placeTicketTypeAt
 	case ordered || kind == PlaceArea:
-		length = 8 // up to the ticket
+		length = placeTicketAt
 	}
 
 	b = pack.AppendArray(b, length)
-	b = append(b, byte(v.was), byte(v.is), byte(kind)) // msgpack encodes small numbers as themselves
+	b = append(b, byte(change.was), byte(change.is), byte(kind)) // msgpack encodes small numbers as themselves
 	b = pack.AppendString(b, label)
 	b = pack.AppendString(b, p.categories[category].Key)
 	b = pack.AppendUint(b, uint64(price))
-	if length > 6 {
-		b = pack.AppendUint(b, uint64(v.quantity))
-		b = pack.AppendUint(b, uint64(v.ticket))
+	if length >= placeTicketAt {
+		b = pack.AppendUint(b, uint64(change.quantity))
+		b = pack.AppendUint(b, uint64(change.ticket))
 	}
-	if length > 8 {
+	if length >= placeTicketTypeAt {
 		b = pack.AppendString(b, ticketType)
 	}
-	if length > 9 {
+	if length >= placeAllotmentAt {
 		b = pack.AppendString(b, allotment)
 	}
 	return b
-}
-
-func appendSettings(b []byte, chart string, c *Config) []byte {
-	// An optional value is written if it is set, or if a later one is. Ticket types and fees are two values.
-	// octetOf is 1 for true, and 0 for false.
-	writesZone := c.LivePrices || c.TimeZone != ""
-	writesDoors := writesZone || c.DoorsOpenMillis > 0
-	writesTypes := writesDoors || len(c.TicketTypes)+len(c.Fees) > 0
-	optional := 2*octetOf(writesTypes) + octetOf(writesDoors) + octetOf(writesZone) + octetOf(c.LivePrices)
-
-	numbers := c.numbers()
-	b = pack.AppendArray(b, 4+len(numbers)+int(optional)) // 4: chart, name, currency, prices
-	b = pack.AppendString(b, chart)
-	b = pack.AppendString(b, c.Name)
-	b = pack.AppendString(b, c.Currency)
-	b = appendPrices(b, c.Prices)
-	for _, n := range numbers {
-		b = pack.AppendUint(b, uint64(n))
-	}
-
-	if writesTypes {
-		b = appendTypes(b, c)
-	}
-	if writesDoors {
-		b = pack.AppendUint(b, uint64(c.DoorsOpenMillis))
-	}
-	if writesZone {
-		b = pack.AppendString(b, c.TimeZone)
-	}
-	if c.LivePrices {
-		b = pack.AppendUint(b, 1)
-	}
-	return b
-}
-
-func appendPrices(b []byte, prices []CategoryPrice) []byte {
-	b = pack.AppendArray(b, len(prices))
-	for i := range prices {
-		b = pack.AppendArray(b, 2)
-		b = pack.AppendString(b, prices[i].Category)
-		b = pack.AppendUint(b, uint64(prices[i].Price))
-	}
-	return b
-}
-
-func appendTypes(b []byte, c *Config) []byte {
-	b = pack.AppendArray(b, len(c.TicketTypes))
-	for _, t := range c.TicketTypes {
-		b = pack.AppendArray(b, 4)
-		b = pack.AppendString(b, t.Key)
-		b = pack.AppendUint(b, uint64(t.Price))
-		b = appendPrices(b, t.Prices)
-		b = pack.AppendUint(b, uint64(octetOf(t.BoxOfficeOnly)))
-	}
-
-	b = pack.AppendArray(b, len(c.Fees))
-	for _, f := range c.Fees {
-		b = pack.AppendArray(b, 3)
-		b = pack.AppendString(b, f.Key)
-		b = pack.AppendUint(b, uint64(f.Per.Stored(f.PaidOnly)))
-		b = pack.AppendUint(b, uint64(f.Amount))
-	}
-	return b
-}
-
-// numbers returns all numeric settings. Their order is stored in records: only append.
-func (c *Config) numbers() []int64 {
-	return []int64{
-		c.StartsAtMillis, int64(c.State), c.SaleOpensMillis, c.SaleClosesMillis, int64(c.HoldTTLSeconds),
-		int64(c.HoldExtensions), int64(c.PlacesPerHold), int64(c.PlacesPerBuyer), int64(c.Orphans), int64(c.Buyers),
-	}
 }

@@ -148,9 +148,7 @@ func (b *priceBook) typeKeys() keyList { return keyList{len(b.types), b.typeKey}
 func (m *Map) heldTypes(h *hold) keyList {
 	var types []string
 	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
-		// Only the type is needed and not the price, so any category will do.
-		const anyCategory = 0
-		if held, _ := m.fareIn(h.book, anyCategory, m.claims.at(i).fare); !slices.Contains(types, held) {
+		if held := m.ticketTypeIn(h.book, m.claims.at(i).fare); !slices.Contains(types, held) {
 			types = append(types, held)
 		}
 	}

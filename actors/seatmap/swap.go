@@ -17,7 +17,7 @@ import (
 type swap struct {
 	place    uint32 // slot, or Plan.Slots() plus an area's index
 	quantity int32
-	was      string // the former ticket type, for places of an area
+	oldType  string // for places of an area
 	named    Fare   // the new fare, as the request names it
 	fare     uint16 // the new fare's number, set after all checks
 }
@@ -36,6 +36,12 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 		return
 	}
 
+	m.setSlotSwapsApart(number, add)
+	m.setAreaSwapsApart(h, remove, add)
+}
+
+// setSlotSwapsApart makes a swap of each added slot that the hold has already.
+func (m *Map) setSlotSwapsApart(number uint32, add *picks) {
 	// The walk goes backwards, since drop shifts the later slots.
 	for i := len(add.slots) - 1; i >= 0; i-- {
 		if slot := add.slots[i]; *m.owner.At(slot) == number {
@@ -43,7 +49,10 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 			add.drop(i)
 		}
 	}
+}
 
+// setAreaSwapsApart makes swaps of the places of areas that are removed, and added again with another fare.
+func (m *Map) setAreaSwapsApart(h *hold, remove, add *picks) {
 	for i := range add.areas {
 		for k := range remove.areas {
 			added, removed := &add.areas[i], &remove.areas[k]
@@ -52,9 +61,9 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 				continue
 			}
 
-			place := uint32(m.plan.slots) + added.area
+			place := m.plan.areaPlace(added.area)
 			add.swaps = append(add.swaps, swap{
-				place: place, quantity: quantity, was: removed.named.Type, named: added.named,
+				place: place, quantity: quantity, oldType: removed.named.Type, named: added.named,
 			})
 			added.quantity -= quantity
 			add.places -= int64(quantity)
@@ -63,9 +72,9 @@ func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
 		}
 	}
 
-	nothing := func(a areaPick) bool { return a.quantity == 0 }
-	add.areas = slices.DeleteFunc(add.areas, nothing)
-	remove.areas = slices.DeleteFunc(remove.areas, nothing)
+	isEmpty := func(a areaPick) bool { return a.quantity == 0 }
+	add.areas = slices.DeleteFunc(add.areas, isEmpty)
+	remove.areas = slices.DeleteFunc(remove.areas, isEmpty)
 }
 
 // drop removes the slot at index i of p.slots, with its named fare, and corrects the counts.
@@ -83,7 +92,7 @@ func (m *Map) swapFares(h *hold, swaps []swap) {
 	var changed []claim // these join the hold last, so that no later swap takes them again
 	for i := range swaps {
 		s := &swaps[i]
-		if s.place < uint32(m.plan.slots) {
+		if m.plan.isSlot(s.place) {
 			m.setFare(s.place, s.fare)
 			m.noteMove(m.slotMove(s.place, StatusHeld, StatusHeld)) // for the journal of changes: the place stays held
 			continue
@@ -91,7 +100,7 @@ func (m *Map) swapFares(h *hold, swaps []swap) {
 
 		// The places may be in several claims. Each part is cut out of the hold, and added again with the new fare.
 		for left := s.quantity; left > 0; {
-			c := m.takeClaimed(h, s.place, s.was, left)
+			c := m.takeClaimed(h, s.place, s.oldType, left)
 			left -= int32(c.quantity)
 			c.fare = s.fare
 			m.noteMove(c.move(StatusHeld, StatusHeld))

@@ -3,16 +3,14 @@ package seatmap
 import (
 	"slices"
 	"strconv"
-
-	"github.com/parterre/parterre/actors/pages"
 )
 
 // This file checks tickets in and out at the gate, and answers requests about single tickets. A ticket is inside while
 // it is checked in.
 //
 // A ticket is valid as long as its order has its place. Its name is the order's id and a number, so a ticket that was
-// cancelled, changed or split off is void automatically. Only the check-ins are stored. An offline scan is one that a
-// scanner made without a connection, and reports later.
+// cancelled, changed or split off is void automatically. Only the check-ins are stored (checkins.go). An offline scan
+// is one that a scanner made without a connection, and reports later.
 
 // TicketState is a ticket's state at the gate.
 type TicketState uint8
@@ -36,76 +34,6 @@ type Ticket struct {
 	Gate       string
 	// Conflict is the refusal that an offline scan would have got online.
 	Conflict Code
-}
-
-// checkIn is the record of a ticket that is inside. An unused record has atMillis 0. The ticket's number is enough to
-// name it, since no two valid tickets of an event have the same number.
-type checkIn struct {
-	atMillis int64
-	ticket   uint32
-	gate     text
-}
-
-// checkIns are the tickets that are inside. The number of a record in the slab is not part of the state hash, so it may
-// differ between replicas.
-type checkIns struct {
-	records slab[checkIn]
-	tickets pages.Index // finds a record by its ticket; derived from the records
-}
-
-// used reports whether any ticket is inside.
-func (c *checkIns) used() bool { return c.records.live() > 0 }
-
-func hashTicket(ticket uint32) uint64 { return finish(uint64(ticket)) }
-
-func (m *Map) checkInHash(number uint32) uint64 {
-	return hashTicket(m.inside.records.at(number).ticket)
-}
-
-// eachCheckIn calls visit with the number of each check-in's record, and with its hash in the index.
-func (m *Map) eachCheckIn(visit func(hash uint64, number uint32)) {
-	for number := range m.inside.records.high {
-		if m.inside.records.at(number).atMillis != 0 {
-			visit(m.checkInHash(number), number)
-		}
-	}
-}
-
-func (m *Map) findCheckIn(ticket uint32) (number uint32, ok bool) {
-	if !m.inside.used() {
-		return none, false
-	}
-	// The index yields candidates by hash, so each is compared.
-	for at := m.inside.tickets.Start(hashTicket(ticket)); ; {
-		number, ok = m.inside.tickets.Next(&at)
-		if !ok || m.inside.records.at(number).ticket == ticket {
-			return number, ok
-		}
-	}
-}
-
-// letIn notes that a ticket is inside.
-func (m *Map) letIn(ticket uint32, gate string, now int64) {
-	number := m.inside.records.take()
-	*m.inside.records.edit(number) = checkIn{atMillis: now, ticket: ticket, gate: m.text.put(gate)}
-	m.sum += m.checkInElement(number)
-	m.inside.tickets.Insert(hashTicket(ticket), number, m.eachCheckIn) // eachCheckIn refills the index if it must grow
-}
-
-// letOut removes a ticket's check-in, and reports whether it had one.
-func (m *Map) letOut(ticket uint32) bool {
-	number, inside := m.findCheckIn(ticket)
-	if !inside {
-		return false
-	}
-
-	m.sum -= m.checkInElement(number)
-	m.inside.tickets.Remove(hashTicket(ticket), number, m.checkInHash)
-	record := m.inside.records.edit(number)
-	m.text.drop(record.gate)
-	*record = checkIn{}
-	m.inside.records.give(number)
-	return true
 }
 
 // findTicket finds the order of the ticket that a request is about. If the ticket has left the order, voided is the
@@ -140,7 +68,7 @@ func (m *Map) checkIn(d *decision) Code {
 	}
 
 	scan := d.req.boxOffice()
-	code := m.entry(d, voided)
+	code := m.checkEntry(d, voided)
 	if code != CodeOK && !scan.Offline {
 		return m.refuseEntry(d, code, voided)
 	}
@@ -155,8 +83,8 @@ func (m *Map) checkIn(d *decision) Code {
 	return CodeOK
 }
 
-// entry returns CodeOK if a ticket can be checked in now, or else the code of the refusal. voided is from findTicket.
-func (m *Map) entry(d *decision, voided uint32) Code {
+// checkEntry returns CodeOK if a ticket can be checked in now, or else a refusal. voided is from findTicket.
+func (m *Map) checkEntry(d *decision, voided uint32) Code {
 	_, inside := m.findCheckIn(d.req.Tickets[0])
 	switch {
 	case voided != none:
@@ -261,15 +189,15 @@ func (m *Map) checkOutside(d *decision, h *hold, tickets []uint32) Code {
 	return CodeOK
 }
 
-// eachTicket calls show with each place of an order and its ticket.
-func (m *Map) eachTicket(h *hold, show func(place, ticket uint32)) {
+// eachTicket calls visit with each place of an order and its ticket.
+func (m *Map) eachTicket(h *hold, visit func(place, ticket uint32)) {
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		show(slot, m.ticketOf(slot))
+		visit(slot, m.ticketOf(slot))
 	}
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		for i := range uint32(c.quantity) {
-			show(c.place, c.ticket+i)
+			visit(c.place, c.ticket+i)
 		}
 	}
 }
@@ -301,40 +229,11 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 	}
 
 	h := m.holds.at(r.hold)
-	number := req.Tickets[0]
-	_, voided, _ := m.findTicket(req) // the receipt is a success, so the ticket is known
 	ans.ID = h.id
 	ans.State = h.state
 
-	// The receipt of a scan keeps the conflict in extensionsLeft, for which an order has no use.
-	t := &Ticket{State: TicketValid, Conflict: Code(r.extensionsLeft), Place: Place{Quantity: 1, Ticket: number}}
-	var place uint32
-	var fare uint16
-	switch claim := m.claimWithTicket(h, number); {
-	case voided != none:
-		c := m.cancelled.at(voided)
-		t.State = TicketVoid
-		t.Why = c.why
-		place = c.place
-		fare = c.fare
-	case claim != none:
-		c := m.claims.at(claim)
-		place = c.place
-		fare = c.fare
-	default:
-		place = m.slotWithTicket(r.hold, h, number)
-		fare = m.fareAt(place)
-	}
-	m.describePlace(&t.Place, place, h.book, fare)
-	t.Place.Price = 0 // the staff at the gate need not know it
-
-	// A place that was passed on keeps its number. Its check-in belongs to the ticket of the order that has it now.
-	if record, inside := m.findCheckIn(number); inside && voided == none {
-		c := m.inside.records.at(record)
-		t.State = TicketInside
-		t.AtMillis = c.atMillis
-		t.Gate = m.text.get(c.gate)
-	}
+	t := m.describeTicket(r.hold, req)
+	t.Conflict = r.scanConflict()
 	if req.Op.scans() {
 		t.AtMillis = r.atMillis
 		t.Gate = req.boxOffice().Gate
@@ -348,40 +247,44 @@ func (m *Map) answerTicket(r *receipt, req *Request, ans *Answer) {
 	ans.Metadata = metadataWith(m.metadataOf(r.hold), req.Tickets)
 }
 
-// checkInElement returns what a check-in adds to the state hash. fold and finish are the steps of the hash function
-// (hash.go).
-func (m *Map) checkInElement(number uint32) uint64 {
-	c := m.inside.records.at(number)
-	x := fold(fold(seedCheckIn, uint64(c.ticket)), uint64(c.atMillis))
-	return finish(fold(x, hashText(m.text.get(c.gate))))
+// describeTicket returns the ticket that a request is about, as it is now. The order must have it, or have had it.
+func (m *Map) describeTicket(order uint32, req *Request) *Ticket {
+	h := m.holds.at(order)
+	ticket := req.Tickets[0]
+	_, voided, _ := m.findTicket(req)
+
+	t := &Ticket{State: TicketValid, Place: Place{Quantity: 1, Ticket: ticket}}
+	place, fare := m.placeOfTicket(order, ticket, voided)
+	m.describePlace(&t.Place, place, h.book, fare)
+	t.Place.Price = 0 // the staff at the gate need not know it
+
+	// A place that was passed on keeps its number. Its check-in belongs to the ticket of the order that has it now.
+	if voided != none {
+		t.State = TicketVoid
+		t.Why = m.cancelled.at(voided).why
+		return t
+	}
+	if number, inside := m.findCheckIn(ticket); inside {
+		record := m.inside.records.at(number)
+		t.State = TicketInside
+		t.AtMillis = record.atMillis
+		t.Gate = m.text.get(record.gate)
+	}
+	return t
 }
 
-func (m *Map) recomputeSumOfCheckIns() (sum uint64) {
-	m.eachCheckIn(func(_ uint64, number uint32) { sum += m.checkInElement(number) })
-	return sum
-}
-
-// checkCheckIns checks that every check-in has a valid ticket.
-func (m *Map) checkCheckIns() error {
-	good := map[uint32]bool{}
-	if m.inside.used() {
-		for number := range m.holds.high {
-			if h := m.holds.at(number); h.state == HoldConfirmed {
-				m.eachTicket(h, func(_, ticket uint32) { good[ticket] = true })
-			}
-		}
+// placeOfTicket returns the place and fare of an order's ticket. voided is from findTicket.
+func (m *Map) placeOfTicket(order, ticket, voided uint32) (place uint32, fare uint16) {
+	if voided != none {
+		c := m.cancelled.at(voided)
+		return c.place, c.fare
 	}
 
-	var found uint32
-	var err error
-	m.eachCheckIn(func(_ uint64, number uint32) {
-		found++
-		if ticket := m.inside.records.at(number).ticket; !good[ticket] {
-			err = broken("ticket %d is inside and not good", ticket)
-		}
-	})
-	if found != m.inside.records.live() {
-		return broken("%d tickets are inside, counted %d", found, m.inside.records.live())
+	h := m.holds.at(order)
+	if number := m.claimWithTicket(h, ticket); number != none {
+		c := m.claims.at(number)
+		return c.place, c.fare
 	}
-	return err
+	slot := m.slotWithTicket(order, h, ticket)
+	return slot, m.fareAt(slot)
 }

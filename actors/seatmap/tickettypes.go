@@ -3,12 +3,10 @@ package seatmap
 import (
 	"cmp"
 	"slices"
-	"strconv"
 )
 
-// This file checks the fares that a request names, and the total that it expects to pay. Both are fields of
-// BoxOfficeRequest. A Fare is a ticket type and, rarely, a price of its own. The zero Fare is the first ticket type at
-// its list price.
+// This file checks the fares that a request names in its BoxOfficeRequest. A Fare is a ticket type and, rarely, a
+// price of its own. The zero Fare is the first ticket type at its list price.
 //
 // The places that a request takes are collected in a value of the type picks (picks.go). Their fares go through three
 // steps:
@@ -18,8 +16,6 @@ import (
 //     tickets of each type it wants.
 //  3. After all other checks, numberFares looks each fare up in the event's table of fares, or adds it there. The hold
 //     keeps only the fare's number in that table.
-//
-// The functions from expectsTotal on are about the expected total.
 
 // TypeQuantity is a number of tickets of one type.
 type TypeQuantity struct {
@@ -56,18 +52,20 @@ const (
 
 // fareOfArea returns the fare that a request names for an area that it adds, or the ticket type for one that it
 // removes. a must point to element i of r.Add.Areas or of r.Remove.Areas, and not to a copy.
-func (r *Request) fareOfArea(a *AreaQuantity, i int) (fare Fare) {
+func (r *Request) fareOfArea(a *AreaQuantity, i int) Fare {
 	b := r.BoxOffice
-	switch {
-	case b == nil:
-	case i < len(r.Remove.Areas) && a == &r.Remove.Areas[i]: // the address tells Remove from Add
-		if i < len(b.RemovedTypes) {
-			fare.Type = b.RemovedTypes[i]
-		}
-	case i < len(b.AreaFares):
-		fare = b.AreaFares[i]
+	if b == nil {
+		return Fare{}
 	}
-	return fare
+
+	isRemoved := i < len(r.Remove.Areas) && a == &r.Remove.Areas[i]
+	switch {
+	case isRemoved && i < len(b.RemovedTypes):
+		return Fare{Type: b.RemovedTypes[i]}
+	case !isRemoved && i < len(b.AreaFares):
+		return b.AreaFares[i]
+	}
+	return Fare{}
 }
 
 // nameFares checks the fares of the places in Add against a price list, and stores them in add. All places must have
@@ -109,20 +107,20 @@ func (m *Map) nameFares(d *decision, add *picks, book uint16, prefix string) Cod
 
 var selectionParts = [...]string{"seats", "tables", "areas"}
 
-// checkFare checks that a fare's ticket type exists, and that the caller may use that type and set a price. at is the
+// checkFare checks that a fare's ticket type exists, and that the caller may use that type and set a price. path is the
 // place's field in the request, which a refusal names.
-func (m *Map) checkFare(d *decision, book uint16, fare *Fare, at string) Code {
+func (m *Map) checkFare(d *decision, book uint16, fare *Fare, path string) Code {
 	b := &m.books[book]
 	number := b.typeNumber(fare.Type)
 	switch {
 	case number < 0:
-		return d.invalid(at+".type", ReasonUnknownType)
+		return d.invalid(path+".type", ReasonUnknownType)
 	case number > 0 && b.types[number].BoxOfficeOnly && !d.req.Overrides():
-		return d.invalid(at+".type", "is for the box office: it needs override")
+		return d.invalid(path+".type", "is for the box office: it needs override")
 	case fare.Price.Said() && !d.req.Overrides() && !d.req.BoxOffice.MayPrice:
-		return d.invalid(at+".price", ReasonOwnPrice)
+		return d.invalid(path+".price", ReasonOwnPrice)
 	case fare.Price < 0 || fare.Price.Units() > MaxPriceMinorUnits:
-		return d.invalid(at+".price", wantPrice)
+		return d.invalid(path+".price", wantPrice)
 	}
 	return CodeOK
 }
@@ -130,21 +128,21 @@ func (m *Map) checkFare(d *decision, book uint16, fare *Fare, at string) Code {
 // checkParty checks the ticket types of a best-available request. Each must be allowed and be named once, and their
 // quantities must add up to the number of seats that the request wants.
 func (m *Map) checkParty(d *decision, book uint16) Code {
-	const at = "best_available.types"
+	const path = "best_available.types"
 	party := d.req.BoxOffice.PartyTypes
 	var places int64
 	for i, t := range party {
-		if code := m.checkFare(d, book, &Fare{Type: t.Type}, at+"."+t.Type); code != CodeOK {
+		if code := m.checkFare(d, book, &Fare{Type: t.Type}, path+"."+t.Type); code != CodeOK {
 			return code
 		}
 		if t.Quantity < 1 || slices.ContainsFunc(party[:i], func(u TypeQuantity) bool { return u.Type == t.Type }) {
-			return d.invalid(at+"."+t.Type, "want each type once, and one ticket at least")
+			return d.invalid(path+"."+t.Type, "want each type once, and one ticket at least")
 		}
 		places += int64(t.Quantity)
 	}
 
 	if len(party) > 0 && places != int64(d.req.BestAvailable.Quantity) {
-		return d.invalid(at, "want as many as the quantity")
+		return d.invalid(path, "want as many as the quantity")
 	}
 	return CodeOK
 }
@@ -206,9 +204,9 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 	})
 }
 
-// eachPickedFare calls show for each slot, area and swap in p. show gets the fare that the place would have in a hold,
-// and the field of p that is to store the fare's number. liveprices.go explains what such a keptFare has.
-func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, number *uint16)) {
+// eachPickedFare calls visit for each slot, area and swap in p, with the fare that the place would have in a hold, and
+// the field of p that is to store the fare's number. liveprices.go explains what such a keptFare has.
+func (m *Map) eachPickedFare(p *picks, book uint16, visit func(fare keptFare, number *uint16)) {
 	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...) // one zero for each slot
 	var fare keptFare
 	for i, slot := range p.slots {
@@ -216,16 +214,15 @@ func (m *Map) eachPickedFare(p *picks, book uint16, show func(fare keptFare, num
 		if i == 0 || len(p.named) > 0 || !m.plan.sameCategories(slot, p.slots[i-1]) {
 			fare = m.joiningFare(book, slot, p.namedAt(i))
 		}
-		show(fare, &p.fares[i])
+		visit(fare, &p.fares[i])
 	}
 
-	// Areas are numbered after the slots here, so that one number can name a slot or an area.
 	for i := range p.areas {
 		a := &p.areas[i]
-		show(m.joiningFare(book, uint32(m.plan.slots)+a.area, a.named), &a.fare)
+		visit(m.joiningFare(book, m.plan.areaPlace(a.area), a.named), &a.fare)
 	}
 	for i := range p.swaps { // places that the hold keeps with another fare
-		show(m.swappedFare(book, &p.swaps[i]), &p.swaps[i].fare)
+		visit(m.swappedFare(book, &p.swaps[i]), &p.swaps[i].fare)
 	}
 }
 
@@ -235,69 +232,4 @@ func (b *priceBook) plainest(fare Fare) Fare {
 		fare.Type = ""
 	}
 	return fare
-}
-
-// expectsTotal reports whether a request states its expected total. If the real total differs, nothing changes, and the
-// answer has the real total. For a group's request the partition checks this, since only it knows the sum.
-func (r *Request) expectsTotal() bool { return r.BoxOffice != nil && r.BoxOffice.ExpectedTotal.Said() }
-
-// CheckTotal returns a refusal if the request expects a different total, or else OK.
-func (r *Request) CheckTotal(total int64) Answer {
-	if !r.expectsTotal() || r.BoxOffice.ExpectedTotal.Units() == total {
-		return Answer{}
-	}
-	reason := "It costs " + strconv.FormatInt(total, 10) + " minor units in all."
-	return Answer{Code: CodeTotalMismatch, Total: total, Reason: reason}
-}
-
-// checkTotal applies CheckTotal to a decision. A refusal puts the real total into the answer.
-func (d *decision) checkTotal(total int64) Code {
-	refusal := d.req.CheckTotal(total)
-	if refusal.Code != CodeOK {
-		d.ans.Total = refusal.Total
-		d.ans.Reason = refusal.Reason
-	}
-	return refusal.Code
-}
-
-// checkHoldTotal checks the total of a hold that is to be paid, even if it has expired. It passes a part of a group's
-// request, whose expected total is that of all parts.
-func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
-	if !d.req.expectsTotal() || d.req.Group != GroupNone {
-		return CodeOK
-	}
-	return d.checkTotal(m.totalAfter(d.req, number))
-}
-
-// totalAfter returns the total that a hold would have after a confirmation, which may waive the fees per order. If the
-// hold is an order already, it keeps its fees.
-func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
-	total := m.totalToPay(number)
-	if confirm.WaivesOrderFees() && !m.holds.at(number).ordered() {
-		// The order will not have the fees per order, so they are subtracted. totalToPay has just listed all fees.
-		for _, fee := range m.scratch.priced.Fees {
-			if fee.Per == FeePerOrder {
-				total -= fee.Amount
-			}
-		}
-	}
-	return total
-}
-
-// totalToPay returns the total of a hold or order, and leaves its places and fees in m.scratch.priced.
-func (m *Map) totalToPay(number uint32) int64 {
-	// The total is computed as in every real answer. Answers are built from receipts, so this one is made up: it asks
-	// for the hold's present places, or for its last places if it has expired.
-	h := m.holds.at(number)
-	shown := receipt{hold: number, state: HoldHeld, about: h.epoch} // about is the epoch whose places are listed
-	if h.state == HoldExpired {
-		shown.about-- // its places are in the roster of the epoch before it expired
-	} else if h.ordered() { // a fee may remain due for tickets that were removed
-		shown.state = h.state
-	}
-
-	priced := &m.scratch.priced
-	priced.Reset()
-	m.answer(&shown, priced, &withoutHistory) // a limit that lists no removed tickets
-	return priced.Total
 }

@@ -15,13 +15,30 @@ import (
 //   - changedOrderTotal is for a change of an order. Its tickets leave by number, so it needs no quote: it subtracts
 //     their prices from a running sum.
 //
-// Each total is the prices of the places, plus the fees. A feeBase counts the tickets from which appendFees computes
-// those fees.
-//
-// Picks (p, add, remove) are the places that a request names, after their names were looked up. A place is a slot, or
-// plan.slots plus an area's index. A hold has a chain of slots, and a chain of claims, each of which counts places of
-// one area with one fare. A fare is a ticket type, perhaps with a price of its own. Otherwise the price comes from the
-// hold's book, the version of the price list that the hold uses.
+// Each total is the prices of the places, plus the fees. A fare is a ticket type, perhaps with a price of its own.
+// Otherwise the price comes from the hold's book, the version of the price list that the hold uses.
+
+// priceSum adds up the prices of places, and counts the tickets on which fees are charged.
+type priceSum struct {
+	prices  int64
+	tickets feeBase
+}
+
+// add adds places at one price. A negative quantity takes places out.
+func (s *priceSum) add(price, quantity int64) {
+	s.prices += price * quantity
+	s.tickets.add(price, quantity)
+}
+
+// totalWithFees returns a sum of prices plus the fees that a hold or order would pay for those places.
+func (m *Map) totalWithFees(h *hold, sum priceSum) int64 {
+	total := sum.prices
+	var fees [MaxFees]Charge
+	for _, fee := range m.appendFees(fees[:0], h, sum.tickets) {
+		total += fee.Amount
+	}
+	return total
+}
 
 // quote is a draft of the places that a hold would have after a request. Changing it leaves the hold as it is. Its
 // lines keep the order of the hold's claims, since places leave an area newest first.
@@ -83,64 +100,51 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	// Change the fares, take out the places that leave areas, and add the new places.
 	q.swapFares(add.swaps)
 	for _, a := range remove.areas {
-		q.take(uint32(m.plan.slots)+a.area, a.named.Type, a.quantity)
+		q.take(m.plan.areaPlace(a.area), a.named.Type, a.quantity)
 	}
 	return d.checkTotal(q.totalWith(add))
 }
 
-// changedOrderTotal returns the total that an order would have after a change. leaving has the numbers of the tickets
-// that leave it, and add has the places that join it. swaps says which new seat stands in for which old seat.
-// replaced has the tickets that get another place or fare; these are not in leaving.
+// changedOrderTotal returns the total that an order would have after a change.
 //
 // For example, an order has two seats at 30, and the fees are 1 for each ticket and 2 for the order. One seat leaves,
 // and two standing places at 10 join. The prices are 60 - 30 + 20 = 50. The fees for three tickets are 3 + 2, so the
 // total is 55.
-func (m *Map) changedOrderTotal(
-	h *hold, leaving []uint32, add *picks, swaps []swapped, replaced []replacing,
-) (total int64) {
-	var charged feeBase
-	count := func(place uint32, fare keptFare, quantity int64) {
-		price := m.priceWith(h.book, place, fare)
-		total += price * quantity
-		charged.add(price, quantity)
-	}
+func (m *Map) changedOrderTotal(change *orderChange) int64 {
+	h := change.order
+	var sum priceSum
+	add := func(place uint32, fare keptFare, quantity int64) { sum.add(m.priceWith(h.book, place, fare), quantity) }
+	subtract := func(ticket claim) { add(ticket.place, m.fares.at(ticket.fare), -1) }
 
 	// Start with the order as it is. A fee for paid tickets stays due even if the change removes them all, so hadPaid
 	// is settled before any ticket leaves.
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		count(slot, m.fares.at(m.fareAt(slot)), 1)
+		add(slot, m.fares.at(m.fareAt(slot)), 1)
 	}
 	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 		c := m.claims.at(i)
-		count(c.place, m.fares.at(c.fare), int64(c.quantity))
+		add(c.place, m.fares.at(c.fare), int64(c.quantity))
 	}
-	charged.hadPaid = charged.paid > 0 || m.owesForPaidTicket(h, h.epoch)
+	sum.tickets.hadPaid = sum.tickets.paid > 0 || m.owesForPaidTicket(h, h.epoch)
 
-	// A quantity of -1 takes a ticket out of the total.
-	for _, ticket := range leaving {
-		c := m.claimOfTicket(h, ticket)
-		count(c.place, m.fares.at(c.fare), -1)
+	for _, ticket := range change.ending {
+		subtract(m.claimOfTicket(h, ticket))
 	}
-	for _, r := range replaced {
-		count(r.was.place, m.fares.at(r.was.fare), -1)
-		if !r.moves() { // otherwise its new place is in add
-			count(r.to, r.fare, 1)
+	for _, r := range change.replaced {
+		subtract(r.was)
+		if !r.moves() { // otherwise its new place is in change.add
+			add(r.to, r.fare, 1)
 		}
 	}
 
-	// Add the places that join the order.
-	for i, slot := range add.slots {
-		count(slot, m.fareInOrder(h, slot, add.namedAt(i), swaps, replaced), 1)
+	for i, slot := range change.add.slots {
+		add(slot, m.fareOfAddedSlot(change, i), 1)
 	}
-	for _, a := range add.areas {
-		place := uint32(m.plan.slots) + a.area
-		count(place, m.fareNow(h.book, place, a.named), int64(a.quantity))
+	for _, a := range change.add.areas {
+		place := m.plan.areaPlace(a.area)
+		add(place, m.fareNow(h.book, place, a.named), int64(a.quantity))
 	}
-
-	for _, fee := range m.appendFees(nil, h, charged) {
-		total += fee.Amount
-	}
-	return total
+	return m.totalWithFees(h, sum)
 }
 
 // swapFares changes the fares of the quote's places, as Map.swapFares does for a hold. A swap here keeps its place, and
@@ -148,7 +152,7 @@ func (m *Map) changedOrderTotal(
 func (q *quote) swapFares(swaps []swap) {
 	var changed []quoteLine
 	for _, s := range swaps {
-		for _, line := range q.take(s.place, s.was, s.quantity) {
+		for _, line := range q.take(s.place, s.oldType, s.quantity) {
 			line.fare = q.m.swappedFare(q.hold.book, &s)
 			changed = append(changed, line)
 		}
@@ -192,40 +196,30 @@ func (q *quote) take(place uint32, ticketType string, quantity int32) (taken []q
 }
 
 // totalWith returns the total of the quote's places, of further places that join them, and of the fees.
-func (q *quote) totalWith(joining *picks) (total int64) {
+func (q *quote) totalWith(joining *picks) int64 {
 	m := q.m
 	book := q.hold.book
-	charged := feeBase{held: true}
-	add := func(price int64, quantity int32) {
-		total += price * int64(quantity)
-		charged.add(price, int64(quantity))
-	}
-
+	sum := priceSum{tickets: feeBase{held: true}}
 	for _, line := range q.lines {
-		add(m.priceWith(book, line.place, line.fare), line.quantity)
+		sum.add(m.priceWith(book, line.place, line.fare), int64(line.quantity))
 	}
 
 	// Further places cost the live prices if there are any, and otherwise the prices of the hold's own list.
 	offered := cmp.Or(m.live, &m.books[book])
 	for i, slot := range joining.slots {
-		add(offered.priceOf(m.plan.CategoryOf(slot), joining.namedAt(i)), 1)
+		sum.add(offered.priceOf(m.plan.CategoryOf(slot), joining.namedAt(i)), 1)
 	}
 	for _, a := range joining.areas {
-		add(offered.priceOf(m.categoryNow(uint32(m.plan.slots)+a.area), a.named), a.quantity)
+		sum.add(offered.priceOf(m.categoryNow(m.plan.areaPlace(a.area)), a.named), int64(a.quantity))
 	}
-
-	var fees [MaxFees]Charge
-	for _, fee := range m.appendFees(fees[:0], q.hold, charged) {
-		total += fee.Amount
-	}
-	return total
+	return m.totalWithFees(q.hold, sum)
 }
 
 // priceWith returns the price of a place with a fare in a price list.
 func (m *Map) priceWith(book uint16, place uint32, fare keptFare) int64 {
 	b := &m.books[book]
 	switch {
-	case place >= uint32(m.plan.slots): // an area
+	case !m.plan.isSlot(place):
 		return b.priceOf(m.categoryNow(place), fare.Fare)
 	case fare.category != 0: // the fare has the category that was bought, plus one
 		return b.priceOf(int(fare.category)-1, fare.Fare)
