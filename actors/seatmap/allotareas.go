@@ -4,23 +4,7 @@ package seatmap
 // allotment normally takes a number of free places. The filter Where.Areas takes all places instead, also held and sold
 // ones: their claims move along, so that the places return to the new allotment when they become free.
 //
-// A share is one allotment's part of one area. A claim names a share: its place is the number of slots plus the share's
-// number. The arguments from and to, and a share's field in, are numbers of allotments.
-
-// namesAreasOnly reports whether w names areas and has no condition for seats.
-func (w *Where) namesAreasOnly() bool {
-	return len(w.Areas) > 0 && len(w.Sections)+len(w.Categories)+len(w.Rows) == 0 && !w.Accessible
-}
-
-// wholeAreas returns, for each area of the plan, whether w names it. It returns nil if w names no area. prefix begins
-// the name of the field that a refusal reports.
-func (m *Map) wholeAreas(d *decision, w *Where, prefix string) (marks []bool, code Code) {
-	if w == nil {
-		return nil, CodeOK
-	}
-	key := func(i int) string { return m.plan.areas[i].Key }
-	return markNamed(d, w.Areas, len(m.plan.areas), key, prefix+"where.areas")
-}
+// A share is one allotment's part of one area (allotshares.go), and a claim names a share.
 
 // moveWholeAreas moves all places that the allotment from has in the marked areas to the allotment to. Expired holds
 // keep their old claims, so that a late payment gets no place that has moved.
@@ -31,7 +15,7 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 
 	// First the free places, and then the claims of the live holds and orders.
 	for area, marked := range marks {
-		if free := m.allotments.freeIn(uint32(area), from); marked && free > 0 {
+		if free := m.allotments.unownedIn(uint32(area), from); marked && free > 0 {
 			m.allotArea(uint32(area), from, to, free)
 			changed = true
 		}
@@ -43,8 +27,7 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 			continue
 		}
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
-			shareNumber := m.claims.at(i).place - uint32(m.plan.slots)
-			share := *m.allotments.shares.At(shareNumber)
+			share := *m.claimedShare(m.claims.at(i))
 			if share.in == from && marks[share.area] {
 				m.moveClaim(i, share.area, to)
 				changed = true
@@ -58,10 +41,7 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 
 // moveClaim turns a claim on an area into a claim on an allotment's share of that area.
 func (m *Map) moveClaim(number, area uint32, to uint8) {
-	share, ok := m.allotments.shareOf(area, to)
-	if !ok {
-		share = m.makeShare(area, to)
-	}
+	share := m.useShare(area, to)
 
 	// The state hash loses the claim's old element, and gets its new one.
 	m.sum -= m.claimElement(number)

@@ -4,11 +4,10 @@ package seatmap
 // 64-bit word into a hash, pair makes such a word of two 32-bit numbers, and finish completes the hash. An empty record
 // has the element 0, so that it counts like a record that does not exist.
 //
-// A share counts the free places that one allotment has in one standing area. A variable or field "in" is the number of
-// an allotment; openPlaces is the number of the places in no allotment. A vacant number or share is unused.
+// A share is one allotment's part of one standing area (allotshares.go). A vacant number or share is unused.
 
 func (v *Allotment) element(number uint8) uint64 {
-	if v.Name == "" {
+	if v.isVacant() {
 		return 0
 	}
 	x := fold(fold(seedAllotment, uint64(number)), hashText(v.Name))
@@ -34,8 +33,8 @@ func (v *areaShare) element(number uint32) uint64 {
 
 // recomputeSum computes the sum of all elements from scratch.
 func (a *allotments) recomputeSum(p *Plan) (sum uint64) {
-	for in := range a.list {
-		sum += a.list[in].element(uint8(in))
+	for allotment := range a.list {
+		sum += a.list[allotment].element(uint8(allotment))
 	}
 	for slot := range uint32(p.slots) {
 		sum += a.slots.At(slot).element(slot)
@@ -75,29 +74,28 @@ func (a *allotments) checkList() error {
 		return broken("open places are %+v, blocked ones %+v", a.list[openPlaces], a.list[blockedPlaces])
 	}
 
-	for in := range a.list {
-		v := &a.list[in]
-		isDuplicate := v.Name != "" && a.numberOf(v.Name) != in
-		isLeftOver := v.Name == "" && *v != (Allotment{})
+	for number := range a.list {
+		settings := &a.list[number]
+		isDuplicate := !settings.isVacant() && a.numberOf(settings.Name) != number
+		isLeftOver := settings.isVacant() && *settings != (Allotment{})
 		if isDuplicate || isLeftOver {
-			return broken("allotment %d is %+v", in, *v)
+			return broken("allotment %d is %+v", number, *settings)
 		}
 	}
 	return nil
 }
 
-// checkAllotted checks that each slot is in an allotment that exists. at.from is the allotment that the slot's owner
-// took it from. Without an owner, it must equal at.in, and the status must be the one that a.idle gives for that
-// allotment: free if everybody may take its places, else blocked.
+// checkAllotted checks that each slot is in an allotment that exists, and was taken from one that exists. An unowned
+// slot must have the status of its allotment, and must not remember another one.
 func (m *Map) checkAllotted() error {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
-		at := *a.slots.At(slot)
+		seat := *a.slots.At(slot)
 		status := *m.status.At(slot)
-		exist := a.list[at.in].Name != "" && a.list[at.from].Name != ""
+		bothExist := !a.list[seat.in].isVacant() && !a.list[seat.from].isVacant()
 		unowned := status == StatusFree || status == StatusBlocked
-		if !exist || (unowned && (at.from != at.in || status != a.idle(at.in))) {
-			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, at.in, at.from)
+		if !bothExist || (unowned && (seat.from != seat.in || status != a.idle(seat.in))) {
+			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, seat.in, seat.from)
 		}
 	}
 	return nil
@@ -108,24 +106,25 @@ func (m *Map) checkShares() error {
 	a := m.allotments
 	areas := uint32(len(m.plan.areas))
 
-	// free counts each area's places without an owner, by the status that their allotment gives them: free or blocked.
-	free := make([]tally, areas)
+	// Count each area's unowned places, by the status that their allotment gives them: free or blocked.
+	unowned := make([]tally, areas)
 	for number := range a.high {
-		s := a.shares.At(number)
-		if number >= areas && *s == (areaShare{}) {
+		share := a.shares.At(number)
+		if number >= areas && *share == (areaShare{}) {
 			continue // vacant; the first shares, one for each area, always exist even if they are all zero
 		}
 
-		found, ok := a.shareOf(s.area, s.in)
-		if !ok || found != number || a.list[s.in].Name == "" || s.free < 0 {
-			return broken("share %d is %+v", number, *s)
+		found, ok := a.shareOf(share.area, share.in)
+		if !ok || found != number || a.list[share.in].isVacant() || share.free < 0 {
+			return broken("share %d is %+v", number, *share)
 		}
-		free[s.area][a.idle(s.in)] += s.free
+		unowned[share.area][a.idle(share.in)] += share.free
 	}
 
-	for i := range free {
-		if at := m.areas.At(uint32(i)); at.Free != free[i][StatusFree] || at.Blocked != free[i][StatusBlocked] {
-			return broken("area %d is %+v, its shares %v", i, *at, free[i])
+	for i := range unowned {
+		area := m.areas.At(uint32(i))
+		if area.Free != unowned[i][StatusFree] || area.Blocked != unowned[i][StatusBlocked] {
+			return broken("area %d is %+v, its shares %v", i, *area, unowned[i])
 		}
 	}
 	return nil
@@ -141,7 +140,7 @@ func (m *Map) checkShareClaims() error {
 		if c.quantity == 0 || c.place < first {
 			continue
 		}
-		if m.allotments.shares.At(c.place-uint32(m.plan.slots)).in == openPlaces {
+		if m.claimedShare(c).in == openPlaces {
 			return broken("claim %d is on share %d, which is vacant", number, c.place)
 		}
 	}

@@ -7,9 +7,8 @@ import (
 
 // This file has what a View, the immutable copy of an event's places, shows about allotments.
 //
-// A variable "in" is an allotment's number. Two numbers are fixed: openPlaces, for the places in no allotment, and
-// blockedPlaces. A place without an owner has the status free if everybody may take it, and else the status blocked. An
-// event's allotments are nil until a request names one.
+// A place without an owner has the status free if everybody may take it, and else the status blocked. An event's
+// allotments are nil until a request names one. Until then it has only openPlaces and blockedPlaces.
 
 // AllotmentPlaces is an allotment, and how many places are in it. Free counts the places without an owner.
 type AllotmentPlaces struct {
@@ -25,10 +24,11 @@ func (p *View) Allotments() []AllotmentPlaces {
 	}
 
 	var all []AllotmentPlaces
-	for in := int(blockedPlaces); in < len(p.allotments.list); in++ {
-		if v := p.allotments.list[in]; v.Name != "" { // an entry without a name is an unused number
-			c := p.allotments.counts[in].counts()
-			all = append(all, AllotmentPlaces{Allotment: v, Free: c.Free + c.Blocked, Held: c.Held, Sold: c.Sold})
+	for number := int(blockedPlaces); number < len(p.allotments.list); number++ {
+		if settings := p.allotments.list[number]; !settings.isVacant() {
+			c := p.allotments.counts[number].counts()
+			unowned := c.Free + c.Blocked
+			all = append(all, AllotmentPlaces{Allotment: settings, Free: unowned, Held: c.Held, Sold: c.Sold})
 		}
 	}
 
@@ -47,8 +47,8 @@ func (p *View) HasAllotment(name string) bool {
 func (p *View) TakingFrom(names []string) *View {
 	var set allotmentSet
 	for _, name := range names {
-		if in, ok := p.allotments.find(name); ok {
-			set.add(in)
+		if allotment, ok := p.allotments.find(name); ok {
+			set.add(allotment)
 		}
 	}
 	if set == (allotmentSet{1 << openPlaces}) { // the set, a bitmap, has only the open places
@@ -59,24 +59,24 @@ func (p *View) TakingFrom(names []string) *View {
 	shown := *p
 	m := Map{plan: p.plan, status: p.status.Own(), areas: p.areas.Own(), tallies: p.tallies.Own()}
 	for slot := range uint32(p.plan.slots) {
-		was := *p.status.At(slot)
-		if was != StatusFree && was != StatusBlocked {
+		oldStatus := *p.status.At(slot)
+		if oldStatus != StatusFree && oldStatus != StatusBlocked {
 			continue
 		}
 
-		is := StatusBlocked
-		if set.takes(was, p.allotments.inOf(slot, was)) {
-			is = StatusFree
+		newStatus := StatusBlocked
+		if set.takes(oldStatus, p.allotments.allotmentOf(slot, oldStatus)) {
+			newStatus = StatusFree
 		}
-		if is != was {
-			m.moveTally(p.plan.CategoryOf(slot), p.plan.SectionOf(slot), was, is, 1)
-			*m.status.Edit(slot) = is
+		if newStatus != oldStatus {
+			m.moveTally(p.plan.CategoryOf(slot), p.plan.SectionOf(slot), oldStatus, newStatus, 1)
+			*m.status.Edit(slot) = newStatus
 		}
 	}
 
-	for area, free := range p.freeIn(&set) {
+	for area, free := range p.takeableByArea(&set) {
 		more := free - p.areas.At(uint32(area)).Free // negative if fewer places are free than in p
-		m.moveStatus(m.moveOf(uint32(area), StatusBlocked, StatusFree, more))
+		m.moveStatus(m.areaChange(uint32(area), StatusBlocked, StatusFree, more))
 	}
 
 	shown.status = m.status
@@ -88,8 +88,8 @@ func (p *View) TakingFrom(names []string) *View {
 	return &shown
 }
 
-// inOf returns the allotment of a slot without an owner.
-func (a *allotments) inOf(slot uint32, status Status) uint8 {
+// allotmentOf returns the allotment of a slot without an owner.
+func (a *allotments) allotmentOf(slot uint32, status Status) uint8 {
 	switch {
 	case a != nil:
 		return a.slots.At(slot).in
@@ -99,8 +99,8 @@ func (a *allotments) inOf(slot uint32, status Status) uint8 {
 	return openPlaces
 }
 
-// freeIn returns, by area, how many places may be taken from a set of allotments.
-func (p *View) freeIn(set *allotmentSet) []int32 {
+// takeableByArea returns, by area, how many places may be taken from a set of allotments.
+func (p *View) takeableByArea(set *allotmentSet) []int32 {
 	free := make([]int32, len(p.plan.areas))
 
 	a := p.allotments
@@ -116,10 +116,10 @@ func (p *View) freeIn(set *allotmentSet) []int32 {
 		return free
 	}
 
-	// A share counts the free places of one allotment in one area. a.idle returns the status of those places.
-	for number := range a.high { // high is the number of shares
-		if s := a.shares.At(number); set.takes(a.idle(s.in), s.in) {
-			free[s.area] += s.free
+	// A share is one allotment's part of one area.
+	for number := range a.high {
+		if share := a.shares.At(number); set.takes(a.idle(share.in), share.in) {
+			free[share.area] += share.free
 		}
 	}
 	return free

@@ -96,17 +96,17 @@ func (m *Map) isLargerThan(h *hold, limit int) bool {
 	return size > limit
 }
 
-// checkGrowth refuses a move to another chart that would make an order too large. t.from is the event's map before the
-// move, and t.to the map after it. t.changed marks the orders that got other places, which adds to their history.
-func (t *transfer) checkGrowth(d *decision) Code {
-	if t.from.level < feature.BoundedOrders {
+// checkGrowth refuses a move to another chart that would make an order too large. Only an order that gets other places
+// grows, since its old tickets go into its history.
+func (mv *chartMove) checkGrowth(d *decision) Code {
+	if mv.from.level < feature.BoundedOrders {
 		return CodeOK
 	}
 
-	for number := range t.to.holds.high { // all numbers that were given to a hold or order
-		h := t.to.holds.at(number)
-		if t.changed[number] && t.to.isLargerThan(h, maxMovedOrderSize) {
-			return t.from.refuseForGood(d, fmt.Sprintf(
+	for number := range mv.to.holds.high { // all numbers that were given to a hold or order
+		h := mv.to.holds.at(number)
+		if mv.reseatedOrders[number] && mv.to.isLargerThan(h, maxMovedOrderSize) {
+			return mv.from.refuseForGood(d, fmt.Sprintf(
 				"The order %s would have more than %d tickets, counting the removed and repriced tickets. "+
 					"Split its tickets off into a new order, and move the event again.", h.id, maxMovedOrderSize))
 		}

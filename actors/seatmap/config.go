@@ -3,12 +3,9 @@ package seatmap
 import (
 	"slices"
 	"strings"
-
-	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file has an event's settings, their checks, and the operation that changes them. It ends with Stock and onSale,
-// which say what is on sale under these settings.
+// This file has an event's settings and their checks. configure.go changes them.
 
 // SaleState is the state into which the organiser has put the sale. Numbers are stored in logs and snapshots: never
 // renumber.
@@ -23,6 +20,9 @@ const (
 	// SaleCancelled: the event does not take place. All holds have ended; orders stay, and can only be cancelled.
 	SaleCancelled SaleState = 5
 )
+
+// IsRunning reports whether a sale has begun and not ended: it is on, or paused.
+func (s SaleState) IsRunning() bool { return s == SaleOn || s == SalePaused }
 
 // OrphanRule says what happens when a choice leaves a single free seat between taken ones.
 type OrphanRule uint8
@@ -115,41 +115,6 @@ type CategoryPrice struct {
 	Price    int64
 }
 
-// ConfigField is one setting in a ConfigPatch's set.
-type ConfigField uint32
-
-// The settings that can be changed. Numbers are stored in logs: never renumber.
-const (
-	FieldName ConfigField = 1 << iota
-	FieldStartsAt
-	FieldPrices
-	FieldState
-	FieldSaleOpens
-	FieldSaleCloses
-	FieldHoldTTL
-	FieldHoldExtensions
-	FieldPlacesPerHold
-	FieldPlacesPerBuyer
-	FieldOrphans
-	FieldBuyers
-	FieldTicketTypes
-	FieldFees
-	FieldDoorsOpen
-	FieldCurrency
-	FieldTimeZone
-	FieldLivePrices
-)
-
-// IsRunning reports whether a sale has begun and not ended: it is on, or paused.
-func (s SaleState) IsRunning() bool { return s == SaleOn || s == SalePaused }
-
-// ConfigPatch changes the settings that Set names to Config's values. The currency can change only until the first
-// hold, since a change would alter the prices that holders were promised.
-type ConfigPatch struct {
-	Set    ConfigField
-	Config Config
-}
-
 // DefaultConfig returns the default settings of an event: a draft, free of charge.
 func DefaultConfig() Config {
 	return Config{
@@ -236,22 +201,6 @@ func checkPrices(plan *Plan, prices []CategoryPrice, complete bool) *ConfigError
 	return nil
 }
 
-// mergePrices returns the named prices, and the old prices of all other categories. An empty list stays empty: it makes
-// everything free of charge.
-func mergePrices(named, old []CategoryPrice) []CategoryPrice {
-	// A checked list of old prices is empty or complete. So a valid list that is as long lacks nothing that old has.
-	if len(named) == 0 || len(named) >= len(old) {
-		return named
-	}
-
-	isNamed := make(map[string]bool, len(named))
-	for _, p := range named {
-		isNamed[p.Category] = true
-	}
-	others := slices.DeleteFunc(slices.Clone(old), func(p CategoryPrice) bool { return isNamed[p.Category] })
-	return slices.Concat(named, others)
-}
-
 // inOrder copies prices into the chart's order of categories.
 func inOrder(plan *Plan, prices []CategoryPrice) (ordered []CategoryPrice) {
 	if len(prices) == 0 {
@@ -298,171 +247,4 @@ func (c *Config) Unpriced() bool { return c.State == SaleOn && len(c.Prices) == 
 func (c *Config) costsLike(d *Config) bool {
 	return slices.Equal(c.Prices, d.Prices) && slices.Equal(c.Fees, d.Fees) &&
 		slices.EqualFunc(c.TicketTypes, d.TicketTypes, sameType)
-}
-
-// patched returns c with the settings that patch names, or nil if patch names an unknown setting.
-func (c *Config) patched(patch *ConfigPatch) *Config {
-	next := *c
-	from := &patch.Config
-	known := ConfigField(0)
-	set := func(field ConfigField, change func()) {
-		known |= field
-		if patch.Set&field != 0 {
-			change()
-		}
-	}
-
-	set(FieldName, func() { next.Name = from.Name })
-	set(FieldStartsAt, func() { next.StartsAtMillis = from.StartsAtMillis })
-	set(FieldPrices, func() { next.Prices = from.Prices })
-	set(FieldState, func() { next.State = from.State })
-	set(FieldSaleOpens, func() { next.SaleOpensMillis = from.SaleOpensMillis })
-	set(FieldSaleCloses, func() { next.SaleClosesMillis = from.SaleClosesMillis })
-	set(FieldHoldTTL, func() { next.HoldTTLSeconds = from.HoldTTLSeconds })
-	set(FieldHoldExtensions, func() { next.HoldExtensions = from.HoldExtensions })
-	set(FieldPlacesPerHold, func() { next.PlacesPerHold = from.PlacesPerHold })
-	set(FieldPlacesPerBuyer, func() { next.PlacesPerBuyer = from.PlacesPerBuyer })
-	set(FieldOrphans, func() { next.Orphans = from.Orphans })
-	set(FieldBuyers, func() { next.Buyers = from.Buyers })
-	set(FieldTicketTypes, func() { next.TicketTypes = from.TicketTypes })
-	set(FieldFees, func() { next.Fees = from.Fees })
-	set(FieldDoorsOpen, func() { next.DoorsOpenMillis = from.DoorsOpenMillis })
-	set(FieldCurrency, func() { next.Currency = from.Currency })
-	set(FieldTimeZone, func() { next.TimeZone = from.TimeZone })
-	set(FieldLivePrices, func() { next.LivePrices = from.LivePrices })
-
-	if patch.Set&^known != 0 {
-		return nil
-	}
-	return &next
-}
-
-// configure decides OpConfigure: it changes settings. New prices count for holds that are made from now on.
-func (m *Map) configure(d *decision) Code {
-	if d.req.Patch == nil {
-		return d.invalid("patch", "nothing is said about what to change")
-	}
-	next := m.config.patched(d.req.Patch)
-	if next == nil {
-		return d.invalid("patch", "names a setting that this version does not know")
-	}
-
-	// Since this level a patch may name the prices of only some categories.
-	if m.level >= feature.LivePrices {
-		next.Prices = mergePrices(next.Prices, m.config.Prices)
-	}
-	if e := next.check(m.plan); e != nil {
-		return d.invalid(e.Field, e.Reason)
-	}
-
-	if code := d.checkVersion(m.SettingsVersion()); code != CodeOK {
-		return code
-	}
-	if d.req.boxOffice().IfRunning && !m.config.State.IsRunning() {
-		return d.refuse(CodeVersionChanged, "The event is neither on sale nor paused any more.")
-	}
-
-	kept := next.own(m.plan)
-	if kept.equal(m.config) {
-		return CodeOK // nothing changes, so the version stays
-	}
-
-	// holds.high counts the records that were ever given out.
-	everHeld := m.holds.high > 0
-	if kept.Currency != m.config.Currency && everHeld {
-		return d.invalid("currency", "something was held already: make another event")
-	}
-	if m.level >= feature.KeptCategories {
-		d.warnings = m.priceWarnings(m.config, kept)
-	}
-
-	// reprice changes the state unless it refuses, so it must be the last step that can refuse.
-	if code := m.reprice(d, kept); code != CodeOK {
-		return code
-	}
-
-	if kept.State == SaleCancelled {
-		m.expireAll(d.now)
-	}
-
-	// Replace the settings' element in the state hash, and raise their version.
-	m.sum += kept.element() - m.config.element()
-	m.config = kept
-	m.countConfigured()
-	d.changed = true
-	return CodeOK
-}
-
-// Stock counts the places of the named allotments, or the open places (those in no allotment) if names is empty. The
-// free places of an allotment count only while it is on sale. Stock also reports whether any of them is on sale, and
-// when a sale next opens or closes (0 = never, with the current settings).
-func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, nextChangeMillis int64) {
-	if len(names) == 0 {
-		on, nextChangeMillis = m.onSale(nowMillis, openPlaces)
-		return m.Counts(), on, nextChangeMillis
-	}
-
-	var named, selling allotmentSet
-	for _, name := range names {
-		in, ok := m.allotments.find(name)
-		if !ok {
-			continue
-		}
-		named.add(in)
-		open, changeMillis := m.onSale(nowMillis, in)
-		if open {
-			selling.add(in)
-		}
-		on = on || open
-		if changeMillis != 0 && (nextChangeMillis == 0 || changeMillis < nextChangeMillis) {
-			nextChangeMillis = changeMillis
-		}
-	}
-
-	a := m.allotments
-	if a == nil { // there are open places and blocked ones only
-		all := m.Counts()
-		if named.has(openPlaces) {
-			c.Held = all.Held
-			c.Sold = all.Sold
-		}
-		if selling.has(openPlaces) {
-			c.Free += all.Free
-		}
-		if selling.has(blockedPlaces) {
-			c.Free += all.Blocked
-		}
-		return c, on, nextChangeMillis
-	}
-
-	// in is an allotment's number. idle is the status of its places without an owner: free once the allotment is
-	// released to everybody, else blocked. takes is like has, but counts a released allotment among the open places.
-	for in := range a.list {
-		counts := a.counts[in].counts()
-		idle := a.idle(uint8(in))
-		if named.takes(idle, uint8(in)) {
-			c.Held += counts.Held
-			c.Sold += counts.Sold
-		}
-		if selling.takes(idle, uint8(in)) {
-			c.Free += counts.Free + counts.Blocked
-		}
-	}
-	return c, on, nextChangeMillis
-}
-
-// onSale reports whether the sale's state and opening times put the allotment of that number on sale, and when that
-// next changes (0 = never).
-func (m *Map) onSale(nowMillis int64, in uint8) (on bool, nextChangeMillis int64) {
-	c := m.config
-	opens := m.opensMillis(in)
-	switch {
-	case c.State >= SaleClosed: // closed or cancelled
-		return false, 0
-	case nowMillis < opens:
-		return false, opens
-	case c.State != SaleOn, c.SaleClosesMillis != 0 && nowMillis >= c.SaleClosesMillis:
-		return false, 0
-	}
-	return true, c.SaleClosesMillis
 }

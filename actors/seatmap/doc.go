@@ -106,7 +106,7 @@
 // tombstones. Everything that is due expires at once: a bound there would refuse a free seat. OpExpire, which has a
 // bound, keeps that work small. The refusal is CodeOverloaded, or CodeLimitReached if waiting cannot help (lasting.go).
 // One hold or order has limits, too (bounds.go). An answer lists only the newest part of a longer history
-// from an earlier feature level (history.go).
+// from an earlier feature level (answerlimit.go).
 //
 // # Best available
 //

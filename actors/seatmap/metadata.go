@@ -295,31 +295,3 @@ func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing)
 	}
 	m.setMetadata(number, renumberMetadata(packed, replacements))
 }
-
-// moveMetadata copies the orders' metadata to the new map when the event moves to another chart. The old map keeps
-// none, since nothing could erase it there.
-func (t *transfer) moveMetadata() {
-	if t.from.metadata.count == 0 {
-		return
-	}
-
-	// An order that got other places has other ticket numbers: r.was is the old place, and r.is the new place.
-	replacements := map[uint32]map[uint32]uint32{} // by the orders' new numbers
-	for i := range t.reseated {
-		r := &t.reseated[i]
-		if replacements[r.order] == nil {
-			replacements[r.order] = map[uint32]uint32{}
-		}
-		for n := range r.was.quantity {
-			replacements[r.order][r.was.ticket+n] = r.is.ticket + n
-		}
-	}
-
-	// t.numbers has each order's number in the new map, and none for the records that are no orders.
-	for number, newNumber := range t.numbers {
-		if packed := t.from.metadataOf(uint32(number)); packed != "" && newNumber != none {
-			t.to.setMetadata(newNumber, renumberMetadata(packed, replacements[newNumber]))
-		}
-		t.from.setMetadata(uint32(number), "")
-	}
-}

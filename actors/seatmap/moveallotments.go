@@ -1,125 +1,212 @@
 package seatmap
 
-import "slices"
+import (
+	"slices"
 
-// When an event moves to another chart, this file keeps its seats and sold places in their allotments, and finds out
-// whether to warn of lost allotments. It applies since feature.KeptCategories.
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// When an event moves to another chart (move.go), this file keeps its places blocked, or in their allotments. It also
+// finds out whether to warn of lost allotments.
 //
-// A transfer (move.go) carries the old map, t.from, over to the new map, t.to. It uses this file in this order:
-//
-//  1. While it carries the orders over, the new map has no allotments yet. So noteAllottedClaim only remembers the
-//     allotment of each claim, which is an order's places in one area.
-//  2. Once all orders have their places, keepAllottedSeats and keepAllottedClaims put seats and claims into their
-//     allotments.
-//  3. losesAllotments and hasUnclearAllotments decide whether the answer gets the warning WarnLostAllotments.
-//
-// A seat's "heir" is the same seat in the new chart, perhaps under another label (moveheirs.go). The allotment goes to
-// the heir, even if the seat's buyer goes elsewhere. For example, both charts have the same seats. A1 is in the
+// Since feature.KeptCategories, a seat's allotment goes to its heir, which is the same seat in the new chart
+// (moveheirs.go), even if the seat's buyer goes elsewhere. For example, both charts have the same seats. A1 is in the
 // allotment "press" and was sold from it, and the move only gives its buyer the open seat B1. A1 stays in "press". B1
-// stays an open seat, and only remembers that its buyer took a place from "press".
-//
-// A variable called in is the number of an allotment, and openPlaces is the number for general sale.
+// stays an open seat, and only remembers that its buyer took a place from "press". At earlier levels, the allotment
+// goes to the seat's target (moveseats.go).
 
-// allottedClaim is a claim in the new map on places of an area that belong to an allotment.
-type allottedClaim struct {
-	number, area uint32 // the numbers of the claim and of its area, both in the new map
-	in           uint8
-}
+// keepBlockedSeats blocks the seats that were blocked, unless an order has got them.
+func (mv *chartMove) keepBlockedSeats() {
+	from, to := mv.from, mv.to
+	for oldSlot := range uint32(from.plan.slots) {
+		if *from.status.At(oldSlot) != StatusBlocked {
+			continue
+		}
 
-// keepAllottedSeats puts each heir into the allotment that its old seat was in.
-func (t *transfer) keepAllottedSeats() {
-	for heir, in := range t.carriedAllotments(t.heirs) {
-		if in != openPlaces {
-			t.to.allot(uint32(heir), in)
+		newSlot, _ := mv.target(oldSlot)
+		if from.level >= feature.KeptCategories {
+			newSlot = mv.heirs[oldSlot]
+		}
+		if newSlot != none && *to.status.At(newSlot) == StatusFree {
+			to.setSlot(newSlot, StatusBlocked, none, none) // a blocked slot has no owner, and no next slot
 		}
 	}
+}
 
-	// An order's seat also remembers from which allotment it was sold. t.seats has the new slots by the old slots, and
-	// t.unseated has the orders for which best available had to find seats.
-	for slot, seat := range t.seats {
-		t.keepTakenFrom(uint32(slot), seat)
+// keepBlockedAreas gives each area as many blocked places as it had, as far as it has free ones.
+func (mv *chartMove) keepBlockedAreas() {
+	from, to := mv.from, mv.to
+	for oldArea := range uint32(len(from.plan.areas)) {
+		newArea, ok := mv.targetArea(oldArea)
+		if !ok {
+			continue
+		}
+
+		// An area counts the unowned places of allotments as blocked, too. keepShares carries those over.
+		blocked := from.areas.At(oldArea).Blocked
+		if from.allotments != nil {
+			blocked = from.allotments.unownedIn(oldArea, blockedPlaces)
+		}
+		if places := min(blocked, to.areas.At(uint32(newArea)).Free); places > 0 {
+			to.moveArea(to.areaChange(uint32(newArea), StatusFree, StatusBlocked, places))
+		}
 	}
-	for _, u := range t.unseated {
-		for i, slot := range u.old {
-			t.keepTakenFrom(slot, u.slots[i])
+}
+
+// keepAllotments gives the new map the old allotments, with their numbers, settings and places. All orders must have
+// their places by now. Below feature.KeptCategories, sold places of areas become open when they are freed.
+func (mv *chartMove) keepAllotments() {
+	if mv.from.allotments == nil {
+		return
+	}
+
+	mv.to.useAllotments()
+	for number, settings := range mv.from.allotments.list {
+		mv.to.setAllotment(uint8(number), settings)
+	}
+
+	if mv.from.level >= feature.KeptCategories {
+		mv.allotHeirs()
+		mv.keepTakenFrom()
+		mv.allotClaims()
+	} else {
+		mv.allotTargets()
+	}
+	mv.keepShares()
+}
+
+// allotHeirs puts each heir into the allotment that its old seat was in.
+func (mv *chartMove) allotHeirs() {
+	for heir, allotment := range mv.carriedAllotments(mv.heirs) {
+		if allotment != openPlaces {
+			mv.to.allot(uint32(heir), allotment)
 		}
 	}
 }
 
 // carriedAllotments returns the allotment that each slot of the new map would get. heirs has the heir of each old slot,
 // or none. If two old seats have the same heir, and only one of them is in an allotment, the heir is in that allotment.
-func (t *transfer) carriedAllotments(heirs []uint32) []uint8 {
-	carried := slices.Repeat([]uint8{openPlaces}, t.to.plan.slots)
-	for slot, heir := range heirs {
-		if in := t.from.allotments.slots.At(uint32(slot)).in; in != openPlaces && heir != none {
-			carried[heir] = in
+func (mv *chartMove) carriedAllotments(heirs []uint32) []uint8 {
+	carried := slices.Repeat([]uint8{openPlaces}, mv.to.plan.slots)
+	for oldSlot, heir := range heirs {
+		if allotment := mv.from.allotments.slots.At(uint32(oldSlot)).in; allotment != openPlaces && heir != none {
+			carried[heir] = allotment
 		}
 	}
-
 	return carried
 }
 
-// hasUnclearAllotments reports whether the allotments depend on how the request is understood. "From A to B" for a sold
-// seat may rename the seat (t.heirs), or only move its buyer (t.otherHeirs).
-func (t *transfer) hasUnclearAllotments() bool {
-	return t.from.allotments != nil && t.otherHeirs != nil &&
-		!slices.Equal(t.carriedAllotments(t.heirs), t.carriedAllotments(t.otherHeirs))
-}
-
-// keepTakenFrom notes for a sold seat the allotment from which its buyer took it. slot is the buyer's slot in the old
-// map, and seat is the buyer's slot in the new map, or none.
-func (t *transfer) keepTakenFrom(slot, seat uint32) {
-	if seat != none {
-		in := t.to.allotments.slots.At(seat).in // the allotment that the seat is in stays as it is
-		t.to.setAllotted(seat, allotted{in: in, from: t.from.takenFrom(slot)})
+// allotTargets puts each target into the allotment that its old seat was in.
+func (mv *chartMove) allotTargets() {
+	for oldSlot := range uint32(mv.from.plan.slots) {
+		allotment := mv.from.allotments.slots.At(oldSlot).in
+		if target, _ := mv.target(oldSlot); target != none && mv.to.allotments.slots.At(target).in != allotment {
+			mv.to.allot(target, allotment)
+		}
 	}
 }
 
-// noteAllottedClaim remembers the allotment of a claim of the old map, for keepAllottedClaims. number is the claim that
-// replaces it in the new map, and area is its area there.
-func (t *transfer) noteAllottedClaim(old *claim, number, area uint32) {
-	a := t.from.allotments
-	if a == nil {
+// keepTakenFrom makes each sold seat remember the allotment from which its buyer took the old seat.
+func (mv *chartMove) keepTakenFrom() {
+	keep := func(oldSlot, newSlot uint32) {
+		if newSlot == none {
+			return
+		}
+		seat := *mv.to.allotments.slots.At(newSlot)
+		seat.from = mv.from.takenFrom(oldSlot)
+		mv.to.setAllotted(newSlot, seat)
+	}
+
+	for oldSlot, newSlot := range mv.newSlots {
+		keep(uint32(oldSlot), newSlot)
+	}
+	for _, u := range mv.unseated { // best available has found seats for these orders
+		for i, oldSlot := range u.oldSlots {
+			keep(oldSlot, u.newSlots[i])
+		}
+	}
+}
+
+// allottedClaim is a claim in the new map on places of an area that belong to an allotment.
+type allottedClaim struct {
+	number, area uint32 // the numbers of the claim and of its area, both in the new map
+	allotment    uint8
+}
+
+// rememberAllotment saves the allotment of an old claim for allotClaims, since the new map has no allotments yet while
+// the orders are copied. newClaim replaces that claim in the new map, in the area newArea.
+func (mv *chartMove) rememberAllotment(old *claim, newClaim, newArea uint32) {
+	if mv.from.allotments == nil {
 		return
 	}
-	// A share is the places of one area in one allotment. A claim's place is the number of slots plus the number of its
-	// share.
-	share := a.shares.At(old.place - uint32(t.from.plan.slots))
-	if in := share.in; in != openPlaces {
-		t.allottedClaims = append(t.allottedClaims, allottedClaim{number: number, area: area, in: in})
+	if allotment := mv.from.claimedShare(old).in; allotment != openPlaces {
+		mv.allottedClaims = append(mv.allottedClaims,
+			allottedClaim{number: newClaim, area: newArea, allotment: allotment})
 	}
 }
 
-// keepAllottedClaims makes the sold places of areas return to their allotments when they are freed.
-func (t *transfer) keepAllottedClaims() {
-	for _, c := range t.allottedClaims {
-		t.to.moveClaim(c.number, c.area, c.in)
+// allotClaims makes the sold places of areas return to their allotments when they are freed.
+func (mv *chartMove) allotClaims() {
+	for _, c := range mv.allottedClaims {
+		mv.to.moveClaim(c.number, c.area, c.allotment)
 	}
-	t.to.countAllotted()
+	mv.to.countAllotted()
+}
+
+// keepShares gives each allotment its unowned places in areas, as far as the new areas have them.
+func (mv *chartMove) keepShares() {
+	old := mv.from.allotments
+	for number := range old.high {
+		share := old.shares.At(number)
+		area, ok := mv.targetArea(share.area)
+		if !ok || share.in == openPlaces || share.in == blockedPlaces { // keepBlockedAreas has the blocked places
+			continue
+		}
+		if places := min(share.free, mv.to.allotments.unownedIn(uint32(area), openPlaces)); places > 0 {
+			mv.to.allotArea(uint32(area), openPlaces, share.in, places)
+		}
+	}
+}
+
+// hasUnclearAllotments reports whether the allotments depend on how the request is understood. "From A to B" for a sold
+// seat may rename the seat (mv.heirs), or only move its buyer (mv.otherHeirs).
+func (mv *chartMove) hasUnclearAllotments() bool {
+	return mv.from.allotments != nil && mv.otherHeirs != nil &&
+		!slices.Equal(mv.carriedAllotments(mv.heirs), mv.carriedAllotments(mv.otherHeirs))
 }
 
 // losesAllotments reports whether the move drops blocked or allotted places while the new chart also has new places.
 // The new places may be the dropped ones under other names, and would then be on sale to everybody. An allotted place
-// without an owner has the status blocked, too, so the code looks only for that status.
-func (t *transfer) losesAllotments() bool {
-	// Look for a blocked seat without an heir, in a move that also adds seats.
-	from := t.from
-	for slot := range uint32(from.plan.slots) {
-		if t.addsSeats && *from.status.At(slot) == StatusBlocked && t.heirs[slot] == none {
+// without an owner has the status blocked, too, so only that status is looked for.
+func (mv *chartMove) losesAllotments() bool {
+	return (mv.addsSeats && mv.dropsBlockedSeat()) || (mv.addsArea() && mv.dropsBlockedArea())
+}
+
+func (mv *chartMove) dropsBlockedSeat() bool {
+	for oldSlot, heir := range mv.heirs {
+		if heir == none && *mv.from.status.At(uint32(oldSlot)) == StatusBlocked {
 			return true
 		}
 	}
+	return false
+}
 
-	// Look for a dropped area with blocked places, in a move that also adds an area. isOldArea marks the areas of the
-	// new chart that continue an old one.
-	dropsArea := false
-	isOldArea := make([]bool, len(t.to.plan.areas))
-	for area := range uint32(len(from.plan.areas)) {
-		if target, found := t.targetArea(area); found {
-			isOldArea[target] = true
-		} else if from.areas.At(area).Blocked > 0 {
-			dropsArea = true
+// addsArea reports whether the new chart has an area that continues no old area.
+func (mv *chartMove) addsArea() bool {
+	isTarget := make([]bool, len(mv.to.plan.areas))
+	for oldArea := range uint32(len(mv.from.plan.areas)) {
+		if target, found := mv.targetArea(oldArea); found {
+			isTarget[target] = true
 		}
 	}
-	return dropsArea && slices.Contains(isOldArea, false)
+	return slices.Contains(isTarget, false)
+}
+
+func (mv *chartMove) dropsBlockedArea() bool {
+	for oldArea := range uint32(len(mv.from.plan.areas)) {
+		if _, found := mv.targetArea(oldArea); !found && mv.from.areas.At(oldArea).Blocked > 0 {
+			return true
+		}
+	}
+	return false
 }

@@ -10,8 +10,7 @@ import (
 // Plan.category the present one. When the event moves to another chart, this file carries those changes over, or
 // refuses the move if they would be lost. It applies since feature.KeptCategories.
 //
-// Here a transfer is the work of one move: it carries the old map, t.from, over to the new map, t.to. It has nothing to
-// do with passing tickets on. A seat's heir is the same seat in the new chart (moveheirs.go).
+// A seat's heir is the same seat in the new chart (moveheirs.go).
 
 // acceptCategoryLoss is the name of MoveRequest.AcceptCategoryLoss in refusals.
 const acceptCategoryLoss = "accept_category_loss"
@@ -21,29 +20,32 @@ const maxListedCategories = 5
 
 // keepCategories gives seats in the new map the categories that they were moved to. If some cannot keep them, or it is
 // unclear which seats should, it refuses the move, unless the request accepts that.
-func (t *transfer) keepCategories(d *decision) Code {
-	categories, lost := t.carriedCategories(t.heirs)
-	if !t.req.AcceptCategoryLoss {
-		if unclear := t.unclearCategories(categories); len(lost)+len(unclear) > 0 {
-			return t.refuseLoss(d, lost, unclear)
+func (mv *chartMove) keepCategories(d *decision) Code {
+	categories, lost := mv.carriedCategories(mv.heirs)
+	if !mv.req.AcceptCategoryLoss {
+		if unclear := mv.unclearCategories(categories); len(lost)+len(unclear) > 0 {
+			return mv.refuseLoss(d, lost, unclear)
 		}
 	}
 
-	// If no case applies, the request has accepted the loss, and all seats keep the categories of the new chart.
-	switch to := t.to; {
-	case slices.Equal(categories, to.plan.category): // no seat differs from the new chart
-	case to.plan.hasBanksFor(categories): // the rows are not cut into too many parts of different categories
-		to.setCategories(categories)
-	case !t.req.AcceptCategoryLoss:
-		return d.invalid(acceptCategoryLoss, "must be true, since the categories that seats were moved to would "+
-			"divide the other chart's rows into too many parts, and would all be lost")
+	if slices.Equal(categories, mv.to.plan.category) {
+		return CodeOK // no seat differs from the new chart
 	}
-	return CodeOK
+	if mv.to.plan.hasBanksFor(categories) {
+		mv.to.setCategories(categories)
+		return CodeOK
+	}
+
+	if mv.req.AcceptCategoryLoss {
+		return CodeOK // all seats get the categories of the new chart
+	}
+	return d.invalid(acceptCategoryLoss, "must be true, since the categories that seats were moved to would "+
+		"divide the other chart's rows into too many parts, and would all be lost")
 }
 
 // carriedCategories returns the category of each slot in the new map, and the old slots that lose their category.
-func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost []uint32) {
-	from, to := t.from.plan, t.to.plan
+func (mv *chartMove) carriedCategories(heirs []uint32) (categories []uint16, lost []uint32) {
+	from, to := mv.from.plan, mv.to.plan
 	categories = slices.Clone(to.drawn)
 	for slot := range uint32(from.slots) {
 		if from.category[slot] == from.drawn[slot] {
@@ -52,7 +54,7 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 
 		heir := heirs[slot]
 		if heir == none {
-			if t.addsSeats { // a new seat may be this seat renamed, and would sell at the chart's price
+			if mv.addsSeats { // a new seat may be this seat renamed, and would sell at the chart's price
 				lost = append(lost, slot)
 			}
 			continue
@@ -60,10 +62,10 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 
 		// The seat keeps its present category if the new chart gives it that one already, or draws it as the old chart
 		// did. Both numbers are those of the new chart; -1 = it lacks the category.
-		present := t.categoryNumber(from.categories[from.category[slot]].Key)
-		drawn := t.categoryNumber(from.categories[from.drawn[slot]].Key)
+		present := mv.categoryNumber(from.categories[from.category[slot]].Key)
+		drawn := mv.categoryNumber(from.categories[from.drawn[slot]].Key)
 		switch inNewChart := int(categories[heir]); {
-		case inNewChart == present:
+		case inNewChart == present: // the heir has it already
 		case inNewChart == drawn && present >= 0:
 			categories[heir] = uint16(present)
 		default:
@@ -74,19 +76,19 @@ func (t *transfer) carriedCategories(heirs []uint32) (categories []uint16, lost 
 }
 
 // unclearCategories returns the old slots whose categories depend on how the request is understood. If it sends
-// the sold seat A to B, then B may be A's new name (t.heirs), or another seat to which only the buyer moves
-// (t.otherHeirs).
-func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
-	if t.otherHeirs == nil {
+// the sold seat A to B, then B may be A's new name (mv.heirs), or another seat to which only the buyer moves
+// (mv.otherHeirs).
+func (mv *chartMove) unclearCategories(categories []uint16) (unclear []uint32) {
+	if mv.otherHeirs == nil {
 		return nil
 	}
 
-	others, _ := t.carriedCategories(t.otherHeirs)
+	others, _ := mv.carriedCategories(mv.otherHeirs)
 	differs := func(heir uint32) bool { return heir != none && categories[heir] != others[heir] }
 
-	from := t.from.plan
+	from := mv.from.plan
 	for slot := range uint32(from.slots) {
-		heir, other := t.heirs[slot], t.otherHeirs[slot]
+		heir, other := mv.heirs[slot], mv.otherHeirs[slot]
 		isRecategorized := from.category[slot] != from.drawn[slot]
 		if isRecategorized && heir != other && (differs(heir) || differs(other)) {
 			unclear = append(unclear, slot)
@@ -97,21 +99,21 @@ func (t *transfer) unclearCategories(categories []uint16) (unclear []uint32) {
 }
 
 // categoryNumber returns the number that a category of the old chart has in the new chart, or -1.
-func (t *transfer) categoryNumber(key string) int {
-	number, cached := t.categories[key]
+func (mv *chartMove) categoryNumber(key string) int {
+	number, cached := mv.categoryNumbers[key]
 	if !cached {
-		number = t.to.plan.categoryNumber(t.category(key)) // t.category adapts the key's Unicode form
-		t.categories[key] = number
+		number = mv.to.plan.categoryNumber(mv.spellCategory(key))
+		mv.categoryNumbers[key] = number
 	}
 	return number
 }
 
 // refuseLoss refuses a move, and names the seats that may lose their categories. It lists at most maxListedUnknown
 // seats, the same bound as for unknown labels in a refusal of OpCategorize.
-func (t *transfer) refuseLoss(d *decision, lost, unclear []uint32) Code {
+func (mv *chartMove) refuseLoss(d *decision, lost, unclear []uint32) Code {
 	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(lost, unclear)))) // sorted, each slot once
 
-	from := t.from.plan
+	from := mv.from.plan
 	var keys []string
 	for _, slot := range all[:min(len(all), maxListedUnknown)] {
 		d.ans.Labels = append(d.ans.Labels, from.Label(slot))

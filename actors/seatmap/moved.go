@@ -18,10 +18,9 @@ type moved struct {
 	answer   *MoveAnswer
 }
 
-// element returns what the move adds to the state hash. before is the hash of the earlier map. fold and finish are the
-// steps of the hash function (hash.go).
-func (v *moved) element(before uint64) uint64 {
-	x := fold(fold(seedMoved, before), uint64(v.atMillis))
+// element returns what the move adds to the state hash (hash.go).
+func (v *moved) element(earlierMapHash uint64) uint64 {
+	x := fold(fold(seedMoved, earlierMapHash), uint64(v.atMillis))
 	x = fold(fold(x, le.Uint64(v.key[:8])), le.Uint64(v.key[8:])) // the key's 16 bytes, little-endian
 	return finish(fold(x, pair(uint32(v.answer.Orders), uint32(len(v.answer.Reseated)))))
 }
@@ -30,18 +29,18 @@ func (v *moved) element(before uint64) uint64 {
 // is a day old, and then drops all maps.
 func (m *Map) forgetMoved(now int64) {
 	if m.moved != nil && (m.level >= feature.KeptMaps || now-m.moved.atMillis >= KeyLifeMillis) {
-		m.setMoved(m.moved.after(now - KeyLifeMillis))
+		m.setMoved(m.moved.newerThan(now - KeyLifeMillis))
 	}
 }
 
-// after returns the moves that were made after a time, as a chain from the newest one; nil if there are none. It copies
-// each move and map that it changes, since a snapshot may be reading the old chain.
-func (v *moved) after(millis int64) *moved {
+// newerThan returns the moves that were made after a time, as a chain from the newest one; nil if there are none. It
+// copies each move and map that it changes, since a snapshot may be reading the old chain.
+func (v *moved) newerThan(millis int64) *moved {
 	if v == nil || v.atMillis <= millis {
 		return nil
 	}
 
-	earlier := v.before.moved.after(millis)
+	earlier := v.before.moved.newerThan(millis)
 	if earlier == v.before.moved {
 		return v
 	}
@@ -91,18 +90,18 @@ func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 
 // endedBefore returns the answer's code for a hold that this map lacks, but that may have ended before the event was
 // moved. The places of such a hold no longer exist, so it cannot be paid for, and releasing it changes nothing.
-func (m *Map) endedBefore(q *Request) Code {
+func (m *Map) endedBefore(req *Request) Code {
 	if m.moved == nil {
 		return CodeUnknownHold
 	}
 
 	before := m.moved.before
-	number, ok := before.findOwn(q)
+	number, ok := before.findOwn(req)
 	if !ok {
-		return before.endedBefore(q)
+		return before.endedBefore(req)
 	}
 
-	if q.Op == OpRelease {
+	if req.Op == OpRelease {
 		return CodeOK
 	}
 	return ended(before.holds.at(number).state)
@@ -120,21 +119,21 @@ type formerPlace struct {
 
 // formerPlace returns the number by which describePlace knows a place of another chart. It adds the place to the new
 // map's list (Map.former) if the list lacks it.
-func (t *transfer) formerPlace(p *Place) uint32 {
+func (mv *chartMove) formerPlace(p *Place) uint32 {
 	place := formerPlace{kind: p.Kind, label: p.Label, category: p.Category}
-	if number, known := t.former[place]; known {
+	if number, known := mv.formerNumbers[place]; known {
 		return number
 	}
 
-	m := t.to
-	number := formerPlaces + uint32(len(m.former))
-	t.former[place] = number
+	to := mv.to
+	number := formerPlaces + uint32(len(to.former))
+	mv.formerNumbers[place] = number
 
 	// The strings are copied, since a label would keep all labels of the old plan in memory.
 	place.label = strings.Clone(place.label)
 	place.category = strings.Clone(place.category)
-	m.sum += place.element(len(m.former))
-	m.former = append(m.former, place)
+	to.sum += place.element(len(to.former))
+	to.former = append(to.former, place)
 	return number
 }
 

@@ -4,10 +4,9 @@ import "slices"
 
 // When an event moves to another chart, this file finds each old seat's heir: the same seat in the new chart, perhaps
 // under another label. The heir gets the seat's category and allotment. Heirs do not decide where a buyer sits;
-// chooseSeats (move.go) does that. All this applies since feature.KeptCategories.
+// targets (moveseats.go) do that. All this applies since feature.KeptCategories.
 //
-// A transfer (move.go) carries the old map, t.from, over to the new map, t.to. An entry is one pair of labels in
-// MoveRequest.Places, and t.names has these pairs. A seat's namesake is the new chart's seat with the same label.
+// An entry is one pair of labels in MoveRequest.Places. A seat's namesake is the new chart's seat with the same label.
 //
 // The entry "from A1 to B1" renames the seat A1 if it is unsold. If A1 is sold, the entry has two readings: A1 is now
 // called B1, or only its buyer moves to the other seat B1. In these examples, A1 is sold and has the only entry:
@@ -18,37 +17,37 @@ import "slices"
 //	A1 A2       B1 A2       A1 to B1   B1           A1 is gone and B1 is new, so it is a new name
 //	A1 A2       A1 A2 B1    A1 to B1   B1           both readings are possible, and a new name is assumed
 //
-// t.otherHeirs has the result of the reading that only buyers move. In the last example, its heir of A1 is A1. If the
+// mv.otherHeirs has the result of the reading that only buyers move. In the last example, its heir of A1 is A1. If the
 // two results would give different categories, the move is refused unless the request accepts that (movecategories.go).
 // For different allotments it warns (moveallotments.go).
 
-// findHeirs sets t.heirs, t.otherHeirs and t.addsSeats.
-func (t *transfer) findHeirs() {
+// findHeirs sets mv.heirs, mv.otherHeirs and mv.addsSeats.
+func (mv *chartMove) findHeirs() {
 	// First assume that every entry for a sold seat only moves its buyer. That is certain if no label changes.
-	t.heirs = t.heirsIf(t.isSold)
+	mv.heirs = mv.heirsIf(mv.isSold)
 
 	// Otherwise that result becomes the other reading. Entries now count as new names, except where a buyer goes from a
 	// removed seat to one that stays.
-	if !t.onlyBuyersMove() {
-		t.otherHeirs = t.heirs
-		t.heirs = t.heirsIf(t.leavesRemovedSeat)
+	if !mv.onlyBuyersMove() {
+		mv.otherHeirs = mv.heirs
+		mv.heirs = mv.heirsIf(mv.leavesRemovedSeat)
 	}
 
 	// A slot that is nobody's heir is a seat that the new chart adds.
-	isHeir := make([]bool, t.to.plan.slots)
-	for _, heir := range t.heirs {
+	isHeir := make([]bool, mv.to.plan.slots)
+	for _, heir := range mv.heirs {
 		if heir != none {
 			isHeir[heir] = true
 		}
 	}
-	t.addsSeats = slices.Contains(isHeir, false)
+	mv.addsSeats = slices.Contains(isHeir, false)
 }
 
 // heirsIf returns each old slot's heir, or none, for one reading of the entries. movesBuyer is that reading: it says
 // whether the entry for a slot moves only its buyer.
-func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
-	heirs := slices.Repeat([]uint32{none}, t.from.plan.slots)
-	isHeir := make([]bool, t.to.plan.slots)
+func (mv *chartMove) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
+	heirs := slices.Repeat([]uint32{none}, mv.from.plan.slots)
+	isHeir := make([]bool, mv.to.plan.slots)
 	inherit := func(slot, heir uint32) {
 		if heir != none {
 			heirs[slot] = heir
@@ -56,15 +55,14 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 		}
 	}
 
-	// Renamed seats, and sold seats without an entry, get their heirs first. t.target returns the slot with the entry's
-	// new label if the seat has an entry (named), and otherwise the slot with the same label.
+	// Renamed seats, and sold seats without an entry, get their heirs first.
 	var unnamed []uint32 // unsold seats without an entry
 	var vacated []uint32 // seats whose entry moves only the buyer
-	for slot := range uint32(t.from.plan.slots) {
-		switch target, named := t.target(slot); {
-		case named && movesBuyer(slot):
+	for slot := range uint32(mv.from.plan.slots) {
+		switch target, hasEntry := mv.target(slot); {
+		case hasEntry && movesBuyer(slot):
 			vacated = append(vacated, slot)
-		case named, t.isSold(slot):
+		case hasEntry, mv.isSold(slot):
 			inherit(slot, target)
 		default:
 			unnamed = append(unnamed, slot)
@@ -73,7 +71,7 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 
 	// The other seats keep their labels, unless a renamed seat has taken them.
 	for _, slot := range slices.Concat(unnamed, vacated) {
-		if namesake := t.namesake(slot); namesake != none && !isHeir[namesake] {
+		if namesake := mv.namesake(slot); namesake != none && !isHeir[namesake] {
 			inherit(slot, namesake)
 		}
 	}
@@ -81,7 +79,7 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	// If a buyer has left a seat that cannot keep its label, and the buyer's new seat is nobody's heir, then the entry
 	// was a new name after all.
 	for _, slot := range vacated {
-		if target, _ := t.target(slot); heirs[slot] == none && target != none && !isHeir[target] {
+		if target, _ := mv.target(slot); heirs[slot] == none && target != none && !isHeir[target] {
 			inherit(slot, target)
 		}
 	}
@@ -89,11 +87,11 @@ func (t *transfer) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	return heirs
 }
 
-func (t *transfer) isSold(slot uint32) bool { return *t.from.status.At(slot) == StatusSold }
+func (mv *chartMove) isSold(slot uint32) bool { return *mv.from.status.At(slot) == StatusSold }
 
 // namesake returns the slot in the new chart that has an old slot's label, or none.
-func (t *transfer) namesake(slot uint32) uint32 {
-	from, to := t.from.plan, t.to.plan
+func (mv *chartMove) namesake(slot uint32) uint32 {
+	from, to := mv.from.plan, mv.to.plan
 	namesake, found := to.Slot(from.Label(slot))
 	if !found || to.IsTable(namesake) != from.IsTable(slot) {
 		return none
@@ -102,22 +100,21 @@ func (t *transfer) namesake(slot uint32) uint32 {
 	return namesake
 }
 
-// onlyBuyersMove reports whether both charts have the same labels, and t.heirs gives no seat another label.
-func (t *transfer) onlyBuyersMove() bool {
-	for slot := range uint32(t.from.plan.slots) {
-		if namesake := t.namesake(slot); namesake == none || t.heirs[slot] != namesake {
+// onlyBuyersMove reports whether both charts have the same labels, and mv.heirs gives no seat another label.
+func (mv *chartMove) onlyBuyersMove() bool {
+	for slot := range uint32(mv.from.plan.slots) {
+		if namesake := mv.namesake(slot); namesake == none || mv.heirs[slot] != namesake {
 			return false
 		}
 	}
 
-	return t.from.plan.slots == t.to.plan.slots
+	return mv.from.plan.slots == mv.to.plan.slots
 }
 
 // leavesRemovedSeat reports whether a buyer goes from a seat that the new chart lacks to an old seat that stays.
-func (t *transfer) leavesRemovedSeat(slot uint32) bool {
-	newLabel := t.names[t.from.plan.Label(slot)]
-	_, existed := t.from.plan.Slot(newLabel)
-
-	// A seat without an entry of its own in t.names keeps its label.
-	return t.isSold(slot) && t.namesake(slot) == none && existed && t.names[newLabel] == ""
+func (mv *chartMove) leavesRemovedSeat(slot uint32) bool {
+	newLabel := mv.newNames[mv.from.plan.Label(slot)]
+	_, existed := mv.from.plan.Slot(newLabel)
+	stays := existed && mv.newNames[newLabel] == "" // a seat without an entry of its own keeps its label
+	return mv.isSold(slot) && mv.namesake(slot) == none && stays
 }

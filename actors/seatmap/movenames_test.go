@@ -80,7 +80,7 @@ func TestARenamedAreaKeepsItsPlacesOffSale(t *testing.T) {
 			v.ok(moveTo(q))
 			open := v.m.areas.At(0).Free
 			if c.allotted > 0 {
-				open = v.m.allotments.freeIn(0, openPlaces)
+				open = v.m.allotments.unownedIn(0, openPlaces)
 			}
 			if err := v.m.Check(); err != nil || open != 20-c.taken {
 				t.Errorf("to %+q, %+v: %d places are open; %v", q.To.areas[0].Key, c, open, err)

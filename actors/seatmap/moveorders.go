@@ -1,85 +1,75 @@
 package seatmap
 
-import (
-	"slices"
+import "slices"
 
-	"github.com/parterre/parterre/actors/feature"
-)
+// When an event moves to another chart (move.go), this file copies its orders into the new map: their history, their
+// seats and whole tables, and their places in areas.
+//
+// A place keeps its ticket, unless it is renamed or replaced (movetickets.go). It always keeps its price, because it
+// gets a fare that fixes the price. So a seat that was bought for 40 still costs 40 if the new chart puts it into a
+// category for 60.
 
-// When an event moves to another chart, a transfer (move.go) builds a new map, t.to, from the old map, t.from. This
-// file copies the orders, with their tickets and prices. Before it runs, chooseSeats has put the new slot of each sold
-// seat into t.seats, and t.names has the new labels that the request gives. carryOrders calls carry for each order,
-// which copies three things:
-//
-//  1. carryCancelled copies the order's history, which is the tickets that it has lost.
-//  2. carrySeats gives it its seats and whole tables. If some are missing, the order goes into t.unseated. findSeats
-//     (move.go) completes it after all orders are copied, and calls carryFare and reseat for that.
-//  3. carryAreas gives it its places in areas. An area that is missing or too full goes into t.unplaced, which makes
-//     the move fail.
-//
-// If the request renames a place, or findSeats replaces it, note adds its old ticket to the history. All other places
-// keep their tickets. Every place keeps its price, because its fare (its ticket type and price) is written out. So a
-// seat that was bought for 40 still costs 40 if the new chart puts it into a category for 60.
-//
-// Below, was is an order's record in the old map, h is its record in the new map, and number is the number of h. A slot
-// is in the old chart, and a seat in the new chart. h.position is the newest record of the order's history, and each
-// record names the one before it.
+// carriedOrder is an order that is being copied.
+type carriedOrder struct {
+	old    *hold  // in the old map
+	record *hold  // in the new map, between Map.open and Map.close
+	number uint32 // of record
+}
 
 // carryOrders creates the records of all orders. All get their new numbers first, since an order that was split refers
 // to the other order by number.
-func (t *transfer) carryOrders() {
-	holds := &t.from.holds
-	t.numbers = make([]uint32, holds.high)
-	for number := range holds.high { // all numbers that were ever given out
-		t.numbers[number] = none
-		if holds.at(number).ordered() {
-			t.numbers[number] = t.to.holds.take()
+func (mv *chartMove) carryOrders() {
+	oldHolds := &mv.from.holds
+	mv.newNumbers = make([]uint32, oldHolds.high)
+	for oldNumber := range oldHolds.high {
+		mv.newNumbers[oldNumber] = none
+		if oldHolds.at(oldNumber).ordered() {
+			mv.newNumbers[oldNumber] = mv.to.holds.take()
 		}
 	}
 
-	for number, carried := range t.numbers {
-		if carried != none {
-			t.carry(holds.at(uint32(number)), carried)
+	for oldNumber, newNumber := range mv.newNumbers {
+		if newNumber != none {
+			mv.carryOrder(oldHolds.at(uint32(oldNumber)), newNumber)
 		}
 	}
 
-	t.to.carryPassed(t.from) // the counts of places that buyers have passed on to others
-	t.to.lastConfirm = t.from.lastConfirm
+	mv.to.carryPassed(mv.from) // the counts of places that buyers have passed on to others
+	mv.to.lastConfirm = mv.from.lastConfirm
 }
 
-// carry creates the record of one order in the new map, under the given number.
-func (t *transfer) carry(was *hold, number uint32) {
-	to := t.to
-	h := to.open(number) // open and close keep the state hash right across the change
-	*h = hold{
-		id:         was.id,
-		stamp:      was.stamp, // the time of confirmation
-		buyer:      to.joinBuyer(t.from.buyerID(was.buyer)),
-		reference:  to.text.put(t.from.text.get(was.reference)),
+// carryOrder creates the record of one order in the new map, under the given number.
+func (mv *chartMove) carryOrder(old *hold, number uint32) {
+	from, to := mv.from, mv.to
+	order := carriedOrder{old: old, record: to.open(number), number: number}
+	*order.record = hold{
+		id:         old.id,
+		stamp:      old.confirmedMicros(),
+		buyer:      to.joinBuyer(from.buyerID(old.buyer)),
+		reference:  to.text.put(from.text.get(old.reference)),
 		firstSlot:  none,
 		firstClaim: none,
 		past:       none,
 		position:   none,
-		epoch:      was.epoch,
-		book:       t.book(was.book),
-		orderFees:  was.orderFees,
+		epoch:      old.epoch,
+		book:       mv.bookWithFees(from.books[old.book].fees),
+		orderFees:  old.orderFees,
 	}
-	to.setState(h, was.state)
+	to.setState(order.record, old.state)
 
-	// The old history comes first, since new places add their records to it.
-	t.carryCancelled(was, h)
-	t.carrySeats(was, h, number)
-	t.carryAreas(was, h, number)
+	// The old history comes first, since replaced places add their tickets to it.
+	mv.carryHistory(order)
+	mv.carrySeats(order)
+	mv.carryAreas(order)
 
 	to.close(number)
-	to.holdIDs.Insert(hashID(h.id), number, to.eachHold)
+	to.holdIDs.Insert(hashID(old.id), number, to.eachHold)
 }
 
-// book returns the number of a price list in the new map that has the same fees as the list old in the old map. It adds
-// such a list if there is none. Only the fees matter, since every carried place gets a price of its own.
-func (t *transfer) book(old uint16) uint16 {
-	to := t.to
-	fees := t.from.books[old].fees
+// bookWithFees returns the number of a price list in the new map that has these fees, and adds one if there is none.
+// Its prices do not matter, since every carried place has a price of its own.
+func (mv *chartMove) bookWithFees(fees []Fee) uint16 {
+	to := mv.to
 	for i := range to.books {
 		if slices.Equal(to.books[i].fees, fees) {
 			return uint16(i)
@@ -87,183 +77,122 @@ func (t *transfer) book(old uint16) uint16 {
 	}
 
 	// The new list needs some prices, so it borrows those of the first ticket type from the first list.
-	b := priceBook{prices: to.books[0].prices[:len(to.plan.categories)], fees: fees}
-	to.sum += b.element(len(to.books))
-	to.books = append(to.books, b)
+	book := priceBook{prices: to.books[0].prices[:len(to.plan.categories)], fees: fees}
+	to.sum += book.element(len(to.books))
+	to.books = append(to.books, book)
 	return uint16(len(to.books) - 1)
 }
 
-// fare translates the fare of an order's place. place and fare are numbers in the old map. It returns the description
-// of that place, and the number of a fare in the new map that has the same ticket type and price.
-func (t *transfer) fare(was *hold, place uint32, fare uint16) (Place, uint16) {
-	p := Place{}
-	t.from.describePlace(&p, place, was.book, fare)
-	return p, t.to.fareNumber(p.fare())
+// carryHistory copies the tickets that an order has lost. Their places become former places, which keep their labels,
+// since the new chart may lack them.
+func (mv *chartMove) carryHistory(order carriedOrder) {
+	for _, number := range mv.from.historyOldestFirst(order.old) {
+		ticket := *mv.from.cancelled.at(number)
+		place := mv.describeOldPlace(order, ticket.place, ticket.fare)
+		ticket.fare = mv.to.fareNumber(place.fixedFare())
+		ticket.place = mv.formerPlace(&place)
+		if ticket.why == RemovedSplit { // into is the order that has the place now
+			ticket.into = mv.newNumbers[ticket.into]
+		}
+		mv.appendHistory(order, ticket)
+	}
 }
 
-// fare returns a fare that fixes the place's ticket type and price, whatever the price list says.
-func (p *Place) fare() keptFare { return keptFare{Fare: Fare{Type: p.Type, Price: AmountOf(p.Price)}} }
+// appendHistory makes a ticket the newest record of an order's history in the new map.
+func (mv *chartMove) appendHistory(order carriedOrder, ticket cancelledTicket) {
+	newest := &order.record.position // in an order, this field begins the history
+	ticket.before = *newest
+	*newest = mv.to.cancelled.take()
+	*mv.to.cancelled.edit(*newest) = ticket
+}
 
-// carryFare gives an order's seat in the new map the price of its old slot. With live prices it also keeps the category
-// that was bought, if the new chart has it.
-func (t *transfer) carryFare(was *hold, slot, seat uint32) {
-	to := t.to
-	var p Place
-	t.from.describePlace(&p, slot, was.book, t.from.fareAt(slot))
-	fare := p.fare()
+// carrySeats gives an order the slots that assignTargets has found for it. If some are missing, it adds the order to
+// mv.unseated, for completeOrder.
+func (mv *chartMove) carrySeats(order carriedOrder) {
+	from, to := mv.from, mv.to
+	var oldSlots, newSlots, found []uint32 // found is newSlots without the missing seats
+	for oldSlot := order.old.firstSlot; oldSlot != none; oldSlot = *from.next.At(oldSlot) {
+		newSlot := mv.newSlots[oldSlot]
+		oldSlots = append(oldSlots, oldSlot)
+		newSlots = append(newSlots, newSlot)
+		if newSlot == none {
+			continue
+		}
+
+		found = append(found, newSlot)
+		mv.carrySeatFare(order, oldSlot, newSlot)
+		if _, renamed := mv.newName(from.plan.Label(oldSlot)); renamed {
+			mv.reseat(order, oldSlot, newSlot)
+		}
+	}
+
+	// The order owns the seats that were found even if others are missing, so that no other order can get them.
+	to.own(order.number, order.record, found, StatusSold)
+	to.addPlaces(order.record, len(found))
+
+	if len(found) < len(oldSlots) {
+		mv.unseated = append(mv.unseated,
+			unseatedOrder{old: order.old, number: order.number, oldSlots: oldSlots, newSlots: newSlots})
+	}
+}
+
+// carrySeatFare gives an order's new slot the ticket type and price of its old slot. With live prices it also keeps the
+// category that was bought, if the new chart has it.
+func (mv *chartMove) carrySeatFare(order carriedOrder, oldSlot, newSlot uint32) {
+	to := mv.to
+	place := mv.describeOldPlace(order, oldSlot, mv.from.fareAt(oldSlot))
+	fare := place.fixedFare()
 
 	if to.live != nil { // the event has live prices
-		if category := t.categoryNumber(p.Category); category >= 0 {
-			fare.category = to.plan.categoryMark(seat, category)
+		if category := mv.categoryNumber(place.Category); category >= 0 {
+			fare.category = to.plan.categoryMark(newSlot, category)
 		}
 	}
-	to.setFare(seat, to.fareNumber(fare))
+	to.setFare(newSlot, to.fareNumber(fare))
 }
 
-// carrySeats gives an order the slots that chooseSeats has assigned. If some are missing, it leaves the order to
-// findSeats.
-func (t *transfer) carrySeats(was, h *hold, number uint32) {
-	from, to := t.from, t.to
-	u := unseated{was: was, order: number} // it is kept only if a seat is missing
-	var found []uint32                     // u.slots without the missing seats
-
-	// Follow the chain of the order's old slots, and give each new seat its price.
-	for slot := was.firstSlot; slot != none; slot = *from.next.At(slot) {
-		seat := t.seats[slot]
-		u.old = append(u.old, slot)
-		u.slots = append(u.slots, seat)
-		if seat == none {
-			continue
-		}
-
-		found = append(found, seat)
-		t.carryFare(was, slot, seat)
-		if _, named := t.names[from.plan.Label(slot)]; named { // the request gives this seat a new name
-			t.reseat(was, h, number, slot, seat)
-		}
-	}
-
-	// The order owns the seats that were found, even if others are missing. So findSeats cannot give them to another
-	// order.
-	to.own(number, h, found, StatusSold)
-	to.addPlaces(h, len(found))
-	if len(found) < len(u.slots) {
-		t.unseated = append(t.unseated, u)
-	}
-}
-
-// reseat calls note for an order that gets the new chart's seat in place of its old slot.
-func (t *transfer) reseat(was, h *hold, number, slot, seat uint32) {
-	if t.from.level >= feature.FreshTickets {
-		t.avoidVoidTicket(was, seat)
-	}
-
-	freed := t.from.slotMove(slot, StatusSold, StatusFree)
-	taken := t.to.slotMove(seat, StatusFree, StatusSold)
-	t.note(was, h, number, freed, taken)
-}
-
-// avoidVoidTicket gives a seat a new ticket number if the order that gets the seat has a void ticket with the present
-// number. A ticket's name is its order and its number, so the printout of a refunded ticket would open the door again.
-func (t *transfer) avoidVoidTicket(was *hold, seat uint32) {
-	if t.voidOf != was {
-		t.void = t.from.voidTickets(was)
-		t.voidOf = was
-	}
-
-	if t.void[t.to.tickets[seat]] {
-		t.to.tickets[seat] = t.to.areaTicket(1) // the next number that no ticket has had
-	}
-}
-
-// note records that an order has a different place. It raises the order's epoch, voids the tickets for the old place,
-// and lists the change in t.reseated.
-//
-// The names differ from the rest of this file: had is the order's old record, was is the old place, and is is the new
-// place. Their type, move, is the change of a place's status, and has nothing to do with the move to another chart.
-func (t *transfer) note(had, h *hold, number uint32, was, is move) {
-	// All new places of an order are one change, and so share one epoch.
-	if !t.changed[number] {
-		t.changed[number] = true
-		h.epoch++
-	}
-
-	// Each old ticket becomes the newest record of the history. A seat has one ticket, and places in an area have
-	// consecutive numbers. formerPlace stores the old label, which the new chart may lack.
-	place, fare := t.fare(had, was.place, was.fare)
-	for i := range was.quantity {
-		void := t.to.cancelled.take()
-		*t.to.cancelled.edit(void) = cancelledTicket{
-			atMillis: t.now,
-			place:    t.formerPlace(&place),
-			ticket:   was.ticket + i,
-			epoch:    h.epoch,
-			before:   h.position,
-			fare:     fare,
-			why:      RemovedChanged,
-		}
-		h.position = void
-	}
-
-	t.reseated = append(t.reseated, reseated{order: number, book: had.book, was: was, is: is})
-}
-
-// carryAreas gives an order its places in areas, claim by claim. A claim is some places of one area with the same fare.
-func (t *transfer) carryAreas(was, h *hold, number uint32) {
-	from, to := t.from, t.to
-	last := none // the number of the claim that was last added to h
-	for i := was.firstClaim; i != none; i = from.claims.at(i).next {
-		// Find the area in the new chart, under its new name if the request gives one. It must have enough free places.
+// carryAreas gives an order its places in areas, claim by claim. It adds an area that is missing or too full to
+// mv.unplaced, which makes the move fail.
+func (mv *chartMove) carryAreas(order carriedOrder) {
+	from, to := mv.from, mv.to
+	lastClaim := none // of the new record
+	for i := order.old.firstClaim; i != none; i = from.claims.at(i).next {
 		old := from.claims.at(i)
-		place, fare := t.fare(was, old.place, old.fare)
-		name, named := t.names[place.Label]
-		if !named {
-			name = place.Label
-		}
+		place := mv.describeOldPlace(order, old.place, old.fare)
+		fare := to.fareNumber(place.fixedFare())
+
+		name, renamed := mv.newName(place.Label)
 		area, ok := to.plan.Area(name)
 		if !ok || to.areas.At(uint32(area)).Free < int32(old.quantity) {
-			t.unplaced = append(t.unplaced, place.Label)
+			mv.unplaced = append(mv.unplaced, place.Label)
 			continue
 		}
 
-		// Copy the claim; records number the areas after the slots. Tickets name their area, so a renamed area gets new
-		// tickets.
-		c := *old
-		c.place = uint32(to.plan.slots + area)
-		c.fare = fare
-		c.next = none
-		if named {
-			c.ticket = to.areaTicket(uint32(c.quantity))
+		carried := *old
+		carried.place = uint32(to.plan.slots + area) // areas are numbered after the slots
+		carried.fare = fare
+		carried.next = none
+		if renamed { // tickets name their area, so it needs new ones
+			carried.ticket = to.areaTicket(uint32(carried.quantity))
 			freed := old.move(StatusSold, StatusFree)
-			freed.place = from.placeOf(freed.place) // the area itself, where the claim names an allotment's part
-			t.note(was, h, number, freed, c.move(StatusFree, StatusSold))
+			freed.place = from.placeOf(freed.place) // the area itself, where the claim names an allotment's share
+			mv.replaceTickets(order, freed, carried.move(StatusFree, StatusSold))
 		}
 
-		// Count the places as sold, and add the claim to the order. keepAllotments later restores its allotment.
-		to.moveArea(c.move(StatusFree, StatusSold))
-		last = to.appendClaim(&h.firstClaim, last, c)
-		t.noteAllottedClaim(old, last, uint32(area))
-		to.addPlaces(h, int(c.quantity))
+		to.moveArea(carried.move(StatusFree, StatusSold))
+		lastClaim = to.appendClaim(&order.record.firstClaim, lastClaim, carried)
+		to.addPlaces(order.record, int(carried.quantity))
+		mv.rememberAllotment(old, lastClaim, uint32(area))
 	}
 }
 
-// carryCancelled carries over the tickets that an order has lost. It stores a description of their places, since the
-// new chart may lack them.
-func (t *transfer) carryCancelled(was, h *hold) {
-	var lost []cancelledTicket // the last one first
-	for i := was.lastCancelled(); i != none; i = t.from.cancelled.at(i).before {
-		lost = append(lost, *t.from.cancelled.at(i))
-	}
+// describeOldPlace returns the label, category, ticket type and price that an order's place has in the old map.
+func (mv *chartMove) describeOldPlace(order carriedOrder, number uint32, fare uint16) (place Place) {
+	mv.from.describePlace(&place, number, order.old.book, fare)
+	return place
+}
 
-	for _, c := range slices.Backward(lost) {
-		place, fare := t.fare(was, c.place, c.fare)
-		if c.why == RemovedSplit { // into is the order that has the place now, and that order has a new number
-			c.into = t.numbers[c.into]
-		}
-		c.place = t.formerPlace(&place)
-		c.fare = fare
-		c.before = h.position
-		h.position = t.to.cancelled.take()
-		*t.to.cancelled.edit(h.position) = c
-	}
+// fixedFare returns a fare that fixes the place's ticket type and price, whatever the price list says.
+func (p *Place) fixedFare() keptFare {
+	return keptFare{Fare: Fare{Type: p.Type, Price: AmountOf(p.Price)}}
 }
