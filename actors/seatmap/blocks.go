@@ -25,7 +25,7 @@ import "math/bits"
 // bankBlocks are the blocks of one size in one bank.
 type bankBlocks struct {
 	bank      *bank
-	at        *line // the bank's row
+	row       *line
 	size      uint32
 	starts    []uint64 // a block may begin at this seat
 	clean     []uint64 // that block leaves no single
@@ -35,128 +35,142 @@ type bankBlocks struct {
 	run       []uint64 // scratch memory, in which look counts the joints in a row
 }
 
-// look fills v with the blocks of size seats in the bank of that number. kind is the class of seats that may be used:
-// ordinary (no accessible or companion seats), or everyone. If refuse is set, look keeps only the blocks that the
-// orphan rule allows.
-func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool) {
+// look fills b with a bank's blocks of size seats. kind is the class of seats that may be used: ordinary (no accessible
+// or companion seats), or everyone. With refuseSingles, it keeps only the blocks that the orphan rule allows.
+func (s *seating) look(b *bankBlocks, bankNumber uint32, kind, size int, refuseSingles bool) {
 	l := s.l
-	v.bank = &l.banks[number]
-	v.size = uint32(size)
-	v.at = &l.lines[v.bank.line]
+	b.bank = &l.banks[bankNumber]
+	b.size = uint32(size)
+	b.row = &l.lines[b.bank.line]
 
 	// Take this row's part of the bitmaps of the whole chart.
-	words := v.at.words()
-	first := int(v.at.word)
-	v.free = s.free[first : first+words]
+	words := b.row.words()
+	first := int(b.row.word)
+	b.free = s.free[first : first+words]
 	linked := l.linked[first : first+words] // no aisle is between this seat and the next
-	v.soldAlone = nil
+	b.soldAlone = nil
 	if s.newer { // only since feature.OrphanRules do seats that are sold alone not count as singles
-		v.soldAlone = l.soldAlone[first : first+words]
+		b.soldAlone = l.soldAlone[first : first+words]
 	}
 
 	// A seat fits if it is free, and belongs to the bank and to the class. Each such seat is a block of one.
-	fit := v.starts[:words]
-	for i, free := range v.free {
-		fit[i] = l.inBank(v.bank, i, free)
+	fit := b.starts[:words]
+	for i, free := range b.free {
+		fit[i] = l.inBank(b.bank, i, free)
 		if kind == ordinary {
 			fit[i] &= l.ordinary[first+i]
 		}
 	}
-	v.starts = fit
-	v.clean = v.clean[:words]
-	v.joints = v.joints[:words]
-	v.run = v.run[:words]
+	b.starts = fit
+	b.clean = b.clean[:words]
+	b.joints = b.joints[:words]
+	b.run = b.run[:words]
 
 	// A row of up to 64 seats takes a shorter way to the same result.
 	if words == 1 {
-		v.lookWord(linked[0], refuse)
+		b.lookWord(linked[0], refuseSingles)
 		return
 	}
 
-	// Find the joints. v.joints gets all of them, since a seat of any category can become a single. v.run gets only
+	// Find the joints. b.joints gets all of them, since a seat of any category can become a single. b.run gets only
 	// those between seats that fit. later(bitmap, i, 1) gives each seat the bit of the seat on its right.
 	for i := range linked {
-		v.joints[i] = v.free[i] & later(v.free, i, 1) & linked[i]
-		v.run[i] = fit[i] & later(fit, i, 1) & linked[i]
+		b.joints[i] = b.free[i] & later(b.free, i, 1) & linked[i]
+		b.run[i] = fit[i] & later(fit, i, 1) & linked[i]
 	}
 
-	// A block begins where size-1 joints of v.run follow each other. In the loop, a bit of v.run says that "have"
+	// A block begins where size-1 joints of b.run follow each other. In the loop, a bit of b.run says that length
 	// joints in a row begin at its seat. A round can double that number: for a block of 6, it is 1, 2, 4, 5.
 	if size > 1 {
-		for have := 1; have < size-1; {
-			step := min(have, size-1-have)
-			for i := range v.run {
-				v.run[i] &= later(v.run, i, step)
+		for length := 1; length < size-1; {
+			step := min(length, size-1-length)
+			for i := range b.run {
+				b.run[i] &= later(b.run, i, step)
 			}
-			have += step
+			length += step
 		}
-		copy(v.starts, v.run)
+		copy(b.starts, b.run)
 	}
 
-	v.markClean(refuse)
+	b.markClean(refuseSingles)
 }
 
 // lookWord finishes look for a row that fits into one word. It takes the steps of look and markClean, without the loops
 // over words.
-func (v *bankBlocks) lookWord(linked uint64, refuse bool) {
-	free := v.free[0]
-	starts := v.starts[0]
-	last := v.size - 1
+func (b *bankBlocks) lookWord(linked uint64, refuseSingles bool) {
+	free := b.free[0]
+	starts := b.starts[0]
+	last := b.size - 1
 
-	// Keep the seats at which v.size fitting neighbours begin. Each round can double the length that is checked.
+	// Keep the seats at which b.size fitting neighbours begin. Each round can double the length that is checked.
 	joints := free & (free >> 1) & linked
 	if last > 0 {
 		starts &= starts >> 1 & linked
-		for have := uint32(1); have < last; {
-			step := min(have, last-have)
+		for length := uint32(1); length < last; {
+			step := min(length, last-length)
 			starts &= starts >> step
-			have += step
+			length += step
 		}
 	}
 
-	// For a block that begins at a seat, left says that a free neighbour is on its left, and leftOne that this
-	// neighbour has no further one, and so would be a single. right and rightOne say the same about the other side.
+	// For a block that begins at a seat, left says that a free neighbour is on its left, and singleLeft that this
+	// neighbour has no further one. right and singleRight say the same about the other side.
 	right, left := joints>>last, joints<<1
-	leftOne, rightOne := left&^(joints<<2), right&^(joints>>v.size)
-	if v.soldAlone != nil {
-		leftOne &^= v.soldAlone[0] << 1
-		rightOne &^= v.soldAlone[0] >> v.size
+	singleLeft, singleRight := left&^(joints<<2), right&^(joints>>b.size)
+	if b.soldAlone != nil {
+		singleLeft &^= b.soldAlone[0] << 1
+		singleRight &^= b.soldAlone[0] >> b.size
 	}
 
-	clean := starts &^ leftOne &^ rightOne
-	if refuse {
+	clean := starts &^ singleLeft &^ singleRight
+	if refuseSingles {
 		// The orphan rule also allows a single on one side if the other side has no free neighbour: see markClean.
-		starts &= clean | (leftOne &^ right) | (rightOne &^ left)
+		starts &= clean | (singleLeft &^ right) | (singleRight &^ left)
 	}
-	v.starts[0] = starts
-	v.clean[0] = clean
+	b.starts[0] = starts
+	b.clean[0] = clean
 }
 
-// markClean fills v.clean with the starts of the blocks that leave no single. If refuse is set, it also takes the
-// blocks that the orphan rule forbids out of v.starts.
+// markClean fills b.clean with the starts of the blocks that leave no single. With refuseSingles, it also takes the
+// blocks that the orphan rule forbids out of b.starts.
 //
 // The rule allows a single on one side if the other side has no free neighbour, since no choice avoids it then. For
 // example, three of four free neighbours always leave one.
-func (v *bankBlocks) markClean(refuse bool) {
-	last := int(v.size) - 1
-	for i := range v.starts {
+func (b *bankBlocks) markClean(refuseSingles bool) {
+	last := int(b.size) - 1
+	for i := range b.starts {
 		// For a block that begins at a seat, left says that a free neighbour is on its left, and left2 that this
 		// neighbour has another one. right and right2 say the same about the other side.
-		left := earlier(v.joints, i, 1)
-		left2 := earlier(v.joints, i, 2)
-		right := later(v.joints, i, last)
-		right2 := later(v.joints, i, last+1)
+		left := earlier(b.joints, i, 1)
+		left2 := earlier(b.joints, i, 2)
+		right := later(b.joints, i, last)
+		right2 := later(b.joints, i, last+1)
 
 		// A neighbour that has no further one would be a single, unless it is sold alone by its nature.
-		leftOne, rightOne := left&^left2, right&^right2
-		if v.soldAlone != nil {
-			leftOne &^= earlier(v.soldAlone, i, 1)
-			rightOne &^= later(v.soldAlone, i, last+1)
+		singleLeft, singleRight := left&^left2, right&^right2
+		if b.soldAlone != nil {
+			singleLeft &^= earlier(b.soldAlone, i, 1)
+			singleRight &^= later(b.soldAlone, i, last+1)
 		}
 
-		v.clean[i] = v.starts[i] &^ leftOne &^ rightOne
-		if refuse {
-			v.starts[i] &= v.clean[i] | (leftOne &^ right) | (rightOne &^ left)
+		b.clean[i] = b.starts[i] &^ singleLeft &^ singleRight
+		if refuseSingles {
+			b.starts[i] &= b.clean[i] | (singleLeft &^ right) | (singleRight &^ left)
+		}
+	}
+}
+
+// all yields the blocks of a bank in order: the first slot, and whether the block leaves no single.
+func (b *bankBlocks) all(yield func(slot uint32, clean bool) bool) {
+	for i, starts := range b.starts {
+		// Visit each set bit, lowest first. Bit number bit of word i stands for the row's seat i*64+bit.
+		for ; starts != 0; starts &= starts - 1 {
+			bit := bits.TrailingZeros64(starts)
+			slot := b.row.first + uint32(i<<6+bit)
+			isClean := b.clean[i]>>bit&1 != 0
+			if !yield(slot, isClean) {
+				return
+			}
 		}
 	}
 }
@@ -188,24 +202,24 @@ func earlier(bitmap []uint64, i, by int) uint64 {
 
 // bestOf returns the first slots of the best block that leaves no single and of the best block overall. Either is none
 // if there is no such block. The best block has the lowest sum of its seats' ranks.
-func (s *seating) bestOf(v *bankBlocks) (clean, all uint32) {
+func (s *seating) bestOf(b *bankBlocks) (clean, all uint32) {
 	clean, all = none, none
 	bestClean, best := noScore, noScore
 	sums := s.l.sums // by slot: the sum of the ranks of all slots before it
 
-	for i, starts := range v.starts {
+	for i, starts := range b.starts {
 		// Visit each set bit, lowest first.
 		for ; starts != 0; starts &= starts - 1 {
 			bit := bits.TrailingZeros64(starts)
-			slot := v.at.first + uint32(i<<6+bit)
+			slot := b.row.first + uint32(i<<6+bit)
 
 			// Slots ascend, so the first of equal sums is the best.
-			sum := sums[slot+v.size] - sums[slot]
+			sum := sums[slot+b.size] - sums[slot]
 			if sum < best {
 				best = sum
 				all = slot
 			}
-			if sum < bestClean && v.clean[i]>>bit&1 != 0 { // this block leaves no single
+			if sum < bestClean && b.clean[i]>>bit&1 != 0 { // this block leaves no single
 				bestClean = sum
 				clean = slot
 			}

@@ -1,5 +1,7 @@
 package seatmap
 
+import "slices"
+
 // This file cancels tickets of an order, and frees their places. A seat or table is found in the order's chain of
 // slots. A ticket for a standing area is part of a claim, whose tickets have consecutive numbers. An opened order is
 // one between Map.open and Map.close, which keep the state hash up to date.
@@ -74,12 +76,7 @@ func (m *Map) claimWithTicket(h *hold, ticket uint32) uint32 {
 // namedBefore reports whether the i-th ticket also appears earlier in the list. The search is short even in a long
 // list: the caller has found all earlier tickets in the order, which has at most MaxPlacesPerHold.
 func namedBefore(tickets []uint32, i int) bool {
-	for _, earlier := range tickets[:i] {
-		if earlier == tickets[i] {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(tickets[:i], tickets[i])
 }
 
 // freeTickets frees the places of some tickets of an opened order.
@@ -108,36 +105,36 @@ func (m *Map) freeAreaTicket(h *hold, ticket uint32) {
 // from the middle splits its claim in two.
 func (m *Map) cutTicket(h *hold, ticket uint32) claim {
 	number := m.claimWithTicket(h, ticket)
-	was := *m.claims.at(number)
+	whole := *m.claims.at(number)
 
 	// Count the claim's tickets before and after the one that is cut.
-	before := uint16(ticket - was.ticket)
-	after := was.quantity - before - 1
+	before := uint16(ticket - whole.ticket)
+	after := whole.quantity - before - 1
 
-	left := was // what remains in the claim's record
+	remainder := whole // it stays in the claim's record
 	switch {
 	case before == 0:
-		left.ticket = was.ticket + 1
-		left.quantity = after
+		remainder.ticket = whole.ticket + 1
+		remainder.quantity = after
 	case after == 0:
-		left.quantity = before
+		remainder.quantity = before
 	default:
-		rest := m.claims.take()
-		*m.claims.edit(rest) = claim{
-			place: was.place, quantity: after, fare: was.fare, ticket: ticket + 1, next: was.next,
+		secondPart := m.claims.take()
+		*m.claims.edit(secondPart) = claim{
+			place: whole.place, quantity: after, fare: whole.fare, ticket: ticket + 1, next: whole.next,
 		}
-		m.sum += m.claimElement(rest)
-		left.quantity = before
-		left.next = rest
+		m.sum += m.claimElement(secondPart)
+		remainder.quantity = before
+		remainder.next = secondPart
 	}
 
 	// The claim's old element leaves the state hash, and its new element enters it.
 	m.sum -= m.claimElement(number)
-	*m.claims.edit(number) = left
+	*m.claims.edit(number) = remainder
 	m.sum += m.claimElement(number)
-	if left.quantity == 0 {
+	if remainder.quantity == 0 {
 		m.unlinkClaim(h, number)
 	}
 
-	return claim{place: was.place, quantity: 1, fare: was.fare, ticket: ticket, next: none}
+	return claim{place: whole.place, quantity: 1, fare: whole.fare, ticket: ticket, next: none}
 }

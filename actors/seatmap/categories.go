@@ -75,8 +75,8 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 		return nil, d.invalid("category", "the chart has no such category")
 	}
 
-	// "add." begins the names of the fields in a refusal. fits is nil if the request has no filter.
-	fits, code := m.matcher(d, patch.AddWhere, "add.")
+	// "add." begins the names of the fields in a refusal. matches is nil if the request has no filter.
+	matches, code := m.matcher(d, patch.AddWhere, "add.")
 	if code != CodeOK {
 		return nil, code
 	}
@@ -95,7 +95,7 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 		categories[slot] = uint16(to)
 	}
 	for slot := range categories {
-		if fits != nil && fits(uint32(slot)) {
+		if matches != nil && matches(uint32(slot)) {
 			categories[slot] = uint16(to)
 		}
 	}
@@ -105,16 +105,16 @@ func (m *Map) patchedCategories(d *decision) ([]uint16, Code) {
 // setCategories gives each slot a category, and returns how many slots have moved.
 func (m *Map) setCategories(categories []uint16) (moved int) {
 	for slot := range uint32(m.plan.slots) {
-		was, is := m.plan.category[slot], categories[slot]
-		if was == is {
+		from, to := m.plan.category[slot], categories[slot]
+		if from == to {
 			continue
 		}
 
 		// Tally 0 counts the whole event, and the tallies of the categories follow it.
 		status := *m.status.At(slot)
-		m.tallies.Edit(uint32(1 + was))[status]--
-		m.tallies.Edit(uint32(1 + is))[status]++
-		m.sum += m.plan.categoryElement(slot, is) - m.plan.categoryElement(slot, was)
+		m.tallies.Edit(uint32(1 + from))[status]--
+		m.tallies.Edit(uint32(1 + to))[status]++
+		m.sum += m.plan.categoryElement(slot, to) - m.plan.categoryElement(slot, from)
 		moved++
 	}
 
@@ -143,10 +143,10 @@ func (p *Plan) withCategories(categories []uint16) *Plan {
 
 // hasBanksFor reports whether the plan stays within maxExtraBanks if its slots get other categories.
 func (p *Plan) hasBanksFor(categories []uint16) bool {
-	// extra begins at minus the number of the chart's banks, and then counts each bank that the new categories make.
-	extra := p.extraBanks - len(p.layout.banks)
-	p.layout.eachBank(categories, len(p.categories), func(bank) { extra++ })
-	return extra <= maxExtraBanks
+	chartBanks := len(p.layout.banks) - p.extraBanks
+	banks := 0
+	p.layout.eachBank(categories, len(p.categories), func(bank) { banks++ })
+	return banks-chartBanks <= maxExtraBanks
 }
 
 // categoryNumber returns the index of a category, or -1 if the chart does not have it.

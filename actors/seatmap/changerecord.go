@@ -11,11 +11,12 @@ import (
 // This file decodes the records of the feed of changes, from which followers such as the relay learn what has happened
 // in an event. The comment on Recorder, which writes them, has their format.
 //
-// A record is a msgpack array, with further arrays inside. Empty values at the end of an array are left out, so "length
-// > 4" means that the value at index 4 is there. r.Nil consumes the next value if it is nil, and reports whether it
-// was. r.Array reads an array's length. The arguments of the reader's methods are the bounds that they accept;
-// math.MaxInt32 stands for any length. After an error a pack.Reader returns only zero values, so ReadChange checks for
-// errors once, at its end.
+// A record is a msgpack array, with further arrays inside. Empty values at the end of an array are left out: see
+// optionalValues. r.Array reads an array's length. The arguments of the reader's methods are the bounds that they
+// accept. After an error a pack.Reader returns only zero values, so ReadChange checks for errors once, at its end.
+
+// anyLength is the bound for a text or an array that may have any length.
+const anyLength = math.MaxInt32
 
 // CauseCreated is the cause of an event's first record, which records its creation.
 const CauseCreated Op = 0
@@ -84,72 +85,115 @@ type ChangedPlace struct {
 // Ordered reports whether the change is about an order, whose places have tickets.
 func (c *Change) Ordered() bool { return c.State == HoldConfirmed || c.State == HoldCancelled }
 
+// optionalValues steps through the values at the end of an array, which the writer leaves out if they are empty.
+type optionalValues struct {
+	r    *pack.Reader
+	left int // the array's values that were not stepped over yet
+}
+
+// next steps over one value, and reports whether the array has it. The caller must then read it.
+func (o *optionalValues) next() bool {
+	o.left--
+	return o.left >= 0
+}
+
+// nextNotNil is like next, but consumes a nil, and reports it as missing.
+func (o *optionalValues) nextNotNil() bool { return o.next() && !o.r.Nil() }
+
+// nextPair is like next, for two values that are written together or not at all.
+func (o *optionalValues) nextPair() bool {
+	present := o.left > 0
+	o.left -= 2
+	return present
+}
+
 // ReadChange reads the next record of r into c, and reuses c's slice of places.
 func ReadChange(r *pack.Reader, c *Change) error {
+	const required, most = 3, 13 // values of a record
 	*c = Change{Places: c.Places[:0]}
 
-	length := r.Array(math.MaxInt32)
+	length := r.Array(anyLength)
 	c.Cause = Op(r.Uint(math.MaxUint8))
 	c.Revision = r.Uint(math.MaxInt64)
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		c.Places = append(c.Places, readChangedPlace(r))
 	}
-
-	if length > 3 && !r.Nil() {
-		c.readHold(r)
-	}
-	if length > 4 {
-		c.By = r.String(math.MaxInt32)
-	}
-	if length > 5 {
-		c.RequestID = r.String(math.MaxInt32)
-	}
-	if length > 6 && !r.Nil() {
-		c.readSettings(r)
-	}
-	if length > 7 && !r.Nil() {
-		r.Fixed(c.GroupHold[:])
-	}
-
-	if length > 8 && !r.Nil() {
-		r.Array(2)
-		r.Fixed(c.From[:])
-		c.FromState = HoldState(r.Uint(uint64(HoldCancelled)))
-	}
-	if length > 9 && !r.Nil() {
-		r.Array(4)
-		c.Allotment = &Allotment{}
-		c.Allotment.Name = r.String(math.MaxInt32)
-		c.Allotment.OpensMillis = r.Int(0, math.MaxInt64)
-		c.Allotment.ReleasesMillis = r.Int(0, math.MaxInt64)
-		c.Allotment.Version = uint32(r.Uint(math.MaxUint32))
-	}
-	if length > 10 && !r.Nil() {
-		r.Array(3)
-		c.Gate = r.String(math.MaxInt32)
-		c.ScannedAtMillis = r.Int(0, math.MaxInt64)
-		c.Conflict = Code(r.Uint(math.MaxUint8))
-	}
-	if length > 11 && !r.Nil() {
-		r.Array(2)
-		c.Category = r.String(math.MaxInt32)
-		c.Seats = int32(r.Uint(math.MaxInt32))
-	}
-	if length > 12 {
-		c.readReplaced(r)
-	}
+	c.readOptional(r, length-required)
 
 	if r.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrRecord, r.Err())
 	}
-	if length < 3 || length > 13 { // cause, revision and places are always there, and Replaced is the last value
+	if length < required || length > most {
 		return fmt.Errorf("%w: %d fields", ErrRecord, length)
 	}
 	return nil
 }
 
+// readOptional reads the count values that follow the places of a record.
+func (c *Change) readOptional(r *pack.Reader, count int) {
+	optional := optionalValues{r: r, left: count}
+	if optional.nextNotNil() {
+		c.readHold(r)
+	}
+	if optional.next() {
+		c.By = r.String(anyLength)
+	}
+	if optional.next() {
+		c.RequestID = r.String(anyLength)
+	}
+	if optional.nextNotNil() {
+		c.readSettings(r)
+	}
+	if optional.nextNotNil() {
+		r.Fixed(c.GroupHold[:])
+	}
+	if optional.nextNotNil() {
+		c.readSplitFrom(r)
+	}
+	if optional.nextNotNil() {
+		c.readAllotment(r)
+	}
+	if optional.nextNotNil() {
+		c.readScan(r)
+	}
+	if optional.nextNotNil() {
+		c.readCategory(r)
+	}
+	if optional.next() {
+		c.readReplaced(r)
+	}
+}
+
+func (c *Change) readSplitFrom(r *pack.Reader) {
+	r.Array(2)
+	r.Fixed(c.From[:])
+	c.FromState = HoldState(r.Uint(uint64(HoldCancelled)))
+}
+
+func (c *Change) readAllotment(r *pack.Reader) {
+	r.Array(4)
+	c.Allotment = &Allotment{}
+	c.Allotment.Name = r.String(anyLength)
+	c.Allotment.OpensMillis = r.Int(0, math.MaxInt64)
+	c.Allotment.ReleasesMillis = r.Int(0, math.MaxInt64)
+	c.Allotment.Version = uint32(r.Uint(math.MaxUint32))
+}
+
+func (c *Change) readScan(r *pack.Reader) {
+	r.Array(3)
+	c.Gate = r.String(anyLength)
+	c.ScannedAtMillis = r.Int(0, math.MaxInt64)
+	c.Conflict = Code(r.Uint(math.MaxUint8))
+}
+
+func (c *Change) readCategory(r *pack.Reader) {
+	r.Array(2)
+	c.Category = r.String(anyLength)
+	c.Seats = int32(r.Uint(math.MaxInt32))
+}
+
 func (c *Change) readReplaced(r *pack.Reader) {
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		r.Array(2)
 		former := readChangedPlace(r)
 		ticket := uint32(r.Uint(math.MaxUint32))
@@ -158,64 +202,68 @@ func (c *Change) readReplaced(r *pack.Reader) {
 }
 
 func readChangedPlace(r *pack.Reader) (p ChangedPlace) {
-	length := r.Array(10)
+	const required, most = 6, 10 // values of a place
+	optional := optionalValues{r: r, left: r.Array(most) - required}
 	p.Was = Status(r.Uint(uint64(StatusBlocked)))
 	p.Is = Status(r.Uint(uint64(StatusBlocked)))
 	p.Kind = PlaceKind(r.Uint(uint64(PlaceArea)))
-	p.Label = r.String(math.MaxInt32)
-	p.Category = r.String(math.MaxInt32)
+	p.Label = r.String(anyLength)
+	p.Category = r.String(anyLength)
 	p.Price = r.Int(0, math.MaxInt64)
 
-	// The quantity (index 6) and the ticket (index 7) are there together, or not at all.
 	p.Quantity = 1
-	if length > 6 {
+	if optional.nextPair() {
 		p.Quantity = int32(r.Uint(math.MaxInt32))
 		p.Ticket = uint32(r.Uint(math.MaxUint32))
 	}
-	if length > 8 {
-		p.Type = r.String(math.MaxInt32)
+	if optional.next() {
+		p.Type = r.String(anyLength)
 	}
-	if length > 9 {
-		p.Allotment = r.String(math.MaxInt32)
+	if optional.next() {
+		p.Allotment = r.String(anyLength)
 	}
 	return p
 }
 
 func (c *Change) readHold(r *pack.Reader) {
-	length := r.Array(valuesWithAccount)
+	const required = 5 // values of a hold
+	optional := optionalValues{r: r, left: r.Array(valuesWithAccount) - required}
 	r.Fixed(c.Hold[:])
 	c.State = HoldState(r.Uint(uint64(HoldCancelled)))
-	c.Buyer = r.String(math.MaxInt32)
-	c.Reference = r.String(math.MaxInt32)
+	c.Buyer = r.String(anyLength)
+	c.Reference = r.String(anyLength)
 	c.TTLMillis = r.Int(0, math.MaxInt64)
 
-	if length > 5 && !r.Nil() {
+	if optional.nextNotNil() {
 		c.readFees(r)
 	}
-	if length > 6 && !r.Nil() {
-		c.Metadata = r.String(math.MaxInt32)
+	if optional.nextNotNil() {
+		c.Metadata = r.String(anyLength)
 	}
-
-	// The currency (index 7) and the total (index 8) are always written together, so one length tests for both.
-	if length > 7 && !r.Nil() {
-		c.Currency = r.String(math.MaxInt32)
+	if optional.nextPair() {
+		if !r.Nil() {
+			c.Currency = r.String(anyLength)
+		}
+		if !r.Nil() {
+			c.Total = readAmount(r)
+		}
 	}
-	if length > 7 && !r.Nil() {
-		// An Amount stores its units plus one, hence the bound.
-		c.Total = AmountOf(r.Int(0, math.MaxInt64-1))
+	if optional.nextNotNil() {
+		c.TotalBefore = readAmount(r)
 	}
-	if length > 9 && !r.Nil() {
-		c.TotalBefore = AmountOf(r.Int(0, math.MaxInt64-1))
-	}
-	if length > 10 {
-		c.Account = r.String(math.MaxInt32)
+	if optional.next() {
+		c.Account = r.String(anyLength)
 	}
 }
 
+func readAmount(r *pack.Reader) Amount {
+	return AmountOf(r.Int(0, math.MaxInt64-1)) // an Amount stores its units plus one
+}
+
 func (c *Change) readFees(r *pack.Reader) {
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		r.Array(4)
-		fee := Charge{Key: r.String(math.MaxInt32)}
+		fee := Charge{Key: r.String(anyLength)}
 		fee.Per, fee.PaidOnly = readFeePer(uint8(r.Uint(math.MaxUint8)))
 		fee.Each = r.Int(0, math.MaxInt64)
 		fee.Amount = r.Int(0, math.MaxInt64)
@@ -226,12 +274,12 @@ func (c *Change) readFees(r *pack.Reader) {
 func (c *Change) readSettings(r *pack.Reader) {
 	s := &Config{}
 	c.Settings = s
-	// Four values come before the numbers, and up to five after them: ticket types, fees, the opening of the doors, the
-	// time zone, and LivePrices.
-	length := r.Array(9 + len(s.numbers()))
-	c.Chart = r.String(math.MaxInt32)
-	s.Name = r.String(math.MaxInt32)
-	s.Currency = r.String(math.MaxInt32)
+	required := 4 + len(s.numbers()) // chart, name, currency and prices come before the numbers
+	const mostOptional = 5
+	optional := optionalValues{r: r, left: r.Array(required+mostOptional) - required}
+	c.Chart = r.String(anyLength)
+	s.Name = r.String(anyLength)
+	s.Currency = r.String(anyLength)
 	s.Prices = readPrices(r)
 
 	// These values are in the order of Config.numbers.
@@ -249,41 +297,41 @@ func (c *Change) readSettings(r *pack.Reader) {
 	s.Orphans = OrphanRule(readUint8())
 	s.Buyers = BuyerRule(readUint8())
 
-	if length > 4+len(s.numbers()) {
+	if optional.nextPair() {
 		s.readTypes(r)
 	}
-	if length > 6+len(s.numbers()) {
+	if optional.next() {
 		s.DoorsOpenMillis = readInt64()
 	}
-	if length > 7+len(s.numbers()) {
-		s.TimeZone = r.String(math.MaxInt32)
+	if optional.next() {
+		s.TimeZone = r.String(anyLength)
 	}
-	if length > 8+len(s.numbers()) {
+	if optional.next() {
 		s.LivePrices = r.Uint(1) == 1
 	}
 }
 
 func readPrices(r *pack.Reader) (prices []CategoryPrice) {
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		r.Array(2)
-		prices = append(prices, CategoryPrice{Category: r.String(math.MaxInt32), Price: r.Int(0, math.MaxInt64)})
+		prices = append(prices, CategoryPrice{Category: r.String(anyLength), Price: r.Int(0, math.MaxInt64)})
 	}
 	return prices
 }
 
 // readTypes reads two values: the ticket types, and the fees.
 func (c *Config) readTypes(r *pack.Reader) {
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		r.Array(4)
-		t := TicketType{Key: r.String(math.MaxInt32), Price: Amount(r.Int(0, math.MaxInt64))}
+		t := TicketType{Key: r.String(anyLength), Price: Amount(r.Int(0, math.MaxInt64))}
 		t.Prices = readPrices(r)
 		t.BoxOfficeOnly = r.Uint(1) == 1
 		c.TicketTypes = append(c.TicketTypes, t)
 	}
 
-	for range r.Array(math.MaxInt32) {
+	for range r.Array(anyLength) {
 		r.Array(3)
-		f := Fee{Key: r.String(math.MaxInt32)}
+		f := Fee{Key: r.String(anyLength)}
 		f.Per, f.PaidOnly = readFeePer(uint8(r.Uint(math.MaxUint8)))
 		f.Amount = r.Int(0, math.MaxInt64)
 		c.Fees = append(c.Fees, f)

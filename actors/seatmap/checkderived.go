@@ -1,12 +1,10 @@
 package seatmap
 
-import (
-	"slices"
-)
+import "slices"
 
-// This file has Check, which tests call, and the checks of all that a map derives from its records: counters, indexes,
-// the state hash, and the search state of best available. Each check computes the data from scratch, and compares it
-// with what the map has kept up to date. check.go checks the records themselves.
+// This file has Check, which tests call, and the checks of all that a map derives from its records: counters, queues,
+// indexes and the state hash. Most checks compute the data from scratch, and compare it with what the map has kept up
+// to date. check.go checks the records themselves, and checkseating.go the search state of best available.
 
 // Check verifies every invariant of the state, in time proportional to the state's size. It never panics, whatever the
 // state is.
@@ -35,27 +33,27 @@ func (m *Map) checkDerived() error {
 // checkCounts compares the running counters with a count from scratch.
 func (m *Map) checkCounts() error {
 	// A second map counts the same records, and only reads them. The blocked places of an area are in no record.
-	again := newMap(m.plan)
-	again.status = m.status
-	again.holds = m.holds
-	again.claims = m.claims
-	again.allotments = m.allotments
+	fresh := newMap(m.plan)
+	fresh.status = m.status
+	fresh.holds = m.holds
+	fresh.claims = m.claims
+	fresh.allotments = m.allotments
 	for i := range uint32(len(m.plan.areas)) {
-		again.areas.Edit(i).Blocked = m.areas.At(i).Blocked
+		fresh.areas.Edit(i).Blocked = m.areas.At(i).Blocked
 	}
-	again.recount()
+	fresh.recount()
 
 	for i := range uint32(len(m.plan.areas)) {
 		a := m.areas.At(i)
-		if *a != *again.areas.At(i) {
-			return broken("area %d is %+v, counted %+v", i, *a, *again.areas.At(i))
+		if *a != *fresh.areas.At(i) {
+			return broken("area %d is %+v, counted %+v", i, *a, *fresh.areas.At(i))
 		}
 	}
 	// A tally counts places by status. There is one for the whole event, one for each category, and one for each
 	// section.
 	for i := range uint32(1 + len(m.plan.categories) + len(m.plan.sections)) {
-		if *m.tallies.At(i) != *again.tallies.At(i) {
-			return broken("tally %d is %v, counted %v", i, *m.tallies.At(i), *again.tallies.At(i))
+		if *m.tallies.At(i) != *fresh.tallies.At(i) {
+			return broken("tally %d is %v, counted %v", i, *m.tallies.At(i), *fresh.tallies.At(i))
 		}
 	}
 
@@ -76,6 +74,64 @@ func (m *Map) checkCounts() error {
 	}
 	if byState != m.byState {
 		return broken("holds by state are %v, counted %v", m.byState, byState)
+	}
+	return nil
+}
+
+// checkAreas checks that no area has more places than its capacity.
+func (m *Map) checkAreas() error {
+	for i := range uint32(len(m.plan.areas)) {
+		a := m.areas.At(i)
+		if min(a.Free, a.Held, a.Sold, a.Blocked) < 0 || a.Free+a.Held+a.Sold+a.Blocked != a.Capacity {
+			return broken("area %d: %+v", i, *a)
+		}
+	}
+	return nil
+}
+
+// checkHeap checks that every held hold is in the heap of deadlines exactly once, and is not due before its parent.
+func (m *Map) checkHeap() error {
+	if int(m.deadlines.count) != m.byState[HoldHeld] {
+		return broken("%d deadlines for %d held holds", m.deadlines.count, m.byState[HoldHeld])
+	}
+
+	for at := range m.deadlines.count {
+		d := m.deadlines.heap.At(at)
+		number := d.number
+		if h := m.holds.at(number); h.state != HoldHeld || h.position != at {
+			return broken("hold %d stands at %d of the heap, and says %d", number, at, h.position)
+		}
+		if *d != m.dueOf(number) {
+			return broken("hold %d has another deadline in the heap", number)
+		}
+		if at > 0 && dueBefore(d, m.deadlines.heap.At((at-1)/2)) {
+			return broken("hold %d is due before the one above it", number)
+		}
+	}
+	return nil
+}
+
+// checkTombstones checks that every ended hold is in the queue exactly once.
+func (m *Map) checkTombstones() error {
+	q := &m.tombstones
+	found := 0
+	for at := q.Head; at < q.Tail; at++ {
+		number := *q.At(at)
+		if number == none { // the hole that a retaken hold has left
+			if at == q.Head {
+				return broken("the queue of tombstones begins with a hole")
+			}
+			continue
+		}
+		if h := m.holds.at(number); !h.tombstone() || h.position != uint32(at) {
+			return broken("hold %d is no tombstone, or not the %dth", number, at)
+		}
+		found++
+	}
+
+	// m.buried is the stored count of the tombstones in the queue.
+	if found != m.buried || found != m.byState[HoldReleased]+m.byState[HoldExpired] {
+		return broken("%d tombstones, counted %d", m.buried, found)
 	}
 	return nil
 }
@@ -153,103 +209,6 @@ func (m *Map) checkSums() error {
 	}
 	if now, again := m.Hash(), m.Rehash(); now != again {
 		return broken("the state hash is %016x, from scratch %016x", now, again)
-	}
-	return nil
-}
-
-// checkSeating compares each seating, the search state of best available (seating.go), with one that is built from
-// scratch. There is one for the open places, and one for each set of allotments that is cached.
-func (m *Map) checkSeating() error {
-	if a := m.allotments; a != nil {
-		for _, s := range a.seatings.kept {
-			if err := m.checkSeatingOf(s.seating, &reach{set: s.set}); err != nil {
-				return err
-			}
-		}
-	}
-	return m.checkSeatingOf(m.seating, nil)
-}
-
-// checkSeatingOf checks the seating for the allotments in r, or for the open places if r is nil. s may be nil: seatings
-// are made on first use.
-func (m *Map) checkSeatingOf(s *seating, r *reach) error {
-	if s == nil {
-		return nil
-	}
-
-	// The new seating needs the same orphan rule, which says whether a choice may leave a single free seat. refuse says
-	// that it may not, and newer that the rule is the one of feature.OrphanRules.
-	again := newSeating(m, r)
-	again.refuse = s.refuse
-	again.newer = s.newer
-
-	sameSeats := slices.Equal(s.free, again.free) && slices.Equal(s.open, again.open)
-	sameCounts := slices.Equal(s.counts, again.counts) && slices.Equal(s.totals, again.totals)
-	if !sameSeats || !sameCounts {
-		return broken("free seats by row are not those of the slots")
-	}
-
-	// A class has the search trees for one kind of seats: ordinary ones, or all. Comparing updates them, so it gets a
-	// copy.
-	for kind, c := range s.classes {
-		if c == nil {
-			continue
-		}
-		if err := c.clone().compare(again.class(kind)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// clone returns a copy that can be brought up to date while c stays as it is.
-func (c *class) clone() *class {
-	d := *c
-	for size := range c.blocks {
-		d.clean[size] = c.clean[size].clone()
-		d.blocks[size] = c.blocks[size].clone()
-		d.splits[size] = c.splits[size].clone()
-	}
-	for i := range c.dirty {
-		d.dirty[i] = slices.Clone(c.dirty[i])
-	}
-	return &d
-}
-
-func (t *tree) clone() tree {
-	return tree{
-		size: t.size, blocks: slices.Clone(t.blocks), splits: slices.Clone(t.splits), nodes: slices.Clone(t.nodes),
-	}
-}
-
-func (t *tree) equal(u *tree) bool {
-	return slices.Equal(t.blocks, u.blocks) && slices.Equal(t.splits, u.splits) && slices.Equal(t.nodes, u.nodes)
-}
-
-// compare brings the trees of both classes up to date, and reports the first one that differs. It skips the trees that
-// no request has needed yet.
-func (c *class) compare(again *class) error {
-	for size := range c.blocks {
-		if c.blocks[size].nodes == nil {
-			continue
-		}
-		c.refresh(size)
-		again.refresh(size)
-		if !c.blocks[size].equal(&again.blocks[size]) || !c.clean[size].equal(&again.clean[size]) {
-			return broken("class %d: blocks of %d are not those made anew", c.kind, size)
-		}
-	}
-
-	// A split seats a party in several blocks (split.go). There is a tree of splits for each size of party.
-	for party := range c.splits {
-		if c.splits[party].splits == nil {
-			continue
-		}
-		c.refreshSplits(party)
-		again.refreshSplits(party)
-		if !c.splits[party].equal(&again.splits[party]) {
-			return broken("class %d: splits of %d are not those made anew", c.kind, party)
-		}
 	}
 	return nil
 }

@@ -114,9 +114,9 @@ func (m *Map) setFare(slot uint32, fare uint16) {
 	if !m.fares.used() {
 		return
 	}
-	if was := m.fares.slots.Edit(slot); *was != fare {
-		m.sum += slotFareElement(slot, fare) - slotFareElement(slot, *was)
-		*was = fare
+	if stored := m.fares.slots.Edit(slot); *stored != fare {
+		m.sum += slotFareElement(slot, fare) - slotFareElement(slot, *stored)
+		*stored = fare
 	}
 }
 

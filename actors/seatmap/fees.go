@@ -145,25 +145,37 @@ func (m *Map) hadPaidTicket(h *hold, epoch uint32) bool {
 // appendFees appends the fees of a hold or order.
 func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 	for _, fee := range m.books[h.book].fees {
-		times := base.places
-		switch {
-		case fee.Per == FeePerTicket && fee.PaidOnly:
-			times = base.paid
-		case fee.Per == FeePerTicket:
-			// Every place counts. The remaining cases are about fees per order.
-		case h.orderFees == feesParted, h.orderFees == feesWaived && !base.held:
-			continue // another order pays the fee, or it was waived
-		case fee.PaidOnly && base.paid == 0 && !base.hadPaid && h.orderFees != feesInherited:
-			continue // no place has ever cost anything
-		default:
-			times = min(1, times) // an order without tickets pays nothing
+		if fee.Per != FeePerTicket && !h.paysOrderFee(fee.PaidOnly, base) {
+			continue
 		}
 
+		times := base.timesCharged(fee.Per, fee.PaidOnly)
 		charges = append(charges, Charge{
 			Key: fee.Key, Per: fee.Per, Each: fee.Amount, Amount: times * fee.Amount, PaidOnly: fee.PaidOnly,
 		})
 	}
 	return charges
+}
+
+// paysOrderFee reports whether a fee per order applies to a hold or order.
+func (h *hold) paysOrderFee(paidOnly bool, base feeBase) bool {
+	isWaived := h.orderFees == feesWaived && !base.held
+	if h.orderFees == feesParted || isWaived {
+		return false
+	}
+	everHadPaidPlace := base.paid != 0 || base.hadPaid || h.orderFees == feesInherited
+	return !paidOnly || everHadPaidPlace
+}
+
+// timesCharged returns how often a fee that applies is charged.
+func (b *feeBase) timesCharged(per FeePer, paidOnly bool) int64 {
+	switch {
+	case per != FeePerTicket:
+		return min(1, b.places) // an order without tickets pays nothing
+	case paidOnly:
+		return b.paid
+	}
+	return b.places
 }
 
 // addFees adds the fees that a hold had at the time of a receipt to an answer that has its places.

@@ -49,9 +49,9 @@ func (m *Map) endsPayment(r *receipt) bool {
 	return ofPayment && r.code != CodeInGroup
 }
 
-// tried fills in the answer to a trial. A success has what the partition needs to compare or add up the parts: the
-// currency, and the deadline of a new hold or the total of a confirmation.
-func (m *Map) tried(d *decision, code Code) {
+// answerTrial fills in the answer to a trial. A success has what the partition needs to compare or add up the parts:
+// the currency, and the deadline of a new hold or the total of a confirmation.
+func (m *Map) answerTrial(d *decision, code Code) {
 	d.ans.Code = code
 	d.ans.Revision = m.revision
 	if code != CodeOK {

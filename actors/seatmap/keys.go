@@ -14,7 +14,7 @@ import (
 //  1. forget drops the receipts that are old enough, usually after a day.
 //  2. replay looks the key up. With the same fingerprint, the request gets its first answer again. With another
 //     fingerprint it gets CodeIdempotencyMismatch.
-//  3. followMends withdraws that mismatch if the request corrects a refused confirmation.
+//  3. followMends withdraws that mismatch if the request corrects a refused confirmation (mends.go).
 //  4. remember stores the receipt of a request that was decided anew.
 //
 // Receipts are kept in three queues, called ledgers:
@@ -36,8 +36,11 @@ func newLedger(seed uint64) ledger {
 	return ledger{records: pages.NewQueue[receipt](recordPageShift), seed: seed}
 }
 
-// number returns a record's full number from its low bits. Records are numbered on for ever, but the index keeps only
-// the number modulo pages.Capacity. A ledger has fewer records than that, so the distance from its head is unique.
+// lowBits returns what the index keeps of a record's number. Records are numbered on for ever.
+func lowBits(number uint64) uint32 { return uint32(number) & (pages.Capacity - 1) }
+
+// number returns a record's full number from its low bits. A ledger has fewer records than pages.Capacity, so the
+// distance from its head is unique.
 //
 // Suppose that the capacity is 16 and the head is record 30. The index keeps record 33 as 1. Its distance from the head
 // is (1 - 30) modulo 16 = 3, and 30 + 3 = 33.
@@ -46,10 +49,10 @@ func (l *ledger) number(low uint32) uint64 {
 	return head + uint64((low-uint32(head))&(pages.Capacity-1))
 }
 
-// each calls place for every record. The index of keys uses it to rebuild itself.
-func (l *ledger) each(place func(hash uint64, number uint32)) {
+// each calls visit for every record. The index of keys uses it to rebuild itself.
+func (l *ledger) each(visit func(hash uint64, number uint32)) {
 	for number := l.records.Head; number < l.records.Tail; number++ {
-		place(hashID(l.records.At(number).key), uint32(number)&(pages.Capacity-1))
+		visit(hashID(l.records.At(number).key), lowBits(number))
 	}
 }
 
@@ -75,7 +78,7 @@ func (l *ledger) find(key Key) (r *receipt, number uint64, ok bool) {
 // note appends a receipt to a ledger, and updates the index, the state hash and the counts.
 func (m *Map) note(l *ledger, r *receipt) {
 	number := l.records.Push(*r)
-	l.keys.Insert(hashID(r.key), uint32(number)&(pages.Capacity-1), l.each)
+	l.keys.Insert(hashID(r.key), lowBits(number), l.each)
 	m.sum += m.receiptElement(l.seed, number, r)
 
 	if r.code != CodeOK {
@@ -92,7 +95,7 @@ func (m *Map) drop(l *ledger) {
 	number := l.records.Head
 	r := *l.records.At(number)
 	m.sum -= m.receiptElement(l.seed, number, &r)
-	l.keys.Remove(hashID(r.key), uint32(number)&(pages.Capacity-1), l.rehash)
+	l.keys.Remove(hashID(r.key), lowBits(number), l.rehash)
 	l.records.Pop()
 
 	if r.code != CodeOK {
@@ -130,6 +133,12 @@ func (m *Map) receiptAnywhere(key Key) (*receipt, *Map) {
 	return r, m
 }
 
+// keyMismatch describes the answer that another request has got under the same key.
+type keyMismatch struct {
+	firstCode Code
+	mendable  bool // it was a refusal that a corrected confirmation may follow: see followMends
+}
+
 // replay answers a request whose key is known, and reports whether the key is known. If this map does not know the key,
 // replayBefore asks the event's map from before a move.
 func (m *Map) replay(d *decision, wantsAnswer bool) bool {
@@ -138,13 +147,12 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 		return m.replayBefore(d, wantsAnswer)
 	}
 
-	// Another request has used the key. That request's outcome is noted for followMends.
+	// Another request has used the key. followMends needs that request's outcome.
 	if r.fingerprint != d.req.Fingerprint {
 		d.ans.Code = CodeIdempotencyMismatch
 		d.ans.Reason = "the key was used with another request"
 		d.ans.Revision = m.revision
-		d.first = r.code
-		d.mendable = r.mendable()
+		d.mismatch = keyMismatch{firstCode: r.code, mendable: r.mendable()}
 		return true
 	}
 
@@ -168,54 +176,6 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 	return true
 }
 
-// maxMends bounds how often a refused confirmation can be corrected under one key: see followMends.
-const maxMends = 8
-
-// followMends completes the answer that replay has given, and reports whether that answer stands. If it does not, the
-// caller must decide the request under d.key.
-//
-// A mend is a corrected confirmation under the key of one that came too late or with a wrong total. The refusal stays
-// under its key, and the mend is decided under the key's successor. So a key still buys at most one hold.
-//
-// For example, a hold costs 100, and a confirmation with the key K expects 90. Its refusal is stored under K. A second
-// confirmation with K expects 100, and replay gives it a mismatch. followMends withdraws that, and sets d.key to
-// K.successor(), which is unknown. So the request is decided, and its order is stored under the successor. A retry of
-// the second request takes the same way, and finds that receipt. A retry of the first request gets the order, too.
-func (m *Map) followMends(d *decision, wantsAnswer bool) (stands bool) {
-	for mends := 0; d.ans.Code == CodeIdempotencyMismatch && m.level >= feature.FreeKeys; mends++ {
-		if d.req.Op != OpConfirm || !d.mendable || mends == maxMends {
-			// The mismatch stands. Its label tells the caller what the first answer was.
-			d.ans.Labels = append(d.ans.Labels, d.first.String())
-			break
-		}
-
-		// Withdraw the mismatch, and look under the successor. If that is known, a mend was decided before, and replay
-		// answers from it or finds another mismatch.
-		d.ans.Code = CodeOK
-		d.ans.Reason = ""
-		d.ans.Revision = 0
-		d.key = d.key.successor()
-		if known := m.replay(d, wantsAnswer); !known {
-			return false
-		}
-	}
-
-	// A refusal can make a shop give the money back. So if a later mend has got an order, a retry of the refused
-	// request gets that order instead. A request counts as refused if a refusal was replayed, or if it met a mismatch
-	// under a key whose first answer (d.first) was a refusal.
-	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
-	if refused && wantsAnswer && d.req.Op.pays() && m.level >= feature.FinalRefusals {
-		m.preferOrder(d)
-	}
-	return true
-}
-
-// successor returns the key under which a mend of k is remembered: k with its first eight bytes hashed.
-func (k Key) successor() Key {
-	le.PutUint64(k[:8], finish(fold(le.Uint64(k[:8]), mixFinal)))
-	return k
-}
-
 // Remembers reports whether the key is known. A request with that key gets its first answer again, or is refused if it
 // differs from the first request.
 func (m *Map) Remembers(key Key) bool {
@@ -237,25 +197,25 @@ func (m *Map) remember(r *receipt, d *decision) {
 	case !d.req.CallerKey || r.code.LeavesKeyFree(d.req.Op, m.level):
 		// The key stays unknown, so another attempt is decided anew.
 	case m.level < feature.FinalRefusals:
-		m.noteAmongNewest(&m.kept, r, d.ans) // earlier levels keep all such receipts in one ledger
+		m.storeAndEvict(&m.kept, r, d.ans) // earlier levels keep all such receipts in one ledger
 	case !d.req.Op.pays():
 		// A ledger of their own keeps a rush of refused holds from pushing a payment's receipt out.
-		m.noteAmongNewest(&m.recent, r, d.ans)
+		m.storeAndEvict(&m.recent, r, d.ans)
 	case r.code != CodeOK || m.hasRoomFor(d.req.Op):
 		// This is a payment that changed nothing. A success is kept only if there is room. A refusal always has room:
 		// otherwise decide has replaced it with CodeOverloaded.
-		m.noteUnchanged(&m.kept, r, d.ans)
+		m.storeUnchanged(&m.kept, r, d.ans)
 	}
 
 	// If the request was a mend, a retry finds its receipt only by following the refusals before it. So those must not
 	// be forgotten earlier than the mend.
-	if d.first != CodeOK && m.level >= feature.FinalRefusals && m.receiptOf(d.key) != nil {
+	if d.mismatch.firstCode != CodeOK && m.level >= feature.FinalRefusals && m.receiptOf(d.key) != nil {
 		m.keepMended(d)
 	}
 }
 
-// noteUnchanged notes the receipt of a request that changed nothing, with the texts of its refusal.
-func (m *Map) noteUnchanged(l *ledger, r *receipt, ans *Answer) {
+// storeUnchanged stores the receipt of a request that changed nothing, with the texts of its refusal.
+func (m *Map) storeUnchanged(l *ledger, r *receipt, ans *Answer) {
 	if r.code != CodeOK {
 		m.scratch.words = appendRefusal(m.scratch.words[:0], r.code, ans)
 		if len(m.scratch.words) > m.limits.refusalBytes {
@@ -266,9 +226,9 @@ func (m *Map) noteUnchanged(l *ledger, r *receipt, ans *Answer) {
 	m.note(l, r)
 }
 
-// noteAmongNewest calls noteUnchanged, and forgets the oldest receipts beyond the limits of refusals.
-func (m *Map) noteAmongNewest(l *ledger, r *receipt, ans *Answer) {
-	m.noteUnchanged(l, r, ans)
+// storeAndEvict calls storeUnchanged, and forgets the oldest receipts beyond the limits of refusals.
+func (m *Map) storeAndEvict(l *ledger, r *receipt, ans *Answer) {
+	m.storeUnchanged(l, r, ans)
 	for l.records.Count() > uint64(m.limits.refusals) || l.bytes > m.limits.refusalBytes {
 		m.drop(l)
 	}

@@ -163,23 +163,25 @@ func (m *Map) lacksFares(req *Request) bool {
 	if !req.namesFares() || m.live != nil { // live fares depend on the places: see lacksLiveFares
 		return false
 	}
+	return m.namesNewFare(req)
+}
 
-	// The request names fares. Find the price list (book) that they refer to: a changed hold keeps the list that it was
-	// made with, and all other requests use the newest.
+// namesNewFare reports whether a request that names fares needs one that the table does not have yet.
+func (m *Map) namesNewFare(req *Request) bool {
+	// A changed hold keeps the price list that it was made with. All other requests use the newest.
 	book := &m.books[m.newestBook()]
 	if number, ok := m.findNamed(req); ok && req.Op == OpChange {
 		book = &m.books[m.holds.at(number).book]
 	}
 
-	// Collect the fares that it names. PartyTypes are the ticket types of a best-available request.
-	b := req.BoxOffice
-	named := slices.Concat(b.SeatFares, b.TableFares, b.AreaFares)
-	for _, party := range b.PartyTypes {
+	box := req.BoxOffice
+	named := slices.Concat(box.SeatFares, box.TableFares, box.AreaFares)
+	for _, party := range box.PartyTypes { // the ticket types of a best-available request
 		named = append(named, Fare{Type: party.Type})
 	}
 
-	// A fare that the table has already needs no room. plainest gives the form in which the table stores it. An unknown
-	// ticket type may be another Unicode spelling of a known one (respell.go), and so may need a new fare.
+	// plainest gives the form in which the table stores a fare. An unknown ticket type may be another Unicode spelling
+	// of a known one (respell.go), and so may need a new fare.
 	return slices.ContainsFunc(named, func(fare Fare) bool {
 		_, known := m.fares.numbers[keptFare{Fare: book.plainest(fare)}]
 		return !known || book.typeNumber(fare.Type) < 0

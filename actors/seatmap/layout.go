@@ -105,6 +105,9 @@ func newLayout(p *Plan) *layout {
 	return l
 }
 
+// rankSum returns the sum of the ranks of size slots, from first on.
+func (l *rowLayout) rankSum(first, size uint32) uint64 { return l.sums[first+size] - l.sums[first] }
+
 // layRows puts the rows into their order, and allocates the bitmaps.
 func (l *layout) layRows(p *Plan) {
 	for i, r := range p.rows {
@@ -125,10 +128,10 @@ func (l *layout) layRows(p *Plan) {
 	}
 	words := 0
 	for i := range l.lines {
-		at := &l.lines[i]
-		l.lineOf[at.group] = uint32(i)
-		at.word = uint32(words)
-		words += at.words()
+		row := &l.lines[i]
+		l.lineOf[row.group] = uint32(i)
+		row.word = uint32(words)
+		words += row.words()
 	}
 
 	l.linked = make([]uint64, words)
@@ -138,16 +141,16 @@ func (l *layout) layRows(p *Plan) {
 }
 
 // laySeats fills the bitmaps of one row.
-func (l *layout) laySeats(p *Plan, at *line) {
+func (l *layout) laySeats(p *Plan, row *line) {
 	run := uint32(0) // seats since the last aisle
-	for i := range at.count {
-		flags := p.flags[at.first+i]
-		word := at.word + (i >> 6) // a word has 64 seats
+	for i := range row.count {
+		flags := p.flags[row.first+i]
+		word := row.word + (i >> 6) // a word has 64 seats
 		bit := uint64(1) << (i & 63)
 
 		run++
 		l.longest = max(l.longest, run)
-		if i+1 < at.count && flags&aisleAfter == 0 {
+		if i+1 < row.count && flags&aisleAfter == 0 {
 			l.linked[word] |= bit
 		} else {
 			run = 0
@@ -169,15 +172,15 @@ func (l *layout) laySeats(p *Plan, at *line) {
 // row has more categories than this, its masks would take more memory than the chart, so it gets none: see inBank.
 const maxMaskedBanks = 16
 
-// eachBank calls show with each bank of each line. bySlot has the category of each slot, and categories is the number
+// eachBank calls visit with each bank of each line. bySlot has the category of each slot, and categories is the number
 // of categories.
-func (l *rowLayout) eachBank(bySlot []uint16, categories int, show func(bank)) {
+func (l *rowLayout) eachBank(bySlot []uint16, categories int, visit func(bank)) {
 	seen := make([]uint32, categories) // by category: the last line that has it, plus one
-	for i, at := range l.lines {
-		for _, category := range bySlot[at.first : at.first+at.count] {
+	for i, row := range l.lines {
+		for _, category := range bySlot[row.first : row.first+row.count] {
 			if seen[category] != uint32(i)+1 {
 				seen[category] = uint32(i) + 1
-				show(bank{line: uint32(i), category: category})
+				visit(bank{line: uint32(i), category: category})
 			}
 		}
 	}
@@ -192,30 +195,13 @@ func (l *layout) layBanks(p *Plan) {
 	})
 	l.banks = slices.Concat(byCategory...)
 
-	// Make the cells: a new one begins where the category or the section changes. Each bank also moves the end of its
-	// category behind itself. That end is stored as the beginning of the next category.
-	l.firstBank = make([]uint32, len(p.categories)+1)
-	l.firstCell = make([]uint32, len(p.categories)+1)
-	for i := range l.banks {
-		b := &l.banks[i]
-		section := l.lines[b.line].section
-		if i == 0 || l.banks[i-1].category != b.category || l.lines[l.banks[i-1].line].section != section {
-			l.cells = append(l.cells, cell{section: section, first: uint32(i)})
-		}
-		b.cell = uint32(len(l.cells) - 1)
-		l.firstBank[b.category+1] = uint32(i + 1)
-		l.firstCell[b.category+1] = uint32(len(l.cells))
-	}
+	l.layCells(len(p.categories))
 
-	// A category without banks has no end yet: it ends where it begins. Then count the inner nodes of each tree.
 	l.firstNode = []uint32{0}
 	for c := range p.categories {
-		l.firstBank[c+1] = max(l.firstBank[c+1], l.firstBank[c])
-		l.firstCell[c+1] = max(l.firstCell[c+1], l.firstCell[c])
 		l.firstNode = append(l.firstNode, l.firstNode[c]+treeNodes(l.firstBank[c+1]-l.firstBank[c]))
 	}
 
-	// List the banks of each line, and make their masks.
 	l.listBanks()
 	bankOf := make([]uint32, len(p.categories))
 	for i := range l.lines {
@@ -225,6 +211,31 @@ func (l *layout) layBanks(p *Plan) {
 	// layMasks has listed a bank once for each of its accessible seats.
 	slices.Sort(l.accessibleBanks)
 	l.accessibleBanks = slices.Compact(l.accessibleBanks)
+}
+
+// layCells divides the banks into cells, and fills firstBank and firstCell.
+func (l *layout) layCells(categories int) {
+	l.firstBank = make([]uint32, categories+1)
+	l.firstCell = make([]uint32, categories+1)
+	for i := range l.banks {
+		b := &l.banks[i]
+		section := l.lines[b.line].section
+		beginsCell := i == 0 || l.banks[i-1].category != b.category || l.lines[l.banks[i-1].line].section != section
+		if beginsCell {
+			l.cells = append(l.cells, cell{section: section, first: uint32(i)})
+		}
+		b.cell = uint32(len(l.cells) - 1)
+
+		// The next category begins after this bank and its cell, at the earliest.
+		l.firstBank[b.category+1] = uint32(i + 1)
+		l.firstCell[b.category+1] = uint32(len(l.cells))
+	}
+
+	// A category without banks ends where it begins.
+	for c := range categories {
+		l.firstBank[c+1] = max(l.firstBank[c+1], l.firstBank[c])
+		l.firstCell[c+1] = max(l.firstCell[c+1], l.firstCell[c])
+	}
 }
 
 // listBanks fills lineBanks and firstOfLine. The banks of a line are in the order of their categories.
@@ -250,10 +261,10 @@ func (l *layout) listBanks() {
 
 // layMasks makes the masks of a line's banks, and notes those with accessible seats. bankOf is scratch memory, by
 // category.
-func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
-	at := &l.lines[number]
-	banks := l.ofLine(number)
-	masked := at.words() <= 1 || len(banks) <= maxMaskedBanks
+func (l *layout) layMasks(p *Plan, lineNumber uint32, bankOf []uint32) {
+	row := &l.lines[lineNumber]
+	banks := l.ofLine(lineNumber)
+	masked := row.words() <= 1 || len(banks) <= maxMaskedBanks
 
 	// Give each bank an empty mask, if the line gets masks, and note in bankOf which bank each category has here.
 	for _, b := range banks {
@@ -261,14 +272,14 @@ func (l *layout) layMasks(p *Plan, number uint32, bankOf []uint32) {
 		l.banks[b].mask = none
 		if masked {
 			l.banks[b].mask = uint32(len(l.masks))
-			l.masks = append(l.masks, make([]uint64, at.words())...)
+			l.masks = append(l.masks, make([]uint64, row.words())...)
 		}
 	}
 
 	// Enter each seat into its bank.
-	for i := range at.count {
-		b := bankOf[p.category[at.first+i]]
-		if p.flags[at.first+i]&SeatAccessible != 0 {
+	for i := range row.count {
+		b := bankOf[p.category[row.first+i]]
+		if p.flags[row.first+i]&SeatAccessible != 0 {
 			l.accessibleBanks = append(l.accessibleBanks, b)
 		}
 		if masked {
@@ -295,13 +306,13 @@ func (l *layout) inBank(b *bank, i int, word uint64) uint64 {
 }
 
 // ofLine lists the banks of a line, by category.
-func (l *layout) ofLine(number uint32) []uint32 {
-	return l.lineBanks[l.firstOfLine[number]:l.firstOfLine[number+1]]
+func (l *layout) ofLine(lineNumber uint32) []uint32 {
+	return l.lineBanks[l.firstOfLine[lineNumber]:l.firstOfLine[lineNumber+1]]
 }
 
 // bankOf returns the bank of a category in a line that has it.
-func (l *layout) bankOf(number uint32, category uint16) uint32 {
-	banks := l.ofLine(number)
+func (l *layout) bankOf(lineNumber uint32, category uint16) uint32 {
+	banks := l.ofLine(lineNumber)
 	if len(banks) == 1 {
 		return banks[0]
 	}

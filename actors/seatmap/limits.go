@@ -1,15 +1,13 @@
 package seatmap
 
 import (
-	"errors"
-
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// This file has the limits on the size of an event's state, the check that every operation passes first, and the
-// package's errors. A key is an idempotency key, which the event remembers with a receipt. A payment is a sale or a
-// confirmation. m.changes is the queue of the receipts of requests that changed the state.
+// This file has the limits on the size of an event's state, and the check that every operation passes first. A key is
+// an idempotency key, which the event remembers with a receipt. A payment is a sale or a confirmation. m.changes is the
+// queue of the receipts of requests that changed the state.
 
 // Limits of one event's state. When a limit is reached, a command that would exceed it is refused (lasting.go) and
 // changes nothing, or the oldest record is forgotten.
@@ -110,18 +108,3 @@ func (m *Map) checkLimits(d *decision, keyed bool) Code {
 	}
 	return CodeOK
 }
-
-// ErrBadPlan means that a chart cannot be compiled, or that a plan's encoding is damaged.
-var ErrBadPlan = errors.New("seatmap: bad plan")
-
-// ErrDamaged means that a snapshot of a map is not what Encode wrote: truncated, altered, of another plan, or of a
-// version that this program does not know.
-var ErrDamaged = errors.New("seatmap: damaged snapshot")
-
-// ErrBroken means that a map breaks one of its own invariants.
-var ErrBroken = errors.New("seatmap: broken invariant")
-
-// ConfigError names a setting that breaks a rule, by its name in the HTTP contract ("hold_ttl_seconds", "prices.1").
-type ConfigError struct{ Field, Reason string }
-
-func (e *ConfigError) Error() string { return e.Field + ": " + e.Reason }

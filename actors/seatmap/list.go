@@ -64,24 +64,24 @@ var (
 	ErrNoSuchOrder = errors.New("seatmap: the event has no such order")
 )
 
-// listed is the sort key of a hold or order in a list. Orders sort by their time of confirmation, which is unique.
+// listKey is the sort key of a hold or order in a list. Orders sort by their time of confirmation, which is unique.
 // Holds sort by id, which begins with the time of creation. Neither ever changes, so pages fit together.
-type listed struct {
+type listKey struct {
 	confirmed int64 // 0 for holds, and for orders from before feature.OrderHistory
 	id        ID
 	number    uint32 // the number of its record, which does not affect the order
 }
 
-func (l listed) compare(other listed) int {
-	return cmp.Or(cmp.Compare(l.confirmed, other.confirmed), bytes.Compare(l.id[:], other.id[:]))
+func (key listKey) compare(other listKey) int {
+	return cmp.Or(cmp.Compare(key.confirmed, other.confirmed), bytes.Compare(key.id[:], other.id[:]))
 }
 
-func (r *Records) listed(number uint32) listed {
+func (r *Records) keyOf(number uint32) listKey {
 	h := r.state.holds.at(number)
 	if !h.ordered() {
-		return listed{id: h.id, number: number}
+		return listKey{id: h.id, number: number}
 	}
-	return listed{confirmed: h.confirmedMicros(), id: h.id, number: number}
+	return listKey{confirmed: h.confirmedMicros(), id: h.id, number: number}
 }
 
 // Find returns the numbers of the matching holds or orders. Holds come in the order of their creation, and orders in
@@ -97,53 +97,53 @@ func (r *Records) Find(q *Query) (numbers []uint32, err error) {
 		}
 	}
 
-	after, known := r.after(q)
+	after, known := r.cursor(q)
 	if !known {
 		return nil, ErrNoSuchOrder
 	}
 
-	for _, l := range r.firstOf(q, place, after) {
-		numbers = append(numbers, l.number)
+	for _, key := range r.firstMatches(q, place, after) {
+		numbers = append(numbers, key.number)
 	}
 	return numbers, nil
 }
 
-// after returns the sort key of q.After. An order must be looked up for its time, and is never forgotten. A hold may be
-// forgotten by now, but its id is its whole key.
-func (r *Records) after(q *Query) (l listed, known bool) {
+// cursor returns the sort key of q.After. An order must be looked up for its time, and is never forgotten. A hold may
+// be forgotten by now, but its id is its whole key.
+func (r *Records) cursor(q *Query) (key listKey, known bool) {
 	if !q.Orders || q.After.IsZero() {
-		return listed{id: q.After}, true
+		return listKey{id: q.After}, true
 	}
 
 	// The copy has no index of ids.
 	for number := range r.state.holds.high {
 		// reaches says that the account may see the order.
 		if h := r.state.holds.at(number); h.id == q.After && h.ordered() && r.state.reaches(q.Account, number) {
-			return r.listed(number), true
+			return r.keyOf(number), true
 		}
 	}
-	return listed{}, false
+	return listKey{}, false
 }
 
-// firstOf returns the first q.Limit matches after a sort key, in order. The records are not in that order, so it looks
-// at all of them. Whenever it has collected twice the limit, it sorts them and keeps the first half.
-func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed) {
+// firstMatches returns the first q.Limit matches after a sort key, in order. The records are not in that order, so
+// it looks at all of them. Whenever it has collected twice the limit, it sorts them and keeps the first half.
+func (r *Records) firstMatches(q *Query, place uint32, after listKey) (found []listKey) {
 	limit := cmp.Or(q.Limit, int(r.state.holds.high)+1) // without a limit: more than there are records
-	sortAndCut := func() []listed {
-		slices.SortFunc(found, listed.compare)
+	sortAndCut := func() []listKey {
+		slices.SortFunc(found, listKey.compare)
 		return found[:min(len(found), limit)]
 	}
 
 	// Records that sort after last are skipped. Until there are enough matches, it is a key beyond every record.
-	last := listed{confirmed: math.MaxInt64}
-	found = make([]listed, 0, min(2*limit, int(r.state.holds.high)))
+	last := listKey{confirmed: math.MaxInt64}
+	found = make([]listKey, 0, min(2*limit, int(r.state.holds.high)))
 	for number := range r.state.holds.high {
-		l := r.listed(number)
-		if l.compare(after) <= 0 || l.compare(last) >= 0 || !r.wanted(number, q, place) {
+		key := r.keyOf(number)
+		if key.compare(after) <= 0 || key.compare(last) >= 0 || !r.matches(number, q, place) {
 			continue
 		}
 
-		found = append(found, l)
+		found = append(found, key)
 		if len(found) == 2*limit {
 			found = sortAndCut()
 			last = found[limit-1]
@@ -152,8 +152,8 @@ func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed)
 	return sortAndCut()
 }
 
-// wanted reports whether a hold or order matches a query. place is the number of q.Place, or none.
-func (r *Records) wanted(number uint32, q *Query, place uint32) bool {
+// matches reports whether a hold or order matches a query. place is the number of q.Place, or none.
+func (r *Records) matches(number uint32, q *Query, place uint32) bool {
 	m := &r.state
 	h := m.holds.at(number)
 
@@ -166,7 +166,7 @@ func (r *Records) wanted(number uint32, q *Query, place uint32) bool {
 		(q.spansAccounts() || m.accountOf(h) == q.Account) &&
 		(q.Buyer == "" || m.buyerName(h.buyer) == q.Buyer) &&
 		(q.Reference == "" || m.text.get(h.reference) == q.Reference) &&
-		(place == none || r.has(h, place)) &&
+		(place == none || r.hasPlace(h, place)) &&
 		q.inTime(h) &&
 		(q.Metadata.Name == "" || r.hasMetadata(number, q.Metadata))
 }
@@ -197,8 +197,8 @@ func (r *Records) hasMetadata(number uint32, f MetadataField) bool {
 	return false
 }
 
-// has reports whether a hold or order has a place. For an expired hold, its last places count.
-func (r *Records) has(h *hold, place uint32) bool {
+// hasPlace reports whether a hold or order has a place. For an expired hold, its last places count.
+func (r *Records) hasPlace(h *hold, place uint32) bool {
 	m := &r.state
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		if slot == place {

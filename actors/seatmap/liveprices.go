@@ -44,11 +44,11 @@ func (m *Map) offeredBook(h *hold) uint16 {
 // reprice puts the prices, ticket types and fees of the new settings next in force, or refuses them. It serves all
 // events, with or without live prices.
 func (m *Map) reprice(d *decision, next *Config) Code {
-	was := m.config
+	old := m.config
 	switch {
-	case was.LivePrices && !next.LivePrices:
+	case old.LivePrices && !next.LivePrices:
 		return d.invalid("live_prices", "cannot be switched off")
-	case next.costsLike(was) && next.LivePrices == was.LivePrices:
+	case next.costsLike(old) && next.LivePrices == old.LivePrices:
 		return CodeOK
 	case next.LivePrices && len(m.fares.table) >= maxLiveFares:
 		return m.refuseAt(d, limitFares)
@@ -56,7 +56,7 @@ func (m *Map) reprice(d *decision, next *Config) Code {
 
 	// Add a book. With live prices, that is needed only if the fees differ, or the ticket types in more than their
 	// prices.
-	keepsBook := next.LivePrices && slices.Equal(next.Fees, was.Fees) && sameOffer(next.TicketTypes, was.TicketTypes)
+	keepsBook := next.LivePrices && slices.Equal(next.Fees, old.Fees) && sameOffer(next.TicketTypes, old.TicketTypes)
 	if !keepsBook {
 		if added := m.addBook(next); !added {
 			return m.refuseAt(d, limitPriceLists)
@@ -93,26 +93,25 @@ func (m *Map) livePricesElement() uint64 {
 }
 
 // fareNow returns the fare that gives a place its present price and category in a hold with the given book, which may
-// be an older one. Changes of orders use it in events without live prices, too. now is the price list in force, and own
-// is the hold's book.
+// be an older one. Changes of orders use it in events without live prices, too.
 func (m *Map) fareNow(book uint16, place uint32, named Fare) keptFare {
-	now := m.pricesNow()
-	own := &m.books[book]
+	inForce := m.pricesNow()
+	holdBook := &m.books[book]
 	category := m.categoryNow(place)
 
 	fare := keptFare{Fare: named, category: m.plan.categoryMark(place, category)}
 	if fare.Type == "" {
-		fare.Type = now.typeKey(0) // the first ticket type is the default
+		fare.Type = inForce.typeKey(0) // the first ticket type is the default
 	}
 
 	// The fare must store the price if the hold's own list lacks the ticket type, or has another price.
-	price := now.priceOf(category, named)
-	if own.typeNumber(fare.Type) < 0 || own.priceOf(category, fare.Fare) != price {
+	price := inForce.priceOf(category, named)
+	if holdBook.typeNumber(fare.Type) < 0 || holdBook.priceOf(category, fare.Fare) != price {
 		fare.Price = AmountOf(price)
 		fare.listed = m.live != nil && !named.Price.Said() // the price is the one in force, not the caller's
 	}
 
-	fare.Fare = own.plainest(fare.Fare) // leaves the default type out, so that equal fares are stored once
+	fare.Fare = holdBook.plainest(fare.Fare) // leaves the default type out, so that equal fares are stored once
 	return fare
 }
 
@@ -166,47 +165,6 @@ func (m *Map) exceedsReserve(p *picks, book uint16) bool {
 		}
 	})
 	return ownPrice || len(m.fares.table)+len(unknown) > maxFares
-}
-
-// PriceRange returns the lowest and the highest price of the free places of some allotments, or of the open places if
-// allotments is empty. Prices are those of the first ticket type, with the fees per ticket. ok is false if no place is
-// free. The call walks all slots if it names allotments.
-func (p *View) PriceRange(allotments []string) (lowest, highest int64, ok bool) {
-	if len(allotments) > 0 {
-		p = p.TakingFrom(allotments)
-	}
-
-	var prices []int64
-	for category, counts := range p.CategoryCounts() {
-		if counts.Free > 0 {
-			prices = append(prices, p.config.priceWithFees(category))
-		}
-	}
-
-	if len(prices) == 0 {
-		return 0, 0, false
-	}
-	return slices.Min(prices), slices.Max(prices), true
-}
-
-// priceWithFees returns the price of a category at the first ticket type, with the fees per ticket.
-func (c *Config) priceWithFees(category int) int64 {
-	var price int64
-	if len(c.Prices) > 0 {
-		price = c.Prices[category].Price
-	}
-	return withTicketFees(price, c.Fees)
-}
-
-// withTicketFees returns the price of a place with the fees per ticket.
-func withTicketFees(price int64, fees []Fee) int64 {
-	total := price
-	for _, fee := range fees {
-		if fee.Per == FeePerTicket && (price > 0 || !fee.PaidOnly) {
-			total += fee.Amount
-		}
-	}
-	return total
 }
 
 // livePrices writes two things into a snapshot: the ticket types with their prices in force, which no book has, and the

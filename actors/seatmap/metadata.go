@@ -5,14 +5,13 @@ import (
 	"encoding/binary"
 	"iter"
 	"slices"
-	"strconv"
 
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// This file stores and changes metadata: the caller's own names and values on a hold, an order or a ticket. Metadata
-// affects no decision. All metadata of a hold or order and of its tickets is packed into one text: see MetadataEntries.
-// Receipts do not keep it, so a replayed answer has the current metadata, and never an erased value.
+// This file stores metadata: the caller's own names and values on a hold, an order or a ticket. Metadata affects no
+// decision. All metadata of a hold or order and of its tickets is packed into one text: see MetadataEntries. Receipts
+// do not keep it, so a replayed answer has the current metadata, and never an erased value.
 
 // Limits of metadata.
 const (
@@ -106,18 +105,18 @@ func renumberMetadata(packed string, replacements map[uint32]uint32) string {
 
 // metadataTable has the packed metadata by the numbers of holds. It is empty in an event without metadata.
 type metadataTable struct {
-	texts pages.Array[text]
-	room  uint32 // how many holds' numbers texts has room for; it has nothing to do with a waiting room
-	count uint32 // holds with metadata
+	texts  pages.Array[text]
+	length uint32 // the length of texts
+	count  uint32 // holds with metadata
 }
 
 // share returns a copy of the table that shares its memory pages (copy-on-write).
 func (t *metadataTable) share() metadataTable {
-	return metadataTable{texts: t.texts.Share(), room: t.room, count: t.count}
+	return metadataTable{texts: t.texts.Share(), length: t.length, count: t.count}
 }
 
 func (m *Map) metadataOf(number uint32) string {
-	if number >= m.metadata.room {
+	if number >= m.metadata.length {
 		return ""
 	}
 	return m.text.get(*m.metadata.texts.At(number))
@@ -125,29 +124,29 @@ func (m *Map) metadataOf(number uint32) string {
 
 // setMetadata replaces the metadata of a hold or order, and reports whether that has changed it.
 func (m *Map) setMetadata(number uint32, packed string) bool {
-	was := m.metadataOf(number)
-	if packed == was {
+	old := m.metadataOf(number)
+	if packed == old {
 		return false
 	}
 
 	t := &m.metadata
-	if t.room == 0 {
+	if t.length == 0 {
 		t.texts = pages.NewArray[text](wordPageShift)
 	}
 	// The array grows by one page at a time, until it has a cell for this hold.
-	for ; t.room <= number; t.room += 1 << wordPageShift {
-		t.texts.Grow(t.room)
+	for ; t.length <= number; t.length += 1 << wordPageShift {
+		t.texts.Grow(t.length)
 	}
 
 	cell := t.texts.Edit(number)
 	m.text.drop(*cell)
 	*cell = m.text.put(packed)
-	if was == "" {
+	if old == "" {
 		t.count++
 	} else if packed == "" {
 		t.count--
 	}
-	m.sum += metadataElement(number, packed) - metadataElement(number, was)
+	m.sum += metadataElement(number, packed) - metadataElement(number, old)
 	return true
 }
 
@@ -161,7 +160,7 @@ func metadataElement(number uint32, packed string) uint64 {
 }
 
 func (m *Map) recomputeSumOfMetadata() (sum uint64) {
-	for number := range m.metadata.room {
+	for number := range m.metadata.length {
 		sum += metadataElement(number, m.metadataOf(number))
 	}
 	return sum
@@ -185,99 +184,9 @@ func (s *snapshot) metadata() {
 	s.Want("metadata", m.metadata.count > 0) // an event without metadata does not write this part
 }
 
-// SetsMetadata reports whether a request changes metadata. Few requests do, so the field is in BoxOffice.
-func (r *Request) SetsMetadata() bool { return r.BoxOffice != nil && len(r.BoxOffice.Metadata) > 0 }
-
-// decideWithMetadata decides a request that has metadata. The metadata changes only if the operation succeeds. An
-// operation that changes nothing, such as the confirmation of a hold that is an order already, sets no metadata: it
-// could bring back values that were erased since.
-func (m *Map) decideWithMetadata(d *decision) Code {
-	// The limits are checked first, since an operation that has succeeded cannot be undone.
-	was := ""
-	if number, ok := m.findNamed(d.req); ok {
-		was = m.metadataOf(number)
-	}
-	packed, reason := d.req.patchMetadata(was)
-	switch {
-	case reason != "":
-		return d.invalid("metadata", reason)
-	case len(packed) > len(was) && m.text.live >= m.limits.textBytes:
-		return m.refuseAt(d, limitTexts)
-	}
-
-	code := m.decideOne(d)
-	// GroupTry is only the trial of a group's part, and must change nothing.
-	if code != CodeOK || d.hold == none || d.req.Group == GroupTry {
-		return code
-	}
-
-	if d.changed || d.req.Op.onlyMetadata() {
-		// The patch is applied again, since a swap of seats may have renumbered tickets. The limits were checked above.
-		packed, _ = d.req.patchMetadata(m.metadataOf(d.hold))
-		differs := m.setMetadata(d.hold, packed)
-		d.changed = d.changed || differs
-	}
-	return CodeOK
-}
-
-// patchMetadata returns packed metadata with the request's fields, or why it would break a limit.
-func (r *Request) patchMetadata(packed string) (patched, reason string) {
-	ticket := NoTicket
-	if r.Op == OpTicketMetadata && len(r.Tickets) == 1 {
-		ticket = r.Tickets[0]
-	}
-
-	entries := slices.Collect(MetadataEntries(packed))
-	for _, f := range r.BoxOffice.Metadata {
-		entries = slices.DeleteFunc(entries, func(e MetadataEntry) bool {
-			if f.Name == "" { // erases all names: see MetadataField
-				return e.Ticket == ticket || ticket == NoTicket
-			}
-			return e.Ticket == ticket && e.Name == f.Name
-		})
-		if f.Name != "" && f.Value != "" {
-			entries = append(entries, MetadataEntry{Ticket: ticket, Name: f.Name, Value: f.Value})
-		}
-	}
-
-	var names, bytes int
-	for _, e := range entries {
-		if e.Ticket == ticket {
-			names++
-		}
-		bytes += metadataEntryBytes + len(e.Name) + len(e.Value)
-	}
-	switch {
-	case names > MaxMetadataNames:
-		return "", "would have " + strconv.Itoa(names) + " names, and may have 16: erase some with null"
-	case bytes > MaxMetadataBytes:
-		return "", "would take more than 32 KiB for the order and its tickets together"
-	}
-	return packMetadata(entries), ""
-}
-
-// findForMetadata finds the hold, order or ticket whose metadata a request changes. It also finds ended holds and void
-// tickets, so that their metadata can be erased.
-func (m *Map) findForMetadata(d *decision) Code {
-	number, ok := m.findOwn(d.req) // not another buyer's, if the request names a buyer
-	switch op := d.req.Op; {
-	case op == OpTicketMetadata:
-		return m.getTicket(d)
-	case op == OpHoldMetadata && !ok:
-		return CodeUnknownHold
-	case op == OpHoldMetadata && m.holds.at(number).ordered():
-		return CodeHoldConfirmed
-	case op == OpOrderMetadata && (!ok || !m.holds.at(number).ordered()):
-		return CodeUnknownOrder
-	}
-
-	d.hold = number
-	return d.checkVersion(m.version(m.holds.at(number).epoch))
-}
-
 // swapMetadata moves the metadata of tickets to their new numbers, after a change has given an order other seats. A
 // request can ask for other seats in two ways: by the old seat (Swap, here in swaps), or by the ticket (Replacement,
-// here in replaced). In a replacement, was describes the old ticket, and to is the new slot.
+// here in replaced).
 func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing) {
 	packed := m.metadataOf(number)
 	if packed == "" {
