@@ -264,10 +264,7 @@ func (m *Map) countAllotted() {
 			continue
 		}
 
-		status := StatusHeld
-		if h.state == HoldConfirmed {
-			status = StatusSold
-		}
+		status := h.placeStatus()
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
 			a.counts[m.claimedShare(c).in][status] += int32(c.quantity)

@@ -132,11 +132,7 @@ func (rc *recordChecker) walkPlaces(number uint32, h *hold) (uint64, error) {
 // walkSlots walks the slots of a hold: they know their owner, have its status, and seats come before tables.
 func (rc *recordChecker) walkSlots(number uint32, h *hold) (places uint64, err error) {
 	m := rc.m
-	status := StatusHeld
-	if h.state == HoldConfirmed {
-		status = StatusSold
-	}
-
+	status := h.placeStatus()
 	afterTable := false
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
 		isNew := slot < uint32(m.plan.slots) && !rc.seenSlots[slot]
@@ -378,16 +374,15 @@ func (rc *recordChecker) checkReceiptHold(number uint64, r *receipt) error {
 	}
 
 	h := m.holds.at(r.hold)
-	// r.about is the epoch that the hold had when the answer was given.
-	if r.about == h.epoch || (r.state != HoldHeld && r.state != HoldConfirmed) {
+	if r.holdEpoch() == h.epoch || (r.state != HoldHeld && r.state != HoldConfirmed) {
 		return nil // the answer lists the present places, or no places
 	}
 	for i := h.past; i != none; i = m.rosters.at(i).next {
-		if m.rosters.at(i).epoch == r.about {
+		if m.rosters.at(i).epoch == r.holdEpoch() {
 			return nil
 		}
 	}
-	return broken("receipt %d: no roster of epoch %d", number, r.about)
+	return broken("receipt %d: no roster of epoch %d", number, r.holdEpoch())
 }
 
 func broken(format string, args ...any) error {

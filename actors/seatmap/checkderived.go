@@ -190,7 +190,7 @@ func (m *Map) checkText() error {
 	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
-				live += textSize(m.text.get(text(r.about))) // the texts of a refusal
+				live += textSize(m.text.get(r.refusalTexts()))
 			}
 		}
 	}

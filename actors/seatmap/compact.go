@@ -40,7 +40,7 @@ func (m *Map) compact() {
 	for _, q := range []*pages.Queue[receipt]{&m.kept.records, &m.recent.records} {
 		for number := q.Head; number < q.Tail; number++ {
 			if r := q.At(number); r.code != CodeOK {
-				q.Edit(number).about = uint32(m.text.put(old.get(text(r.about))))
+				q.Edit(number).about = uint32(m.text.put(old.get(r.refusalTexts())))
 			}
 		}
 	}

@@ -185,9 +185,8 @@ func (m *Map) addFees(r *receipt, h *hold, ans *Answer) {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}
 	if !base.held && base.paid == 0 {
-		// r.about is the order's epoch at the time of the receipt. The order's own history is read, since the list in
-		// the answer may be cut short.
-		base.hadPaid = m.owesForPaidTicket(h, r.about)
+		// The order's own history is read, since the list in the answer may be cut short.
+		base.hadPaid = m.owesForPaidTicket(h, r.holdEpoch())
 	}
 
 	ans.Fees = m.appendFees(ans.Fees, h, base)

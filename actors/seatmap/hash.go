@@ -150,7 +150,7 @@ func (m *Map) receiptElement(seed, number uint64, r *receipt) uint64 {
 	// In a success, about is the hold's epoch. In a refusal, it points to the refusal's texts in the arena.
 	about := uint64(r.about)
 	if r.code != CodeOK {
-		about = hashText(m.text.get(text(r.about)))
+		about = hashText(m.text.get(r.refusalTexts()))
 	}
 	x = fold(x, about)
 

@@ -16,8 +16,7 @@ func (m *Map) listCancelled(r *receipt, h *hold, ans *Answer, limit *AnswerLimit
 		return // most orders have no history
 	}
 
-	epoch := r.about
-	next := m.newestCancelledAt(h, epoch)
+	next := m.newestCancelledAt(h, r.holdEpoch())
 	if next == none {
 		return
 	}

@@ -7,7 +7,7 @@ import (
 
 // This file stores, finds and forgets receipts, so that a retry with the same idempotency key gets its first answer
 // again. A receipt (records.go) has a key, the request's fingerprint (a hash of its content), and the facts from which
-// receipt.go builds the answer. A refusal's texts are in the arena, and the receipt's field "about" points to them.
+// receipt.go builds the answer. A refusal's texts are in the arena.
 //
 // For a request with a key, Do and decide (do.go) call these functions in order:
 //
@@ -82,7 +82,7 @@ func (m *Map) note(l *ledger, r *receipt) {
 	m.sum += m.receiptElement(l.seed, number, r)
 
 	if r.code != CodeOK {
-		l.bytes += textSize(m.text.get(text(r.about)))
+		l.bytes += textSize(m.text.get(r.refusalTexts()))
 	}
 	if r.hold != none {
 		// The count keeps the hold's record and rosters alive for as long as a retry needs them: see tidy.
@@ -99,8 +99,8 @@ func (m *Map) drop(l *ledger) {
 	l.records.Pop()
 
 	if r.code != CodeOK {
-		l.bytes -= textSize(m.text.get(text(r.about)))
-		m.text.drop(text(r.about))
+		l.bytes -= textSize(m.text.get(r.refusalTexts()))
+		m.text.drop(r.refusalTexts())
 	}
 	if r.hold != none {
 		m.holds.edit(r.hold).receipts--
@@ -165,7 +165,7 @@ func (m *Map) replay(d *decision, wantsAnswer bool) bool {
 
 	if wantsAnswer {
 		if r.code != CodeOK {
-			readRefusal(m.text.get(text(r.about)), r.code, d.ans)
+			readRefusal(m.text.get(r.refusalTexts()), r.code, d.ans)
 		}
 		m.answerTo(d, r)
 		// A cancellation or change of an order also says how much is to pay or to refund.
