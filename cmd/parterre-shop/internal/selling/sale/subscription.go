@@ -169,8 +169,7 @@ func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Ho
 
 	l.Season.Hold = held.Hold
 	l.Season.Others = nil
-	for i := range held.Holds[1:] {
-		h := &held.Holds[i+1]
+	for _, h := range held.Holds[1:] {
 		l.Season.Others = append(l.Season.Others, Part{Event: h.Event, Hold: h.Hold})
 	}
 	return held.Holds, nil
@@ -178,18 +177,24 @@ func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Ho
 
 // isCalledOff reports whether a cancelled event keeps a line from being sold. first is the line's own event. If the
 // line has a group's hold, the answer is no: the core then sells the other events, and leaves the cancelled one out.
-func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_ bool, err error) {
+func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (bool, error) {
 	if l.Season.Hold != "" {
 		return false, nil
 	}
 
-	e := first
-	for i := 0; e.State != stateCancelled && i < len(l.Season.Others); i++ {
-		if e, err = s.Core.Event(ctx, l.Season.Others[i].Event); err != nil {
+	if first.State == stateCancelled {
+		return true, nil
+	}
+	for _, part := range l.Season.Others {
+		e, err := s.Core.Event(ctx, part.Event)
+		if err != nil {
 			return false, err
 		}
+		if e.State == stateCancelled {
+			return true, nil
+		}
 	}
-	return e.State == stateCancelled, nil
+	return false, nil
 }
 
 // leaveOut removes the parts in never from their lines. These are holds that did not become orders, as at an event of a
@@ -198,9 +203,7 @@ func (p *Purchase) leaveOut(never []Part) {
 	for _, l := range p.Lines {
 		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(never, part) })
 		if len(left) > 0 {
-			l.Event = left[0].Event
-			l.Hold = left[0].Hold
-			l.Season.Others = left[1:]
+			l.setParts(left)
 		}
 	}
 	p.arrange()
@@ -209,9 +212,8 @@ func (p *Purchase) leaveOut(never []Part) {
 // placesOf returns the places of holds. With several holds, a place's price is the sum of its prices in all of them.
 func placesOf(holds []client.Hold) []client.Place {
 	places := slices.Clone(holds[0].Places)
-	for i := range holds[1:] {
-		for k := range holds[i+1].Places {
-			other := &holds[i+1].Places[k]
+	for _, h := range holds[1:] {
+		for _, other := range h.Places {
 			same := func(p client.Place) bool {
 				return p.Seat == other.Seat && p.Table == other.Table && p.Area == other.Area && p.Type == other.Type
 			}

@@ -12,7 +12,7 @@ import (
 )
 
 // This file prices the exchange of a subscription's tickets for other performances. An exchange is a new cart that
-// replaces tickets of an old purchase, and a Plan (x or pl) lists those old tickets. A subscription is also called a
+// replaces tickets of an old purchase, and a Plan (pl) lists those old tickets. A subscription is also called a
 // season, and its ticket for one performance is an evening.
 //
 // An evening keeps its subscription price in an exchange: that price is "carried" to the new place. If the new seat's
@@ -114,64 +114,82 @@ type valuedPlace struct {
 }
 
 // value returns a place with the price of its event's usual ticket type, or with its own price if that is higher.
-func (c *eventCache) value(ctx context.Context, event string, place client.Place, l *Line) (valuedPlace, error) {
+func (c *eventCache) value(ctx context.Context, event string, place client.Place) (valuedPlace, error) {
 	e, err := c.read(ctx, event)
 	if err != nil {
 		return valuedPlace{}, err
 	}
 	const isMember = false // the full price is the one for everybody
 	usualPrice := e.Price(e.UsualType(isMember), place.Category)
-	return valuedPlace{Place: place, line: l, full: max(place.Price, usualPrice)}, nil
+	return valuedPlace{Place: place, full: max(place.Price, usualPrice)}, nil
 }
 
-// carryPrices gives places of a cart the prices of the evenings that it exchanges, in Line.Evenings. x is nil if the
+// carryPrices gives places of a cart the prices of the evenings that it exchanges, in Line.Evenings. pl is nil if the
 // cart is no exchange. A cart with another subscription gets no carried prices.
 //
 // The dearest seats are paired first, which keeps the surcharge lowest. Say two evenings cost 40 and 24, on seats with
 // the full prices 50 and 30. The new seats have the full prices 60 and 25. The first costs 40 and a surcharge of 10.
 // The second costs 24: a cheaper seat does not lower the price.
-func (p *Purchase) carryPrices(ctx context.Context, x *Plan) error {
+func (p *Purchase) carryPrices(ctx context.Context, pl *Plan) error {
 	for _, l := range p.Lines {
 		l.Evenings = nil
 	}
-	if x == nil || x.Evenings == 0 || p.hasSeason() {
+	if pl == nil || pl.Evenings == 0 || p.hasSeason() {
 		return nil
 	}
 
-	// Find the full prices of the old evenings (had) and of the new places (gets). Add-ons and gift cards take no part.
-	var had, gets []valuedPlace
-	for _, t := range where(x.Tickets, x.isEvening) {
-		place, err := x.events.value(ctx, t.Event, client.Place{Category: t.Category, Price: t.Price}, nil)
-		if err != nil {
-			return err
-		}
-		had = append(had, place)
+	oldPlaces, err := pl.valueEvenings(ctx)
+	if err != nil {
+		return err
 	}
-	for _, l := range p.Lines {
-		if !x.events.isPerformance(l) {
-			continue
-		}
-		for _, single := range singles(l.Places) {
-			place, err := x.events.value(ctx, l.Event, single, l)
-			if err != nil {
-				return err
-			}
-			gets = append(gets, place)
-		}
+	newPlaces, err := p.valuePlaces(ctx, pl.events)
+	if err != nil {
+		return err
 	}
 
 	// Pair them. If there are more new places than evenings, the cheapest get no carried price.
 	dearestFirst := func(a, b valuedPlace) int { return cmp.Or(cmp.Compare(b.full, a.full), cmp.Compare(b.Price, a.Price)) }
-	slices.SortStableFunc(had, dearestFirst)
-	slices.SortStableFunc(gets, dearestFirst)
-	for i := range min(len(had), len(gets)) {
-		e := Evening{Place: gets[i].Place, Price: had[i].Price, Surcharge: max(0, gets[i].full-had[i].full)}
+	slices.SortStableFunc(oldPlaces, dearestFirst)
+	slices.SortStableFunc(newPlaces, dearestFirst)
+	for i := range min(len(oldPlaces), len(newPlaces)) {
+		from, to := oldPlaces[i], newPlaces[i]
+		e := Evening{Place: to.Place, Price: from.Price, Surcharge: max(0, to.full-from.full)}
 		if !p.Request.WaivesSurcharge {
 			e.Price += e.Surcharge
 		}
-		gets[i].line.Evenings = append(gets[i].line.Evenings, e)
+		to.line.Evenings = append(to.line.Evenings, e)
 	}
 	return nil
+}
+
+// valueEvenings returns the evenings that an exchange gives back, with their full prices.
+func (pl *Plan) valueEvenings(ctx context.Context) (places []valuedPlace, _ error) {
+	for _, t := range where(pl.Tickets, pl.isEvening) {
+		place, err := pl.events.value(ctx, t.Event, client.Place{Category: t.Category, Price: t.Price})
+		if err != nil {
+			return nil, err
+		}
+		places = append(places, place)
+	}
+	return places, nil
+}
+
+// valuePlaces returns the single places of a cart with their full prices. It leaves out add-ons and gift cards.
+func (p *Purchase) valuePlaces(ctx context.Context, events *eventCache) (places []valuedPlace, _ error) {
+	for _, l := range p.Lines {
+		if !events.isPerformance(l) {
+			continue
+		}
+		for _, single := range singles(l.Places) {
+			place, err := events.value(ctx, l.Event, single)
+			if err != nil {
+				return nil, err
+			}
+			place.line = l
+			places = append(places, place)
+		}
+	}
+	return places, nil
 }
 
 // carried returns an entry for each single place of a line, at its price before any promo code. That is the carried
@@ -190,15 +208,15 @@ func (l *Line) carried() (places []claimedPlace) {
 	return places
 }
 
-// judgeEvenings returns why a cart may not take the place of a subscription's tickets, or "". x is the exchange's plan
-// as it is now, which may have fewer evenings than when the cart got its prices.
-func (p *Purchase) judgeEvenings(x *Plan) string {
-	if x.Evenings == 0 {
+// judgeEvenings returns why a cart may not take the place of a subscription's tickets, or "". pl is the exchange's
+// plan as it is now, which may have fewer evenings than when the cart got its prices.
+func (p *Purchase) judgeEvenings(pl *Plan) string {
+	if pl.Evenings == 0 {
 		return ""
 	}
 
 	if p.hasSeason() {
-		if !x.AllowsSeason {
+		if !pl.AllowsSeason {
 			return ReasonPartOfSeason
 		}
 		return ""
@@ -207,17 +225,17 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 	carried, count := 0, 0 // new places with a carried price; all new places for performances
 	for _, l := range p.Lines {
 		carried += len(l.Evenings)
-		if x.events.isPerformance(l) {
+		if pl.events.isPerformance(l) {
 			count += l.Count()
 		}
 	}
 
 	switch {
 	// The cart has more carried prices than evenings are given back, or the buyer may not carry prices at all.
-	case carried > x.Evenings, !x.mayCarryPrices():
+	case carried > pl.Evenings, !pl.mayCarryPrices():
 		return ReasonNotExchanged
 	// A buyer must take a new place for each evening, and no more places than tickets are given back.
-	case !p.Request.ByStaff && (carried < x.Evenings || count > len(x.performances())):
+	case !p.Request.ByStaff && (carried < pl.Evenings || count > len(pl.performances())):
 		return ReasonOneForOne
 	}
 	return ""
@@ -226,27 +244,13 @@ func (p *Purchase) judgeEvenings(x *Plan) string {
 // allowsSeason reports whether the plan's tickets may be exchanged for another subscription. places has the old
 // purchase's subscriptions: a SeasonPlace is one subscriber's place, with its valid tickets for all evenings.
 func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace) (bool, error) {
-	// A place must be exchanged as a whole, or not at all. A buyer must give back all its evenings, and none of them
-	// may have been passed on or exchanged before (IsBroken).
 	for _, place := range places {
-		// left has the evenings that the exchange leaves out.
-		left := slices.DeleteFunc(slices.Clone(place.Tickets), among(pl.Tickets))
-		if len(left) == len(place.Tickets) { // the exchange has no ticket of this place
-			continue
+		isAllowed, err := pl.mayExchangePlace(ctx, place)
+		if err != nil {
+			return false, err
 		}
-		if !pl.Request.ByStaff && (place.IsBroken || len(left) > 0) {
+		if !isAllowed {
 			return false, nil
-		}
-
-		// Staff may leave out the evenings that were used or have begun.
-		for _, t := range left {
-			e, err := pl.events.read(ctx, t.Event, client.Strong())
-			if err != nil {
-				return false, err
-			}
-			if !t.IsUsed && (e.StartsAt == nil || e.StartsAt.After(time.Now())) {
-				return false, nil
-			}
 		}
 	}
 
@@ -259,4 +263,29 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		return false, nil
 	}
 	return allows(ctx, s.Ticketing.MayReturn, pl.old, pl.performances())
+}
+
+// mayExchangePlace reports whether an exchange has the whole of a subscriber's place, or nothing of it. A buyer must
+// give back all its evenings, and none of them may have been passed on or exchanged before (IsBroken). Staff may leave
+// out the evenings that were used or have begun.
+func (pl *Plan) mayExchangePlace(ctx context.Context, place SeasonPlace) (bool, error) {
+	leftOut := slices.DeleteFunc(slices.Clone(place.Tickets), among(pl.Tickets))
+	if len(leftOut) == len(place.Tickets) {
+		return true, nil
+	}
+	if !pl.Request.ByStaff {
+		return !place.IsBroken && len(leftOut) == 0, nil
+	}
+
+	for _, t := range leftOut {
+		e, err := pl.events.read(ctx, t.Event, client.Strong())
+		if err != nil {
+			return false, err
+		}
+		isAhead := e.StartsAt == nil || e.StartsAt.After(time.Now())
+		if isAhead && !t.IsUsed {
+			return false, nil
+		}
+	}
+	return true, nil
 }

@@ -2,7 +2,6 @@ package sale
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,8 +13,8 @@ import (
 // place, since a buyer can usually return a place only with all its evenings (see [Right]).
 //
 // seasonPlaces makes the groups. A ticket belongs to the place that it was sold for (soldSeat), even if it has changed
-// seats since. lossesOf tells it which places are "broken", because one of their evenings was passed on or exchanged.
-// keepPlacesWhole applies the result to a buyer's request for a refund.
+// seats since. A place is "broken" if one of its evenings was passed on or exchanged. keepPlacesWhole applies the
+// result to a buyer's request for a refund.
 
 // SeasonPlace has the valid tickets of one place of a subscription. Its buyer can return them only together, since the
 // remaining tickets would cost less than single ones.
@@ -27,60 +26,75 @@ type SeasonPlace struct {
 
 // SeasonPlaces groups the subscriptions' tickets among the valid tickets of a purchase. It reads the shop's copy.
 func (s *Sale) SeasonPlaces(ctx context.Context, p *Purchase, valid []Ticket) ([]SeasonPlace, error) {
-	return s.seasonPlaces(ctx, p, valid, nil /* read */)
+	return s.seasonPlaces(ctx, p, valid, nil /* fresh */)
 }
 
-// seasonPlaces works like SeasonPlaces. read has the purchase's orders if the caller has just read them from the core,
+// seasonPlaces works like SeasonPlaces. fresh has the purchase's orders if the caller has just read them from the core,
 // and is nil otherwise. Those orders are preferred to the copy, which may be behind.
 func (s *Sale) seasonPlaces(
-	ctx context.Context, p *Purchase, valid []Ticket, read orderFamilies,
+	ctx context.Context, p *Purchase, valid []Ticket, fresh orderFamilies,
 ) (all []SeasonPlace, _ error) {
 	for _, l := range p.Lines {
 		if !l.IsSeason() {
 			continue
 		}
 
-		broken, hasMoved, err := s.lossesOf(ctx, p, l, read)
+		broken, hasMoved, err := s.findBrokenPlaces(ctx, p, l, fresh)
 		if err != nil {
 			return nil, err
 		}
 
-		// The grouping needs the seat that each ticket was sold for. seats collects these labels, to check that the
-		// subscription really was sold with all of them.
 		tickets := where(valid, func(t Ticket) bool { return p.LineOf(t.Name) == l })
-		seats := slices.Clone(broken)
-		for _, t := range tickets {
-			seats = append(seats, l.soldSeat(t.Name, t.Place))
-		}
-		if hasMoved && slices.ContainsFunc(seats, func(seat string) bool { return !l.wasSoldWith(seat) }) {
-			// A ticket has another seat, and Line.Moved does not say which it had. So all tickets count as one place.
+		if hasMoved && !l.knowsSoldSeats(tickets, broken) { // then all tickets count as one place
 			all = append(all, SeasonPlace{Tickets: tickets, IsBroken: len(broken) > 0})
 			continue
 		}
-
-		// Put each ticket into its place. A seat's label is enough for that, but the standing places of an area share a
-		// label. So the first "Floor" ticket of each evening goes to the place "Floor/1", and the second to "Floor/2".
-		index := map[string]int{}    // by label and n, such as "Floor/2": the index of that place in all
-		count := map[[2]string]int{} // by event and label: how many such tickets have a place so far
-		for _, t := range tickets {
-			seat := l.soldSeat(t.Name, t.Place)
-			at := [2]string{t.Event, seat}
-			count[at]++
-			name := fmt.Sprint(seat, "/", count[at])
-			if _, isKnown := index[name]; !isKnown {
-				index[name] = len(all)
-				all = append(all, SeasonPlace{IsBroken: slices.Contains(broken, seat)})
-			}
-			all[index[name]].Tickets = append(all[index[name]].Tickets, t)
-		}
+		all = append(all, l.groupByPlace(tickets, broken)...)
 	}
 	return all, nil
 }
 
-// lossesOf looks at the tickets that have left a subscription's orders. broken has the labels of the places for which a
-// ticket was transferred to somebody else or exchanged. hasMoved reports whether any ticket has got another seat.
-func (s *Sale) lossesOf(
-	ctx context.Context, p *Purchase, l *Line, read orderFamilies,
+// knowsSoldSeats reports whether the seats of some tickets, and the broken seats, are all seats that the subscription
+// was sold with. That is not so if a ticket has another seat, and Line.Moved does not say which it had.
+func (l *Line) knowsSoldSeats(tickets []Ticket, broken []string) bool {
+	seats := slices.Clone(broken)
+	for _, t := range tickets {
+		seats = append(seats, l.soldSeat(t.Name, t.Place))
+	}
+	return !slices.ContainsFunc(seats, func(seat string) bool { return !l.wasSoldWith(seat) })
+}
+
+// groupByPlace puts each ticket of a subscription into its place. A seat's label is enough for that, but the standing
+// places of an area share a label. So the first "Floor" ticket of each evening goes to the first "Floor" place, and the
+// second ticket to the second.
+func (l *Line) groupByPlace(tickets []Ticket, broken []string) (places []SeasonPlace) {
+	type labelAt struct{ event, label string }
+	type placeID struct {
+		label string
+		nth   int
+	}
+	ticketCount := map[labelAt]int{}
+	indexOf := map[placeID]int{} // in places
+
+	for _, t := range tickets {
+		label := l.soldSeat(t.Name, t.Place)
+		ticketCount[labelAt{t.Event, label}]++
+		id := placeID{label: label, nth: ticketCount[labelAt{t.Event, label}]}
+
+		if _, isKnown := indexOf[id]; !isKnown {
+			indexOf[id] = len(places)
+			places = append(places, SeasonPlace{IsBroken: slices.Contains(broken, label)})
+		}
+		place := &places[indexOf[id]]
+		place.Tickets = append(place.Tickets, t)
+	}
+	return places
+}
+
+// findBrokenPlaces returns the labels of a subscription's places for which a ticket was transferred to somebody else or
+// exchanged. It also reports whether any ticket has got another seat.
+func (s *Sale) findBrokenPlaces(
+	ctx context.Context, p *Purchase, l *Line, fresh orderFamilies,
 ) (broken []string, hasMoved bool, _ error) {
 	// A Part names one order. p.lost has the orders that a restored cluster lacks, and that a recovery has replaced.
 	// The table exchanges still names those, so they are searched too, but only for exchanged tickets.
@@ -92,7 +106,7 @@ func (s *Sale) lossesOf(
 	}
 
 	for _, part := range parts {
-		removed, err := s.removedOf(ctx, p, part, read)
+		removed, err := s.removedOf(ctx, p, part, fresh)
 		if err != nil {
 			return nil, false, err
 		}
@@ -100,20 +114,17 @@ func (s *Sale) lossesOf(
 			continue
 		}
 
-		// The core only says that an exchanged ticket was cancelled. The column evenings of the table exchanges names
-		// those whose subscription's price an exchange has carried over.
-		rows, err := s.Store.Texts(ctx, `select evenings from exchanges where event = $1 and order_id = $2`,
-			part.Event, part.Hold)
+		exchanged, err := s.exchangedEvenings(ctx, part)
 		if err != nil {
 			return nil, false, err
 		}
-		exchanged := strings.Fields(strings.Join(rows, " ")) // each row has names of tickets, with spaces between them
 
+		isInCluster := !p.HasLost(part)
 		for _, r := range removed {
-			hasMoved = hasMoved || (r.Why == WhyChanged && !p.HasLost(part))
+			hasMoved = hasMoved || (isInCluster && r.Why == WhyChanged)
 			// A ticket also leaves its order as "passed on" when it only gets a new barcode. That is no transfer.
-			isPassedOn := r.Why == WhyPassedOn && !p.IsReissued(part.Event, r.Order) && !p.HasLost(part)
-			if isPassedOn || slices.Contains(exchanged, r.Ticket) {
+			isTransferred := isInCluster && r.Why == WhyPassedOn && !p.IsReissued(part.Event, r.Order)
+			if isTransferred || slices.Contains(exchanged, r.Ticket) {
 				broken = append(broken, l.soldSeat(r.Ticket, labelOf(&r.Place)))
 			}
 		}
@@ -121,18 +132,35 @@ func (s *Sale) lossesOf(
 	return broken, hasMoved, nil
 }
 
-// removedOf returns the places that have left an order. It takes the order from read if it is there, and else from the
+// exchangedEvenings returns the names of an order's tickets whose subscription's price an exchange has carried over.
+// The core only says that these tickets were cancelled.
+func (s *Sale) exchangedEvenings(ctx context.Context, part Part) ([]string, error) {
+	rows, err := s.Store.Texts(ctx, `select evenings from exchanges where event = $1 and order_id = $2`,
+		part.Event, part.Hold)
+	if err != nil {
+		return nil, err
+	}
+	return strings.Fields(strings.Join(rows, " ")), nil // each row has names with spaces between them
+}
+
+// removedOf returns the places that have left an order. It takes the order from fresh if it is there, and else from the
 // copy.
 func (s *Sale) removedOf(
-	ctx context.Context, p *Purchase, part Part, read orderFamilies,
+	ctx context.Context, p *Purchase, part Part, fresh orderFamilies,
 ) ([]client.RemovedPlace, error) {
-	if _, o := read.find(part.Hold + "-"); o != nil { // find wants a ticket's name, which begins like this
+	if o := fresh.orderWithID(part.Hold); o != nil {
 		return o.Removed, nil
 	}
 	if p.HasLost(part) {
 		return s.endedInCopy(ctx, part)
 	}
 	return s.removedFrom(ctx, p, part)
+}
+
+// orderWithID returns an order of the families, or nil. find looks only at the beginning of a ticket's name.
+func (families orderFamilies) orderWithID(id string) *client.Order {
+	_, o := families.find(id + "-")
+	return o
 }
 
 // keepPlacesWhole extends a buyer's return of some tickets to the other evenings of their places, as far as the buyer

@@ -1,13 +1,10 @@
 package sale
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -23,9 +20,6 @@ import (
 //  2. Sale.replace (change_intent.go) stores the wish in the Intent of the purchase's first line, where a change is
 //     kept while it is under way. Then it asks the core to move the tickets.
 //  3. The step Settle calls adoptRegular, which writes the wish into the line if the tickets really have moved.
-//
-// findSoldSeats and soldSeatsIn have another task: they guess the sold seats of a subscription that a recovery has
-// restored without them.
 
 // The reasons for which a new regular seat is refused.
 var (
@@ -52,87 +46,6 @@ func (l *Line) regularSeats() []record.Seat {
 // wasSoldWith reports whether a subscription was sold with a seat.
 func (l *Line) wasSoldWith(seat string) bool {
 	return slices.ContainsFunc(l.regularSeats(), func(s record.Seat) bool { return s.Sold == seat })
-}
-
-// findSoldSeats repairs the regular seats of a subscription that a recovery of release 0.4.0 has restored. That release
-// gave the line only the places that its first event still had, so seats may be missing. They are worked out from the
-// tickets in the shop's copy. It runs when a sold purchase is read, and changes only l.
-func (s *Sale) findSoldSeats(ctx context.Context, p *Purchase, l *Line) error {
-	if l.Regular != nil || !l.IsSeason() || p.Payer != "" {
-		return nil
-	}
-
-	// Only a purchase whose history says that it was restored, or a line without any places, needs the guess.
-	var isRestored bool
-	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from staff_actions where purchase = $1 and what = $2)`,
-		p.ID, string(actionRestored)).Scan(&isRestored)
-	if err != nil {
-		return err
-	}
-	if !isRestored && len(l.Places) > 0 {
-		return nil
-	}
-
-	// Make up the orders that soldSeatsIn wants from the copy, one for each event. Only the seats and the reasons of
-	// their removal matter, so valid tickets are listed among the removed ones, too. A ticket with "/lost" in its name
-	// is a sale that a restored cluster has lost, of a seat that the order got again.
-	var orders []*client.Order
-	for _, part := range l.Parts() {
-		places, err := store.All(s.Store.Rows(ctx, `select place, cancelled_why from tickets
-			where event = $1 and order_id = $2 and kind = 'seat' and ticket not like '%/lost%'`, part.Event, part.Hold),
-			func(place *client.RemovedPlace) []any { return []any{&place.Seat, &place.Why} })
-		if err != nil {
-			return err
-		}
-		if len(places) == 0 { // it has standing places, or is not copied yet
-			return nil
-		}
-		orders = append(orders, &client.Order{Removed: places})
-	}
-
-	// The guess never shortens the list: an order that was sold again may have fewer seats than the line knows.
-	if seats := l.soldSeatsIn(orders); len(seats) >= len(l.regularSeats()) {
-		l.Regular = seats
-	}
-	return nil
-}
-
-// soldSeatsIn guesses which seats a subscription was sold with, from its orders, of which it has one for each event. It
-// takes as many seats as the largest order was sold with, and prefers the seats that most orders have ever had. Among
-// equals, those that the line already names come first.
-//
-// Say three orders were sold with A1 and A2, and in one of them A2 was changed for B7. Each order was sold with two
-// seats. Three orders have had A1 and A2, and only one has had B7. So the guess is A1 and A2.
-func (l *Line) soldSeatsIn(orders []*client.Order) (seats []record.Seat) {
-	times := map[string]int{} // how many orders had each seat
-	count := 0                // the most seats that an order was sold with
-	for _, o := range orders {
-		sold := 0
-		isCounted := map[string]bool{}
-		for i, place := range EverSold(o) {
-			if place.Seat == "" {
-				continue
-			}
-			times[place.Seat] += store.Bit(!isCounted[place.Seat]) // once for each order
-			isCounted[place.Seat] = true
-
-			// EverSold lists the removed places last. A seat that was changed for another one must not count twice.
-			if i < len(o.Places) || o.Removed[i-len(o.Places)].Why != WhyChanged {
-				sold++
-			}
-		}
-		count = max(count, sold)
-	}
-
-	labels := slices.SortedFunc(maps.Keys(times), func(a, b string) int {
-		byTimes := times[b] - times[a]
-		byKnown := store.Bit(l.wasSoldWith(b)) - store.Bit(l.wasSoldWith(a))
-		return cmp.Or(byTimes, byKnown, CompareLabels(a, b))
-	})
-	for _, label := range labels[:min(count, len(labels))] {
-		seats = append(seats, record.Seat{Sold: label})
-	}
-	return seats
 }
 
 // wantedSeat is a regular seat that staff have asked for in a change of seats. Part names the order of the ticket that

@@ -3,7 +3,6 @@ package sale
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"slices"
 	"strings"
@@ -13,11 +12,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file reads a purchase's tickets, their scans at the entrance, and its buyer from the shop's database.
+// This file reads a purchase's tickets, and their scans at the entrance, from the shop's copy of the orders.
 //
-// A ticket's name is its order's ID, a dash and its number. So p.LineOf(order + "-") finds the line that has an order.
-// The name changes when the ticket gets another seat, or moves to another order for a new barcode. Its first number,
-// with which it was sold, identifies it through all that.
+// A ticket's name is its order's ID, a dash and its number. The name changes when the ticket gets another seat, or
+// moves to another order for a new barcode. Its first number, with which it was sold, identifies it through all that.
 
 // Ticket is a place that a buyer has.
 type Ticket struct {
@@ -37,50 +35,68 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 		return nil, nil
 	}
 
+	// A ticket may have been scanned under an earlier name, even in an earlier order.
+	type identity struct{ line, event, firstNumber string }
+	isScanned := map[identity]bool{}
+	for _, part := range p.Parts() {
+		copied, err := s.readCopiedOrder(ctx, part)
+		if err != nil {
+			return nil, err
+		}
+
+		l := p.lineWithOrder(part.Hold)
+		identityOf := func(ticket string) identity { return identity{l.ID, part.Event, l.firstNumber(ticket)} }
+		for _, name := range copied.scanned {
+			isScanned[identityOf(name)] = true
+		}
+		if !p.Owns(&copied.order) { // a line may name an order that is not this purchase's
+			continue
+		}
+
+		slices.SortStableFunc(copied.valid, func(a, b Ticket) int { return CompareLabels(a.Place, b.Place) })
+		for _, t := range copied.valid {
+			t.IsUsed = isScanned[identityOf(t.Name)]
+			tickets = append(tickets, t)
+		}
+	}
+	return tickets, nil
+}
+
+// copiedOrder is an order of the shop's copy with its tickets.
+type copiedOrder struct {
+	order   client.Order // it has only its event, ID, buyer and reference
+	valid   []Ticket
+	scanned []string // the names of the tickets that were scanned, whether they are valid or have ended
+}
+
+func (s *Sale) readCopiedOrder(ctx context.Context, part Part) (*copiedOrder, error) {
 	const query = `select o.buyer, o.reference, t.ticket, t.place, t.kind, t.category, t.ticket_type, t.price,
 		t.cancelled_at is null,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
 		where o.event = $1 and o.order_id = $2 order by length(t.ticket), t.ticket`
 
-	// A ticket may have been scanned under an earlier name. So ended tickets are read, too, and scans are noted by
-	// line, event and first number.
-	used := map[[3]string]bool{}
-	for _, part := range p.Parts() {
-		l := p.LineOf(part.Hold + "-")
-		identity := func(t Ticket) [3]string { return [3]string{l.ID, t.Event, l.firstNumber(t.Name)} }
-
-		first := len(tickets) // where this order's tickets begin
-		order := &client.Order{Event: part.Event, Order: part.Hold}
-		for scan := range s.Store.Rows(s.Store.Brief(ctx), query, part.Event, part.Hold) {
-			t := Ticket{Event: part.Event}
-			var isValid bool
-			err := scan(&order.Buyer, &order.Reference,
-				&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)
-			if err != nil {
-				return nil, err
-			}
-			if t.IsUsed {
-				used[identity(t)] = true
-			}
-			if isValid {
-				tickets = append(tickets, t)
-			}
+	copied := &copiedOrder{order: client.Order{Event: part.Event, Order: part.Hold}}
+	for scan := range s.Store.Rows(s.Store.Brief(ctx), query, part.Event, part.Hold) {
+		t := Ticket{Event: part.Event}
+		var isValid bool
+		err := scan(&copied.order.Buyer, &copied.order.Reference,
+			&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)
+		if err != nil {
+			return nil, err
 		}
-
-		for i := first; i < len(tickets); i++ {
-			tickets[i].IsUsed = used[identity(tickets[i])]
+		if t.IsUsed {
+			copied.scanned = append(copied.scanned, t.Name)
 		}
-
-		// A line may name an order that is not this purchase's, and then its tickets are dropped again. This check
-		// comes last, since the order's buyer was read with the tickets.
-		if !p.Owns(order) {
-			tickets = tickets[:first]
+		if isValid {
+			copied.valid = append(copied.valid, t)
 		}
-		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return CompareLabels(a.Place, b.Place) })
 	}
-	return tickets, nil
+	return copied, nil
 }
+
+// lineWithOrder returns the line that has an order, or nil. LineOf looks only at the beginning of a ticket's name.
+func (p *Purchase) lineWithOrder(order string) *Line { return p.LineOf(order + "-") }
 
 // CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost. If
 // the copy lacks the order, the result has only its event and ID.
@@ -100,7 +116,7 @@ func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Orde
 // codes.
 func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]client.RemovedPlace, error) {
 	// A ticket with a new code has the same number in a later order of its line.
-	parts := p.PartsOf(p.LineOf(part.Hold + "-"))
+	parts := p.PartsOf(p.lineWithOrder(part.Hold))
 	isReissued := map[string]bool{}
 	for _, later := range parts[slices.Index(parts, part)+1:] {
 		if later.Event != part.Event {
@@ -177,63 +193,12 @@ func CompareLabels(a, b string) int {
 	})
 }
 
-// PurchasesOfMail returns the purchases of a mail address that led to tickets, the newest first.
-func (s *Sale) PurchasesOfMail(ctx context.Context, hash []byte) (purchases []*Purchase, err error) {
-	const maxPurchases = 100
-	ids, err := s.Store.Texts(ctx, `select p.purchase from people join purchases p on p.purchase = people.purchase
-		where mail_hash = $1 and sold_at > 0 order by created desc limit $2`, hash, maxPurchases)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, id := range ids {
-		p, err := s.Find(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		purchases = append(purchases, p)
-	}
-	return purchases, nil
-}
-
-// sealedPerson is a row of the table people, with name and mail address still encrypted. Its fields are nil if there is
-// no row.
-type sealedPerson struct {
-	name, mail []byte
-	customer   sql.NullString
-}
-
-// Buyer returns the buyer of a purchase, or an empty Person if the buyer was erased.
-func (s *Sale) Buyer(ctx context.Context, purchase string) (Person, error) {
-	p := &Purchase{ID: purchase}
-	err := s.Store.QueryRowContext(ctx, `select name, mail, customer from people where purchase = $1`, purchase).
-		Scan(&p.sealed.name, &p.sealed.mail, &p.sealed.customer)
-	if store.Optional(err) != nil {
-		return Person{}, err
-	}
-	return s.BuyerOf(p)
-}
-
-// BuyerOf works like Buyer, for a purchase that Find has read.
-func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
-	if p.sealed.name == nil {
-		return who, nil
-	}
-
-	who.Customer = p.sealed.customer.String
-	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err != nil {
-		return who, err
-	}
-	who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
-	return who, err
-}
-
 // ScanTimes returns the times at which the given valid tickets of a purchase were let in, by the tickets' names. A
 // ticket may have been scanned under an earlier name. Of several scans in one order, the last counts.
 func (s *Sale) ScanTimes(ctx context.Context, p *Purchase, tickets []Ticket) (map[string]time.Time, error) {
 	all := map[string]time.Time{}
 	for _, part := range p.Parts() {
-		l := p.LineOf(part.Hold + "-")
+		l := p.lineWithOrder(part.Hold)
 		names := map[string]string{} // the present names, by first number
 		for _, t := range tickets {
 			if t.Event == part.Event && p.LineOf(t.Name) == l {
