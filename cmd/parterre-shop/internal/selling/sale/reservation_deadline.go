@@ -55,12 +55,8 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 				return dates, err
 			}
 
-			// Staff can undo a cancellation until the event's orders are cancelled. A job in cancelled_events does
-			// that, and its column due is null once it has no more to do.
 			if e.State == stateCancelled {
-				var isFinal bool
-				err := s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
-					where event = $1 and due is not null)`, key).Scan(&isFinal)
+				isFinal, err := s.isCancellationFinal(ctx, key)
 				if err != nil {
 					return dates, err
 				}
@@ -72,13 +68,26 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 			}
 
 			if e.StartsAt != nil && !l.IsExtra && !l.IsBeside {
-				// The earliest beginning counts. 0 means that there is none so far.
-				begins := startOf(e.StartsAt)
-				dates.begins = min(begins, cmp.Or(dates.begins, begins))
+				dates.addBeginning(startOf(e.StartsAt))
 			}
 		}
 	}
 	return dates, nil
+}
+
+// addBeginning makes a performance the first of the schedule, unless it has an earlier one.
+func (s *schedule) addBeginning(begins int64) {
+	if s.begins == 0 || begins < s.begins {
+		s.begins = begins
+	}
+}
+
+// isCancellationFinal reports whether staff can no longer undo the cancellation of an event. They can until its orders
+// are cancelled. A job in cancelled_events does that, and its column due is null once it has no more to do.
+func (s *Sale) isCancellationFinal(ctx context.Context, event string) (isFinal bool, err error) {
+	err = s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
+		where event = $1 and due is not null)`, event).Scan(&isFinal)
+	return isFinal, err
 }
 
 // DeadlineFor checks the deadline that staff want for a cart; 0 = the usual one. It returns the deadline, and when the
@@ -115,8 +124,8 @@ func usualDeadline(begins, now int64) int64 {
 	return begins
 }
 
-// follow fits the deadline of a reservation to the beginning that its first performance has now.
-func (p *Purchase) follow(begins, now int64) {
+// fitDeadline fits the deadline of a reservation to the beginning that its first performance has now.
+func (p *Purchase) fitDeadline(begins, now int64) {
 	// A deadline shortly before the old beginning keeps its distance from the new beginning.
 	// reservedFor is the beginning as it was when the deadline was set.
 	if lead := p.reservedFor - p.ReservedUntil; p.reservedFor != 0 && lead <= followedLead.Milliseconds() {

@@ -2,7 +2,6 @@ package sale
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
 	"math"
 	"slices"
@@ -22,13 +21,12 @@ import (
 //     its performances is moved or cancelled (wakeReservations).
 //  2. checkAgain sends it to the step Hold (cart_hold.go).
 //  3. That step calls keepReserved, which ends the reservation if its deadline has passed. Otherwise keepLine gives up
-//     each line's places at events that are off, and takes its lost holds again (retakeLost, holdAgain).
+//     each line's places at events that are off, and takes its lost holds again (reservation_retake.go).
 //  4. The step Hold goes on as for any cart. Near its end it calls extendReserved, which extends the holds, and rest,
 //     which sets the next wait in the step Cart.
 //
-// A [Part] is one hold of a line. A subscription (a season) has one part for each event. If those events are in one
-// group, the core ties the parts together as a group's hold, whose ID is in Line.Season.Hold. A hold is "lost" if the
-// core no longer has it, as after it has expired. An event is "off" if it is deleted, or cancelled for good.
+// A [Part] is one hold of a line. A hold is "lost" if the core no longer has it, as after it has expired. An event is
+// "off" if it is deleted, or cancelled for good.
 
 // keepEvery is how often the holds of a reservation are extended.
 const keepEvery = maxHoldTime / 2
@@ -87,8 +85,8 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 		// woken when that is decided.
 		return jobs.Next{Step: Hold, Wait: time.Hour, Write: p.hurryIfStale()}, nil
 	case dates.begins != 0 && dates.begins != p.reservedFor:
-		// The first performance does not begin at the time for which the deadline was set, so the deadline is fitted.
-		p.follow(dates.begins, jobs.Now())
+		// The first performance does not begin at the time for which the deadline was set.
+		p.fitDeadline(dates.begins, jobs.Now())
 		return jobs.Next{Step: Hold, Write: p.reserve(p.ReservedUntil, p.reservedFor)}, nil
 	case p.ReservedUntil <= jobs.Now():
 		return p.undo(ReasonLapsed), nil
@@ -115,15 +113,15 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string) (next jobs.Next, err error) {
 	before := l.Parts()
 	isOff := func(part Part) bool { return slices.Contains(off, part.Event) }
-	left := slices.DeleteFunc(l.Parts(), isOff)
-	if len(left) == 0 {
+	remaining := slices.DeleteFunc(l.Parts(), isOff)
+	if len(remaining) == 0 {
 		return p.turnDown(l, client.CodeEventCancelled), nil
 	}
 
-	// renewHolds writes the new holds into left. The line takes them even after an error, so that it gives them back if
-	// it is turned down.
-	err = s.renewHolds(ctx, p, l, off, left)
-	l.setParts(left)
+	// renewHolds writes the new holds into remaining. The line takes them even after an error, so that it gives them
+	// back if it is turned down.
+	err = s.renewHolds(ctx, p, l, off, remaining)
+	l.setParts(remaining)
 	if isHopeless(err) {
 		return p.turnDown(l, client.CodeHoldExpired), nil
 	}
@@ -131,15 +129,15 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 		return next, err
 	}
 
-	if slices.Equal(left, before) {
+	if slices.Equal(remaining, before) {
 		return next, nil
 	}
 	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 }
 
 // renewHolds releases the holds of a line at the events that are off, and then takes the lost holds at its other events
-// again. left has the parts at those other events, and gets the IDs of the new holds.
-func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []string, left []Part) error {
+// again. remaining has the parts at those other events, and gets the IDs of the new holds.
+func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []string, remaining []Part) error {
 	for _, part := range l.Parts() {
 		if !slices.Contains(off, part.Event) {
 			continue
@@ -148,52 +146,7 @@ func (s *Sale) renewHolds(ctx context.Context, p *Purchase, l *Line, off []strin
 			return err
 		}
 	}
-	return s.retakeLost(ctx, p, l, left)
-}
-
-// releasePart releases one hold of a line. The holds of a group can only be released together.
-func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) {
-	if l.Season.Hold != "" {
-		group, _, _ := strings.Cut(l.Event, ":") // the key of an event in a group is "group:name"
-		err = s.Core.ReleaseGroup(ctx, group, l.Season.Hold)
-	} else {
-		err = s.Core.Release(ctx, part.Event, part.Hold)
-	}
-	if IsRefusal(err) { // it has ended
-		return nil
-	}
-	return err
-}
-
-// retakeLost replaces the lost holds among some parts of a line, and notes the new holds in those parts.
-//
-// If a group's hold has lost a part, the whole group is released, and each event gets a hold of its own. The new holds
-// must override the rules of the sale, which a group's hold cannot do.
-func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Part) error {
-	for i, part := range parts {
-		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if err == nil {
-			continue
-		}
-		if !IsRefusal(err) {
-			return err
-		}
-
-		// Releasing a group also ends its holds at the earlier parts, so the loop begins again.
-		if l.Season.Hold != "" {
-			if err := s.releasePart(ctx, l, part); err != nil {
-				return err
-			}
-			l.Season.Hold = ""
-			l.Buyer = p.seasonBuyer()
-			return s.retakeLost(ctx, p, l, parts)
-		}
-
-		if err := s.holdAgain(ctx, p, l, &parts[i]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.retakeLost(ctx, p, l, remaining)
 }
 
 // setParts is the reverse of [Line.Parts]: it stores parts as the line's holds. There must be at least one.
@@ -201,80 +154,6 @@ func (l *Line) setParts(parts []Part) {
 	l.Event = parts[0].Event
 	l.Hold = parts[0].Hold
 	l.Season.Others = parts[1:]
-}
-
-// holdAgain holds the places of a line at the event of a part, at the prices that they had, and writes the ID of the
-// new hold into the part.
-func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) error {
-	isFound, err := s.findHold(ctx, p, l, part)
-	if err != nil {
-		return err
-	}
-	if isFound {
-		return nil
-	}
-
-	places := l.HeldPlaces()
-	if l.IsSeason() {
-		places = p.Bill.pricedAt(part.Event, places)
-	}
-	// repricing is used only to turn the places, with their prices, into a selection.
-	request := client.HoldRequest{
-		Buyer: l.BuyerIn(p), Selection: *repricing(places).Add, Allotments: l.Allotments, Override: true,
-	}
-
-	// A new idempotency key is needed, since the old one would return the lost hold again. If the shop crashes after
-	// this call, findHold finds the new hold, so none is made twice.
-	l.Key = rand.Text()
-	h, err := s.holdInAnyAllotment(ctx, l, part.Event, request)
-	if err != nil {
-		return err
-	}
-	part.Hold = h.Hold
-	return nil
-}
-
-// HeldPlaces returns the places that each hold of a line has: those in the cart, and those that were dropped from a
-// subscription's cart but are still held.
-func (l *Line) HeldPlaces() []client.Place { return merged(slices.Concat(l.Places, l.Season.Dropped)) }
-
-// pricedAt returns the places of a season with their prices at one of its events. A line has only each place's sum for
-// all events, such as 50 for two evenings at 20 and 30, so the single prices come from the bill. A place may be in
-// another category at this event. If the bill lacks its category there, it gets the first price of its ticket type.
-func (b Bill) pricedAt(event string, places []client.Place) (priced []client.Place) {
-	for _, place := range places {
-		hasType := func(l BillLine) bool { return l.Category != "" && l.Event == event && l.Type == place.Type }
-		at := slices.IndexFunc(b, func(l BillLine) bool { return hasType(l) && l.Category == place.Category })
-		if at < 0 {
-			at = slices.IndexFunc(b, hasType)
-		}
-		if at >= 0 {
-			place.Price = b[at].Price
-		}
-		priced = AddPlace(priced, place)
-	}
-	return priced
-}
-
-// findHold looks for a hold that has the places of a line, but is not among the purchase's parts, and notes it in a
-// part. Such a hold was made just before a crash, or after the backup that the database comes from.
-func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (isFound bool, _ error) {
-	buyer := l.BuyerIn(p)
-	for h, err := range s.Core.AllHolds(ctx, part.Event, client.ListQuery{Buyer: buyer}, client.Strong()) {
-		if err != nil {
-			return false, err
-		}
-		if isHeld(h, buyer) && l.HasPlacesOf(h) && !slices.Contains(p.Parts(), Part{part.Event, h.Hold}) {
-			part.Hold = h.Hold
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// HasPlacesOf reports whether a hold has exactly the places of the line.
-func (l *Line) HasPlacesOf(h *client.Hold) bool {
-	return samePlaces(labels(h.Places), labels(l.HeldPlaces()))
 }
 
 // extendReserved extends the holds of a reservation up to its deadline, or by a day if the deadline is further away. It

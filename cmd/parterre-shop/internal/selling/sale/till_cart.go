@@ -45,11 +45,11 @@ func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 }
 
 func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
-	var gone []string      // the IDs of the old lines
-	var had []client.Place // the places of the old lines
+	var oldIDs []string
+	var oldPlaces []client.Place
 	for _, o := range old {
-		gone = append(gone, o.ID)
-		had = append(had, o.Places...)
+		oldIDs = append(oldIDs, o.ID)
+		oldPlaces = append(oldPlaces, o.Places...)
 		if o.IsSeason() { // the shop holds and releases a subscription in its own steps
 			continue
 		}
@@ -58,16 +58,16 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 		}
 	}
 
-	refusal := s.holdAtTill(ctx, staff, p, gone, l)
+	refusal := s.holdAtTill(ctx, staff, p, oldIDs, l)
 	if len(old) == 0 || !isHopeless(refusal) {
 		return refusal
 	}
 
 	// The new line was refused, so the old places are held again. Their line needs another ID, since a line's ID is the
 	// idempotency key of its hold. Any suffix would do.
-	err := s.holdAtTill(ctx, staff, p, gone, old[0].Naming(l.ID+"B", had))
+	err := s.holdAtTill(ctx, staff, p, oldIDs, old[0].Naming(l.ID+"B", oldPlaces))
 	if isHopeless(err) { // another buyer was faster, so the cart loses the old lines
-		if err := s.ChangeCart(ctx, p.ID, CartChange{Remove: gone}); err != nil {
+		if err := s.ChangeCart(ctx, p.ID, CartChange{Remove: oldIDs}); err != nil {
 			return err
 		}
 	}
@@ -117,9 +117,11 @@ func (l *Line) Naming(id string, places []client.Place) *Line {
 	return n
 }
 
-// holdAtTill holds the places of a line, puts it into the cart in place of the lines whose IDs are in gone, and reads
+// holdAtTill holds the places of a line, puts it into the cart in place of the lines with oldIDs, and reads
 // the cart into p. A subscription (a season) is not held here, but by the cart's step Hold.
-func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase, gone []string, l *Line) (err error) {
+func (s *Sale) holdAtTill(
+	ctx context.Context, staff *client.Client, p *Purchase, oldIDs []string, l *Line,
+) (err error) {
 	if l.Choice.Season == nil {
 		r := l.HoldRequest
 		r.Buyer = p.ID
@@ -133,7 +135,7 @@ func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase
 	}
 
 	if p.Step == Cart {
-		err = s.ChangeCart(ctx, p.ID, CartChange{Remove: gone, Add: []*Line{l}})
+		err = s.ChangeCart(ctx, p.ID, CartChange{Remove: oldIDs, Add: []*Line{l}})
 	} else {
 		p.Event = l.Event
 		p.Lines = []*Line{l}
@@ -159,11 +161,11 @@ func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase
 // awaitCart reads a cart into p once no worker has it, and returns an error if it is no cart then. If it cannot be
 // read, p stays as it is.
 func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
-	now, err := s.Await(ctx, p.ID, tillPatience)
+	current, err := s.Await(ctx, p.ID, tillPatience)
 	if err != nil {
 		return err
 	}
-	*p = *now
+	*p = *current
 
 	switch {
 	case p.Reason != "":
@@ -193,15 +195,15 @@ func (s *Sale) changeAndRefill(ctx context.Context, id string, change func(*sql.
 // ExchangeInCart turns the existing cart p into an exchange for tickets of the purchase old, as the plan x says, and
 // reads the cart into p again. A cart that is an exchange already stays as it is.
 func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) error {
-	err := s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
-		if now.Request.Instead != "" {
+	err := s.changeAndRefill(ctx, p.ID, func(tx *sql.Tx, current *Purchase) error {
+		if current.Request.Instead != "" {
 			return nil
 		}
-		if now.IsReserved() {
+		if current.IsReserved() {
 			return ErrReservedExchange
 		}
-		now.MakeExchange(old, x)
-		return now.inheritCode(tx)
+		current.MakeExchange(old, x)
+		return current.inheritCode(tx)
 	})
 
 	// The cart is read after a failure, too, so that the till shows it as it is.
@@ -244,8 +246,8 @@ func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err e
 	return true, nil
 }
 
-// readAfterLoss fills a cart anew that has lost a hold. It reports whether the cart is a reservation that has got all its
-// places back, and then reads it into p.
+// readAfterLoss fills a cart anew that has lost a hold. It reports whether the cart is a reservation that has got all
+// its places back, and then reads it into p.
 func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ error) {
 	if err := s.ReadCartAgain(ctx, p.ID); err != nil {
 		return false, err
@@ -254,14 +256,14 @@ func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ 
 		return false, nil
 	}
 
-	now, err := s.Await(ctx, p.ID, tillPatience)
+	current, err := s.Await(ctx, p.ID, tillPatience)
 	if err != nil {
 		return false, err
 	}
-	if now.Step != Cart || now.Version() != p.Version() { // the version changes with the places and the prices
+	if current.Step != Cart || current.Version() != p.Version() { // the version changes with the places and the prices
 		return false, nil
 	}
-	*p = *now
+	*p = *current
 	return true, nil
 }
 
@@ -284,18 +286,10 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 		if err != nil {
 			return err
 		}
-		shares := all.GiftShares()
-
 		// The removed card goes first, so that the others can pay its share.
-		for _, share := range shares {
-			if share.GiftCard != without {
-				continue
-			}
-			share.Amount = -share.Amount
-			share.Who = who
-			if _, err := book(tx, &share); err != nil {
-				return err
-			}
+		shares := all.GiftShares()
+		if err := returnShareOf(tx, shares, without, who); err != nil {
+			return err
 		}
 		for _, share := range shares {
 			if share.GiftCard == without {
@@ -314,6 +308,21 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 		}
 		return returnToGiftCards(tx, id, -left)
 	})
+}
+
+// returnShareOf gives one gift card back its share among the shares that cards have paid.
+func returnShareOf(tx *sql.Tx, shares Payments, card, who string) error {
+	for _, share := range shares {
+		if share.GiftCard != card {
+			continue
+		}
+		share.Amount = -share.Amount
+		share.Who = who
+		if _, err := book(tx, &share); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // WaiveFee takes the fee per order off a cart, or charges it again. The history says who did it.

@@ -19,6 +19,9 @@ import (
 // AtTill is the value of Purchase.Payment if staff take the money at a till, and so also give it back.
 const AtTill = "till"
 
+// byLink is the value of Purchase.Payment at the checkout of a caller, who gets a link for paying online.
+const byLink = ""
+
 // ErrSumChanged says that a sum is not what staff saw.
 var ErrSumChanged = errors.New("sale: the sum has changed")
 
@@ -59,16 +62,16 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
 	}
 
-	last, err := s.cutoffOf(ctx, p) // when admission to its first performance ends
+	cutoff, err := s.cutoffOf(ctx, p) // when admission to its first performance ends
 	if err != nil {
 		return err
 	}
-	if last.hasPassed() {
+	if cutoff.hasPassed() {
 		return ErrEventOver
 	}
-	p.PayUntil = min(p.PayUntil, last.atMillis)
+	p.PayUntil = min(p.PayUntil, cutoff.atMillis)
 
-	return s.checkOutFor(ctx, p, who, "" /* a link to pay online */, a, func(tx *sql.Tx) error {
+	return s.checkOutFor(ctx, p, who, byLink, a, func(tx *sql.Tx) error {
 		if p.ToPay() <= 0 {
 			return nil
 		}
@@ -79,8 +82,8 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 	})
 }
 
-// CheckoutByInvoice sells a cart at once to a buyer who pays by bank transfer later. billing is Withheld, or Invoiced if
-// the buyer gets the tickets before paying.
+// CheckoutByInvoice sells a cart at once to a buyer who pays by bank transfer later. billing is Withheld, or Invoiced
+// if the buyer gets the tickets before paying.
 func (s *Sale) CheckoutByInvoice(
 	ctx context.Context, p *Purchase, who Person, to *remittance.Address, billing string, a *orderhistory.Action,
 ) error {
@@ -197,25 +200,26 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 }
 
 // checkOutFor checks a cart out for staff, with the language and the time for paying that p has. payment is AtTill or
-// ByInvoice, which sell the places at once, or "" for a link to pay online. pay is called in the same transaction,
-// unless the cart is checked out already. A cart that has changed since p was read gives ErrSumChanged.
+// ByInvoice, which sell the places at once, or byLink. pay is called in the same transaction, unless the cart is
+// checked out already. A cart that has changed since p was read gives ErrSumChanged.
 func (s *Sale) checkOutFor(
 	ctx context.Context, p *Purchase, who Person, payment string, a *orderhistory.Action, pay func(*sql.Tx) error,
 ) error {
 	next := Confirm
-	if payment == "" {
+	if payment == byLink {
 		next = Open
 	}
 
 	return s.advance(ctx, p.ID, Cart, next, func(tx *sql.Tx) error {
-		now, _, err := readRow(context.Background(), tx, p.ID)
+		current, _, err := readRow(context.Background(), tx, p.ID)
 		if err != nil {
 			return err
 		}
-		if now.Version() != p.Version() {
+		if current.Version() != p.Version() {
 			return ErrSumChanged
 		}
-		if next == Open && now.ReservedUntil > 0 { // a reservation would end within a day if its link were not paid
+		// A reservation would end within a day if its link were not paid.
+		if payment == byLink && current.ReservedUntil > 0 {
 			return ErrReserved
 		}
 

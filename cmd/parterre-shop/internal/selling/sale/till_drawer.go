@@ -32,22 +32,25 @@ type Drawer struct {
 	Closing        *Payment // nil = it is still open
 }
 
-// The directions in which cash moves, as the signs of its amounts.
-const (
-	cashIn  = 1
-	cashOut = -1
-)
-
-// cash sums up one kind of cash in the drawer, as a positive number. ofBuyers selects the payments of purchases, and
-// otherwise the cash that staff have put in or taken out. sign is cashIn or cashOut.
-func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
-	isOtherKind := func(m Payment) bool {
-		isOfBuyer := m.Purchase != ""
-		return isOfBuyer != ofBuyers || m.Amount*sign < 0
+// cashFlow returns the cash that has gone into the drawer and out of it by the selected rows, as positive numbers.
+func (d *Drawer) cashFlow(counts func(Payment) bool) (in, out int64) {
+	for _, m := range d.Payments.Valid() {
+		if m.Means != Cash || !counts(m) {
+			continue
+		}
+		if m.Amount >= 0 {
+			in += m.Handed()
+		}
+		if m.Amount <= 0 {
+			out -= m.Handed()
+		}
 	}
-	ofThisKind := slices.DeleteFunc(d.Payments.Valid(), isOtherKind)
-	return sign * ofThisKind.Handed(Cash)
+	return in, out
 }
+
+func (m Payment) isOfBuyer() bool { return m.Purchase != "" }
+
+func (m Payment) isOfStaff() bool { return m.Purchase == "" }
 
 // Valid returns the payments without two kinds of rows: those that were booked with the wrong means, and those that
 // undo them (see [Sale.SwapMeans]).
@@ -64,26 +67,26 @@ func (all Payments) Valid() Payments {
 
 // Taken returns the cash that buyers have paid.
 func (d *Drawer) Taken() int64 {
-	const ofBuyers = true
-	return d.cash(ofBuyers, cashIn)
+	in, _ := d.cashFlow(Payment.isOfBuyer)
+	return in
 }
 
 // GivenBack returns the cash that buyers have got back.
 func (d *Drawer) GivenBack() int64 {
-	const ofBuyers = true
-	return d.cash(ofBuyers, cashOut)
+	_, out := d.cashFlow(Payment.isOfBuyer)
+	return out
 }
 
 // PutIn returns the cash that staff have put into the drawer, so that they can give change.
 func (d *Drawer) PutIn() int64 {
-	const ofBuyers = false
-	return d.cash(ofBuyers, cashIn)
+	in, _ := d.cashFlow(Payment.isOfStaff)
+	return in
 }
 
 // TakenOut returns the cash that went to the safe.
 func (d *Drawer) TakenOut() int64 {
-	const ofBuyers = false
-	return d.cash(ofBuyers, cashOut)
+	_, out := d.cashFlow(Payment.isOfStaff)
+	return out
 }
 
 // ByCard returns what the card terminal has taken, less what it has given back.
