@@ -49,9 +49,9 @@ type onlinePayment struct{ provider, payment string }
 // than the database. If those have no payment, it returns the newest online payments of the database.
 func (r *Recovery) latestPayments(ctx context.Context) ([]onlinePayment, error) {
 	var latest []onlinePayment
-	for _, kept := range r.records {
-		if kept.Provider != "" && len(latest) < sampledPayments {
-			latest = append(latest, onlinePayment{provider: kept.Provider, payment: kept.Payment})
+	for _, rec := range r.records {
+		if rec.Provider != "" && len(latest) < sampledPayments {
+			latest = append(latest, onlinePayment{provider: rec.Provider, payment: rec.Payment})
 		}
 	}
 	if len(latest) > 0 {

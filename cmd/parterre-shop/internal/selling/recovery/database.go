@@ -30,8 +30,8 @@ import (
 // Anna passes a ticket on to Ben (a transfer), it is split off into a new order. That order's Reference is still Anna's
 // purchase, and its Buyer is a new purchase for Ben. Anna's order is the root, and both orders are its family.
 
-// list reads all orders of an event. It returns an empty set if the cluster lacks the event.
-func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error) {
+// listOrders reads all orders of an event. It returns an empty set if the cluster lacks the event.
+func (r *Recovery) listOrders(ctx context.Context, event string) (sale.OrderSet, error) {
 	all := sale.OrderSet{}
 	if r.events[event] == nil {
 		return all, nil
@@ -49,7 +49,7 @@ func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error
 // findRecords reads the orders of all events, and puts the records that are ahead of the database into r.records.
 func (r *Recovery) findRecords(ctx context.Context) error {
 	for event := range r.events {
-		orders, err := r.list(ctx, event)
+		orders, err := r.listOrders(ctx, event)
 		if err != nil {
 			return err
 		}
@@ -105,7 +105,7 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 	}
 
 	for event := range r.events {
-		orders, err := r.list(ctx, event)
+		orders, err := r.listOrders(ctx, event)
 		if err != nil {
 			return err
 		}
@@ -137,8 +137,8 @@ func (r *Recovery) findOrders(ctx context.Context) error {
 // records still count as ahead of these rows until restoreMoney has run, so a recovery that is interrupted in between
 // finds them again.
 func (r *Recovery) restorePurchases(ctx context.Context) error {
-	for id, kept := range r.records {
-		if err := r.repair.RestorePurchase(ctx, r.remainsOf(kept)); err != nil {
+	for id, rec := range r.records {
+		if err := r.repair.RestorePurchase(ctx, r.remainsOf(rec)); err != nil {
 			return fmt.Errorf("purchase %s: %w", id, err)
 		}
 	}

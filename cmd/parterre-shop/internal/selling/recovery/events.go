@@ -40,8 +40,17 @@ func (e *copiedEvent) isOverFor(long time.Duration) bool {
 func (e *copiedEvent) hasEnded() bool { return e.isOverFor(0) }
 
 // hasOtherDate reports whether the event begins at another time in the cluster than in the copy.
-func (e *copiedEvent) hasOtherDate(now *client.Event) bool {
-	return e.begins.Valid && beginningOf(now) != e.begins.V.UnixMilli()
+func (e *copiedEvent) hasOtherDate(inCluster *client.Event) bool {
+	return e.begins.Valid && beginningOf(inCluster) != e.begins.V.UnixMilli()
+}
+
+// differsFrom reports whether the event has another chart, cancellation or date in the cluster than in the copy.
+func (e *copiedEvent) differsFrom(inCluster *client.Event) bool {
+	if e.state == "" { // the copy has no settings to compare
+		return false
+	}
+	isCancelledOnOneSide := (inCluster.State == stateCancelled) != (e.state == stateCancelled)
+	return inCluster.Chart != e.chart || isCancelledOnOneSide || e.hasOtherDate(inCluster)
 }
 
 // isAtStake reports whether it would be a loss if the cluster lacked the event: it has valid tickets, and is too recent
@@ -112,31 +121,31 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 		return nil
 	}
 
-	hasAny := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
-	for _, was := range r.copied {
-		switch e := r.events[was.key]; {
-		case !r.visible.Has(was.key): // the shop's API key cannot see it; checkKey has found that it is not at stake
-		case e == nil: // the cluster does not list it
-			if err := checkMissing(ctx, r.sale, was.key); err != nil {
+	mayBeWrongCluster := !slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
+	for _, e := range r.copied {
+		if !r.visible.Has(e.key) { // the shop's API key cannot see it; checkKey has found that it is not at stake
+			continue
+		}
+		if inCluster := r.events[e.key]; inCluster != nil {
+			if e.differsFrom(inCluster) {
+				r.OlderEvents = append(r.OlderEvents, e.key)
+			}
+			continue
+		}
+
+		if err := checkMissing(ctx, r.sale, e.key); err != nil {
+			return err
+		}
+		r.deleted = append(r.deleted, e.key)
+		if !e.isOverFor(24 * time.Hour) { // it is still ahead, or has ended within a day
+			r.LostEvents = append(r.LostEvents, e.key)
+		}
+		if mayBeWrongCluster || e.isAtStake() {
+			tickets, err := countValid(ctx, r.sale, e.key)
+			if err != nil {
 				return err
 			}
-
-			r.deleted = append(r.deleted, was.key)
-			// LostEvents lists only the events that are still ahead, or have ended within a day.
-			if !was.isOverFor(24 * time.Hour) {
-				r.LostEvents = append(r.LostEvents, was.key)
-			}
-			if !hasAny || was.isAtStake() {
-				tickets, err := countValid(ctx, r.sale, was.key)
-				if err != nil {
-					return err
-				}
-				r.Losses = append(r.Losses, Loss{Event: was.key, Tickets: tickets, Why: lossMissing})
-			}
-		case was.state == "": // there are no settings to compare
-		// The chart, the cancellation or the date differs.
-		case e.Chart != was.chart, (e.State == stateCancelled) != (was.state == stateCancelled), was.hasOtherDate(e):
-			r.OlderEvents = append(r.OlderEvents, was.key)
+			r.Losses = append(r.Losses, Loss{Event: e.key, Tickets: tickets, Why: lossMissing})
 		}
 	}
 	return nil

@@ -88,8 +88,7 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 		if place.Area != "" {
 			continue
 		}
-		label := place.Seat + place.Table // only one of them is set
-		if err := r.releaseHoldsOn(ctx, part.Event, label); err != nil {
+		if err := r.releaseHoldsOn(ctx, part.Event, seatOrTable(place)); err != nil {
 			return unlessTaken(err)
 		}
 	}

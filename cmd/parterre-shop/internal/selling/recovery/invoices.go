@@ -13,14 +13,14 @@ import (
 
 // findInvoices fills r.Invoices with the printed numbers of the invoices that the records have and the database lacks.
 func (r *Recovery) findInvoices(ctx context.Context) error {
-	for _, kept := range r.records {
-		for _, i := range kept.Invoices {
+	for _, rec := range r.records {
+		for _, i := range rec.Invoices {
 			has, err := r.sale.Store.Texts(ctx, `select purchase from invoices where printed = $1`, i.Printed)
 			if err != nil {
 				return err
 			}
 			// The number may exist for another purchase, if the shop went on selling with the older database.
-			if !slices.Contains(has, kept.Purchase) {
+			if !slices.Contains(has, rec.Purchase) {
 				r.Invoices = append(r.Invoices, i.Printed)
 			}
 		}

@@ -15,59 +15,60 @@ import (
 // purchase back. ordersByLine gives each order to a line. remainsOf then counts the orders that are missing, and its
 // result goes to [sale.Repair.RestorePurchase], which writes the purchase's row.
 //
-// Each order carries a record of the whole purchase, in which Own is the index of that order's line. kept is the newest
-// of these records. A record's size is limited, so it may have nil in place of the other lines. A line has one order.
-// A season ticket's line has one for each date, and Others counts the dates after the first.
+// Each order carries a record of the whole purchase, in which Own is the index of that order's line. The newest
+// of these records counts. A record's size is limited, so it may have nil in place of the other lines. A line has one
+// order. A season ticket's line has one for each date, and Others counts the dates after the first.
 //
-// For example, a purchase has the lines A, B and C, and kept is the shortened record of A's order: [A, nil, nil]. The
-// own record of B's order is [nil, B, nil], and so supplies the second line. If the cluster has no order for C, that
-// line stays nil. Then the purchase is not complete, and it cannot be confirmed either, since C's hold is unknown.
+// For example, a purchase has the lines A, B and C, and the newest record is the shortened one of A's order:
+// [A, nil, nil]. The own record of B's order is [nil, B, nil], and so supplies the second line. If the cluster has no
+// order for C, that line stays nil. Then the purchase is not complete, and it cannot be confirmed either, since C's
+// hold is unknown.
 
 // remainsOf returns what the cluster has of a record's purchase. In the result, IsComplete says that no order is
 // missing. CanConfirm says that the holds of all missing orders are known, so that the shop could still confirm them.
-func (r *Recovery) remainsOf(kept *record.Record) *sale.Remains {
-	left := &sale.Remains{
-		Record: kept, Orders: r.ordersOf[kept.Purchase], CanConfirm: true,
+func (r *Recovery) remainsOf(newest *record.Record) *sale.Remains {
+	remains := &sale.Remains{
+		Record: newest, Orders: r.ordersOf[newest.Purchase], CanConfirm: true,
 		Events: r.events, IsClusterOlder: r.IsClusterOlder,
 	}
 
 	// missing counts the orders that the record expects and the cluster lacks. It begins below 0 if ordersByLine has
 	// added lines, so each order of such a line makes up for a missing one.
-	described, orders := r.ordersByLine(kept)
-	missing := len(kept.Lines) - len(described)
-	for i, d := range described {
-		if d == nil { // the record had no room for this line, and no order describes it
+	lines, orders := r.ordersByLine(newest)
+	missing := len(newest.Lines) - len(lines)
+	for i, line := range lines {
+		if line == nil { // the record had no room for this line, and no order describes it
 			missing++
-			left.CanConfirm = false
+			remains.CanConfirm = false
 			continue
 		}
 
 		// Count the line's dates that have no order, unless they were never sold.
-		if lacks := 1 + d.Others - len(orders[i]); lacks > 0 && !r.hasSkipped(d, orders[i], kept) {
+		if lacks := 1 + line.Others - len(orders[i]); lacks > 0 && !r.hasSkipped(line, orders[i], newest) {
 			missing += lacks
 			// A line names only the hold of its first date, so a season ticket that lacks an order cannot be confirmed.
-			left.CanConfirm = left.CanConfirm && d.Others == 0
+			remains.CanConfirm = remains.CanConfirm && line.Others == 0
 		}
-		left.Lines = append(left.Lines, sale.FoundLine{Line: d, Orders: orders[i]})
+		remains.Lines = append(remains.Lines, sale.FoundLine{Line: line, Orders: orders[i]})
 	}
 
-	left.IsComplete = missing <= 0
-	return left
+	remains.IsComplete = missing <= 0
+	return remains
 }
 
 // ordersByLine returns the lines of a record, completed from the orders' own records. It also returns the orders of
 // each line by the line's index, the earliest date first. Orders that were split off from another one are left out.
-func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
-	roots := r.ordersOf[kept.Purchase].Roots()
+func (r *Recovery) ordersByLine(newest *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
+	roots := r.ordersOf[newest.Purchase].Roots()
 	byDate := slices.SortedFunc(maps.Values(roots), func(a, b *client.Order) int {
 		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
 			strings.Compare(a.Event, b.Event), strings.Compare(a.Order, b.Order))
 	})
 
-	lines = slices.Clone(kept.Lines)
+	lines = slices.Clone(newest.Lines)
 	orders = map[int][]*client.Order{}
 	for _, o := range byDate {
-		// own is this order's own record, or nil if it has none. It may be older than kept. line is how own describes
+		// own is this order's own record, or nil if it has none. It may not be the newest. line is how own describes
 		// the order; without a record, only its event and ID are known.
 		own, _ := record.Read(r.sale.Store.Keys, o.Metadata) // findRecords has read it without an error
 		line := &record.Line{Event: o.Event, Hold: o.Order}
@@ -81,15 +82,14 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 		})
 		switch {
 		case at >= 0: // the record has its line
-		case own == nil && (kept.IsSold || kept.Payer != ""):
+		case own == nil && (newest.IsSold || newest.Payer != ""):
 			// No record describes the order, but the purchase is sold, or has tickets that another purchase (its Payer)
 			// has paid for. So the order gets a further line.
 			at = len(lines)
 			lines = append(lines, line)
-		case own != nil && own.Own < len(lines) && lines[own.Own] == nil && (len(o.Places) > 0 || own.Round == kept.Round):
-			// The newest record had no room for this line, so the order's own record describes it. An order without
-			// tickets counts only if both records have the same round. The round rises whenever the purchase needs new
-			// idempotency keys, as when it begins again after it was undone.
+		case own != nil && fillsGap(lines, own) && (len(o.Places) > 0 || own.Round == newest.Round):
+			// An order without tickets counts only if both records have the same round. The round rises whenever the
+			// purchase needs new idempotency keys, as when it begins again after it was undone.
 			at = own.Own
 			lines[at] = line
 		default: // an earlier round of the purchase has undone this order
@@ -100,16 +100,21 @@ func (r *Recovery) ordersByLine(kept *record.Record) (lines []*record.Line, orde
 	return lines, orders
 }
 
-// hasSkipped reports whether the season ticket's line d lacks orders only because the events of those dates are
+// fillsGap reports whether an order's own record describes a line for which the newest record had no room.
+func fillsGap(lines []*record.Line, own *record.Record) bool {
+	return own.Own < len(lines) && lines[own.Own] == nil
+}
+
+// hasSkipped reports whether the season ticket's line lacks orders only because the events of those dates are
 // cancelled. Such orders were never made, so they are not lost. For example, a line of five dates has four orders, and
 // one other event of its group is cancelled. Once a purchase is sold, its record no longer counts such dates.
-func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *record.Record) bool {
-	if d.Group == "" || len(orders) == 0 || kept.IsSold {
+func (r *Recovery) hasSkipped(line *record.Line, orders []*client.Order, newest *record.Record) bool {
+	if line.Group == "" || len(orders) == 0 || newest.IsSold {
 		return false
 	}
 
 	// Count the dates with an order, and the group's cancelled events without one. Their keys are "group:name".
-	group, _, _ := strings.Cut(d.Event, ":")
+	group, _, _ := strings.Cut(line.Event, ":")
 	dates := len(orders)
 	for key, e := range r.events {
 		if e.State == stateCancelled && strings.HasPrefix(key, group+":") &&
@@ -117,8 +122,8 @@ func (r *Recovery) hasSkipped(d *record.Line, orders []*client.Order, kept *reco
 			dates++
 		}
 	}
-	// The line has 1 + d.Others dates. Nothing is lost if at least so many were counted, and the cluster has its event.
-	return dates > d.Others && r.events[d.Event] != nil
+	// Nothing is lost if all dates of the line were counted, and the cluster has its event.
+	return dates >= 1+line.Others && r.events[line.Event] != nil
 }
 
 // beginningOf returns when an event begins, in milliseconds; 0 = it has no date.

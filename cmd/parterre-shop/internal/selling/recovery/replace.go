@@ -23,21 +23,15 @@ import (
 //  4. Before that cancellation, reportCheckIns tells staff of the check-ins that stay with an old ticket.
 //  5. noteFirstNames ties the tickets that were sold again to the lost ones.
 //
-// In these functions, t is a ticket as the copy has it, and s is a valid ticket of the cluster. t.steps counts how
-// often a ticket's name was sold and has ended in the copy, and t.inCluster counts the same in the cluster:
-// 1 = sold, 2 = ended, 3 = sold again, as after a change of fare. So an odd count means that it is valid.
-//
-// A ticket is "lost" if only the copy knows that it is valid. f.match compares both sides anew at each call. Its pairs
-// are the lost tickets for which the cluster has a ticket on the same place at the same price, and missing are the
-// other lost tickets. ended are the cluster's tickets that have ended in the copy. So a lost move from seat 1 to seat 2
-// shows as an ended ticket on seat 1, and a missing ticket on seat 2.
+// In these functions, t is a ticket as the copy has it, and s is a valid ticket of the cluster. A ticket is "lost" if
+// only the copy knows that it is valid. f.match (family_match.go) compares both sides anew at each call. It shows a
+// lost move from seat 1 to seat 2 as an ended ticket on seat 1, and a missing ticket on seat 2.
 
 // vacateAgain repeats a lost move first if another ticket of the family has taken the old seat since. Say A moved from
 // seat 1 to seat 2, and then B got seat 1. If A stayed on seat 1 in the cluster, the repair would take it for B, and B
 // would inherit A's check-in.
 func (f *lostFamily) vacateAgain(ctx context.Context) error {
-	_, missing, _ := f.match()
-	for _, t := range missing {
+	for _, t := range f.match().missing {
 		s := f.displaced(t)
 		if s == nil || f.isTaken(t, f.payer.ID) {
 			continue
@@ -60,44 +54,44 @@ func (f *lostFamily) vacateAgain(ctx context.Context) error {
 // displaced returns the ticket of the cluster that must move to t's seat to make room for another lost ticket, or nil.
 // In the example of vacateAgain, t is A on seat 2, and the result is A on seat 1, since B needs that seat.
 func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
-	for _, o := range f.inCluster() {
-		for _, place := range o.Places {
-			s := clusterTicket{place, o}
-			was := f.copyOf(place.Ticket)
-			// was is the copy's ticket with the name of s. It is untouched if it is valid in the cluster, the copy
-			// knows later changes, and the repair has not repeated them.
-			isUntouched := was != nil && was.steps > was.inCluster && was.inCluster%2 == 1 && !was.isRepriced
-			needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
-			if isUntouched && f.hasMoved(s, t) && slices.ContainsFunc(f.tickets, needsSeat) {
-				return &s
-			}
+	for _, s := range f.clusterTickets() {
+		namesake := f.copyOf(s.Ticket)
+		needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
+		if namesake != nil && namesake.hasChangesToRepeat() && f.hasMoved(s, t) &&
+			slices.ContainsFunc(f.tickets, needsSeat) {
+			return &s
 		}
 	}
 	return nil
+}
+
+// hasChangesToRepeat reports whether the ticket is valid in the cluster, the copy knows later changes of it, and the
+// repair has not repeated them yet.
+func (t *copiedTicket) hasChangesToRepeat() bool {
+	return t.isValidInCluster() && t.isNewerInCopy() && !t.isRepriced
 }
 
 // hasMoved reports whether s and t are the same ticket on different seats. A move changes a ticket's name, so it
 // compares the names with which both were first sold.
 func (f *lostFamily) hasMoved(s clusterTicket, t *copiedTicket) bool {
 	firstInCopy := cmp.Or(f.line.MoveOf(t.Ticket).First, t.Ticket)
-	firstInCluster := f.payer.FirstName(f.inCluster(), s.order, s.Ticket)
+	firstInCluster := f.payer.FirstName(f.clusterOrders(), s.order, s.Ticket)
 	return s.Seat != t.Seat && sale.TicketNumber(firstInCluster) == sale.TicketNumber(firstInCopy)
 }
 
 // repriceAgain gives the cluster's valid tickets each later fare of the copy, so that both count the same sales. For
-// example, a ticket was sold for 30, and changed to 20 and then to 25, so t.steps is 5. If the cluster knows only the
-// sale, t.inCluster is 1, and the ticket is changed twice: to 20, and to 25.
+// example, a ticket was sold for 30, and changed to 20 and then to 25. If the cluster knows only the sale, the ticket
+// is changed twice: to 20, and to 25.
 func (f *lostFamily) repriceAgain(ctx context.Context) error {
 	for _, t := range f.tickets {
-		// Skip a ticket that is up to date or not valid in the cluster, or that was dealt with already.
-		if t.steps <= t.inCluster || t.inCluster%2 == 0 || t.isRepriced {
+		if !t.hasChangesToRepeat() {
 			continue
 		}
 		t.isRepriced = true
 
 		sales := append(slices.Clone(t.earlier), t.Place)
-		// A sale and its end are two steps, so this begins with the first sale that the cluster lacks.
-		for i := t.inCluster/2 + 1; i < len(sales); i++ {
+		salesInCluster := t.stepsInCluster/stepsOfEnded + 1 // those that have ended, and the valid one
+		for i := salesInCluster; i < len(sales); i++ {
 			if sales[i] == sales[i-1] { // the ticket has left its seat, and come back
 				continue
 			}
@@ -111,13 +105,13 @@ func (f *lostFamily) repriceAgain(ctx context.Context) error {
 
 // moveAgain moves the tickets of the cluster that have another seat in the copy, unless another buyer has that seat.
 func (f *lostFamily) moveAgain(ctx context.Context) error {
-	_, missing, ended := f.match()
-	for _, t := range missing {
-		at := slices.IndexFunc(ended, func(s clusterTicket) bool { return f.hasMoved(s, t) })
+	m := f.match()
+	for _, t := range m.missing {
+		at := slices.IndexFunc(m.ended, func(s clusterTicket) bool { return f.hasMoved(s, t) })
 		if at < 0 || f.isTaken(t, f.payer.ID) {
 			continue
 		}
-		if err := f.replace(ctx, ended[at].order.Order, ended[at].Ticket, t); err != nil {
+		if err := f.replace(ctx, m.ended[at].order.Order, m.ended[at].Ticket, t); err != nil {
 			return err
 		}
 	}
@@ -126,44 +120,40 @@ func (f *lostFamily) moveAgain(ctx context.Context) error {
 
 // replace gives a ticket of the cluster the seat and the fare of a copied ticket, unless the cluster refuses.
 func (f *lostFamily) replace(ctx context.Context, order, ticket string, to *copiedTicket) error {
-	// No hold is made. The request for one is built only to learn which allotments the seat needs.
-	hold, err := f.request(ctx, []*copiedTicket{to})
+	allotments, err := f.allotmentsFor(ctx, []*copiedTicket{to})
 	if err != nil {
 		return err
 	}
 
 	r := client.Replacement{Ticket: ticket, Seat: to.Seat, Type: f.knownType(to.Type), Price: &to.Price}
-	change := client.OrderChangeRequest{Replace: []client.Replacement{r}, Allotments: hold.Allotments, Override: true}
+	change := client.OrderChangeRequest{Replace: []client.Replacement{r}, Allotments: allotments, Override: true}
 	changed, err := f.sale.Core.ChangeOrder(ctx, f.event, order, change)
 	if err != nil {
 		return unlessRefused(err)
 	}
-	f.note(changed)
+	f.updateOrder(changed)
 	return nil
 }
 
 // reportCheckIns opens a case for each guest who has checked in with a ticket that could not be moved, as when two
 // tickets have swapped seats. The old ticket is about to be cancelled, and the new one lacks the check-in.
 func (f *lostFamily) reportCheckIns(ctx context.Context) error {
-	for _, o := range f.inCluster() {
-		for _, place := range o.Places {
-			s := clusterTicket{place, o}
-			at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.isLost() && f.hasMoved(s, t) })
-			if at < 0 {
-				continue
-			}
+	for _, s := range f.clusterTickets() {
+		at := slices.IndexFunc(f.tickets, func(t *copiedTicket) bool { return t.isLost() && f.hasMoved(s, t) })
+		if at < 0 {
+			continue
+		}
 
-			ticket, err := f.sale.Core.Ticket(ctx, f.event, place.Ticket, client.Strong())
-			if err != nil {
-				return err
-			}
-			if ticket.State != "inside" {
-				continue
-			}
+		ticket, err := f.sale.Core.Ticket(ctx, f.event, s.Ticket, client.Strong())
+		if err != nil {
+			return err
+		}
+		if ticket.State != "inside" {
+			continue
+		}
 
-			if err := f.repair.ReportLostCheckIn(f.payer, place.Ticket, place.Seat, f.tickets[at].Seat); err != nil {
-				return err
-			}
+		if err := f.repair.ReportLostCheckIn(f.payer, s.Ticket, s.Seat, f.tickets[at].Seat); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -173,13 +163,13 @@ func (f *lostFamily) reportCheckIns(ctx context.Context) error {
 // for it. A ticket's first name is the name that it had before any change of seat. Its holder, its scans and its use of
 // a code are stored under it. A ticket that has never moved needs no note.
 func (f *lostFamily) noteFirstNames(ctx context.Context) error {
-	pairs, _, _ := f.match()
-	for t, s := range pairs {
+	for t, s := range f.match().standIns {
+		noted := s.order.TicketMetadata[s.Ticket][record.FirstName]
 		first := f.line.MoveOf(t.Ticket).First
-		if first == "" && s.Seat != "" && s.order.TicketMetadata[s.Ticket][record.FirstName] != "" {
+		if first == "" && s.Seat != "" && noted != "" {
 			first = t.Ticket // it is back on its first seat, where the cluster may have had another ticket
 		}
-		if first == "" || s.order.TicketMetadata[s.Ticket][record.FirstName] == first {
+		if first == "" || noted == first {
 			continue
 		}
 
