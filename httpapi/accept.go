@@ -26,20 +26,20 @@ func answersMsgpack(r *http.Request) (msgpack, ok bool) {
 	}
 
 	header := strings.Join(given, ",")
-	forJSON := weight(header, mediaJSON)
-	forMsgpack := weight(header, mediaMsgpack)
+	forJSON := acceptWeight(header, mediaJSON)
+	forMsgpack := acceptWeight(header, mediaMsgpack)
 	return forMsgpack > forJSON, forJSON > 0 || forMsgpack > 0
 }
 
 // wantsCSV reports whether the client prefers CSV to the other formats.
 func wantsCSV(r *http.Request) bool {
 	header := strings.Join(r.Header["Accept"], ",")
-	return weight(header, mediaCSV) > max(weight(header, mediaJSON), weight(header, mediaMsgpack))
+	return acceptWeight(header, mediaCSV) > max(acceptWeight(header, mediaJSON), acceptWeight(header, mediaMsgpack))
 }
 
-// weight returns how much an Accept header wants a media type, from 0 (not at all) to 1. That is the q parameter of the
-// most specific entry that matches: text/csv ranks above text/*, which ranks above */*.
-func weight(header, media string) float64 {
+// acceptWeight returns how much an Accept header wants a media type, from 0 (not at all) to 1. That is the q parameter
+// of the most specific entry that matches: text/csv ranks above text/*, which ranks above */*.
+func acceptWeight(header, media string) float64 {
 	kind, _, _ := strings.Cut(media, "/")
 	bestRank := 0
 	q := 0.0

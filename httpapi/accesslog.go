@@ -31,8 +31,8 @@ var traceparentForm = regexp.MustCompile(`^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]
 // adoptIDs puts the request's id and traceparent into the answer's header. It generates those that are missing or
 // invalid.
 func adoptIDs(c *gin.Context) {
-	id := first(c.Request.Header, headerRequestID)
-	traceparent := first(c.Request.Header, headerTraceparent)
+	id := firstHeader(c.Request.Header, headerRequestID)
+	traceparent := firstHeader(c.Request.Header, headerTraceparent)
 	if traceparent == "" || !traceparentForm.MatchString(traceparent) {
 		traceparent = newTraceparent()
 	}
@@ -71,7 +71,7 @@ func fitsRequestID(id string) bool {
 
 // givenRequestID returns the sender's request id, or "" if it is missing or invalid.
 func givenRequestID(r *http.Request) string {
-	if id := first(r.Header, headerRequestID); fitsRequestID(id) {
+	if id := firstHeader(r.Header, headerRequestID); fitsRequestID(id) {
 		return id
 	}
 	return ""
@@ -84,8 +84,8 @@ func requestIDOf(c *gin.Context) string {
 	return "" // the admin listener's own routes have no ids
 }
 
-// about returns the log attributes of a failed request.
-func (r *request) about() []any {
+// failureAttrs returns the log attributes of a failed request.
+func (r *request) failureAttrs() []any {
 	return []any{"route", r.FullPath(), "request_id", requestIDOf(r.Context)}
 }
 
@@ -125,7 +125,7 @@ func (r *request) attributes() []slog.Attr {
 	return []slog.Attr{
 		slog.String("request_id", requestIDOf(r.Context)),
 		slog.String("traceparent", r.Writer.Header().Get(headerTraceparent)),
-		slog.String("key", r.who.name()), slog.String("address", textOf(addressOf(r.Context))),
+		slog.String("key", r.who.name()), slog.String("address", addressText(addressOf(r.Context))),
 		slog.String("method", r.Request.Method), slog.String("path", r.Request.URL.Path),
 		slog.String("route", r.FullPath()), slog.String("event", r.Param("event")),
 		slog.Int("status", r.Writer.Status()),

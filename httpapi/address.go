@@ -53,8 +53,8 @@ func distrustRealIP(e *gin.Engine) gin.HandlerFunc {
 	}
 }
 
-// textOf formats an address for logs, and returns "" for the zero address.
-func textOf(address netip.Addr) string {
+// addressText formats an address for logs, and returns "" for the zero address.
+func addressText(address netip.Addr) string {
 	if !address.IsValid() {
 		return ""
 	}
@@ -80,9 +80,10 @@ func (a *api) behindUnnamedProxy(c *gin.Context) bool {
 	}
 
 	// No route has the header's name, so it serves as the key of this one warning.
-	if a.warnings.due(warned{route: headerForwarded}, a.now()) {
+	if a.warnings.shouldLog(warningKey{route: headerForwarded}, a.now()) {
 		a.logger.Warn("buyers are not limited by address: their requests come through a proxy that --trusted-proxies "+
-			"does not name, or that sends no X-Forwarded-For (a shop: set its --trusted-proxies)", "proxy", textOf(address))
+			"does not name, or that sends no X-Forwarded-For (a shop: set its --trusted-proxies)",
+			"proxy", addressText(address))
 	}
 	return true
 }

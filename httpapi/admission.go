@@ -51,11 +51,11 @@ var classWords = [classCount]string{
 // class limits the concurrent requests of one kind. Excess requests are refused at once: a queue would only add
 // latency.
 type class struct {
-	atWork atomic.Int64 // slots that are taken
-	limit  atomic.Int64
+	slotsInUse atomic.Int64
+	limit      atomic.Int64
 
-	inFlight      prometheus.Gauge
-	full, limited prometheus.Counter // full counts refusals for lack of a slot, and limited those by a rate limit
+	inFlight                   prometheus.Gauge
+	refusedFull, refusedByRate prometheus.Counter // refusals for lack of a slot, and by a rate limit
 }
 
 // setClasses sets the bounds and metrics of all classes.
@@ -64,8 +64,8 @@ func (a *api) setClasses() {
 	for i, word := range classWords {
 		class := &a.classes[i]
 		class.inFlight = a.metrics.inFlight.WithLabelValues(word)
-		class.full = a.metrics.refused.WithLabelValues(word, codeOverloaded)
-		class.limited = a.metrics.refused.WithLabelValues(word, codeRateLimited)
+		class.refusedFull = a.metrics.refused.WithLabelValues(word, codeOverloaded)
+		class.refusedByRate = a.metrics.refused.WithLabelValues(word, codeRateLimited)
 	}
 }
 
@@ -100,17 +100,17 @@ func (a *api) setLimits(l Limits) {
 
 // enter takes slots for n requests or operations if the class has any slot left. The class may overflow by one batch,
 // so that a batch larger than the class is not shut out. The caller must call leave.
-func (a *api) enter(number ops.Class, n int) bool {
+func (a *api) enter(classID ops.Class, n int) bool {
 	if n == 0 { // the batch needs no slot of this class
 		return true
 	}
 
 	// Adding first, and undoing it on a refusal, needs no lock.
-	class := &a.classes[number]
-	before := class.atWork.Add(int64(n)) - int64(n)
+	class := &a.classes[classID]
+	before := class.slotsInUse.Add(int64(n)) - int64(n)
 	if before >= class.limit.Load() {
-		class.atWork.Add(int64(-n))
-		class.full.Add(float64(n))
+		class.slotsInUse.Add(int64(-n))
+		class.refusedFull.Add(float64(n))
 		return false
 	}
 
@@ -119,22 +119,22 @@ func (a *api) enter(number ops.Class, n int) bool {
 }
 
 // leave frees the slots that enter or admit has taken.
-func (a *api) leave(number ops.Class, n int) {
-	a.classes[number].inFlight.Sub(float64(n))
-	a.classes[number].atWork.Add(int64(-n))
+func (a *api) leave(classID ops.Class, n int) {
+	a.classes[classID].inFlight.Sub(float64(n))
+	a.classes[classID].slotsInUse.Add(int64(-n))
 }
 
 // admit takes a slot in a class for a request, or refuses the request. If it returns true, the caller must call leave.
-func (a *api) admit(r *request, number ops.Class) bool {
-	if r.problem == nil && !a.enter(number, 1) {
+func (a *api) admit(r *request, classID ops.Class) bool {
+	if r.problem == nil && !a.enter(classID, 1) {
 		r.refuse(&problem{code: codeOverloaded})
 	}
 	return r.problem == nil
 }
 
 // countRequest charges a request to the client's rate limit, or refuses it and returns false.
-func (a *api) countRequest(r *request, number ops.Class) bool {
-	b := a.bucketsOf(r.Context, &r.who, number)
+func (a *api) countRequest(r *request, classID ops.Class) bool {
+	b := a.bucketsOf(r.Context, &r.who, classID)
 	if b == (buckets{}) { // the client has no limit
 		return true
 	}
@@ -142,7 +142,7 @@ func (a *api) countRequest(r *request, number ops.Class) bool {
 	now := a.now()
 	p := b.take(now, 1)
 	if p != nil {
-		a.classes[number].limited.Inc()
+		a.classes[classID].refusedByRate.Inc()
 		r.refuse(p)
 	}
 
@@ -153,7 +153,7 @@ func (a *api) countRequest(r *request, number ops.Class) bool {
 }
 
 // checkHeader refuses a request for its header, or because its class is full, before the body is read.
-func (a *api) checkHeader(r *request, t *route) {
+func (a *api) checkHeader(r *request, target *route) {
 	if a.node.Removed() && !strings.HasPrefix(r.FullPath(), clusterRoutes) {
 		const removed = "This node was removed from the cluster and serves no more: ask another."
 		r.refuse(&problem{code: codeNoLeader, detail: removed})
@@ -164,24 +164,25 @@ func (a *api) checkHeader(r *request, t *route) {
 		return
 	}
 
-	if t.asksWho() {
+	if target.needsIdentity() {
 		r.who = a.identify(r.Context) // public routes skip this
 	}
 	needed := need{
-		route: r.FullPath(), role: t.role, traits: t.traits, event: eventsInPath(r.Context), chart: r.Param("chart"),
+		route: r.FullPath(), role: target.role, traits: target.traits,
+		event: eventsInPath(r.Context), chart: r.Param("chart"),
 	}
 	denied := a.authorize(&r.who, needed)
 
-	class := &a.classes[t.class]
+	class := &a.classes[target.class]
 	_, acceptable := answersMsgpack(r.Request)
 	switch {
 	case denied != nil:
 		r.refuse(denied)
-	case !a.countRequest(r, t.class): // it has refused the request
-	case class.atWork.Load() >= class.limit.Load(): // this saves reading the body; admit takes the slot later
-		class.full.Inc()
+	case !a.countRequest(r, target.class): // it has refused the request
+	case class.slotsInUse.Load() >= class.limit.Load(): // this saves reading the body; admit takes the slot later
+		class.refusedFull.Inc()
 		r.refuse(&problem{code: codeOverloaded})
-	case !acceptable && !t.is(anyFormat):
+	case !acceptable && !target.is(anyFormat):
 		r.refuse(&problem{code: codeNotAcceptable})
 	case r.Request.Method != http.MethodGet:
 		r.query() // refuses every query parameter: writes have none, and reads check their own

@@ -14,8 +14,8 @@ import (
 // count, which are those for which Result.LargeBytes is not 0. An answer that does not fit is dropped, and the client
 // gets an error. The file covers batches and streams, then single requests, and then pages of lists.
 
-// answerShares is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
-const answerShares = 4
+// budgetsPerNode is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
+const budgetsPerNode = 4
 
 const (
 	groupAnswerDroppedDetail = "This was decided, but its answer was dropped: too many large answers were waiting. " +
@@ -24,14 +24,15 @@ const (
 		"batch's header, send {} in place of each, so that the others keep their positions."
 )
 
-// answerShare counts the large answers that one batch or stream has in memory, from their decision until they are sent.
-type answerShare struct {
-	node  *atomic.Int64 // the bytes of all large answers on this node
-	limit int64         // Limits.AnswerBytes, which bounds node
+// answerBudget counts the large answers that one batch or stream has in memory, from their decision until they are
+// sent.
+type answerBudget struct {
+	nodeBytes *atomic.Int64 // the bytes of all large answers on this node
+	nodeLimit int64         // Limits.AnswerBytes, which bounds node
 
-	mu    sync.Mutex // no other lock is taken under it; small answers never take it
-	bytes int64      // counted for this share
-	ended bool       // the stream or page is over, and nothing more is counted
+	mu       sync.Mutex // no other lock is taken under it; small answers never take it
+	reserved int64      // counted for this share
+	closed   bool       // the stream or page is over, and nothing more is counted
 }
 
 // droppedError returns the error of an operation whose large answer does not fit. A read is simply refused. A write was
@@ -43,8 +44,8 @@ func droppedError(op seatmap.Op) error {
 	return cluster.ErrAnswerDropped
 }
 
-// keep counts the large answers of a batch that was just decided, and drops the answers that do not fit.
-func (s *answerShare) keep(b *batch) {
+// reserveOrDrop counts the large answers of a batch that was just decided, and drops the answers that do not fit.
+func (budget *answerBudget) reserveOrDrop(b *batch) {
 	m := &b.many
 	for i := range min(len(m.Commands), len(m.Results)) {
 		size := int64(m.Results[i].LargeBytes())
@@ -52,7 +53,7 @@ func (s *answerShare) keep(b *batch) {
 		case size == 0: // the answer is small
 			continue
 		case m.Errs[i] != nil: // only the error will be sent, so the result is cleared below
-		case s.take(size):
+		case budget.tryReserve(size):
 			b.answerBytes += size
 			continue
 		default:
@@ -62,75 +63,75 @@ func (s *answerShare) keep(b *batch) {
 	}
 }
 
-// take counts an answer if it fits, and reports whether it does. A share's first answer always fits. Otherwise clients
-// that never read their answers could use up the limit, and shut all others out.
-func (s *answerShare) take(size int64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// tryReserve counts an answer if it fits, and reports whether it does. A share's first answer always fits. Otherwise
+// clients that never read their answers could use up the limit, and shut all others out.
+func (budget *answerBudget) tryReserve(size int64) bool {
+	budget.mu.Lock()
+	defer budget.mu.Unlock()
 
-	if s.ended {
+	if budget.closed {
 		return false
 	}
-	isFirst := s.bytes <= 0
-	exceedsShare := s.bytes+size > s.limit/answerShares
-	if !isFirst && (exceedsShare || s.node.Load()+size > s.limit) {
+	isFirst := budget.reserved <= 0
+	exceedsShare := budget.reserved+size > budget.nodeLimit/budgetsPerNode
+	if !isFirst && (exceedsShare || budget.nodeBytes.Load()+size > budget.nodeLimit) {
 		return false
 	}
 
-	s.bytes += size
-	s.node.Add(size)
+	budget.reserved += size
+	budget.nodeBytes.Add(size)
 	return true
 }
 
 // release frees the large answers of a batch, so that no pool keeps them.
-func (s *answerShare) release(b *batch) {
+func (budget *answerBudget) release(b *batch) {
 	if b.answerBytes == 0 {
 		return
 	}
 	clear(b.many.Results)
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.bytes -= b.answerBytes
-	s.node.Add(-b.answerBytes)
+	budget.mu.Lock()
+	defer budget.mu.Unlock()
+	budget.reserved -= b.answerBytes
+	budget.nodeBytes.Add(-b.answerBytes)
 	b.answerBytes = 0
 }
 
-// end gives back all bytes of the share, including those of answers that were never written.
-func (s *answerShare) end() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.node.Add(-s.bytes)
-	s.bytes = 0
-	s.ended = true
+// close gives back all bytes of the share, including those of answers that were never written.
+func (budget *answerBudget) close() {
+	budget.mu.Lock()
+	defer budget.mu.Unlock()
+	budget.nodeBytes.Add(-budget.reserved)
+	budget.reserved = 0
+	budget.closed = true
 }
 
-// usualGroupBytes is the size of the answer to the largest hold in a group of events, at 128 bytes for each place. That
-// is enough if its labels are short. A request with one command never loses an answer up to this size.
-const usualGroupBytes = command.MaxGroupPlaces * 128
+// neverDroppedBytes is the size of the answer to the largest hold in a group of events, at 128 bytes for each place.
+// That is enough if its labels are short. A request with one command never loses an answer up to this size.
+const neverDroppedBytes = command.MaxGroupPlaces * 128
 
-// countAnswer counts the large answer of a request with one command, and reports whether other answers have left room
+// reserveAnswer counts the large answer of a request with one command, and reports whether other answers have left room
 // for it. The caller must subtract the size again in either case.
-func (a *api) countAnswer(size int64) (fits bool) {
+func (a *api) reserveAnswer(size int64) (fits bool) {
 	all := a.answerBytes.Add(size)
-	return size <= usualGroupBytes || all <= max(size, a.limits.AnswerBytes) // an answer that is alone always fits
+	return size <= neverDroppedBytes || all <= max(size, a.limits.AnswerBytes) // an answer that is alone always fits
 }
 
-// countGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if other
-// answers have left no room.
-func (a *api) countGroupAnswer(r *request, result *command.Result) (release func()) {
+// reserveGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if
+// other answers have left no room.
+func (a *api) reserveGroupAnswer(r *request, result *command.Result) (release func()) {
 	size := int64(result.LargeBytes())
-	if !a.countAnswer(size) {
+	if !a.reserveAnswer(size) {
 		r.refuse(&problem{code: codeOutcomeUnknown, detail: groupAnswerDroppedDetail})
 	}
 	return func() { a.answerBytes.Add(-size) }
 }
 
-// countEventAnswer counts the large answer of an operation on its own route, until releaseEventAnswer. It returns an
+// reserveEventAnswer counts the large answer of an operation on its own route, until releaseEventAnswer. It returns an
 // error if other answers have left no room.
-func (a *api) countEventAnswer(r *request, op seatmap.Op, result *command.Result) error {
+func (a *api) reserveEventAnswer(r *request, op seatmap.Op, result *command.Result) error {
 	r.answerBytes = int64(result.LargeBytes())
-	if r.answerBytes == 0 || a.countAnswer(r.answerBytes) {
+	if r.answerBytes == 0 || a.reserveAnswer(r.answerBytes) {
 		return nil
 	}
 	return droppedError(op)
@@ -142,52 +143,52 @@ func (a *api) releaseEventAnswer(r *request) {
 	}
 }
 
-// pageShare counts a page of a list from its first bytes until it is sent.
-type pageShare struct {
-	answerShare
-	counted    int  // bytes of the page
-	beforeLast int  // its size before its last entry was written
-	hasLarge   bool // one of its entries has at least pageStepBytes
+// pageBudget counts a page of a list from its first bytes until it is sent.
+type pageBudget struct {
+	answerBudget
+	countedSize   int  // bytes of the page
+	previousSize  int  // its size before its last entry was written
+	hasLargeEntry bool // one of its entries has at least pageStepBytes
 }
 
 // pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.
 const pageStepBytes = 256 << 10
 
-func (a *api) newPageShare() *pageShare {
-	return &pageShare{answerShare: answerShare{node: &a.answerBytes, limit: a.limits.AnswerBytes}}
+func (a *api) newPageBudget() *pageBudget {
+	return &pageBudget{answerBudget: answerBudget{nodeBytes: &a.answerBytes, nodeLimit: a.limits.AnswerBytes}}
 }
 
 // mayGrow reports whether a page of this size, in bytes, may take another entry. It also counts the page's growth
 // against the node's limit, in steps of at least pageStepBytes.
-func (s *pageShare) mayGrow(size int) bool {
-	s.hasLarge = s.hasLarge || size-s.beforeLast >= pageStepBytes
-	s.beforeLast = size
-	if int64(size) > s.limit/answerShares {
+func (budget *pageBudget) mayGrow(size int) bool {
+	budget.hasLargeEntry = budget.hasLargeEntry || size-budget.previousSize >= pageStepBytes
+	budget.previousSize = size
+	if int64(size) > budget.nodeLimit/budgetsPerNode {
 		return false
 	}
 
-	grown := size - s.counted
+	grown := size - budget.countedSize
 	if grown < pageStepBytes {
 		return true
 	}
-	s.counted = size
-	return s.take(int64(grown))
+	budget.countedSize = size
+	return budget.tryReserve(int64(grown))
 }
 
-// countPage counts the final size of a page. Small entries only make a page end early, but a single large entry cannot
-// be cut. So the request is refused if the page has such an entry, and the node's limit is exceeded.
-func (a *api) countPage(r *request, s *pageShare, size int) {
+// reserveWholePage counts the final size of a page. Small entries only make a page end early, but a single large entry
+// cannot be cut. So the request is refused if the page has such an entry, and the node's limit is exceeded.
+func (a *api) reserveWholePage(r *request, budget *pageBudget, size int) {
 	if size < pageStepBytes {
 		return
 	}
 
-	s.mu.Lock()
-	all := s.node.Add(int64(size) - s.bytes)
-	s.bytes = int64(size)
-	s.mu.Unlock()
+	budget.mu.Lock()
+	all := budget.nodeBytes.Add(int64(size) - budget.reserved)
+	budget.reserved = int64(size)
+	budget.mu.Unlock()
 
-	hasLarge := s.hasLarge || size-s.beforeLast >= pageStepBytes
-	if hasLarge && all > max(int64(size), s.limit) {
+	hasLarge := budget.hasLargeEntry || size-budget.previousSize >= pageStepBytes
+	if hasLarge && all > max(int64(size), budget.nodeLimit) {
 		r.refuse(a.failed(cluster.ErrOverloaded, timeoutNoLeader, "a list failed"))
 	}
 }

@@ -35,7 +35,7 @@ func standing(area string, quantity int) client.Selection {
 }
 
 // roomForThree gives a batch or stream room for three answers of 40 places.
-func roomForThree(o *Options) { o.Limits.AnswerBytes = answerShares * 12_000 }
+func roomForThree(o *Options) { o.Limits.AnswerBytes = budgetsPerNode * 12_000 }
 
 func statusesOf(all []outcome) (statuses []int) {
 	for _, o := range all {
@@ -79,26 +79,26 @@ func TestLargeAnswersPastTheirShareAreDropped(t *testing.T) {
 
 func TestAllSharesTogetherHaveALimit(t *testing.T) {
 	a := &api{limits: Limits{AnswerBytes: 400}}
-	shares := make([]answerShare, answerShares+1)
+	shares := make([]answerBudget, budgetsPerNode+1)
 	for i := range shares {
 		s := &shares[i]
-		s.node, s.limit = &a.answerBytes, a.limits.AnswerBytes
-		if first, second := s.take(50), s.take(50); !first || second != (i < answerShares) {
+		s.nodeBytes, s.nodeLimit = &a.answerBytes, a.limits.AnswerBytes
+		if first, second := s.tryReserve(50), s.tryReserve(50); !first || second != (i < budgetsPerNode) {
 			t.Errorf("share %d takes its first answer: %t, and its second: %t", i, first, second)
 		}
 	}
 	large := &command.Result{Parts: make([]command.Part, 1)}
 	large.Parts[0].Answer.Places = make([]seatmap.Place, 5_000)
 	crowded, alone := &request{}, &request{}
-	a.countGroupAnswer(crowded, large)()
+	a.reserveGroupAnswer(crowded, large)()
 	for i := range shares {
-		shares[i].end()
+		shares[i].close()
 	}
-	a.countGroupAnswer(alone, large)()
+	a.reserveGroupAnswer(alone, large)()
 	if crowded.problem == nil || crowded.problem.code != codeOutcomeUnknown || alone.problem != nil {
 		t.Errorf("a group's answer beside others: %+v, alone: %+v", crowded.problem, alone.problem)
 	}
-	if shares[0].take(1) || a.answerBytes.Load() != 0 {
+	if shares[0].tryReserve(1) || a.answerBytes.Load() != 0 {
 		t.Errorf("%d bytes are counted after the end", a.answerBytes.Load())
 	}
 }
@@ -286,10 +286,10 @@ func TestASingleLargeAnswerNeedsRoomBesideTheOthers(t *testing.T) {
 func TestAPageEndsEarlyWhileOtherAnswersFillTheNode(t *testing.T) {
 	a := &api{limits: Limits{}.withDefaults()}
 	a.answerBytes.Store(a.limits.AnswerBytes)
-	page := a.newPageShare()
+	page := a.newPageBudget()
 
 	got := []bool{page.mayGrow(pageStepBytes - 1), page.mayGrow(pageStepBytes), page.mayGrow(2 * pageStepBytes)}
-	page.end()
+	page.close()
 	if !slices.Equal(got, []bool{true, true, false}) || a.answerBytes.Load() != a.limits.AnswerBytes {
 		t.Errorf("the page may grow: %v; %d bytes stay counted", got, a.answerBytes.Load()-a.limits.AnswerBytes)
 	}

@@ -53,11 +53,11 @@ func (a *api) authorize(who *identity, n need) *problem {
 	isGuarded := n.traits&guarded != 0
 	isPublic := n.role == ops.Anyone && !isGuarded
 	isOff := who.mode == access.Off && !isGuarded
-	if isPublic || who.free || isOff { // who.free: a local caller who needs no key
+	if isPublic || who.unrestricted || isOff {
 		return nil
 	}
 
-	d := who.lacks(&n)
+	d := who.denialFor(&n)
 	if d == nil {
 		return nil
 	}
@@ -68,33 +68,33 @@ func (a *api) authorize(who *identity, n need) *problem {
 // inEveryMode is deny's last argument for a denial that is never only a warning.
 const inEveryMode = false
 
-// deny counts a denial and returns its problem. If warning is set, it logs the denial instead, and returns nil.
-func (a *api) deny(who *identity, route string, d *denial, warning bool) *problem {
+// deny counts a denial and returns its problem. If onlyWarn is set, it logs the denial instead, and returns nil.
+func (a *api) deny(who *identity, route string, d *denial, onlyWarn bool) *problem {
 	reason := cmp.Or(d.reason, d.code)
 	a.metrics.unauthorized.WithLabelValues(route, reason).Inc()
 
-	if !warning && d.field != "" {
+	if !onlyWarn && d.field != "" {
 		return invalid(d.field, d.detail)
 	}
-	if !warning {
+	if !onlyWarn {
 		return &problem{code: d.code, detail: d.detail}
 	}
 
 	address := addressOf(who.request)
-	if a.warnings.due(warned{key: who.name(), route: route, address: address}, a.now()) {
+	if a.warnings.shouldLog(warningKey{key: who.name(), route: route, address: address}, a.now()) {
 		agent := who.request.Request.UserAgent()
 		a.logger.Warn("this will be refused when access is on", "key", who.name(), "route", route, "reason", reason,
-			"address", textOf(address), "user_agent", agent[:min(len(agent), maxLoggedAgent)],
-			"detail", cmp.Or(d.detail, kinds[d.code].detail))
+			"address", addressText(address), "user_agent", agent[:min(len(agent), maxLoggedAgent)],
+			"detail", cmp.Or(d.detail, problemKinds[d.code].detail))
 	}
 	return nil
 }
 
-// lacks returns why the caller does not meet n, or nil if the caller does.
-func (who *identity) lacks(n *need) *denial {
+// denialFor returns why the caller does not meet n, or nil if the caller does.
+func (who *identity) denialFor(n *need) *denial {
 	switch key := who.key; {
-	case who.wrong != nil: // the key or token is missing or invalid
-		return who.wrong
+	case who.rejection != nil: // the key or token is missing or invalid
+		return who.rejection
 	case who.partner != "" && n.traits&forPartners == 0:
 		return notAllowed("role", "The key %s is a partner's, and only the organiser's keys may do this.", who.name())
 	case who.buyer != nil && n.traits&forBuyers != 0:
@@ -112,9 +112,9 @@ func (who *identity) lacks(n *need) *denial {
 	return nil
 }
 
-// filter returns a predicate for the names that a list may show. allows checks a name against the key.
-func (who *identity) filter(allows func(*access.Grant, string) bool) func(string) bool {
-	if who.key == nil || who.free || who.mode != access.On {
+// listFilter returns a predicate for the names that a list may show. allows checks a name against the key.
+func (who *identity) listFilter(allows func(*access.Grant, string) bool) func(string) bool {
+	if who.key == nil || who.unrestricted || who.mode != access.On {
 		return func(string) bool { return true }
 	}
 	return func(name string) bool { return allows(who.key, name) }
@@ -125,31 +125,31 @@ const (
 	maxWarnings    = 200 // in a minute
 )
 
-// warnings remembers this minute's warnings, so that each client is logged once a minute per route.
-type warnings struct {
+// warningThrottle remembers this minute's warnings, so that each client is logged once a minute per route.
+type warningThrottle struct {
 	mu     sync.Mutex
 	began  time.Time
-	logged map[warned]bool
+	logged map[warningKey]bool
 }
 
-type warned struct {
+type warningKey struct {
 	key, route string
 	address    netip.Addr
 }
 
-// due reports whether a warning should be logged now, and remembers it if so.
-func (w *warnings) due(about warned, now time.Time) bool {
+// shouldLog reports whether a warning should be logged now, and remembers it if so.
+func (w *warningThrottle) shouldLog(key warningKey, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	if now.Sub(w.began) >= time.Minute {
 		w.began = now
-		w.logged = map[warned]bool{}
+		w.logged = map[warningKey]bool{}
 	}
 
-	if w.logged[about] || len(w.logged) >= maxWarnings {
+	if w.logged[key] || len(w.logged) >= maxWarnings {
 		return false
 	}
-	w.logged[about] = true
+	w.logged[key] = true
 	return true
 }

@@ -296,12 +296,12 @@ func authorizeHold(a *api, c *gin.Context) *problem {
 func TestAnOwnerIsNamedByTheKeyThatTheyShow(t *testing.T) {
 	a, c := shopRequest(t)
 	c.Request = c.Request.WithContext(context.WithValue(t.Context(), reachKey{}, byOwner))
-	if who := a.identify(c); !who.free || who.name() != "shop" {
-		t.Errorf("with a key it is %q, free: %t", who.name(), who.free)
+	if who := a.identify(c); !who.unrestricted || who.name() != "shop" {
+		t.Errorf("with a key it is %q, free: %t", who.name(), who.unrestricted)
 	}
 	c.Request.Header.Del("Authorization")
-	if who := a.identify(c); !who.free || who.name() != theOwner {
-		t.Errorf("without a key it is %q, free: %t", who.name(), who.free)
+	if who := a.identify(c); !who.unrestricted || who.name() != ownerName {
+		t.Errorf("without a key it is %q, free: %t", who.name(), who.unrestricted)
 	}
 }
 

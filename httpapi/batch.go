@@ -21,26 +21,26 @@ import (
 // batchRequest is a POST /v1/batch in flight. It is pooled with its memory.
 type batchRequest struct {
 	operationReader
-	body    bytes.Buffer
-	sources []answerSource  // of the answers, in the order asked
-	batches []*batch        // to submit, one for each partition
-	idle    []*batch        // empty, and kept from earlier requests
-	asked   [classCount]int // operations by class
-	waiting sync.WaitGroup  // for the batches
-	tally   tally           // counts the answers for the metrics
-	answers answerShare     // bounds the memory of large answers
+	body         bytes.Buffer
+	sources      []answerSource  // of the answers, in the order asked
+	batches      []*batch        // to submit, one for each partition
+	spareBatches []*batch        // empty, and kept from earlier requests
+	countByClass [classCount]int // operations by class
+	waiting      sync.WaitGroup  // for the batches
+	tally        tally           // counts the answers for the metrics
+	budget       answerBudget    // bounds the memory of large answers
 }
 
 // answerSource is the source of an operation's answer: a command in a batch, or a refusal.
 type answerSource struct {
-	batch   *batch // nil = it was refused
-	number  int    // the command's index in that batch
-	refusal refusal
+	batch        *batch // nil = it was refused
+	commandIndex int    // the command's index in that batch
+	refusal      refusal
 }
 
 var batchRequests = sync.Pool{New: func() any {
 	b := &batchRequest{}
-	b.spare = b.emptyBatch // the operationReader calls it when it needs a new batch for a partition
+	b.newBatch = b.emptyBatch // the operationReader calls it when it needs a new batch for a partition
 	return b
 }}
 
@@ -56,8 +56,8 @@ func (a *api) postBatch(r *request) {
 	b.a = a
 	b.who = r.who
 	b.route = batchRoute
-	b.answers.node = &a.answerBytes
-	b.answers.limit = a.limits.AnswerBytes
+	b.budget.nodeBytes = &a.answerBytes
+	b.budget.nodeLimit = a.limits.AnswerBytes
 	defer b.free()
 
 	// As on other routes, the body is read before admit counts the request as in flight. If read has refused the
@@ -83,9 +83,9 @@ func (a *api) postBatch(r *request) {
 
 // read reads the body and its operations.
 func (b *batchRequest) read(r *request, msgpack bool) {
-	r.unread = false // from here on, a refusal need not dispose of an unread body
+	r.bodyUnread = false // from here on, a refusal need not dispose of an unread body
 	if r.hasKey() {
-		b.base = strings.Clone(r.key().text) // operations without an idempotency key derive theirs from this one
+		b.batchKey = strings.Clone(r.key().text) // operations without an idempotency key derive theirs from this one
 	} else {
 		r.refuseMisspeltKey()
 	}
@@ -100,13 +100,13 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 	// The commands' texts alias the body, which is not written to until all answers are sent.
 	body := withoutByteOrderMark(b.body.Bytes(), msgpack)
 	b.d.Reset(unsafe.String(unsafe.SliceData(body), len(body)), msgpack)
-	b.nanos = b.a.nowNanos() // for the ids of new holds
-	b.operations()
+	b.nextIDNanos = b.a.nowNanos() // for the ids of new holds
+	b.readOperations()
 	r.refuse(b.d.problem())
 }
 
-// operations reads {"operations": […]}.
-func (b *batchRequest) operations() {
+// readOperations reads {"operations": […]}.
+func (b *batchRequest) readOperations() {
 	d := &b.d
 	hasOperations := false
 	d.Object(func(name string) bool {
@@ -115,7 +115,7 @@ func (b *batchRequest) operations() {
 		}
 
 		hasOperations = true
-		d.Array(maxBatchOperations, b.operation)
+		d.Array(maxBatchOperations, b.readOperation)
 		if len(b.sources) == 0 && !d.Stopped() && len(d.Errors) == 0 {
 			d.RejectAt("operations", "must have at least 1 element")
 		}
@@ -124,29 +124,29 @@ func (b *batchRequest) operations() {
 	d.Required("operations", hasOperations)
 }
 
-// operation reads one element of operations.
-func (b *batchRequest) operation() {
-	b.number = len(b.sources)
+// readOperation reads one element of operations.
+func (b *batchRequest) readOperation() {
+	b.index = len(b.sources)
 	if p := b.next(); p != nil {
 		refused := refusal{problem: p, op: b.current.op, event: b.current.event}
 		b.sources = append(b.sources, answerSource{refusal: refused})
 		return
 	}
 
-	b.asked[ops.Operations[b.current.op].Class]++
-	b.sources = append(b.sources, answerSource{batch: b.current.batch, number: b.current.number})
+	b.countByClass[ops.Operations[b.current.op].Class]++
+	b.sources = append(b.sources, answerSource{batch: b.current.batch, commandIndex: b.current.commandIndex})
 }
 
 // emptyBatch returns an empty batch for one partition.
 func (b *batchRequest) emptyBatch() *batch {
 	var part *batch
-	if n := len(b.idle); n > 0 {
-		part = b.idle[n-1]
-		b.idle = b.idle[:n-1]
+	if n := len(b.spareBatches); n > 0 {
+		part = b.spareBatches[n-1]
+		b.spareBatches = b.spareBatches[:n-1]
 	} else {
 		part = &batch{}
 		part.many.Done = func(*cluster.Many) {
-			b.answers.keep(part)
+			b.budget.reserveOrDrop(part)
 			b.waiting.Done()
 		}
 	}
@@ -172,7 +172,7 @@ func (b *batchRequest) decide(deadline time.Time) {
 
 // encode writes the answers in the order of the operations.
 func (b *batchRequest) encode(w *writer) {
-	w.Bytes = slices.Grow(w.Bytes, int(b.answers.bytes))
+	w.Bytes = slices.Grow(w.Bytes, int(b.budget.reserved))
 
 	w.BeginObject()
 	w.BeginArray("results")
@@ -184,8 +184,8 @@ func (b *batchRequest) encode(w *writer) {
 			continue
 		}
 
-		status := b.a.outcome(w, source.batch, source.number)
-		b.tally.count(source.batch.many.Commands[source.number].Request.Op, status)
+		status := b.a.outcome(w, source.batch, source.commandIndex)
+		b.tally.count(source.batch.many.Commands[source.commandIndex].Request.Op, status)
 	}
 	w.EndArray()
 	w.EndObject()
@@ -194,7 +194,7 @@ func (b *batchRequest) encode(w *writer) {
 // free gives the batchRequest back to the pool, unless the buffer of its body has grown too large.
 func (b *batchRequest) free() {
 	for _, part := range b.batches {
-		b.answers.release(part)
+		b.budget.release(part)
 	}
 	if b.body.Cap() > maxPooledBytes {
 		return
@@ -202,14 +202,14 @@ func (b *batchRequest) free() {
 
 	for _, part := range b.batches {
 		part.reset()
-		b.idle = append(b.idle, part)
+		b.spareBatches = append(b.spareBatches, part)
 	}
 	clear(b.filling)
 	clear(b.sources)
 	b.batches = b.batches[:0]
 	b.sources = b.sources[:0]
-	b.asked = [classCount]int{}
-	b.base = ""
+	b.countByClass = [classCount]int{}
+	b.batchKey = ""
 	b.current = operation{}
 	b.who = identity{}
 
@@ -231,7 +231,7 @@ func (a *api) enterBatch(r *request, b *batchRequest) *problem {
 	}
 
 	for i, class := range batchClasses {
-		if !a.enter(class, b.asked[class]) {
+		if !a.enter(class, b.countByClass[class]) {
 			a.leaveBatch(b, batchClasses[:i])
 			return &problem{code: codeOverloaded}
 		}
@@ -242,7 +242,7 @@ func (a *api) enterBatch(r *request, b *batchRequest) *problem {
 // countBatch charges all operations to the client's rate limit, or refuses them all.
 func (a *api) countBatch(r *request, b *batchRequest) *problem {
 	// All classes are asked before any is charged, so that a refused batch costs no tokens.
-	if p := a.countEachClass(r, b, (*buckets).lacks); p != nil {
+	if p := a.countEachClass(r, b, (*buckets).check); p != nil {
 		return p
 	}
 	return a.countEachClass(r, b, (*buckets).take)
@@ -254,8 +254,8 @@ func (a *api) countEachClass(r *request, b *batchRequest, count func(*buckets, t
 	now := a.now()
 	for _, class := range batchClasses {
 		buckets := a.bucketsOf(r.Context, &r.who, class)
-		if p := count(&buckets, now, b.asked[class]); p != nil {
-			a.classes[class].limited.Inc()
+		if p := count(&buckets, now, b.countByClass[class]); p != nil {
+			a.classes[class].refusedByRate.Inc()
 			return p
 		}
 	}
@@ -265,6 +265,6 @@ func (a *api) countEachClass(r *request, b *batchRequest, count func(*buckets, t
 // leaveBatch stops counting the batch's operations of the entered classes as in flight.
 func (a *api) leaveBatch(b *batchRequest, entered []ops.Class) {
 	for _, class := range entered {
-		a.leave(class, b.asked[class])
+		a.leave(class, b.countByClass[class])
 	}
 }

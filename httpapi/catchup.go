@@ -21,18 +21,19 @@ const (
 	catchUpInterval = 10 * time.Millisecond
 )
 
-// sharedBarrier lets any number of requests share the read barriers of a partition. Each barrier is an entry in the log.
+// sharedBarrier lets any number of requests share the read barriers of a partition. Each barrier is an entry in the
+// log.
 type sharedBarrier struct {
-	passed atomic.Pointer[time.Time] // when the last successful barrier began
+	lastSuccess atomic.Pointer[time.Time] // when the last successful barrier began
 
-	turn   sync.Mutex // held during a barrier; guards failed
-	failed time.Time  // when a barrier last failed
+	mu          sync.Mutex // held during a barrier; guards lastFailure
+	lastFailure time.Time  // when a barrier last failed
 }
 
 // covers reports whether the last successful barrier began after a moment.
 func (b *sharedBarrier) covers(moment time.Time) bool {
-	passed := b.passed.Load()
-	return passed != nil && passed.After(moment)
+	lastSuccess := b.lastSuccess.Load()
+	return lastSuccess != nil && lastSuccess.After(moment)
 }
 
 // pass reports whether a barrier that began after a moment has succeeded. It sends one if necessary.
@@ -41,15 +42,15 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 		return true
 	}
 
-	b.turn.Lock()
-	defer b.turn.Unlock()
-	switch passed := b.passed.Load(); {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch lastSuccess := b.lastSuccess.Load(); {
 	case b.covers(moment): // another request's barrier succeeded while this request waited for the lock
 		return true
-	case time.Since(b.failed) < catchUpTimeout:
+	case time.Since(b.lastFailure) < catchUpTimeout:
 		return false
-	case passed != nil: // keep the least interval; a negative time does not sleep
-		time.Sleep(catchUpInterval - time.Since(*passed))
+	case lastSuccess != nil: // keep the least interval; a negative time does not sleep
+		time.Sleep(catchUpInterval - time.Since(*lastSuccess))
 	}
 
 	// A barrier vouches only for decisions from before its beginning, so that is the time to store.
@@ -57,11 +58,11 @@ func (b *sharedBarrier) pass(moment time.Time, send func(context.Context) error)
 	ctx, cancel := context.WithTimeout(context.Background(), catchUpTimeout)
 	defer cancel()
 	if err := send(ctx); err != nil {
-		b.failed = time.Now()
+		b.lastFailure = time.Now()
 		return false
 	}
 
-	b.passed.Store(&began)
+	b.lastSuccess.Store(&began)
 	return true
 }
 

@@ -54,7 +54,7 @@ func TestStaleAndGarbledTextsShareTheirBarriers(t *testing.T) {
 		outcomes, err := behind.Batch(h.ctx(), slices.Repeat([]client.Operation{hold}, 20))
 		h.ok(err)
 		for _, outcome := range outcomes {
-			if want := kinds["pass_forged"].status; outcome.Status != want {
+			if want := problemKinds["pass_forged"].status; outcome.Status != want {
 				t.Errorf("age %s: status %d, want %d", c.age, outcome.Status, want)
 			}
 			_, err = behind.Visitor(h.ctx(), "roomless", ofUnknownKey("roomless", began.Add(-c.age)))

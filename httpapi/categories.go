@@ -21,7 +21,7 @@ func (d *decoder) readCategory(r *seatmap.Request) {
 	d.fields(&form{names: "add if_version"}, func(name string) bool {
 		switch name {
 		case "add":
-			d.readAllotted(&r.Add, &r.BoxOffice.Category.AddWhere) // by name or by a filter, as for an allotment
+			d.readNamedOrFiltered(&r.Add, &r.BoxOffice.Category.AddWhere) // by name or by a filter, as for an allotment
 		case "if_version":
 			r.BoxOffice.IfVersion = uint32(d.Number(1, math.MaxUint32))
 		default:

@@ -112,14 +112,14 @@ func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
 // changeReader is a client that follows the changes of a partition, or of one of its events. Comments here call it a
 // follower, and its variables are named f. It has nothing to do with a follower in Raft.
 type changeReader struct {
-	partition uint32
-	journal   *journal.Journal
-	event     string            // "" = all that may be seen
-	allowed   func(string) bool // reports whether it may see an event
-	buyers    bool              // may see buyers, references and callers
-	partner   string            // the only account whose holds and orders it may see; "" = all
-	at        position
-	wait      time.Duration
+	partition   uint32
+	journal     *journal.Journal
+	event       string            // "" = all that may be seen
+	allowsEvent func(string) bool // reports whether it may see an event
+	seesBuyers  bool              // may see buyers, references and callers
+	partner     string            // the only account whose holds and orders it may see; "" = all
+	at          position
+	wait        time.Duration
 }
 
 // getChanges handles GET /v1/changes: what was changed in one partition, in the order of its log.
@@ -130,10 +130,10 @@ func (a *api) getChanges(r *request) {
 		r.refuse(invalid("partition", "must be from 0 to "+strconv.Itoa(a.node.Partitions()-1)))
 	}
 
-	f := a.newChangeReader(r, uint32(partition), values.Get("after"), values.Get("wait"))
-	f.at.revision = unknownRevision // a revision applies to a single event only
+	reader := a.newChangeReader(r, uint32(partition), values.Get("after"), values.Get("wait"))
+	reader.at.revision = unknownRevision // a revision applies to a single event only
 
-	a.answerChanges(r, f, func(w *writer) {
+	a.answerChanges(r, reader, func(w *writer) {
 		w.Integer("partition", int64(partition))
 		w.Integer("partitions", int64(a.node.Partitions()))
 	})
@@ -156,23 +156,24 @@ func (a *api) getEventChanges(r *request) {
 		}
 	}
 
-	f := a.newChangeReader(r, a.node.PartitionOf(event), after, values.Get("wait"))
-	f.event = event
-	a.answerChanges(r, f, func(w *writer) { w.Text("event", event) })
+	reader := a.newChangeReader(r, a.node.PartitionOf(event), after, values.Get("wait"))
+	reader.event = event
+	a.answerChanges(r, reader, func(w *writer) { w.Text("event", event) })
 }
 
 // newChangeReader returns a reader with the caller's rights. It refuses the request if a parameter is invalid.
 func (a *api) newChangeReader(r *request, partition uint32, after, wait string) *changeReader {
-	f := &changeReader{
-		partition: partition, journal: a.node.Changes(partition), allowed: r.who.filter((*access.Grant).AllowsEvent),
-		buyers: r.who.seesBuyers(), partner: r.who.partner,
+	reader := &changeReader{
+		partition: partition, journal: a.node.Changes(partition),
+		allowsEvent: r.who.listFilter((*access.Grant).AllowsEvent),
+		seesBuyers:  r.who.seesBuyers(), partner: r.who.partner,
 	}
-	if f.journal == nil {
+	if reader.journal == nil {
 		r.refuse(&problem{code: codeChangesGone, detail: "This node records no changes."})
 	}
 
 	var ok bool
-	if f.at, ok = parsePosition(after); !ok && after != "" {
+	if reader.at, ok = parsePosition(after); !ok && after != "" {
 		r.refuse(invalid("after", "must be a position that an answer named"))
 	}
 
@@ -181,46 +182,46 @@ func (a *api) newChangeReader(r *request, partition uint32, after, wait string) 
 		r.refuse(invalid("wait", "must be a whole number of seconds from 0 to 30"))
 	}
 	// The wait must end well before the server's deadline for writing the answer.
-	f.wait = min(time.Duration(seconds)*time.Second, httpserver.Timeout(WriteTimeout)/2)
-	return f
+	reader.wait = min(time.Duration(seconds)*time.Second, httpserver.Timeout(WriteTimeout)/2)
+	return reader
 }
 
-// seesBuyers reports whether the caller may see buyers, references and callers in changes. A seller may. So may a
-// caller who needs no key (who.free), and everybody while the cluster does not enforce keys.
+// seesBuyers reports whether the caller may see buyers, references and callers in changes. A seller may. So may an
+// unrestricted caller, and everybody while the cluster does not enforce keys.
 func (who *identity) seesBuyers() bool {
-	return who.free || who.mode != access.On || who.key.Has(ops.Seller)
+	return who.unrestricted || who.mode != access.On || who.key.Has(ops.Seller)
 }
 
 // keepsRights reports whether a follower of an event still has the rights with which its stream began.
-func (a *api) keepsRights(r *request, f *changeReader) bool {
+func (a *api) keepsRights(r *request, reader *changeReader) bool {
 	who := a.identify(r.Context)
-	isAllowed := who.free || who.mode != access.On ||
-		a.authorize(&who, need{route: eventChangesRoute, role: ops.Reader, traits: forPartners, event: f.event}) == nil
-	return isAllowed && who.partner == f.partner && who.seesBuyers() == f.buyers
+	needed := need{route: eventChangesRoute, role: ops.Reader, traits: forPartners, event: reader.event}
+	isAllowed := who.unrestricted || who.mode != access.On || a.authorize(&who, needed) == nil
+	return isAllowed && who.partner == reader.partner && who.seesBuyers() == reader.seesBuyers
 }
 
 // answerChanges sends the next page in the client's preferred format. about writes the fields that say whose changes
 // these are.
-func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
+func (a *api) answerChanges(r *request, reader *changeReader, encodeScope func(*writer)) {
 	formats := []string{mediaJSON, mediaMsgpack, mediaCloudEvents}
-	if f.event != "" {
+	if reader.event != "" {
 		formats = append(formats, mediaEvents)
 	}
-	media := preferred(r.Request, formats)
+	media := preferredMedia(r.Request, formats)
 	if media == "" {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "Changes are " + strings.Join(formats, ", ") + "."})
 	}
 
 	if r.problem == nil {
-		r.refuse(a.checkPosition(r.Request.Context(), f))
+		r.refuse(a.checkPosition(r.Request.Context(), reader))
 	}
 	if r.problem != nil {
 		return
 	}
 
-	f.at.history = a.node.History()
+	reader.at.history = a.node.History()
 	if media == mediaEvents {
-		a.sendChanges(r, f)
+		a.sendChanges(r, reader)
 		return
 	}
 
@@ -230,20 +231,20 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 		w.Bytes = append(w.Bytes, '[')
 	} else {
 		w.BeginObject()
-		about(w)
-		encodeAccount(w, f.partner)
+		encodeScope(w)
+		encodeAccount(w, reader.partner)
 		w.BeginArray("changes")
 	}
 
-	if f.wait > 0 {
+	if reader.wait > 0 {
 		httpserver.Streams(r.Writer, nil) // tells the server that this client comes back if its wait is cut
 	}
-	if err := a.nextPage(r.Request.Context(), f, w, media); err != nil {
+	if err := a.nextPage(r.Request.Context(), reader, w, media); err != nil {
 		r.refuse(a.changesProblem(r, err))
 		return
 	}
 
-	next := f.at.String()
+	next := reader.at.String()
 	if media == mediaCloudEvents {
 		w.Bytes = append(w.Bytes, ']')
 	} else {
@@ -260,21 +261,21 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 // checkPosition refuses a position from another cluster, or from this cluster before a restore or a new founding: the
 // client would miss changes and keep others that never happened here. A position that the log never reached is also
 // foreign. If the node cannot tell, for example without a leader, the position is accepted.
-func (a *api) checkPosition(ctx context.Context, f *changeReader) *problem {
-	if f.at.index > 0 && !a.node.HasHistory(f.at.history) {
+func (a *api) checkPosition(ctx context.Context, reader *changeReader) *problem {
+	if reader.at.index > 0 && !a.node.HasHistory(reader.at.history) {
 		return &problem{code: codeHistoryChanged}
 	}
 
 	bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
 	defer cancel()
-	reached, err := a.node.Reached(bound, f.partition, f.at.index)
+	reached, err := a.node.Reached(bound, reader.partition, reader.at.index)
 	if err != nil {
 		return nil // this node cannot tell
 	}
 
 	// The event must have reached the position's revision, too.
-	if reached && f.event != "" && f.at.revision > 0 {
-		_, _, p := a.waitForView(ctx, f.event, freshness{revision: uint64(f.at.revision)})
+	if reached && reader.event != "" && reader.at.revision > 0 {
+		_, _, p := a.waitForView(ctx, reader.event, freshness{revision: uint64(reader.at.revision)})
 		reached = p == nil || p.code != codeNotReached
 	}
 	if !reached {
@@ -283,8 +284,8 @@ func (a *api) checkPosition(ctx context.Context, f *changeReader) *problem {
 	return nil
 }
 
-// preferred returns the client's preferred media type, the first one on a tie, or "" if none is acceptable.
-func preferred(r *http.Request, formats []string) (media string) {
+// preferredMedia returns the client's preferred media type, the first one on a tie, or "" if none is acceptable.
+func preferredMedia(r *http.Request, formats []string) (media string) {
 	header := strings.Join(r.Header["Accept"], ",")
 	if header == "" {
 		return formats[0]
@@ -292,7 +293,7 @@ func preferred(r *http.Request, formats []string) (media string) {
 
 	best := 0.0
 	for _, format := range formats {
-		if q := weight(header, format); q > best {
+		if q := acceptWeight(header, format); q > best {
 			media, best = format, q
 		}
 	}
@@ -310,28 +311,28 @@ func (a *api) changesProblem(r *request, err error) *problem {
 		r.Writer.Header().Set(headerPosition, oldest.String())
 		return &problem{code: codeChangesGone}
 	}
-	return a.failed(err, timeoutNoLeader, "changes cannot be read", r.about()...)
+	return a.failed(err, timeoutNoLeader, "changes cannot be read", r.failureAttrs()...)
 }
 
 // nextPage writes the next changes. If there are none, it waits as long as the reader asked.
-func (a *api) nextPage(ctx context.Context, f *changeReader, w *writer, media string) error {
-	ctx, cancel := context.WithTimeout(ctx, f.wait)
+func (a *api) nextPage(ctx context.Context, reader *changeReader, w *writer, media string) error {
+	ctx, cancel := context.WithTimeout(ctx, reader.wait)
 	defer cancel()
 
 	lengthBefore := len(w.Bytes)
 	for {
-		if err := f.read(w, media); err != nil {
+		if err := reader.encodePage(w, media); err != nil {
 			return err
 		}
 		if len(w.Bytes) > lengthBefore || ctx.Err() != nil || a.isDraining() {
 			return nil
 		}
-		a.waitForChange(ctx, f)
+		a.waitForChange(ctx, reader)
 	}
 }
 
 // waitForChange returns when the partition has changed, ctx ends, or the node is about to leave.
-func (a *api) waitForChange(ctx context.Context, f *changeReader) {
+func (a *api) waitForChange(ctx context.Context, reader *changeReader) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -343,31 +344,31 @@ func (a *api) waitForChange(ctx context.Context, f *changeReader) {
 		}
 	})
 
-	f.journal.Wait(ctx, f.at.index)
+	reader.journal.Wait(ctx, reader.at.index)
 }
 
-// read writes the next page of visible changes, up to the end of an entry.
-func (f *changeReader) read(w *writer, media string) error {
+// encodePage writes the next page of visible changes, up to the end of an entry.
+func (reader *changeReader) encodePage(w *writer, media string) error {
 	lengthBefore := len(w.Bytes)
 	readBytes := 0
 	var decodeErr error
 
 	// Partial result: the entries before an error are in w already, so the position must move past them.
-	next, err := f.journal.Read(f.at.index, func(e journal.Entry) bool {
-		decodeErr = actors.EachChange(e.Changes, f.event, func(event string, c *seatmap.Change) {
-			isKnown := f.event != "" && int64(c.Revision) <= f.at.revision
-			if isKnown || !f.shows(event, c) {
+	next, err := reader.journal.Read(reader.at.index, func(e journal.Entry) bool {
+		decodeErr = actors.EachChange(e.Changes, reader.event, func(event string, c *seatmap.Change) {
+			isKnown := reader.event != "" && int64(c.Revision) <= reader.at.revision
+			if isKnown || !reader.shows(event, c) {
 				return
 			}
-			if f.event != "" {
-				f.at.revision = int64(c.Revision)
+			if reader.event != "" {
+				reader.at.revision = int64(c.Revision)
 			}
-			f.encode(w, media, event, &e, c)
+			reader.encode(w, media, event, &e, c)
 		})
 		readBytes += len(e.Changes)
 		return decodeErr == nil && len(w.Bytes)-lengthBefore < changesPageBytes && readBytes < changesReadBytes
 	})
-	f.at.index = next
+	reader.at.index = next
 
 	if _, gone := errors.AsType[*journal.GoneError](err); gone && len(w.Bytes) > lengthBefore {
 		return nil // send the available changes first
@@ -377,7 +378,7 @@ func (f *changeReader) read(w *writer, media string) error {
 
 // sendChanges streams an event's changes as server-sent events. It ends when the client disconnects, the node drains,
 // the key is revoked or changed, or the next changes were deleted. The client then reconnects, here or elsewhere.
-func (a *api) sendChanges(r *request, f *changeReader) {
+func (a *api) sendChanges(r *request, reader *changeReader) {
 	if a.isDraining() {
 		r.refuse(&problem{code: codeDraining})
 		return
@@ -385,9 +386,9 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 
 	// The first page is read without waiting, and before the answer begins, so that its error can still be a refusal.
 	var stream *eventStream
-	for f.wait = 0; !a.isDraining() && r.Request.Context().Err() == nil; f.wait = a.limits.StreamKeepAlive {
+	for reader.wait = 0; !a.isDraining() && r.Request.Context().Err() == nil; reader.wait = a.limits.StreamKeepAlive {
 		w := body.NewWriter(notMsgpack)
-		err := a.nextPage(r.Request.Context(), f, w, mediaEvents)
+		err := a.nextPage(r.Request.Context(), reader, w, mediaEvents)
 		if err != nil {
 			w.Free()
 			if stream == nil {
@@ -399,7 +400,7 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 		// The rights are checked after the wait, since the key may have changed during it.
 		if stream == nil {
 			stream = a.streamEvents(r)
-		} else if !a.keepsRights(r, f) {
+		} else if !a.keepsRights(r, reader) {
 			w.Free()
 			return
 		}
@@ -407,7 +408,7 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 		if len(w.Bytes) == 0 {
 			// Send an id without an event, so that a client that reconnects resumes here and not at the last change.
 			w.Bytes = append(w.Bytes, "id:"...)
-			w.Bytes = f.at.append(w.Bytes)
+			w.Bytes = reader.at.append(w.Bytes)
 			w.Bytes = append(w.Bytes, "\n\n"...)
 		}
 		err = stream.write(w.Bytes)

@@ -22,9 +22,9 @@ import (
 
 // putChart handles PUT /v1/charts/{chart}.
 func (a *api) putChart(r *request) {
-	name := r.newName("chart", chartNameReason)
+	name := r.newPathName("chart", chartNameReason)
 	key := r.key()
-	drawing := a.drawing(r, name)
+	drawing := a.compileDrawing(r, name)
 	if r.problem != nil {
 		return
 	}
@@ -34,13 +34,13 @@ func (a *api) putChart(r *request) {
 		return a.node.PutChart(ctx, drawing)
 	})
 	if result != nil {
-		r.answer(statusOf(&result.Answer), func(w *writer) { encodeChartReceipt(w, name, drawing.Content) })
+		r.answer(statusOf(&result.Answer), func(w *writer) { encodeChartSummary(w, name, drawing.Content) })
 	}
 }
 
 // deleteChart handles DELETE /v1/charts/{chart}.
 func (a *api) deleteChart(r *request) {
-	name := r.name("chart", chartNameReason)
+	name := r.pathName("chart", chartNameReason)
 	key := r.key()
 	r.noBody()
 
@@ -52,8 +52,8 @@ func (a *api) deleteChart(r *request) {
 	}
 }
 
-// drawing reads the request's body as a chart and compiles it, or refuses the request and returns nil.
-func (a *api) drawing(r *request, name string) *command.Chart {
+// compileDrawing reads the request's body as a chart and compiles it, or refuses the request and returns nil.
+func (a *api) compileDrawing(r *request, name string) *command.Chart {
 	parse := chart.Parse
 	if r.bodyIsMsgpack() {
 		parse = chart.ParseMsgpack
@@ -104,26 +104,26 @@ func (a *api) refuseTwins(r *request, document *chart.Document, packed *command.
 }
 
 func (a *api) problemOfDrawing(r *request, err error) *problem {
-	var bad *chart.Malformed
-	var wrong *chart.Invalid
+	var malformedErr *chart.Malformed
+	var invalidErr *chart.Invalid
 	switch {
 	case errors.Is(err, chart.ErrTooLarge):
-		return beyondLimit(chart.MaxDocumentBytes)
-	case errors.As(err, &bad):
-		return malformed(bad.Explanation())
-	case errors.As(err, &wrong):
+		return problemOfTooLarge(chart.MaxDocumentBytes)
+	case errors.As(err, &malformedErr):
+		return malformed(malformedErr.Explanation())
+	case errors.As(err, &invalidErr):
 		p := &problem{code: codeInvalid}
-		for _, found := range wrong.Problems {
+		for _, found := range invalidErr.Problems {
 			p.errors = append(p.errors, fieldError{Field: found.Field, Reason: found.Reason})
 		}
 		return p
 	}
-	return a.failed(err, timeoutNoLeader, "a request failed", r.about()...)
+	return a.failed(err, timeoutNoLeader, "a request failed", r.failureAttrs()...)
 }
 
 // getChart handles GET /v1/charts/{chart}: the drawing in its canonical form.
 func (a *api) getChart(r *request) {
-	strong := r.strong(r.query("consistency"))
+	strong := r.wantsStrong(r.query("consistency"))
 	if stored := a.storedChart(r, strong); stored != nil {
 		hash := hex.EncodeToString(stored.Content[:16]) // Content is the drawing's SHA-256, not the drawing
 		a.sendPacked(r, stored.Name, hash, stored.Document, cacheControl)
@@ -132,7 +132,7 @@ func (a *api) getChart(r *request) {
 
 // storedChart returns the chart in the path, or refuses the request and returns nil.
 func (a *api) storedChart(r *request, strong bool) *actors.StoredChart {
-	name := r.name("chart", chartNameReason)
+	name := r.pathName("chart", chartNameReason)
 	if r.problem != nil {
 		return nil
 	}
@@ -179,7 +179,7 @@ func (a *api) sendPacked(r *request, chartName, hash string, packed []byte, cach
 
 	body, err := unpackDrawing(packed, inMsgpack)
 	if err != nil {
-		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", append(r.about(), "chart", chartName)...))
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", append(r.failureAttrs(), "chart", chartName)...))
 		return
 	}
 	send(r.Context, http.StatusOK, mediaOf(inMsgpack), body)
@@ -199,24 +199,23 @@ func unpackDrawing(packed []byte, inMsgpack bool) ([]byte, error) {
 
 // listCharts handles GET /v1/charts.
 func (a *api) listCharts(r *request) {
-	p := a.page(r, command.MaxChartNameBytes)
+	p := a.pageQuery(r, command.MaxChartNameBytes)
 	if r.problem != nil {
 		return
 	}
 
 	name := func(s *actors.StoredChart) string { return s.Name }
-	allowed := r.who.filter((*access.Grant).AllowsChart)
-	charts := visible(p, a.node.Charts, name, func(s *actors.StoredChart) bool { return allowed(s.Name) })
+	allowed := r.who.listFilter((*access.Grant).AllowsChart)
+	charts := visibleRows(p, a.node.Charts, name, func(s *actors.StoredChart) bool { return allowed(s.Name) })
 
 	answerPage(r, "charts", charts, p.limit, func(w *writer, s *actors.StoredChart) string {
-		encodeChartReceipt(w, s.Name, s.Content)
+		encodeChartSummary(w, s.Name, s.Content)
 		return s.Name
 	})
 }
 
-// encodeChartReceipt writes the answer about a stored chart: its name and the SHA-256 of its canonical drawing. This
-// receipt has nothing to do with that of an idempotency key.
-func encodeChartReceipt(w *writer, name string, content [32]byte) {
+// encodeChartSummary writes the answer about a stored chart: its name and the SHA-256 of its canonical drawing.
+func encodeChartSummary(w *writer, name string, content [32]byte) {
 	w.BeginObject()
 	w.Text("chart", name)
 	w.Text("content", hex.EncodeToString(content[:]))

@@ -307,14 +307,14 @@ func TestEveryProblemIsInTheContractWithItsStatus(t *testing.T) {
 				for _, code := range codesIn(doc.Components.Responses[strings.TrimPrefix(r.Ref,
 					"#/components/responses/")]) {
 					described[code] = true
-					if got := fmt.Sprint(kinds[code].status); got != status {
+					if got := fmt.Sprint(problemKinds[code].status); got != status {
 						t.Errorf("%s: %s is described as %s and sent as %s", path, code, status, got)
 					}
 				}
 			}
 		}
 	}
-	for code := range kinds {
+	for code := range problemKinds {
 		if !described[code] {
 			t.Errorf("%s is described nowhere", code)
 		}

@@ -43,7 +43,7 @@ var (
 
 // sendCSV streams the holds or orders that a query has found as one file. all has the matches of each event. The file's
 // length is unlimited, and a slow reader is served as long as it keeps reading.
-func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
+func (a *api) sendCSV(r *request, kind *listKind, all ...*listMatches) {
 	if r.problem != nil {
 		return
 	}
@@ -114,9 +114,10 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 	confirmed := timeText(ans.ConfirmedAtMillis)
 	writeTicket := func(p *seatmap.Place, fees int64, state, cancelledAt string) {
 		name := order + "-" + strconv.FormatUint(uint64(p.Ticket), 10)
-		f.write(f.event, order, name, state, cell(ans.Buyer), cell(ans.Reference), kindWords[p.Kind], cell(p.Label),
-			cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, confirmed, cancelledAt,
-			cell(p.Type), strconv.FormatInt(fees, 10), metadata[seatmap.NoTicket], metadata[p.Ticket])
+		f.write(f.event, order, name, state, escapeFormula(ans.Buyer), escapeFormula(ans.Reference),
+			kindWords[p.Kind], escapeFormula(p.Label), escapeFormula(p.Category), strconv.FormatInt(p.Price, 10),
+			ans.Currency, created, confirmed, cancelledAt, escapeFormula(p.Type), strconv.FormatInt(fees, 10),
+			metadata[seatmap.NoTicket], metadata[p.Ticket])
 	}
 
 	perOrder := orderFees(ans)
@@ -147,9 +148,9 @@ func holdRows(f *csvFile, ans *seatmap.Answer) {
 	for i := range ans.Places {
 		p := &ans.Places[i]
 		fees := strconv.FormatInt(ticketFees(ans, p)*int64(p.Quantity)+perOrder, 10)
-		f.write(f.event, hold, ans.State.String(), cell(ans.Buyer), kindWords[p.Kind], cell(p.Label),
-			strconv.Itoa(int(p.Quantity)), cell(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency, created, expires,
-			cell(p.Type), fees, metadata)
+		f.write(f.event, hold, ans.State.String(), escapeFormula(ans.Buyer), kindWords[p.Kind], escapeFormula(p.Label),
+			strconv.Itoa(int(p.Quantity)), escapeFormula(p.Category), strconv.FormatInt(p.Price, 10), ans.Currency,
+			created, expires, escapeFormula(p.Type), fees, metadata)
 		perOrder = 0 // only the first line carries it
 	}
 }
@@ -176,8 +177,8 @@ func ticketFees(ans *seatmap.Answer, p *seatmap.Place) (sum int64) {
 
 func (f *csvFile) write(cells ...string) { _ = f.Write(cells) } // sendCSV checks Error
 
-// cell puts an apostrophe before a text that a spreadsheet would treat as a formula.
-func cell(text string) string {
+// escapeFormula puts an apostrophe before a text that a spreadsheet would treat as a formula.
+func escapeFormula(text string) string {
 	first, _ := utf8.DecodeRuneInString(strings.TrimLeftFunc(text, unicode.IsSpace))
 	if strings.ContainsRune("=+-@＝＋－＠", first) {
 		return "'" + text

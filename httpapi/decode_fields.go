@@ -24,14 +24,14 @@ type decoder struct {
 	arena *textArena // nil = slices are allocated
 
 	// about is the id of the hold or order that the body names, and tickets are the tickets that it names.
-	about    string
-	tickets  []string
-	named    *namedFares // nil = places are named without ticket types
-	splits   bool        // the named places leave a hold
-	replaces bool        // the body replaces all settings of a room
+	about       string
+	tickets     []string
+	placeFares  *namedFares // nil = places are named without ticket types
+	splits      bool        // the named places leave a hold
+	replacesAll bool        // the body replaces all settings of a room
 	// contradicts means that two fields gave one value differently, so that the value has no meaning.
 	contradicts bool
-	unset       int // how many null or empty fields of the operation were taken as left out
+	unsetFields int // how many null or empty fields of the operation were taken as left out
 	// bestIsBlank means that the hold has a best_available with only null or empty fields. checkPlaces clears it.
 	bestIsBlank bool
 }
@@ -63,10 +63,10 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 	// A batch or stream reads all its operations with one decoder.
 	d.about = ""
 	d.tickets = nil
-	d.named = nil
+	d.placeFares = nil
 	d.splits = r.Op == seatmap.OpSplit
 	d.contradicts = false
-	d.unset = 0
+	d.unsetFields = 0
 	d.bestIsBlank = false
 
 	// A cancellation with the body {} cancels all tickets. Another empty body, such as null or [], is refused.
@@ -82,7 +82,7 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 	dropEmptyBoxOffice(r)
 
 	if d.about != "" && !d.contradicts {
-		unknown = named(r, d.about) // parses the id into r
+		unknown = parseSubject(r, d.about)
 		if unknown != "" {
 			return unknown
 		}
@@ -126,13 +126,13 @@ func (d *decoder) check(r *seatmap.Request) {
 		d.checkSplit(r)
 	case seatmap.OpChangeOrder:
 		if len(r.Replacements()) > 0 {
-			d.numberReplaced(r)
+			d.resolveReplacedTickets(r)
 		} else if r.Remove.Empty() && r.GivesBackOnly() {
 			d.onlyMetadata(r, seatmap.OpOrderMetadata, "name something to add, to remove or to swap")
 		}
 	case seatmap.OpCancel, seatmap.OpSplitOrder:
 		// Tickets can be checked only against their order, which may follow them in the body.
-		d.readTickets(r)
+		d.resolveTickets(r)
 	}
 }
 
@@ -150,8 +150,8 @@ func (d *decoder) onlyMetadata(r *seatmap.Request, op seatmap.Op, reason string)
 	}
 }
 
-// readTickets checks the named tickets against their order, and fills in their numbers.
-func (d *decoder) readTickets(r *seatmap.Request) {
+// resolveTickets checks the named tickets against their order, and fills in their numbers.
+func (d *decoder) resolveTickets(r *seatmap.Request) {
 	stem := r.ID.String() + "-"
 	for i, text := range d.tickets {
 		number, ok := ticketNumber(text, stem)
@@ -172,7 +172,7 @@ func (d *decoder) checkSplit(r *seatmap.Request) {
 		d.RejectAt("tickets", "name places of a hold or tickets of an order, not both")
 	case len(d.tickets) > 0:
 		r.Op = seatmap.OpSplitOrder
-		d.readTickets(r)
+		d.resolveTickets(r)
 	}
 }
 
@@ -187,7 +187,7 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 		d.RejectAt("best_available.max_price", "must be at least min_price")
 	}
 
-	switch n := places(&r.Add) + int(best.Quantity); {
+	switch n := countPlaces(&r.Add) + int(best.Quantity); {
 	case len(d.Errors) > 0: // one error is enough
 	case best.Quantity > 0 && len(r.Add.Seats) > 0:
 		d.RejectAt("best_available", "name seats or ask for the best available, not both")
@@ -202,8 +202,8 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	d.bestIsBlank = false
 }
 
-// places counts the places of a selection.
-func places(s *seatmap.Selection) int {
+// countPlaces counts the places of a selection.
+func countPlaces(s *seatmap.Selection) int {
 	n := len(s.Seats) + len(s.Tables)
 	for i := range s.Areas {
 		n += int(s.Areas[i].Quantity)
@@ -324,13 +324,13 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 		case name == "chart":
 			d.Reject("never changes: make another event")
 			d.Skip()
-		case listed(doubtful, name) && d.Null():
+		case isListed(doubtful, name) && d.Null():
 			nullInDoubt = name
 		case d.Peek() == body.TokenNull:
 			return d.eventPatchField(name, &cleared)
 		case name == "prices" && d.refuseBlankForAll(name, "an event without prices"): // it has refused the field
 		default:
-			if listed(doubtful, name) && d.Blank() {
+			if isListed(doubtful, name) && d.Blank() {
 				emptied = name
 			}
 			return d.eventPatchField(name, r.Patch)

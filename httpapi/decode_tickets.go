@@ -22,30 +22,30 @@ type namedFares struct {
 
 // fares returns the decoder's namedFares, and creates it on first use.
 func (d *decoder) fares() *namedFares {
-	if d.named == nil {
-		d.named = &namedFares{}
+	if d.placeFares == nil {
+		d.placeFares = &namedFares{}
 	}
-	return d.named
+	return d.placeFares
 }
 
-// leaves reports whether the places that are being read are taken out of a hold: they are split off, or stand in the
-// field "remove".
-func (d *decoder) leaves() bool {
+// isRemoving reports whether the places that are being read are taken out of a hold: they are split off, or stand in
+// the field "remove".
+func (d *decoder) isRemoving() bool {
 	return d.splits || d.Inside("remove")
 }
 
 // putFares moves the named fares into the request.
 func (d *decoder) putFares(r *seatmap.Request) {
-	if d.named == nil {
+	if d.placeFares == nil {
 		return
 	}
 
 	b := r.WithBoxOffice()
-	b.SeatFares = d.named.seats
-	b.TableFares = d.named.tables
-	b.AreaFares = d.named.areas
-	b.RemovedTypes = d.named.removed
-	b.PartyTypes = d.named.party
+	b.SeatFares = d.placeFares.seats
+	b.TableFares = d.placeFares.tables
+	b.AreaFares = d.placeFares.areas
+	b.RemovedTypes = d.placeFares.removed
+	b.PartyTypes = d.placeFares.party
 }
 
 // seatTickets reads seats, as labels or as objects with a fare. The list's memory comes from d.arena, if the decoder
@@ -64,7 +64,7 @@ func (d *decoder) seatTicket(at int) string {
 	case body.TokenObject:
 		label, fare := d.ticket("seat", &seatForms)
 		if fare != (seatmap.Fare{}) {
-			put(&d.fares().seats, at, fare)
+			growAndSet(&d.fares().seats, at, fare)
 		}
 		return label
 	}
@@ -77,7 +77,7 @@ func (d *decoder) tableTickets(limit int) (keys []string) {
 		key, fare := d.ticket("table", &tableForms)
 		keys = append(keys, key)
 		if fare != (seatmap.Fare{}) {
-			put(&d.fares().tables, len(keys)-1, fare)
+			growAndSet(&d.fares().tables, len(keys)-1, fare)
 		}
 	})
 	return keys
@@ -109,10 +109,10 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 		areas = append(areas, a)
 		switch {
 		case fare == (seatmap.Fare{}): // no fare was named
-		case d.leaves() && !d.splits: // in the field "remove"
-			put(&d.fares().removed, at, fare.Type)
+		case d.isRemoving() && !d.splits: // in the field "remove"
+			growAndSet(&d.fares().removed, at, fare.Type)
 		default:
-			put(&d.fares().areas, at, fare)
+			growAndSet(&d.fares().areas, at, fare)
 		}
 	})
 	return areas
@@ -124,7 +124,7 @@ func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare sea
 		switch {
 		case name == kind:
 			label = d.Words(seatmap.MaxLabelChars, notEmpty)
-		case name == "type" && !d.leaves():
+		case name == "type" && !d.isRemoving():
 			fare.Type = d.Words(seatmap.MaxLabelChars, notEmpty)
 		default:
 			return d.ownPrice(name, &fare)
@@ -149,7 +149,7 @@ var (
 )
 
 func (d *decoder) formOf(forms *placeForms) *form {
-	if d.leaves() {
+	if d.isRemoving() {
 		return &forms.leaving
 	}
 	return &forms.taken
@@ -157,15 +157,16 @@ func (d *decoder) formOf(forms *placeForms) *form {
 
 // ownPrice reads the field price of a place, and reports whether name is that field and is allowed here.
 func (d *decoder) ownPrice(name string, fare *seatmap.Fare) bool {
-	if name != "price" || d.leaves() {
+	if name != "price" || d.isRemoving() {
 		return false
 	}
 	fare.Price = d.amount()
 	return true
 }
 
-// put sets an element of a list, and grows the list up to that element. at must not be below the list's last index.
-func put[T any](list *[]T, at int, value T) {
+// growAndSet sets an element of a list, and grows the list up to that element. at must not be below the list's last
+// index.
+func growAndSet[T any](list *[]T, at int, value T) {
 	*list = append(*list, make([]T, at+1-len(*list))...)
 	(*list)[at] = value
 }

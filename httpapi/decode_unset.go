@@ -25,8 +25,8 @@ const (
 		"send only the fields that you want to change"
 )
 
-// listed reports whether name is one of the names, which have spaces between them.
-func listed(names, name string) bool {
+// isListed reports whether name is one of the names, which have spaces between them.
+func isListed(names, name string) bool {
 	for known := range strings.FieldsSeq(names) {
 		if known == name {
 			return true
@@ -53,12 +53,12 @@ func (d *decoder) fields(f *form, read func(name string) bool) bool {
 func (d *decoder) skipUnset(f *form, name string) bool {
 	null := d.Peek() == body.TokenNull
 	switch {
-	case null && listed(f.doubtful, name):
+	case null && isListed(f.doubtful, name):
 		d.Reject(doubtfulNull)
-	case null && listed(f.nullable, name):
+	case null && isListed(f.nullable, name):
 		return false
-	case null && listed(f.names, name), listed(f.blank, name):
-		d.unset++
+	case null && isListed(f.names, name), isListed(f.blank, name):
+		d.unsetFields++
 	default:
 		return false
 	}
@@ -70,7 +70,7 @@ func (d *decoder) skipUnset(f *form, name string) bool {
 // writesUnset reports whether the body has null or empty fields that were skipped as not set. Its sender then seems to
 // write all fields, so none of its nulls may erase anything. Otherwise a request that only renames an event would also
 // clear the start of its sale. Release 0.4.0 refused all such bodies, so no older client relies on their nulls.
-func (d *decoder) writesUnset() bool { return d.unset > 0 }
+func (d *decoder) writesUnset() bool { return d.unsetFields > 0 }
 
 // refuseBlankForAll is for a field in which {} means "all". It refuses and skips any other empty value, such as null or
 // [], and reports whether it did so. The argument all words that meaning for the error, as in "all tickets".

@@ -37,33 +37,33 @@ var deskRoutes = map[string]string{
 
 const newDeskLink = " Get a new link with: parterre event desk EVENT"
 
-// identifyDesk checks the desk token in text, and fills in who. If the token is refused, who.wrong says why. A token
-// that was made without a key works only where no key is needed.
+// identifyDesk checks the desk token in text, and fills in who. If the token is refused, who.rejection says why. A
+// token that was made without a key works only where no key is needed.
 func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, text string) {
-	needsKey := who.mode == access.On && !who.free
+	needsKey := who.mode == access.On && !who.unrestricted
 
 	// The token's limits are enforced even where a request without a token would be allowed everything.
 	who.mode = access.On
-	who.free = false
+	who.unrestricted = false
 
 	token, grant, err := table.CheckDesk(text, a.millis())
 	switch {
 	case errors.Is(err, access.ErrNotKnown):
-		who.wrong = denialOf(err)
+		who.rejection = denialOf(err)
 	case errors.Is(err, access.ErrExpired):
-		who.wrong = &denial{code: codeKeyExpired, detail: "The desk token has expired." + newDeskLink}
+		who.rejection = &denial{code: codeKeyExpired, detail: "The desk token has expired." + newDeskLink}
 	case errors.Is(err, access.ErrOtherCluster):
-		who.wrong = &denial{code: codeKeyUnknown, detail: ofOtherCluster("desk token") + newDeskLink}
+		who.rejection = &denial{code: codeKeyUnknown, detail: otherClusterDetail("desk token") + newDeskLink}
 	case err != nil:
 		const detail = "The desk token is incomplete, or its key was revoked or has lost these events."
-		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
+		who.rejection = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
 	case grant.Name == "" && needsKey: // the token has no key behind it
 		const detail = "The desk token was made without an API key, and this request needs one."
-		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
+		who.rejection = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}
 	default:
 		who.desk = &token
 		who.key = grant
-		who.wrong = a.admitDesk(who, c)
+		who.rejection = a.admitDesk(who, c)
 	}
 }
 
@@ -111,7 +111,7 @@ func (a *api) checkDeskFields(r *request) {
 	hasOthers := false
 	r.decodeOptional(func(d *decoder) {
 		d.Object(func(name string) bool {
-			hasOthers = hasOthers || !listed(allowed, name)
+			hasOthers = hasOthers || !isListed(allowed, name)
 			d.Skip()
 			return true
 		})
@@ -136,8 +136,8 @@ func (a *api) checkDeskValues(r *request, c *command.Command) {
 }
 
 // checkDeskSettings lets a desk token only pause or resume a running sale, and change prices.
-func (a *api) checkDeskSettings(r *request, view *actors.View, q *seatmap.Request) {
-	patch := q.Patch
+func (a *api) checkDeskSettings(r *request, view *actors.View, req *seatmap.Request) {
+	patch := req.Patch
 	setsState := patch.Set&seatmap.FieldState != 0
 	switch {
 	case setsState && (!patch.Config.State.IsRunning() || !view.Config().State.IsRunning()):
@@ -145,7 +145,7 @@ func (a *api) checkDeskSettings(r *request, view *actors.View, q *seatmap.Reques
 	case patch.Set&seatmap.FieldPrices != 0 && len(patch.Config.Prices) == 0:
 		a.refuseDesk(r, "A desk token cannot remove all prices. Name a category and its new price.")
 	case setsState:
-		q.WithBoxOffice().IfRunning = true // the sale may be closed before the command is decided
+		req.WithBoxOffice().IfRunning = true // the sale may be closed before the command is decided
 	}
 }
 

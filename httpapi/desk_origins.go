@@ -30,7 +30,7 @@ func hasDeskToken(r *http.Request) bool { return strings.HasPrefix(credentialOf(
 // admitDeskPage reports whether a request has a desk token and comes from a page of one of the nodes. If so, it sets
 // the headers that let the page read the answer, even a refusal.
 func (a *api) admitDeskPage(c *gin.Context) bool {
-	origin := first(c.Request.Header, "Origin")
+	origin := firstHeader(c.Request.Header, "Origin")
 	if !slices.Contains(a.publicOrigins, origin) || !hasDeskToken(c.Request) {
 		return false
 	}

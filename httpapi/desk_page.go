@@ -11,8 +11,8 @@ import (
 // one event, or of a whole group ("tour:*"). The page itself has no data: its script fetches them, with the token in
 // the page's link.
 func (a *api) getDeskPage(r *request) {
-	// The page is the same for all events, so the name in the path is only checked. r.name sets r.problem if it is bad.
-	r.name("events", func(events string) string { return eventKeyReason(strings.TrimSuffix(events, ":*")) })
+	// The page is the same for all events, so the name in the path is only checked.
+	r.pathName("events", func(events string) string { return eventKeyReason(strings.TrimSuffix(events, ":*")) })
 	if r.problem != nil {
 		return
 	}

@@ -89,7 +89,7 @@ func (a *api) checkDeskMaker(who *identity, token *access.DeskToken) *problem {
 	if token.Steers {
 		needed.role = ops.Planner
 	}
-	if denied := who.lacks(&needed); denied != nil {
+	if denied := who.denialFor(&needed); denied != nil {
 		return a.deny(who, deskTokensRoute, denied, inEveryMode)
 	}
 	return nil
@@ -111,7 +111,7 @@ func (a *api) getDeskToken(r *request) {
 	r.query() // refuses any query parameter
 	if r.who.desk == nil {
 		const advice = "Send a desk token as Authorization: Bearer. Get one with: parterre event desk EVENT"
-		denied := cmp.Or(r.who.wrong, keyRequired) // wrong says why the caller's key or token was not accepted
+		denied := cmp.Or(r.who.rejection, keyRequired)
 		r.refuse(&problem{code: denied.code, detail: advice})
 	}
 	r.answer(http.StatusOK, func(w *writer) {

@@ -11,16 +11,16 @@ import (
 // The formats are JSON or msgpack, server-sent events, and CloudEvents.
 
 // encode writes a change in the format that the reader has chosen.
-func (f *changeReader) encode(w *writer, media, event string, e *journal.Entry, c *seatmap.Change) {
+func (reader *changeReader) encode(w *writer, media, event string, e *journal.Entry, c *seatmap.Change) {
 	switch media {
 	case mediaEvents:
 		// A log entry may have several changes. So the id names the entry before this one: a client that resumes there
 		// reads this entry again, and the revision tells which of its changes are new.
-		id := position{index: e.Index - 1, revision: int64(c.Revision), history: f.at.history}
+		id := position{index: e.Index - 1, revision: int64(c.Revision), history: reader.at.history}
 		w.Bytes = append(w.Bytes, "id:"...)
 		w.Bytes = id.append(w.Bytes)
 		w.Bytes = append(w.Bytes, "\ndata:"...)
-		f.encodeChange(w, event, e, c)
+		reader.encodeChange(w, event, e, c)
 		w.Bytes = append(w.Bytes, "\n\n"...)
 	case mediaCloudEvents:
 		w.BeginObject()
@@ -30,10 +30,10 @@ func (f *changeReader) encode(w *writer, media, event string, e *journal.Entry, 
 		w.Text("type", "parterre."+typeOfChange(c))
 		w.Moment("time", e.NowMillis)
 		w.ObjectValue("data")
-		f.encodeChange(w, event, e, c)
+		reader.encodeChange(w, event, e, c)
 		w.EndObject()
 	default:
-		f.encodeChange(w, event, e, c)
+		reader.encodeChange(w, event, e, c)
 	}
 }
 
@@ -67,11 +67,11 @@ func typeOfChange(c *seatmap.Change) string {
 // EncodeChange returns a change in the JSON of GET /v1/changes, for programs that read a journal without a node.
 func EncodeChange(event string, e *journal.Entry, c *seatmap.Change) []byte {
 	w := &writer{}
-	(&changeReader{buyers: true}).encodeChange(w, event, e, c)
+	(&changeReader{seesBuyers: true}).encodeChange(w, event, e, c)
 	return w.Bytes
 }
 
-func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c *seatmap.Change) {
+func (reader *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c *seatmap.Change) {
 	w.BeginObject()
 	w.Text("event", event)
 	w.Revision(c.Revision)
@@ -79,7 +79,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	w.Moment("at", e.NowMillis)
 
 	if !c.Hold.IsZero() {
-		f.encodeHoldOrOrder(w, e.NowMillis, c)
+		reader.encodeHoldOrOrder(w, e.NowMillis, c)
 	}
 	if !c.GroupHold.IsZero() {
 		w.ID("group_hold", c.GroupHold)
@@ -111,7 +111,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 		w.Text("currency", c.Currency)
 	}
 
-	if f.buyers { // the reader may see what belongs to buyers
+	if reader.seesBuyers {
 		encodeAllMetadata(w, c.Hold, c.Metadata)
 	}
 
@@ -137,7 +137,7 @@ func (f *changeReader) encodeChange(w *writer, event string, e *journal.Entry, c
 	}
 
 	// A partner does not learn who has made a change, or with which request.
-	showsCallers := f.buyers && f.partner == ""
+	showsCallers := reader.seesBuyers && reader.partner == ""
 	if showsCallers && c.By != "" {
 		w.Text("by", c.By)
 	}
@@ -156,14 +156,14 @@ func holdOrOrder(c *seatmap.Change) string {
 }
 
 // encodeHoldOrOrder writes the change's hold or order.
-func (f *changeReader) encodeHoldOrOrder(w *writer, nowMillis int64, c *seatmap.Change) {
+func (reader *changeReader) encodeHoldOrOrder(w *writer, nowMillis int64, c *seatmap.Change) {
 	w.ID(holdOrOrder(c), c.Hold)
 	w.Text("state", c.State.String())
 	encodeAccount(w, c.Account)
-	if f.buyers {
+	if reader.seesBuyers {
 		w.Text("buyer", c.Buyer)
 	}
-	if f.buyers && c.Ordered() {
+	if reader.seesBuyers && c.Ordered() {
 		w.Text("reference", c.Reference)
 	}
 	if c.State == seatmap.HoldHeld {

@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// This file builds the HTML page that explains every error code of the API, from the table kinds (codes.go).
+// This file builds the HTML page that explains every error code of the API, from the table problemKinds (codes.go).
 
 // errorsRoute is the page that explains every code. docs/ERRORS.md is made from the same rows.
 const errorsRoute = "/errors"
@@ -31,15 +31,15 @@ type errorRow struct {
 }
 
 // paymentWords say what becomes of a payment whose confirmation or sale is refused. The keys are the words that
-// problems.txt, the source of the table kinds, uses for that. With "-" the page says nothing about payments.
+// problems.txt, the source of the table problemKinds, uses for that. With "-" the page says nothing about payments.
 var paymentWords = map[string]string{
 	"keep": "keep it, and ask again", "refund": "give it back", "depends": "see what to do", "-": "",
 }
 
 // errorRows returns all codes, by status and then by name.
 func errorRows() (rows []errorRow) {
-	for _, code := range slices.Sorted(maps.Keys(kinds)) {
-		k := kinds[code]
+	for _, code := range slices.Sorted(maps.Keys(problemKinds)) {
+		k := problemKinds[code]
 		advice := strings.Split(k.advice, " • ")
 		rows = append(rows, errorRow{
 			Code: code, Type: problemType + code, Status: k.status, Happened: k.detail,

@@ -20,7 +20,7 @@ import (
 
 // putEvent handles PUT /v1/events/{event}.
 func (a *api) putEvent(r *request) {
-	event := r.newName("event", eventKeyReason)
+	event := r.newPathName("event", eventKeyReason)
 	create := newEvent()
 	r.decode(func(d *decoder) { d.readEventSettings(create) })
 	// The body names the chart, so the key's right to that chart can be checked only now.
@@ -55,7 +55,7 @@ func (a *api) putEvent(r *request) {
 func (a *api) answerSettings(r *request, status int, event string, revision uint64, unpriced bool, warnings ...string) {
 	r.answer(status, func(w *writer) {
 		w.BeginObject()
-		encodeReceipt(w, event, revision, unpriced, warnings...)
+		encodeAcknowledgement(w, event, revision, unpriced, warnings...)
 		preferences := strings.Join(r.Request.Header["Prefer"], ",")
 		if strings.Contains(preferences, "return=representation") {
 			if e, v, p := a.waitForView(r.Request.Context(), event, freshness{revision: revision}); p == nil {
@@ -79,7 +79,7 @@ func (a *api) isUnpriced(r *request, event string, create *command.Create, ans *
 
 // getEvent handles GET /v1/events/{event}.
 func (a *api) getEvent(r *request) {
-	if e, v := a.read(r); v != nil {
+	if e, v := a.viewForRead(r); v != nil {
 		a.setPosition(r, e.ShownUpTo(v), v.Revision())
 		r.answer(http.StatusOK, func(w *writer) { a.encodeEvent(w, &r.who, e, v) })
 	}
@@ -87,7 +87,7 @@ func (a *api) getEvent(r *request) {
 
 // listEvents handles GET /v1/events.
 func (a *api) listEvents(r *request) {
-	p := a.page(r, command.MaxEventKeyBytes, "group", "state", "since", "before", "active_since")
+	p := a.pageQuery(r, command.MaxEventKeyBytes, "group", "state", "since", "before", "active_since")
 	wanted := r.eventFilter(p.values)
 	if r.problem != nil {
 		return
@@ -100,9 +100,9 @@ func (a *api) listEvents(r *request) {
 	}
 	r.setAge(leaderless)
 
-	allowed := r.who.filter((*access.Grant).AllowsEvent)
+	allowed := r.who.listFilter((*access.Grant).AllowsEvent)
 	rows := func(after string, limit int) []*actors.Event { return a.eventsOf(p.values.Get("group"), after, limit) }
-	events := visible(p, rows, (*actors.Event).Key, func(e *actors.Event) bool {
+	events := visibleRows(p, rows, (*actors.Event).Key, func(e *actors.Event) bool {
 		return allowed(e.Key()) && wanted(e.Latest().Config())
 	})
 

@@ -25,7 +25,7 @@ type eventStream struct {
 // checkEventStream refuses clients that do not accept server-sent events, and all clients while the node drains
 // (prepares to shut down).
 func (a *api) checkEventStream(r *request) {
-	if header := strings.Join(r.Request.Header["Accept"], ","); header != "" && weight(header, mediaEvents) == 0 {
+	if header := strings.Join(r.Request.Header["Accept"], ","); header != "" && acceptWeight(header, mediaEvents) == 0 {
 		r.refuse(&problem{code: codeNotAcceptable, detail: "This is answered as text/event-stream."})
 	}
 	if a.isDraining() {

@@ -51,15 +51,15 @@ func (a *api) explain(p *problem, event string) {
 	view := e.Latest()
 
 	if p.code == codeUnknownSeat && len(p.seats) > 0 {
-		p.detail = kinds[p.code].detail + labelHint(view.Plan(), p.seats[0])
+		p.detail = problemKinds[p.code].detail + labelHint(view.Plan(), p.seats[0])
 	}
 
 	for i := range p.errors {
-		switch wrong := &p.errors[i]; wrong.Reason {
+		switch fieldErr := &p.errors[i]; fieldErr.Reason {
 		case seatmap.ReasonUnknownType:
-			wrong.Reason += typesHint(view.Config())
+			fieldErr.Reason += typesHint(view.Config())
 		case seatmap.ReasonOwnPrice:
-			wrong.Reason = "a price of its own needs a key with the role pricing, or override"
+			fieldErr.Reason = "a price of its own needs a key with the role pricing, or override"
 		}
 	}
 }
@@ -110,9 +110,9 @@ func notFound(path string) *problem {
 	p := &problem{code: codeNotFound}
 	switch {
 	case len(path) > 1 && strings.HasSuffix(path, "/"):
-		p.detail = kinds[p.code].detail + " No path ends with a slash."
+		p.detail = problemKinds[p.code].detail + " No path ends with a slash."
 	case !strings.HasPrefix(path, "/v1/"):
-		p.detail = kinds[p.code].detail + " Paths of the API begin with /v1."
+		p.detail = problemKinds[p.code].detail + " Paths of the API begin with /v1."
 	}
 	return p
 }

@@ -120,7 +120,7 @@ func bodyReaders() map[string]func(*decoder) any {
 		},
 		"MoveRequest":   func(d *decoder) any { q := &seatmap.MoveRequest{}; d.readMove(q); return q },
 		"EventSettings": func(d *decoder) any { e := newEvent(); d.readEventSettings(e); return e },
-		"RoomSettings":  func(d *decoder) any { c := &waitroom.Config{}; return []any{c, decodeSettings(d, c)} },
+		"RoomSettings":  func(d *decoder) any { c := &waitroom.Config{}; return []any{c, decodeRoomSettings(d, c)} },
 	}
 	for op, o := range ops.Operations {
 		for schema, read := range map[string]func(*decoder, *seatmap.Request){

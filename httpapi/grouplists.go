@@ -40,22 +40,23 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 			return
 		}
 
-		// pageOf raises q.Limit to one more than the page's length. The extra result shows that there is a next page.
-		limit := r.pageOf(q)
+		// preparePage raises q.Limit to one more than the page's length. The extra result shows that there is a next
+		// page.
+		limit := r.preparePage(q)
 		all, next := a.findInGroup(r, q, name, eventsPerPage)
 
 		// The page counts against the node's limit on the bytes of answers, until it is sent.
-		share := a.newPageShare()
-		defer share.end()
+		budget := a.newPageBudget()
+		defer budget.close()
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
 			// encodePage names its last entry if more results were found than the page takes.
-			if event, last := kind.encodePage(w, limit, share, all...); event != "" {
+			if event, last := kind.encodePage(w, limit, budget, all...); event != "" {
 				next = nameInGroup(event) + ":" + last.String()
 			}
 			w.TextOrNull("next", next)
 			w.EndObject()
-			a.countPage(r, share, len(w.Bytes))
+			a.reserveWholePage(r, budget, len(w.Bytes))
 		})
 	}
 }
@@ -68,7 +69,7 @@ func nameInGroup(event string) string {
 
 // findInGroup runs the query on a group's events from the named one on, until it has q.Limit results. If it has looked
 // through maxEvents events before that, next is the position to continue at.
-func (a *api) findInGroup(r *request, q *seatmap.Query, name string, maxEvents int) (all []*found, next string) {
+func (a *api) findInGroup(r *request, q *seatmap.Query, name string, maxEvents int) (all []*listMatches, next string) {
 	group := r.group()
 	if r.problem != nil {
 		return nil, ""

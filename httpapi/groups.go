@@ -20,7 +20,7 @@ const groupRoute = "/v1/groups/:group"
 
 // group returns the group in the path.
 func (r *request) group() string {
-	return r.name("group", func(name string) string { return nameReason(name, command.MaxEventKeyBytes) })
+	return r.pathName("group", func(name string) string { return nameReason(name, command.MaxEventKeyBytes) })
 }
 
 // groupCommand returns a command for several events of the group in the path.
@@ -97,21 +97,21 @@ func (d *decoder) readParts(c *command.Command, read func(part *command.Command)
 func (d *decoder) readGroupPart(part *command.Command, passes map[string]string) {
 	errorsBefore := len(d.Errors)
 	outer := d.Enter() // errors name their fields as in a single hold
-	d.operation(&part.Request, func(d *decoder, q *seatmap.Request) {
+	d.operation(&part.Request, func(d *decoder, req *seatmap.Request) {
 		d.fields(&formOfGroupPart, func(name string) bool {
 			if name == "pass" {
 				passes[part.Event] = d.Line(maxTokenText, emptyOK)
 				return true
 			}
-			return d.groupPartField(name, q)
+			return d.groupPartField(name, req)
 		})
 	})
 	d.Scope = outer
 
 	// Put the part's own path before the fields of its errors.
 	for i := range d.Errors[errorsBefore:] {
-		wrong := &d.Errors[errorsBefore+i]
-		wrong.Field = d.FieldIn(wrong.Field)
+		fieldErr := &d.Errors[errorsBefore+i]
+		fieldErr.Field = d.FieldIn(fieldErr.Field)
 	}
 }
 
@@ -121,9 +121,9 @@ func (d *decoder) checkGroup(c *command.Command) {
 	held := 0
 	choices := 0 // parts that ask for the best available places
 	for i := range c.Parts {
-		q := &c.Parts[i].Request
-		held += places(&q.Add) + int(q.BestAvailable.Quantity)
-		choices += min(int(q.BestAvailable.Quantity), 1) // 1 for any quantity
+		req := &c.Parts[i].Request
+		held += countPlaces(&req.Add) + int(req.BestAvailable.Quantity)
+		choices += min(int(req.BestAvailable.Quantity), 1) // 1 for any quantity
 		if i > 0 && c.Parts[i-1].Event == c.Parts[i].Event {
 			d.Reject("must name each event once")
 		}
@@ -208,7 +208,7 @@ func (r *request) decodeGroup(c *command.Command) {
 
 // decideGroup submits the command and returns its result and key, or refuses the request and returns nil. A refusal
 // names its event.
-func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) (*command.Result, callKey) {
+func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) (*command.Result, idempotencyKey) {
 	passOf := func(event string) (string, bool) { return passes[event], passes[event] != "" }
 	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), passOf)
 	r.refuse(p)
@@ -216,10 +216,10 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	key := r.key()
 	// The suffix keeps this key distinct from any key that a caller can send to a single event.
 	c.Request.Key = r.who.digest(key.text + "\x00group")
-	c.Request.CallerKey = key.callers // whether the caller has chosen the key
+	c.Request.CallerKey = key.fromCaller
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
-	if c.Request.Op == seatmap.OpConfirm && key.callers {
+	if c.Request.Op == seatmap.OpConfirm && key.fromCaller {
 		a.addEventKey(c, key.digest)
 	}
 
@@ -274,10 +274,10 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 		return
 	}
 
-	release := a.countGroupAnswer(r, result) // sets r.problem if the node has no memory left for a large answer
+	release := a.reserveGroupAnswer(r, result) // sets r.problem if the node has no memory left for a large answer
 	defer release()
 	// If the answer was dropped, a retry with the same key brings it back. So a key that the node has made up is sent.
-	if r.problem != nil && !key.callers {
+	if r.problem != nil && !key.fromCaller {
 		r.Writer.Header().Set(headerKey, key.text)
 	}
 

@@ -53,8 +53,8 @@ func (a *api) getLayout(r *request) {
 
 	packed, err := a.layouts.of(stored)
 	if err != nil {
-		about := append(r.about(), "chart", stored.Name) // attributes for the log
-		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", about...))
+		attrs := append(r.failureAttrs(), "chart", stored.Name)
+		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", attrs...))
 		return
 	}
 

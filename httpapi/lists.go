@@ -62,22 +62,22 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 			return
 		}
 
-		limit := r.pageOf(q)
+		limit := r.preparePage(q)
 		f := a.find(r, q)
 
-		share := a.newPageShare() // counts the page against the node's memory for answers
-		defer share.end()
+		budget := a.newPageBudget()
+		defer budget.close()
 		// If the request was refused, f is nil, and answer does not call this function.
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
 			next := ""
-			if event, last := kind.encodePage(w, limit, share, f); event != "" {
+			if event, last := kind.encodePage(w, limit, budget, f); event != "" {
 				next = last.String()
 			}
 			w.TextOrNull("next", next)
 			w.Revision(f.Revision())
 			w.EndObject()
-			a.countPage(r, share, len(w.Bytes))
+			a.reserveWholePage(r, budget, len(w.Bytes))
 		})
 	}
 }
@@ -87,9 +87,9 @@ const afterReason = "must be the value of next in the page before; leave it out 
 // listQuery reads the parameters of a list.
 func (r *request) listQuery(values url.Values, kind *listKind) *seatmap.Query {
 	r.refuseEmpty(values)
-	r.strong(values) // only validates the parameter: these lists are always strong reads
+	r.wantsStrong(values) // only validates the parameter: these lists are always strong reads
 
-	const noLimit = 0 // a CSV file has all results; for a page, pageOf sets the default
+	const noLimit = 0 // a CSV file has all results; for a page, preparePage sets the default
 	q := &seatmap.Query{
 		Orders: kind.name == "orders", Buyer: values.Get("buyer"), Reference: values.Get("reference"),
 		Account: r.listedAccount(values), Place: values.Get("seat"), Limit: r.limit(values, noLimit),
@@ -150,9 +150,9 @@ func (r *request) moment(values url.Values, name string) int64 {
 	return millis
 }
 
-// pageOf returns the length of a page, and makes the query ask for an extra row, which shows that there is a next page.
-// It refuses the request if the client accepts neither JSON nor msgpack.
-func (r *request) pageOf(q *seatmap.Query) (limit int) {
+// preparePage returns the length of a page, and makes the query ask for an extra row, which shows that there is a next
+// page. It refuses the request if the client accepts neither JSON nor msgpack.
+func (r *request) preparePage(q *seatmap.Query) (limit int) {
 	if _, acceptable := answersMsgpack(r.Request); !acceptable {
 		r.refuse(&problem{code: codeNotAcceptable})
 	}
@@ -164,15 +164,15 @@ func (r *request) pageOf(q *seatmap.Query) (limit int) {
 	return q.Limit - 1
 }
 
-// found is a list's result in one event, at one revision.
-type found struct {
+// listMatches is a list's result in one event, at one revision.
+type listMatches struct {
 	*seatmap.Records
 	event   string
 	numbers []uint32 // of the matching holds or orders, for Records.Read
 }
 
 // find runs the query on everything that was decided before the request, or refuses the request and returns nil.
-func (a *api) find(r *request, q *seatmap.Query) *found {
+func (a *api) find(r *request, q *seatmap.Query) *listMatches {
 	event := r.event()
 	if r.problem != nil {
 		return nil
@@ -201,10 +201,10 @@ func (a *api) find(r *request, q *seatmap.Query) *found {
 }
 
 // findIn runs the query on an event, or refuses the request and returns nil.
-func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query) *found {
+func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query) *listMatches {
 	records, err := e.Records(ctx)
 	if errors.Is(err, actors.ErrGone) && r.Param("group") != "" { // a deleted event has left its group
-		return &found{}
+		return &listMatches{}
 	}
 	if err != nil {
 		r.refuse(problemOfWait(e, err))
@@ -218,15 +218,15 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 	case err != nil:
 		r.refuse(invalid("after", "is not an order of this event: it "+afterReason))
 	default:
-		return &found{Records: records, event: e.Key(), numbers: numbers}
+		return &listMatches{Records: records, event: e.Key(), numbers: numbers}
 	}
 	return nil
 }
 
-// encodePage writes up to limit results, and stops when the page's share of memory is full. If there are more results,
+// encodePage writes up to limit results, and stops when the page's budget is used up. If there are more results,
 // it returns the event and the id of the last one written. Otherwise the event is "".
 func (kind *listKind) encodePage(
-	w *writer, limit int, share *pageShare, all ...*found,
+	w *writer, limit int, budget *pageBudget, all ...*listMatches,
 ) (event string, last seatmap.ID) {
 	w.BeginArray(kind.name)
 	defer w.EndArray()
@@ -237,7 +237,7 @@ func (kind *listKind) encodePage(
 			limit--
 			// A page always takes its first entry, or the client could never get past a large one.
 			isFirst := event == ""
-			if limit < 0 || (!isFirst && !share.mayGrow(len(w.Bytes))) {
+			if limit < 0 || (!isFirst && !budget.mayGrow(len(w.Bytes))) {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

@@ -261,7 +261,7 @@ func TestCellsAreNoFormulas(t *testing.T) {
 		"": "", "b-81": "b-81", "=1+1": "'=1+1", "+41 44": "'+41 44", "-": "'-", "@a": "'@a", " =1": "' =1",
 		"＝1": "'＝1", "'a": "'a",
 	} {
-		if got := cell(text); got != want {
+		if got := escapeFormula(text); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
 	}

@@ -59,7 +59,7 @@ type liveMap struct {
 // getLive handles GET /v1/events/{event}/live: what changes in a seat map, as server-sent events.
 func (a *api) getLive(r *request) {
 	event := r.event()
-	f := r.follower()
+	f := r.parseFollower()
 	a.checkEventStream(r)
 	if r.problem != nil {
 		return
@@ -81,7 +81,7 @@ func (a *api) getLive(r *request) {
 	}
 	// A buyer with several allotments sees only those that are on sale. That depends on the time, so the client's map
 	// may be out of date although its revision is not.
-	if r.seesWhatSells() {
+	if r.seesOnlyOnSale() {
 		f.hasMap = false
 	}
 
@@ -97,9 +97,9 @@ type follower struct {
 	versions priceVersions // of the prices that it was sent
 }
 
-// follower reads the revision that the client has, from the parameter "after" or the header Last-Event-ID. The header
-// wins, since a browser that reconnects sends the last message's id there, but repeats its original URL.
-func (r *request) follower() (f follower) {
+// parseFollower reads the revision that the client has, from the parameter "after" or the header Last-Event-ID. The
+// header wins, since a browser that reconnects sends the last message's id there, but repeats its original URL.
+func (r *request) parseFollower() (f follower) {
 	values := r.query("after", paramAllotments) // the arguments are the parameters that this route knows
 	name := "after"
 	text := values.Get(name)
@@ -135,7 +135,7 @@ func (a *api) sendLive(r *request, m *liveMap, f follower) {
 		if !a.awaitChange(r, m, state) || !a.mayFollow(r, m, &checked) {
 			break
 		}
-		if r.seesWhatSells() && !slices.Equal(a.readAllotments(r, m.state.Load().view), m.allotments) {
+		if r.seesOnlyOnSale() && !slices.Equal(a.readAllotments(r, m.state.Load().view), m.allotments) {
 			break // a sale has begun: the client reconnects and gets the whole map
 		}
 	}
@@ -173,7 +173,7 @@ func (a *api) mayFollow(r *request, m *liveMap, checked *time.Time) bool {
 	needed := need{route: liveRoute, role: ops.Reader, traits: forBuyers | forPartners, event: m.event}
 	return a.node.Leaderless(a.node.PartitionOf(m.event)) < a.limits.StreamKeepAlive &&
 		a.authorize(&who, needed) == nil &&
-		a.allowAllotments(&who, liveRoute, m.allotments, who.reads) == nil
+		a.allowAllotments(&who, liveRoute, m.allotments, who.maySee) == nil
 }
 
 // follow registers a follower of an event. The messages start from the first follower's view.
@@ -218,13 +218,13 @@ func (l *liveMaps) forget(m *liveMap) {
 func (a *api) runLive(m *liveMap) {
 	defer a.endLive(m)
 
-	sent := time.Now()
-	var late time.Duration // how much longer than planned the last waking took
+	publishedAt := time.Now()
+	var wakeDelay time.Duration // how much longer than planned the last waking took
 	for m.ctx.Err() == nil {
 		// The pause grows with the number of all followers at this node, and when the processors are busy.
-		followers := int(a.classes[classLive].atWork.Load())
+		followers := int(a.classes[classLive].slotsInUse.Load())
 		pause := max(minLivePause, time.Duration(followers)*livePausePerFollower)
-		pause = max(pause, min(lateFactor*late, maxLivePause))
+		pause = max(pause, min(lateFactor*wakeDelay, maxLivePause))
 
 		state := m.state.Load()
 		view, err := a.newestView(m)
@@ -236,14 +236,14 @@ func (a *api) runLive(m *liveMap) {
 		}
 
 		// A new state with the same revision makes the followers send a heartbeat.
-		if view.Revision() > state.view.Revision() || time.Since(sent) >= a.limits.StreamKeepAlive {
-			sent = time.Now()
+		if view.Revision() > state.view.Revision() || time.Since(publishedAt) >= a.limits.StreamKeepAlive {
+			publishedAt = time.Now()
 			groups := 1 + followers/followersAtOnce
 			m.state.Store(state.next(shownTo(view, m.allotments), groups))
 			m.wake(state.changed, pause)
-			late = time.Since(sent) - pause
+			wakeDelay = time.Since(publishedAt) - pause
 		} else {
-			m.rest(pause)
+			m.sleep(pause)
 		}
 	}
 }
@@ -279,11 +279,11 @@ func (a *api) newestView(m *liveMap) (*actors.View, error) {
 func (m *liveMap) wake(signals []chan struct{}, pause time.Duration) {
 	for _, signal := range signals {
 		close(signal)
-		m.rest(pause / time.Duration(len(signals)))
+		m.sleep(pause / time.Duration(len(signals)))
 	}
 }
 
-func (m *liveMap) rest(pause time.Duration) {
+func (m *liveMap) sleep(pause time.Duration) {
 	select {
 	case <-m.ctx.Done():
 	case <-time.After(pause):
@@ -316,51 +316,51 @@ func makeSignals(n int) []chan struct{} {
 // next returns the state for a newer view, with one signal for each group of followers. It keeps the latest messages,
 // as long as they are smaller than the whole map, which takes about one byte per seat.
 func (s *liveState) next(view *actors.View, signals int) *liveState {
-	n := &liveState{view: view, messages: s.messages, since: s.since, changed: makeSignals(signals)}
-	n.versions = s.versions.after(s.view, view)
+	next := &liveState{view: view, messages: s.messages, since: s.since, changed: makeSignals(signals)}
+	next.versions = s.versions.after(s.view, view)
 
 	if view.Revision() == s.view.Revision() {
-		return n
+		return next
 	}
 	if view.Plan().Hash() != s.view.Plan().Hash() { // the event was moved: everybody needs the whole map
-		n.since = view.Revision()
-		n.messages = nil
-		return n
+		next.since = view.Revision()
+		next.messages = nil
+		return next
 	}
 
-	n.messages = append(n.messages, liveMessage{revision: view.Revision(), text: encodeChanges(s.view, view)})
+	next.messages = append(next.messages, liveMessage{revision: view.Revision(), text: encodeChanges(s.view, view)})
 
 	// Drop the oldest messages. For a follower that far behind, the whole map is shorter.
 	length := 0
-	for i, m := range slices.Backward(n.messages) {
+	for i, m := range slices.Backward(next.messages) {
 		length += len(m.text)
 		if length > view.Plan().Seats()+maxBytesBeyondMap {
-			n.since = m.revision
-			n.messages = n.messages[i+1:]
+			next.since = m.revision
+			next.messages = next.messages[i+1:]
 			break
 		}
 	}
-	return n
+	return next
 }
 
 // missedBy returns what a follower still needs, and marks it as sent: the missed messages, the whole map, or else a
 // heartbeat.
 func (s *liveState) missedBy(f *follower, event string) []byte {
-	had := *f
-	now := s.view.Revision()
+	before := *f
+	newest := s.view.Revision()
 	switch {
-	case had.hasMap && had.revision >= now: // it is up to date, or has come from a node that is further ahead
+	case before.hasMap && before.revision >= newest: // it is up to date, or has come from a node that is further ahead
 		return heartbeat
-	case !had.hasMap || had.revision < s.since:
+	case !before.hasMap || before.revision < s.since:
 		f.hasMap = true
-		f.revision = now
+		f.revision = newest
 		return encodeMap(event, s.view)
 	}
 
-	f.revision = now
+	f.revision = newest
 	// Find the oldest message that the follower has missed. There is one, since its revision is below the newest.
 	first := len(s.messages) - 1
-	for first > 0 && s.messages[first-1].revision > had.revision {
+	for first > 0 && s.messages[first-1].revision > before.revision {
 		first--
 	}
 

@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 
 func missingCodes() int {
 	status := 0
-	for _, code := range slices.Sorted(maps.Keys(kinds)) {
+	for _, code := range slices.Sorted(maps.Keys(problemKinds)) {
 		if !seenCodes.codes[code] {
 			fmt.Fprintf(os.Stderr, "no test was answered with problem %s\n", code)
 			status = 1

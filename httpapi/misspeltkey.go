@@ -28,17 +28,17 @@ func resemblesKeyHeader(name string) bool {
 		return false
 	}
 	const maxTypos = 2
-	return shortKeyHeader.MatchString(name) || (len(name) <= maxName && slipsFromKeyStem(name) <= maxTypos)
+	return shortKeyHeader.MatchString(name) || (len(name) <= maxName && typosFromKeyStem(name) <= maxTypos)
 }
 
-// slipsFromKeyStem returns the fewest typos (letters added, left out or replaced) with which "idempoten" occurs
+// typosFromKeyStem returns the fewest typos (letters added, left out or replaced) with which "idempoten" occurs
 // anywhere in a name. It is the usual table of edit distances, in which a match may begin at any letter (P. Sellers,
 // "The theory and computation of evolutionary distances: pattern recognition", J. Algorithms 1(4), 1980).
-func slipsFromKeyStem(name string) int {
+func typosFromKeyStem(name string) int {
 	const stem = "idempoten"
-	var slips [len(stem) + 1]int // slips[i] is the fewest typos with which stem[:i] ends at the current letter
-	for i := range slips {
-		slips[i] = i
+	var typos [len(stem) + 1]int // typos[i] is the fewest typos with which stem[:i] ends at the current letter
+	for i := range typos {
+		typos[i] = i
 	}
 
 	least := len(stem)
@@ -54,11 +54,11 @@ func slipsFromKeyStem(name string) int {
 			if letter != stem[i] {
 				diagonal++
 			}
-			distance := min(diagonal, slips[i]+1, slips[i+1]+1)
-			diagonal = slips[i+1]
-			slips[i+1] = distance
+			distance := min(diagonal, typos[i]+1, typos[i+1]+1)
+			diagonal = typos[i+1]
+			typos[i+1] = distance
 		}
-		least = min(least, slips[len(stem)])
+		least = min(least, typos[len(stem)])
 	}
 	return least
 }

@@ -30,7 +30,7 @@ func (a *api) postMove(r *request) {
 	c.Request.BoxOffice = &seatmap.BoxOfficeRequest{Move: move}
 	key := r.key() // the idempotency key
 	c.Request.Key = key.digest
-	c.Request.CallerKey = key.callers // true if the caller chose the key, and false if this node made it
+	c.Request.CallerKey = key.fromCaller
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if r.problem == nil && a.node.FeatureLevel().Level < feature.KeptCategories {
@@ -48,7 +48,7 @@ func (a *api) postMove(r *request) {
 
 		// This is the retry of a dry run, whose answer lacks the report: the log remembers a dry run's idempotency key,
 		// but not its report. A dry run changes nothing, so it is run again with a new key.
-		c.Request.Key = r.who.digest(madeKey())
+		c.Request.Key = r.who.digest(generateKey())
 		c.Request.CallerKey = false
 		return a.node.MoveEvent(ctx, c)
 	})
@@ -82,20 +82,21 @@ func (a *api) checkCategoryLoss(r *request, event string, move *seatmap.MoveRequ
 }
 
 // readMove reads the body of a move. The last argument of Record names the field that is required.
-func (d *decoder) readMove(q *seatmap.MoveRequest) {
+func (d *decoder) readMove(move *seatmap.MoveRequest) {
 	d.Record(map[string]func(){
-		"chart":   func() { q.Chart = d.chartName() },
-		"prices":  func() { q.Prices = d.prices() },
-		"places":  func() { q.Places = d.renamed() },
-		"rest":    func() { q.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 }, // the second word
-		"dry_run": func() { q.DryRun = d.Boolean() },
+		"chart":   func() { move.Chart = d.chartName() },
+		"prices":  func() { move.Prices = d.prices() },
+		"places":  func() { move.Places = d.placeMapping() },
+		"rest":    func() { move.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 }, // the second word
+		"dry_run": func() { move.DryRun = d.Boolean() },
 
-		"accept_category_loss": func() { q.AcceptCategoryLoss = d.Boolean() },
+		"accept_category_loss": func() { move.AcceptCategoryLoss = d.Boolean() },
 	}, "chart")
 }
 
-// renamed reads {"<place>": "<place in the other chart>", …} and sorts it, so that equal bodies make equal commands.
-func (d *decoder) renamed() (places []seatmap.Swap) {
+// placeMapping reads {"<place>": "<place in the other chart>", …} and sorts it, so that equal bodies make equal
+// commands.
+func (d *decoder) placeMapping() (places []seatmap.Swap) {
 	d.Entries(func(name string) {
 		places = append(places, seatmap.Swap{From: name, To: d.Words(seatmap.MaxLabelChars, notEmpty)})
 	})

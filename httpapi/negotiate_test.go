@@ -116,7 +116,7 @@ func TestIdempotencyKeysArePrintableASCII(t *testing.T) {
 	if got := digest("a").String(); got != "ca978112ca1bbdcafac231b39a23dc4d" {
 		t.Errorf("digest %s", got)
 	}
-	if a, b := madeKey(), madeKey(); a == b || keyReason(a) != "" {
+	if a, b := generateKey(), generateKey(); a == b || keyReason(a) != "" {
 		t.Errorf("made keys %q and %q", a, b)
 	}
 }

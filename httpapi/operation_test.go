@@ -48,8 +48,8 @@ func TestTheContractHasTheOperationsAsTheyAreDeclared(t *testing.T) {
 		for _, word := range doc.Components.Schemas[name].Value.Properties["op"].Value.Enum {
 			words = append(words, word.(string))
 		}
-		if !slices.Equal(words, manyWords()) {
-			t.Errorf("%s has the words %v, want %v", name, words, manyWords())
+		if !slices.Equal(words, batchOpNames()) {
+			t.Errorf("%s has the words %v, want %v", name, words, batchOpNames())
 		}
 	}
 }

@@ -18,18 +18,18 @@ import (
 // batch holds operations that are submitted together to one partition, or a stream's invalid operations. It is reused.
 type batch struct {
 	many     cluster.Many
-	tags     []tag     // one for each command
-	refusals []refusal // these have no command
-	arena    textArena // of the commands' lists
-	chunk    *chunk    // of a stream: the bytes that the commands' texts alias
-	// answerBytes is the size of its large answers: see answerShare.
+	tags     []commandTag // one for each command
+	refusals []refusal    // these have no command
+	arena    textArena    // of the commands' lists
+	chunk    *chunk       // of a stream: the bytes that the commands' texts alias
+	// answerBytes is the size of its large answers: see answerBudget.
 	answerBytes int64
 }
 
-// tag holds the data besides a command that its answer needs.
-type tag struct {
-	id   string     // of a stream: as it was sent
-	seed seatmap.ID // the idempotency key, if the node has generated it; otherwise zero
+// commandTag holds the data besides a command that its answer needs.
+type commandTag struct {
+	id           string     // of a stream: as it was sent
+	generatedKey seatmap.ID // the idempotency key, if the node has generated it; otherwise zero
 
 	badPass *problem // of an expired waiting-room pass; reported only if the log asks for a pass
 }
@@ -62,15 +62,15 @@ func (b *batch) reset() {
 
 // operation is the state of the operation that is being read.
 type operation struct {
-	op     seatmap.Op // 0 = not known yet
-	id     string     // of a stream: as it was sent, so that it can be sent back as it was
-	event  string
-	key    string
-	pass   string
-	body   int    // offset of a body that came before the fields needed to read it; 0 = none
-	read   bool   // the body has been read into a command
-	batch  *batch // has that command; nil = there is none yet
-	number int    // of its command in the batch
+	op            seatmap.Op // 0 = not known yet
+	id            string     // of a stream: as it was sent, so that it can be sent back as it was
+	event         string
+	key           string
+	pass          string
+	skippedBodyAt int    // offset of a body that came before the fields needed to read it; 0 = none
+	hasCommand    bool   // the body has been read into a command
+	batch         *batch // has that command; nil = there is none yet
+	commandIndex  int    // of its command in the batch
 
 	badPass *problem // as in tag
 }
@@ -78,148 +78,148 @@ type operation struct {
 // operationReader reads operations in place, one after the other, and groups them by the partitions of their events. It
 // serves batches and streams.
 type operationReader struct {
-	a     *api
-	d     decoder
-	who   identity
-	route string
-	ids   bool          // every operation has an id, as in a stream
-	spare func() *batch // returns an empty batch
+	a           *api
+	d           decoder
+	who         identity
+	route       string
+	requiresIDs bool          // every operation has an id, as in a stream
+	newBatch    func() *batch // returns an empty batch
 	// filling are the batches that are being filled, by partition; nil = none.
 	filling []*batch
 
-	current operation // the operation that is being read
-	missing string    // set if the body names an id that cannot exist: the code of its "not found" problem
-	nanos   int64     // the time in the next new hold's id, Unix ns; it rises by one for each id
-	// base is the batch's key, for operations without their own; number is the operation's index.
-	base   string
-	number int
-	errors []fieldError // reused memory for one operation's errors
+	current       operation // the operation that is being read
+	unknownIDCode string    // set if the body names an id that cannot exist: the code of its "not found" problem
+	nextIDNanos   int64     // the time in the next new hold's id, Unix ns; it rises by one for each id
+	// An operation without an idempotency key derives one from batchKey and its index in the batch.
+	batchKey     string
+	index        int
+	errorsBuffer []fieldError // reused memory for one operation's errors
 }
 
 // next reads one operation into its partition's batch, or returns its problem. After malformed input no further
 // operation can be read, so the caller must check the decoder for that.
-func (g *operationReader) next() *problem {
+func (rd *operationReader) next() *problem {
 	// An operation's errors are its own. The errors of the batch around it are set aside meanwhile.
-	d := &g.d
+	d := &rd.d
 	outerErrors := d.Errors
 	outerScope := d.Enter()
-	d.Errors = g.errors[:0]
-	g.current = operation{}
-	g.missing = ""
+	d.Errors = rd.errorsBuffer[:0]
+	rd.current = operation{}
+	rd.unknownIDCode = ""
 
 	d.Peek() // past white space
 	start := d.Mark()
-	g.envelope()
+	rd.readEnvelope()
 
-	p := g.refusal()
+	p := rd.formProblem()
 	if p == nil {
-		p = g.allowed()
+		p = rd.checkSender()
 	}
 	if p != nil {
-		g.drop()
+		rd.dropCommand()
 
 		// At MaxErrors the decoder has stopped within the operation. A second pass finds its id and its end.
 		if d.Malformed() == "" && len(d.Errors) >= body.MaxErrors {
 			d.Rewind(start)
 			d.Errors = d.Errors[:0]
-			d.Entries(g.onlyID)
+			d.Entries(rd.readOnlyID)
 		}
 	} else {
-		g.complete()
+		rd.completeCommand()
 	}
 
-	g.errors = d.Errors
+	rd.errorsBuffer = d.Errors
 	d.Errors = outerErrors
 	d.Scope = outerScope
 	return p
 }
 
-// envelope reads the fields around the operation's body. It reads the body once op and event are known.
-func (g *operationReader) envelope() {
-	d := &g.d
+// readEnvelope reads the fields around the operation's body. It reads the body once op and event are known.
+func (rd *operationReader) readEnvelope() {
+	d := &rd.d
 	if t := d.Peek(); t != body.TokenObject && t != body.TokenBad {
 		d.RejectAt("operation", "must be an object")
 		d.Skip()
 		return
 	}
 
-	if !d.Object(g.field) || d.Stopped() {
+	if !d.Object(rd.readField) || d.Stopped() {
 		return
 	}
 
-	if g.ids {
-		d.Required("id", g.current.id != "")
+	if rd.requiresIDs {
+		d.Required("id", rd.current.id != "")
 	}
-	d.Required("op", g.current.op != 0)
-	d.Required("event", g.current.event != "")
-	d.Required("body", g.current.read || g.current.body != 0)
+	d.Required("op", rd.current.op != 0)
+	d.Required("event", rd.current.event != "")
+	d.Required("body", rd.current.hasCommand || rd.current.skippedBodyAt != 0)
 
 	// A body that came before op or event was skipped, and is read now.
-	if g.current.body == 0 || g.current.op == 0 || g.current.event == "" {
+	if rd.current.skippedBodyAt == 0 || rd.current.op == 0 || rd.current.event == "" {
 		return
 	}
 	end := d.Mark()
-	d.Rewind(g.current.body)
-	g.body()
+	d.Rewind(rd.current.skippedBodyAt)
+	rd.readBody()
 	if !d.Stopped() {
 		d.Rewind(end)
 	}
 }
 
-// refusal returns the problem of an operation whose form is invalid.
-func (g *operationReader) refusal() *problem {
+// formProblem returns the problem of an operation whose form is invalid.
+func (rd *operationReader) formProblem() *problem {
 	switch {
-	case g.d.Malformed() != "":
-		return malformed(g.d.Malformed())
-	case len(g.d.Errors) > 0:
-		return &problem{code: codeInvalid, errors: append([]fieldError(nil), g.d.Errors...)}
-	case g.missing != "":
-		return &problem{code: g.missing}
+	case rd.d.Malformed() != "":
+		return malformed(rd.d.Malformed())
+	case len(rd.d.Errors) > 0:
+		return &problem{code: codeInvalid, errors: append([]fieldError(nil), rd.d.Errors...)}
+	case rd.unknownIDCode != "":
+		return &problem{code: rd.unknownIDCode}
 	}
 	return nil
 }
 
-// allowed returns the problem of an operation that the sender of the batch or stream may not send. It also refuses an
-// operation that some member cannot read yet, which would otherwise fail the operations beside it.
-func (g *operationReader) allowed() *problem {
-	o := &g.current
-	c := &o.batch.many.Commands[o.number]
+// checkSender returns the problem of an operation that the sender of the batch or stream may not send. It also refuses
+// an operation that some member cannot read yet, which would otherwise fail the operations beside it.
+func (rd *operationReader) checkSender() *problem {
+	o := &rd.current
+	c := &o.batch.many.Commands[o.commandIndex]
 
 	// Of the route's traits, only forPartners is kept: a batch or stream never accepts buyer tokens, even if the
 	// operation's own route does. Traits are flags of a route, such as the kinds of callers that it accepts.
 	declared := &ops.Operations[o.op]
-	needed := need{route: g.route, role: declared.Role, traits: traitsOf(declared) & forPartners, event: o.event}
-	if p := g.a.authorize(&g.who, needed); p != nil {
+	needed := need{route: rd.route, role: declared.Role, traits: traitsOf(declared) & forPartners, event: o.event}
+	if p := rd.a.authorize(&rd.who, needed); p != nil {
 		return p
 	}
 
-	keyed := o.key != "" || g.base != ""
+	keyed := o.key != "" || rd.batchKey != ""
 	pass := func(string) (string, bool) { return o.pass, o.pass != "" } // the waiting-room pass, for any event
 	var p *problem
-	p, o.badPass = g.a.check(&g.who, g.route, c, keyed, pass)
+	p, o.badPass = rd.a.check(&rd.who, rd.route, c, keyed, pass)
 	if p != nil {
 		return p
 	}
 
 	const noRequestID = "" // a stream's request id would not identify the operation
-	g.a.nameCaller(&g.who, noRequestID, c)
-	if err := g.a.node.Permits(c); err != nil {
+	rd.a.nameCaller(&rd.who, noRequestID, c)
+	if err := rd.a.node.Permits(c); err != nil {
 		return problemOfError(err, timeoutNoLeader)
 	}
 	return nil
 }
 
-// field reads one field of an operation, and reports whether name is known.
-func (g *operationReader) field(name string) bool {
-	d := &g.d
+// readField reads one field of an operation, and reports whether name is known.
+func (rd *operationReader) readField(name string) bool {
+	d := &rd.d
 	switch name {
 	case "id":
-		if !g.ids {
+		if !rd.requiresIDs {
 			return false
 		}
-		g.id()
+		rd.readID()
 	case "op":
-		g.word()
+		rd.readOp()
 	case "event":
 		if d.Want(body.TokenText, "must be a string") {
 			text := d.Text()
@@ -227,28 +227,28 @@ func (g *operationReader) field(name string) bool {
 				d.Reject(reason)
 				return true
 			}
-			g.current.event = text
+			rd.current.event = text
 		}
 	case "key":
 		if !d.Null() && d.Want(body.TokenText, "must be a string") {
-			g.current.key = d.Text()
-			if keyReason(g.current.key) != "" && d.Malformed() == "" {
-				d.Reject(keyReason(g.current.key))
+			rd.current.key = d.Text()
+			if keyReason(rd.current.key) != "" && d.Malformed() == "" {
+				d.Reject(keyReason(rd.current.key))
 			}
 		}
 	case "pass":
 		if !d.Null() {
-			g.current.pass = d.Line(maxTokenText, emptyOK)
+			rd.current.pass = d.Line(maxTokenText, emptyOK)
 		}
 	case "body":
-		if g.current.op != 0 && g.current.event != "" {
-			g.body()
+		if rd.current.op != 0 && rd.current.event != "" {
+			rd.readBody()
 			return true
 		}
 
-		// The op says how to read the body, and the event says into which batch. So envelope comes back to it.
+		// The op says how to read the body, and the event says into which batch. So readEnvelope comes back to it.
 		d.Peek() // past white space
-		g.current.body = d.Mark()
+		rd.current.skippedBodyAt = d.Mark()
 		d.Skip()
 	default:
 		return d.Unknown("op event key pass body") // returns false; the refusal uses these names to suggest a field
@@ -256,19 +256,21 @@ func (g *operationReader) field(name string) bool {
 	return true
 }
 
-// onlyID reads the id of an operation that is refused, and skips its other fields.
-func (g *operationReader) onlyID(name string) {
-	if name == "id" && g.ids && g.current.id == "" {
-		g.id()
+// readOnlyID reads the id of an operation that is refused, and skips its other fields.
+func (rd *operationReader) readOnlyID(name string) {
+	if name == "id" && rd.requiresIDs && rd.current.id == "" {
+		rd.readID()
 	} else {
-		g.d.Skip()
+		rd.d.Skip()
 	}
-	g.d.Errors = g.d.Errors[:0] // the refusal has its own copy of the errors, and new ones would stop the decoder again
+
+	// The refusal has its own copy of the errors, and new ones would stop the decoder again.
+	rd.d.Errors = rd.d.Errors[:0]
 }
 
-// id reads a string or number and keeps it as it was sent.
-func (g *operationReader) id() {
-	d := &g.d
+// readID reads a string or number and keeps it as it was sent.
+func (rd *operationReader) readID() {
+	d := &rd.d
 	kind := d.Peek()
 	from := d.Mark()
 	switch kind {
@@ -285,15 +287,15 @@ func (g *operationReader) id() {
 	}
 
 	if id := d.Since(from); len(id) <= maxStreamID {
-		g.current.id = id
+		rd.current.id = id
 	} else {
 		d.Reject("must have at most 64 bytes")
 	}
 }
 
-// word reads the field op.
-func (g *operationReader) word() {
-	d := &g.d
+// readOp reads the field op.
+func (rd *operationReader) readOp() {
+	d := &rd.d
 	if !d.Want(body.TokenText, "must be a string") {
 		return
 	}
@@ -301,18 +303,18 @@ func (g *operationReader) word() {
 	word := d.Text()
 	for o := range manyBodies {
 		if manyBodies[o] != nil && seatmap.Op(o).String() == word {
-			g.current.op = seatmap.Op(o)
+			rd.current.op = seatmap.Op(o)
 			return
 		}
 	}
 
 	if d.Malformed() == "" {
-		d.Reject("must be one of " + strings.Join(manyWords(), ", "))
+		d.Reject("must be one of " + strings.Join(batchOpNames(), ", "))
 	}
 }
 
-// manyWords returns the names of all operations that a batch or stream accepts. Those have a reader in manyBodies.
-func manyWords() (words []string) {
+// batchOpNames returns the names of all operations that a batch or stream accepts. Those have a reader in manyBodies.
+func batchOpNames() (words []string) {
 	for o := range manyBodies {
 		if manyBodies[o] != nil {
 			words = append(words, seatmap.Op(o).String())
@@ -321,80 +323,80 @@ func manyWords() (words []string) {
 	return words
 }
 
-// body reads the body into a command of the batch that the event belongs to. Its fields are named as on the operation's
-// own route.
-func (g *operationReader) body() {
-	d := &g.d
-	o := &g.current
-	if o.read { // a duplicate field, which is already refused
+// readBody reads the body into a command of the batch that the event belongs to. Its fields are named as on the
+// operation's own route.
+func (rd *operationReader) readBody() {
+	d := &rd.d
+	o := &rd.current
+	if o.hasCommand { // a duplicate field, which is already refused
 		return
 	}
-	o.read = true
+	o.hasCommand = true
 
-	o.batch = g.batch(o.event)
+	o.batch = rd.batchOf(o.event)
 	d.arena = &o.batch.arena
 	c := o.batch.add()
-	o.number = len(o.batch.many.Commands) - 1
+	o.commandIndex = len(o.batch.many.Commands) - 1
 	c.Kind = command.KindEvent
 	c.Event = o.event
 	c.Request.Op = o.op
 
 	outer := d.Enter()
-	g.missing = d.operation(&c.Request, manyBodies[o.op])
+	rd.unknownIDCode = d.operation(&c.Request, manyBodies[o.op])
 	d.Scope = outer
 }
 
-// batch returns the open batch of the event's partition.
-func (g *operationReader) batch(event string) *batch {
-	p := int(g.a.node.PartitionOf(event))
-	for p >= len(g.filling) {
-		g.filling = append(g.filling, nil)
+// batchOf returns the open batch of the event's partition.
+func (rd *operationReader) batchOf(event string) *batch {
+	p := int(rd.a.node.PartitionOf(event))
+	for p >= len(rd.filling) {
+		rd.filling = append(rd.filling, nil)
 	}
 
-	if g.filling[p] == nil {
-		g.filling[p] = g.spare()
+	if rd.filling[p] == nil {
+		rd.filling[p] = rd.newBatch()
 	}
-	return g.filling[p]
+	return rd.filling[p]
 }
 
-// drop removes a refused operation from its batch.
-func (g *operationReader) drop() {
-	if b := g.current.batch; b != nil {
-		b.many.Commands = b.many.Commands[:g.current.number]
+// dropCommand removes a refused operation from its batch.
+func (rd *operationReader) dropCommand() {
+	if b := rd.current.batch; b != nil {
+		b.many.Commands = b.many.Commands[:rd.current.commandIndex]
 	}
 }
 
-// complete adds the command's key, its fingerprint, and the id of a new hold.
-func (g *operationReader) complete() {
-	o := &g.current
-	c := &o.batch.many.Commands[o.number]
+// completeCommand adds the command's key, its fingerprint, and the id of a new hold.
+func (rd *operationReader) completeCommand() {
+	o := &rd.current
+	c := &o.batch.many.Commands[o.commandIndex]
 	r := &c.Request
-	t := tag{id: o.id, badPass: o.badPass}
+	t := commandTag{id: o.id, badPass: o.badPass}
 
 	// The part that a split takes out of a hold or order needs an id of its own.
 	if ops.Operations[r.Op].Splits {
-		r.WithBoxOffice().Into = holdIDAt(g.nanos)
-		g.nanos++
+		r.WithBoxOffice().Into = holdIDAt(rd.nextIDNanos)
+		rd.nextIDNanos++
 	}
 
 	if !r.Op.ReadOnly() {
 		switch {
 		case o.key != "":
-			r.Key = g.who.digest(o.key)
+			r.Key = rd.who.digest(o.key)
 			r.CallerKey = true
-		case g.base != "":
-			r.Key = g.who.digestOfIndex(g.base, g.number)
+		case rd.batchKey != "":
+			r.Key = rd.who.digestOfIndex(rd.batchKey, rd.index)
 			r.CallerKey = true
 		default:
-			t.seed = keySeed()
-			r.Key = g.who.digestOfSeed(t.seed)
+			t.generatedKey = keySeed()
+			r.Key = rd.who.digestOfSeed(t.generatedKey)
 		}
 		r.Fingerprint = command.Fingerprint(c)
 	}
 
 	if ops.Operations[r.Op].MakesID() {
-		r.ID = holdIDAt(g.nanos)
-		g.nanos++
+		r.ID = holdIDAt(rd.nextIDNanos)
+		rd.nextIDNanos++
 	}
 
 	o.batch.tags = append(o.batch.tags, t)

@@ -45,7 +45,7 @@ func (a *api) refusePages(c *gin.Context) {
 		refuseUnread(c, &problem{code: codeCrossOrigin, detail: advice})
 	case !strings.HasPrefix(credentialOf(c.Request), access.BuyerPrefix): // admitPage checks a buyer token later
 		a.countRefusedRequest(&request{Context: c, problem: &problem{code: codeCrossOrigin}})
-		refuseUnread(c, &problem{code: codeCrossOrigin, detail: kinds[codeCrossOrigin].detail +
+		refuseUnread(c, &problem{code: codeCrossOrigin, detail: problemKinds[codeCrossOrigin].detail +
 			" Pages send a buyer token, from an origin that the token's key lists."})
 	}
 }
@@ -130,8 +130,8 @@ func allowRequests(c *gin.Context, methods, headers string) {
 	sendNothing(c)
 }
 
-// preflight answers a CORS preflight for a room's route. It returns false for other requests.
-func preflight(c *gin.Context) bool {
+// preflightForVisitors answers a CORS preflight for a room's route. It returns false for other requests.
+func preflightForVisitors(c *gin.Context) bool {
 	r := c.Request
 	if r.Method != http.MethodOptions || !visitorsPaths.MatchString(r.URL.Path) {
 		return false

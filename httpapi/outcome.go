@@ -28,8 +28,8 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 
 	a.recordDecision(c.Event, &c.Request, &b.many.Results[i])
 	ans := &b.many.Results[i].Answer
-	// A replay is reported only for the caller's own key. With a generated key (t.seed), only the node can have retried.
-	replayed := ans.Replayed && t.seed.IsZero()
+	// A replay is reported only for the caller's own key. With a generated key, only the node can have retried.
+	replayed := ans.Replayed && t.generatedKey.IsZero()
 
 	if ans.Code != seatmap.CodeOK {
 		p := problemOf(&b.many.Results[i])
@@ -37,7 +37,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 		a.explain(&p, c.Event)
 		a.countRefusedOperation(c.Request.Op, c.Event, &p)
 
-		status := beginOutcome(w, t.id, kinds[p.code].status, replayed)
+		status := beginOutcome(w, t.id, problemKinds[p.code].status, replayed)
 		if ans.Code != seatmap.CodeUnknownEvent {
 			w.Revision(ans.Revision)
 		}
@@ -61,7 +61,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 }
 
 // failedOutcome writes the answer for an error of the cluster.
-func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) int {
+func (a *api) failedOutcome(w *writer, t *commandTag, c *command.Command, err error) int {
 	isWrite := !c.Request.Op.ReadOnly()
 	p := a.failed(err, isWrite, "an operation failed", "op", c.Request.Op, "event", c.Event)
 	if errors.Is(err, cluster.ErrAnswerDropped) {
@@ -70,9 +70,9 @@ func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) in
 	a.countRefusedOperation(c.Request.Op, c.Event, p)
 
 	const replayed = false
-	status := beginOutcome(w, t.id, kinds[p.code].status, replayed)
-	if !t.seed.IsZero() && p.code == codeOutcomeUnknown {
-		w.Raw("key", seatmap.IDTextLength, t.seed.AppendText) // the generated key, for a safe retry
+	status := beginOutcome(w, t.id, problemKinds[p.code].status, replayed)
+	if !t.generatedKey.IsZero() && p.code == codeOutcomeUnknown {
+		w.Raw("key", seatmap.IDTextLength, t.generatedKey.AppendText) // the generated key, for a safe retry
 	}
 	w.ObjectValue("body")
 	p.encode(w)
@@ -84,7 +84,7 @@ func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) in
 func (a *api) refusedOutcome(w *writer, r *refusal) int {
 	a.countRefusedOperation(r.op, r.event, r.problem)
 	const replayed = false
-	status := beginOutcome(w, r.id, kinds[r.problem.code].status, replayed)
+	status := beginOutcome(w, r.id, problemKinds[r.problem.code].status, replayed)
 	w.ObjectValue("body")
 	r.problem.encode(w)
 	w.EndObject()

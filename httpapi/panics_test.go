@@ -33,10 +33,10 @@ func TestAJoinThatPanicsIsAnsweredAndCanBeSentAgain(t *testing.T) {
 		<-j.done
 		return j
 	}
-	if j := send(); j.wrong == nil || j.wrong.code != codeInternal {
+	if j := send(); j.problem == nil || j.problem.code != codeInternal {
 		t.Errorf("%+v", j)
 	}
-	if j := send(); j.wrong != nil || j.number != 7 {
+	if j := send(); j.problem != nil || j.number != 7 {
 		t.Errorf("the second time: %+v", j)
 	}
 }

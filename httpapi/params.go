@@ -19,11 +19,11 @@ import (
 // generates keys and the ids of holds.
 
 // event returns the event's key in the path.
-func (r *request) event() string { return r.name("event", eventKeyReason) }
+func (r *request) event() string { return r.pathName("event", eventKeyReason) }
 
-// name returns the name that a parameter of the path has. It refuses the request if reasonOf returns why that name is
-// invalid.
-func (r *request) name(param string, reasonOf func(string) string) string {
+// pathName returns the name that a parameter of the path has. It refuses the request if reasonOf returns why that name
+// is invalid.
+func (r *request) pathName(param string, reasonOf func(string) string) string {
 	name := r.Param(param)
 	if reason := reasonOf(name); reason != "" {
 		r.refuse(invalid(param, reason))
@@ -31,10 +31,10 @@ func (r *request) name(param string, reasonOf func(string) string) string {
 	return name
 }
 
-// newName returns the name of a resource that may be new. It refuses names that clients and proxies remove from a path,
-// however they are escaped (RFC 3986, 5.2.4). Existing resources with such names are still served.
-func (r *request) newName(param string, reasonOf func(string) string) string {
-	name := r.name(param, reasonOf)
+// newPathName returns the name of a resource that may be new. It refuses names that clients and proxies remove from a
+// path, however they are escaped (RFC 3986, 5.2.4). Existing resources with such names are still served.
+func (r *request) newPathName(param string, reasonOf func(string) string) string {
+	name := r.pathName(param, reasonOf)
 	if dotSegment(name) {
 		r.refuse(invalid(param, dotReason))
 	}
@@ -108,39 +108,40 @@ func (r *request) query(known ...string) url.Values {
 		return nil
 	}
 
-	var wrong []fieldError
+	var fieldErrs []fieldError
 	for name, given := range values {
 		if !slices.Contains(known, name) {
-			wrong = append(wrong, fieldError{Field: name, Reason: "is not a known parameter" + body.Hint(name, known)})
+			reason := "is not a known parameter" + body.Hint(name, known)
+			fieldErrs = append(fieldErrs, fieldError{Field: name, Reason: reason})
 		} else if len(given) != 1 {
-			wrong = append(wrong, fieldError{Field: name, Reason: "must be given once"})
+			fieldErrs = append(fieldErrs, fieldError{Field: name, Reason: "must be given once"})
 		}
-		if len(wrong) == body.MaxErrors {
+		if len(fieldErrs) == body.MaxErrors {
 			break
 		}
 	}
 
-	if len(wrong) > 0 {
-		slices.SortFunc(wrong, func(x, y fieldError) int { return strings.Compare(x.Field, y.Field) })
-		r.refuse(&problem{code: codeInvalid, errors: wrong})
+	if len(fieldErrs) > 0 {
+		slices.SortFunc(fieldErrs, func(x, y fieldError) int { return strings.Compare(x.Field, y.Field) })
+		r.refuse(&problem{code: codeInvalid, errors: fieldErrs})
 	}
 	return values
 }
 
 // freshness is how current a reader needs a view or decision to be.
 type freshness struct {
-	strong   bool // the read must see everything that was decided before it
-	atLeast  bool // revision is set; even 0 means that the caller has seen the event
-	revision uint64
+	strong      bool // the read must see everything that was decided before it
+	hasRevision bool // revision is set; even 0 means that the caller has seen the event
+	revision    uint64
 }
 
 // freshness reads the parameters consistency and min_revision. further lists the other parameters that are allowed.
 func (r *request) freshness(further ...string) (f freshness) {
 	values := r.query(append(further, "consistency", "min_revision")...)
-	f.strong = r.strong(values)
+	f.strong = r.wantsStrong(values)
 
-	f.atLeast = values.Has("min_revision")
-	if f.atLeast {
+	f.hasRevision = values.Has("min_revision")
+	if f.hasRevision {
 		var err error
 		// With 63 bits, the revision also fits into an int64.
 		if f.revision, err = strconv.ParseUint(values.Get("min_revision"), 10, 63); err != nil {
@@ -150,8 +151,8 @@ func (r *request) freshness(further ...string) (f freshness) {
 	return f
 }
 
-// strong reports whether the query has consistency=strong. It refuses the request for any other value.
-func (r *request) strong(values url.Values) bool {
+// wantsStrong reports whether the query has consistency=strong. It refuses the request for any other value.
+func (r *request) wantsStrong(values url.Values) bool {
 	strong := values.Has("consistency")
 	if strong && values.Get("consistency") != "strong" {
 		r.refuse(invalid("consistency", "must be strong, or left out"))
@@ -164,33 +165,34 @@ const (
 	headerReplayed = "Idempotent-Replayed"
 )
 
-// callKey is the idempotency key of one request: its text, which the caller knows or can be sent, and its digest.
-type callKey struct {
+// idempotencyKey is the idempotency key of one request: its text, which the caller knows or can be sent, and its
+// digest.
+type idempotencyKey struct {
 	text   string
 	digest seatmap.Key
-	// callers is true if the caller chose the key.
-	callers bool
+	// fromCaller is true if the caller chose the key.
+	fromCaller bool
 }
 
 // key reads or generates the request's idempotency key. A generated key is also text, so that a caller who gets it with
 // a 504 can retry with it.
-func (r *request) key() callKey {
+func (r *request) key() idempotencyKey {
 	given, ok := r.Request.Header[headerKey]
 	if !ok {
 		r.refuseMisspeltKey()
-		text := madeKey()
-		return callKey{text: text, digest: r.who.digest(text)}
+		text := generateKey()
+		return idempotencyKey{text: text, digest: r.who.digest(text)}
 	}
 
 	if len(given) != 1 {
 		r.refuse(invalid(headerKey, "must be sent once"))
-		return callKey{}
+		return idempotencyKey{}
 	}
 	if reason := keyReason(given[0]); reason != "" {
 		r.refuse(invalid(headerKey, reason))
 	}
 
-	return callKey{text: given[0], digest: r.who.digest(given[0]), callers: true}
+	return idempotencyKey{text: given[0], digest: r.who.digest(given[0]), fromCaller: true}
 }
 
 // keyReason returns why an idempotency key is invalid, or "".
@@ -217,8 +219,8 @@ func (who *identity) digest(text string) seatmap.Key {
 // digest returns the digest of a key without an account.
 func digest(text string) seatmap.Key { return new(identity).digest(text) }
 
-// madeKey returns 128 random bits as text.
-func madeKey() string { return keySeed().String() }
+// generateKey returns 128 random bits as text.
+func generateKey() string { return keySeed().String() }
 
 // keySeed returns the bits of a generated key. The runtime's ChaCha8 is unpredictable and needs no system call.
 func keySeed() (id seatmap.ID) {
@@ -234,10 +236,10 @@ func (who *identity) digestOfSeed(seed seatmap.ID) seatmap.Key {
 	return who.digest(string(seed.AppendText(text[:0])))
 }
 
-// digestOfIndex derives the key of one operation in a batch from the batch's key (base) and the operation's index
-// (number). It cannot collide with a caller's key, which has no zero byte.
-func (who *identity) digestOfIndex(base string, number int) seatmap.Key {
-	return who.digest(base + "\x00" + strconv.Itoa(number))
+// digestOfIndex derives the key of one operation in a batch from the batch's key and the operation's index.
+// It cannot collide with a caller's key, which has no zero byte.
+func (who *identity) digestOfIndex(batchKey string, index int) seatmap.Key {
+	return who.digest(batchKey + "\x00" + strconv.Itoa(index))
 }
 
 // nowNanos returns the cluster's time for the id of a hold. The machine's clock supplies the finer digits.

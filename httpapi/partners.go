@@ -46,8 +46,11 @@ func reachesUsedTickets(r *seatmap.Request) bool {
 
 // shows reports whether the reader may see a change of an event. A partner sees the changes of its own account, and
 // those of the event itself.
-func (f *changeReader) shows(event string, c *seatmap.Change) bool {
-	return f.allowed(event) && (f.partner == "" || c.Account == f.partner || strings.HasPrefix(typeOfChange(c), "event."))
+func (reader *changeReader) shows(event string, c *seatmap.Change) bool {
+	if !reader.allowsEvent(event) {
+		return false
+	}
+	return reader.partner == "" || c.Account == reader.partner || strings.HasPrefix(typeOfChange(c), "event.")
 }
 
 // buyerName returns the name under which limits count the buyer of a token: "account/buyer". So buyers of the same name

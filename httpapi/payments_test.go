@@ -18,7 +18,7 @@ func TestOnlyAFinalRefusalGivesAPaymentBack(t *testing.T) {
 		final[code.String()] = !code.LeavesKeyFree(seatmap.OpSale, feature.Newest) &&
 			!code.LeavesKeyFree(seatmap.OpConfirm, feature.Newest)
 	}
-	for code, k := range kinds {
+	for code, k := range problemKinds {
 		if k.payment == "-" {
 			continue
 		}

@@ -32,8 +32,8 @@ type pipeline struct {
 // workers pools coroutines, so that a request rarely needs a new stack.
 var workers = make(chan *worker, 1_024)
 
-// manies pools batches, which have the type cluster.Many, with their memory.
-var manies = sync.Pool{New: func() any { return &cluster.Many{} }}
+// batchPool pools batches, which have the type cluster.Many, with their memory.
+var batchPool = sync.Pool{New: func() any { return &cluster.Many{} }}
 
 // worker runs handlers, one after the other, in a coroutine.
 type worker struct {
@@ -47,8 +47,8 @@ type worker struct {
 	yield func(answered bool) bool
 
 	// The position of the command that the handler waits for.
-	batch  *cluster.Many
-	number int
+	batch        *cluster.Many
+	commandIndex int
 }
 
 // ServeTogether serves requests that arrived together, and returns how many of them, from the first on, it has served.
@@ -63,7 +63,7 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 	defer p.end()
 
 	for i, x := range requests {
-		if _, isSale := sells(x.Request); !isSale {
+		if _, isSale := saleEvent(x.Request); !isSale {
 			p.decide() // any other request, such as a read, must see the effects of the earlier ones
 		}
 		p.serve(x)
@@ -91,11 +91,11 @@ func (p *pipeline) servesAgain(status int) bool {
 // isServedAgain reports whether a request's problem will never reach the client.
 func (r *request) isServedAgain() bool {
 	w, together := http1.AttachedTo(r.Request.Context()).(*worker)
-	return together && w.pipeline.servesAgain(kinds[r.problem.code].status)
+	return together && w.pipeline.servesAgain(problemKinds[r.problem.code].status)
 }
 
-// sells reports whether a request only submits one command about an event's hold or order, and returns that event.
-func sells(r *http.Request) (event string, isSale bool) {
+// saleEvent reports whether a request only submits one command about an event's hold or order, and returns that event.
+func saleEvent(r *http.Request) (event string, isSale bool) {
 	path, ofEvent := strings.CutPrefix(r.URL.Path, "/v1/events/")
 	event, rest, _ := strings.Cut(path, "/")
 	what, _, _ := strings.Cut(rest, "/")
@@ -105,7 +105,7 @@ func sells(r *http.Request) (event string, isSale bool) {
 // Group implements the Group of http1.Together: sales in one partition are submitted together, also if they come on
 // different connections.
 func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
-	event, isSale := sells(r)
+	event, isSale := saleEvent(r)
 
 	// A handler in a group must wait for nothing but its command, or it would hold the others up. So a request stays
 	// alone while a node that has just started does not know the API keys, or if its credential is not an API key.
@@ -117,7 +117,7 @@ func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
 	}
 
 	// A request without an idempotency key can be refused without the log, but only if it is submitted alone.
-	if first(r.Header, headerKey) == "" {
+	if firstHeader(r.Header, headerKey) == "" {
 		return 0, false
 	}
 	return h.api.node.PartitionOf(event), true
@@ -193,7 +193,7 @@ func (p *pipeline) end() {
 		clear(many.Results)
 		many.Commands = many.Commands[:0]
 		many.Done = nil
-		manies.Put(many)
+		batchPool.Put(many)
 	}
 }
 
@@ -213,7 +213,7 @@ func (a *api) submit(ctx context.Context, c *command.Command) (*command.Result, 
 	if !w.yield(false) { // false: it has not answered yet
 		return nil, cluster.ErrOutcomeUnknown // another handler panicked
 	}
-	return &w.batch.Results[w.number], w.batch.Errs[w.number]
+	return &w.batch.Results[w.commandIndex], w.batch.Errs[w.commandIndex]
 }
 
 // add puts a command into the batch of its partition.
@@ -226,13 +226,13 @@ func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 
 	many := p.filling[part]
 	if many == nil {
-		many = manies.Get().(*cluster.Many)
+		many = batchPool.Get().(*cluster.Many)
 		many.Deadline = time.Now().Add(a.limits.RequestTimeout)
 		p.filling[part] = many
 	}
 
 	w.batch = many
-	w.number = len(many.Commands)
+	w.commandIndex = len(many.Commands)
 	many.Commands = append(many.Commands, *c)
 }
 

@@ -19,8 +19,8 @@ import (
 )
 
 // A problem is the API's answer to a request that was refused or has failed. This file writes problems, and makes them
-// from the errors of the cluster and from the refusals of seat maps and waiting rooms. The table kinds (codes.go) has
-// each code's status and default texts.
+// from the errors of the cluster and from the refusals of seat maps and waiting rooms. The table problemKinds
+// (codes.go) has each code's status and default texts.
 
 // problemType is the stable stem of every problem's type.
 const problemType = "urn:parterre:problem:"
@@ -55,14 +55,14 @@ func malformed(why string) *problem {
 }
 
 // retryAfter returns the seconds for Retry-After, or 0 to omit it.
-func (p *problem) retryAfter() int { return cmp.Or(p.retrySeconds, kinds[p.code].retrySeconds) }
+func (p *problem) retryAfter() int { return cmp.Or(p.retrySeconds, problemKinds[p.code].retrySeconds) }
 
 // encode writes the problem of an operation in a batch or stream.
 func (p *problem) encode(w *writer) { p.encodeFor(w, "") }
 
 // encodeFor writes the problem of the request with that id.
 func (p *problem) encodeFor(w *writer, requestID string) {
-	k := kinds[p.code]
+	k := problemKinds[p.code]
 	w.BeginObject()
 	w.Text("type", problemType+p.code)
 	w.Text("title", k.title)
@@ -127,8 +127,8 @@ func problemOfError(err error, write bool) *problem {
 			"This operation needs feature level %d, and the cluster is at %d: %s. Nothing was changed.",
 			level.Need, level.Have, level.Waits)}
 	}
-	if wrong := (*access.Error)(nil); errors.As(err, &wrong) {
-		return invalid(wrong.Field, wrong.Reason)
+	if keyErr := (*access.Error)(nil); errors.As(err, &keyErr) {
+		return invalid(keyErr.Field, keyErr.Reason)
 	}
 	if member := (*cluster.MemberError)(nil); errors.As(err, &member) {
 		return problemOfMember(member)
@@ -171,11 +171,11 @@ func problemOfMember(e *cluster.MemberError) *problem {
 }
 
 // failed returns the problem for an error of the cluster: limit_reached if problemOfLimit finds that, and otherwise
-// that of problemOfError. It logs an internal error with the message, and with the keys and values in about.
-func (a *api) failed(err error, write bool, message string, about ...any) *problem {
+// that of problemOfError. It logs an internal error with the message, and with the keys and values in attrs.
+func (a *api) failed(err error, write bool, message string, attrs ...any) *problem {
 	p := cmp.Or(a.problemOfLimit(err), problemOfError(err, write))
 	if p.code == codeInternal {
-		a.logger.Error(message, append(about, "error", err)...)
+		a.logger.Error(message, append(attrs, "error", err)...)
 	}
 	return p
 }

@@ -42,8 +42,8 @@ type pulseEvent struct {
 // getPulse handles GET /v1/events/{event}/pulse.
 func (a *api) getPulse(r *request) {
 	q := a.pulseQuery(r, r.query("step", "after", "consistency", "min_revision"))
-	// read follows consistency and min_revision itself. It is given the names of the other allowed parameters.
-	e, v := a.read(r, "step", "after")
+	// viewForRead follows consistency and min_revision itself. It is given the names of the other allowed parameters.
+	e, v := a.viewForRead(r, "step", "after")
 	if v == nil { // the request is refused
 		return
 	}
@@ -73,7 +73,7 @@ func (a *api) getGroupPulse(r *request) {
 	group := r.group()
 	values := r.query("step", "after", "consistency")
 	q := a.pulseQuery(r, values)
-	strong := r.strong(values)
+	strong := r.wantsStrong(values)
 	if r.problem != nil {
 		return
 	}
@@ -201,7 +201,7 @@ func (a *api) takePulse(ctx context.Context, q *pulse.Query) (*pulseAnswer, erro
 	if err != nil {
 		return nil, err
 	}
-	if reading.JournalErr != nil && a.warnings.due(warned{route: "pulse"}, a.now()) {
+	if reading.JournalErr != nil && a.warnings.shouldLog(warningKey{route: "pulse"}, a.now()) {
 		a.logger.Warn("a pulse has no curves of sales", "partition", q.Partition, "error", reading.JournalErr)
 	}
 

@@ -21,8 +21,8 @@ import (
 // clientRates holds the clients' rate limits. An API key has its own limit, since it serves a whole shop. A buyer token
 // counts by buyer and by address. An anonymous request counts by address and class.
 type clientRates struct {
-	anyone                      [classCount]*rates // for anonymous requests; nil = no limit
-	key, buyer, buyersAddresses *rates
+	anonymous                   [classCount]*rateLimit // for anonymous requests; nil = no limit
+	key, buyer, buyersAddresses *rateLimit
 }
 
 // setRates applies the rates of l. A limit whose rate has not changed keeps its clients' buckets.
@@ -32,11 +32,11 @@ func (a *api) setRates(l *Limits) {
 		old = &clientRates{}
 	}
 
-	renew := func(old *rates, name string, r Rate) *rates {
+	renew := func(old *rateLimit, name string, r Rate) *rateLimit {
 		if old != nil && old.rate == r {
 			return old
 		}
-		return newRates(name, r, l.RateClients, a.now)
+		return newRateLimit(name, r, l.RateClients, a.now)
 	}
 
 	next := &clientRates{
@@ -48,14 +48,14 @@ func (a *api) setRates(l *Limits) {
 		classNew: l.NewRate, classExisting: l.ExistingRate, classCustomer: l.ExistingRate, classBulk: l.ExistingRate,
 		classList: l.ExistingRate,
 	} {
-		next.anyone[class] = renew(old.anyone[class], "client", r)
+		next.anonymous[class] = renew(old.anonymous[class], "client", r)
 	}
 
 	a.rates.Store(next)
 }
 
-// rates keeps one token bucket per client, in separately locked shards.
-type rates struct {
+// rateLimit keeps one token bucket per client, in separately locked shards.
+type rateLimit struct {
 	name     string // the limit's name, as shown to clients
 	rate     Rate
 	now      func() time.Time
@@ -71,40 +71,40 @@ type rateShard struct {
 // bucket is one client's token bucket.
 type bucket struct {
 	*rate.Limiter
-	of *rates // the limit that the bucket belongs to
+	limit *rateLimit // the limit that the bucket belongs to
 }
 
-// newRates creates a rate limit, or returns nil if r is unlimited.
-func newRates(name string, r Rate, clients int, now func() time.Time) *rates {
+// newRateLimit creates a rate limit, or returns nil if r is unlimited.
+func newRateLimit(name string, r Rate, clients int, now func() time.Time) *rateLimit {
 	if r.PerSecond <= 0 {
 		return nil
 	}
 
 	r.Burst = max(r.Burst, 1)
-	rs := &rates{name: name, rate: r, now: now, perShard: max(clients/rateShards, 1)}
-	for i := range rs.shards {
-		rs.shards[i].clients = make(map[string]*bucket)
+	limit := &rateLimit{name: name, rate: r, now: now, perShard: max(clients/rateShards, 1)}
+	for i := range limit.shards {
+		limit.shards[i].clients = make(map[string]*bucket)
 	}
-	return rs
+	return limit
 }
 
 // bucket returns the client's bucket, or nil if there is no limit.
-func (rs *rates) bucket(client string) *bucket {
-	if rs == nil {
+func (limit *rateLimit) bucket(client string) *bucket {
+	if limit == nil {
 		return nil
 	}
 
-	s := &rs.shards[xxhash.Sum64String(client)%rateShards]
+	s := &limit.shards[xxhash.Sum64String(client)%rateShards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	b := s.clients[client]
 	if b == nil {
-		if len(s.clients) >= rs.perShard {
-			s.forgetFullest(rs.now())
+		if len(s.clients) >= limit.perShard {
+			s.forgetFullest(limit.now())
 		}
-		limiter := rate.NewLimiter(rate.Limit(rs.rate.PerSecond), rs.rate.Burst)
-		b = &bucket{Limiter: limiter, of: rs}
+		limiter := rate.NewLimiter(rate.Limit(limit.rate.PerSecond), limit.rate.Burst)
+		b = &bucket{Limiter: limiter, limit: limit}
 		s.clients[client] = b
 	}
 	return b
@@ -118,14 +118,14 @@ func (s *rateShard) forgetFullest(now time.Time) {
 
 	fullest := ""
 	fullestTokens := math.Inf(-1)
-	looked := 0
+	sampled := 0
 	for client, b := range s.clients { // a map's order is random
 		if tokens := b.TokensAt(now); tokens > fullestTokens {
 			fullest = client
 			fullestTokens = tokens
 		}
-		looked++
-		if looked == sample {
+		sampled++
+		if sampled == sample {
 			break
 		}
 	}
@@ -139,31 +139,31 @@ type buckets [2]*bucket
 
 // bucketsOf returns a client's buckets for a class. The request of a batch or stream has none, since each of its
 // operations is charged instead. Waiting rooms' visitors are not charged at all. A request with an invalid key or token
-// (who.wrong) counts as anonymous.
+// counts as anonymous.
 func (a *api) bucketsOf(c *gin.Context, who *identity, class ops.Class) (b buckets) {
 	limits := a.rates.Load()
 	switch {
 	case class > classList: // batches, streams, rooms and feeds
-	case who.wrong == nil && who.buyer != nil:
+	case who.rejection == nil && who.buyer != nil:
 		b[0] = limits.buyer.bucket(c.Param("event") + "/" + who.buyerName())
 		if limits.buyersAddresses != nil && !a.behindUnnamedProxy(c) {
 			b[1] = limits.buyersAddresses.bucket(clientOf(c))
 		}
-	case who.wrong == nil && who.desk != nil: // desks get their own bucket, so as not to slow down the key's shop
+	case who.rejection == nil && who.desk != nil: // desks get their own bucket, so as not to slow down the key's shop
 		b[0] = limits.key.bucket("desk " + who.key.Name)
-	case who.wrong == nil && who.key != nil:
+	case who.rejection == nil && who.key != nil:
 		b[0] = limits.key.bucket(who.key.Name)
-	case limits.anyone[class] != nil:
-		b[0] = limits.anyone[class].bucket(clientOf(c))
+	case limits.anonymous[class] != nil:
+		b[0] = limits.anonymous[class].bucket(clientOf(c))
 	}
 	return b
 }
 
-// lacks returns the problem if there are no tokens for n operations, or else nil.
-func (b *buckets) lacks(now time.Time, n int) *problem {
-	for _, one := range b {
-		if one != nil && one.wait(now, n) > 0 {
-			return one.refusal(now, n)
+// check returns the problem if there are no tokens for n operations, or else nil.
+func (b *buckets) check(now time.Time, n int) *problem {
+	for _, bucket := range b {
+		if bucket != nil && bucket.waitSeconds(now, n) > 0 {
+			return bucket.refusal(now, n)
 		}
 	}
 	return nil
@@ -173,14 +173,14 @@ func (b *buckets) lacks(now time.Time, n int) *problem {
 func (b *buckets) take(now time.Time, n int) *problem {
 	// With two buckets, both are checked first. Otherwise the first would lose tokens when the second refuses.
 	if b[1] != nil {
-		if p := b.lacks(now, n); p != nil {
+		if p := b.check(now, n); p != nil {
 			return p
 		}
 	}
 
-	for _, one := range b {
-		if one != nil && !one.AllowN(now, n) {
-			return one.refusal(now, n)
+	for _, bucket := range b {
+		if bucket != nil && !bucket.AllowN(now, n) {
+			return bucket.refusal(now, n)
 		}
 	}
 	return nil
@@ -192,50 +192,53 @@ func (b *buckets) take(now time.Time, n int) *problem {
 func (b *buckets) setHeaders(h http.Header, now time.Time, always bool) {
 	var least *bucket
 	left := 0
-	for _, one := range b {
-		if one == nil {
+	for _, bucket := range b {
+		if bucket == nil {
 			continue
 		}
-		if tokens := max(int(one.TokensAt(now)), 0); least == nil || tokens < left {
-			least = one
+		if tokens := max(int(bucket.TokensAt(now)), 0); least == nil || tokens < left {
+			least = bucket
 			left = tokens
 		}
 	}
 	if least == nil {
 		return
 	}
-	if !always && left > least.of.rate.Burst/2 {
+	if !always && left > least.limit.rate.Burst/2 {
 		return
 	}
 
-	limit := least.of
+	limit := least.limit
 	// q is the quota, w the seconds in which it refills, r what remains, and t the seconds that one token takes.
 	h.Set("RateLimit-Policy", fmt.Sprintf(`%q;q=%d;w=%d`, limit.name, limit.rate.Burst, limit.secondsFor(limit.rate.Burst)))
 	h.Set("RateLimit", fmt.Sprintf(`%q;r=%d;t=%d`, limit.name, left, limit.secondsFor(1)))
 }
 
-// wait returns the seconds until n tokens are available; 0 or less = now.
-func (b *bucket) wait(now time.Time, n int) float64 {
-	seconds := (float64(n) - b.TokensAt(now)) / b.of.rate.PerSecond
+// waitSeconds returns the seconds until n tokens are available; 0 or less = now.
+func (b *bucket) waitSeconds(now time.Time, n int) float64 {
+	seconds := (float64(n) - b.TokensAt(now)) / b.limit.rate.PerSecond
 	return math.Round(seconds*1e9) / 1e9 // to whole nanoseconds, as the limiter counts
 }
 
 // refusal returns the problem of n operations for which the bucket lacks tokens.
 func (b *bucket) refusal(now time.Time, n int) *problem {
-	r := b.of.rate
-	p := &problem{code: codeRateLimited, retrySeconds: wholeSeconds(b.wait(now, n)), errors: []fieldError{{
-		Field: b.of.name, Reason: fmt.Sprintf("may ask for %g operations a second, and %d at once", r.PerSecond, r.Burst),
+	r := b.limit.rate
+	p := &problem{code: codeRateLimited, retrySeconds: wholeSeconds(b.waitSeconds(now, n)), errors: []fieldError{{
+		Field:  b.limit.name,
+		Reason: fmt.Sprintf("may ask for %g operations a second, and %d at once", r.PerSecond, r.Burst),
 	}}}
 
 	// Waiting would not help such a batch.
 	if n > r.Burst {
 		p.detail = fmt.Sprintf("One %s may ask for %d of these operations at once, and the batch has %d: "+
-			"send smaller ones. Nothing was changed.", b.of.name, r.Burst, n)
+			"send smaller ones. Nothing was changed.", b.limit.name, r.Burst, n)
 	}
 	return p
 }
 
-func (rs *rates) secondsFor(tokens int) int { return wholeSeconds(float64(tokens) / rs.rate.PerSecond) }
+func (limit *rateLimit) secondsFor(tokens int) int {
+	return wholeSeconds(float64(tokens) / limit.rate.PerSecond)
+}
 
 // wholeSeconds converts a wait to the whole seconds of a header.
 func wholeSeconds(seconds float64) int {

@@ -26,9 +26,9 @@ var (
 	varyByFormat = []string{"Accept, Accept-Encoding"}
 )
 
-// read returns the event in the path and the view that the query asks for, or refuses the request and returns nil.
-// further lists other allowed parameters.
-func (a *api) read(r *request, further ...string) (*actors.Event, *actors.View) {
+// viewForRead returns the event in the path and the view that the query asks for, or refuses the request and returns
+// nil. further lists other allowed parameters.
+func (a *api) viewForRead(r *request, further ...string) (*actors.Event, *actors.View) {
 	key := r.event()
 	want := r.freshness(further...)
 	if r.problem != nil {
@@ -39,9 +39,9 @@ func (a *api) read(r *request, further ...string) (*actors.Event, *actors.View) 
 		r.setAge(a.node.Leaderless(a.node.PartitionOf(key)))
 	}
 
-	// The usual read has neither consistency=strong nor min_revision (atLeast), and takes any recent view. An event that
+	// The usual read has neither consistency=strong nor min_revision, and takes any recent view. An event that
 	// this node does not know needs the slow path below.
-	if !want.strong && !want.atLeast {
+	if !want.strong && !want.hasRevision {
 		if e, found := a.node.Event(key); found {
 			return e, e.Recent(r.Request.Context())
 		}
@@ -149,7 +149,7 @@ func (a *api) getSeats(r *request) {
 // answerView answers with what encode writes of the event's view. The bytes are cached in the view, under the name, so
 // that all readers with the same allotments and format share them.
 func (a *api) answerView(r *request, name string, encode func(*writer, string, *actors.View)) {
-	e, v := a.read(r, paramAllotments)
+	e, v := a.viewForRead(r, paramAllotments)
 	allotments := a.readAllotments(r, v)
 	if r.problem != nil {
 		return
@@ -228,10 +228,10 @@ type page struct {
 	values url.Values // all parameters
 }
 
-// page reads the query parameters limit and after. after is the name of the last row that the client has, of at most
-// maxAfterBytes. further lists other allowed parameters. page refuses the request on a node that has just started and
-// has not caught up.
-func (a *api) page(r *request, maxAfterBytes int, further ...string) page {
+// pageQuery reads the query parameters limit and after. after is the name of the last row that the client has, of at
+// most maxAfterBytes. further lists other allowed parameters. page refuses the request on a node that has just started
+// and has not caught up.
+func (a *api) pageQuery(r *request, maxAfterBytes int, further ...string) page {
 	values := r.query(append(further, "limit", "after")...)
 	p := page{after: values.Get("after"), limit: r.limit(values, defaultListLimit), values: values}
 	if reason := body.LineReason(p.after, maxAfterBytes, maxAfterBytes, emptyOK); reason != "" {
@@ -262,9 +262,9 @@ func (r *request) limit(values url.Values, otherwise int) int {
 	return limit
 }
 
-// visible returns the next rows that the caller may see: more than the page's limit if there is a next page. rows
+// visibleRows returns the next rows that the caller may see: more than the page's limit if there is a next page. rows
 // fetches the rows after a name, name returns a row's name, and allowed filters. It fetches again until it has enough.
-func visible[T any](
+func visibleRows[T any](
 	p page, rows func(after string, limit int) []T, name func(T) string, allowed func(T) bool,
 ) (seen []T) {
 	for after := p.after; len(seen) <= p.limit; {

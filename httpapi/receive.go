@@ -30,11 +30,11 @@ var (
 // bodyIsMsgpack reports whether a request's body is msgpack. A body without a Content-Type is JSON. A browser lets any
 // web page send such a body to another site, but the middleware refusePages has refused those requests already.
 func bodyIsMsgpack(r *http.Request) (bool, *problem) {
-	if coding := first(r.Header, "Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
-		return false, wrongMedia("Content-Encoding", "must be left out")
+	if coding := firstHeader(r.Header, "Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
+		return false, unsupportedMedia("Content-Encoding", "must be left out")
 	}
 
-	given := first(r.Header, "Content-Type")
+	given := firstHeader(r.Header, "Content-Type")
 	switch given { // the usual values need no parsing
 	case mediaJSON, "":
 		return false, nil
@@ -45,7 +45,7 @@ func bodyIsMsgpack(r *http.Request) (bool, *problem) {
 	const reason = "must be application/json or application/msgpack"
 	media, parameters, err := mime.ParseMediaType(given)
 	if err != nil {
-		return false, wrongMedia("Content-Type", reason)
+		return false, unsupportedMedia("Content-Type", reason)
 	}
 
 	charset := parameters["charset"]
@@ -55,10 +55,10 @@ func bodyIsMsgpack(r *http.Request) (bool, *problem) {
 	case media == mediaJSON && (charset == "" || strings.EqualFold(charset, "utf-8")):
 		return false, nil
 	}
-	return false, wrongMedia("Content-Type", reason)
+	return false, unsupportedMedia("Content-Type", reason)
 }
 
-func wrongMedia(header, reason string) *problem {
+func unsupportedMedia(header, reason string) *problem {
 	return &problem{code: codeUnsupportedMedia, errors: []fieldError{{Field: header, Reason: reason}}}
 }
 
@@ -69,7 +69,7 @@ func (a *api) receive(r *request, limit int64) {
 		return
 	}
 
-	r.unread = false
+	r.bodyUnread = false
 	if r.Request.ContentLength == 0 {
 		return
 	}
@@ -86,7 +86,7 @@ func (a *api) readBody(r *request, limit int64) ([]byte, *problem) {
 	if length := r.Request.ContentLength; length > 0 && length <= min(limit, trustedBytes) {
 		body := make([]byte, length)
 		if _, err := io.ReadFull(r.Request.Body, body); err != nil {
-			return nil, unreadable(err)
+			return nil, problemOfBodyError(err)
 		}
 		return body, nil
 	}
@@ -101,8 +101,8 @@ func (a *api) readBody(r *request, limit int64) ([]byte, *problem) {
 func (a *api) readBodyInto(r *request, limit int64, body *bytes.Buffer) *problem {
 	length := r.Request.ContentLength
 	if length > limit {
-		closesAfter(r.Context) // the connection closes after the answer, so the body need not be read and thrown away
-		return beyondLimit(limit)
+		closeAfterAnswer(r.Context) // so the body need not be read and thrown away
+		return problemOfTooLarge(limit)
 	}
 
 	// The memory is reserved at once for a length up to trustedBytes, or if a reused buffer has room for it already.
@@ -110,29 +110,29 @@ func (a *api) readBodyInto(r *request, limit int64, body *bytes.Buffer) *problem
 		body.Grow(int(length) + bytes.MinRead) // with room for the read that finds the end
 	}
 
-	coming := &arriving{ReadCloser: r.Request.Body, a: a, request: r}
-	defer coming.end()
-	if _, err := body.ReadFrom(http.MaxBytesReader(r.Writer, coming, limit)); err != nil {
-		return unreadable(err)
+	arriving := &arrivingBody{ReadCloser: r.Request.Body, a: a, request: r}
+	defer arriving.end()
+	if _, err := body.ReadFrom(http.MaxBytesReader(r.Writer, arriving, limit)); err != nil {
+		return problemOfBodyError(err)
 	}
 	return nil
 }
 
-// beyondLimit returns the problem of a body with more bytes than a limit.
-func beyondLimit(limit int64) *problem {
+// problemOfTooLarge returns the problem of a body with more bytes than a limit.
+func problemOfTooLarge(limit int64) *problem {
 	detail := fmt.Sprintf("The body is too large: at most %d bytes are taken.", limit)
 	return &problem{code: codeTooLarge, detail: detail}
 }
 
-// unreadable returns the problem of a body whose reading has failed.
-func unreadable(err error) *problem {
+// problemOfBodyError returns the problem of a body whose reading has failed.
+func problemOfBodyError(err error) *problem {
 	if beyond := (*http.MaxBytesError)(nil); errors.As(err, &beyond) {
-		return beyondLimit(beyond.Limit)
+		return problemOfTooLarge(beyond.Limit)
 	}
-	if errors.Is(err, errArriving) {
+	if errors.Is(err, errNodeArrivalLimit) {
 		return &problem{code: codeOverloaded}
 	}
-	if errors.Is(err, errArrivingOfOne) {
+	if errors.Is(err, errClientArrivalLimit) {
 		return &problem{code: codeRateLimited, errors: []fieldError{{
 			Field: "client", Reason: "sends more long bodies at once than one client may",
 		}}}
@@ -142,12 +142,12 @@ func unreadable(err error) *problem {
 
 // These errors mean that incomplete bodies have reached the node's or one client's memory limit.
 var (
-	errArriving      = errors.New("httpapi: too much is arriving")
-	errArrivingOfOne = errors.New("httpapi: too much is arriving of one client")
+	errNodeArrivalLimit   = errors.New("httpapi: too much is arriving")
+	errClientArrivalLimit = errors.New("httpapi: too much is arriving of one client")
 )
 
-// arrivals counts the received bytes of long incomplete bodies, in total and by client.
-type arrivals struct {
+// arrivalCounter counts the received bytes of long incomplete bodies, in total and by client.
+type arrivalCounter struct {
 	perClient atomic.Int64 // the limit on one client's bytes, which is called its share
 
 	mu      sync.Mutex // no other lock is taken under it
@@ -157,7 +157,7 @@ type arrivals struct {
 
 // add adds bytes, which may be negative, to the counts. It returns an error if the total exceeds limit, or the client's
 // count exceeds its share. The bytes are counted in that case, too, so the caller must always subtract them again.
-func (s *arrivals) add(client string, bytes, limit int64) error {
+func (s *arrivalCounter) add(client string, bytes, limit int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -170,16 +170,16 @@ func (s *arrivals) add(client string, bytes, limit int64) error {
 	switch {
 	case bytes < 0: // subtracting never fails
 	case s.bytes > limit:
-		return errArriving
+		return errNodeArrivalLimit
 	case s.clients[client] > s.perClient.Load():
-		return errArrivingOfOne
+		return errClientArrivalLimit
 	}
 	return nil
 }
 
-// arriving is a body that is being received. Until it ends, its bytes beyond the first 8 KiB count against
+// arrivingBody is a body that is being received. Until it ends, its bytes beyond the first 8 KiB count against
 // Limits.ArrivingBytes and the client's share.
-type arriving struct {
+type arrivingBody struct {
 	io.ReadCloser
 	a              *api
 	request        *request
@@ -187,7 +187,7 @@ type arriving struct {
 	bytes, counted int64  // all bytes that were read, and those of them that are counted in a.arriving
 }
 
-func (r *arriving) Read(b []byte) (int, error) {
+func (r *arrivingBody) Read(b []byte) (int, error) {
 	n, err := r.ReadCloser.Read(b)
 	r.bytes += int64(n)
 
@@ -204,7 +204,7 @@ func (r *arriving) Read(b []byte) (int, error) {
 }
 
 // end subtracts what was counted for the body.
-func (r *arriving) end() {
+func (r *arrivingBody) end() {
 	if r.counted > 0 {
 		r.a.arriving.add(r.client, -r.counted, 0) // a subtraction ignores the limit, and cannot fail
 	}
@@ -212,7 +212,7 @@ func (r *arriving) end() {
 
 // sender returns the API key or address that a request is counted by.
 func (r *request) sender() string {
-	if r.who.wrong == nil && r.who.key != nil && r.who.desk == nil { // a valid API key, and not the token of a desk
+	if r.who.rejection == nil && r.who.key != nil && r.who.desk == nil { // a valid API key, and not the token of a desk
 		return "key " + r.who.key.Name
 	}
 	return clientOf(r.Context)

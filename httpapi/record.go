@@ -29,15 +29,14 @@ type Recorder interface {
 func (a *api) recordDecision(event string, r *seatmap.Request, result *command.Result) {
 	ans := &result.Answer
 	if ans.Code == seatmap.CodeOverloaded {
-		a.classes[ops.Operations[r.Op].Class].full.Inc()
+		a.classes[ops.Operations[r.Op].Class].refusedFull.Inc()
 	}
 
-	// kinds has the HTTP status of each problem code, and successOf returns that of a success.
 	switch {
 	case a.recorder == nil || ans.Code == seatmap.CodeOverloaded || ans.Code == seatmap.CodeUnknownEvent:
 		// There is nothing to record.
 	case ans.Code != seatmap.CodeOK:
-		a.recorder.Decided(event, r, ans, kinds[problemOf(result).code].status)
+		a.recorder.Decided(event, r, ans, problemKinds[problemOf(result).code].status)
 	default:
 		a.recorder.Decided(event, r, ans, successOf(&ops.Operations[r.Op], ans))
 	}

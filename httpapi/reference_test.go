@@ -22,7 +22,7 @@ func TestReferenceOfErrors(t *testing.T) {
 	want := reference.Head("status", "code", "what happened", "what to do", "payment")
 	cases := ""
 	for _, r := range errorRows() {
-		if _, known := paymentWords[kinds[r.Code].payment]; !known || r.Advice == "" {
+		if _, known := paymentWords[problemKinds[r.Code].payment]; !known || r.Advice == "" {
 			t.Errorf("%s lacks what to do, or what becomes of a payment", r.Code)
 		}
 		if !strings.Contains(string(errorsPage()), `id="`+r.Code+`"`) {

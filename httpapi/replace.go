@@ -15,7 +15,7 @@ import (
 var formOfReplace = form{names: "ticket seat type price", blank: "seat type"}
 
 // replacements reads the field "replace" of an order's change. A ticket's name is its order's ID, a hyphen and a
-// number. The names are kept in d.tickets until numberReplaced turns them into numbers.
+// number. The names are kept in d.tickets until resolveReplacedTickets turns them into numbers.
 func (d *decoder) replacements() []seatmap.Replacement {
 	d.tickets = nil
 	return list(d, command.MaxSelection, (*decoder).replacement)
@@ -51,9 +51,9 @@ func (d *decoder) replacement(r *seatmap.Replacement) {
 	d.tickets = append(d.tickets, ticket)
 }
 
-// numberReplaced checks that the tickets to replace belong to the order, and stores their numbers in the request. It
-// runs after the whole body is read, since the order's ID may come after the list.
-func (d *decoder) numberReplaced(r *seatmap.Request) {
+// resolveReplacedTickets checks that the tickets to replace belong to the order, and stores their numbers in the
+// request. It runs after the whole body is read, since the order's ID may come after the list.
+func (d *decoder) resolveReplacedTickets(r *seatmap.Request) {
 	for i, text := range d.tickets {
 		number, ok := ticketNumber(text, r.ID.String()+"-")
 		if !ok {

@@ -19,43 +19,43 @@ import (
 // before it acts.
 type request struct {
 	*gin.Context
-	who     identity // not set on public routes
-	body    []byte   // the whole body, once it has been read
-	problem *problem // set if the request is refused
-	audited bool     // it is a planner's or operator's change, which is always logged
-	unread  bool     // its body has not been read yet
-	blamed  string   // for a group of events: the event in whose statistics a refusal counts
-	// answerBytes is what a large answer counts against the node's memory for answers: see countEventAnswer.
+	who         identity // not set on public routes
+	body        []byte   // the whole body, once it has been read
+	problem     *problem // set if the request is refused
+	audited     bool     // it is a planner's or operator's change, which is always logged
+	bodyUnread  bool     // its body has not been read yet
+	blamedEvent string   // for a group of events: the event in whose statistics a refusal counts
+	// answerBytes is what a large answer counts against the node's memory for answers: see reserveEventAnswer.
 	answerBytes int64
 }
 
 // serve returns a route's gin handler, which checks the header, reads the body, takes a slot and calls the route's
 // handler.
-func (a *api) serve(t *route) gin.HandlerFunc {
+func (a *api) serve(target *route) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		// Package http1 cannot stream. It starts the request again under net/http, so nothing may have happened yet.
-		if t.is(streamed) {
+		if target.is(streamed) {
 			http1.HandOver(rawWriter(c))
 		}
 
-		r := &request{Context: c, unread: true}
-		a.willLog(r, t) // sets r.audited, and keeps r for the log line that is written after the answer
-		if t.is(anyOrigin) {
+		r := &request{Context: c, bodyUnread: true}
+		a.willLog(r, target) // sets r.audited, and keeps r for the log line that is written after the answer
+		if target.is(anyOrigin) {
 			allowPages(c) // sets the CORS headers
 		}
-		if t.is(tokenInURL) {
+		if target.is(tokenInURL) {
 			r.takeTokenFromURL()
 		}
 
 		// The first problem stands. After it, the body is not read, no slot is taken, and the handler does not run.
 		// A route with anyLoad, such as a health check, has no limits. One with readsBody reads and admits by itself.
-		if !t.is(anyLoad) {
-			a.checkHeader(r, t)
+		if !target.is(anyLoad) {
+			a.checkHeader(r, target)
 		}
-		if !t.is(anyLoad | readsBody) {
-			a.receive(r, a.bodyBytes(t))
-			if a.admit(r, t.class) {
-				defer a.leave(t.class, 1)
+		if !target.is(anyLoad | readsBody) {
+			a.receive(r, a.bodyBytes(target))
+			if a.admit(r, target.class) {
+				defer a.leave(target.class, 1)
 			}
 		}
 
@@ -70,14 +70,14 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 		}
 
 		if r.problem == nil {
-			t.handle(r)
+			target.handle(r)
 		}
 		if r.problem == nil {
 			return
 		}
 
 		a.countRefusedRequest(r)
-		if r.unread {
+		if r.bodyUnread {
 			refuseUnread(c, r.problem)
 		} else {
 			refuse(c, r.problem)
@@ -85,9 +85,9 @@ func (a *api) serve(t *route) gin.HandlerFunc {
 	}
 }
 
-// first returns a header's first value, or "" if it is not set. name must be canonical: unlike Header.Get, first does
-// not convert it.
-func first(h http.Header, name string) string {
+// firstHeader returns a header's first value, or "" if it is not set. name must be canonical: unlike Header.Get, first
+// does not convert it.
+func firstHeader(h http.Header, name string) string {
 	if values := h[name]; len(values) > 0 {
 		return values[0]
 	}
@@ -159,7 +159,7 @@ func refuse(c *gin.Context, p *problem) {
 	p.encodeFor(w, requestIDOf(c))
 
 	h := c.Writer.Header()
-	if kinds[p.code].status == http.StatusUnauthorized {
+	if problemKinds[p.code].status == http.StatusUnauthorized {
 		h.Set("WWW-Authenticate", "Bearer")
 	}
 	if seconds := p.retryAfter(); seconds > 0 {
@@ -172,7 +172,7 @@ func refuse(c *gin.Context, p *problem) {
 	h.Del("ETag")
 
 	c.Abort()
-	send(c, kinds[p.code].status, problemMedia, w.Bytes)
+	send(c, problemKinds[p.code].status, problemMedia, w.Bytes)
 }
 
 // refuseUnread refuses a request whose body was not read.

@@ -28,7 +28,7 @@ var _ sampledNode = (*cluster.Node)(nil)
 // startSamples creates the sampler, which runs until the node closes.
 func (a *api) startSamples(r prometheus.Registerer) {
 	node, isSampled := a.node.(sampledNode)
-	problemCodes := slices.Collect(maps.Keys(kinds))
+	problemCodes := slices.Collect(maps.Keys(problemKinds))
 	a.samples = samples.New(node, a.nodeMillis, problemCodes)
 	a.samples.OnDrop(a.pulses.Forget) // when the sampler drops an event, the page's figures (pulses) of it go, too
 
@@ -46,7 +46,7 @@ func isPurchase(op seatmap.Op) bool {
 }
 
 // countRefusedRequest counts the problem of a hold, a sale or a confirmation, or of a visitor who joins or enters a
-// waiting room. A request for a group of events counts once, for the event in r.blamed.
+// waiting room. A request for a group of events counts once, for the event in r.blamedEvent.
 func (a *api) countRefusedRequest(r *request) {
 	const (
 		event = "/v1/events/:event"
@@ -64,10 +64,10 @@ func (a *api) countRefusedRequest(r *request) {
 		generalRoomRoute + visitorsPart, generalRoomRoute + entry, namedRoomRoute + visitorsPart, namedRoomRoute + entry:
 		a.samples.CountRefusal(r.Param("event"), r.problem.code)
 	case groupRoute + "/holds", groupRoute + "/orders":
-		if r.blamed == "" { // it was refused before its events were known
-			r.blamed = a.samples.FirstOf(r.Param("group"))
+		if r.blamedEvent == "" { // it was refused before its events were known
+			r.blamedEvent = a.samples.FirstOf(r.Param("group"))
 		}
-		a.samples.CountRefusal(r.blamed, r.problem.code)
+		a.samples.CountRefusal(r.blamedEvent, r.problem.code)
 	}
 }
 
@@ -85,14 +85,14 @@ func (a *api) countRefusedBatch(b *batchRequest, p *problem) {
 		if source := &b.sources[i]; source.batch == nil {
 			a.countRefusedOperation(source.refusal.op, source.refusal.event, p)
 		} else {
-			c := &source.batch.many.Commands[source.number]
+			c := &source.batch.many.Commands[source.commandIndex]
 			a.countRefusedOperation(c.Request.Op, c.Event, p)
 		}
 	}
 }
 
 // blameEvent chooses the event for which the refusal of a request for a group of events is counted, and stores it in
-// r.blamed. It is the event that the problem names, or else the request's first event.
+// r.blamedEvent. It is the event that the problem names, or else the request's first event.
 func (r *request) blameEvent(c *command.Command) {
 	if r.problem == nil {
 		return
@@ -104,7 +104,7 @@ func (r *request) blameEvent(c *command.Command) {
 		fieldStart, fieldRest, _ = strings.Cut(r.problem.errors[0].Field, ".")
 	}
 	if fieldStart == "events" {
-		r.blamed = c.Event + ":" + fieldRest // c.Event is the group; the loop below replaces this unless c.Parts is empty
+		r.blamedEvent = c.Event + ":" + fieldRest
 	}
 
 	// A request that lists its events has them in Parts, and the first is the default. An event's name may have dots, so
@@ -112,7 +112,7 @@ func (r *request) blameEvent(c *command.Command) {
 	// so the longest matching name comes last, and wins.
 	for i := range c.Parts {
 		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(fieldRest+".", nameInGroup(event)+".") {
-			r.blamed = event
+			r.blamedEvent = event
 		}
 	}
 }

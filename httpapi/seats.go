@@ -12,7 +12,7 @@ import (
 
 // getSeat handles GET /v1/events/{event}/seats/{seat}; a table sold whole is found by its key.
 func (a *api) getSeat(r *request) {
-	e, v := a.read(r, paramAllotments)
+	e, v := a.viewForRead(r, paramAllotments)
 	allotments := a.readAllotments(r, v)
 	if r.problem != nil {
 		return

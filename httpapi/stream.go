@@ -36,7 +36,7 @@ const mediaLines = "application/x-ndjson"
 // Back-pressure: the reader stops while Limits.StreamOperations operations are in flight, until their answers are
 // written. The connection's flow control then makes the sender wait. Answers are encoded just before they are written,
 // at most maxStreamWrite at a time, and a client that does not read them is disconnected after Limits.StreamWrite. So
-// the operations in flight bound all memory but that of large answers, which answerShare bounds.
+// the operations in flight bound all memory but that of large answers, which answerBudget bounds.
 type stream struct {
 	operationReader
 	frames  body.Framer
@@ -48,38 +48,38 @@ type stream struct {
 	identify func() identity
 
 	// Used by the reader only.
-	chunk    *chunk
-	refused  *batch // invalid operations
-	pending  int    // operations in batches that are not yet submitted
-	chunks   []*chunk
-	deadline time.Time // for the next submission
-	whole    bool      // the stream was read to its end
+	chunk       *chunk
+	refused     *batch // invalid operations
+	unsubmitted int    // operations in batches that are not yet submitted
+	chunks      []*chunk
+	deadline    time.Time // for the next submission
+	readToEOF   bool      // the stream was read to its end
 
 	// The rate limits of the current operations, by class.
 	buckets   [classCount]buckets
-	countedAt time.Time
+	chargedAt time.Time
 
 	// Between reader, writer and node.
-	mu       sync.Mutex    // guards ended; no other lock is taken while it is held
-	ended    []*batch      // ended batches whose answers are not encoded yet
-	spares   chan *batch   // from writer to reader
-	wake     chan struct{} // capacity 1: to the writer
-	resume   chan struct{} // capacity 1: to the reader
-	stop     chan struct{} // the writer closes it when the reader must stop
-	underWay atomic.Int64  // operations that were submitted and whose answers are not written
-	counted  atomic.Int64  // the part of them that api.streamed, the node's total, still counts
-	lastRead atomic.Int64  // when something was read, Unix ns
-	last     *problem      // the stream's final problem; set before readDone
-	readDone atomic.Bool
-	answers  answerShare
+	mu            sync.Mutex    // guards ended; no other lock is taken while it is held
+	ended         []*batch      // ended batches whose answers are not encoded yet
+	spares        chan *batch   // from writer to reader
+	wakeWriter    chan struct{} // capacity 1
+	wakeReader    chan struct{} // capacity 1
+	stopReader    chan struct{} // the writer closes it when the reader must stop
+	inFlight      atomic.Int64  // operations that were submitted and whose answers are not written
+	inNodeTotal   atomic.Int64  // the part of them that api.streamed, the node's total, still counts
+	lastReadNanos atomic.Int64  // when something was read, Unix ns
+	readProblem   *problem      // the stream's final problem; set before readDone
+	readDone      atomic.Bool
+	budget        answerBudget
 }
 
 // chunk is a buffer of received bytes. The strings of the commands point into it (they alias it), so it cannot be
 // reused while a batch has such commands.
 type chunk struct {
-	bytes []byte       // received bytes
-	read  int          // bytes already read as operations
-	users atomic.Int32 // batches whose texts alias it
+	bytes  []byte       // received bytes
+	parsed int          // bytes already read as operations
+	users  atomic.Int32 // batches whose texts alias it
 }
 
 // postStream handles POST /v1/stream.
@@ -99,7 +99,7 @@ func (a *api) postStream(r *request) {
 		// The body of a stream may never end, so the refusal is sent here, and not by api.serve as for other routes.
 		// Full duplex lets it leave before the body is read.
 		_ = http.NewResponseController(raw).EnableFullDuplex()
-		closesAfter(c)
+		closeAfterAnswer(c)
 		refuse(c, p)
 		leaveUnread(r.Request, raw)
 		return
@@ -110,14 +110,14 @@ func (a *api) postStream(r *request) {
 		a.logger.Debug("a stream did not begin", "error", err)
 		return
 	}
-	defer s.answers.end()
+	defer s.budget.close()
 
 	// This goroutine becomes the reader. The handler must not return while the writer uses the connection.
 	var writing sync.WaitGroup
 	guard.Task(a.logger, "writing a stream").GoIn(&writing, s.write)
 	defer func() {
 		writing.Wait()
-		if !s.whole {
+		if !s.readToEOF {
 			leaveUnread(r.Request, raw)
 		}
 	}()
@@ -134,8 +134,8 @@ func (a *api) isDraining() bool {
 	}
 }
 
-// closesAfter closes an HTTP/1.1 connection after this answer. HTTP/2 connections are shared, and stay open.
-func closesAfter(c *gin.Context) {
+// closeAfterAnswer closes an HTTP/1.1 connection after this answer. HTTP/2 connections are shared, and stay open.
+func closeAfterAnswer(c *gin.Context) {
 	if c.Request.ProtoMajor == 1 {
 		c.Writer.Header().Set("Connection", "close")
 	}
@@ -170,8 +170,8 @@ func streamFormat(r *http.Request) (msgpack bool, p *problem) {
 
 	forLines, forMsgpack := true, true // without Accept, any format will do
 	if header := strings.Join(r.Header["Accept"], ","); header != "" {
-		forLines = weight(header, mediaLines) > 0 || weight(header, mediaJSON) > 0
-		forMsgpack = weight(header, mediaMsgpack) > 0
+		forLines = acceptWeight(header, mediaLines) > 0 || acceptWeight(header, mediaJSON) > 0
+		forMsgpack = acceptWeight(header, mediaMsgpack) > 0
 	}
 	if (msgpack && !forMsgpack) || (!msgpack && !forLines) {
 		return false, &problem{code: codeNotAcceptable, detail: "A stream is answered in the format of its operations."}
@@ -197,27 +197,27 @@ func streamIsMsgpack(r *http.Request) (msgpack bool, p *problem) {
 func (a *api) newStream(c *gin.Context, out http.ResponseWriter, msgpack bool) *stream {
 	limit := int(a.limits.BodyBytes) + maxEnvelopeBytes
 	s := &stream{
-		request: c.Request,
-		out:     out,
-		control: http.NewResponseController(out),
-		client:  c,
-		frames:  body.Framer{Msgpack: msgpack, Limit: limit},
-		wake:    make(chan struct{}, 1),
-		resume:  make(chan struct{}, 1),
-		stop:    make(chan struct{}),
-		spares:  make(chan *batch, maxSpareBatches),
+		request:    c.Request,
+		out:        out,
+		control:    http.NewResponseController(out),
+		client:     c,
+		frames:     body.Framer{Msgpack: msgpack, Limit: limit},
+		wakeWriter: make(chan struct{}, 1),
+		wakeReader: make(chan struct{}, 1),
+		stopReader: make(chan struct{}),
+		spares:     make(chan *batch, maxSpareBatches),
 	}
 
-	// These fields belong to the embedded operationReader. ids means that each operation must have an id.
+	// These fields belong to the embedded operationReader.
 	s.a = a
-	s.ids = true
-	s.spare = s.emptyBatch
+	s.requiresIDs = true
+	s.newBatch = s.emptyBatch
 	s.route = streamRoute
 
-	s.answers.node = &a.answerBytes
-	s.answers.limit = a.limits.AnswerBytes
+	s.budget.nodeBytes = &a.answerBytes
+	s.budget.nodeLimit = a.limits.AnswerBytes
 	s.identify = func() identity { return a.identify(c) }
-	s.lastRead.Store(a.now().UnixNano())
+	s.lastReadNanos.Store(a.now().UnixNano())
 	return s
 }
 
@@ -232,7 +232,7 @@ func (s *stream) begin(c *gin.Context) error {
 		}
 	}
 
-	closesAfter(c)
+	closeAfterAnswer(c)
 	h := c.Writer.Header()
 	h.Set("Content-Type", mediaLines)
 	if s.frames.Msgpack {
@@ -244,7 +244,7 @@ func (s *stream) begin(c *gin.Context) error {
 	c.Writer.WriteHeaderNow()
 
 	// A port that is at its limit of connections may close the stream, but only while no operation is in flight.
-	httpserver.Streams(s.out, func() bool { return s.underWay.Load() == 0 })
+	httpserver.Streams(s.out, func() bool { return s.inFlight.Load() == 0 })
 
 	never := time.Time{}
 	readErr := s.control.SetReadDeadline(never)
@@ -253,16 +253,16 @@ func (s *stream) begin(c *gin.Context) error {
 	return errors.Join(readErr, writeErr, flushErr)
 }
 
-// done implements every batch's Done: it adds the batch to the ended list.
-func (s *stream) done(b *batch) {
+// markEnded implements every batch's Done: it adds the batch to the ended list.
+func (s *stream) markEnded(b *batch) {
 	s.mu.Lock()
 	s.ended = append(s.ended, b)
 	s.mu.Unlock()
-	poke(s.wake)
+	notify(s.wakeWriter)
 }
 
-// poke wakes the goroutine that waits on c, without blocking. One pending signal stands for any number of them.
-func poke(c chan struct{}) {
+// notify wakes the goroutine that waits on c, without blocking. One pending signal stands for any number of them.
+func notify(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
@@ -274,24 +274,24 @@ func (s *stream) emptyBatch() (b *batch) {
 	select {
 	case b = <-s.spares:
 	default:
-		made := &batch{}
-		made.many.Done = func(*cluster.Many) {
-			s.answers.keep(made) // counts its large answers against the node's memory for them
-			s.done(made)
+		fresh := &batch{}
+		fresh.many.Done = func(*cluster.Many) {
+			s.budget.reserveOrDrop(fresh)
+			s.markEnded(fresh)
 		}
-		b = made
+		b = fresh
 	}
 
-	// The batch's texts will alias the chunk, which must not be overwritten until giveBack.
+	// The batch's texts will alias the chunk, which must not be overwritten until the batch is recycled.
 	b.chunk = s.chunk
 	s.chunk.users.Add(1)
 	return b
 }
 
-// giveBack hands a batch back to the reader for reuse, once its answers are encoded.
-func (s *stream) giveBack(b *batch) {
+// recycle hands a batch back to the reader for reuse, once its answers are encoded.
+func (s *stream) recycle(b *batch) {
 	c := b.chunk // reset forgets it
-	s.answers.release(b)
+	s.budget.release(b)
 	b.reset()
 	c.users.Add(-1)
 
@@ -301,8 +301,8 @@ func (s *stream) giveBack(b *batch) {
 	}
 }
 
-// trim drops an idle stream's spare batches, whose results keep log entries in memory.
-func (s *stream) trim() {
+// dropSpares drops an idle stream's spare batches, whose results keep log entries in memory.
+func (s *stream) dropSpares() {
 	for {
 		select {
 		case <-s.spares:
@@ -312,9 +312,9 @@ func (s *stream) trim() {
 	}
 }
 
-// endOf returns the final problem of a stream whose input ended with err.
-func (s *stream) endOf(err error) *problem {
-	unread := len(s.chunk.bytes) - s.chunk.read
+// problemOfReadError returns the final problem of a stream whose input ended with err.
+func (s *stream) problemOfReadError(err error) *problem {
+	unread := len(s.chunk.bytes) - s.chunk.parsed
 	switch {
 	case errors.Is(err, io.EOF) && unread == 0:
 		return nil

@@ -14,13 +14,13 @@ import (
 // This file is the reading goroutine of a stream (POST /v1/stream). It receives bytes into buffers called chunks, cuts
 // them into operations, collects these in one batch for each partition, and submits the batches. A batch's strings
 // point into its chunk, so a chunk is reused only when it has no users. Another goroutine writes the answers
-// (stream_write.go). The reader waits for it while too many operations are in flight (underWay), or no chunk is free.
+// (stream_write.go). The reader waits for it while too many operations are in flight, or no chunk is free.
 
 // read reads the stream until its end, and submits what it reads.
 func (s *stream) read() {
 	defer func() {
 		s.readDone.Store(true)
-		poke(s.wake) // wakes the writer
+		notify(s.wakeWriter)
 	}()
 
 	for {
@@ -31,17 +31,17 @@ func (s *stream) read() {
 		// Partial result: like any Read, fill may return the last bytes together with the error.
 		n, err := s.fill()
 		if n > 0 {
-			s.lastRead.Store(s.a.now().UnixNano())
+			s.lastReadNanos.Store(s.a.now().UnixNano())
 			if p := s.readOperations(); p != nil {
-				s.last = p // the writer sends it as the stream's last answer
+				s.readProblem = p // the writer sends it as the stream's last answer
 				return
 			}
 		}
 
 		if err != nil {
-			s.whole = errors.Is(err, io.EOF) // the stream was read to its end
+			s.readToEOF = errors.Is(err, io.EOF)
 			if !s.stopped() {
-				s.last = s.endOf(err)
+				s.readProblem = s.problemOfReadError(err)
 			}
 			return
 		}
@@ -50,7 +50,7 @@ func (s *stream) read() {
 
 func (s *stream) stopped() bool {
 	select {
-	case <-s.stop:
+	case <-s.stopReader:
 		return true
 	default:
 		return false
@@ -65,15 +65,15 @@ func (s *stream) waitUntil(ready func() bool) bool {
 			return true
 		}
 		select {
-		case <-s.resume:
-		case <-s.stop:
+		case <-s.wakeReader:
+		case <-s.stopReader:
 		}
 	}
 	return false
 }
 
 // belowLimit reports whether another operation may start.
-func (s *stream) belowLimit() bool { return s.underWay.Load() < int64(s.a.limits.StreamOperations) }
+func (s *stream) belowLimit() bool { return s.inFlight.Load() < int64(s.a.limits.StreamOperations) }
 
 // ensureChunk ensures that the current chunk has room for the rest of an operation and a full read. If needed, it moves
 // the unread bytes to another chunk. It returns false if all chunks are in use.
@@ -83,15 +83,15 @@ func (s *stream) ensureChunk() bool {
 	c := s.chunk
 	if c != nil {
 		// A chunk that is read to its end, and that no batch aliases, can be filled from its start again.
-		if c.read == len(c.bytes) && c.users.Load() == 0 {
+		if c.parsed == len(c.bytes) && c.users.Load() == 0 {
 			c.bytes = c.bytes[:0]
-			c.read = 0
-			if len(s.chunks) > 1 && s.underWay.Load() == 0 {
+			c.parsed = 0
+			if len(s.chunks) > 1 && s.inFlight.Load() == 0 {
 				s.chunks = append(s.chunks[:0:0], c) // a new list with only c, so that the others are freed
 			}
 		}
 
-		unread := len(c.bytes) - c.read
+		unread := len(c.bytes) - c.parsed
 		room := cap(c.bytes) - len(c.bytes)
 		restOfOperation := s.frames.Limit - unread // Limit is the size of the largest operation
 		if room >= max(goodRead, restOfOperation) {
@@ -105,10 +105,10 @@ func (s *stream) ensureChunk() bool {
 	}
 
 	other.bytes = other.bytes[:0]
-	other.read = 0
+	other.parsed = 0
 	if c != nil {
-		other.bytes = append(other.bytes, c.bytes[c.read:]...)
-		c.bytes = c.bytes[:c.read]
+		other.bytes = append(other.bytes, c.bytes[c.parsed:]...)
+		c.bytes = c.bytes[:c.parsed]
 	}
 	s.chunk = other
 	return true
@@ -142,32 +142,32 @@ func (s *stream) fill() (int, error) {
 func (s *stream) readOperations() *problem {
 	// All operations that have arrived together share one check of the sender, and one reading of the clocks.
 	now := time.Now()
-	s.nanos = s.a.nowNanos()
+	s.nextIDNanos = s.a.nowNanos()
 	s.deadline = now.Add(s.a.limits.RequestTimeout)
 	s.who = s.identify()
-	s.countedAt = s.a.now()
+	s.chargedAt = s.a.now()
 	// Each class of operations (admission.go) has its own rate limits, which are token buckets.
-	for _, number := range batchClasses {
-		s.buckets[number] = s.a.bucketsOf(s.client, &s.who, number)
+	for _, classID := range batchClasses {
+		s.buckets[classID] = s.a.bucketsOf(s.client, &s.who, classID)
 	}
 
 	defer s.submit()
-	for c := s.chunk; c.read < len(c.bytes); {
-		length, state := s.frames.Next(c.bytes[c.read:])
+	for c := s.chunk; c.parsed < len(c.bytes); {
+		length, state := s.frames.Next(c.bytes[c.parsed:])
 		if state != body.FrameWhole {
-			return s.broken(state)
+			return s.problemOfFrame(state)
 		}
 
-		value := c.bytes[c.read : c.read+length]
-		c.read += length
-		if s.blank(value) {
+		value := c.bytes[c.parsed : c.parsed+length]
+		c.parsed += length
+		if s.isKeepAlive(value) {
 			continue
 		}
-		s.operation(unsafe.String(unsafe.SliceData(value), len(value))) // a string without a copy of the bytes
+		s.readOperation(unsafe.String(unsafe.SliceData(value), len(value))) // a string without a copy of the bytes
 
 		// Operations are collected until they are many, or until the stream is at its limit.
-		room := int64(s.a.limits.StreamOperations) - s.underWay.Load()
-		if int64(s.pending) < min(maxSubmittedTogether, room) { // pending counts those read and not yet submitted
+		room := int64(s.a.limits.StreamOperations) - s.inFlight.Load()
+		if int64(s.unsubmitted) < min(maxSubmittedTogether, room) {
 			continue
 		}
 		s.submit()
@@ -178,16 +178,16 @@ func (s *stream) readOperations() *problem {
 	return nil
 }
 
-// blank reports whether a value is only a keep-alive.
-func (s *stream) blank(value []byte) bool {
+// isKeepAlive reports whether a value is only a keep-alive.
+func (s *stream) isKeepAlive(value []byte) bool {
 	if s.frames.Msgpack {
 		return len(value) == 1 && value[0] == 0xc0 // msgpack's nil
 	}
 	return len(bytes.Trim(value, "\n\r \t")) == 0
 }
 
-// broken returns the problem of input that cannot be split into values, or nil if it only needs more bytes.
-func (s *stream) broken(state int) *problem {
+// problemOfFrame returns the problem of input that cannot be split into values, or nil if it only needs more bytes.
+func (s *stream) problemOfFrame(state int) *problem {
 	switch state {
 	case body.FrameLong:
 		return &problem{code: codeTooLarge, detail: "An operation is larger than the stream accepts."}
@@ -197,18 +197,18 @@ func (s *stream) broken(state int) *problem {
 	return nil
 }
 
-// operation reads one value. It is put into its batch, or refused alone.
-func (s *stream) operation(value string) {
+// readOperation reads one value. It is put into its batch, or refused alone.
+func (s *stream) readOperation(value string) {
 	s.d.Reset(value, s.frames.Msgpack)
 	p := s.next()               // decodes the operation, and adds it to its batch
 	if p == nil && !s.d.End() { // something follows the operation
 		p = malformed(s.d.Malformed())
-		s.takeBack()
+		s.withdrawLast()
 	} else if p == nil {
 		p = s.admitOperation()
 	}
 
-	s.pending++ // a refusal is answered, too
+	s.unsubmitted++ // a refusal is answered, too
 	if p == nil {
 		return
 	}
@@ -220,61 +220,61 @@ func (s *stream) operation(value string) {
 	s.refused.refusals = append(s.refused.refusals, refused)
 }
 
-// takeBack takes the operation that was read last out of its batch.
-func (s *stream) takeBack() {
-	s.drop() // removes its command
+// withdrawLast takes the operation that was read last out of its batch.
+func (s *stream) withdrawLast() {
+	s.dropCommand()
 	// A batch also has a tag for each operation, with the id for its answer. The last tag goes, too.
-	s.current.batch.tags = s.current.batch.tags[:s.current.number]
+	s.current.batch.tags = s.current.batch.tags[:s.current.commandIndex]
 }
 
 // admitOperation counts the operation that was read last against the limits, or takes it back.
 func (s *stream) admitOperation() *problem {
-	number := ops.Operations[s.current.op].Class
+	classID := ops.Operations[s.current.op].Class
 	limit := int64(s.a.limits.StreamedOperations) // for all streams of the node, unlike StreamOperations
-	if number == classNew {                       // the last quarter is reserved for existing holds and orders
+	if classID == classNew {                      // the last quarter is reserved for existing holds and orders
 		limit -= limit / 4
 	}
 
-	class := &s.a.classes[number]
+	class := &s.a.classes[classID]
 	var p *problem
-	if s.a.streamed.Load()+int64(s.pending) >= limit {
-		class.full.Inc()
+	if s.a.streamed.Load()+int64(s.unsubmitted) >= limit {
+		class.refusedFull.Inc()
 		p = &problem{code: codeOverloaded}
 	} else {
-		p = s.buckets[number].take(s.countedAt, 1)
+		p = s.buckets[classID].take(s.chargedAt, 1)
 		if p != nil {
-			class.limited.Inc()
+			class.refusedByRate.Inc()
 		}
 	}
 
 	if p != nil {
-		s.takeBack()
+		s.withdrawLast()
 	}
 	return p
 }
 
-// count adds n, which may be negative, to the node's count of operations in all streams, and to this stream's part of
-// that count.
-func (s *stream) count(n int) {
-	s.counted.Add(int64(n))
+// addToNodeTotal adds n, which may be negative, to the node's count of operations in all streams, and to this stream's
+// part of that count.
+func (s *stream) addToNodeTotal(n int) {
+	s.inNodeTotal.Add(int64(n))
 	s.a.streamed.Add(int64(n))
 }
 
 // submit submits all non-empty batches.
 func (s *stream) submit() {
-	if s.pending == 0 {
+	if s.unsubmitted == 0 {
 		return
 	}
 
 	// The operations are counted first, since the writer subtracts them as soon as a batch has ended.
-	s.underWay.Add(int64(s.pending))
-	s.count(s.pending)
-	s.a.metrics.chunkOperations.Observe(float64(s.pending))
-	s.pending = 0
+	s.inFlight.Add(int64(s.unsubmitted))
+	s.addToNodeTotal(s.unsubmitted)
+	s.a.metrics.chunkOperations.Observe(float64(s.unsubmitted))
+	s.unsubmitted = 0
 
 	if b := s.refused; b != nil {
 		s.refused = nil
-		s.done(b) // a batch of refusals needs no decision, and goes straight to the writer
+		s.markEnded(b) // a batch of refusals needs no decision, and goes straight to the writer
 	}
 
 	for i, b := range s.filling {
@@ -283,7 +283,7 @@ func (s *stream) submit() {
 		}
 		s.filling[i] = nil
 		if len(b.many.Commands) == 0 { // all its operations were refused
-			s.done(b)
+			s.markEnded(b)
 			continue
 		}
 

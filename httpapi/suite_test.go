@@ -155,7 +155,7 @@ func (h *harness) refused(err error, code string) *client.Problem {
 		h.t.Fatalf("got %v, want %s", err, code)
 	}
 	p := err.(*client.Problem)
-	if want := kinds[code].status; p.Status != want {
+	if want := problemKinds[code].status; p.Status != want {
 		h.t.Fatalf("%s has status %d, want %d", code, p.Status, want)
 	}
 	return p

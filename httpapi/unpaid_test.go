@@ -106,7 +106,7 @@ func TestATokenMayAllowItsBuyerMore(t *testing.T) {
 }
 
 func TestUnpaidPlacesTakeABoundedAmountOfMemory(t *testing.T) {
-	u, now := unpaidPlaces{accounts: map[holder]*account{}}, time.Unix(1_800_000_000, 0)
+	u, now := unpaidPlaces{byHolder: map[holder]*holderCount{}}, time.Unix(1_800_000_000, 0)
 	add := func(buyer int, expires time.Time) {
 		who := holder{"e", byBuyer, string(appendTicketNumber(nil, uint32(buyer)))}
 		u.add(&unpaidHold{places: 1, expiresAtMilli: expires.UnixMilli(), holders: []holder{who}}, now)
@@ -114,8 +114,8 @@ func TestUnpaidPlacesTakeABoundedAmountOfMemory(t *testing.T) {
 	for i := range 4 * firstSweep {
 		add(i, now)
 	}
-	if u.holds > firstSweep || len(u.accounts) != u.holds {
-		t.Errorf("%d holds of %d buyers are counted that have all expired", u.holds, len(u.accounts))
+	if u.holds > firstSweep || len(u.byHolder) != u.holds {
+		t.Errorf("%d holds of %d buyers are counted that have all expired", u.holds, len(u.byHolder))
 	}
 	for i := range maxUnpaidHolds + firstSweep {
 		add(i%firstSweep, now.Add(time.Hour))

@@ -25,7 +25,7 @@ func (a *api) visitorsAddress(r *request) string {
 	if address.Is6() {
 		address = netip.PrefixFrom(address, 56).Masked().Addr()
 	}
-	return textOf(address)
+	return addressText(address)
 }
 
 // originOfJoin returns what the room needs for its limit: a hash of the address, and a hash of the buyer and the

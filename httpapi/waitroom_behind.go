@@ -25,8 +25,9 @@ const (
 	recentBarrier = time.Second
 )
 
-// roomsFor returns a view of an event's rooms that is new enough to judge a signed text, or nil if the event is unknown.
-func (a *api) roomsFor(text, event string) (*actors.RoomsView, *problem) {
+// roomsForSigned returns a view of an event's rooms that is new enough to judge a signed text, or nil if the event is
+// unknown.
+func (a *api) roomsForSigned(text, event string) (*actors.RoomsView, *problem) {
 	if rooms := a.localRooms(event); !mayBeNewer(text, event, rooms) {
 		return rooms, nil
 	}
@@ -98,8 +99,9 @@ func hasSeenKey(rooms *actors.RoomsView, slot uint8, key uint32) bool {
 	return len(ring) > 0 && key <= ring[len(ring)-1].Number
 }
 
-// roomFor returns a view of a room that is new enough to judge a signed text, or refuses the request and returns nil.
-func (a *api) roomFor(r *request, at roomName, text string) *actors.RoomView {
+// roomForSigned returns a view of a room that is new enough to judge a signed text, or refuses the request and returns
+// nil.
+func (a *api) roomForSigned(r *request, at roomName, text string) *actors.RoomView {
 	if r.problem != nil || text == "" {
 		return a.roomOf(r, at)
 	}

@@ -43,7 +43,7 @@ func (a *api) postInvitation(r *request) {
 		r.refuse(&problem{code: codeUpgradePending})
 	}
 
-	view := a.roomGranting(r, at, life)
+	view := a.roomAllowingLife(r, at, life)
 	if view == nil {
 		return
 	}
@@ -77,9 +77,9 @@ func (a *api) postInvitation(r *request) {
 	})
 }
 
-// roomGranting returns this node's view of a room. It refuses the request and returns nil if there is no such room, or
-// if the room allows no invitation with so long a life.
-func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.RoomView {
+// roomAllowingLife returns this node's view of a room. It refuses the request and returns nil if there is no such room,
+// or if the room allows no invitation with so long a life.
+func (a *api) roomAllowingLife(r *request, at roomName, lifeSeconds uint32) *actors.RoomView {
 	view := a.roomOf(r, at)
 	if view == nil || lifeSeconds <= view.Config().TokenLifeSeconds {
 		return view
@@ -102,22 +102,22 @@ func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.
 }
 
 // setInvitationLife writes a life into a new invitation. It returns the expiry, if room and sale open as planned.
-func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32) (expiresMillis int64) {
-	p.LifeSeconds = lifeSeconds
+func setInvitationLife(token *pass.Token, room *waitroom.Figures, lifeSeconds uint32) (expiresMillis int64) {
+	token.LifeSeconds = lifeSeconds
 
-	if room.Config.OpensMillis <= p.IssuedMillis && hasBegunCalling(room) {
-		return p.ExpiresMillis()
+	if room.Config.OpensMillis <= token.IssuedMillis && hasBegunCalling(room) {
+		return token.ExpiresMillis()
 	}
 
 	// This is an early invitation: see the top of this file.
-	startMillis := max(p.IssuedMillis, room.Config.OpensMillis)
+	startMillis := max(token.IssuedMillis, room.Config.OpensMillis)
 	if room.Stock.Off { // the event's sale is closed; it opens at TurnsMillis, which is 0 if that is unknown
 		startMillis = max(startMillis, room.Stock.TurnsMillis)
 	}
 
-	waitSeconds := (startMillis - p.IssuedMillis + 999) / 1000 // rounded up
-	p.Number = uint64(lifeSeconds)
-	p.LifeSeconds = uint32(min(waitSeconds+int64(lifeSeconds), pass.MaxLifeSeconds))
+	waitSeconds := (startMillis - token.IssuedMillis + 999) / 1000 // rounded up
+	token.Number = uint64(lifeSeconds)
+	token.LifeSeconds = uint32(min(waitSeconds+int64(lifeSeconds), pass.MaxLifeSeconds))
 
 	return startMillis + int64(lifeSeconds)*1000
 }
@@ -130,37 +130,37 @@ func hasBegunCalling(room *waitroom.Figures) bool {
 // checkInvitation verifies an invitation, and that its life is not over.
 func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.Token, *problem) {
 	nowMillis := a.millis()
-	p, wrong := a.checkSigned(text, pass.KindInvitation, event, room, nowMillis)
+	token, p := a.checkSigned(text, pass.KindInvitation, event, room, nowMillis)
 	// The signed expiry assumed the planned opening, which may have moved. So check all else as of the time of signing,
 	// and leave the expiry to hasInvitationExpired.
-	if wrong != nil && wrong.code == codeInvitationExpired && p.IssuedMillis <= nowMillis {
-		p, wrong = a.checkSigned(text, pass.KindInvitation, event, room, p.IssuedMillis)
+	if p != nil && p.code == codeInvitationExpired && token.IssuedMillis <= nowMillis {
+		token, p = a.checkSigned(text, pass.KindInvitation, event, room, token.IssuedMillis)
 	}
-	if wrong != nil {
-		return p, wrong
-	}
-
-	if hasInvitationExpired(&p, room.Figures(), nowMillis) {
-		return p, &problem{code: codeInvitationExpired}
+	if p != nil {
+		return token, p
 	}
 
-	return p, nil
+	if hasInvitationExpired(&token, room.Figures(), nowMillis) {
+		return token, &problem{code: codeInvitationExpired}
+	}
+
+	return token, nil
 }
 
 // hasInvitationExpired reports whether an invitation's life is over, given the room as it is now.
-func hasInvitationExpired(p *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
-	lifeSeconds := int64(p.Number)
+func hasInvitationExpired(token *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
+	lifeSeconds := int64(token.Number)
 	if lifeSeconds == 0 {
-		if room.Config.OpensMillis <= p.IssuedMillis { // it is not early
-			return nowMillis >= p.ExpiresMillis()
+		if room.Config.OpensMillis <= token.IssuedMillis { // it is not early
+			return nowMillis >= token.ExpiresMillis()
 		}
-		lifeSeconds = int64(p.LifeSeconds) // an early invitation of release 1.0.0
+		lifeSeconds = int64(token.LifeSeconds) // an early invitation of release 1.0.0
 	}
 
 	// The life counts from the room's first call. Until then, it counts from when the room began to be ready to call
 	// (CallingMillis), which may still move. While neither is set, the life has not begun.
 	beganMillis := cmp.Or(room.BeganMillis, room.CallingMillis)
-	startMillis := max(p.IssuedMillis, room.Config.OpensMillis, beganMillis)
+	startMillis := max(token.IssuedMillis, room.Config.OpensMillis, beganMillis)
 
 	return beganMillis > 0 && nowMillis >= startMillis+lifeSeconds*1000
 }

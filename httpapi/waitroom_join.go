@@ -30,29 +30,29 @@ var queueLoop = guard.Process("a queue would stay locked, or keep its visitors f
 // No other lock is taken while mu is held. A join's result is written before its done is closed, and never after.
 type joiners struct {
 	mu     sync.Mutex
-	lines  map[lineKey][]*join // joins that wait for the next block; a line is present while a block is in flight
+	queues map[laneKey][]*join // joins that wait for the next block; a lane is present while a block is in flight
 	recent map[seatmap.Key]*join
 	order  []seatmap.Key // a ring of the keys in recent; the oldest is at index next
 	next   int
 }
 
-// lineKey names one lane of one room.
-type lineKey struct {
+// laneKey names one lane of one room.
+type laneKey struct {
 	roomRound
 	lane uint8
 }
 
 // join is one visitor who asks for a number.
 type join struct {
-	line   lineKey
+	queue  laneKey
 	buyer  uint64
 	origin waitroom.Origin
 	done   chan struct{}
 
 	// These are the result.
-	number uint64
-	millis int64    // when the log gave the number
-	wrong  *problem // why it has got no number, or nil
+	number  uint64
+	millis  int64    // when the log gave the number
+	problem *problem // why it has got no number, or nil
 }
 
 // hasOrigin reports whether the join counts towards the room's limit per address. origin.Request is 0 if the node knew
@@ -67,7 +67,7 @@ func (j *join) isNamed() bool { return j.buyer != 0 || j.hasOrigin() }
 func (j *join) hasFailed() bool {
 	select {
 	case <-j.done:
-		return j.wrong != nil
+		return j.problem != nil
 	default:
 		return false
 	}
@@ -76,84 +76,84 @@ func (j *join) hasFailed() bool {
 // queueJoin adds a join to the next block, and returns it. keyed means that the caller has sent an idempotency key. For
 // a retry with that key it returns the earlier join instead, or a problem if lane or buyer differ.
 func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) {
-	l := &a.joiners
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	joins := &a.joiners
+	joins.mu.Lock()
+	defer joins.mu.Unlock()
 
 	if keyed {
-		switch known := l.recent[key]; {
+		switch known := joins.recent[key]; {
 		case known == nil:
-			l.remember(key, j)
+			joins.remember(key, j)
 		case known.hasFailed():
-			l.recent[key] = j
-		case known.line != j.line || known.buyer != j.buyer:
+			joins.recent[key] = j
+		case known.queue != j.queue || known.buyer != j.buyer:
 			return nil, &problem{code: seatmap.CodeIdempotencyMismatch.String()}
 		default:
 			return known, nil
 		}
 	}
 
-	waiting, underWay := l.lines[j.line]
+	waiting, inFlight := joins.queues[j.queue]
 	// The list needs no limit of its own. Each join is a request, and the node admits at most Limits.RoomJoins of them.
-	l.lines[j.line] = append(waiting, j)
-	if !underWay {
-		queueLoop.Go(func() { a.giveNumbers(j.line) })
+	joins.queues[j.queue] = append(waiting, j)
+	if !inFlight {
+		queueLoop.Go(func() { a.giveNumbers(j.queue) })
 	}
 	return j, nil
 }
 
 // remember stores a join by its key, and evicts the oldest. The caller holds mu.
-func (l *joiners) remember(key seatmap.Key, j *join) {
-	if len(l.order) < maxRecentJoins {
-		l.order = append(l.order, key)
+func (joins *joiners) remember(key seatmap.Key, j *join) {
+	if len(joins.order) < maxRecentJoins {
+		joins.order = append(joins.order, key)
 	} else {
-		delete(l.recent, l.order[l.next])
-		l.order[l.next] = key
-		l.next = (l.next + 1) % maxRecentJoins
+		delete(joins.recent, joins.order[joins.next])
+		joins.order[joins.next] = key
+		joins.next = (joins.next + 1) % maxRecentJoins
 	}
-	l.recent[key] = j
+	joins.recent[key] = j
 }
 
 // giveNumbers reserves blocks until no join is waiting.
-func (a *api) giveNumbers(key lineKey) {
-	l := &a.joiners
+func (a *api) giveNumbers(key laneKey) {
+	joins := &a.joiners
 	for {
-		l.mu.Lock()
-		waiting := l.lines[key]
+		joins.mu.Lock()
+		waiting := joins.queues[key]
 		n := min(len(waiting), waitroom.MaxJoin)
 		// Anonymous joins are only a count in the log's entry. Named ones are listed, so fewer fit into a block.
 		if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
 			n = min(n, waitroom.MaxVisitors)
 		}
 		if n == 0 {
-			delete(l.lines, key)
-			l.mu.Unlock()
+			delete(joins.queues, key)
+			joins.mu.Unlock()
 			return
 		}
 
 		block := waiting[:n:n]
-		l.lines[key] = waiting[n:]
-		l.mu.Unlock()
+		joins.queues[key] = waiting[n:]
+		joins.mu.Unlock()
 
 		a.giveBlock(key, block)
 	}
 }
 
 // giveBlock answers every join of a block, with a number or a problem.
-func (a *api) giveBlock(key lineKey, block []*join) {
-	wrong := &problem{code: codeInternal} // stays after a panic
-	_ = guard.Task(a.logger, "numbering visitors").Call(func() { wrong = a.numberBlock(key, block) })
+func (a *api) giveBlock(key laneKey, block []*join) {
+	refusal := &problem{code: codeInternal} // stays after a panic
+	_ = guard.Task(a.logger, "numbering visitors").Call(func() { refusal = a.numberBlock(key, block) })
 	for _, j := range block {
-		j.wrong = wrong
+		j.problem = refusal
 		if j.number == waitroom.NoNumber { // the room has refused this join alone
-			j.wrong = &problem{code: codeAddressLimit}
+			j.problem = &problem{code: codeAddressLimit}
 		}
 		close(j.done)
 	}
 }
 
 // numberBlock reserves a block of numbers in the log, and assigns them in order of arrival.
-func (a *api) numberBlock(key lineKey, block []*join) *problem {
+func (a *api) numberBlock(key laneKey, block []*join) *problem {
 	// Use no request's context, so that one cancelled request does not fail the others.
 	ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 	defer cancel()
@@ -174,9 +174,9 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 		}
 	}
 
-	result, wrong := a.decideRoomUnkeyed(ctx, key.roomName, req)
-	if wrong != nil {
-		return wrong
+	result, refusal := a.decideRoomUnkeyed(ctx, key.roomName, req)
+	if refusal != nil {
+		return refusal
 	}
 
 	for i, j := range block {
@@ -199,41 +199,41 @@ type attendance struct {
 }
 
 // notePresent queues a visitor for the next report. If the queue is full, the visitor's next poll counts.
-func (a *api) notePresent(in roomRound, visitor waitroom.Visitor) {
-	n := &a.attendance
-	n.mu.Lock()
-	defer n.mu.Unlock()
+func (a *api) notePresent(room roomRound, visitor waitroom.Visitor) {
+	present := &a.attendance
+	present.mu.Lock()
+	defer present.mu.Unlock()
 
-	queued, reporting := n.rooms[in]
+	queued, reporting := present.rooms[room]
 	if len(queued) < waitroom.MaxVisitors {
-		n.rooms[in] = append(queued, visitor)
+		present.rooms[room] = append(queued, visitor)
 	}
 	if !reporting {
-		queueLoop.Go(func() { a.reportPresent(in) })
+		queueLoop.Go(func() { a.reportPresent(room) })
 	}
 }
 
 // reportPresent reports queued visitors to a room until the queue is empty. A failed report is not retried, since the
 // visitors poll again.
-func (a *api) reportPresent(in roomRound) {
-	n := &a.attendance
+func (a *api) reportPresent(room roomRound) {
+	present := &a.attendance
 	for {
 		time.Sleep(actors.ViewInterval) // wait for the next view, or the same visitors would be reported twice
 
-		n.mu.Lock()
-		queued := n.rooms[in]
+		present.mu.Lock()
+		queued := present.rooms[room]
 		if len(queued) == 0 {
-			delete(n.rooms, in)
-			n.mu.Unlock()
+			delete(present.rooms, room)
+			present.mu.Unlock()
 			return
 		}
-		n.rooms[in] = nil // the key stays, so that notePresent starts no second loop
-		n.mu.Unlock()
+		present.rooms[room] = nil // the key stays, so that notePresent starts no second loop
+		present.mu.Unlock()
 
 		ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 		_ = guard.Task(a.logger, "reporting visitors").Call(func() {
-			req := &waitroom.Request{Op: waitroom.OpPresent, Round: in.round, Visitors: queued}
-			_, _ = a.submitRoom(ctx, in.roomName, req)
+			req := &waitroom.Request{Op: waitroom.OpPresent, Round: room.round, Visitors: queued}
+			_, _ = a.submitRoom(ctx, room.roomName, req)
 		})
 		cancel()
 	}

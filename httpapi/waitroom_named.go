@@ -37,7 +37,7 @@ func roundOf(event string, view *actors.RoomView) roomRound {
 func (r *request) roomName() roomName {
 	at := roomName{event: r.event()}
 	if strings.Contains(r.FullPath(), ":room") {
-		at.room = r.newName("room", func(name string) string { return nameReason(name, waitroom.MaxRoomName) })
+		at.room = r.newPathName("room", func(name string) string { return nameReason(name, waitroom.MaxRoomName) })
 	}
 	return at
 }

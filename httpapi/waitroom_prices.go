@@ -35,7 +35,7 @@ func (a *api) pricesOf(event string, room *actors.RoomView) roomPrices {
 		return roomPrices{}
 	}
 
-	cached := &a.texts.slot(roundOf(event, room)).prices
+	cached := &a.roomCache.entry(roundOf(event, room)).prices
 	cached.mu.Lock()
 	defer cached.mu.Unlock()
 	if time.Since(cached.foundAt) < roomPricesInterval {

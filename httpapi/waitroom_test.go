@@ -684,7 +684,7 @@ func TestRoomsAreTheSameInBothFormats(t *testing.T) {
 	r := h.raw("GET", "/v1/events/opening/room", "")
 	if r := h.raw("GET", "/v1/events/opening/room", "",
 		"If-None-Match: "+r.header.Get("ETag")); r.status != http.StatusNotModified ||
-		r.header.Get("Cache-Control") != roomFigures[0] {
+		r.header.Get("Cache-Control") != cacheRoomFigures[0] {
 		t.Fatalf("%d %v", r.status, r.header)
 	}
 }
