@@ -115,3 +115,19 @@ func matchesETag(r *http.Request, tag string) bool {
 	}
 	return false
 }
+
+// preferredMedia returns the client's preferred media type, the first one on a tie, or "" if none is acceptable.
+func preferredMedia(r *http.Request, formats []string) (media string) {
+	header := strings.Join(r.Header["Accept"], ",")
+	if header == "" {
+		return formats[0]
+	}
+
+	best := 0.0
+	for _, format := range formats {
+		if q := acceptWeight(header, format); q > best {
+			media, best = format, q
+		}
+	}
+	return media
+}

@@ -171,20 +171,26 @@ func (a *api) checkHeader(r *request, target *route) {
 		route: r.FullPath(), role: target.role, traits: target.traits,
 		event: eventsInPath(r.Context), chart: r.Param("chart"),
 	}
-	denied := a.authorize(&r.who, needed)
+	if p := a.authorize(&r.who, needed); p != nil {
+		r.refuse(p)
+		return
+	}
+	if !a.countRequest(r, target.class) {
+		return
+	}
 
-	class := &a.classes[target.class]
-	_, acceptable := answersMsgpack(r.Request)
-	switch {
-	case denied != nil:
-		r.refuse(denied)
-	case !a.countRequest(r, target.class): // it has refused the request
-	case class.slotsInUse.Load() >= class.limit.Load(): // this saves reading the body; admit takes the slot later
+	// Refusing here saves reading the body. admit takes the slot later.
+	if class := &a.classes[target.class]; class.slotsInUse.Load() >= class.limit.Load() {
 		class.refusedFull.Inc()
 		r.refuse(&problem{code: codeOverloaded})
-	case !acceptable && !target.is(anyFormat):
+		return
+	}
+
+	if _, acceptable := answersMsgpack(r.Request); !acceptable && !target.is(anyFormat) {
 		r.refuse(&problem{code: codeNotAcceptable})
-	case r.Request.Method != http.MethodGet:
-		r.query() // refuses every query parameter: writes have none, and reads check their own
+		return
+	}
+	if r.Request.Method != http.MethodGet { // the handlers of reads check their own parameters
+		r.noQuery()
 	}
 }

@@ -9,62 +9,53 @@ import (
 	"github.com/parterre/parterre/cluster"
 )
 
-// This file bounds the memory of answers that wait to be sent, by Limits.AnswerBytes. That is needed because a small
-// request can have a large answer: an operation of 80 bytes may name an order of 1,000 places. Only "large" answers
-// count, which are those for which Result.LargeBytes is not 0. An answer that does not fit is dropped, and the client
-// gets an error. The file covers batches and streams, then single requests, and then pages of lists.
+// This file bounds the memory of large answers that wait to be sent. A small request can have a large answer: an
+// operation of 80 bytes may name an order of 1,000 places. An answer is large if Result.LargeBytes is not 0.
+//
+// A large answer reserves its size in the node's total (api.answerBytes, at most Limits.AnswerBytes), and releases it
+// when it is sent. An answer that does not fit is dropped, and the client gets an error. A batch or stream reserves
+// through its answerBudget, and a request with one command reserves directly.
 
-// budgetsPerNode is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
+// budgetsPerNode divides the node's limit: one answerBudget may reserve a quarter of it.
 const budgetsPerNode = 4
 
-const (
-	groupAnswerDroppedDetail = "This was decided, but its answer was dropped: too many large answers were waiting. " +
-		"Send it again with the same key."
-	answerDroppedDetail = groupAnswerDroppedDetail + " Leave out the answered operations. If the keys come from a " +
-		"batch's header, send {} in place of each, so that the others keep their positions."
-)
-
-// answerBudget counts the large answers that one batch or stream has in memory, from their decision until they are
-// sent.
+// answerBudget counts the bytes that one batch, stream or page of a list has reserved.
 type answerBudget struct {
-	nodeBytes *atomic.Int64 // the bytes of all large answers on this node
-	nodeLimit int64         // Limits.AnswerBytes, which bounds node
+	nodeBytes *atomic.Int64 // api.answerBytes
+	nodeLimit int64         // Limits.AnswerBytes
 
 	mu       sync.Mutex // no other lock is taken under it; small answers never take it
-	reserved int64      // counted for this share
-	closed   bool       // the stream or page is over, and nothing more is counted
+	reserved int64      // this budget's part of nodeBytes
+	closed   bool
 }
 
-// droppedError returns the error of an operation whose large answer does not fit. A read is simply refused. A write was
-// already decided, so its error must not promise that nothing was changed.
-func droppedError(op seatmap.Op) error {
-	if op.ReadOnly() {
-		return cluster.ErrOverloaded
-	}
-	return cluster.ErrAnswerDropped
-}
+// limit returns how many bytes the budget may reserve.
+func (budget *answerBudget) limit() int64 { return budget.nodeLimit / budgetsPerNode }
 
-// reserveOrDrop counts the large answers of a batch that was just decided, and drops the answers that do not fit.
+// reserveOrDrop reserves the large answers of a batch that was just decided. It replaces each answer that does not fit
+// with an error.
 func (budget *answerBudget) reserveOrDrop(b *batch) {
-	m := &b.many
-	for i := range min(len(m.Commands), len(m.Results)) {
-		size := int64(m.Results[i].LargeBytes())
-		switch {
-		case size == 0: // the answer is small
+	many := &b.many
+	for i := range min(len(many.Commands), len(many.Results)) {
+		size := int64(many.Results[i].LargeBytes())
+		if size == 0 {
 			continue
-		case m.Errs[i] != nil: // only the error will be sent, so the result is cleared below
+		}
+
+		switch {
+		case many.Errs[i] != nil: // only the error will be sent
+			many.Results[i] = command.Result{}
 		case budget.tryReserve(size):
 			b.answerBytes += size
-			continue
 		default:
-			m.Errs[i] = droppedError(m.Commands[i].Request.Op)
+			many.Errs[i] = droppedError(many.Commands[i].Request.Op)
+			many.Results[i] = command.Result{}
 		}
-		m.Results[i] = command.Result{}
 	}
 }
 
-// tryReserve counts an answer if it fits, and reports whether it does. A share's first answer always fits. Otherwise
-// clients that never read their answers could use up the limit, and shut all others out.
+// tryReserve reserves size bytes if they fit, and reports whether they do. An empty budget accepts any size. Otherwise
+// clients that never read their answers could use up the node's limit, and shut all others out.
 func (budget *answerBudget) tryReserve(size int64) bool {
 	budget.mu.Lock()
 	defer budget.mu.Unlock()
@@ -72,9 +63,9 @@ func (budget *answerBudget) tryReserve(size int64) bool {
 	if budget.closed {
 		return false
 	}
-	isFirst := budget.reserved <= 0
-	exceedsShare := budget.reserved+size > budget.nodeLimit/budgetsPerNode
-	if !isFirst && (exceedsShare || budget.nodeBytes.Load()+size > budget.nodeLimit) {
+	isEmpty := budget.reserved <= 0
+	fits := budget.reserved+size <= budget.limit() && budget.nodeBytes.Load()+size <= budget.nodeLimit
+	if !isEmpty && !fits {
 		return false
 	}
 
@@ -83,7 +74,8 @@ func (budget *answerBudget) tryReserve(size int64) bool {
 	return true
 }
 
-// release frees the large answers of a batch, so that no pool keeps them.
+// release gives back the bytes that a batch has reserved. It also clears the batch's results, so that no pool keeps
+// them.
 func (budget *answerBudget) release(b *batch) {
 	if b.answerBytes == 0 {
 		return
@@ -97,7 +89,7 @@ func (budget *answerBudget) release(b *batch) {
 	b.answerBytes = 0
 }
 
-// close gives back all bytes of the share, including those of answers that were never written.
+// close releases all reserved bytes, also for answers that were never sent. Later reservations fail.
 func (budget *answerBudget) close() {
 	budget.mu.Lock()
 	defer budget.mu.Unlock()
@@ -106,19 +98,20 @@ func (budget *answerBudget) close() {
 	budget.closed = true
 }
 
-// neverDroppedBytes is the size of the answer to the largest hold in a group of events, at 128 bytes for each place.
-// That is enough if its labels are short. A request with one command never loses an answer up to this size.
+// neverDroppedBytes is the size up to which a request with one command always gets its answer. It is enough for the
+// largest hold in a group of events, at 128 bytes for each place, if its labels are short.
 const neverDroppedBytes = command.MaxGroupPlaces * 128
 
-// reserveAnswer counts the large answer of a request with one command, and reports whether other answers have left room
-// for it. The caller must subtract the size again in either case.
+// reserveAnswer adds the answer of a request with one command to the node's total, and reports whether it fits. The
+// caller must subtract the size again in either case.
 func (a *api) reserveAnswer(size int64) (fits bool) {
-	all := a.answerBytes.Add(size)
-	return size <= neverDroppedBytes || all <= max(size, a.limits.AnswerBytes) // an answer that is alone always fits
+	total := a.answerBytes.Add(size)
+	isOnlyAnswer := total <= size
+	return size <= neverDroppedBytes || isOnlyAnswer || total <= a.limits.AnswerBytes
 }
 
-// reserveGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if
-// other answers have left no room.
+// reserveGroupAnswer reserves the answer of a request for a group of events, or refuses the request if the answer does
+// not fit. The caller must call release in either case.
 func (a *api) reserveGroupAnswer(r *request, result *command.Result) (release func()) {
 	size := int64(result.LargeBytes())
 	if !a.reserveAnswer(size) {
@@ -127,8 +120,8 @@ func (a *api) reserveGroupAnswer(r *request, result *command.Result) (release fu
 	return func() { a.answerBytes.Add(-size) }
 }
 
-// reserveEventAnswer counts the large answer of an operation on its own route, until releaseEventAnswer. It returns an
-// error if other answers have left no room.
+// reserveEventAnswer reserves the answer of a request for one event, or returns an error if the answer does not fit.
+// The caller must call releaseEventAnswer in either case.
 func (a *api) reserveEventAnswer(r *request, op seatmap.Op, result *command.Result) error {
 	r.answerBytes = int64(result.LargeBytes())
 	if r.answerBytes == 0 || a.reserveAnswer(r.answerBytes) {
@@ -143,59 +136,19 @@ func (a *api) releaseEventAnswer(r *request) {
 	}
 }
 
-// pageBudget counts a page of a list from its first bytes until it is sent.
-type pageBudget struct {
-	answerBudget
-	countedSize   int  // bytes of the page
-	previousSize  int  // its size before its last entry was written
-	hasLargeEntry bool // one of its entries has at least pageStepBytes
+// droppedError returns the error of an operation whose large answer does not fit. A read is simply refused. A write was
+// already decided, so its error must not promise that nothing was changed.
+func droppedError(op seatmap.Op) error {
+	if op.ReadOnly() {
+		return cluster.ErrOverloaded
+	}
+	return cluster.ErrAnswerDropped
 }
 
-// pageStepBytes is how much a page grows before it is counted again. A smaller page never ends early for other answers.
-const pageStepBytes = 256 << 10
-
-func (a *api) newPageBudget() *pageBudget {
-	return &pageBudget{answerBudget: answerBudget{nodeBytes: &a.answerBytes, nodeLimit: a.limits.AnswerBytes}}
-}
-
-// mayGrow reports whether a page of this size, in bytes, may take another entry. It also counts the page's growth
-// against the node's limit, in steps of at least pageStepBytes.
-func (budget *pageBudget) mayGrow(size int) bool {
-	budget.hasLargeEntry = budget.hasLargeEntry || size-budget.previousSize >= pageStepBytes
-	budget.previousSize = size
-	if int64(size) > budget.nodeLimit/budgetsPerNode {
-		return false
-	}
-
-	grown := size - budget.countedSize
-	if grown < pageStepBytes {
-		return true
-	}
-	budget.countedSize = size
-	return budget.tryReserve(int64(grown))
-}
-
-// reserveWholePage counts the final size of a page. Small entries only make a page end early, but a single large entry
-// cannot be cut. So the request is refused if the page has such an entry, and the node's limit is exceeded.
-func (a *api) reserveWholePage(r *request, budget *pageBudget, size int) {
-	if size < pageStepBytes {
-		return
-	}
-
-	budget.mu.Lock()
-	all := budget.nodeBytes.Add(int64(size) - budget.reserved)
-	budget.reserved = int64(size)
-	budget.mu.Unlock()
-
-	hasLarge := budget.hasLargeEntry || size-budget.previousSize >= pageStepBytes
-	if hasLarge && all > max(int64(size), budget.nodeLimit) {
-		r.refuse(a.failed(cluster.ErrOverloaded, timeoutNoLeader, "a list failed"))
-	}
-}
-
-// encodeTruncation reports that an answer lacks a part of a list.
-func encodeTruncation(w *writer, ans *seatmap.Answer) {
-	if ans.Truncated() {
-		w.Boolean("truncated", true)
-	}
-}
+// These are the details of the problem for a write whose answer was dropped: in a group, and in a batch or stream.
+const (
+	groupAnswerDroppedDetail = "This was decided, but its answer was dropped: too many large answers were waiting. " +
+		"Send it again with the same key."
+	answerDroppedDetail = groupAnswerDroppedDetail + " Leave out the answered operations. If the keys come from a " +
+		"batch's header, send {} in place of each, so that the others keep their positions."
+)

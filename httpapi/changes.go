@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors"
-	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/access"
@@ -20,7 +19,8 @@ import (
 )
 
 // Each node keeps a journal of what the entries of a partition's log have changed. This file serves that journal to
-// clients that follow it: page by page, or as server-sent events. encode_change.go writes the single changes.
+// clients that follow it: page by page, or as server-sent events (changes_stream.go). encode_change.go writes the
+// single changes.
 
 const (
 	changesRoute      = "/v1/changes"
@@ -34,83 +34,7 @@ const (
 	maxChangesWait   = 30 // seconds
 )
 
-// position is where a follower of changes resumes. In the text 151-86.b6912829, the index of the log entry is 151, the
-// event's revision is 86, and the history is b6912829. Changes up to that revision are skipped, so an index that is too
-// early is harmless. The history names the cluster's log, because after a restore from a backup the same index means
-// other changes.
-type position struct {
-	index    uint64
-	revision int64  // or unknownRevision
-	history  string // "" = an older position without a history
-}
-
-// unknownRevision is the revision of a position that has none.
-const unknownRevision = -1
-
-// parsePosition reads index[-revision][.history].
-func parsePosition(text string) (p position, ok bool) {
-	text, p.history, _ = strings.Cut(text, ".")
-	index, revision, hasRevision := strings.Cut(text, "-")
-	p.revision = unknownRevision
-
-	var err error
-	p.index, err = strconv.ParseUint(index, 10, 63)
-	if err != nil {
-		return p, false
-	}
-	if !hasRevision {
-		return p, true
-	}
-
-	p.revision, err = strconv.ParseInt(revision, 10, 64)
-	if err != nil {
-		return p, false
-	}
-	return p, p.revision >= unknownRevision
-}
-
-func (p position) append(b []byte) []byte {
-	b = strconv.AppendUint(b, p.index, 10)
-	if p.revision >= 0 {
-		b = strconv.AppendInt(append(b, '-'), p.revision, 10)
-	}
-	if p.history != "" {
-		b = append(append(b, '.'), p.history...)
-	}
-	return b
-}
-
-func (p position) String() string { return string(p.append(make([]byte, 0, 48))) }
-
-// setPosition sets the headers for the answer's revision and for the position to follow changes from. The answer shows
-// everything up to the log index.
-func (a *api) setPosition(r *request, index, revision uint64) {
-	r.setRevision(revision)
-	at := position{index: index, revision: int64(revision), history: a.node.History()}
-	r.Writer.Header().Set(headerPosition, at.String())
-}
-
-// nameCaller puts the caller's name and the request's id into a command, so that the journal shows who made the change.
-func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
-	by, id := &c.Request.By, &c.Request.RequestID
-	if c.Create != nil {
-		by, id = &c.Create.By, &c.Create.RequestID
-	}
-
-	*by = who.name()
-	*id = requestID
-	if len(*by) > seatmap.MaxCallerBytes {
-		*by = ""
-	}
-
-	// During an upgrade, the command goes without its caller, so that older members can still read it.
-	if (*by != "" || *id != "") && a.node.Permits(c) != nil {
-		*by, *id = "", ""
-	}
-}
-
-// changeReader is a client that follows the changes of a partition, or of one of its events. Comments here call it a
-// follower, and its variables are named f. It has nothing to do with a follower in Raft.
+// changeReader is a client that follows the changes of a partition, or of one of its events.
 type changeReader struct {
 	partition   uint32
 	journal     *journal.Journal
@@ -192,16 +116,8 @@ func (who *identity) seesBuyers() bool {
 	return who.unrestricted || who.mode != access.On || who.key.Has(ops.Seller)
 }
 
-// keepsRights reports whether a follower of an event still has the rights with which its stream began.
-func (a *api) keepsRights(r *request, reader *changeReader) bool {
-	who := a.identify(r.Context)
-	needed := need{route: eventChangesRoute, role: ops.Reader, traits: forPartners, event: reader.event}
-	isAllowed := who.unrestricted || who.mode != access.On || a.authorize(&who, needed) == nil
-	return isAllowed && who.partner == reader.partner && who.seesBuyers() == reader.seesBuyers
-}
-
-// answerChanges sends the next page in the client's preferred format. about writes the fields that say whose changes
-// these are.
+// answerChanges sends the next page, or a stream of changes, in the client's preferred format. encodeScope writes the
+// fields that name the partition or event.
 func (a *api) answerChanges(r *request, reader *changeReader, encodeScope func(*writer)) {
 	formats := []string{mediaJSON, mediaMsgpack, mediaCloudEvents}
 	if reader.event != "" {
@@ -221,10 +137,14 @@ func (a *api) answerChanges(r *request, reader *changeReader, encodeScope func(*
 
 	reader.at.history = a.node.History()
 	if media == mediaEvents {
-		a.sendChanges(r, reader)
+		a.streamChanges(r, reader)
 		return
 	}
+	a.sendChangesPage(r, reader, media, encodeScope)
+}
 
+// sendChangesPage answers with the next page. For CloudEvents that is a bare array, and otherwise an object.
+func (a *api) sendChangesPage(r *request, reader *changeReader, media string, encodeScope func(*writer)) {
 	w := body.NewWriter(media == mediaMsgpack)
 	defer w.Free()
 	if media == mediaCloudEvents {
@@ -256,48 +176,6 @@ func (a *api) answerChanges(r *request, reader *changeReader, encodeScope func(*
 
 	r.Writer.Header().Set(headerPosition, next)
 	send(r.Context, http.StatusOK, []string{media}, w.Bytes)
-}
-
-// checkPosition refuses a position from another cluster, or from this cluster before a restore or a new founding: the
-// client would miss changes and keep others that never happened here. A position that the log never reached is also
-// foreign. If the node cannot tell, for example without a leader, the position is accepted.
-func (a *api) checkPosition(ctx context.Context, reader *changeReader) *problem {
-	if reader.at.index > 0 && !a.node.HasHistory(reader.at.history) {
-		return &problem{code: codeHistoryChanged}
-	}
-
-	bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
-	defer cancel()
-	reached, err := a.node.Reached(bound, reader.partition, reader.at.index)
-	if err != nil {
-		return nil // this node cannot tell
-	}
-
-	// The event must have reached the position's revision, too.
-	if reached && reader.event != "" && reader.at.revision > 0 {
-		_, _, p := a.waitForView(ctx, reader.event, freshness{revision: uint64(reader.at.revision)})
-		reached = p == nil || p.code != codeNotReached
-	}
-	if !reached {
-		return &problem{code: codeHistoryChanged}
-	}
-	return nil
-}
-
-// preferredMedia returns the client's preferred media type, the first one on a tie, or "" if none is acceptable.
-func preferredMedia(r *http.Request, formats []string) (media string) {
-	header := strings.Join(r.Header["Accept"], ",")
-	if header == "" {
-		return formats[0]
-	}
-
-	best := 0.0
-	for _, format := range formats {
-		if q := acceptWeight(header, format); q > best {
-			media, best = format, q
-		}
-	}
-	return media
 }
 
 // changesProblem returns the problem of a failed read of the journal, or nil. If the changes were deleted, it also sets
@@ -374,47 +252,4 @@ func (reader *changeReader) encodePage(w *writer, media string) error {
 		return nil // send the available changes first
 	}
 	return errors.Join(err, decodeErr)
-}
-
-// sendChanges streams an event's changes as server-sent events. It ends when the client disconnects, the node drains,
-// the key is revoked or changed, or the next changes were deleted. The client then reconnects, here or elsewhere.
-func (a *api) sendChanges(r *request, reader *changeReader) {
-	if a.isDraining() {
-		r.refuse(&problem{code: codeDraining})
-		return
-	}
-
-	// The first page is read without waiting, and before the answer begins, so that its error can still be a refusal.
-	var stream *eventStream
-	for reader.wait = 0; !a.isDraining() && r.Request.Context().Err() == nil; reader.wait = a.limits.StreamKeepAlive {
-		w := body.NewWriter(notMsgpack)
-		err := a.nextPage(r.Request.Context(), reader, w, mediaEvents)
-		if err != nil {
-			w.Free()
-			if stream == nil {
-				r.refuse(a.changesProblem(r, err))
-			}
-			return
-		}
-
-		// The rights are checked after the wait, since the key may have changed during it.
-		if stream == nil {
-			stream = a.streamEvents(r)
-		} else if !a.keepsRights(r, reader) {
-			w.Free()
-			return
-		}
-
-		if len(w.Bytes) == 0 {
-			// Send an id without an event, so that a client that reconnects resumes here and not at the last change.
-			w.Bytes = append(w.Bytes, "id:"...)
-			w.Bytes = reader.at.append(w.Bytes)
-			w.Bytes = append(w.Bytes, "\n\n"...)
-		}
-		err = stream.write(w.Bytes)
-		w.Free()
-		if err != nil {
-			return
-		}
-	}
 }

@@ -2,12 +2,10 @@ package httpapi
 
 import (
 	"cmp"
-	"math"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	_ "time/tzdata" // small containers and Windows have no zones of their own
 
 	"github.com/parterre/parterre/actors/command"
@@ -295,109 +293,6 @@ func appendTicketNumber(b []byte, number uint32) []byte {
 	return strconv.AppendUint(b, uint64(number), 10)
 }
 
-// newEvent returns an event's defaults. An event starts as a draft, so that nothing is sold by mistake.
-func newEvent() *command.Create {
-	return &command.Create{Config: seatmap.Config{
-		State: seatmap.SaleDraft, Orphans: seatmap.OrphansAvoid,
-		HoldTTLSeconds: seatmap.DefaultHoldTTL, HoldExtensions: seatmap.DefaultExtensions,
-		PlacesPerHold: seatmap.DefaultPlacesInHold,
-	}}
-}
-
-// readEventPatch reads the settings that are to be changed. Only the whole body shows what its null and empty values
-// mean.
-func (d *decoder) readEventPatch(r *seatmap.Request) {
-	r.Patch = &seatmap.ConfigPatch{}
-
-	// A null may mean "erase this setting", or come from a serializer that writes all fields. So the nulls are
-	// collected apart from the patch, in cleared, and judged at the end. For a "doubtful" field, such as prices or
-	// fees, a null never erases: it is refused, unless the body clearly comes from such a serializer (writesUnset).
-	// A form lists the names of an object's fields, with spaces between them.
-	doubtful := formOfEventPatch.doubtful
-	f := form{names: formOfEventPatch.names, nullable: formOfEventPatch.nullable + " " + doubtful}
-	var cleared seatmap.ConfigPatch
-	var nullInDoubt, emptied string // the last doubtful field that was null, and the last that was empty
-	d.fields(&f, func(name string) bool {
-		switch {
-		case name == "if_version":
-			r.WithBoxOffice().IfVersion = uint32(d.Number(1, math.MaxUint32))
-		case name == "chart":
-			d.Reject("never changes: make another event")
-			d.Skip()
-		case isListed(doubtful, name) && d.Null():
-			nullInDoubt = name
-		case d.Peek() == body.TokenNull:
-			return d.eventPatchField(name, &cleared)
-		case name == "prices" && d.refuseBlankForAll(name, "an event without prices"): // it has refused the field
-		default:
-			if isListed(doubtful, name) && d.Blank() {
-				emptied = name
-			}
-			return d.eventPatchField(name, r.Patch)
-		}
-		return true
-	})
-
-	switch {
-	case d.writesUnset() && emptied != "":
-		d.RejectAt(emptied, doubtfulEmpty)
-	case d.writesUnset() && r.Patch.Set == 0 && len(d.Errors) == 0:
-		d.Reject("has only settings that are null, so they count as not set: send only the fields that you want to change")
-	case d.writesUnset(): // its nulls erase nothing
-	case nullInDoubt != "":
-		d.RejectAt(nullInDoubt, doubtfulNull)
-	default:
-		r.Patch.Set |= cleared.Set
-	}
-}
-
-func (d *decoder) buyerRule() seatmap.BuyerRule {
-	if d.Boolean() {
-		return seatmap.BuyersRequired
-	}
-	return seatmap.BuyersOptional
-}
-
-func (d *decoder) chartName() string {
-	name := d.Line(command.MaxChartNameBytes, notEmpty)
-	if reason := chartNameReason(name); name != "" && reason != "" {
-		d.Reject(reason)
-	}
-	return name
-}
-
-const currencyReason = "must be a currency's three letters (ISO 4217), as CHF; XTS is for tests"
-
-// currency reads three capital letters. It does not look the code up: a new event may have a code that is not listed,
-// and the answer then warns of that. For a change of settings, check refuses such a code.
-func (d *decoder) currency() string {
-	code := d.Line(3, notEmpty)
-	if code == "" {
-		return ""
-	}
-	if len(code) != 3 || strings.Trim(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
-		d.Reject(currencyReason)
-		return ""
-	}
-	return code
-}
-
-// timeZone reads the IANA name of a time zone; null is none.
-func (d *decoder) timeZone() string {
-	if d.Null() {
-		return ""
-	}
-
-	const reason = "must be the IANA name of a time zone, as Europe/Zurich"
-	name := d.Line(seatmap.MaxTimeZoneBytes, emptyOK)
-	if _, err := time.LoadLocation(name); err != nil {
-		d.Reject(reason)
-	} else if name == "Local" { // Go's name for the zone of each machine
-		d.Reject(reason)
-	}
-	return name
-}
-
 // swaps reads {"<seat>": "<seat>", …}. It sorts the swaps by the seats that are given back, so that equal bodies make
 // equal commands.
 func (d *decoder) swaps() (swaps []seatmap.Swap) {
@@ -421,70 +316,7 @@ func (d *decoder) swaps() (swaps []seatmap.Swap) {
 	return swaps
 }
 
-// prices reads {"<category>": <minor units>, …}. It sorts the prices by category, so that equal bodies make equal
-// commands.
-func (d *decoder) prices() []seatmap.CategoryPrice {
-	prices := []seatmap.CategoryPrice{}
-	seen := map[string]struct{}{}
-	d.Entries(func(category string) {
-		if _, twice := seen[category]; twice {
-			d.Reject("is named twice")
-			d.Skip()
-			return
-		}
-		seen[category] = struct{}{}
-		if reason := body.LineReason(category, seatmap.MaxLabelChars, seatmap.MaxLabelBytes, notEmpty); reason != "" {
-			d.Reject("its name " + reason)
-		}
-
-		price := d.Money(0, seatmap.MaxPriceMinorUnits)
-		prices = append(prices, seatmap.CategoryPrice{Category: category, Price: price})
-		if len(prices) == seatmap.MaxCategories+1 {
-			d.RejectAt("prices", "must have at most 4096 entries")
-		}
-	})
-
-	slices.SortFunc(prices, func(x, y seatmap.CategoryPrice) int { return strings.Compare(x.Category, y.Category) })
-	return prices
-}
-
 // amount reads a price that can be left out.
 func (d *decoder) amount() seatmap.Amount {
 	return seatmap.AmountOf(d.Money(0, seatmap.MaxPriceMinorUnits))
-}
-
-// usualTexts is the initial capacity for a selection's labels.
-const usualTexts = 4
-
-// textArena supplies the lists of many requests from reused memory, to avoid allocations. A nil arena allocates each
-// list.
-type textArena struct{ texts []string }
-
-// reset reclaims all lists. They must not be read afterwards.
-func (r *textArena) reset() { r.texts = r.texts[:0] }
-
-// take returns an empty, non-nil list to append to. Call keep before the next take.
-func (r *textArena) take() []string {
-	if r == nil {
-		return make([]string, 0, usualTexts)
-	}
-	if r.texts == nil {
-		r.texts = make([]string, 0, 16*usualTexts)
-	}
-	return r.texts[len(r.texts):]
-}
-
-// keep ends a list that was taken, and returns it.
-func (r *textArena) keep(list []string) []string {
-	if r == nil {
-		return list
-	}
-
-	// A list that fits was appended in place.
-	if n := len(r.texts) + len(list); len(list) <= cap(r.texts)-len(r.texts) {
-		r.texts = r.texts[:n]
-	} else { // the list outgrew the arena: allocate more for later lists, and leave earlier lists in place
-		r.texts = make([]string, 0, 2*n)
-	}
-	return list[:len(list):len(list)] // an append must not overwrite the next list
 }

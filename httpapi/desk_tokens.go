@@ -108,7 +108,7 @@ func (who *identity) bindDeskToken(token *access.DeskToken, nowMillis, seconds i
 
 // getDeskToken handles GET /v1/desk-tokens/me, which returns the present rights of the request's desk token.
 func (a *api) getDeskToken(r *request) {
-	r.query() // refuses any query parameter
+	r.noQuery()
 	if r.who.desk == nil {
 		const advice = "Send a desk token as Authorization: Bearer. Get one with: parterre event desk EVENT"
 		denied := cmp.Or(r.who.rejection, keyRequired)

@@ -10,7 +10,7 @@
 //	header      check the header, and answer 429 if the route's class is full, before the body is read
 //	receive     read the whole body first, so that a slow sender takes no slot (receive.go)
 //	admit       take a slot in the class, or answer 429 (admission.go)
-//	handle      the route's handler; routes are in one table (router.go)
+//	handle      the route's handler; routes are in one table (routes.go)
 //	  read      path, query, key and body; an unknown field or a wrong type is 422 (params.go, decode_fields.go)
 //	  check     the buyer, an override, allotments and the waiting room's pass, for every kind of route (check.go)
 //	  decide    the cluster decides; ctx ends after Limits.RequestTimeout (operation.go)
@@ -39,7 +39,7 @@
 // reused only after all their operations have ended. See the type stream for a stream's costs and limits.
 //
 // Live seat maps. A follower is a client that receives a seat map's changes as they happen. While an event has
-// followers, one goroutine compares its views and encodes the differences, once for all followers (live.go). Each
+// followers, one goroutine compares its views and encodes the differences, once for all followers (live_map.go). Each
 // follower has a goroutine that writes. These are woken in small groups, and less often as their number grows, so that
 // processors stay free for holds.
 //

@@ -100,30 +100,11 @@ func (reader *changeReader) encodeChange(w *writer, event string, e *journal.Ent
 	}
 	encodeReplaced(w, c)
 
-	if len(c.Fees) > 0 {
-		encodeFees(w, c.Fees)
-	}
-	if c.Total.Said() { // the change states a total, which may be 0
-		w.Integer("total", c.Total.Units())
-		if c.TotalBefore.Said() {
-			w.Integer("due", c.Total.Units()-c.TotalBefore.Units())
-		}
-		w.Text("currency", c.Currency)
-	}
-
+	encodeChangedAmounts(w, c)
 	if reader.seesBuyers {
 		encodeAllMetadata(w, c.Hold, c.Metadata)
 	}
-
-	if c.Gate != "" {
-		w.Text("gate", c.Gate)
-	}
-	if c.ScannedAtMillis != 0 {
-		w.Moment("scanned_at", c.ScannedAtMillis)
-	}
-	if c.Conflict != seatmap.CodeOK { // an offline scan, which would have got this refusal online
-		w.Text("conflict", c.Conflict.String())
-	}
+	encodeScan(w, c)
 
 	if c.Settings != nil {
 		encodeChangedSettings(w, c)
@@ -136,15 +117,47 @@ func (reader *changeReader) encodeChange(w *writer, event string, e *journal.Ent
 		w.Integer("seats", int64(c.Seats))
 	}
 
-	// A partner does not learn who has made a change, or with which request.
-	showsCallers := reader.seesBuyers && reader.partner == ""
-	if showsCallers && c.By != "" {
-		w.Text("by", c.By)
-	}
-	if showsCallers && c.RequestID != "" {
-		w.Text("request_id", c.RequestID)
+	if reader.seesBuyers && reader.partner == "" { // a partner does not learn who has made a change
+		encodeCaller(w, c)
 	}
 	w.EndObject()
+}
+
+// encodeChangedAmounts writes the fees, the total, and what is due because of the change.
+func encodeChangedAmounts(w *writer, c *seatmap.Change) {
+	if len(c.Fees) > 0 {
+		encodeFees(w, c.Fees)
+	}
+	if c.Total.Said() { // the change states a total, which may be 0
+		w.Integer("total", c.Total.Units())
+		if c.TotalBefore.Said() {
+			w.Integer("due", c.Total.Units()-c.TotalBefore.Units())
+		}
+		w.Text("currency", c.Currency)
+	}
+}
+
+// encodeScan writes the fields of a ticket's scan at a gate, if the change has them.
+func encodeScan(w *writer, c *seatmap.Change) {
+	if c.Gate != "" {
+		w.Text("gate", c.Gate)
+	}
+	if c.ScannedAtMillis != 0 {
+		w.Moment("scanned_at", c.ScannedAtMillis)
+	}
+	if c.Conflict != seatmap.CodeOK { // an offline scan, which would have got this refusal online
+		w.Text("conflict", c.Conflict.String())
+	}
+}
+
+// encodeCaller writes who has made the change, and with which request.
+func encodeCaller(w *writer, c *seatmap.Change) {
+	if c.By != "" {
+		w.Text("by", c.By)
+	}
+	if c.RequestID != "" {
+		w.Text("request_id", c.RequestID)
+	}
 }
 
 // holdOrOrder returns the name of the field for a change's id.

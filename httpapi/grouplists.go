@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/parterre/parterre/actors"
@@ -23,15 +24,7 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 	return func(r *request) {
 		values := r.query(kind.parameters...)
 
-		// listQuery reads "after" as an id, so the event's name is taken out of it.
-		name, id, _ := strings.Cut(values.Get("after"), ":")
-		if values.Has("after") && !strings.Contains(values.Get("after"), ":") {
-			r.refuse(invalid("after", afterReason))
-		}
-		values.Del("after")
-		if id != "" {
-			values.Set("after", id)
-		}
+		name := r.cutEventFromAfter(values)
 		q := r.listQuery(values, kind)
 
 		if wantsCSV(r.Request) {
@@ -59,6 +52,21 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 			a.reserveWholePage(r, budget, len(w.Bytes))
 		})
 	}
+}
+
+// cutEventFromAfter takes the event's name out of the parameter "after", and returns it. Only the id is left in values,
+// as listQuery expects it.
+func (r *request) cutEventFromAfter(values url.Values) (name string) {
+	name, id, hasColon := strings.Cut(values.Get("after"), ":")
+	if values.Has("after") && !hasColon {
+		r.refuse(invalid("after", afterReason))
+	}
+
+	values.Del("after")
+	if id != "" {
+		values.Set("after", id)
+	}
+	return name
 }
 
 // nameInGroup returns an event's key without its group: "bern" for "tour:bern".

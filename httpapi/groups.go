@@ -3,8 +3,6 @@ package httpapi
 import (
 	"context"
 	"net/http"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
@@ -46,106 +44,6 @@ func (a *api) postGroupHold(r *request) {
 	a.answerGroup(r, c, passes, "holds")
 }
 
-// readGroupHold reads each event's hold request and pass.
-func (d *decoder) readGroupHold(c *command.Command, passes map[string]string) {
-	hasEvents := false
-	d.fields(&form{names: "buyer events expected_total metadata", nullable: "metadata"}, func(name string) bool {
-		switch name {
-		case "buyer":
-			c.Request.Buyer = d.Words(seatmap.MaxBuyerChars, emptyOK)
-		case "events":
-			hasEvents = true
-			d.readParts(c, func(part *command.Command) { d.readGroupPart(part, passes) })
-		case "expected_total":
-			c.Request.WithBoxOffice().ExpectedTotal = d.total()
-		case "metadata":
-			c.Request.WithBoxOffice().Metadata = d.metadata()
-		default:
-			return false
-		}
-		return true
-	})
-	d.Required("events", hasEvents)
-}
-
-// readParts reads an object that has a value for each event, by the event's key without the group.
-func (d *decoder) readParts(c *command.Command, read func(part *command.Command)) {
-	d.Entries(func(name string) {
-		part := command.Command{Kind: command.KindEvent, Event: c.Event + ":" + name}
-		part.Request.Op = c.Request.Op
-		if reason := eventKeyReason(part.Event); reason != "" {
-			if strings.HasPrefix(name, c.Event+":") {
-				reason = "must be the event's key without the group, as " + nameInGroup(name)
-			}
-			d.Reject("its name " + reason)
-			d.Skip()
-			return
-		}
-
-		read(&part)
-		c.Parts = append(c.Parts, part)
-	})
-
-	// Sorting makes equal bodies equal commands, and lets checkGroup find an event that is named twice.
-	slices.SortFunc(c.Parts, func(x, y command.Command) int { return strings.Compare(x.Event, y.Event) })
-	if len(d.Errors) == 0 && !d.Stopped() {
-		d.checkGroup(c)
-	}
-}
-
-// readGroupPart reads one event's part of a group's hold, and adds its waiting-room pass to passes.
-func (d *decoder) readGroupPart(part *command.Command, passes map[string]string) {
-	errorsBefore := len(d.Errors)
-	outer := d.Enter() // errors name their fields as in a single hold
-	d.operation(&part.Request, func(d *decoder, req *seatmap.Request) {
-		d.fields(&formOfGroupPart, func(name string) bool {
-			if name == "pass" {
-				passes[part.Event] = d.Line(maxTokenText, emptyOK)
-				return true
-			}
-			return d.groupPartField(name, req)
-		})
-	})
-	d.Scope = outer
-
-	// Put the part's own path before the fields of its errors.
-	for i := range d.Errors[errorsBefore:] {
-		fieldErr := &d.Errors[errorsBefore+i]
-		fieldErr.Field = d.FieldIn(fieldErr.Field)
-	}
-}
-
-// checkGroup refuses a command that names no event or one event twice, or is so large that it would block its partition
-// for too long.
-func (d *decoder) checkGroup(c *command.Command) {
-	held := 0
-	choices := 0 // parts that ask for the best available places
-	for i := range c.Parts {
-		req := &c.Parts[i].Request
-		held += countPlaces(&req.Add) + int(req.BestAvailable.Quantity)
-		choices += min(int(req.BestAvailable.Quantity), 1) // 1 for any quantity
-		if i > 0 && c.Parts[i-1].Event == c.Parts[i].Event {
-			d.Reject("must name each event once")
-		}
-	}
-
-	for _, limit := range []struct {
-		have, max int
-		of        string
-	}{
-		{len(c.Parts), command.MaxGroupEvents, "events"},
-		{held, command.MaxGroupPlaces, "places"},
-		{choices, command.MaxGroupChoices, "events with a best_available"},
-	} {
-		if limit.have > limit.max {
-			d.Reject("must have at most " + strconv.Itoa(limit.max) + " " + limit.of)
-		}
-	}
-	if len(c.Parts) == 0 {
-		d.Reject("name at least one")
-	}
-}
-
 // postGroupOrder handles POST /v1/groups/{group}/orders.
 func (a *api) postGroupOrder(r *request) {
 	c := r.groupCommand(seatmap.OpConfirm)
@@ -158,27 +56,6 @@ func (a *api) postGroupOrder(r *request) {
 	if ofGroup && r.problem != nil && r.problem.code == codeUnknownHold {
 		r.problem.detail = "The group has no such hold. Send holds that were made in single events as holds, by event."
 	}
-}
-
-// readGroupConfirm reads the confirmation of a group's hold, or of holds that were made one by one. An id that cannot
-// exist stays zero, and its event refuses it as unknown.
-func (d *decoder) readGroupConfirm(c *command.Command) {
-	isObject := d.fields(&formOfGroupConfirm, func(name string) bool {
-		if name != "holds" {
-			return d.groupConfirmField(name, &c.Request)
-		}
-		d.readParts(c, func(part *command.Command) {
-			part.Request.ID, _ = seatmap.ParseID(d.Words(seatmap.MaxBuyerChars, notEmpty))
-		})
-		return true
-	})
-
-	hasGroupHold := d.about != "" // the decoder stores the value of the field "hold" in d.about
-	if hasGroupHold && len(c.Parts) > 0 {
-		d.RejectAt("holds", "name a group's hold, or a hold for each event, not both")
-	}
-	isRefusedAlready := !isObject || len(d.Errors) > 0
-	d.Required("hold", hasGroupHold || len(c.Parts) > 0 || isRefusedAlready)
 }
 
 // extendGroupHold handles POST /v1/groups/{group}/holds/{hold}/extend.
@@ -214,14 +91,7 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	r.refuse(p)
 
 	key := r.key()
-	// The suffix keeps this key distinct from any key that a caller can send to a single event.
-	c.Request.Key = r.who.digest(key.text + "\x00group")
-	c.Request.CallerKey = key.fromCaller
-	c.Request.Fingerprint = command.Fingerprint(c)
-	a.nameCaller(&r.who, givenRequestID(r.Request), c)
-	if c.Request.Op == seatmap.OpConfirm && key.fromCaller {
-		a.addEventKey(c, key.digest)
-	}
+	a.completeGroupCommand(r, c, key)
 
 	// decide returns nil for a refusal, but the refusal's answer is needed below.
 	var decided *command.Result
@@ -234,24 +104,45 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 		return decided, nil
 	})
 
-	// The answer's field, such as events.bern, tells which event has refused.
 	if result == nil && decided != nil {
-		field := decided.Answer.Field
-		if field != "" && len(r.problem.errors) == 0 {
-			r.problem.errors = []fieldError{{Field: field, Reason: r.problem.code}}
-		}
-		// A dot is added to both texts, so that events.bern and events.bern.seats match bern, but events.berne does
-		// not.
-		for i := range c.Parts {
-			if event := c.Parts[i].Event; strings.HasPrefix(field+".", "events."+nameInGroup(event)+".") {
-				a.explain(r.problem, event)
-			}
-		}
+		a.explainGroupRefusal(r.problem, c, decided.Answer.Field)
 	}
-
 	r.problem = r.problem.orBadPass(badPass)
 	r.blameEvent(c)
 	return result, key
+}
+
+// completeGroupCommand adds the idempotency key, the fingerprint and the caller to a command.
+func (a *api) completeGroupCommand(r *request, c *command.Command, key idempotencyKey) {
+	// The suffix keeps this key distinct from any key that a caller can send to a single event.
+	c.Request.Key = r.who.digest(key.text + "\x00group")
+	c.Request.CallerKey = key.fromCaller
+	c.Request.Fingerprint = command.Fingerprint(c)
+	a.nameCaller(&r.who, givenRequestID(r.Request), c)
+	if c.Request.Op == seatmap.OpConfirm && key.fromCaller {
+		a.addEventKey(c, key.digest)
+	}
+}
+
+// explainGroupRefusal adds to a problem what is known about the event that has refused. field is from the log's answer,
+// and names that event, as in events.bern.seats.
+func (a *api) explainGroupRefusal(p *problem, c *command.Command, field string) {
+	if field != "" && len(p.errors) == 0 {
+		p.errors = []fieldError{{Field: field, Reason: p.code}}
+	}
+
+	path, namesEvent := strings.CutPrefix(field, "events.")
+	for i := range c.Parts {
+		if event := c.Parts[i].Event; namesEvent && beginsWithEvent(path, event) {
+			a.explain(p, event)
+		}
+	}
+}
+
+// beginsWithEvent reports whether a field's path begins with an event's name in its group. The paths "bern" and
+// "bern.seats" begin with the event tour:bern, but "berne" does not.
+func beginsWithEvent(path, event string) bool {
+	return strings.HasPrefix(path+".", nameInGroup(event)+".")
 }
 
 // addEventKey adds a second digest to a group's confirmation: the one that its idempotency key would have on a single
@@ -274,7 +165,7 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 		return
 	}
 
-	release := a.reserveGroupAnswer(r, result) // sets r.problem if the node has no memory left for a large answer
+	release := a.reserveGroupAnswer(r, result)
 	defer release()
 	// If the answer was dropped, a retry with the same key brings it back. So a key that the node has made up is sent.
 	if r.problem != nil && !key.fromCaller {

@@ -223,8 +223,8 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 	return nil
 }
 
-// encodePage writes up to limit results, and stops when the page's budget is used up. If there are more results,
-// it returns the event and the id of the last one written. Otherwise the event is "".
+// encodePage writes up to limit results, and stops when the page's budget is used up. If there are more results, it
+// returns the event and the id of the last one written. Otherwise the event is "".
 func (kind *listKind) encodePage(
 	w *writer, limit int, budget *pageBudget, all ...*listMatches,
 ) (event string, last seatmap.ID) {

@@ -38,19 +38,7 @@ func (a *api) postMove(r *request) {
 	}
 
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
-		result, err := a.node.MoveEvent(ctx, c)
-		if err != nil {
-			return result, err
-		}
-		if !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
-			return result, nil
-		}
-
-		// This is the retry of a dry run, whose answer lacks the report: the log remembers a dry run's idempotency key,
-		// but not its report. A dry run changes nothing, so it is run again with a new key.
-		c.Request.Key = r.who.digest(generateKey())
-		c.Request.CallerKey = false
-		return a.node.MoveEvent(ctx, c)
+		return a.submitMove(ctx, &r.who, c, move)
 	})
 	if result == nil {
 		return
@@ -58,6 +46,25 @@ func (a *api) postMove(r *request) {
 
 	r.setRevision(result.Answer.Revision)
 	r.answer(http.StatusOK, func(w *writer) { encodeMoved(w, event, &result.Answer) })
+}
+
+// submitMove submits the command of a move. The log remembers a dry run's idempotency key, but not its report, so a
+// retry gets no report. A dry run changes nothing, and is then run again with a new key.
+func (a *api) submitMove(
+	ctx context.Context, who *identity, c *command.Command, move *seatmap.MoveRequest,
+) (*command.Result, error) {
+	result, err := a.node.MoveEvent(ctx, c)
+	if err != nil {
+		return result, err
+	}
+	lacksReport := move.DryRun && result.Answer.Code == seatmap.CodeOK && result.Answer.Moved == nil
+	if !lacksReport {
+		return result, nil
+	}
+
+	c.Request.Key = who.digest(generateKey())
+	c.Request.CallerKey = false
+	return a.node.MoveEvent(ctx, c)
 }
 
 // checkCategoryLoss is needed only below the feature level KeptCategories. There, a move to another chart resets all

@@ -1,64 +1,17 @@
 package httpapi
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi/body"
 )
 
 // This file reads the operations of POST /v1/batch and of streams, and turns them into commands. An operation looks
 // like {"op": "hold", "event": "gala", "key": "…", "body": {…}}. The fields around the body are its "envelope", and may
 // come in any order. The commands are collected in one batch for each partition.
-
-// batch holds operations that are submitted together to one partition, or a stream's invalid operations. It is reused.
-type batch struct {
-	many     cluster.Many
-	tags     []commandTag // one for each command
-	refusals []refusal    // these have no command
-	arena    textArena    // of the commands' lists
-	chunk    *chunk       // of a stream: the bytes that the commands' texts alias
-	// answerBytes is the size of its large answers: see answerBudget.
-	answerBytes int64
-}
-
-// commandTag holds the data besides a command that its answer needs.
-type commandTag struct {
-	id           string     // of a stream: as it was sent
-	generatedKey seatmap.ID // the idempotency key, if the node has generated it; otherwise zero
-
-	badPass *problem // of an expired waiting-room pass; reported only if the log asks for a pass
-}
-
-// refusal is an operation that was refused before it was a command.
-type refusal struct {
-	id      string // "" = not known
-	problem *problem
-	op      seatmap.Op // 0 = not known
-	event   string     // "" = not known
-}
-
-// add makes room for another command, and empties it.
-func (b *batch) add() *command.Command {
-	n := len(b.many.Commands)
-	b.many.Commands = slices.Grow(b.many.Commands, 1)[:n+1]
-	clear(b.many.Commands[n:]) // in place: an assignment would copy
-	return &b.many.Commands[n]
-}
-
-// reset empties the batch for another use.
-func (b *batch) reset() {
-	b.many.Commands = b.many.Commands[:0]
-	clear(b.refusals)
-	b.tags = b.tags[:0]
-	b.refusals = b.refusals[:0]
-	b.arena.reset()
-	b.chunk = nil
-}
 
 // operation is the state of the operation that is being read.
 type operation struct {
@@ -115,23 +68,29 @@ func (rd *operationReader) next() *problem {
 	if p == nil {
 		p = rd.checkSender()
 	}
-	if p != nil {
-		rd.dropCommand()
-
-		// At MaxErrors the decoder has stopped within the operation. A second pass finds its id and its end.
-		if d.Malformed() == "" && len(d.Errors) >= body.MaxErrors {
-			d.Rewind(start)
-			d.Errors = d.Errors[:0]
-			d.Entries(rd.readOnlyID)
-		}
-	} else {
+	if p == nil {
 		rd.completeCommand()
+	} else {
+		rd.dropCommand()
+		rd.skipRest(start)
 	}
 
 	rd.errorsBuffer = d.Errors
 	d.Errors = outerErrors
 	d.Scope = outerScope
 	return p
+}
+
+// skipRest moves the decoder to the end of a refused operation, if it has stopped within it at MaxErrors. It reads the
+// operation again from its start, to find its id and its end.
+func (rd *operationReader) skipRest(start int) {
+	d := &rd.d
+	if d.Malformed() != "" || len(d.Errors) < body.MaxErrors {
+		return
+	}
+	d.Rewind(start)
+	d.Errors = d.Errors[:0]
+	d.Entries(rd.readOnlyID)
 }
 
 // readEnvelope reads the fields around the operation's body. It reads the body once op and event are known.
@@ -221,39 +180,59 @@ func (rd *operationReader) readField(name string) bool {
 	case "op":
 		rd.readOp()
 	case "event":
-		if d.Want(body.TokenText, "must be a string") {
-			text := d.Text()
-			if reason := eventKeyReason(text); reason != "" && d.Malformed() == "" {
-				d.Reject(reason)
-				return true
-			}
-			rd.current.event = text
-		}
+		rd.readEvent()
 	case "key":
-		if !d.Null() && d.Want(body.TokenText, "must be a string") {
-			rd.current.key = d.Text()
-			if keyReason(rd.current.key) != "" && d.Malformed() == "" {
-				d.Reject(keyReason(rd.current.key))
-			}
-		}
+		rd.readKey()
 	case "pass":
 		if !d.Null() {
 			rd.current.pass = d.Line(maxTokenText, emptyOK)
 		}
 	case "body":
-		if rd.current.op != 0 && rd.current.event != "" {
-			rd.readBody()
-			return true
-		}
-
-		// The op says how to read the body, and the event says into which batch. So readEnvelope comes back to it.
-		d.Peek() // past white space
-		rd.current.skippedBodyAt = d.Mark()
-		d.Skip()
+		rd.readOrSkipBody()
 	default:
 		return d.Unknown("op event key pass body") // returns false; the refusal uses these names to suggest a field
 	}
 	return true
+}
+
+func (rd *operationReader) readEvent() {
+	d := &rd.d
+	if !d.Want(body.TokenText, "must be a string") {
+		return
+	}
+
+	event := d.Text()
+	if reason := eventKeyReason(event); reason != "" && d.Malformed() == "" {
+		d.Reject(reason)
+		return
+	}
+	rd.current.event = event
+}
+
+// readKey reads the operation's idempotency key; null is none.
+func (rd *operationReader) readKey() {
+	d := &rd.d
+	if d.Null() || !d.Want(body.TokenText, "must be a string") {
+		return
+	}
+
+	rd.current.key = d.Text()
+	if reason := keyReason(rd.current.key); reason != "" && d.Malformed() == "" {
+		d.Reject(reason)
+	}
+}
+
+// readOrSkipBody reads the body if op and event are known: the op says how to read it, and the event says into which
+// batch. Otherwise it skips the body, and readEnvelope comes back to it.
+func (rd *operationReader) readOrSkipBody() {
+	if rd.current.op != 0 && rd.current.event != "" {
+		rd.readBody()
+		return
+	}
+
+	rd.d.Peek() // past white space
+	rd.current.skippedBodyAt = rd.d.Mark()
+	rd.d.Skip()
 }
 
 // readOnlyID reads the id of an operation that is refused, and skips its other fields.

@@ -36,18 +36,21 @@ func allowPages(c *gin.Context) {
 // refusePages refuses cross-origin browser requests that could change something. Otherwise any page within reach of a
 // node could buy and cancel. Routes for a waiting room's visitors are exempt.
 func (a *api) refusePages(c *gin.Context) {
-	switch {
-	// Allowed are a desk token from a node's page, any request that is not a write from a foreign page, and the
-	// visitors' routes.
-	case a.admitDeskPage(c), !a.fromOtherOrigin(c), isForVisitors(c.FullPath()):
-	case hasDeskToken(c.Request):
+	if a.admitDeskPage(c) || !a.fromOtherOrigin(c) || isForVisitors(c.FullPath()) {
+		return
+	}
+	if hasDeskToken(c.Request) {
 		const advice = "A desk token works only for pages of this node, and of the addresses in its --public-urls."
 		refuseUnread(c, &problem{code: codeCrossOrigin, detail: advice})
-	case !strings.HasPrefix(credentialOf(c.Request), access.BuyerPrefix): // admitPage checks a buyer token later
-		a.countRefusedRequest(&request{Context: c, problem: &problem{code: codeCrossOrigin}})
-		refuseUnread(c, &problem{code: codeCrossOrigin, detail: problemKinds[codeCrossOrigin].detail +
-			" Pages send a buyer token, from an origin that the token's key lists."})
+		return
 	}
+	if strings.HasPrefix(credentialOf(c.Request), access.BuyerPrefix) {
+		return // admitPage checks the origin later, against the token's key
+	}
+
+	a.countRefusedRequest(&request{Context: c, problem: &problem{code: codeCrossOrigin}})
+	refuseUnread(c, &problem{code: codeCrossOrigin, detail: problemKinds[codeCrossOrigin].detail +
+		" Pages send a buyer token, from an origin that the token's key lists."})
 }
 
 // unlistedOrigin returns the detail of the refusal of a page's origin. issuer is the API key that made the page's token

@@ -40,8 +40,7 @@ type worker struct {
 	pipeline *pipeline
 	exchange *http1.Exchange
 
-	// The pipeline calls next to run the handler. The handler calls yield to give control back: with true if it has
-	// answered, and with false if it waits for a result.
+	// The pipeline calls next to run the handler, and the handler calls yield to give control back.
 	next  func() (answered, alive bool)
 	stop  func()
 	yield func(answered bool) bool
@@ -50,6 +49,12 @@ type worker struct {
 	batch        *cluster.Many
 	commandIndex int
 }
+
+// These are the values that a worker yields.
+const (
+	hasAnswered  = true
+	awaitsResult = false
+)
 
 // ServeTogether serves requests that arrived together, and returns how many of them, from the first on, it has served.
 // It implements the Serve of http1.Together for this package's handlers.
@@ -161,8 +166,11 @@ func newWorker(p *pipeline) *worker {
 	w := &worker{pipeline: p}
 	w.next, w.stop = iter.Pull(func(yield func(bool) bool) {
 		w.yield = yield
-		for going := true; going; going = yield(true) { // true: it has answered; yield returns false after stop
+		for {
 			w.exchange.Serve(w.pipeline.handler)
+			if !yield(hasAnswered) { // the worker was stopped
+				return
+			}
 		}
 	})
 	return w
@@ -210,7 +218,7 @@ func (a *api) submit(ctx context.Context, c *command.Command) (*command.Result, 
 
 	// The handler pauses here, until the pipeline has the results.
 	w.pipeline.add(a, w, c)
-	if !w.yield(false) { // false: it has not answered yet
+	if !w.yield(awaitsResult) {
 		return nil, cluster.ErrOutcomeUnknown // another handler panicked
 	}
 	return &w.batch.Results[w.commandIndex], w.batch.Errs[w.commandIndex]

@@ -180,6 +180,11 @@ func (a *api) failed(err error, write bool, message string, attrs ...any) *probl
 	return p
 }
 
+// refuseWithError refuses a request with the problem for an error of the cluster.
+func (a *api) refuseWithError(r *request, err error, write bool) {
+	r.refuse(a.failed(err, write, "a request failed", r.failureAttrs()...))
+}
+
 // problemOf returns the problem of a refused command.
 func problemOf(result *command.Result) problem {
 	ans := &result.Answer
@@ -197,14 +202,8 @@ func problemOf(result *command.Result) problem {
 		p.total = seatmap.AmountOf(ans.Total)
 	}
 
-	// When an entrance gate scans a ticket twice, the answer has no Reason. Its labels are then not seats, but the time
-	// and the gate of the earlier check-in.
 	if ans.Code == seatmap.CodeAlreadyInside && ans.Reason == "" {
-		p.checkedIn, _ = strconv.ParseInt(ans.Labels[0], 10, 64)
-		p.gate = ans.Labels[1]
-		p.seats = nil
-		p.detail = fmt.Sprintf("Somebody came in with this ticket at %s, gate %q. Nothing was changed.",
-			time.UnixMilli(p.checkedIn).UTC().Format(time.RFC3339), p.gate)
+		p.explainSecondScan(ans.Labels)
 	}
 
 	if ans.Code == seatmap.CodeInvalid {
@@ -218,6 +217,16 @@ func problemOf(result *command.Result) problem {
 		p.explainMismatch(ans.Labels[0])
 	}
 	return p
+}
+
+// explainSecondScan completes the problem of a ticket that a gate has scanned twice. The labels of that answer are not
+// seats, but the time and the gate of the earlier check-in.
+func (p *problem) explainSecondScan(labels []string) {
+	p.checkedIn, _ = strconv.ParseInt(labels[0], 10, 64)
+	p.gate = labels[1]
+	p.seats = nil
+	p.detail = fmt.Sprintf("Somebody came in with this ticket at %s, gate %q. Nothing was changed.",
+		time.UnixMilli(p.checkedIn).UTC().Format(time.RFC3339), p.gate)
 }
 
 // problemOfRoom returns the problem of a refused room operation.

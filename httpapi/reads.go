@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/http"
-	"net/url"
 	"strconv"
 	"time"
 
@@ -13,11 +12,10 @@ import (
 
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/cluster"
-	"github.com/parterre/parterre/httpapi/body"
 )
 
 // A read does not go through the log. It is answered from a view, an immutable copy of an event's state. This file
-// finds a view that is fresh enough, answers with ETags, and cuts lists of events and charts into pages.
+// finds a view that is fresh enough, and answers with ETags.
 
 // These are the values of the headers Cache-Control and Vary. no-cache lets any cache store a view of an event, but the
 // cache must ask the node before each use whether it is still current.
@@ -39,8 +37,8 @@ func (a *api) viewForRead(r *request, further ...string) (*actors.Event, *actors
 		r.setAge(a.node.Leaderless(a.node.PartitionOf(key)))
 	}
 
-	// The usual read has neither consistency=strong nor min_revision, and takes any recent view. An event that
-	// this node does not know needs the slow path below.
+	// The usual read has neither consistency=strong nor min_revision, and takes any recent view. An event that this
+	// node does not know needs the slow path below.
 	if !want.strong && !want.hasRevision {
 		if e, found := a.node.Event(key); found {
 			return e, e.Recent(r.Request.Context())
@@ -63,7 +61,8 @@ func (r *request) setAge(leaderless time.Duration) {
 	}
 }
 
-// waitForView waits, for a limited time, until this node's view is as fresh as the reader wants.
+// waitForView waits, for a limited time, until this node's view is as fresh as the reader wants. If the wanted revision
+// does not exist, it returns the newest view together with the problem.
 func (a *api) waitForView(ctx context.Context, key string, want freshness) (*actors.Event, *actors.View, *problem) {
 	if want.strong {
 		bound, cancel := context.WithTimeout(ctx, a.limits.RequestTimeout)
@@ -75,45 +74,72 @@ func (a *api) waitForView(ctx context.Context, key string, want freshness) (*act
 
 	bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
 	defer cancel()
+	e, p := a.eventForRead(bound, key, want)
+	if p != nil {
+		return nil, nil, p
+	}
+
+	v, err := awaitView(bound, e, want)
+	if err == nil {
+		return e, v, nil
+	}
+
+	// After a timeout, a strong read tells whether this node was behind or the revision does not exist.
+	if want.revision > 0 && errors.Is(err, context.DeadlineExceeded) {
+		if event, newest := a.tryStrongRead(ctx, key); newest != nil {
+			return event, newest, checkReached(newest, want.revision)
+		}
+	}
+	return nil, nil, problemOfWait(e, err)
+}
+
+// eventForRead returns the event that waitForView reads. A stale node must not cause a 404, so it catches up before it
+// calls the event unknown. A strong read has done so already.
+func (a *api) eventForRead(ctx context.Context, key string, want freshness) (*actors.Event, *problem) {
 	e, found := a.node.Event(key)
 	if !found && !want.strong {
-		// This node may be behind, and a stale view must not cause a 404.
-		if err := a.node.ReadBarrier(bound, key); err != nil && !errors.Is(err, cluster.ErrUnknownEvent) {
-			return nil, nil, problemOfError(err, timeoutNoLeader)
+		if err := a.node.ReadBarrier(ctx, key); err != nil && !errors.Is(err, cluster.ErrUnknownEvent) {
+			return nil, problemOfError(err, timeoutNoLeader)
 		}
 		e, found = a.node.Event(key)
 	}
 	if !found {
-		return nil, nil, &problem{code: codeUnknownEvent}
+		return nil, &problem{code: codeUnknownEvent}
 	}
+	return e, nil
+}
 
-	// An error of either wait is handled below, since a timeout may only mean that the revision does not exist.
-	var v *actors.View
-	var err error
+// awaitView waits until the event's actor has published a view that is fresh enough.
+func awaitView(ctx context.Context, e *actors.Event, want freshness) (*actors.View, error) {
 	if want.strong {
-		v, err = e.Fresh(bound)
-	}
-	if err == nil && (v == nil || v.Revision() < want.revision) {
-		v, err = e.ViewAt(bound, want.revision)
-	}
-
-	if want.revision > 0 && errors.Is(err, context.DeadlineExceeded) {
-		// A strong read tells whether this node was behind or the revision does not exist. If that read fails too, the
-		// timeout is reported below.
-		bound, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
-		defer cancel()
-		if e, v, p := a.waitForView(bound, key, freshness{strong: true}); p == nil {
-			if v.Revision() < want.revision {
-				p = notReached(v.Revision())
-			}
-			return e, v, p
+		v, err := e.Fresh(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if v.Revision() >= want.revision {
+			return v, nil
 		}
 	}
+	return e.ViewAt(ctx, want.revision)
+}
 
-	if err != nil {
-		return nil, nil, problemOfWait(e, err)
+// tryStrongRead returns an event and a view with all earlier decisions, or nil if that fails within RevisionWait.
+func (a *api) tryStrongRead(ctx context.Context, key string) (*actors.Event, *actors.View) {
+	ctx, cancel := context.WithTimeout(ctx, a.limits.RevisionWait)
+	defer cancel()
+	e, v, p := a.waitForView(ctx, key, freshness{strong: true})
+	if p != nil {
+		return nil, nil
 	}
-	return e, v, nil
+	return e, v
+}
+
+// checkReached returns the problem of a view that is below a revision, or nil.
+func checkReached(v *actors.View, revision uint64) *problem {
+	if v.Revision() < revision {
+		return notReached(v.Revision())
+	}
+	return nil
 }
 
 // notReached returns the problem for a min_revision that the event has not reached.
@@ -219,86 +245,4 @@ func formatSuffix(msgpack, zipped bool) string {
 		suffix += ".gz"
 	}
 	return suffix
-}
-
-// page is a window of a list.
-type page struct {
-	after  string
-	limit  int
-	values url.Values // all parameters
-}
-
-// pageQuery reads the query parameters limit and after. after is the name of the last row that the client has, of at
-// most maxAfterBytes. further lists other allowed parameters. page refuses the request on a node that has just started
-// and has not caught up.
-func (a *api) pageQuery(r *request, maxAfterBytes int, further ...string) page {
-	values := r.query(append(further, "limit", "after")...)
-	p := page{after: values.Get("after"), limit: r.limit(values, defaultListLimit), values: values}
-	if reason := body.LineReason(p.after, maxAfterBytes, maxAfterBytes, emptyOK); reason != "" {
-		r.refuse(invalid("after", reason))
-	}
-	a.refuseUntilCaughtUp(r)
-	return p
-}
-
-// refuseUntilCaughtUp refuses the request on a node that has just started, and whose replicas are still behind.
-func (a *api) refuseUntilCaughtUp(r *request) {
-	for _, check := range a.node.Checks() {
-		if check.Name == cluster.CheckCaughtUp && !check.OK {
-			r.refuse(&problem{code: codeNoLeader, detail: "This node has not caught up yet: " + check.Detail})
-		}
-	}
-}
-
-// limit reads how many rows are wanted.
-func (r *request) limit(values url.Values, otherwise int) int {
-	if !values.Has("limit") {
-		return otherwise
-	}
-	limit, err := strconv.Atoi(values.Get("limit"))
-	if err != nil || limit < 1 || limit > maxListLimit {
-		r.refuse(invalid("limit", "must be a whole number from 1 to 1000"))
-	}
-	return limit
-}
-
-// visibleRows returns the next rows that the caller may see: more than the page's limit if there is a next page. rows
-// fetches the rows after a name, name returns a row's name, and allowed filters. It fetches again until it has enough.
-func visibleRows[T any](
-	p page, rows func(after string, limit int) []T, name func(T) string, allowed func(T) bool,
-) (seen []T) {
-	for after := p.after; len(seen) <= p.limit; {
-		next := rows(after, p.limit+1)
-		if len(next) == 0 {
-			break
-		}
-		for _, row := range next {
-			after = name(row)
-			if allowed(row) {
-				seen = append(seen, row)
-			}
-		}
-	}
-	return seen
-}
-
-// answerPage answers with up to limit rows; an extra row shows that there is a next page. encode writes a row and
-// returns its name.
-func answerPage[T any](r *request, list string, rows []T, limit int, encode func(*writer, T) string) {
-	more := len(rows) > limit
-	r.answer(http.StatusOK, func(w *writer) {
-		w.BeginObject()
-		w.BeginArray(list)
-		next := ""
-		for _, row := range rows[:min(len(rows), limit)] {
-			next = encode(w, row)
-		}
-		w.EndArray()
-
-		if !more {
-			next = ""
-		}
-		w.TextOrNull("next", next)
-		w.EndObject()
-	})
 }

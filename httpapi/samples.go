@@ -98,20 +98,24 @@ func (r *request) blameEvent(c *command.Command) {
 		return
 	}
 
-	// The problem's first field may name an event. For "events.zurich.seats", fieldRest is "zurich.seats".
-	var fieldStart, fieldRest string
+	// The problem's first field may name an event. For "events.zurich.seats", path is "zurich.seats".
+	var root, path string
 	if len(r.problem.errors) > 0 {
-		fieldStart, fieldRest, _ = strings.Cut(r.problem.errors[0].Field, ".")
-	}
-	if fieldStart == "events" {
-		r.blamedEvent = c.Event + ":" + fieldRest
+		root, path, _ = strings.Cut(r.problem.errors[0].Field, ".")
 	}
 
-	// A request that lists its events has them in Parts, and the first is the default. An event's name may have dots, so
-	// both "zurich" and "zurich.late" match the fieldRest "zurich.late.seats". Parts are sorted by event (see groups.go),
-	// so the longest matching name comes last, and wins.
+	if len(c.Parts) == 0 { // the request does not list its events
+		if root == "events" {
+			r.blamedEvent = c.Event + ":" + path // c.Event is the group
+		}
+		return
+	}
+
+	// An event's name may have dots, so "zurich.late.seats" begins with both "zurich" and "zurich.late". Parts are
+	// sorted by event, so the longest name comes last, and wins.
+	r.blamedEvent = c.Parts[0].Event
 	for i := range c.Parts {
-		if event := c.Parts[i].Event; i == 0 || strings.HasPrefix(fieldRest+".", nameInGroup(event)+".") {
+		if event := c.Parts[i].Event; beginsWithEvent(path, event) {
 			r.blamedEvent = event
 		}
 	}

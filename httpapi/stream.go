@@ -26,6 +26,9 @@ import (
 // mediaLines is newline-delimited JSON. A stream takes application/json for it, too.
 const mediaLines = "application/x-ndjson"
 
+// msgpackNil is the keep-alive of a stream in msgpack. In JSON it is an empty line.
+const msgpackNil = 0xc0
+
 // stream is one POST /v1/stream.
 //
 // Two goroutines serve it. The reader is the handler's goroutine: it groups all complete operations by partition, and
@@ -72,14 +75,6 @@ type stream struct {
 	readProblem   *problem      // the stream's final problem; set before readDone
 	readDone      atomic.Bool
 	budget        answerBudget
-}
-
-// chunk is a buffer of received bytes. The strings of the commands point into it (they alias it), so it cannot be
-// reused while a batch has such commands.
-type chunk struct {
-	bytes  []byte       // received bytes
-	parsed int          // bytes already read as operations
-	users  atomic.Int32 // batches whose texts alias it
 }
 
 // postStream handles POST /v1/stream.

@@ -11,10 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/body"
 )
 
-// This file is the reading goroutine of a stream (POST /v1/stream). It receives bytes into buffers called chunks, cuts
-// them into operations, collects these in one batch for each partition, and submits the batches. A batch's strings
-// point into its chunk, so a chunk is reused only when it has no users. Another goroutine writes the answers
-// (stream_write.go). The reader waits for it while too many operations are in flight, or no chunk is free.
+// This file is the reading goroutine of a stream (POST /v1/stream). It receives bytes into chunks (stream_chunks.go),
+// cuts them into operations, collects these in one batch for each partition, and submits the batches. Another goroutine
+// writes the answers (stream_write.go). The reader waits for it while too many operations are in flight, or no chunk is
+// free.
 
 // read reads the stream until its end, and submits what it reads.
 func (s *stream) read() {
@@ -75,82 +75,9 @@ func (s *stream) waitUntil(ready func() bool) bool {
 // belowLimit reports whether another operation may start.
 func (s *stream) belowLimit() bool { return s.inFlight.Load() < int64(s.a.limits.StreamOperations) }
 
-// ensureChunk ensures that the current chunk has room for the rest of an operation and a full read. If needed, it moves
-// the unread bytes to another chunk. It returns false if all chunks are in use.
-func (s *stream) ensureChunk() bool {
-	const goodRead = 16 << 10 // the least room, in bytes, that one read should have
-
-	c := s.chunk
-	if c != nil {
-		// A chunk that is read to its end, and that no batch aliases, can be filled from its start again.
-		if c.parsed == len(c.bytes) && c.users.Load() == 0 {
-			c.bytes = c.bytes[:0]
-			c.parsed = 0
-			if len(s.chunks) > 1 && s.inFlight.Load() == 0 {
-				s.chunks = append(s.chunks[:0:0], c) // a new list with only c, so that the others are freed
-			}
-		}
-
-		unread := len(c.bytes) - c.parsed
-		room := cap(c.bytes) - len(c.bytes)
-		restOfOperation := s.frames.Limit - unread // Limit is the size of the largest operation
-		if room >= max(goodRead, restOfOperation) {
-			return true
-		}
-	}
-
-	other := s.freeChunk()
-	if other == nil {
-		return false
-	}
-
-	other.bytes = other.bytes[:0]
-	other.parsed = 0
-	if c != nil {
-		other.bytes = append(other.bytes, c.bytes[c.parsed:]...)
-		c.bytes = c.bytes[:c.parsed]
-	}
-	s.chunk = other
-	return true
-}
-
-// freeChunk returns a chunk that nothing uses, or nil if the stream has all the chunks that it may have.
-func (s *stream) freeChunk() *chunk {
-	for _, c := range s.chunks {
-		if c != s.chunk && c.users.Load() == 0 {
-			return c
-		}
-	}
-
-	if len(s.chunks) == maxStreamChunks {
-		return nil
-	}
-	c := &chunk{bytes: make([]byte, 0, max(128<<10, 2*s.frames.Limit))}
-	s.chunks = append(s.chunks, c)
-	return c
-}
-
-// fill reads the available bytes, and waits if there are none.
-func (s *stream) fill() (int, error) {
-	c := s.chunk
-	n, err := s.request.Body.Read(c.bytes[len(c.bytes):cap(c.bytes)])
-	c.bytes = c.bytes[:len(c.bytes)+n]
-	return n, err
-}
-
 // readOperations reads and submits all complete operations. A problem ends the stream.
 func (s *stream) readOperations() *problem {
-	// All operations that have arrived together share one check of the sender, and one reading of the clocks.
-	now := time.Now()
-	s.nextIDNanos = s.a.nowNanos()
-	s.deadline = now.Add(s.a.limits.RequestTimeout)
-	s.who = s.identify()
-	s.chargedAt = s.a.now()
-	// Each class of operations (admission.go) has its own rate limits, which are token buckets.
-	for _, classID := range batchClasses {
-		s.buckets[classID] = s.a.bucketsOf(s.client, &s.who, classID)
-	}
-
+	s.prepareForOperations()
 	defer s.submit()
 	for c := s.chunk; c.parsed < len(c.bytes); {
 		length, state := s.frames.Next(c.bytes[c.parsed:])
@@ -178,10 +105,23 @@ func (s *stream) readOperations() *problem {
 	return nil
 }
 
+// prepareForOperations reads the clocks, identifies the sender, and finds its rate limits. All operations that have
+// arrived together share these values.
+func (s *stream) prepareForOperations() {
+	now := time.Now()
+	s.nextIDNanos = s.a.nowNanos()
+	s.deadline = now.Add(s.a.limits.RequestTimeout)
+	s.who = s.identify()
+	s.chargedAt = s.a.now()
+	for _, classID := range batchClasses {
+		s.buckets[classID] = s.a.bucketsOf(s.client, &s.who, classID)
+	}
+}
+
 // isKeepAlive reports whether a value is only a keep-alive.
 func (s *stream) isKeepAlive(value []byte) bool {
 	if s.frames.Msgpack {
-		return len(value) == 1 && value[0] == 0xc0 // msgpack's nil
+		return len(value) == 1 && value[0] == msgpackNil
 	}
 	return len(bytes.Trim(value, "\n\r \t")) == 0
 }
@@ -197,15 +137,15 @@ func (s *stream) problemOfFrame(state int) *problem {
 	return nil
 }
 
-// readOperation reads one value. It is put into its batch, or refused alone.
+// readOperation reads one operation into its batch, or adds its refusal to s.refused.
 func (s *stream) readOperation(value string) {
 	s.d.Reset(value, s.frames.Msgpack)
-	p := s.next()               // decodes the operation, and adds it to its batch
-	if p == nil && !s.d.End() { // something follows the operation
-		p = malformed(s.d.Malformed())
-		s.withdrawLast()
-	} else if p == nil {
+	p := s.next()
+	if p == nil {
 		p = s.admitOperation()
+		if p != nil {
+			s.withdrawLast()
+		}
 	}
 
 	s.unsubmitted++ // a refusal is answered, too
@@ -227,28 +167,26 @@ func (s *stream) withdrawLast() {
 	s.current.batch.tags = s.current.batch.tags[:s.current.commandIndex]
 }
 
-// admitOperation counts the operation that was read last against the limits, or takes it back.
+// admitOperation checks that nothing follows the operation that was read last, and counts it against the limits.
 func (s *stream) admitOperation() *problem {
+	if !s.d.End() {
+		return malformed(s.d.Malformed())
+	}
+
 	classID := ops.Operations[s.current.op].Class
-	limit := int64(s.a.limits.StreamedOperations) // for all streams of the node, unlike StreamOperations
-	if classID == classNew {                      // the last quarter is reserved for existing holds and orders
-		limit -= limit / 4
-	}
-
 	class := &s.a.classes[classID]
-	var p *problem
-	if s.a.streamed.Load()+int64(s.unsubmitted) >= limit {
+	nodeLimit := int64(s.a.limits.StreamedOperations)
+	if classID == classNew { // the last quarter is reserved for existing holds and orders
+		nodeLimit -= nodeLimit / 4
+	}
+	if s.a.streamed.Load()+int64(s.unsubmitted) >= nodeLimit {
 		class.refusedFull.Inc()
-		p = &problem{code: codeOverloaded}
-	} else {
-		p = s.buckets[classID].take(s.chargedAt, 1)
-		if p != nil {
-			class.refusedByRate.Inc()
-		}
+		return &problem{code: codeOverloaded}
 	}
 
+	p := s.buckets[classID].take(s.chargedAt, 1)
 	if p != nil {
-		s.withdrawLast()
+		class.refusedByRate.Inc()
 	}
 	return p
 }

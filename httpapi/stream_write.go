@@ -11,6 +11,20 @@ import (
 // in batches (stream_read.go). When a batch is decided, it is put on the list stream.ended, and the writer is woken.
 // The writer encodes and sends the answers, and then lets the reader go on. It also sends keep-alives.
 
+// streamWriter is the writer's state.
+type streamWriter struct {
+	stream       *stream
+	w            *writer
+	tally        tally     // counts answers by status, for the metrics
+	spareList    []*batch  // reused memory for the stream's next list of ended batches
+	encoded      int       // operations whose answers are in w
+	failed       bool      // writing to the client failed
+	stopping     bool      // the reader was told to stop
+	wrote        bool      // something was sent since the last call of keepAlive
+	deadline     time.Time // the connection's present deadline for writes
+	finalProblem *problem  // ends the stream, in place of the reader's problem
+}
+
 // write writes answers until the input has ended and everything is answered. If the client stops reading, operations in
 // flight are still decided, and their answers are dropped.
 func (s *stream) write() {
@@ -53,20 +67,6 @@ func (sw *streamWriter) recoverPanic() {
 	s.a.logger.Error("the writer of a stream panicked", "panic", cause, "stack", string(debug.Stack()))
 	s.a.streamed.Add(-s.inNodeTotal.Load()) // take this stream's operations out of the node's total; nobody else will
 	sw.stopReading(nil)
-}
-
-// streamWriter is the writer's state.
-type streamWriter struct {
-	stream       *stream
-	w            *writer
-	tally        tally     // counts answers by status, for the metrics
-	spareList    []*batch  // reused memory for the stream's next list of ended batches
-	encoded      int       // operations whose answers are in w
-	failed       bool      // writing to the client failed
-	stopping     bool      // the reader was told to stop
-	wrote        bool      // something was sent since the last call of keepAlive
-	deadline     time.Time // the connection's present deadline for writes
-	finalProblem *problem  // ends the stream, in place of the reader's problem
 }
 
 // answerEnded writes the answers of all batches that have ended, in the order of their ends.
@@ -182,9 +182,11 @@ func (sw *streamWriter) stopReading(p *problem) {
 func (sw *streamWriter) keepAlive() {
 	s := sw.stream
 	if s.inFlight.Load() == 0 && !sw.wrote {
-		s.dropSpares() // the stream is quiet
+		s.dropSpares()
 	}
-	if s.inFlight.Load() == 0 && s.a.now().UnixNano()-s.lastReadNanos.Load() > int64(s.a.limits.StreamIdle) {
+
+	silence := time.Duration(s.a.now().UnixNano() - s.lastReadNanos.Load())
+	if s.inFlight.Load() == 0 && silence > s.a.limits.StreamIdle {
 		sw.stopReading(nil)
 		return
 	}
@@ -200,7 +202,7 @@ func (sw *streamWriter) keepAlive() {
 	}
 
 	if sw.w.Msgpack {
-		sw.w.Bytes = append(sw.w.Bytes, 0xc0) // msgpack's nil
+		sw.w.Bytes = append(sw.w.Bytes, msgpackNil)
 	} else {
 		sw.w.Bytes = append(sw.w.Bytes, '\n')
 	}

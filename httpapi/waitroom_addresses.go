@@ -53,7 +53,7 @@ const maxRoomAddresses = 20
 
 // getRoomAddresses handles GET /v1/events/{event}/room/addresses.
 func (a *api) getRoomAddresses(r *request) {
-	r.query() // refuses any query parameter
+	r.noQuery()
 	at := r.roomName()
 	view := a.roomOf(r, at)
 	if view == nil {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
-	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
@@ -14,14 +12,13 @@ import (
 )
 
 // This file keeps a crowd in a waiting room from flooding the log. A visitor who joins needs a number in one of the
-// room's lanes (queues). The node collects joins, and asks the log for a block of numbers at once (joiners). In the
-// same way it collects the signs that visitors are still there (attendance).
+// room's lanes (queues). The node collects joins, and asks the log for a block of numbers at once (joiners).
 
 // maxRecentJoins is how many joins with an idempotency key this node remembers, so that a retry gets the same join.
 const maxRecentJoins = 65_536
 
-// queueLoop starts the goroutines that empty this file's queues. A panic in such a loop ends the program, for the
-// reason in the text. A panic while one block or report is submitted is caught separately.
+// queueLoop starts the goroutines that empty the queues of joins and of attendance. A panic in such a loop ends the
+// program, for the reason in the text. A panic while one block or report is submitted is caught separately.
 var queueLoop = guard.Process("a queue would stay locked, or keep its visitors for ever")
 
 // joiners holds the pending joins at this node. The log issues numbers in blocks. While a lane's block is in flight,
@@ -116,27 +113,34 @@ func (joins *joiners) remember(key seatmap.Key, j *join) {
 
 // giveNumbers reserves blocks until no join is waiting.
 func (a *api) giveNumbers(key laneKey) {
-	joins := &a.joiners
 	for {
-		joins.mu.Lock()
-		waiting := joins.queues[key]
-		n := min(len(waiting), waitroom.MaxJoin)
-		// Anonymous joins are only a count in the log's entry. Named ones are listed, so fewer fit into a block.
-		if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
-			n = min(n, waitroom.MaxVisitors)
-		}
-		if n == 0 {
-			delete(joins.queues, key)
-			joins.mu.Unlock()
+		block := a.joiners.takeBlock(key)
+		if len(block) == 0 {
 			return
 		}
-
-		block := waiting[:n:n]
-		joins.queues[key] = waiting[n:]
-		joins.mu.Unlock()
-
 		a.giveBlock(key, block)
 	}
+}
+
+// takeBlock takes the next block of joins out of a lane's queue. If no join waits, it removes the queue, so that the
+// next join starts giveNumbers again.
+func (joins *joiners) takeBlock(key laneKey) []*join {
+	joins.mu.Lock()
+	defer joins.mu.Unlock()
+
+	waiting := joins.queues[key]
+	n := min(len(waiting), waitroom.MaxJoin)
+	// Anonymous joins are only a count in the log's entry. Named ones are listed, so fewer fit into a block.
+	if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
+		n = min(n, waitroom.MaxVisitors)
+	}
+	if n == 0 {
+		delete(joins.queues, key)
+		return nil
+	}
+
+	joins.queues[key] = waiting[n:]
+	return waiting[:n:n]
 }
 
 // giveBlock answers every join of a block, with a number or a problem.
@@ -158,23 +162,7 @@ func (a *api) numberBlock(key laneKey, block []*join) *problem {
 	ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 	defer cancel()
 
-	req := &waitroom.Request{Op: waitroom.OpJoin, Round: key.round, Lane: key.lane, Count: uint32(len(block))}
-	if slices.ContainsFunc(block, (*join).isNamed) {
-		for _, j := range block {
-			req.Visitors = append(req.Visitors, waitroom.Visitor{Buyer: j.buyer})
-		}
-		// Permits fails while the cluster's feature level does not allow a list of visitors.
-		if a.node.Permits(&command.Command{Kind: command.KindRoom, Event: key.event, Room: req}) != nil {
-			req.Visitors = nil // during an upgrade each join gets a number of its own
-		}
-	}
-	if slices.ContainsFunc(block, (*join).hasOrigin) {
-		for _, j := range block {
-			req.Origins = append(req.Origins, j.origin)
-		}
-	}
-
-	result, refusal := a.decideRoomUnkeyed(ctx, key.roomName, req)
+	result, refusal := a.decideRoomUnkeyed(ctx, key.roomName, a.joinRequest(key, block))
 	if refusal != nil {
 		return refusal
 	}
@@ -190,51 +178,22 @@ func (a *api) numberBlock(key laneKey, block []*join) *problem {
 	return nil
 }
 
-// attendance collects the visitors who have just polled here, for rooms that track presence. While one report is in
-// flight, new visitors wait for the next, so a crowd costs a few log entries a second. No other lock is taken while mu
-// is held.
-type attendance struct {
-	mu    sync.Mutex
-	rooms map[roomRound][]waitroom.Visitor // a room is present while a report is in flight
-}
-
-// notePresent queues a visitor for the next report. If the queue is full, the visitor's next poll counts.
-func (a *api) notePresent(room roomRound, visitor waitroom.Visitor) {
-	present := &a.attendance
-	present.mu.Lock()
-	defer present.mu.Unlock()
-
-	queued, reporting := present.rooms[room]
-	if len(queued) < waitroom.MaxVisitors {
-		present.rooms[room] = append(queued, visitor)
-	}
-	if !reporting {
-		queueLoop.Go(func() { a.reportPresent(room) })
-	}
-}
-
-// reportPresent reports queued visitors to a room until the queue is empty. A failed report is not retried, since the
-// visitors poll again.
-func (a *api) reportPresent(room roomRound) {
-	present := &a.attendance
-	for {
-		time.Sleep(actors.ViewInterval) // wait for the next view, or the same visitors would be reported twice
-
-		present.mu.Lock()
-		queued := present.rooms[room]
-		if len(queued) == 0 {
-			delete(present.rooms, room)
-			present.mu.Unlock()
-			return
+// joinRequest returns the room's operation that asks for the numbers of a block.
+func (a *api) joinRequest(key laneKey, block []*join) *waitroom.Request {
+	req := &waitroom.Request{Op: waitroom.OpJoin, Round: key.round, Lane: key.lane, Count: uint32(len(block))}
+	if slices.ContainsFunc(block, (*join).isNamed) {
+		for _, j := range block {
+			req.Visitors = append(req.Visitors, waitroom.Visitor{Buyer: j.buyer})
 		}
-		present.rooms[room] = nil // the key stays, so that notePresent starts no second loop
-		present.mu.Unlock()
-
-		ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
-		_ = guard.Task(a.logger, "reporting visitors").Call(func() {
-			req := &waitroom.Request{Op: waitroom.OpPresent, Round: room.round, Visitors: queued}
-			_, _ = a.submitRoom(ctx, room.roomName, req)
-		})
-		cancel()
+		// Permits fails while the cluster's feature level does not allow a list of visitors.
+		if a.node.Permits(&command.Command{Kind: command.KindRoom, Event: key.event, Room: req}) != nil {
+			req.Visitors = nil // during an upgrade each join gets a number of its own
+		}
 	}
+	if slices.ContainsFunc(block, (*join).hasOrigin) {
+		for _, j := range block {
+			req.Origins = append(req.Origins, j.origin)
+		}
+	}
+	return req
 }

@@ -83,7 +83,7 @@ func (a *api) waitForRooms(ctx context.Context, event string) (*actors.RoomsView
 
 // listRooms handles GET /v1/events/{event}/rooms.
 func (a *api) listRooms(r *request) {
-	r.query() // refuses any query parameter
+	r.noQuery()
 	event := r.event()
 	if a.node.FeatureLevel().Level < feature.NamedRooms {
 		r.refuse(&problem{code: codeUpgradePending})

@@ -32,7 +32,7 @@ func (a *api) getRoomPage(r *request) {
 	}
 	var page bytes.Buffer
 	if err := roompage.Write(&page, &d); err != nil {
-		r.refuse(a.failed(err, timeoutNoLeader, "a request failed", r.failureAttrs()...))
+		a.refuseWithError(r, err, timeoutNoLeader)
 		return
 	}
 
