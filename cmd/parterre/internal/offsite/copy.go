@@ -21,7 +21,11 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
+// This file packs a server's copy into an encrypted tar, sends it, and reads it again. The tar begins with a
+// description of the server, and ends with the shop's database, if there is one.
+
 const (
+	// format is the version of a copy's layout.
 	format = 1
 	// MaxFilesBytes bounds the files of a copy, without the database.
 	MaxFilesBytes = 256 << 20
@@ -84,45 +88,55 @@ func (p Place) Send(ctx context.Context, name Name, key age.Recipient, c *Copy, 
 	packed, packing := io.Pipe()
 	defer packed.Close()
 	guard.Process("the upload would wait for ever").Go(func() { packing.CloseWithError(c.pack(packing, name, database)) })
-	sealed, err := age.EncryptReader(packed, key)
+	encrypted, err := age.EncryptReader(packed, key)
 	if err != nil {
 		return err
 	}
-	sent, stored := sha256.New(), sha256.New()
-	if err := p.Put(ctx, name.String(), io.TeeReader(sealed, sent)); err != nil {
+
+	sent := sha256.New()
+	if err := p.Put(ctx, name.String(), io.TeeReader(encrypted, sent)); err != nil {
 		return err
 	}
-	object, err := p.Get(ctx, name.String())
+
+	storedHash, err := p.hashOf(ctx, name)
 	if err != nil {
 		return fmt.Errorf("reading the copy back: %w", err)
 	}
-	defer object.Close()
-	if _, err := io.Copy(stored, object); err != nil {
-		return fmt.Errorf("reading the copy back: %w", err)
-	}
-	if !bytes.Equal(sent.Sum(nil), stored.Sum(nil)) {
+	if !bytes.Equal(sent.Sum(nil), storedHash) {
 		return errors.Join(errors.New("the store has changed the copy"), p.Delete(ctx, name.String()))
 	}
 	return nil
 }
 
+// hashOf returns the SHA-256 of a stored copy.
+func (p Place) hashOf(ctx context.Context, name Name) ([]byte, error) {
+	object, err := p.Get(ctx, name.String())
+	if err != nil {
+		return nil, err
+	}
+	defer object.Close()
+
+	hash := sha256.New()
+	if _, err := io.Copy(hash, object); err != nil {
+		return nil, err
+	}
+	return hash.Sum(nil), nil
+}
+
+// pack writes the copy as a tar.
 func (c *Copy) pack(to io.Writer, name Name, database string) error {
 	about := c.About
-	about.Format, about.Object = format, name.String()
+	about.Format = format
+	about.Object = name.String()
 	text, err := json.Marshal(about)
 	if err != nil {
 		return err
 	}
+
 	w := tar.NewWriter(to)
-	for _, f := range append([]File{{Name: aboutName, Mode: 0o600, Content: text}}, c.Files...) {
-		h := &tar.Header{Name: f.Name, Uname: f.User, Gname: f.Group, Mode: int64(f.Mode.Perm()), Size: int64(len(f.Content))}
-		if f.Mode.IsDir() {
-			h.Typeflag = tar.TypeDir
-		}
-		if err := w.WriteHeader(h); err != nil {
-			return err
-		}
-		if _, err := w.Write(f.Content); err != nil {
+	aboutFile := File{Name: aboutName, Mode: 0o600, Content: text}
+	for _, f := range append([]File{aboutFile}, c.Files...) {
+		if err := packFile(w, f); err != nil {
 			return err
 		}
 	}
@@ -132,6 +146,21 @@ func (c *Copy) pack(to io.Writer, name Name, database string) error {
 		}
 	}
 	return w.Close()
+}
+
+func packFile(w *tar.Writer, f File) error {
+	header := &tar.Header{
+		Name: f.Name, Uname: f.User, Gname: f.Group, Mode: int64(f.Mode.Perm()), Size: int64(len(f.Content)),
+	}
+	if f.Mode.IsDir() {
+		header.Typeflag = tar.TypeDir
+	}
+
+	if err := w.WriteHeader(header); err != nil {
+		return err
+	}
+	_, err := w.Write(f.Content)
+	return err
 }
 
 func packDatabase(w *tar.Writer, database string) error {
@@ -144,6 +173,7 @@ func packDatabase(w *tar.Writer, database string) error {
 	if err != nil {
 		return err
 	}
+
 	if err := w.WriteHeader(&tar.Header{Name: databaseName, Mode: 0o600, Size: info.Size()}); err != nil {
 		return err
 	}
@@ -151,58 +181,79 @@ func packDatabase(w *tar.Writer, database string) error {
 	return err
 }
 
-// Read reads a whole copy. It passes the shop's database to keep, unless keep is nil.
-func (p Place) Read(ctx context.Context, name Name, key age.Identity, keep func(io.Reader) error) (*Copy, error) {
+// Read reads a whole copy. It passes the shop's database to onDatabase, unless that is nil.
+func (p Place) Read(ctx context.Context, name Name, key age.Identity, onDatabase func(io.Reader) error) (*Copy, error) {
 	object, err := p.Get(ctx, name.String())
 	if err != nil {
 		return nil, err
 	}
 	defer object.Close()
-	plain, err := age.Decrypt(object, key)
+	decrypted, err := age.Decrypt(object, key)
 	if err != nil {
 		return nil, err
 	}
-	r, c := tar.NewReader(plain), &Copy{}
-	if _, err := r.Next(); err != nil {
-		return nil, err
-	}
-	err = json.NewDecoder(io.LimitReader(r, MaxFilesBytes)).Decode(&c.About)
-	if c.Format > format {
-		return nil, ErrNewerFormat
-	}
-	if err != nil {
+
+	r := tar.NewReader(decrypted)
+	c := &Copy{}
+	if err := c.unpackAbout(r); err != nil {
 		return nil, err
 	}
 	if c.Object != name.String() {
 		return nil, fmt.Errorf("the copy was sent as %q, and somebody has renamed it", c.Object)
 	}
-	if err := c.unpack(r, keep); err != nil {
+	if err := c.unpackFiles(r, onDatabase); err != nil {
 		return nil, err
 	}
-	_, err = io.Copy(io.Discard, plain) // only the end proves that nothing was cut off
+
+	_, err = io.Copy(io.Discard, decrypted) // only the end proves that nothing was cut off
 	return c, err
 }
 
-func (c *Copy) unpack(r *tar.Reader, keep func(io.Reader) error) error {
-	for room := int64(MaxFilesBytes); ; {
-		h, err := r.Next()
-		switch {
-		case errors.Is(err, io.EOF):
+// unpackAbout reads the tar's first file.
+func (c *Copy) unpackAbout(r *tar.Reader) error {
+	if _, err := r.Next(); err != nil {
+		return err
+	}
+
+	// Partial result: a newer format may fail to decode, and its number then explains that.
+	err := json.NewDecoder(io.LimitReader(r, MaxFilesBytes)).Decode(&c.About)
+	if c.Format > format {
+		return ErrNewerFormat
+	}
+	return err
+}
+
+// unpackFiles reads the remaining files into memory. The database comes last, and only onDatabase reads it.
+func (c *Copy) unpackFiles(r *tar.Reader, onDatabase func(io.Reader) error) error {
+	bytesLeft := int64(MaxFilesBytes)
+	for {
+		header, err := r.Next()
+		if errors.Is(err, io.EOF) {
 			return nil
-		case err != nil:
-			return err
-		case h.Name == databaseName && keep != nil:
-			return keep(r)
-		case h.Name == databaseName:
-			return nil
-		case h.Size > room || !filepath.IsLocal(h.Name) || path.Clean(h.Name) != h.Name:
-			return fmt.Errorf("no copy can have the file %q of %d bytes", h.Name, h.Size)
 		}
-		room -= h.Size
-		f := File{Name: h.Name, User: h.Uname, Group: h.Gname, Mode: h.FileInfo().Mode() & (fs.ModePerm | fs.ModeDir)}
-		if f.Content, err = io.ReadAll(r); err != nil {
+		if err != nil {
 			return err
 		}
-		c.Files = append(c.Files, f)
+
+		if header.Name == databaseName {
+			if onDatabase == nil {
+				return nil
+			}
+			return onDatabase(r)
+		}
+
+		isSafeName := filepath.IsLocal(header.Name) && path.Clean(header.Name) == header.Name
+		if header.Size > bytesLeft || !isSafeName {
+			return fmt.Errorf("no copy can have the file %q of %d bytes", header.Name, header.Size)
+		}
+		bytesLeft -= header.Size
+
+		content, err := io.ReadAll(r)
+		if err != nil {
+			return err
+		}
+		mode := header.FileInfo().Mode() & (fs.ModePerm | fs.ModeDir)
+		c.Files = append(c.Files,
+			File{Name: header.Name, User: header.Uname, Group: header.Gname, Mode: mode, Content: content})
 	}
 }

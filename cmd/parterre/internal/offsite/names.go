@@ -9,6 +9,8 @@ import (
 	"time"
 )
 
+// This file names and lists the copies at a backup address, and deletes old copies.
+
 const (
 	timeLayout = "2006-01-02T150405Z"
 	extension  = ".age"
@@ -32,29 +34,17 @@ func (n Name) String() string {
 // Names returns the copies of all servers, the newest first. Copies that a wrong clock has dated more than a day after
 // now come last.
 func (p Place) Names(ctx context.Context, now time.Time) ([]Name, error) {
-	nodes, err := p.List(ctx, folder, "")
+	names, err := p.listCopies(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	var past, future []Name
-	for _, node := range nodes {
-		node, isFolder := strings.CutSuffix(node, "/")
-		if !isFolder {
-			continue
-		}
-		files, err := p.List(ctx, path.Join(folder, node), "")
-		if err != nil {
-			return nil, err
-		}
-		for _, file := range files {
-			switch at, err := time.Parse(timeLayout+extension, file); {
-			case err != nil:
-			case at.After(now.Add(day)):
-				future = append(future, Name{node, at})
-			default:
-				past = append(past, Name{node, at})
-			}
+	for _, name := range names {
+		if name.At.After(now.Add(day)) {
+			future = append(future, name)
+		} else {
+			past = append(past, name)
 		}
 	}
 
@@ -64,30 +54,73 @@ func (p Place) Names(ctx context.Context, now time.Time) ([]Name, error) {
 	return append(past, future...), nil
 }
 
-// Prune deletes old copies after one was sent. The sender keeps its newest 48, and the last of each of some days; 0
-// days = of all days. Other servers may be gone, so their copies end after those days, too. Their newest copy stays
-// unless the sender has the shop, since it may be the shop's last.
+// listCopies returns the copies in all nodes' folders. It ignores objects with other names.
+func (p Place) listCopies(ctx context.Context) ([]Name, error) {
+	entries, err := p.List(ctx, folder, "")
+	if err != nil {
+		return nil, err
+	}
+
+	var names []Name
+	for _, entry := range entries {
+		node, isFolder := strings.CutSuffix(entry, "/")
+		if !isFolder {
+			continue
+		}
+		files, err := p.List(ctx, path.Join(folder, node), "")
+		if err != nil {
+			return nil, err
+		}
+		for _, file := range files {
+			if at, err := time.Parse(timeLayout+extension, file); err == nil {
+				names = append(names, Name{Node: node, At: at})
+			}
+		}
+	}
+	return names, nil
+}
+
+// Prune deletes old copies after one was sent. A copy is recent for so many days, or for ever if days is 0. hasShop
+// says whether the sender has the shop.
 func (p Place) Prune(ctx context.Context, sent Name, days int, hasShop bool) error {
 	names, err := p.Names(ctx, sent.At)
 	if err != nil {
 		return err
 	}
 
-	counts := map[string]int{}
-	seenDays := map[int64]bool{}
+	r := retention{sent: sent, days: days, senderHasShop: hasShop, counts: map[string]int{}, seenDays: map[int64]bool{}}
 	for _, name := range names {
-		counts[name.Node]++
-		isRecent := days == 0 || int(sent.At.Sub(name.At)/day) < days
-		stays := isRecent || counts[name.Node] == 1 && !hasShop
-		if name.Node == sent.Node {
-			date := name.At.Truncate(day).Unix()
-			stays = counts[name.Node] <= keptNewest || isRecent && !seenDays[date] || name.String() == sent.String()
-			seenDays[date] = true
-		}
-
-		if !stays {
+		if !r.keeps(name) {
 			err = errors.Join(err, p.Delete(ctx, name.String()))
 		}
 	}
 	return err
+}
+
+// retention decides which copies stay. It must see each copy once, in the order of Names.
+type retention struct {
+	sent          Name
+	days          int
+	senderHasShop bool
+
+	counts   map[string]int // how many copies of each node it has seen
+	seenDays map[int64]bool // the days of the sender's copies that it has seen
+}
+
+func (r *retention) keeps(name Name) bool {
+	r.counts[name.Node]++
+	rank := r.counts[name.Node] // 1 for a node's newest copy
+	isRecent := r.days == 0 || int(r.sent.At.Sub(name.At)/day) < r.days
+
+	// Another server may be gone, and would then never prune its own copies.
+	if name.Node != r.sent.Node {
+		mayBeLastOfShop := rank == 1 && !r.senderHasShop
+		return isRecent || mayBeLastOfShop
+	}
+
+	date := name.At.Truncate(day).Unix()
+	isLastOfDay := !r.seenDays[date]
+	r.seenDays[date] = true
+	isJustSent := name.String() == r.sent.String()
+	return isJustSent || rank <= keptNewest || (isRecent && isLastOfDay)
 }

@@ -17,14 +17,20 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
+// This file reads and writes the "marks" at a backup address: small objects that say whose backups it has, and which
+// clusters a restore has replaced. In this file, key is the public half of the recovery key.
+
+// WholeCluster stands in place of a node's name, for a mark that concerns all hosts of a cluster.
+const WholeCluster = ""
+
 const (
 	folder           = "server"
 	installationName = folder + "/installation"
 	replacedPrefix   = folder + "/replaced-"
 	unfinishedPrefix = folder + "/unfinished-"
 
-	// maxNoteBytes bounds the small objects.
-	maxNoteBytes = 1 << 10
+	// maxSmallBytes bounds the small objects.
+	maxSmallBytes = 1 << 10
 )
 
 // Place is the store at a backup address.
@@ -36,14 +42,7 @@ func (p Place) Try(ctx context.Context) error {
 	if err := p.Put(ctx, name, strings.NewReader(name)); err != nil {
 		return fmt.Errorf("writing: %w", err)
 	}
-	text, err := p.readNote(ctx, name)
-	if err == nil && text != name {
-		err = errors.New("the object has changed")
-	}
-	if err == nil {
-		_, err = p.List(ctx, "", "")
-	}
-	if err != nil {
+	if err := p.tryReading(ctx, name); err != nil {
 		return errors.Join(fmt.Errorf("reading: %w", err), p.Delete(ctx, name))
 	}
 	if err := p.Delete(ctx, name); err != nil {
@@ -52,8 +51,22 @@ func (p Place) Try(ctx context.Context) error {
 	return nil
 }
 
-// readNote returns a small object's text, or "" if the object does not exist.
-func (p Place) readNote(ctx context.Context, name string) (string, error) {
+// tryReading reads the object of Try, whose text is its name, and lists the store.
+func (p Place) tryReading(ctx context.Context, name string) error {
+	text, err := p.readSmall(ctx, name)
+	if err != nil {
+		return err
+	}
+	if text != name {
+		return errors.New("the object has changed")
+	}
+
+	_, err = p.List(ctx, "", "")
+	return err
+}
+
+// readSmall returns a small object's text, or "" if the object does not exist.
+func (p Place) readSmall(ctx context.Context, name string) (string, error) {
 	object, err := p.Get(ctx, name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
@@ -62,7 +75,7 @@ func (p Place) readNote(ctx context.Context, name string) (string, error) {
 		return "", err
 	}
 	defer object.Close()
-	text, err := io.ReadAll(io.LimitReader(object, maxNoteBytes))
+	text, err := io.ReadAll(io.LimitReader(object, maxSmallBytes))
 	return string(text), err
 }
 
@@ -79,7 +92,7 @@ const (
 // Owner tells installations apart by their recovery keys, since all one-server shops have the same cluster id. key is
 // nil for a server that has none yet.
 func (p Place) Owner(ctx context.Context, key *age.X25519Recipient) (Owner, error) {
-	mark, err := p.readNote(ctx, installationName)
+	mark, err := p.readSmall(ctx, installationName)
 	if err != nil {
 		return Nobody, err
 	}
@@ -87,7 +100,7 @@ func (p Place) Owner(ctx context.Context, key *age.X25519Recipient) (Owner, erro
 	switch {
 	case mark == "":
 		return Nobody, nil
-	case key != nil && mark == markOf(key):
+	case key != nil && mark == installationMark(key):
 		return ThisInstallation, nil
 	}
 	return AnotherInstallation, nil
@@ -95,10 +108,10 @@ func (p Place) Owner(ctx context.Context, key *age.X25519Recipient) (Owner, erro
 
 // Claim marks the place as that of the installation with a recovery key.
 func (p Place) Claim(ctx context.Context, key *age.X25519Recipient) error {
-	return p.Put(ctx, installationName, strings.NewReader(markOf(key)))
+	return p.Put(ctx, installationName, strings.NewReader(installationMark(key)))
 }
 
-func markOf(key *age.X25519Recipient) string {
+func installationMark(key *age.X25519Recipient) string {
 	return fmt.Sprintf("1 %x\n", sha256.Sum256([]byte("parterre installation "+key.String())))
 }
 
@@ -113,7 +126,7 @@ func (p Place) HasArchive(ctx context.Context) (bool, error) {
 		if !strings.HasSuffix(name, "/") {
 			continue
 		}
-		text, err := p.readNote(ctx, name+"cluster.json")
+		text, err := p.readSmall(ctx, name+"cluster.json")
 		if err != nil {
 			return false, err
 		}
@@ -124,34 +137,39 @@ func (p Place) HasArchive(ctx context.Context) (bool, error) {
 	return false, nil
 }
 
-// MarkReplaced records that a restore has replaced one host of a cluster, or all its hosts if node is "".
+// MarkReplaced records that a restore has replaced one host of a cluster, or the WholeCluster.
 func (p Place) MarkReplaced(ctx context.Context, key *age.X25519Recipient, cluster, node string) error {
-	name, proof := replacedNote(key, cluster, node)
+	name, proof := replacedMark(key, cluster, node)
 	return p.Put(ctx, name, strings.NewReader(proof))
 }
 
-// IsReplaced reports whether a restore has replaced a cluster, or the host of its node. node may be "".
+// IsReplaced reports whether a restore has replaced a cluster, or the host of its node. node may be WholeCluster.
 func (p Place) IsReplaced(ctx context.Context, key *age.X25519Recipient, cluster, node string) (bool, error) {
-	name, proof := replacedNote(key, cluster, node)
-	text, err := p.readNote(ctx, name)
+	name, proof := replacedMark(key, cluster, node)
+	// Partial result: a mark that has arrived whole counts, even if the read fails afterwards.
+	text, err := p.readSmall(ctx, name)
+	isMarked := text == proof
 	if err != nil {
-		return text == proof, err // a mark that has arrived whole counts, even if the read fails afterwards
+		return isMarked, err
 	}
-	if text == proof || node == "" {
-		return text == proof, nil
+
+	if isMarked || node == WholeCluster {
+		return isMarked, nil
 	}
-	return p.IsReplaced(ctx, key, cluster, "")
+	return p.IsReplaced(ctx, key, cluster, WholeCluster)
 }
 
-// replacedNote returns a note's name and text. The note stops servers, so the store's owner must not be able to make it.
-func replacedNote(key *age.X25519Recipient, cluster, node string) (name, proof string) {
+// replacedMark returns the name and text of the mark of MarkReplaced.
+func replacedMark(key *age.X25519Recipient, cluster, node string) (name, proof string) {
 	name = replacedPrefix + cluster
-	if node != "" {
+	if node != WholeCluster {
 		name += "-" + node
 	}
 	return name, proofOf(key, name)
 }
 
+// proofOf returns the text of a mark. A mark can stop servers, so the store's owner, who lacks the key, must not be
+// able to make it.
 func proofOf(key *age.X25519Recipient, name string) string {
 	mac := hmac.New(sha256.New, []byte(key.String()))
 	mac.Write([]byte(name))
@@ -167,7 +185,7 @@ func (p Place) MarkUnfinished(ctx context.Context, key *age.X25519Recipient, clu
 // IsUnfinished reports whether a cluster has the mark of MarkUnfinished.
 func (p Place) IsUnfinished(ctx context.Context, key *age.X25519Recipient, cluster string) (bool, error) {
 	name := unfinishedPrefix + cluster
-	text, err := p.readNote(ctx, name)
+	text, err := p.readSmall(ctx, name)
 	if err != nil {
 		return false, err
 	}
@@ -180,7 +198,7 @@ func (p Place) MarkSuccessor(ctx context.Context, key *age.X25519Recipient, c ar
 		return err
 	}
 	for _, id := range slices.Backward(c.Ancestors()) {
-		if err := p.MarkReplaced(ctx, key, id, ""); err != nil {
+		if err := p.MarkReplaced(ctx, key, id, WholeCluster); err != nil {
 			return err
 		}
 	}
