@@ -13,12 +13,11 @@ import (
 	"github.com/parterre/parterre/internal/authority"
 )
 
-// This file lets a node with --authority sign and renew the TLS certificates of its peer port and API itself. The only
-// file of such a port, files[0], is then the authority's.
+// This file lets a node with --authority sign and renew the TLS certificates of its peer port and API itself.
 
-// ownCertificate says how a node with --authority signs a port's certificate. The authority is the cluster's own
+// certificateSigner says how a node with --authority signs a port's certificate. The authority is the cluster's own
 // certificate authority: every node has its private key, and so needs nobody to issue or renew its certificates.
-type ownCertificate struct {
+type certificateSigner struct {
 	node      string
 	hosts     []string
 	authority atomic.Pointer[authority.Authority] // the file's last valid content
@@ -45,8 +44,8 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 		if port == "http" && (c.HTTPPlain || ports[port] != nil) {
 			continue // the operator wants no TLS for the API, or has given it a certificate
 		}
-		own := &ownCertificate{node: node, hosts: c.ownHosts()}
-		ports[port] = &certificates{port: port, files: []string{c.Authority}, own: own}
+		signer := &certificateSigner{node: node, hosts: c.ownHosts()}
+		ports[port] = &certificates{portName: port, files: []string{c.Authority}, signer: signer}
 		if _, err := ports[port].renew(time.Now()); err != nil {
 			return markTemporary(err)
 		}
@@ -71,7 +70,7 @@ func (c *Config) exposedAuthority() []string {
 // ownHosts returns the names and addresses at which settings and data say that this node is reached.
 func (c *Config) ownHosts() []string {
 	addresses := []string{c.Peer, c.Advertise, c.HTTP, c.AdvertiseHTTP, cluster.KnownAddress(c.Data, c.Node)}
-	founders, _ := c.members() // Validate reports the error
+	founders, _ := c.foundingMembers() // Validate reports the error
 	for _, m := range founders {
 		if m.Node == c.Node {
 			addresses = append(addresses, m.Peer)
@@ -91,18 +90,16 @@ func (c *Config) ownHosts() []string {
 // invalid, it returns an error and goes on renewing with the last valid authority. So changed can be true beside an
 // error.
 func (c *certificates) renew(now time.Time) (changed bool, err error) {
-	used := c.own.authority.Load()            // the authority in use, or nil at the start
-	loaded, err := authority.Load(c.files[0]) // the authority that the file has now
-	if err == nil && (used == nil || !bytes.Equal(loaded.PEM(), used.PEM())) {
-		err = c.signWith(loaded, now)
-		if err == nil {
-			return true, nil
-		}
+	inUse := c.signer.authority.Load() // nil at the start
+	// Partial result: switched is false after an error, which is reported only after the renewal below.
+	switched, err := c.switchAuthority(inUse, now)
+	if switched {
+		return true, nil
 	}
 
 	// The file is unchanged, or err says why it cannot be used. In both cases the certificate must not expire.
-	if used != nil && authority.IsDue(c.current.Load().Certificates[0].Leaf, now) {
-		signErr := c.signWith(used, now)
+	if inUse != nil && authority.IsDue(c.leaf(), now) {
+		signErr := c.signWith(inUse, now)
 		changed = signErr == nil
 		err = errors.Join(err, signErr)
 	}
@@ -112,19 +109,35 @@ func (c *certificates) renew(now time.Time) (changed bool, err error) {
 	return changed, nil
 }
 
+// switchAuthority reads the authority's file, and signs a new certificate if the file differs from inUse.
+func (c *certificates) switchAuthority(inUse *authority.Authority, now time.Time) (switched bool, _ error) {
+	inFile, err := authority.Load(c.sourceFile())
+	if err != nil {
+		return false, err
+	}
+	if inUse != nil && bytes.Equal(inFile.PEM(), inUse.PEM()) {
+		return false, nil
+	}
+
+	if err := c.signWith(inFile, now); err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
 // signWith puts a new certificate into use. It refuses a change to an authority that the peers would reject.
 func (c *certificates) signWith(a *authority.Authority, now time.Time) error {
-	config, err := a.Sign(c.own.node, c.own.hosts, now)
+	config, err := a.Sign(c.signer.node, c.signer.hosts, now)
 	if err != nil {
 		return err
 	}
-	if used := c.own.authority.Load(); used != nil && used != a {
-		if err := errors.Join(a.CheckFollows(used), checkAcceptable(config)); err != nil {
+	if inUse := c.signer.authority.Load(); inUse != nil && inUse != a {
+		if err := errors.Join(a.CheckFollows(inUse), checkAcceptable(config)); err != nil {
 			return err
 		}
 	}
 
-	c.own.authority.Store(a)
+	c.signer.authority.Store(a)
 	c.current.Store(config)
 	return nil
 }

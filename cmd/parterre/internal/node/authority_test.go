@@ -31,7 +31,7 @@ func TestANodeRenewsItsCertificateEvenWhileTheFileIsWrong(t *testing.T) {
 	path, text := authorityFile(t)
 	_, unrelated := authorityFile(t)
 	c := reloads(t, io.Discard, "--node", "n1", "--authority", path, "--advertise", "n1.test:7080").certificates["peer"]
-	now, first := time.Now(), c.own.authority.Load()
+	now, first := time.Now(), c.signer.authority.Load()
 	const day = 24 * time.Hour
 	for _, content := range []string{text, "", unrelated} {
 		writeFile(t, path, content)
@@ -41,7 +41,7 @@ func TestANodeRenewsItsCertificateEvenWhileTheFileIsWrong(t *testing.T) {
 			if (err == nil) != (content == text) {
 				t.Errorf("after %s: %v", step, err)
 			}
-			if changed != (step != time.Hour) || c.own.authority.Load() != first {
+			if changed != (step != time.Hour) || c.signer.authority.Load() != first {
 				t.Errorf("after %s: changed %t, %v", step, changed, err)
 			}
 			leaf := c.current.Load().Certificates[0].Leaf
@@ -57,7 +57,7 @@ func TestAnAuthorityLeavesTheAPIsCertificateAndExcludesThePeers(t *testing.T) {
 	dir := t.TempDir()
 	testcert.NewAuthority(t).Issue(t, dir, "n1", time.Hour)
 	flags := []string{"--node=n1", "--data", dir, "--authority", path, "--http-cert", dir + "/n1.crt", "--http-key", dir + "/n1.key"}
-	if r := reloads(t, io.Discard, flags...); r.certificates["http"].own != nil || r.used["peer-names"] != "on" {
+	if r := reloads(t, io.Discard, flags...); r.certificates["http"].signer != nil || r.valuesInUse["peer-names"] != "on" {
 		t.Error("want the operator's certificate for the API, and checked names")
 	}
 	for flag, want := range map[string]string{

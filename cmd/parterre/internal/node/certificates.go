@@ -21,22 +21,30 @@ import (
 // certificates holds one port's TLS files and their last valid content. The files are reloaded while the port serves.
 // If they are invalid, the port keeps its current certificate.
 type certificates struct {
-	port     string // http, admin or peer: the prefix of its flags
+	portName string // http, admin or peer: the prefix of its flags
 	settings *Config
 	files    []string // certificate, key and, for the peer port, CA; or only the file of --authority
 	content  [][]byte // the files' content that is in use
 	current  atomic.Pointer[tls.Config]
 	verified atomic.Pointer[verifiedChain] // caches the last verified chain, since verifying is slow
-	own      *ownCertificate               // nil unless the node signs the certificate itself
+	signer   *certificateSigner            // nil unless the node signs the certificate itself
 
 	renewedShort atomic.Bool // the certificate in use has replaced a short-lived one
 }
 
+// sourceFile returns the file that has the port's certificate, or the authority with which the node signs it.
+func (c *certificates) sourceFile() string { return c.files[0] }
+
+// leaf returns the port's certificate that is in use.
+func (c *certificates) leaf() *x509.Certificate { return leafOf(c.current.Load()) }
+
+func leafOf(config *tls.Config) *x509.Certificate { return config.Certificates[0].Leaf }
+
 // certificateFlags are the suffixes of a port's TLS flags.
 var certificateFlags = [...]string{"cert", "key", "ca"}
 
-// certificates reads the files of every port that has any.
-func (c *Config) certificates() (map[string]*certificates, error) {
+// loadCertificates reads the files of every port that has any.
+func (c *Config) loadCertificates() (map[string]*certificates, error) {
 	ports := map[string]*certificates{}
 	var errs []error
 	filesByPort := map[string][]string{
@@ -49,7 +57,7 @@ func (c *Config) certificates() (map[string]*certificates, error) {
 			continue
 		}
 
-		ports[port] = &certificates{port: port, files: files, settings: c}
+		ports[port] = &certificates{portName: port, files: files, settings: c}
 		_, err := ports[port].reload()
 		// A missing flag is a wrong setting. But a bad file may be mended soon, so its error counts as temporary.
 		if !slices.Contains(files, "") {
@@ -64,17 +72,17 @@ func (c *Config) certificates() (map[string]*certificates, error) {
 
 // reload reads the files and reports whether the certificates in use have changed.
 func (c *certificates) reload() (changed bool, err error) {
-	if c.own != nil {
+	if c.signer != nil {
 		return c.renew(time.Now())
 	}
 	if slices.Contains(c.files, "") {
-		return false, fmt.Errorf("%s: TLS needs all of these flags", c.flags())
+		return false, fmt.Errorf("%s: TLS needs all of these flags", c.flagNames())
 	}
 
 	content := make([][]byte, len(c.files))
 	for i, file := range c.files {
 		if content[i], err = typed.ReadFile(file); err != nil {
-			return false, fmt.Errorf("--%s-%s: %w", c.port, certificateFlags[i], err)
+			return false, fmt.Errorf("--%s-%s: %w", c.portName, certificateFlags[i], err)
 		}
 	}
 	if slices.EqualFunc(content, c.content, bytes.Equal) {
@@ -83,11 +91,11 @@ func (c *certificates) reload() (changed bool, err error) {
 
 	config, err := c.parseAndCheck(content)
 	if err != nil {
-		return false, fmt.Errorf("%s: %s: %w", c.flags(), strings.Join(c.files, ", "), err)
+		return false, fmt.Errorf("%s: %s: %w", c.flagNames(), strings.Join(c.files, ", "), err)
 	}
 
 	c.content = content
-	c.noteRenewal(config)
+	c.recordRenewal(config)
 	c.current.Store(config)
 	return true, nil
 }
@@ -99,25 +107,25 @@ func (c *certificates) parseAndCheck(content [][]byte) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	used := c.current.Load()
-	if used == nil {
+	inUse := c.current.Load()
+	if inUse == nil {
 		return config, nil
 	}
 
 	if err := checkAcceptable(config); err != nil {
 		return nil, err
 	}
-	if err := c.settings.checkRenewal(c.port, used.Certificates[0].Leaf, config.Certificates[0].Leaf); err != nil {
+	if err := c.settings.checkRenewal(c.portName, leafOf(inUse), leafOf(config)); err != nil {
 		return nil, err
 	}
 	return config, nil
 }
 
-// flags returns the names of the port's flags.
-func (c *certificates) flags() string {
+// flagNames returns the names of the port's flags.
+func (c *certificates) flagNames() string {
 	var names []string
 	for i := range c.files {
-		names = append(names, "--"+c.port+"-"+certificateFlags[i])
+		names = append(names, "--"+c.portName+"-"+certificateFlags[i])
 	}
 	return strings.Join(names, ", ")
 }
@@ -142,7 +150,7 @@ func parseCertificates(content [][]byte) (*tls.Config, error) {
 // checkAcceptable returns the reason why others will reject a certificate: it is not valid now, or the shared
 // authorities did not sign it for both server and client use.
 func checkAcceptable(config *tls.Config) error {
-	leaf := config.Certificates[0].Leaf
+	leaf := leafOf(config)
 	if time.Now().After(leaf.NotAfter) {
 		return fmt.Errorf("the certificate expired at %s", leaf.NotAfter.Format(time.RFC3339))
 	}
@@ -153,7 +161,7 @@ func checkAcceptable(config *tls.Config) error {
 	if config.RootCAs == nil {
 		return nil // not the peer port: the clients' authorities are unknown
 	}
-	_, chain := shownChain(config)
+	_, chain := presentedChain(config)
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		options := x509.VerifyOptions{Roots: config.RootCAs, Intermediates: chain, KeyUsages: []x509.ExtKeyUsage{usage}}
 		if _, err := leaf.Verify(options); err != nil {
@@ -179,10 +187,10 @@ func (c *certificates) serverTLS() *tls.Config {
 	}
 }
 
-// expiry returns a metric with the time at which the certificate expires.
-func (c *certificates) expiry() prometheus.Collector {
+// expiryMetric returns a metric with the time at which the certificate expires.
+func (c *certificates) expiryMetric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_tls_not_after_seconds", Help: "When the port's certificate expires, in Unix time.",
-		ConstLabels: prometheus.Labels{"port": c.port},
-	}, func() float64 { return float64(c.current.Load().Certificates[0].Leaf.NotAfter.Unix()) })
+		ConstLabels: prometheus.Labels{"port": c.portName},
+	}, func() float64 { return float64(c.leaf().NotAfter.Unix()) })
 }

@@ -35,7 +35,7 @@ func TestShortLivedCertificatesWarnOnlyWhenTheirRenewalIsLate(t *testing.T) {
 			ca.Issue(t, dir, "n1", c.renewal)
 			r.reloadCertificates()
 		}
-		got := strings.Join(endingCertificates(r.certificates, time.Now().Add(c.after)), "\n")
+		got := strings.Join(expiryWarnings(r.certificates, time.Now().Add(c.after)), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

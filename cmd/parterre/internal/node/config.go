@@ -1,21 +1,18 @@
 package node
 
 import (
-	"errors"
-	"fmt"
-	"sync"
 	"time"
 
 	"github.com/spf13/pflag"
 
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/raftlog"
 	"github.com/parterre/parterre/raftlog/archive"
 	"github.com/parterre/parterre/raftlog/journal"
 )
+
+// This file lists the settings of `parterre serve`. Each has a field, a default and a flag.
 
 // Config holds the settings of `parterre serve`. In order of precedence they come from flags, the environment
 // (PARTERRE_ and the flag's name in capitals with underscores), the file, and defaults. YAML keys are the flags' names.
@@ -108,10 +105,6 @@ type Config struct {
 	FaultClock string `yaml:"-"`
 }
 
-// gatewayName returns the name of a gateway without --node. It stays the same while this process runs, however often
-// its settings are read.
-var gatewayName = sync.OnceValue(cluster.NewGatewayName)
-
 // DefaultConfig returns the settings that apply where no flag, variable or file sets them.
 func DefaultConfig() Config {
 	return Config{
@@ -166,12 +159,30 @@ func DefaultConfig() Config {
 
 // register makes a flag of every setting.
 func (c *Config) register(f *pflag.FlagSet) {
+	c.registerNode(f)
+	c.registerMembership(f)
+	c.registerStorage(f)
+	c.registerRaftTimes(f)
+	c.registerArchive(f)
+	c.registerNodeLimits(f)
+	c.registerClientLimits(f)
+	c.registerAPI(f)
+	c.registerRecording(f)
+	c.registerTLS(f)
+	c.SignIn.register(f)
+	c.registerProcess(f)
+	c.registerFaults(f)
+}
+
+func (c *Config) registerNode(f *pflag.FlagSet) {
 	f.StringVar(&c.Node, "node", c.Node, "this node's name, one of --cluster")
 	f.StringVar(&c.Data, "data", c.Data, "this node's data directory")
 	f.StringVar(&c.HTTP, "http", c.HTTP, "address of the HTTP API")
 	f.StringVar(&c.Peer, "peer", c.Peer, "address of the peer port, where the other nodes reach this one")
 	f.StringVar(&c.Admin, "admin", c.Admin, "address that serves metrics and Go's profiler (pprof); empty = none")
+}
 
+func (c *Config) registerMembership(f *pflag.FlagSet) {
 	f.StringVar(&c.Cluster, "cluster", c.Cluster,
 		"founding nodes as name=host:port,… (peer ports); only for a node without data (default: this node alone)")
 	f.StringVar(&c.Join, "join", c.Join,
@@ -189,13 +200,24 @@ func (c *Config) register(f *pflag.FlagSet) {
 			"(default: --http, with the peer address's host if it has none)")
 	f.IntVar(&c.Partitions, "partitions", c.Partitions,
 		"number of Raft groups, fixed when the cluster is founded; 0 = as it was founded, 1 for a new cluster")
+}
 
+func (c *Config) registerStorage(f *pflag.FlagSet) {
 	f.StringVar(&c.LogStore, "log-store", c.LogStore, "log store of a new data directory: wal (raft-wal) or bolt "+
 		"(raft-boltdb); an existing one keeps its own (default wal)")
 	f.BoolVar(&c.DirectWrites, "direct-writes", c.DirectWrites,
 		"let the kernel write the log past the page cache, which can be faster; for wal on ext4 and xfs")
 	RegisterEncryptionKeys(f, &c.EncryptionKeyFile)
 
+	f.Int64Var(&c.SnapshotSendBytes, "snapshot-send-bytes", c.SnapshotSendBytes,
+		"bytes per second at which a partition's snapshot is sent to a follower")
+	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes, "take a snapshot after this many bytes of log")
+	f.Int64Var(&c.ChangesBytes, "changes-bytes", c.ChangesBytes,
+		"bytes that the change feed keeps in each partition; 0 = record no changes")
+	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "how long the change feed keeps a change")
+}
+
+func (c *Config) registerRaftTimes(f *pflag.FlagSet) {
 	f.DurationVar(&c.RaftHeartbeat, "raft-heartbeat", c.RaftHeartbeat,
 		"a follower starts an election after this long without a message")
 	f.DurationVar(&c.RaftElection, "raft-election", c.RaftElection,
@@ -204,14 +226,9 @@ func (c *Config) register(f *pflag.FlagSet) {
 		"a leader steps down after this long without answers from a majority")
 	f.DurationVar(&c.RaftCommit, "raft-commit", c.RaftCommit,
 		"an idle leader sends its followers the commit index this often")
+}
 
-	f.Int64Var(&c.SnapshotSendBytes, "snapshot-send-bytes", c.SnapshotSendBytes,
-		"bytes per second at which a partition's snapshot is sent to a follower")
-	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes, "take a snapshot after this many bytes of log")
-	f.Int64Var(&c.ChangesBytes, "changes-bytes", c.ChangesBytes,
-		"bytes that the change feed keeps in each partition; 0 = record no changes")
-	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "how long the change feed keeps a change")
-
+func (c *Config) registerArchive(f *pflag.FlagSet) {
 	f.StringVar(&c.Archive, "archive", c.Archive,
 		"where to back up the log: file:///directory that all nodes share, or "+
 			"s3://bucket/prefix?endpoint=host:port&region=name (without TLS, add &insecure=true); empty = no backups; "+
@@ -221,7 +238,9 @@ func (c *Config) register(f *pflag.FlagSet) {
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
 		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
 	RegisterArchiveKeys(f, &c.ArchiveKeyFile)
+}
 
+func (c *Config) registerNodeLimits(f *pflag.FlagSet) {
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
 		"commands that may wait to be written to a partition's log; more get status 429")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
@@ -235,27 +254,32 @@ func (c *Config) register(f *pflag.FlagSet) {
 		"operations of one stream that may be in flight before the node stops reading it")
 	f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout,
 		"time after which an undecided request gets status 503 or 504")
+}
 
+func (c *Config) registerAPI(f *pflag.FlagSet) {
 	f.BoolVar(&c.FastFail, "fast-fail", c.FastFail,
 		"let the leader refuse requests for sold seats at once, without writing them to the Raft log")
 	f.BoolVar(&c.FastHTTP, "fast-http", c.FastHTTP,
 		"serve ordinary HTTP/1.1 requests, also with TLS, without Go's net/http, which is slower; net/http still "+
 			"serves HTTP/2 and all other requests")
-	f.BoolVar(&c.Sysexits, "sysexits", c.Sysexits,
-		"for service managers: exit with 78 for invalid settings and 75 for temporary file errors, instead of 2")
 
 	f.StringVar(&c.PublicURLs, "public-urls", c.PublicURLs,
 		"where browsers reach the nodes, as https://host[/path],…: waiting room and desk fail over between them "+
 			"(default: the page's own address)")
-	c.registerClientLimits(f)
 	f.StringVar(&c.TrustedProxies, "trusted-proxies", c.TrustedProxies,
 		"proxies whose X-Forwarded-For names the client, as address or network,…; empty = none")
+	f.StringVar(&c.Auth, "auth", c.Auth, "what to do with requests that no key allows: off (allow them), "+
+		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
+}
 
+func (c *Config) registerRecording(f *pflag.FlagSet) {
 	f.StringVar(&c.Record, "record", c.Record,
 		"directory for traces of shoppers' requests, for parterre-bench replay; empty = none")
 	f.Int64Var(&c.RecordFileBytes, "record-file-bytes", c.RecordFileBytes, "size at which a new trace file starts")
 	f.DurationVar(&c.RecordFileAge, "record-file-age", c.RecordFileAge, "age at which a new trace file starts")
+}
 
+func (c *Config) registerTLS(f *pflag.FlagSet) {
 	f.StringVar(&c.Authority, "authority", c.Authority,
 		"file with the cluster's own CA certificate and its private key (PEM); the node then issues and renews "+
 			"its certificates for peer port and API itself")
@@ -274,11 +298,10 @@ func (c *Config) register(f *pflag.FlagSet) {
 	f.StringVar(&c.PeerNames, "peer-names", c.PeerNames,
 		"what happens to a node whose certificate does not carry its name: off (nothing), warn (it is logged), "+
 			"on (it is refused); always on with --authority")
+}
 
-	f.StringVar(&c.Auth, "auth", c.Auth, "what to do with requests that no key allows: off (allow them), "+
-		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
-	c.SignIn.register(f)
-
+// registerProcess adds the flags for the logs, and for the way in which the process ends.
+func (c *Config) registerProcess(f *pflag.FlagSet) {
 	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
 		"time after --drain-delay to hand over leaderships and finish requests")
 	f.DurationVar(&c.DrainDelay, "drain-delay", c.DrainDelay,
@@ -291,7 +314,8 @@ func (c *Config) register(f *pflag.FlagSet) {
 		"file that gets a JSON line for each HTTP request, reopened at SIGHUP; - = standard output "+
 			"(default: no access log)")
 	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "json, text, or auto (text on a terminal)")
-	c.registerFaults(f)
+	f.BoolVar(&c.Sysexits, "sysexits", c.Sysexits,
+		"for service managers: exit with 78 for invalid settings and 75 for temporary file errors, instead of 2")
 }
 
 // registerClientLimits adds the flags for per-client limits. Their help texts explain the defaults.
@@ -323,76 +347,4 @@ func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 			"of the node's limit")
 	f.IntVar(&c.ConnsPerAddress, "connections-per-address", c.ConnsPerAddress,
 		"HTTP connections that one address may have open (default: seven eighths of --connections, since it may be a balancer's)")
-}
-
-// resolve fills in unset flags from the environment and the file. f must have been parsed into c.
-func (c *Config) resolve(f *pflag.FlagSet, file string, getenv func(string) (string, bool)) error {
-	cli.ReadAsTyped(f) // lets the flags accept numbers, durations and paths as people write them
-
-	if value, ok := getenv(EnvName("config")); ok && file == "" {
-		file = value
-	}
-	c.settingsFile = file
-
-	// The file writes into the same flags. So the values that override it are saved now, and set again afterwards.
-	given := map[string]string{}
-	f.VisitAll(func(flag *pflag.Flag) {
-		if flag.Changed {
-			given[flag.Name] = flag.Value.String()
-		} else if value, ok := getenv(EnvName(flag.Name)); ok && flag.Name != "config" {
-			given[flag.Name] = value
-		}
-	})
-
-	if file != "" {
-		if err := ReadSettings(f, file); err != nil {
-			return fmt.Errorf("--config: %s: %w", file, err)
-		}
-	}
-
-	var errs []error
-	for name, value := range given {
-		if err := f.Set(name, value); err != nil {
-			errs = append(errs, fmt.Errorf("--%s: %w", name, err))
-		}
-	}
-
-	// Some settings follow from others.
-	if c.Authority != "" {
-		c.PeerNames = string(peerport.NamesOn)
-	}
-	if c.Node == "" && c.Role == string(cluster.RoleGateway) {
-		c.Node = gatewayName()
-		c.joinsItself = true
-	}
-	return errors.Join(errs...)
-}
-
-// ReadSettings sets flags from a file. It does not mark them as changed, so that a reload can set them again.
-func ReadSettings(f *pflag.FlagSet, file string) error {
-	all, err := settingsfile.Read(file)
-	if err != nil {
-		return err
-	}
-
-	var errs []error
-	for _, s := range all {
-		if s.Name == "config" || s.Name == "help" {
-			errs = append(errs, s.Wrong(errors.New("it is for the command line only")))
-			continue
-		}
-
-		flag, err := s.Flag(f)
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		if s.IsNull { // a name without a value keeps the default
-			continue
-		}
-		if err := flag.Value.Set(s.Value); err != nil {
-			errs = append(errs, s.Wrong(err))
-		}
-	}
-	return errors.Join(errs...)
 }

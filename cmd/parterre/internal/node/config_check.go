@@ -27,7 +27,10 @@ import (
 // Validate returns everything that is wrong with the settings, by the flags' names.
 func (c *Config) Validate() error {
 	var errs []error
-	checks := []func() []error{c.checkChoices, c.checkAddresses, c.checkNumbers, c.checkTimes, c.checkLists}
+	checks := []func() []error{ // their results may include nil
+		c.checkNameAndRole, c.checkDirectories, c.checkKeyFiles, c.checkChoices, c.checkAddresses, c.checkNumbers,
+		c.checkTimes, c.checkStructured,
+	}
 	for _, check := range checks {
 		errs = append(errs, check()...)
 	}
@@ -43,8 +46,7 @@ func FlagError(flag, format string, args ...any) error {
 	return fmt.Errorf("--%s: %w", flag, fmt.Errorf(format, args...))
 }
 
-// checkChoices checks the settings that are a name, a path, or one of a few words.
-func (c *Config) checkChoices() (errs []error) {
+func (c *Config) checkNameAndRole() (errs []error) {
 	if c.Node == "" {
 		errs = append(errs, FlagError("node", "missing: give this node's name here, or in the file of --config"))
 	} else if !cluster.ValidName(c.Node) {
@@ -52,47 +54,61 @@ func (c *Config) checkChoices() (errs []error) {
 			c.Node, cluster.MaxNodeNameBytes))
 	}
 
-	if err := c.writable(c.Data); err != nil {
+	if c.Role != "voter" && c.Role != "gateway" {
+		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
+	}
+	if c.Role == "gateway" && c.Join == "" {
+		if isMember := !c.joinsItself && cluster.HasData(c.Data); !isMember {
+			errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
+		}
+	}
+	return errs
+}
+
+// checkDirectories checks that the node can write its data, its traces and its access log.
+func (c *Config) checkDirectories() (errs []error) {
+	if err := c.checkWritable(c.Data); err != nil {
 		errs = append(errs, FlagError("data", "%w", err))
 	}
 	if c.Record != "" {
-		if err := c.writable(c.Record); err != nil {
+		if err := c.checkWritable(c.Record); err != nil {
 			errs = append(errs, FlagError("record", "%w", err))
 		}
 	}
 	if c.AccessLog != "" && c.AccessLog != "-" { // "-" is standard output
-		if err := c.writable(filepath.Dir(c.AccessLog)); err != nil {
+		if err := c.checkWritable(filepath.Dir(c.AccessLog)); err != nil {
 			errs = append(errs, FlagError("access-log", "%w", err))
 		}
 	}
+	return errs
+}
 
-	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
-		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
-	}
+// checkKeyFiles checks the keys for encryption, and a gateway's API key.
+func (c *Config) checkKeyFiles() (errs []error) {
 	if _, err := LoadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		errs = append(errs, markTemporary(err))
 	}
 	errs = append(errs, c.checkArchiveKeyFile())
 
-	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
-		errs = append(errs, FlagError("auth", "%q is neither off, warn nor on", c.Auth))
-	}
-	if err := peerport.NameCheck(c.PeerNames).Check(); err != nil {
-		errs = append(errs, FlagError("peer-names", "%w", err))
-	}
-
-	switch {
-	case c.Role != "voter" && c.Role != "gateway":
-		errs = append(errs, FlagError("role", "%q is neither voter nor gateway", c.Role))
-	// A gateway with a name of its own and with data is a member already, and so needs no --join.
-	case c.Role == "gateway" && c.Join == "" && (c.joinsItself || !cluster.HasData(c.Data)):
-		errs = append(errs, FlagError("role", "a gateway joins a running cluster: name its members with --join"))
-	}
 	if key, err := ReadKey(c.KeyFile); err != nil {
 		errs = append(errs, markTemporary(err))
 	} else if c.joinsItself && key == "" {
 		errs = append(errs, FlagError("key-file",
 			"missing: a gateway without --node joins by itself, with a key of the role gateway"))
+	}
+	return errs
+}
+
+// checkChoices checks the settings that are one of a few words.
+func (c *Config) checkChoices() (errs []error) {
+	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
+		errs = append(errs, FlagError("log-store", "%q is neither wal nor bolt", c.LogStore))
+	}
+	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
+		errs = append(errs, FlagError("auth", "%q is neither off, warn nor on", c.Auth))
+	}
+	if err := peerport.NameCheck(c.PeerNames).Check(); err != nil {
+		errs = append(errs, FlagError("peer-names", "%w", err))
 	}
 
 	// The logger is made only to check --log-format and --log-level.
@@ -197,15 +213,15 @@ func (c *Config) checkTimes() (errs []error) {
 	return errs
 }
 
-// checkLists parses the settings that have parts, and the files of certificates. Some of its errors may be nil.
-func (c *Config) checkLists() []error {
-	_, certificatesErr := c.certificates()
-	_, joinErr := c.joins()
+// checkStructured parses the settings that have parts, and the files of certificates.
+func (c *Config) checkStructured() []error {
+	_, certificatesErr := c.loadCertificates()
+	_, joinErr := c.joinAddresses()
 	_, urlsErr := c.publicURLs()
-	_, membersErr := c.members()
+	_, membersErr := c.foundingMembers()
 	_, signInErr := c.SignIn.settings()
 	_, archiveErr := c.archiveOptions(nil) // no keys are needed to check the address
-	limitsErr := c.clientLimits(&httpapi.Options{})
+	limitsErr := c.setClientLimits(&httpapi.Options{})
 	errs := []error{archiveErr, certificatesErr, joinErr, urlsErr, membersErr, signInErr, limitsErr}
 
 	if c.Join != "" && c.Cluster != "" {
@@ -255,24 +271,19 @@ func CheckRemote(addr string) error {
 	return nil
 }
 
-// writableDir returns an error if a directory cannot be written or created. It creates and removes a test directory in
-// it, or in its nearest existing parent, because permission bits do not reveal read-only or special file systems.
-func writableDir(path string) error {
+// checkWritableDir returns an error if a directory cannot be written or created. It creates and removes a test
+// directory in it, or in its nearest existing parent, because permission bits do not reveal read-only or special file
+// systems.
+func checkWritableDir(path string) error {
 	if path == "" {
 		return errors.New("missing: a directory must be named")
 	}
 
-	existing, err := filepath.Abs(path)
+	absolute, err := filepath.Abs(path)
 	if err != nil {
 		return err
 	}
-	for {
-		_, err = os.Stat(existing)
-		if !errors.Is(err, fs.ErrNotExist) || existing == filepath.Dir(existing) {
-			break
-		}
-		existing = filepath.Dir(existing)
-	}
+	existing, err := nearestExisting(absolute)
 	if err != nil {
 		return markTemporary(err)
 	}
@@ -282,4 +293,16 @@ func writableDir(path string) error {
 		return markTemporary(fmt.Errorf("%s cannot be written: %w", existing, err))
 	}
 	return os.Remove(probe)
+}
+
+// nearestExisting returns an absolute path if it exists, or else its nearest parent that exists.
+func nearestExisting(path string) (string, error) {
+	for {
+		_, err := os.Stat(path)
+		isRoot := path == filepath.Dir(path)
+		if !errors.Is(err, fs.ErrNotExist) || isRoot {
+			return path, err
+		}
+		path = filepath.Dir(path)
+	}
 }

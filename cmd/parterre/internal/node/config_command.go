@@ -5,10 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"regexp"
-	"slices"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
@@ -18,8 +15,7 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
-// This file has `parterre config check` and `print`, and the warnings about settings that a node also logs at its
-// start.
+// This file has `parterre config check` and `print`.
 
 // newConfig creates `parterre config check|print`, which read the settings of serve without starting a node.
 func newConfig(std cli.Streams) *cobra.Command {
@@ -80,7 +76,7 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	// If root checks the service's settings, the checks run with the rights of the service's user. So they find the
 	// files that the node could not read.
 	err := c.AsService(file, func() error {
-		certificates, _ := c.certificates() // Validate reports their errors
+		certificates, _ := c.loadCertificates() // Validate reports their errors
 		warnings = append(c.warnings(f, certificates), c.dataObstacles()...)
 		for _, warning := range warnings {
 			fmt.Fprintln(std.Err, "parterre: warning:", warning)
@@ -117,63 +113,4 @@ func (c *Config) tryArchive() error {
 		return FlagError("archive", "%w", err)
 	}
 	return nil
-}
-
-// warnings returns likely mistakes that do not prevent a node from running.
-func (c *Config) warnings(f *pflag.FlagSet, certificates map[string]*certificates) []string {
-	return slices.Concat(unknownVariables(f, os.Environ()), c.obstacles(certificates),
-		endingCertificates(certificates, time.Now()), c.exposedAuthority())
-}
-
-// ServeFlags gives cmd the flags of serve. Parsing them fills in settings, and sets file to the path of --config.
-func ServeFlags(cmd *cobra.Command) (settings *Config, file *string) {
-	c := DefaultConfig()
-	c.register(cmd.Flags())
-	file = cmd.Flags().String("config", "", "settings as YAML; flags and PARTERRE_* variables override it")
-	return &c, file
-}
-
-// EnvName returns a flag's environment variable.
-func EnvName(flag string) string {
-	return "PARTERRE_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
-}
-
-// serviceLink matches the variables that Kubernetes sets in every container for each service. For a service called
-// parterre or parterre-something, they have the same prefix as ours.
-var serviceLink = regexp.MustCompile(`_SERVICE_(HOST|PORT(_\w+)?)=|_PORT=\w+://|_PORT_\d+_(TCP|UDP|SCTP)(_\w+)?=`)
-
-// maxTypos is the largest edit distance at which a misspelt variable gets a suggestion.
-const maxTypos = 3
-
-// unknownVariables returns a warning, with a suggestion, for each variable ("NAME=value") that looks like a setting but
-// is not one. These are not errors, since other software may have set them.
-func unknownVariables(f *pflag.FlagSet, environ []string) []string {
-	// Reuse Cobra's suggestions for misspelt commands by making each flag a command.
-	known := &cobra.Command{}
-	names := map[string]bool{}
-	f.VisitAll(func(flag *pflag.Flag) {
-		names[EnvName(flag.Name)] = true
-		known.AddCommand(&cobra.Command{Use: flag.Name, Hidden: flag.Hidden, Run: func(*cobra.Command, []string) {}})
-	})
-
-	var unknown []string
-	for _, variable := range environ {
-		name, _, _ := strings.Cut(variable, "=")
-		flag, ours := strings.CutPrefix(name, "PARTERRE_")
-		if !ours || names[name] || name == cli.KeyVariable || serviceLink.MatchString(variable) {
-			continue
-		}
-
-		text := name + " is not a setting and has no effect"
-		// The distance grows step by step, so that only the closest names are suggested.
-		for typos := range maxTypos {
-			known.SuggestionsMinimumDistance = typos + 1
-			if meant := known.SuggestionsFor(strings.ReplaceAll(flag, "_", "-")); len(meant) > 0 {
-				text += "; is it meant for --" + strings.Join(meant, " or --") + "?"
-				break
-			}
-		}
-		unknown = append(unknown, text)
-	}
-	return unknown
 }

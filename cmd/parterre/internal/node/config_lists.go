@@ -26,8 +26,8 @@ import (
 // This file parses the settings of `parterre serve` whose text has parts, such as lists of members, URLs and rate
 // limits. It turns them into the options of the packages cluster, archive and httpapi.
 
-// joins returns the addresses of --join.
-func (c *Config) joins() ([]string, error) {
+// joinAddresses returns the addresses of --join.
+func (c *Config) joinAddresses() ([]string, error) {
 	if c.Join == "" {
 		return nil, nil
 	}
@@ -99,7 +99,7 @@ func (c *Config) setMembers(into *cluster.Config) error {
 	founds := c.Cluster != "" || (c.Join == "" && !cluster.HasData(c.Data))
 	if founds {
 		into.Partitions = c.Partitions
-		into.Members, err = c.members()
+		into.Members, err = c.foundingMembers()
 		return err
 	}
 
@@ -109,7 +109,7 @@ func (c *Config) setMembers(into *cluster.Config) error {
 		into.Peer = net.JoinHostPort(host, port) // without the brackets that a manifest puts around any address
 	}
 
-	if into.Join, err = c.joins(); err != nil {
+	if into.Join, err = c.joinAddresses(); err != nil {
 		return err
 	}
 	if c.joinsItself { // a gateway without --node adds itself to the cluster, and needs an API key for that
@@ -118,8 +118,8 @@ func (c *Config) setMembers(into *cluster.Config) error {
 	return err
 }
 
-// members returns the founding nodes of --cluster. An empty flag means this node alone.
-func (c *Config) members() ([]raftlog.Member, error) {
+// foundingMembers returns the founding nodes of --cluster. An empty flag means this node alone.
+func (c *Config) foundingMembers() ([]raftlog.Member, error) {
 	if c.Cluster == "" {
 		return []raftlog.Member{{Node: c.Node, Peer: c.Peer}}, nil
 	}
@@ -168,8 +168,8 @@ func ReadMembers(text string, check func(addr string) error) ([]raftlog.Member, 
 	return members, nil
 }
 
-// clientLimits copies --trusted-proxies and the per-client limits into o.
-func (c *Config) clientLimits(o *httpapi.Options) error {
+// setClientLimits copies --trusted-proxies and the per-client limits into o.
+func (c *Config) setClientLimits(o *httpapi.Options) error {
 	l := &o.Limits
 	l.UnpaidPerBuyer = c.UnpaidPerBuyer
 	l.UnpaidPerAddress = c.UnpaidPerAddress
@@ -204,39 +204,54 @@ func parseRate(flag, text string) (httpapi.Rate, error) {
 	}
 	invalid := fmt.Errorf("--%s: %q is not a rate and a burst, such as 20/s,40 or 0.5/s,10", flag, text)
 
-	rate, rest, hasUnit := strings.Cut(strings.TrimSpace(text), "/s")
+	rateText, burstText, hasUnit := strings.Cut(strings.TrimSpace(text), "/s")
 	if !hasUnit {
 		return httpapi.Rate{}, invalid
 	}
-	perSecond, err := strconv.ParseFloat(rate, 64)
-	if err != nil { // it may have separators of thousands
-		whole, err := typed.Whole(rate)
-		if err != nil {
-			return httpapi.Rate{}, invalid
-		}
-		perSecond = float64(whole)
-	}
-	isInRange := perSecond > 0 && perSecond <= 1e6 // false for NaN
-	if !isInRange {
+	perSecond, ok := parsePerSecond(rateText)
+	if !ok {
 		return httpapi.Rate{}, invalid
 	}
-	if rest == "" {
+	if burstText == "" {
 		return httpapi.Rate{PerSecond: perSecond, Burst: int(math.Ceil(perSecond))}, nil
 	}
 
-	burstText, hasComma := strings.CutPrefix(strings.TrimSpace(rest), ",")
+	burst, ok := parseBurst(burstText)
+	if !ok {
+		return httpapi.Rate{}, invalid
+	}
+	return httpapi.Rate{PerSecond: perSecond, Burst: burst}, nil
+}
+
+// parsePerSecond parses the part of a rate before "/s", such as "0.5" or "1,000".
+func parsePerSecond(text string) (perSecond float64, ok bool) {
+	const maxPerSecond = 1e6
+
+	perSecond, err := strconv.ParseFloat(text, 64)
+	if err != nil { // it may have separators of thousands
+		whole, err := typed.Whole(text)
+		if err != nil {
+			return 0, false
+		}
+		perSecond = float64(whole)
+	}
+	return perSecond, perSecond > 0 && perSecond <= maxPerSecond // false for NaN
+}
+
+// parseBurst parses the part of a rate after "/s", such as ",40" or ", 4,000 at once".
+func parseBurst(text string) (burst int, ok bool) {
+	text, hasComma := strings.CutPrefix(strings.TrimSpace(text), ",")
 	if !hasComma {
-		return httpapi.Rate{}, invalid
+		return 0, false
 	}
-	burstText = typed.Trim(strings.TrimSuffix(burstText, "at once"))
-	burst, err := typed.Whole(strings.TrimPrefix(burstText, "+"))
+
+	text = typed.Trim(strings.TrimSuffix(text, "at once"))
+	whole, err := typed.Whole(strings.TrimPrefix(text, "+"))
 	if err != nil {
-		return httpapi.Rate{}, invalid
+		return 0, false
 	}
-	if int(burst) < 1 {
-		return httpapi.Rate{}, invalid
-	}
-	return httpapi.Rate{PerSecond: perSecond, Burst: int(burst)}, nil
+	burst = int(whole)
+	return burst, burst >= 1
 }
 
 // parseProxies parses comma-separated addresses and networks.

@@ -15,7 +15,7 @@ func TestLimitsOfClientsAreReadFromFlags(t *testing.T) {
 		t.Fatal(err)
 	}
 	var o httpapi.Options
-	if err := c.clientLimits(&o); err != nil {
+	if err := c.setClientLimits(&o); err != nil {
 		t.Fatal(err)
 	}
 	fresh, existing := httpapi.Rate{PerSecond: 20, Burst: 40}, httpapi.Rate{PerSecond: 0.5, Burst: 10}

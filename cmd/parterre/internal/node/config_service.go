@@ -35,7 +35,7 @@ func (c *Config) AsService(file string, check func() error) error {
 	}
 
 	// The service's user may not own its data directory yet: systemd hands it over at the service's start. Until then,
-	// writable does not check that directory.
+	// checkWritable does not check that directory.
 	if data, err := os.Stat(serviceData); err != nil {
 		c.awaitsServiceData = true
 	} else {
@@ -54,10 +54,10 @@ func (c *Config) AsService(file string, check func() error) error {
 	return err
 }
 
-// writable calls writableDir, except within the directory that systemd will give to the service at its start.
-func (c *Config) writable(dir string) error {
+// checkWritable calls checkWritableDir, except within the directory that systemd will give to the service.
+func (c *Config) checkWritable(dir string) error {
 	if c.awaitsServiceData && strings.HasPrefix(filepath.Clean(dir)+"/", serviceData+"/") {
 		return nil
 	}
-	return writableDir(dir)
+	return checkWritableDir(dir)
 }

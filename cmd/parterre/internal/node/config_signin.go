@@ -59,8 +59,8 @@ func (c *signInConfig) settings() (*signin.Settings, error) {
 	s := &signin.Settings{Issuer: c.Issuer, Audience: c.Audience, RolesClaim: c.RolesClaim}
 	var rolesErr, acrErr, amrErr error
 	s.Roles, rolesErr = c.roles()
-	s.ACR, acrErr = listOf("oidc-acr", c.ACR)
-	s.AMR, amrErr = listOf("oidc-amr", c.AMR)
+	s.ACR, acrErr = splitList("oidc-acr", c.ACR)
+	s.AMR, amrErr = splitList("oidc-amr", c.AMR)
 	errs := []error{rolesErr, acrErr, amrErr}
 	if slices.Contains(strings.Split(c.RolesClaim, "."), "") {
 		errs = append(errs, FlagError("oidc-roles-claim", "%q is not the name of a claim", c.RolesClaim))
@@ -114,7 +114,7 @@ func CheckIssuer(issuer string) error {
 
 // roles parses --oidc-role-map into a map from the provider's roles to ours.
 func (c *signInConfig) roles() (map[string]string, error) {
-	pairs, err := listOf("oidc-role-map", c.RoleMap)
+	pairs, err := splitList("oidc-role-map", c.RoleMap)
 	if err != nil {
 		return nil, err
 	}
@@ -132,8 +132,8 @@ func (c *signInConfig) roles() (map[string]string, error) {
 	return roles, nil
 }
 
-// listOf splits a list at its commas.
-func listOf(flag, text string) ([]string, error) {
+// splitList splits a list at its commas.
+func splitList(flag, text string) ([]string, error) {
 	if text == "" {
 		return nil, nil
 	}

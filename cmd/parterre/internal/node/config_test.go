@@ -221,7 +221,7 @@ func TestEveryFlagRefusesNonsenseByItsName(t *testing.T) {
 
 func TestADirectoryThatIsNotThereYetIsNotMadeByTheCheck(t *testing.T) {
 	above := t.TempDir()
-	if err := writableDir(filepath.Join(above, "a", "b")); err != nil {
+	if err := checkWritableDir(filepath.Join(above, "a", "b")); err != nil {
 		t.Error(err)
 	}
 	if left, err := os.ReadDir(above); err != nil || len(left) > 0 {
@@ -283,7 +283,7 @@ func TestMembersOfTheClusterFlag(t *testing.T) {
 	} {
 		c := DefaultConfig()
 		c.Node, c.Cluster = "n1", test.cluster
-		_, err := c.members()
+		_, err := c.foundingMembers()
 		if test.wrong == "" && err != nil || test.wrong != "" && (err == nil || !strings.Contains(err.Error(), test.wrong)) {
 			t.Errorf("--cluster %q: got %v, want %q", test.cluster, err, test.wrong)
 		}

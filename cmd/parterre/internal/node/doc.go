@@ -3,7 +3,7 @@
 //
 // The life of a node (serve.go):
 //
-//	resolve    flags, then variables, then the file, then defaults (config.go)
+//	resolve    flags, then variables, then the file, then defaults (config_read.go)
 //	validate   all wrong settings at once, each by its flag's name (config_check.go)
 //	listen     the three ports are bound first, so that a port in use is reported at once
 //	front      the HTTP and admin ports answer "alive, but not ready" (front.go)

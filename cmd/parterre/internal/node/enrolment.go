@@ -33,7 +33,7 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 
 	settings := map[string]string{}
 	for _, name := range sharedSettings {
-		if flag := r.given.Lookup(name); flag.Value.String() != flag.DefValue { // defaults are not sent
+		if flag := r.startFlags.Lookup(name); flag.Value.String() != flag.DefValue { // defaults are not sent
 			settings[name] = flag.Value.String()
 		}
 	}
@@ -41,10 +41,10 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 		settings[ArchiveKeySetting] = server.ArchiveKey // the new host's path, which may differ from this node's
 	}
 
-	// A node with --authority signs its peer port's certificate itself, so own is set. Load is passed as a function, so
-	// that the server gets the newest authority after a reload.
+	// A node with --authority signs its peer port's certificate itself, so signer is set. Load is passed as a function,
+	// so that the server gets the newest authority after a reload.
 	return &enrol.Server{
-		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
+		Authority: r.certificates["peer"].signer.authority.Load, Log: r.log,
 		Shared: func() (enrol.Shared, error) { return c.shared(settings) },
 	}
 }

@@ -22,7 +22,7 @@ const factsInterval = time.Second
 
 // gatherFacts stores what `status` shows about this node's certificates and backups.
 func (r *reloader) gatherFacts(now time.Time) {
-	c := r.started // the settings with which the node has started
+	c := r.startSettings
 	// With Strict, `status` shows the advice about backups as warnings, and without it as notes. A node is strict if it
 	// has the cluster's own certificate authority, as `parterre setup` arranges.
 	facts := cluster.Facts{Strict: c.Authority != "", Archive: archiveID(c.Archive)}
@@ -30,16 +30,19 @@ func (r *reloader) gatherFacts(now time.Time) {
 		facts.Warnings = append(facts.Warnings, cluster.Warning{Check: "certificate", Detail: detail})
 	}
 
-	for _, ending := range endingCertificates(r.certificates, now) {
-		warn(ending)
+	for _, warning := range expiryWarnings(r.certificates, now) {
+		warn(warning)
 	}
-	for _, port := range inUse(r.certificates) {
-		if port.own != nil { // the node signs this certificate itself
+	for _, port := range portsWithCertificate(r.certificates) {
+		if port.signer != nil { // the node signs this certificate itself
 			facts.CertificateRenews = true
-		} else if end := port.firstToEnd().NotAfter; facts.CertificateEnds.IsZero() || end.Before(facts.CertificateEnds) {
-			facts.CertificateEnds = end
+		} else {
+			end := port.firstToExpire().NotAfter
+			if facts.CertificateEnds.IsZero() || end.Before(facts.CertificateEnds) {
+				facts.CertificateEnds = end
+			}
 		}
-		if failure := r.failures[port.port]; failure != "" {
+		if failure := r.failures[port.portName]; failure != "" {
 			warn("the previous certificate stays in use only until the next start, so correct the new files: " + failure)
 		}
 	}
@@ -55,9 +58,9 @@ func (r *reloader) gatherFacts(now time.Time) {
 	r.facts.Store(&facts)
 }
 
-// endingCertificates returns a warning for each certificate or authority that has ended, or ends soon.
-func endingCertificates(ports map[string]*certificates, now time.Time) (warnings []string) {
-	for _, port := range inUse(ports) {
+// expiryWarnings returns a warning for each certificate or authority that has ended, or ends soon.
+func expiryWarnings(ports map[string]*certificates, now time.Time) (warnings []string) {
+	for _, port := range portsWithCertificate(ports) {
 		first := port.firstOverdue(now)
 		if first == nil {
 			continue
@@ -66,9 +69,9 @@ func endingCertificates(ports map[string]*certificates, now time.Time) (warnings
 		// What ends is the port's certificate, the authority with which the node signs that certificate itself, or an
 		// authority further up in the certificate's chain.
 		subject := "the certificate in"
-		if port.own != nil {
+		if port.signer != nil {
 			subject = "the authority in"
-		} else if !first.Equal(port.current.Load().Certificates[0].Leaf) {
+		} else if !first.Equal(port.leaf()) {
 			subject = fmt.Sprintf("the authority %q that signed", first.Subject.CommonName)
 		}
 		ends := "ends"
@@ -77,7 +80,7 @@ func endingCertificates(ports map[string]*certificates, now time.Time) (warnings
 		}
 
 		warnings = append(warnings, fmt.Sprintf("%s %s %s at %s: replace it, or new connections fail. No restart is needed",
-			subject, port.files[0], ends, first.NotAfter.UTC().Format(time.RFC3339)))
+			subject, port.sourceFile(), ends, first.NotAfter.UTC().Format(time.RFC3339)))
 	}
 	return slices.Compact(warnings) // ports may share a file
 }

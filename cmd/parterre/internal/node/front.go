@@ -24,18 +24,18 @@ import (
 // is waiting for its peers as alive but not ready. The front also serves the owner's socket, through which the owner of
 // the data directory sends requests without a key.
 type front struct {
-	servers    []*httpserver.Server         // the HTTP API's is the first
-	files      nodeFiles                    // how many open files, and so connections, each listener may use
-	api, admin atomic.Pointer[http.Handler] // whileStarting at first; serveNode replaces them
-	tokens     http.ServeMux                // makes tokens for new hosts; only for the owner, once the node runs
-	settings   atomic.Pointer[Config]
-	started    chan struct{}          // closed when the node's API is in place
-	waiting    atomic.Pointer[string] // why the node waits for others; only the owner may read it
-	draining   atomic.Bool            // the node is about to stop: see answer
-	leaving    chan struct{}          // closed when streams must end
-	registry   *prometheus.Registry
-	log        *slog.Logger
-	failed     chan error // the first error of a listener
+	servers        []*httpserver.Server         // the HTTP API's is the first
+	files          nodeFiles                    // how many open files, and so connections, each listener may use
+	api, admin     atomic.Pointer[http.Handler] // whileStarting at first; serveNode replaces them
+	tokens         http.ServeMux                // makes tokens for new hosts; only for the owner, once the node runs
+	settings       atomic.Pointer[Config]
+	started        chan struct{}          // closed when the node's API is in place
+	waitReason     atomic.Pointer[string] // why the node waits for others; only the owner may read it
+	draining       atomic.Bool            // the node is about to stop: see handlerFor
+	streamsMustEnd chan struct{}          // closed when streams must end
+	registry       *prometheus.Registry
+	log            *slog.Logger
+	failed         chan error // the first error of a listener
 }
 
 const (
@@ -49,8 +49,8 @@ func startFront(
 	c *Config, l *listeners, certificates map[string]*certificates, registry *prometheus.Registry, logger *slog.Logger,
 ) *front {
 	f := &front{
-		registry: registry, failed: make(chan error, 1), started: make(chan struct{}), leaving: make(chan struct{}),
-		files: l.files, log: logger,
+		registry: registry, failed: make(chan error, 1), started: make(chan struct{}),
+		streamsMustEnd: make(chan struct{}), files: l.files, log: logger,
 	}
 
 	// patience is how long a request waits for the node to start. Only a node that restarts is worth waiting for.
@@ -64,7 +64,7 @@ func startFront(
 	}
 	f.settings.Store(c)
 
-	server := httpapi.NewServer(f.answer(&f.api))
+	server := httpapi.NewServer(f.handlerFor(&f.api))
 	options := httpserver.Options{
 		Name: "http", Connections: f.files.connections(c.Connections), PerAddress: c.ConnsPerAddress,
 		TLS: certificates["http"].serverTLS(),
@@ -79,7 +79,7 @@ func startFront(
 	f.serve(l.http, server, options)
 
 	if l.admin != nil {
-		admin := newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin)))
+		admin := newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.handlerFor(&f.admin)))
 		f.serve(l.admin, admin,
 			httpserver.Options{Name: "admin", Connections: f.files.admin, TLS: certificates["admin"].serverTLS()})
 	}
@@ -96,10 +96,10 @@ func newAdmin(handler http.Handler) *http.Server {
 
 // serveOwner serves the whole API and the admin routes to the owner of the data directory.
 func (f *front) serveOwner(listener net.Listener) {
-	api := f.answer(&f.api)
-	admin := f.answer(&f.admin)
+	api := f.handlerFor(&f.api)
+	admin := f.handlerFor(&f.admin)
 	all := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if reason := f.waiting.Load(); reason != nil && r.URL.Path != "/healthz" {
+		if reason := f.waitReason.Load(); reason != nil && r.URL.Path != "/healthz" {
 			refuseWhileStarting(w, *reason)
 			return
 		}
@@ -131,9 +131,9 @@ func (f *front) serve(listener net.Listener, server *http.Server, o httpserver.O
 	f.servers = append(f.servers, httpserver.Start(listener, server, o))
 }
 
-// answer serves with the pointer's current handler. While the node drains, /readyz always fails, and keep-alive
+// handlerFor serves with the pointer's current handler. While the node drains, /readyz always fails, and keep-alive
 // connections close after their next answer, since a TCP load balancer moves only new connections.
-func (f *front) answer(handler *atomic.Pointer[http.Handler]) http.Handler {
+func (f *front) handlerFor(handler *atomic.Pointer[http.Handler]) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		draining := f.draining.Load()
 		if draining {
@@ -165,23 +165,30 @@ const restartPatience = 3 * time.Second
 // and then passes it to the handler that serveNode has stored. If the node is not up by then, it answers 503.
 func (f *front) whileStarting(handler *atomic.Pointer[http.Handler], patience time.Duration) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case "/healthz":
+		if r.URL.Path == "/healthz" {
 			_, _ = w.Write([]byte("ok\n"))
 			return
-		case "/readyz": // a health check gets its refusal at once
-		default:
-			select {
-			case <-f.started:
-				(*handler.Load()).ServeHTTP(w, r)
-				return
-			case <-time.After(patience):
-			case <-r.Context().Done():
-			}
 		}
 
+		mayWait := r.URL.Path != "/readyz" // a health check gets its refusal at once
+		if mayWait && f.awaitStart(r.Context(), patience) {
+			(*handler.Load()).ServeHTTP(w, r)
+			return
+		}
 		refuseWhileStarting(w, "it waits for the other nodes")
 	})
+}
+
+// awaitStart reports whether the node's API is in place before patience or ctx ends.
+func (f *front) awaitStart(ctx context.Context, patience time.Duration) bool {
+	select {
+	case <-f.started:
+		return true
+	case <-time.After(patience):
+		return false
+	case <-ctx.Done():
+		return false
+	}
 }
 
 func refuseWhileStarting(w http.ResponseWriter, reason string) {
@@ -196,13 +203,13 @@ func refuseWhileStarting(w http.ResponseWriter, reason string) {
 
 // serveNode installs the node's API. The returned function applies the limits of reloaded settings.
 func (f *front) serveNode(o httpapi.Options) (setLimits func(*Config)) {
-	o.Draining = f.leaving
+	o.Draining = f.streamsMustEnd
 	api := httpapi.New(o)
 	handler := http.Handler(api)
 	admin := f.withSettings(api.Admin(f.registry))
 
 	// The handlers are stored before started is closed, since the waiting requests then load them.
-	f.waiting.Store(nil)
+	f.waitReason.Store(nil)
 	f.api.Store(&handler)
 	f.admin.Store(&admin)
 	close(f.started)
@@ -232,11 +239,11 @@ func (f *front) withSettings(admin http.Handler) http.Handler {
 	return pages
 }
 
-// unready makes /readyz fail, so that load balancers turn away while requests are still served.
-func (f *front) unready() { f.draining.Store(true) }
+// failReadiness makes /readyz fail, so that load balancers turn away while requests are still served.
+func (f *front) failReadiness() { f.draining.Store(true) }
 
 // endStreams ends open streams gracefully. Their clients continue at another node.
-func (f *front) endStreams() { close(f.leaving) }
+func (f *front) endStreams() { close(f.streamsMustEnd) }
 
 // shutdown stops accepting connections and finishes the requests in flight. It cuts stalled clients, and all others
 // when ctx ends.

@@ -54,7 +54,7 @@ func TestKeepAliveConnectionsEndWhileDraining(t *testing.T) {
 	defer f.close()
 	for _, draining := range []bool{false, true} {
 		if draining {
-			f.unready()
+			f.failReadiness()
 		}
 		answer, err := http.Get("http://" + listener.Addr().String() + "/healthz")
 		if err != nil {

@@ -23,19 +23,17 @@ func (c *Config) obstacles(ports map[string]*certificates) (found []string) {
 		found = append(found, obstacle)
 	}
 
-	for _, port := range inUse(ports) {
+	for _, port := range portsWithCertificate(ports) {
 		config := port.current.Load()
-		// The first of a port's files has its certificate, or the authority that signs it. port.port is the port's
-		// name: "http", "admin" or "peer".
 		if err := checkAcceptable(config); err != nil {
-			found = append(found, fmt.Sprintf("clients or peers will refuse %s: %v", port.files[0], err))
+			found = append(found, fmt.Sprintf("clients or peers will refuse %s: %v", port.sourceFile(), err))
 		}
-		if port.port == "http" && c.AdvertiseHTTP == "" {
+		if port.portName == "http" && c.AdvertiseHTTP == "" {
 			continue // clients may know this node by any name
 		}
-		for _, name := range c.missingNames(port.port, config.Certificates[0].Leaf) {
+		for _, name := range c.missingNames(port.portName, leafOf(config)) {
 			found = append(found, fmt.Sprintf("the certificate from %s lacks %s: add that to its subjectAltName",
-				port.files[0], name))
+				port.sourceFile(), name))
 		}
 	}
 	return found
@@ -56,11 +54,11 @@ func (c *Config) knownAs() knownPeer {
 	switch {
 	case members != nil && !c.joinsItself: // the member list overrides the settings
 	case c.Join != "":
-		joins, _ := c.joins() // Validate reports the error
+		joins, _ := c.joinAddresses() // Validate reports the error
 		return knownPeer{address: cmp.Or(c.Advertise, c.Peer), source: "--advertise, else --peer", others: joins}
 	default:
 		known.source = "--cluster"
-		members, _ = c.members() // Validate reports the error
+		members, _ = c.foundingMembers() // Validate reports the error
 	}
 
 	for _, m := range members {
@@ -160,8 +158,8 @@ func (c *Config) missingNames(port string, leaf *x509.Certificate) (missing []st
 
 // checkRenewal refuses a new certificate that drops a name which others expect. A name that the certificate in use
 // lacks too is no reason to let that certificate expire.
-func (c *Config) checkRenewal(port string, used, renewed *x509.Certificate) error {
-	before := c.missingNames(port, used)
+func (c *Config) checkRenewal(port string, inUse, renewed *x509.Certificate) error {
+	before := c.missingNames(port, inUse)
 	for _, name := range c.missingNames(port, renewed) {
 		if !slices.Contains(before, name) {
 			return fmt.Errorf("the certificate lacks %s", name)

@@ -25,16 +25,16 @@ const certificateInterval = 10 * time.Second
 // reloader updates a running node: certificates when their files change, and settings on SIGHUP. It also owns the logs,
 // and gathers the facts that `parterre status` shows.
 type reloader struct {
-	given        *pflag.FlagSet    // the flags of the start; those that were set override the file
-	used         map[string]string // the values of all settings in use
-	log          *slog.Logger
-	level        *slog.LevelVar
-	certificates map[string]*certificates
-	failures     map[string]string // by port: the error of the last poll
-	started      *Config           // the settings at the start
-	startedAt    time.Time
-	facts        atomic.Pointer[cluster.Facts]
-	accessLog    accessLog
+	startFlags    *pflag.FlagSet    // the flags of the start; those that were set override the file
+	valuesInUse   map[string]string // the values of all settings in use
+	log           *slog.Logger
+	level         *slog.LevelVar
+	certificates  map[string]*certificates
+	failures      map[string]string // by port: the error of the last poll
+	startSettings *Config           // the settings at the start
+	startedAt     time.Time
+	facts         atomic.Pointer[cluster.Facts]
+	accessLog     accessLog
 
 	mu        sync.Mutex
 	settings  *Config       // last reloaded; nil = unchanged since the start
@@ -49,16 +49,19 @@ var changeable = map[string]bool{
 	"unpaid-per-address": true, "bodies-per-client": true, "connections-per-address": true,
 }
 
-// newReloader opens the log and reads the certificates that settings name. given are the flags of the settings.
-func newReloader(given *pflag.FlagSet, settings *Config, out io.Writer) (*reloader, error) {
-	r := &reloader{given: given, used: map[string]string{}, level: new(slog.LevelVar), failures: map[string]string{}}
-	given.VisitAll(func(flag *pflag.Flag) { r.used[flag.Name] = flag.Value.String() })
+// newReloader opens the log and reads the certificates that settings name.
+func newReloader(startFlags *pflag.FlagSet, settings *Config, out io.Writer) (*reloader, error) {
+	r := &reloader{
+		startFlags: startFlags, valuesInUse: map[string]string{}, level: new(slog.LevelVar),
+		failures: map[string]string{},
+	}
+	startFlags.VisitAll(func(flag *pflag.Flag) { r.valuesInUse[flag.Name] = flag.Value.String() })
 
 	var logErr, certificatesErr error
 	r.log, logErr = newLogger(out, settings.LogFormat, settings.LogLevel, r.level)
-	r.certificates, certificatesErr = settings.certificates()
+	r.certificates, certificatesErr = settings.loadCertificates()
 
-	r.started = settings
+	r.startSettings = settings
 	r.startedAt = time.Now()
 	r.gatherFacts(r.startedAt)
 	return r, errors.Join(logErr, certificatesErr)
@@ -72,7 +75,7 @@ func (r *reloader) follow() (stop func()) {
 	factsTicker := time.NewTicker(factsInterval)
 	done := make(chan struct{})
 
-	// One goroutine does all this work, so failures and used need no lock.
+	// One goroutine does all this work, so failures and valuesInUse need no lock.
 	guard.Process("the settings may be half applied").Go(func() {
 		for {
 			select {
@@ -116,7 +119,7 @@ func (r *reloader) reloadCertificates() {
 
 		// A node that signs its own certificate may have renewed it in spite of an error.
 		if changed {
-			r.log.Info("new certificates are in use", "port", port, "expires", c.current.Load().Certificates[0].Leaf.NotAfter)
+			r.log.Info("new certificates are in use", "port", port, "expires", c.leaf().NotAfter)
 		}
 	}
 }
@@ -132,7 +135,7 @@ func (r *reloader) reloadSettings() {
 	flags.VisitAll(func(flag *pflag.Flag) { r.logChange(flag.Name, flag.Value.String()) })
 
 	// An obstacle is a reason why others may not reach this node, or why its next start would fail. It only warns.
-	ports, _ := settings.certificates() // they were validated
+	ports, _ := settings.loadCertificates() // they were validated
 	for _, obstacle := range append(settings.obstacles(ports), settings.dataObstacles()...) {
 		r.log.Warn(obstacle)
 	}
@@ -151,7 +154,7 @@ func (r *reloader) readSettings() (*Config, *pflag.FlagSet, error) {
 	cmd := &cobra.Command{}
 	settings, file := ServeFlags(cmd)
 	flags := cmd.Flags()
-	r.given.Visit(func(flag *pflag.Flag) {
+	r.startFlags.Visit(func(flag *pflag.Flag) {
 		_ = flags.Set(flag.Name, flag.Value.String()) // the value was accepted before
 	})
 
@@ -174,13 +177,13 @@ func (r *reloader) onLimits(set func(*Config)) {
 	}
 }
 
-// logChange logs whether a changed setting was applied or needs a restart. It notes an applied value in r.used.
+// logChange logs whether a changed setting was applied or needs a restart. It records an applied value.
 func (r *reloader) logChange(setting, value string) {
-	before := r.used[setting]
+	before := r.valuesInUse[setting]
 	switch {
 	case value == before:
 	case changeable[setting]:
-		r.used[setting] = value
+		r.valuesInUse[setting] = value
 		r.log.Info("a setting has changed", "setting", setting, "from", before, "to", value)
 	default:
 		r.log.Warn("a changed setting needs a restart of this node", "setting", setting, "from", before, "to", value)

@@ -87,11 +87,11 @@ func newServe(std cli.Streams) *cobra.Command {
 // runningNode is a node while this process runs it.
 type runningNode struct {
 	*Config
-	log   *slog.Logger
-	front *front
-	node  *cluster.Node
-	fatal chan error // the node had to stop, since its disk failed
-	owner sync.Once  // opens the owner's socket
+	log             *slog.Logger
+	front           *front
+	node            *cluster.Node
+	fatal           chan error // the node had to stop, since its disk failed
+	ownerSocketOnce sync.Once  // opens the owner's socket
 }
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
@@ -102,7 +102,7 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 	defer stopPacing()
 
 	for _, port := range r.certificates {
-		registry.MustRegister(port.expiry())
+		registry.MustRegister(port.expiryMetric())
 	}
 	if !raftMetrics {
 		r.log.Warn("built without tag hashicorpmetrics: no raft_* metrics", "remedy", "make build")
@@ -160,8 +160,8 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 func (p *runningNode) showWaiting(obstacles []string) func(reason string) {
 	return func(reason string) {
 		reason = strings.Join(append([]string{reason}, obstacles...), ". Also, ")
-		p.front.waiting.Store(&reason)
-		p.owner.Do(p.openOwnerSocket)
+		p.front.waitReason.Store(&reason)
+		p.ownerSocketOnce.Do(p.openOwnerSocket)
 	}
 }
 
@@ -214,7 +214,7 @@ func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Confi
 
 	setLimits := p.front.serveNode(options)
 	r.onLimits(setLimits)
-	p.owner.Do(p.openOwnerSocket)
+	p.ownerSocketOnce.Do(p.openOwnerSocket)
 	p.log.Info("serving", "node", p.Node, "http", config.HTTP, "peer", config.Listener.Addr().String(),
 		"version", cli.Version(), "connections", p.front.files.connections(p.Connections))
 
@@ -249,7 +249,7 @@ func (p *runningNode) drain(endRecording func()) error {
 	defer cancel()
 
 	// Requests are still served during the delay, in which load balancers notice that /readyz fails.
-	p.front.unready()
+	p.front.failReadiness()
 	select {
 	case <-time.After(p.DrainDelay):
 	case err := <-p.fatal:
@@ -327,7 +327,7 @@ func (c *Config) httpOptions() (httpapi.Options, error) {
 
 	var urlsErr error
 	options.PublicURLs, urlsErr = c.publicURLs()
-	limitsErr := c.clientLimits(&options)
+	limitsErr := c.setClientLimits(&options)
 	return options, errors.Join(urlsErr, limitsErr)
 }
 
