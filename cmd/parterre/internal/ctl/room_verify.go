@@ -61,18 +61,11 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 		}
 
 		if v.file != "" {
-			data, err := readIn(cmd, v.file, chart.MaxDocumentBytes)
+			room, err := readRoomFile(cmd, v.file, c.room)
 			if err != nil {
 				return err
 			}
-			var room client.Room
-			if err := json.Unmarshal(data, &room); err != nil {
-				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", v.file, err))
-			}
-			if c.room != "" && c.room != room.Room {
-				return cli.Fail(cli.ExitFailure, fmt.Errorf("%s does not show the room %s", v.file, c.room))
-			}
-			err = v.verify(&room, std.Out)
+			err = v.verify(room, std.Out)
 			return cli.Fail(cli.ExitFailure, err)
 		}
 
@@ -88,65 +81,98 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 	return cmd
 }
 
+// readRoomFile reads a room's figures as the API has returned them. wantedRoom is the value of --room, or "".
+func readRoomFile(cmd *cobra.Command, file, wantedRoom string) (*client.Room, error) {
+	data, err := readIn(cmd, file, chart.MaxDocumentBytes)
+	if err != nil {
+		return nil, err
+	}
+
+	var room client.Room
+	if err := json.Unmarshal(data, &room); err != nil {
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s: %w", file, err))
+	}
+	if wantedRoom != "" && wantedRoom != room.Room {
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s does not show the room %s", file, wantedRoom))
+	}
+	return &room, nil
+}
+
 // verify checks the seed and recomputes the draw. A room publishes the hash of its seed before the draw, and the seed
 // afterwards. So the organiser cannot choose the seed once the visitors have their numbers.
 func (v *verifyConfig) verify(r *client.Room, out io.Writer) error {
-	if r.Seed == "" {
-		return errNotDrawn
-	}
-	const wrongSeed = "the seed %q is not 32 bytes in hexadecimal"
-	raw, err := hex.DecodeString(r.Seed)
+	seed, err := parseSeed(r.Seed)
 	if err != nil {
-		return fmt.Errorf(wrongSeed, r.Seed)
+		return err
 	}
-	if len(raw) != draw.SeedBytes {
-		return fmt.Errorf(wrongSeed, r.Seed)
-	}
-	seed := [draw.SeedBytes]byte(raw)
-
 	promised := cmp.Or(v.hash, r.SeedHash)
-	hash := draw.SeedHash(&seed)
+	hash := draw.SeedHash(seed)
 	if got := hex.EncodeToString(hash[:]); got != promised || got != r.SeedHash {
 		return fmt.Errorf("%w: its SHA-256 is %s, the promised hash is %s, and the room shows %s",
 			errOtherSeed, got, promised, r.SeedHash)
 	}
 
-	lane := slices.IndexFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Lane == v.lane })
-	if lane < 0 {
+	laneIndex := slices.IndexFunc(r.Lanes, func(l client.LaneFigure) bool { return l.Lane == v.lane })
+	if laneIndex < 0 {
 		return fmt.Errorf("the room has no lane %q", v.lane)
 	}
-	d := draw.New(&seed, uint8(lane), r.Lanes[lane].Drawn) // Drawn is how many numbers took part in the draw
+	lane := r.Lanes[laneIndex]
+	d := draw.New(seed, uint8(laneIndex), lane.Drawn) // Drawn is how many numbers took part in the draw
 
 	if v.hash == "" {
 		fmt.Fprintln(v.remarks, "Without --hash, the seed is only compared with the hash that came with it, which does not "+
 			"prove the promise.\nGive --hash the SHA-256 that was published before the draw.")
 	}
-
 	if v.all {
 		return listPlaces(out, d)
 	}
 
-	fmt.Fprintf(out, "The seed is the one that was promised: its SHA-256 is %s.\n", promised)
-	if d.Count() == 1 {
-		fmt.Fprintf(out, "1 number of lane %s was drawn.\n", v.lane)
-	} else {
-		fmt.Fprintf(out, "%d numbers of lane %s were drawn.\n", d.Count(), v.lane)
-	}
+	printDraw(out, promised, lane, d)
 	printOtherDraws(out, r)
-
 	if v.number < 0 { // --number is not set
 		return nil
 	}
+	return printPlace(out, uint64(v.number), lane, d)
+}
+
+func parseSeed(text string) (*[draw.SeedBytes]byte, error) {
+	if text == "" {
+		return nil, errNotDrawn
+	}
+
+	const wrongSeed = "the seed %q is not 32 bytes in hexadecimal"
+	raw, err := hex.DecodeString(text)
+	if err != nil {
+		return nil, fmt.Errorf(wrongSeed, text)
+	}
+	if len(raw) != draw.SeedBytes {
+		return nil, fmt.Errorf(wrongSeed, text)
+	}
+	return (*[draw.SeedBytes]byte)(raw), nil
+}
+
+func printDraw(out io.Writer, seedHash string, lane client.LaneFigure, d *draw.Draw) {
+	fmt.Fprintf(out, "The seed is the one that was promised: its SHA-256 is %s.\n", seedHash)
+	if d.Count() == 1 {
+		fmt.Fprintf(out, "1 number of lane %s was drawn.\n", lane.Lane)
+	} else {
+		fmt.Fprintf(out, "%d numbers of lane %s were drawn.\n", d.Count(), lane.Lane)
+	}
+}
+
+// printPlace prints the place in line that one number has got.
+func printPlace(out io.Writer, number uint64, lane client.LaneFigure, d *draw.Draw) error {
 	// Given is how many numbers the lane has handed out, from 0 on. It includes those that came after the draw.
-	if given := r.Lanes[lane].Given; uint64(v.number) >= given {
-		return fmt.Errorf("the number %d was not given: lane %s has %d", v.number, v.lane, given)
+	if number >= lane.Given {
+		return fmt.Errorf("the number %d was not given: lane %s has %d", number, lane.Lane, lane.Given)
 	}
-	place := d.Place(uint64(v.number))
-	how := "drawn"
-	if uint64(v.number) >= d.Count() {
-		how = "it came after the draw, so its place is its number"
+
+	place := d.Place(number)
+	reason := "drawn"
+	if number >= d.Count() {
+		reason = "it came after the draw, so its place is its number"
 	}
-	_, err = fmt.Fprintf(out, "Number %d has place %d (position %d; %s).\n", v.number, place, place+1, how)
+	_, err := fmt.Fprintf(out, "Number %d has place %d (position %d; %s).\n", number, place, place+1, reason)
 	return err
 }
 
