@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
+	"filippo.io/age"
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
@@ -33,216 +32,184 @@ const (
 
 // archiveAccess has the files of keys with which `restore` and `backup` open an archive.
 type archiveAccess struct {
-	archiveKeys, encryptionKeys, recoveryKey string
+	archiveKeyFile, encryptionKeyFile, recoveryKeyFile string
 
-	areOwnKeys bool   // the keys are those of this host's node
-	ownData    string // that node's data directory, if areOwnKeys is set
-}
-
-// openedArchive is a cluster's archive, in a store that has its keys.
-type openedArchive struct {
-	archive.Cluster
-	store archive.Store
+	usesNodeKeys bool   // the keys are those of this host's node
+	nodeDataDir  string // that node's data directory, if usesNodeKeys is set
 }
 
 func (a *archiveAccess) registerRecoveryKey(f *pflag.FlagSet) {
-	f.StringVar(&a.recoveryKey, recoveryKeyFlag, "",
+	f.StringVar(&a.recoveryKeyFile, recoveryKeyFlag, "",
 		"file with the recovery key that 'parterre setup' has printed, which opens the archive on any machine")
 }
 
 // settingsOfNodeAt returns the settings of this host's node if the address is that node's, or else nil.
 func settingsOfNodeAt(address string) server.Settings {
 	settings, _ := server.ReadSettings(server.NodeSettings) // most machines have no such file
-	own := backupAddress(settings["archive"])
-	above, _ := backupAddress(address).split() // the address may end with a cluster's id
+	nodeAddress := backupAddress(settings["archive"])
+	parent, _ := backupAddress(address).split() // the address may end with a cluster's id
 
-	isOwn := own.isSet() && (own.isSameAs(above) || own.isSameAs(backupAddress(address)))
-	if !isOwn {
+	isSame := nodeAddress.isSet() && (nodeAddress.isSameAs(parent) || nodeAddress.isSameAs(backupAddress(address)))
+	if !isSame {
 		return nil
 	}
 	return settings
 }
 
-// defaultToOwnKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
-func (a *archiveAccess) defaultToOwnKeys(f *pflag.FlagSet, address string) {
-	if a.recoveryKey != "" { // that key must work when the node's files are lost
+// defaultToNodeKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
+func (a *archiveAccess) defaultToNodeKeys(f *pflag.FlagSet, address string) {
+	if a.recoveryKeyFile != "" { // that key must work when the node's files are lost
 		return
 	}
 
 	settings := settingsOfNodeAt(address)
 	if !f.Changed(node.ArchiveKeySetting) {
-		a.archiveKeys = cmp.Or(a.archiveKeys, settings[node.ArchiveKeySetting])
+		a.archiveKeyFile = cmp.Or(a.archiveKeyFile, settings[node.ArchiveKeySetting])
 	}
 	if !f.Changed(node.EncryptionKeySetting) {
-		a.encryptionKeys = cmp.Or(a.encryptionKeys, settings[node.EncryptionKeySetting])
+		a.encryptionKeyFile = cmp.Or(a.encryptionKeyFile, settings[node.EncryptionKeySetting])
 	}
 	if settings.EncryptsArchive() {
-		a.areOwnKeys = true
-		a.ownData = settings.Data()
+		a.usesNodeKeys = true
+		a.nodeDataDir = settings.Data()
 	}
 }
 
-// keys returns the keys that the flags name, without the recovery key.
-func (a *archiveAccess) keys() (*disk.Keys, error) {
+// loadKeyFiles returns the keys that the flags name, without the recovery key.
+func (a *archiveAccess) loadKeyFiles() (*disk.Keys, error) {
 	settingsFile := ""
-	if a.areOwnKeys {
+	if a.usesNodeKeys {
 		settingsFile = server.NodeSettings
 	}
-	return node.LoadArchiveKeys(a.archiveKeys, a.encryptionKeys, settingsFile)
+	return node.LoadArchiveKeys(a.archiveKeyFile, a.encryptionKeyFile, settingsFile)
 }
 
 // openOne returns the address and the keys of the one cluster that an address stands for. With the recovery key, that
 // is the cluster which the newest copy names, unless the address names a cluster.
 func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address string) (string, *disk.Keys, error) {
-	if a.recoveryKey == "" {
-		keys, err := a.keys()
+	if a.recoveryKeyFile == "" {
+		keys, err := a.loadKeyFiles()
 		return address, keys, err
 	}
 
-	store, found, err := archive.FindAll(ctx, address)
+	listing, err := listArchives(ctx, address)
 	if err != nil {
 		return "", nil, err
 	}
-	isNamed := namesCluster(address, found)
-	newest, err := a.openNewestCopy(ctx, warnings, store, isNamed)
+	newestCopy, err := a.openNewestCopy(ctx, warnings, listing)
 	if err != nil {
 		return "", nil, err
 	}
 
-	one := found[0]
-	if !isNamed {
-		one, err = newest.namedCluster(ctx, warnings, found, inThePath)
+	id := listing.idInAddress
+	if id == "" {
+		named, err := newestCopy.namedCluster(ctx, warnings, listing.clusters, inThePath)
 		if err != nil {
 			return "", nil, err
 		}
-		address = backupAddress(address).below(one.ID)
+		id = named.ID
+		address = backupAddress(address).forCluster(id)
 	}
 
-	keys, err := newest.keysOf(ctx, one.ID)
+	keys, err := newestCopy.keysOf(ctx, id)
 	if err != nil {
 		return "", nil, err
 	}
 	if keys == nil {
-		fmt.Fprintln(warnings, unprovenArchive)
+		fmt.Fprintln(warnings, plainArchiveWarning)
 	}
 	return address, keys, nil
 }
 
-// namesCluster reports whether an address ends with the id of the one cluster that was found there.
-func namesCluster(address string, found []archive.Cluster) bool {
-	_, id := backupAddress(address).split()
-	return id == found[0].ID
-}
-
-// openAll returns the clusters at an address. If it is known which cluster must be there, openAll skips other clusters
-// that the keys do not open. It returns the clusters together with an error in two cases: the expected cluster is
-// missing, or the recovery key finds no copy that names a cluster.
+// openAll returns the archives at an address. It returns them together with an error in two cases: the expected cluster
+// is missing, or the recovery key finds no copy that names a cluster.
 func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address string) ([]openedArchive, error) {
-	store, found, err := archive.FindAll(ctx, address)
+	listing, err := listArchives(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-
-	// wanted is the id of the cluster that must be there, or "" if that is unknown.
-	isNamed := namesCluster(address, found)
-	wanted, keysOf, err := a.expectedCluster(ctx, warnings, store, found, isNamed)
-	if err != nil {
-		return nil, err
+	if a.recoveryKeyFile == "" {
+		return a.openAllWithKeyFiles(ctx, warnings, listing)
 	}
-	if isNamed {
-		wanted = found[0].ID
-	}
-
-	var all []openedArchive
-	hasPlain := false
-	for _, one := range found {
-		keys, err := keysOf(ctx, one.ID)
-		if err != nil {
-			return nil, err
-		}
-
-		opened := openedArchive{Cluster: one, store: archive.Encrypted(store, keys)}
-		if wanted != "" && wanted != one.ID {
-			opens, err := opensCluster(ctx, warnings, opened.store, one.ID)
-			if err == nil && !opens { // after an error the cluster is kept, and the caller meets that error when it reads
-				continue
-			}
-		}
-		all = append(all, opened)
-		hasPlain = hasPlain || keys == nil
-	}
-	if a.recoveryKey != "" && hasPlain {
-		fmt.Fprintln(warnings, unprovenArchive)
-	}
-
-	switch {
-	case wanted == "" && a.recoveryKey != "":
-		return all, fmt.Errorf("%s has no hourly copy that names a cluster, so `parterre setup --restore` would fail: run "+
-			"`sudo parterre backup send` on a node's host. To check only a cluster's archive, give its id %s",
-			address, inThePath)
-	case wanted != "" && !slices.ContainsFunc(found, func(one archive.Cluster) bool { return one.ID == wanted }):
-		return all, fmt.Errorf("%s has no archive of this installation's cluster %s", address, wanted)
-	}
-	return all, nil
+	return a.openAllWithRecoveryKey(ctx, warnings, listing)
 }
 
-// keysByCluster returns the keys of a cluster's archive, or nil for a plain archive.
-type keysByCluster func(ctx context.Context, id string) (*disk.Keys, error)
+// openAllWithKeyFiles expects the cluster that the address names, or else the cluster of the node whose keys are used.
+func (a *archiveAccess) openAllWithKeyFiles(
+	ctx context.Context, warnings io.Writer, listing *archiveListing,
+) ([]openedArchive, error) {
+	keys, err := a.loadKeyFiles()
+	if err != nil {
+		return nil, err
+	}
 
-// expectedCluster returns the id of the cluster that a store must have, or "" if that is unknown, and the function that
-// finds each cluster's keys. The id comes from the newest hourly copy if the recovery key is given, and otherwise from
-// the data directory of this host's node.
-func (a *archiveAccess) expectedCluster(
-	ctx context.Context, warnings io.Writer, store archive.Store, found []archive.Cluster, isNamed bool,
-) (string, keysByCluster, error) {
-	if a.recoveryKey != "" {
-		newest, err := a.openNewestCopy(ctx, warnings, store, isNamed)
-		if err != nil {
-			return "", nil, err
-		}
-		if isNamed || newest.content == nil || newest.content.Cluster == "" {
-			return "", newest.keysOf, nil
-		}
+	expectedID := listing.idInAddress
+	if expectedID == "" && a.usesNodeKeys {
+		own, _ := clusterInDirectory(a.nodeDataDir) // without a data directory, the id stays ""
+		expectedID = own.ID
+	}
 
+	sameKeysForAll := func(context.Context, string) (*disk.Keys, error) { return keys, nil }
+	archives, err := listing.open(ctx, warnings, expectedID, sameKeysForAll)
+	if err != nil {
+		return nil, err
+	}
+	if expectedID == "" {
+		return archives, nil
+	}
+	return archives, listing.checkHas(expectedID)
+}
+
+// openAllWithRecoveryKey expects the cluster that the address names, or else the cluster of the newest hourly copy.
+func (a *archiveAccess) openAllWithRecoveryKey(
+	ctx context.Context, warnings io.Writer, listing *archiveListing,
+) ([]openedArchive, error) {
+	newestCopy, err := a.openNewestCopy(ctx, warnings, listing)
+	if err != nil {
+		return nil, err
+	}
+
+	expectedID := listing.idInAddress
+	copyNamesCluster := newestCopy.content != nil && newestCopy.content.Cluster != ""
+	if expectedID == "" && copyNamesCluster {
+		expectedID = newestCopy.content.Cluster
 		// A check of the backups should also show whether a restore would accept them.
-		if _, err := newest.namedCluster(ctx, io.Discard, found, inThePath); err != nil {
+		if _, err := newestCopy.namedCluster(ctx, io.Discard, listing.clusters, inThePath); err != nil {
 			fmt.Fprintf(warnings, "warning: a restore would refuse this address: %v\n", err)
 		}
-		return newest.content.Cluster, newest.keysOf, nil
 	}
 
-	keys, err := a.keys()
+	archives, err := listing.open(ctx, warnings, expectedID, newestCopy.keysOf)
 	if err != nil {
-		return "", nil, err
+		return nil, err
+	}
+	if slices.ContainsFunc(archives, func(opened openedArchive) bool { return opened.isPlain }) {
+		fmt.Fprintln(warnings, plainArchiveWarning)
 	}
 
-	var own archive.Cluster
-	if a.areOwnKeys {
-		own, _ = cluster.ArchivedCluster(a.ownData, "" /* version */) // without a data directory, the id stays ""
+	if expectedID == "" {
+		return archives, fmt.Errorf("%s has no hourly copy that names a cluster, so `parterre setup --restore` would "+
+			"fail: run `sudo parterre backup send` on a node's host. To check only a cluster's archive, give its id %s",
+			listing.address, inThePath)
 	}
-	return own.ID, func(context.Context, string) (*disk.Keys, error) { return keys, nil }, nil
+	return archives, listing.checkHas(expectedID)
 }
 
-// openNewestCopy reads each host's newest hourly copy, newest first, until one names a cluster. isNamed means that the
-// address ends with a cluster's id. An unreadable copy is then no error, and the result has no content.
+// openNewestCopy opens the newest hourly copy that names a cluster, with the recovery key.
 func (a *archiveAccess) openNewestCopy(
-	ctx context.Context, warnings io.Writer, store archive.Store, isNamed bool,
+	ctx context.Context, warnings io.Writer, listing *archiveListing,
 ) (*openedCopy, error) {
-	text, err := typed.ReadFile(a.recoveryKey)
+	recoveryKey, err := a.loadRecoveryKey()
 	if err != nil {
 		return nil, node.FlagError(recoveryKeyFlag, "%w", err)
 	}
-	key, err := parseRecoveryKey(string(text))
-	if err != nil {
-		return nil, node.FlagError(recoveryKeyFlag, "%w", err)
-	}
-	given, err := a.keys()
+	givenKeys, err := a.loadKeyFiles()
 	if err != nil {
 		return nil, err
 	}
 
-	c := &openedCopy{serverCopy: serverCopy{place: offsite.Place{Store: store}}, key: key, givenKeys: given}
-	owner, err := c.place.Owner(ctx, key.Recipient())
+	place := offsite.Place{Store: listing.store}
+	owner, err := place.Owner(ctx, recoveryKey.Recipient())
 	if err != nil {
 		return nil, err
 	}
@@ -251,30 +218,19 @@ func (a *archiveAccess) openNewestCopy(
 			"this recovery key is not that of the backups: check the key and the address's path")
 	}
 
-	names, err := c.place.Names(ctx, time.Now())
+	newest, err := listing.readNewestCopy(ctx, warnings, recoveryKey)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range newestOfEach(names, 1) {
-		content, err := c.place.Read(ctx, name, key, nil) // nil skips the shop's database
-		if err != nil && isNamed {
-			// An older copy is no substitute: it may be from before the encryption, and so admit a plain archive.
-			fmt.Fprintf(warnings, "warning: going on without the copy %s, which cannot be read: %v\n", name, err)
-			c.content = nil
-			return c, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("the copy %s cannot be read: %w\nTry again. If it is damaged, give the cluster's id %s: "+
-				"`parterre backup list` without keys shows the ids", name, err, inThePath)
-		}
+	return &openedCopy{serverCopy: newest, key: recoveryKey, givenKeys: givenKeys}, nil
+}
 
-		c.name = name
-		c.content = content
-		if content.Cluster != "" {
-			break
-		}
+func (a *archiveAccess) loadRecoveryKey() (*age.X25519Identity, error) {
+	text, err := typed.ReadFile(a.recoveryKeyFile)
+	if err != nil {
+		return nil, err
 	}
-	return c, nil
+	return parseRecoveryKey(string(text))
 }
 
 // withKeyAdvice adds the remedy to an error about an archive's keys.
@@ -288,19 +244,4 @@ func withKeyAdvice(err error) error {
 			"you encrypted the archive, read it without keys: on a node's host, add --%s=", err, node.ArchiveKeySetting)
 	}
 	return err
-}
-
-// checkKeysFit returns archive.ErrEncrypted or archive.ErrNotEncrypted unless keys, which may be nil, open what each
-// partition of a cluster has in a store. hasObjects is false if no partition has anything there.
-func checkKeysFit(
-	ctx context.Context, store archive.Store, about archive.Cluster, keys *disk.Keys,
-) (hasObjects bool, _ error) {
-	for n := range about.Partitions {
-		has, err := archive.CheckKeys(ctx, archive.Encrypted(store, keys), about.ID, uint32(n))
-		if err != nil {
-			return has, err
-		}
-		hasObjects = hasObjects || has
-	}
-	return hasObjects, nil
 }

@@ -155,7 +155,7 @@ func TestARestoreTakesOnlyTheClusterThatTheCopyOrTheOperatorNames(t *testing.T) 
 				p.sendCopy(encrypting)
 			}
 
-			access := archiveAccess{recoveryKey: p.recoveryFile}
+			access := archiveAccess{recoveryKeyFile: p.recoveryFile}
 			address, keys, err := access.openOne(t.Context(), io.Discard, p.address+"/"+idOf(c.named))
 			if c.wantRefusal != "" {
 				if err == nil || !strings.Contains(err.Error(), c.wantRefusal) {

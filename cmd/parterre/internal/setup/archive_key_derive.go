@@ -80,8 +80,8 @@ func formatIdentity(secret []byte) string {
 	return strings.ToUpper(string(text))
 }
 
-// hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
-func hasOwnArchiveKey(settings server.Settings) bool {
+// hasCustomArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
+func hasCustomArchiveKey(settings server.Settings) bool {
 	file := settings[node.ArchiveKeySetting]
 	if file != server.ArchiveKey { // a setup writes only that file, so any other key is the operator's
 		return settings.EncryptsArchive()

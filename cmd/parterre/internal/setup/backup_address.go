@@ -15,7 +15,6 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/internal/lastcopy"
@@ -25,8 +24,7 @@ import (
 
 // This file parses, compares and checks a backup address, which is a bucket or a mounted directory. An "installation"
 // is all the hosts that share one recovery key. The first of them marks the address as theirs, so that no other
-// installation writes there. In this file, `node` is the settings of this host's node, and `key` is the public half of
-// the recovery key.
+// installation writes there.
 
 // backupAddress is a value of the setting archive: a URL, "" if none is chosen yet, or lastcopy.Declined ("none") if
 // the operator wants no backups.
@@ -80,8 +78,8 @@ func (a backupAddress) canonical() string {
 	return u.Host + "/" + strings.Trim(u.Path, "/") + "?" + strings.ToLower(u.Query().Get("endpoint"))
 }
 
-// below returns the address of one cluster's archive.
-func (a backupAddress) below(id string) string {
+// forCluster returns the address of one cluster's archive.
+func (a backupAddress) forCluster(id string) string {
 	base, query, hasQuery := strings.Cut(string(a), "?")
 	address := strings.TrimRight(base, "/") + "/" + id
 	if hasQuery {
@@ -93,8 +91,8 @@ func (a backupAddress) below(id string) string {
 // clusterIDText matches the id of a cluster.
 var clusterIDText = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// split reverses below. If the address does not end with a cluster's id, split returns it whole, and "".
-func (a backupAddress) split() (above backupAddress, id string) {
+// split reverses forCluster. If the address does not end with a cluster's id, split returns it whole, and "".
+func (a backupAddress) split() (parent backupAddress, id string) {
 	base, query, hasQuery := strings.Cut(string(a), "?")
 	base, id = path.Split(strings.TrimRight(base, "/"))
 	if !clusterIDText.MatchString(id) {
@@ -116,8 +114,8 @@ func (a backupAddress) open() (offsite.Place, error) {
 	return offsite.Place{Store: store}, err
 }
 
-// failure adds the address and the remedy to an error of its store.
-func (a backupAddress) failure(err error) error {
+// explain adds the address and the remedy to an error of its store.
+func (a backupAddress) explain(err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -130,8 +128,8 @@ func (a backupAddress) failure(err error) error {
 		"AWS_SECRET_ACCESS_KEY, and run setup with sudo -E", a, err)
 }
 
-// checkElsewhere returns an error if the address is a directory that would be lost with the data.
-func (a backupAddress) checkElsewhere(node server.Settings) error {
+// checkDirectory returns an error if the address is a directory that would be lost with the data.
+func (a backupAddress) checkDirectory(settings server.Settings) error {
 	dir := a.directory()
 	if dir == "" {
 		return nil
@@ -141,7 +139,7 @@ func (a backupAddress) checkElsewhere(node server.Settings) error {
 		return fmt.Errorf("%s is no directory: mount a share of another machine, and create the directory there", dir)
 	}
 
-	for _, data := range []string{node.Data(), server.ShopData} {
+	for _, data := range []string{settings.Data(), server.ShopData} {
 		if isOnSameDevice(dir, data) {
 			return fmt.Errorf("%s is on the file system of %s, and would be lost with it: mount a share of another "+
 				"machine there, or name a bucket", dir, data)
@@ -166,8 +164,8 @@ func isOnSameDevice(dir, other string) bool {
 	return syscall.Stat(dir, &a) == nil && syscall.Stat(other, &b) == nil && a.Dev == b.Dev
 }
 
-// try returns an error unless root and the node can use the address.
-func (a backupAddress) try(ctx context.Context, place offsite.Place) error {
+// checkAccess returns an error unless root and the node can use the address.
+func (a backupAddress) checkAccess(ctx context.Context, place offsite.Place) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 
@@ -178,23 +176,23 @@ func (a backupAddress) try(ctx context.Context, place offsite.Place) error {
 			return err
 		}
 		if err := owner.Do(func() error { return place.Try(ctx) }); err != nil {
-			return a.failure(err)
+			return a.explain(err)
 		}
 	}
-	return a.failure(place.Try(ctx))
+	return a.explain(place.Try(ctx))
 }
 
 // check returns an error unless this server can keep its backups at the address. It changes no file of the server.
-func (a backupAddress) check(ctx context.Context, node server.Settings) error {
+func (a backupAddress) check(ctx context.Context, settings server.Settings) error {
 	if !a.isSet() {
 		return nil
 	}
 
-	key, err := readPublicKey()
+	publicKey, err := readPublicKey()
 	if err != nil {
 		return err
 	}
-	if err := a.checkElsewhere(node); err != nil {
+	if err := a.checkDirectory(settings); err != nil {
 		return err
 	}
 
@@ -202,35 +200,36 @@ func (a backupAddress) check(ctx context.Context, node server.Settings) error {
 	if err != nil {
 		return err
 	}
-	if err := a.try(ctx, place); err != nil {
+	if err := a.checkAccess(ctx, place); err != nil {
 		return err
 	}
-	_, err = a.checkOwner(ctx, place, node, key)
+	_, err = a.checkOwner(ctx, place, settings, publicKey)
 	return err
 }
 
 // checkOwner returns whose mark the address has. It returns an error if that is another installation's, or if a restore
 // has replaced this server.
 func (a backupAddress) checkOwner(
-	ctx context.Context, place offsite.Place, node server.Settings, key *age.X25519Recipient,
+	ctx context.Context, place offsite.Place, settings server.Settings, publicKey *age.X25519Recipient,
 ) (offsite.Owner, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 
-	owner, err := place.Owner(ctx, key)
+	owner, err := place.Owner(ctx, publicKey)
 	if err != nil {
-		return owner, a.failure(err)
+		return owner, a.explain(err)
 	}
 	hasArchive, err := place.HasArchive(ctx)
 	if err != nil {
-		return owner, a.failure(err)
+		return owner, a.explain(err)
 	}
 
 	// An archive can be this server's only if its node has a cluster. Then the address must have this installation's
 	// mark, or be the one to which the node writes already.
-	_, err = cluster.ArchivedCluster(node.Data(), "") // only the error matters, so no version ("") is given
+	_, err = clusterInDirectory(settings.Data())
 	hasCluster := err == nil
-	mayHaveArchived := hasCluster && (owner == offsite.ThisInstallation || a.isSameAs(backupAddress(node["archive"])))
+	isInUse := a.isSameAs(backupAddress(settings["archive"]))
+	mayHaveArchived := hasCluster && (owner == offsite.ThisInstallation || isInUse)
 	hasForeignArchive := hasArchive && !mayHaveArchived
 	if owner == offsite.AnotherInstallation || hasForeignArchive {
 		return owner, fmt.Errorf("%s has the backups of another installation: name another path.\n"+
@@ -238,22 +237,22 @@ func (a backupAddress) checkOwner(
 			"If another host of this cluster sends its copies there, first copy %s from that host", a, server.RecoveryRecipient)
 	}
 
-	return owner, a.checkNotReplaced(ctx, node)
+	return owner, a.checkNotReplaced(ctx, settings)
 }
 
 // openAndMark opens the address, and marks it as this installation's if it is nobody's.
 func (a backupAddress) openAndMark(
-	ctx context.Context, node server.Settings, key *age.X25519Recipient,
+	ctx context.Context, settings server.Settings, publicKey *age.X25519Recipient,
 ) (offsite.Place, error) {
 	place, err := a.open()
 	if err != nil {
 		return place, err
 	}
-	if err := a.checkElsewhere(node); err != nil { // a share may no longer be mounted
+	if err := a.checkDirectory(settings); err != nil { // a share may no longer be mounted
 		return place, err
 	}
 
-	owner, err := a.checkOwner(ctx, place, node, key)
+	owner, err := a.checkOwner(ctx, place, settings, publicKey)
 	if err != nil {
 		return place, err
 	}
@@ -261,6 +260,6 @@ func (a backupAddress) openAndMark(
 		return place, nil
 	}
 
-	err = place.Claim(ctx, key)
-	return place, a.failure(err)
+	err = place.Claim(ctx, publicKey)
+	return place, a.explain(err)
 }

@@ -48,14 +48,14 @@ func newFence() *cobra.Command {
 // fence asks the backup address whether a restore has replaced this server. If so, it writes the file that keeps node
 // and shop from starting, and returns server.ErrReplaced.
 func fence(ctx context.Context) error {
-	node, err := server.ReadSettings(server.NodeSettings)
+	settings, err := server.ReadSettings(server.NodeSettings)
 	if err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
-	err = backupAddress(node["archive"]).checkNotReplaced(ctx, node)
+	err = backupAddress(settings["archive"]).checkNotReplaced(ctx, settings)
 	if errors.Is(err, server.ErrReplaced) {
 		writeErr := server.Write(server.Replaced, err.Error()+"\n", osuser.User{}, 0o644)
 		return errors.Join(err, writeErr)
@@ -64,18 +64,17 @@ func fence(ctx context.Context) error {
 }
 
 // checkNotReplaced returns server.ErrReplaced if the address says that a restore has replaced this server.
-func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Settings) error {
-	key, err := readPublicKey()
+func (a backupAddress) checkNotReplaced(ctx context.Context, settings server.Settings) error {
+	publicKey, err := readPublicKey()
 	if err != nil {
 		return err
 	}
 	// The mark names the cluster, and is made with the key. Without key, address or cluster there is none to look for.
-	if key == nil || !a.isSet() || !cluster.HasData(node.Data()) {
+	if publicKey == nil || !a.isSet() || !cluster.HasData(settings.Data()) {
 		return nil
 	}
 
-	const noVersion = "" // only the cluster's ID is used
-	own, err := cluster.ArchivedCluster(node.Data(), noVersion)
+	own, err := clusterInDirectory(settings.Data())
 	if err != nil {
 		return err
 	}
@@ -85,9 +84,9 @@ func (a backupAddress) checkNotReplaced(ctx context.Context, node server.Setting
 	}
 
 	// Partial result: a mark that has arrived whole stops this server, even if the read fails afterwards.
-	isReplaced, err := place.IsReplaced(ctx, key, own.ID, cmp.Or(node["node"], firstNode))
+	isReplaced, err := place.IsReplaced(ctx, publicKey, own.ID, cmp.Or(settings["node"], firstNode))
 	if isReplaced {
 		return server.ErrReplaced
 	}
-	return a.failure(err)
+	return a.explain(err)
 }

@@ -17,7 +17,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/ctl"
@@ -79,12 +78,12 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	if err != nil {
 		return nil, err
 	}
-	key, err := readPublicKey()
+	publicKey, err := readPublicKey()
 	if err != nil {
 		return nil, err
 	}
 	address := backupAddress(settings["archive"])
-	if !address.isSet() || key == nil {
+	if !address.isSet() || publicKey == nil {
 		return nil, errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
 	}
 
@@ -105,12 +104,12 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 	}
 	warnOfLinks(warnings, content)
 
-	place, err := address.openAndMark(ctx, settings, key)
+	place, err := address.openAndMark(ctx, settings, publicKey)
 	if err != nil {
 		return nil, err
 	}
-	if err := place.Send(ctx, name, key, content, server.HourlyDatabase); err != nil {
-		return nil, address.failure(err)
+	if err := place.Send(ctx, name, publicKey, content, server.HourlyDatabase); err != nil {
+		return nil, address.explain(err)
 	}
 	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
 
@@ -214,7 +213,7 @@ func gatherCopy(ctx context.Context, settings server.Settings) (_ *offsite.Copy,
 	}
 
 	// Without a readable data directory the copy names no cluster. It is still sent, for the shop's sake.
-	if own, err := cluster.ArchivedCluster(settings.Data(), ""); err == nil {
+	if own, err := clusterInDirectory(settings.Data()); err == nil {
 		c.Cluster = own.ID
 	}
 

@@ -17,7 +17,7 @@ func TestBackupAddressesAreReadAsTyped(t *testing.T) {
 		"/mnt/100% #1?/":  "file:///mnt/100%25%20%231%3F/id",
 		"file:///mnt/nas": "file:///mnt/nas/id",
 	} {
-		if got, err := parseBackupAddress(text); err != nil || got.below("id") != want {
+		if got, err := parseBackupAddress(text); err != nil || got.forCluster("id") != want {
 			t.Errorf("%q gives %q, %v", text, got, err)
 		}
 	}
@@ -89,15 +89,18 @@ func TestARestoreMarksOnlyWhatItReplaces(t *testing.T) {
 	ctx := t.Context()
 	key, err := age.GenerateX25519Identity()
 	succeeds(err)
-	s := succession{key: key.Recipient(), own: archive.Cluster{ID: "c", Origin: []byte(`{"cluster":"b","earlier":["a"]}`)}}
+	s := succession{
+		publicKey:  key.Recipient(),
+		newCluster: archive.Cluster{ID: "c", Origin: []byte(`{"cluster":"b","earlier":["a"]}`)},
+	}
 	s.Store, err = archive.Open("file://" + t.TempDir())
 	succeeds(err)
-	succeeds(s.MarkUnfinished(ctx, s.key, "c"))
-	if !is(s.IsUnfinished(ctx, s.key, "c")) {
+	succeeds(s.MarkUnfinished(ctx, s.publicKey, "c"))
+	if !is(s.IsUnfinished(ctx, s.publicKey, "c")) {
 		t.Error("another restore would take the unfinished cluster")
 	}
-	succeeds(s.MarkSuccessor(ctx, s.key, s.own))
-	if is(s.IsUnfinished(ctx, s.key, "c")) || !is(s.IsReplaced(ctx, s.key, "a", "")) {
+	succeeds(s.MarkSuccessor(ctx, s.publicKey, s.newCluster))
+	if is(s.IsUnfinished(ctx, s.publicKey, "c")) || !is(s.IsReplaced(ctx, s.publicKey, "a", "")) {
 		t.Error("the cluster has not replaced all its ancestors")
 	}
 	for _, isOwnMark := range []bool{false, true} {
@@ -106,10 +109,10 @@ func TestARestoreMarksOnlyWhatItReplaces(t *testing.T) {
 			t.Errorf("only another restore's mark must end %+v", p)
 		}
 	}
-	r := &restoring{settingUp: &settingUp{out: &strings.Builder{}}}
+	r := &restoreRun{setupRun: &setupRun{out: &strings.Builder{}}}
 	r.progress = restoreProgress{FormerCluster: "b", Copy: "server/n1/2027-03-01T194000Z.age"}
-	succeeds(r.succeedShopsHost(ctx, s))
-	if is(s.IsReplaced(ctx, s.key, "c", "n1")) {
+	succeeds(r.markShopHostReplaced(ctx, s))
+	if is(s.IsReplaced(ctx, s.publicKey, "c", "n1")) {
 		t.Error("an earlier cluster's copy has stopped the host that has its name now")
 	}
 }

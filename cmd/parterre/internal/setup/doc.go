@@ -6,7 +6,7 @@
 // later step can be repeated, so an interrupted run is finished by running it again.
 //
 //	setup.go            the command, and the choice of the work
-//	checks.go           the checks of the host
+//	checks*.go          the checks of the host
 //	found.go, join.go   the first host founds a cluster, and the others join it with a token
 //	grow.go             a single server becomes the first node of a cluster
 //	members.go          gives new nodes their votes, once that makes three or five voters
@@ -15,14 +15,15 @@
 // A backup address holds two things. The nodes write the cluster's archive there (package raftlog/archive), and each
 // server sends an hourly copy of its settings and shop (package offsite). The recovery key opens both.
 //
-//	backup.go           `backup create`, `list` and `verify`
+//	backup.go           the command `backup`; backup_create.go, backup_list.go and backup_verify.go have its work
 //	backup_address.go   reads and checks an address
-//	backup_setup.go     `setup --backup`
+//	backup_setup.go     `setup --backup`, with backup_flags.go and backup_finish.go
 //	backup_send.go      `backup send`, the hourly copy
 //	backup_fence.go     keeps a server from starting once a restore has replaced it
 //	recovery_key.go     makes, stores and reads the recovery key
 //	archive_key*.go     derives the archive's key from it, and gives that key to the node
 //	archive_access.go   chooses the cluster and the keys with which a command opens an archive
+//	archive_listing.go  finds and opens the archives at an address
 //
 // Data comes back in three ways:
 //

@@ -20,12 +20,13 @@ import (
 
 // This file has `parterre setup --address` on a single server, whose node listens only on loopback. The node moves to
 // the host's network address and gets TLS, so that other hosts can join it. A shop on the same host is then pointed at
-// the nodes. s.node has the node's settings, and s.pending is the task that is under way.
+// the nodes.
 
 // checkGrowing returns all reasons why a single node on loopback cannot become the first node of a cluster. It also
 // chooses the host's address.
-func (s *settingUp) checkGrowing(ctx context.Context) error {
-	err := errors.Join(s.checkNotHandMade(), s.checkNoAuthority(), s.checkKeeps(s.flagSettings()), s.chooseAddress())
+func (s *setupRun) checkGrowing(ctx context.Context) error {
+	err := errors.Join(s.checkNotHandMade(), s.checkNoAuthority(), s.checkNoConflict(s.flagSettings()),
+		s.chooseAddress())
 	if err != nil {
 		return err
 	}
@@ -33,24 +34,24 @@ func (s *settingUp) checkGrowing(ctx context.Context) error {
 }
 
 // checkGrowingAgain checks the command line when an earlier run was interrupted in grow. The node may be stopped.
-func (s *settingUp) checkGrowingAgain(ctx context.Context) error {
+func (s *setupRun) checkGrowingAgain(ctx context.Context) error {
 	if s.isFromSetup() { // the earlier run has already written the node's new settings
 		return s.checkSameFlags(ctx)
 	}
-	return errors.Join(s.checkKeeps(s.flagSettings()), s.chooseAddress())
+	return errors.Join(s.checkNoConflict(s.flagSettings()), s.chooseAddress())
 }
 
 // checkSingleNode returns an error unless the node runs alone, can make tokens, and demands keys from other hosts.
-func (s *settingUp) checkSingleNode(ctx context.Context) error {
-	seen, err := s.api.Cluster(ctx)
+func (s *setupRun) checkSingleNode(ctx context.Context) error {
+	status, err := s.api.Cluster(ctx)
 	switch {
 	case err != nil:
 		return fmt.Errorf("this server's node does not answer (%w): run `systemctl start parterre`", err)
-	case len(seen.Nodes) > 1:
+	case len(status.Nodes) > 1:
 		return errors.New(`this node has other members already: follow the manual's page "Add, remove and replace nodes"`)
-	case seen.FeatureLevel < int(feature.Newest):
+	case status.FeatureLevel < int(feature.Newest):
 		return fmt.Errorf("the node is still at feature level %d. Finish its upgrade: run `systemctl restart parterre`, and "+
-			"then `parterre member raise-level`", seen.FeatureLevel)
+			"then `parterre member raise-level`", status.FeatureLevel)
 	}
 
 	access, err := s.api.Access(ctx)
@@ -69,13 +70,13 @@ func (s *settingUp) checkSingleNode(ctx context.Context) error {
 var overridingShopLine = regexp.MustCompile(`(?m)^[^#\n]*(PARTERRE_SHOP_(?:ENDPOINTS|CA)|--endpoints|--ca)[= ]`)
 
 // checkShopUsesNode returns an error if this host has a shop whose address for the node the setup cannot change.
-func (s *settingUp) checkShopUsesNode() error {
+func (s *setupRun) checkShopUsesNode() error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
 	}
 
 	shop, err := server.ReadSettings(server.ShopSettings)
-	if want := "http://" + s.node["http"]; err == nil && shop["endpoints"] != want {
+	if want := "http://" + s.settings["http"]; err == nil && shop["endpoints"] != want {
 		return fmt.Errorf("%s has its own value for endpoints: if the shop uses this server's node, write `endpoints: %s`",
 			server.ShopSettings, want)
 	}
@@ -85,9 +86,9 @@ func (s *settingUp) checkShopUsesNode() error {
 }
 
 // grow backs a single server up, and moves its node from loopback to the host's address.
-func (s *settingUp) grow(ctx context.Context) error {
+func (s *setupRun) grow(ctx context.Context) error {
 	// A repeated run makes no second backup: the node may be stopped, or half moved.
-	if s.pending != taskGrow {
+	if s.pendingTask != taskGrow {
 		if err := server.Systemctl(ctx, "start", "parterre-shop-backup.service", "parterre-backup.service"); err != nil {
 			return fmt.Errorf("the backup has failed, and the server runs as before: %w", err)
 		}
@@ -110,7 +111,7 @@ func (s *settingUp) grow(ctx context.Context) error {
 	if err := server.Await(ctx, s.checkMoved); err != nil {
 		return err
 	}
-	if err := s.settle(ctx); err != nil { // the last steps of a setup, which include updateShop
+	if err := s.finishMembership(ctx); err != nil { // it also calls updateShop
 		return err
 	}
 
@@ -123,14 +124,14 @@ func (s *settingUp) grow(ctx context.Context) error {
 
 // moveNode stops the node, and gives it the host's address. It writes the settings last. So if they are written, an
 // earlier run has done the whole move.
-func (s *settingUp) moveNode(ctx context.Context) error {
+func (s *setupRun) moveNode(ctx context.Context) error {
 	if s.isFromSetup() {
 		return nil
 	}
 
-	own := s.ownSettings(s.node["node"])
+	own := s.ownSettings(s.settings["node"])
 	if server.Exists(server.ShopSettings) { // the shop forwards its customers' addresses, so it is a proxy
-		proxies := s.node["trusted-proxies"] + "," + s.address.String()
+		proxies := s.settings["trusted-proxies"] + "," + s.address.String()
 		own["trusted-proxies"] = strings.TrimPrefix(proxies, ",") // the list may have been empty
 	}
 
@@ -139,20 +140,20 @@ func (s *settingUp) moveNode(ctx context.Context) error {
 		return err
 	}
 	moved := []raftlog.Member{{Node: own["node"], Peer: own["peer"]}}
-	if err := s.user.Do(func() error { return cluster.Readdress(s.node.Data(), moved) }); err != nil {
+	if err := s.user.Do(func() error { return cluster.Readdress(s.settings.Data(), moved) }); err != nil {
 		return err
 	}
-	return s.set(own)
+	return s.changeSettings(own)
 }
 
 // checkMoved returns an error until the list of members has the node's new address. The tokens with which other hosts
 // join need that address.
-func (s *settingUp) checkMoved(ctx context.Context) error {
-	members, err := s.roster(ctx)
+func (s *setupRun) checkMoved(ctx context.Context) error {
+	members, err := s.readMembership(ctx)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(members.voters, func(m client.Member) bool { return m.Peer == s.node["peer"] }) {
+	if !slices.ContainsFunc(members.voters, func(m client.Member) bool { return m.Peer == s.settings["peer"] }) {
 		return errors.New("the node has not stored its new address: `journalctl -u parterre` says more")
 	}
 	return nil
@@ -160,7 +161,7 @@ func (s *settingUp) checkMoved(ctx context.Context) error {
 
 // updateShop gives this host's shop the addresses of all voters, and restarts it. It leaves a shop alone that reaches
 // the cluster in another way, as through a load balancer.
-func (s *settingUp) updateShop(ctx context.Context, members roster) error {
+func (s *setupRun) updateShop(ctx context.Context, members membership) error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
 	}
@@ -174,16 +175,16 @@ func (s *settingUp) updateShop(ctx context.Context, members roster) error {
 	isVoter := func(endpoint string) bool { return slices.Contains(endpoints, endpoint) }
 
 	switch {
-	case s.pending == taskGrow: // so far, the shop has reached its node on loopback, without TLS
+	case s.pendingTask == taskGrow: // so far, the shop has reached its node on loopback, without TLS
 		changes["ca"] = server.TrustedAuthority
 	case !slices.ContainsFunc(cli.List(shop["endpoints"]), isVoter): // the shop names no voter directly
 		return nil
-	case s.pending == "" && shop["endpoints"] == changes["endpoints"]: // nothing changes, and no restart is owed
+	case s.pendingTask == "" && shop["endpoints"] == changes["endpoints"]: // nothing changes, and no restart is owed
 		return nil
 	}
 
 	// The task comes first. Without it, a run after a crash would find the settings right, and skip the restart.
-	if err := s.beginTask(cmp.Or(s.pending, taskRestartShop)); err != nil {
+	if err := s.beginTask(cmp.Or(s.pendingTask, taskRestartShop)); err != nil {
 		return err
 	}
 	if err := server.Set(server.ShopSettings, changes); err != nil {
@@ -198,8 +199,8 @@ func (s *settingUp) updateShop(ctx context.Context, members roster) error {
 }
 
 // endpointsOf returns the URLs of the voters. A voter that has not reported its address gets this node's port.
-func (s *settingUp) endpointsOf(members roster) (endpoints []string) {
-	_, port, _ := net.SplitHostPort(s.node["http"])
+func (s *setupRun) endpointsOf(members membership) (endpoints []string) {
+	_, port, _ := net.SplitHostPort(s.settings["http"])
 	for _, m := range members.voters {
 		host, _, _ := net.SplitHostPort(m.Peer)
 		endpoints = append(endpoints, s.apiURL(cmp.Or(m.HTTP, net.JoinHostPort(host, port))))

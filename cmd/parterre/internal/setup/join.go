@@ -21,11 +21,11 @@ import (
 
 // This file has `parterre setup TOKEN`, which makes this host a node of an existing cluster. With the token, the host
 // asks a member for a name, the cluster's certificate authority, and the settings and key files that all hosts share.
-// It writes them, and starts its node. s.node has the node's settings, and s.pending is the task that is under way.
+// It writes them, and starts its node.
 
 // planJoining checks host and token, and returns the work to do. It also asks the cluster for a node name. That is safe
 // to repeat, since the same host gets the same name again.
-func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
+func (s *setupRun) planJoining(ctx context.Context) (setupWork, error) {
 	// If the authority's file is missing or unreadable, the host does not belong to the token's cluster yet.
 	own, err := authority.Load(server.Authority)
 	isOfCluster := err == nil && own.Fingerprint() == s.token.Fingerprint
@@ -38,7 +38,7 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 		return nil, err
 	}
 	if !isOfCluster && server.Exists(server.Authority) {
-		return nil, fmt.Errorf("%s is the authority of another cluster. %s", server.Authority, s.startOver())
+		return nil, fmt.Errorf("%s is the authority of another cluster. %s", server.Authority, s.startOverAdvice())
 	}
 
 	answer, err := enrol.Ask(ctx, *s.token)
@@ -66,38 +66,39 @@ func (s *settingUp) planJoining(ctx context.Context) (setupWork, error) {
 }
 
 // resumeWithToken finishes a member's joining, or says that it needs no token.
-func (s *settingUp) resumeWithToken(ctx context.Context) error {
-	if s.pending != taskJoin && s.restore == "" {
+func (s *setupRun) resumeWithToken(ctx context.Context) error {
+	if s.pendingTask != taskJoin && s.restoreFrom == "" {
 		fmt.Fprintf(s.out, "This host is the member %s already. A token is for another host: to add a node, run this there.\n",
-			s.node["node"])
+			s.settings["node"])
 	}
 	return s.resume(ctx)
 }
 
 // checkStillMember returns an error if the token's cluster does not count this host's node among its members. A member
 // needs no token, so it is no error if the cluster cannot be asked, as with a token that has expired.
-func (s *settingUp) checkStillMember(ctx context.Context) error {
-	if s.pending == taskFounding || s.pending == taskGrow {
+func (s *setupRun) checkStillMember(ctx context.Context) error {
+	if s.pendingTask == taskFounding || s.pendingTask == taskGrow {
 		return errors.New("this is the cluster's first host, and its setup is unfinished: run this without the token")
 	}
 
 	isOwn := func(m enrol.Member) bool {
-		return m.Node == s.node["node"] && m.Peer == cmp.Or(s.node["advertise"], s.node["peer"])
+		return m.Node == s.settings["node"] && m.Peer == cmp.Or(s.settings["advertise"], s.settings["peer"])
 	}
 	if answer, err := enrol.Ask(ctx, *s.token); err == nil && !slices.ContainsFunc(answer.Members, isOwn) {
 		return fmt.Errorf("%s has the data of %s, which is no member any more. To join under a new name, run "+
-			"`systemctl stop parterre`, move that directory away, and run this again", s.node.Data(), s.node["node"])
+			"`systemctl stop parterre`, move that directory away, and run this again",
+			s.settings.Data(), s.settings["node"])
 	}
 	return nil
 }
 
 // encryptionKeyFile returns the place for the cluster's encryption keys.
-func (s *settingUp) encryptionKeyFile() string {
-	return cmp.Or(s.node["encryption-key-file"], "/etc/parterre/encryption.key")
+func (s *setupRun) encryptionKeyFile() string {
+	return cmp.Or(s.settings["encryption-key-file"], "/etc/parterre/encryption.key")
 }
 
 // sharedFiles returns the contents of the files that all hosts have, by path.
-func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
+func (s *setupRun) sharedFiles(shared enrol.Shared) map[string]string {
 	files := map[string]string{}
 	// The names come over the network, so only their last part counts.
 	for name, text := range shared.Files {
@@ -110,19 +111,18 @@ func (s *settingUp) sharedFiles(shared enrol.Shared) map[string]string {
 }
 
 // checkShared returns an error for each setting and file of this host that differs from the cluster's.
-func (s *settingUp) checkShared(shared enrol.Shared) error {
-	// handMadeError tells the operator to remove a line of this host's settings that a setup cannot keep.
-	errs := []error{s.checkKeeps(shared.Settings)}
-	if isPlain(s.node) && !isPlain(shared.Settings) {
+func (s *setupRun) checkShared(shared enrol.Shared) error {
+	errs := []error{s.checkNoConflict(shared.Settings)}
+	if servesPlainHTTP(s.settings) && !servesPlainHTTP(shared.Settings) {
 		errs = append(errs, handMadeError("http-plain"))
 	}
-	if backupAddress(s.node["archive"]).isSet() && shared.Settings["archive"] == "" { // it may be a former cluster's
+	if s.archiveAddress().isSet() && shared.Settings["archive"] == "" { // it may be a former cluster's
 		errs = append(errs, handMadeError("archive"))
 	}
-	if s.node["http-cert"] != "" && isPlain(shared.Settings) {
+	if s.settings["http-cert"] != "" && servesPlainHTTP(shared.Settings) {
 		errs = append(errs, handMadeError("http-cert"))
 	}
-	if s.node["encryption-key-file"] != "" && shared.EncryptionKeys == "" { // the others could not read its backups
+	if s.settings["encryption-key-file"] != "" && shared.EncryptionKeys == "" { // the others could not read its backups
 		errs = append(errs, fmt.Errorf("%s sets encryption-key-file, but the cluster is not encrypted: remove that line, "+
 			`join, and then follow the manual's page "Encrypt the data"`, server.NodeSettings))
 	}
@@ -136,7 +136,7 @@ func (s *settingUp) checkShared(shared enrol.Shared) error {
 }
 
 // join writes the files of a new member, and starts it.
-func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
+func (s *setupRun) join(ctx context.Context, answer *enrol.Answer) error {
 	signer, err := authority.Parse([]byte(answer.Authority))
 	if err != nil {
 		return err
@@ -158,7 +158,7 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 
 	for path, text := range s.sharedFiles(answer.Shared) {
 		// checkShared has found this file equal. It is not written again, since the operator may keep it off this disk.
-		if path == s.node["encryption-key-file"] && server.Exists(path) {
+		if path == s.settings["encryption-key-file"] && server.Exists(path) {
 			continue
 		}
 		if err := s.writeForNode(path, text); err != nil {
@@ -175,7 +175,7 @@ func (s *settingUp) join(ctx context.Context, answer *enrol.Answer) error {
 	if answer.EncryptionKeys != "" {
 		own["encryption-key-file"] = s.encryptionKeyFile()
 	}
-	if err := s.set(own); err != nil {
+	if err := s.changeSettings(own); err != nil {
 		return err
 	}
 

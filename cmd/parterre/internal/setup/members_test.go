@@ -32,9 +32,9 @@ func TestSetupPromotesOnlyToThreeOrFiveVotersAndSaysWhatIsMissing(t *testing.T) 
 			members = append(members, kinds[kind])
 			members[i].Node = fmt.Sprint("n", i+1)
 		}
-		r := rosterOf(members)
+		r := membershipOf(members)
 		got := r.describe("n2")
-		if r.growsWith(len(r.caughtUp)) {
+		if r.reachesThreeOrFive(len(r.caughtUp)) {
 			got = "promotes"
 		}
 		if !strings.Contains(got, want) {

@@ -33,7 +33,7 @@ type recoverConfig struct {
 }
 
 // successorConfig describes the first node of a cluster that is rebuilt from another cluster's data.
-type successorConfig struct{ dir, node, peer, encryptionKeys string }
+type successorConfig struct{ dir, node, peer, encryptionKeyFile string }
 
 func newRecover(std cli.Streams) *cobra.Command {
 	c := &recoverConfig{}
@@ -59,17 +59,17 @@ func newRecover(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// registerNode defines the flags of the new cluster's first node. The help of --node shows otherwise as its default.
-func (c *successorConfig) registerNode(cmd *cobra.Command, otherwise string) {
-	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+otherwise+")")
-	node.RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeys)
+// registerNode defines the flags of the new cluster's first node. defaultNode appears in the help of --node.
+func (c *successorConfig) registerNode(cmd *cobra.Command, defaultNode string) {
+	cmd.Flags().StringVar(&c.node, "node", "", "name of the new cluster's first node (default: "+defaultNode+")")
+	node.RegisterEncryptionKeys(cmd.Flags(), &c.encryptionKeyFile)
 	cmd.Flags().StringVar(&c.peer, "peer", "",
 		"host:port of the first node's peer port (default: that node's former address)")
 }
 
 // run rebuilds the state in memory, and shows it. It writes only with --to, and after the operator has agreed.
 func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) error {
-	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
+	keys, err := node.LoadEncryptionKeys(c.encryptionKeyFile)
 	if err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 	}
 	defer cluster.CloseRebuilt(all)
 
-	newest := formatMoment(newestOf(all))
+	newest := formatMoment(newestLogMillis(all))
 	if err := printRebuilt(std.Out, all); err != nil {
 		return err
 	}
@@ -197,8 +197,8 @@ On a host from 'parterre setup', do this instead: make that directory the servic
 	return err
 }
 
-// newestOf returns the latest log time of the rebuilt partitions.
-func newestOf(all []*cluster.Rebuilt) (millis int64) {
+// newestLogMillis returns the latest log time of the rebuilt partitions.
+func newestLogMillis(all []*cluster.Rebuilt) (millis int64) {
 	for _, r := range all {
 		millis = max(millis, r.Machine.NowMillis())
 	}

@@ -85,7 +85,7 @@ func newRestore(std cli.Streams) *cobra.Command {
 	f.StringVarP(&c.format, "output", "o", "table", "how later orders are listed: table, csv or json")
 	c.sheet.Register(f)
 	c.registerNode(cmd, "the directory's node")
-	node.RegisterArchiveKeys(f, &c.access.archiveKeys)
+	node.RegisterArchiveKeys(f, &c.access.archiveKeyFile)
 	c.access.registerRecoveryKey(f)
 	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd
@@ -95,17 +95,17 @@ func newRestore(std cli.Streams) *cobra.Command {
 // host's settings. So the new data directory is encrypted with the keys that this host's node expects.
 func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 	if !c.fromArchive() {
-		if c.access.recoveryKey != "" {
+		if c.access.recoveryKeyFile != "" {
 			return node.FlagError(recoveryKeyFlag,
 				"it opens an archive, and --from names a data directory: write file:///… for an archive")
 		}
 		return nil
 	}
 
-	c.access.encryptionKeys = c.encryptionKeys
-	c.access.defaultToOwnKeys(f, c.from)
+	c.access.encryptionKeyFile = c.encryptionKeyFile
+	c.access.defaultToNodeKeys(f, c.from)
 	if !f.Changed(node.EncryptionKeySetting) {
-		c.encryptionKeys = cmp.Or(c.encryptionKeys, settingsOfNodeAt(c.from)[node.EncryptionKeySetting])
+		c.encryptionKeyFile = cmp.Or(c.encryptionKeyFile, settingsOfNodeAt(c.from)[node.EncryptionKeySetting])
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 // run restores the state at untilMillis; 0 = at the end of the log. Standard output gets only the list of later orders,
 // so that it can go into a file.
 func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis int64) error {
-	keys, err := node.LoadEncryptionKeys(c.encryptionKeys)
+	keys, err := node.LoadEncryptionKeys(c.encryptionKeyFile)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 
 	var later laterOrders
 	all, err := remains.Rebuild(cluster.RebuildOptions{
-		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progressPrinter(std.Err),
+		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.collect, OnProgress: progressPrinter(std.Err),
 	})
 	if err != nil {
 		err = withRestoreAdvice(err, c.from)
@@ -245,8 +245,8 @@ type laterOrders struct {
 	err     error
 }
 
-// note collects an entry's changes to orders.
-func (l *laterOrders) note(index uint64, nowMillis int64, changes []byte) {
+// collect collects an entry's changes to orders.
+func (l *laterOrders) collect(index uint64, nowMillis int64, changes []byte) {
 	entry := &journal.Entry{Index: index, NowMillis: nowMillis, Changes: changes}
 	const allEvents = ""
 	err := actors.EachChange(changes, allEvents, func(event string, record *seatmap.Change) {

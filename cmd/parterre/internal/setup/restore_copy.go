@@ -27,9 +27,9 @@ var copiedKeyFiles = map[string]string{
 	node.ArchiveKeySetting: offsite.ArchiveKeys, node.EncryptionKeySetting: offsite.EncryptionKeys,
 }
 
-// unprovenArchive warns before a plain archive is taken. An attacker can delete newer copies, and leave an old copy
+// plainArchiveWarning warns before a plain archive is taken. An attacker can delete newer copies, and leave an old copy
 // from before the encryption.
-const unprovenArchive = "THIS ARCHIVE IS NOT ENCRYPTED, so anybody who could write to the address may have " +
+const plainArchiveWarning = "THIS ARCHIVE IS NOT ENCRYPTED, so anybody who could write to the address may have " +
 	"changed it.\nIf you have encrypted the archive since this copy was sent, do not use the result."
 
 // serverCopy is an hourly copy at a backup address.
@@ -97,10 +97,10 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 }
 
 // namedCluster returns the cluster that the copy names. It refuses if that cluster is missing or replaced, or if
-// another cluster may have later sales: only the operator can tell a successor from a rehearsal. The text how ends that
-// refusal, and tells the operator how to name a cluster, such as "with --cluster ID".
+// another cluster may have later sales: only the operator can tell a successor from a rehearsal. howToName ends that
+// refusal, such as "with --cluster ID".
 func (c *openedCopy) namedCluster(
-	ctx context.Context, out io.Writer, found []archive.Cluster, how string,
+	ctx context.Context, out io.Writer, found []archive.Cluster, howToName string,
 ) (archive.Cluster, error) {
 	var usable []archive.Cluster
 	for _, one := range found {
@@ -113,38 +113,48 @@ func (c *openedCopy) namedCluster(
 		}
 	}
 
-	i := slices.IndexFunc(usable, func(one archive.Cluster) bool { return c.names(one.ID) })
-	if i >= 0 && !slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, usable[i]) }) {
-		return usable[i], nil
+	i := slices.IndexFunc(usable, func(one archive.Cluster) bool { return c.isOfCluster(one.ID) })
+	if i < 0 {
+		return archive.Cluster{}, clusterChoiceError(c.whyNoCluster(), usable, howToName)
 	}
 
-	var problem string
+	named := usable[i]
+	if slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, named) }) {
+		problem := fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later", c.name, named.ID)
+		return archive.Cluster{}, clusterChoiceError(problem, usable, howToName)
+	}
+	return named, nil
+}
+
+// whyNoCluster returns the reason why the copy leads to no usable cluster.
+func (c *openedCopy) whyNoCluster() string {
 	switch {
 	case c.content == nil:
-		problem = "the address has no hourly copy, which would name the cluster"
+		return "the address has no hourly copy, which would name the cluster"
 	case c.content.Cluster == "":
-		problem = fmt.Sprintf("the copy %s names no cluster", c.name)
-	case i < 0:
-		problem = fmt.Sprintf("the copy %s names the cluster %s, whose archive is missing or replaced",
-			c.name, c.content.Cluster)
-	default:
-		problem = fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later", c.name, c.content.Cluster)
+		return fmt.Sprintf("the copy %s names no cluster", c.name)
 	}
+	return fmt.Sprintf("the copy %s names the cluster %s, whose archive is missing or replaced",
+		c.name, c.content.Cluster)
+}
+
+// clusterChoiceError returns the error that asks the operator to choose among the usable clusters.
+func clusterChoiceError(problem string, usable []archive.Cluster, howToName string) error {
 	if len(usable) == 0 {
-		return archive.Cluster{}, errors.New(problem + ", and no other cluster there can be restored")
+		return errors.New(problem + ", and no other cluster there can be restored")
 	}
 
 	var lines strings.Builder
 	for _, one := range usable {
 		fmt.Fprintf(&lines, "  %s\n", one.Summary())
 	}
-	return archive.Cluster{}, fmt.Errorf("%s. The address has:\n%sAfter `parterre recover` or a restore, the "+
+	return fmt.Errorf("%s. The address has:\n%sAfter `parterre recover` or a restore, the "+
 		"later cluster is the right one. A rehearsal's or a stranger's is not.\n"+
-		"Name the cluster that has sold your tickets, %s", problem, &lines, how)
+		"Name the cluster that has sold your tickets, %s", problem, &lines, howToName)
 }
 
-// names reports whether the copy was sent by a host of the cluster with this id.
-func (c *openedCopy) names(id string) bool { return c.content != nil && c.content.Cluster == id }
+// isOfCluster reports whether the copy was sent by a host of the cluster with this id.
+func (c *openedCopy) isOfCluster(id string) bool { return c.content != nil && c.content.Cluster == id }
 
 // mayFollow reports whether another cluster was made from the named cluster, or has run after it or after the copy was
 // sent. Times alone cannot tell: a cluster that went back has earlier times, and a change of API keys has none.
@@ -159,15 +169,14 @@ func (c *openedCopy) mayFollow(other, named archive.Cluster) bool {
 // isUsable reports whether a restore could take a cluster. It tells the operator why it skips one, unless it is
 // replaced.
 func (c *openedCopy) isUsable(ctx context.Context, out io.Writer, id string) (bool, error) {
-	const wholeCluster = "" // in place of one node's name
-	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, wholeCluster)
+	isReplaced, err := c.place.IsReplaced(ctx, c.key.Recipient(), id, offsite.WholeCluster)
 	if err != nil {
 		return false, err
 	}
 	if isReplaced {
 		return false, nil
 	}
-	if c.names(id) { // this one is never skipped, so that the restore itself reports what is wrong with it
+	if c.isOfCluster(id) { // this one is never skipped, so that the restore itself reports what is wrong with it
 		return true, nil
 	}
 
@@ -195,7 +204,7 @@ func opensCluster(ctx context.Context, warnings io.Writer, store archive.Store, 
 	case errors.Is(err, archive.ErrNotEncrypted):
 		fmt.Fprintf(warnings,
 			"Skipping the cluster %s: its archive is not encrypted. If it is a former cluster of yours, %s.\n",
-			id, retirePlainArchive)
+			id, plainArchiveAdvice)
 	case errors.Is(err, archive.ErrEncrypted):
 		fmt.Fprintf(warnings, "Skipping the cluster %s: this installation's keys do not open its archive.\n", id)
 	default:

@@ -9,17 +9,15 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
 // This file hands over from the former cluster to the one that `parterre setup --restore` has made. The two cannot talk
-// to each other, so they use marks: small files at the backup address (r.restore). A restore is "overtaken" if the
-// former cluster has run again, or another restore has replaced it, since this restore read the archive. r.progress is
-// stored on this host, and survives an interrupted run. r.progress.Joins is set if the cluster has survived, and this
-// host only joins it with a token. There is then no former cluster to replace, but only the shop's former host.
+// to each other, so they use marks: small files at the backup address. A restore is "overtaken" if the former cluster
+// has run again, or another restore has replaced it, since this restore read the archive. If the cluster has survived,
+// and this host only joins it, there is no former cluster to replace, but only the shop's former host.
 
 // errOvertaken ends a restore for good.
 var errOvertaken = errors.New("a former server or another restore has run since this restore began, and this host lacks " +
@@ -30,28 +28,28 @@ var errOvertaken = errors.New("a former server or another restore has run since 
 // an archive, the restore takes that mark away, and marks the former cluster as replaced.
 type succession struct {
 	offsite.Place
-	key *age.X25519Recipient // the public half of the recovery key
-	own archive.Cluster      // the cluster that this host's node belongs to now
+	publicKey  *age.X25519Recipient // the public half of the recovery key
+	newCluster archive.Cluster      // the cluster that this host's node belongs to now
 }
 
-func (r *restoring) openSuccession() (s succession, err error) {
-	s.key, err = readPublicKey()
+func (r *restoreRun) openSuccession() (s succession, err error) {
+	s.publicKey, err = readPublicKey()
 	if err != nil {
 		return s, err
 	}
-	if s.key == nil {
+	if s.publicKey == nil {
 		return s, errors.New("put the recovery key back into " + server.RecoveryKey)
 	}
 
-	if s.own, err = cluster.ArchivedCluster(r.node.Data(), ""); err != nil { // "": the program's version is not needed
+	if s.newCluster, err = clusterInDirectory(r.settings.Data()); err != nil {
 		return s, err
 	}
-	s.Place, err = r.restore.open()
+	s.Place, err = r.restoreFrom.open()
 	return s, err
 }
 
 // beginSuccession checks that the node may start, and keeps other restores from taking its archive for now.
-func (r *restoring) beginSuccession(ctx context.Context) error {
+func (r *restoreRun) beginSuccession(ctx context.Context) error {
 	if r.progress.Joins {
 		return nil
 	}
@@ -64,7 +62,7 @@ func (r *restoring) beginSuccession(ctx context.Context) error {
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
 		return err
 	}
-	if err := r.restore.checkNotReplaced(ctx, r.node); err != nil {
+	if err := r.restoreFrom.checkNotReplaced(ctx, r.settings); err != nil {
 		return err
 	}
 
@@ -73,15 +71,15 @@ func (r *restoring) beginSuccession(ctx context.Context) error {
 	if r.progress.IsReplacing {
 		return nil
 	}
-	err = s.MarkUnfinished(ctx, s.key, s.own.ID)
-	return r.restore.failure(err)
+	err = s.MarkUnfinished(ctx, s.publicKey, s.newCluster.ID)
+	return r.restoreFrom.explain(err)
 }
 
 // checkFormerStayedOff gives this restore up if it is overtaken. Going on would lose the other servers' later sales.
-func (r *restoring) checkFormerStayedOff(ctx context.Context, s succession) error {
+func (r *restoreRun) checkFormerStayedOff(ctx context.Context, s succession) error {
 	isOvertaken, err := s.isOvertaken(ctx, r.progress)
 	if err != nil {
-		return r.restore.failure(err)
+		return r.restoreFrom.explain(err)
 	}
 	if !isOvertaken {
 		return nil
@@ -89,8 +87,8 @@ func (r *restoring) checkFormerStayedOff(ctx context.Context, s succession) erro
 
 	// The new cluster is marked as replaced, so that no later restore takes its archive.
 	stopErr := server.Systemctl(ctx, "disable", "--now", server.NodeUnit)
-	markErr := s.MarkReplaced(ctx, s.key, s.own.ID, "") // "" = all its hosts
-	return errors.Join(errOvertaken, stopErr, r.restore.failure(markErr))
+	markErr := s.MarkReplaced(ctx, s.publicKey, s.newCluster.ID, offsite.WholeCluster)
+	return errors.Join(errOvertaken, stopErr, r.restoreFrom.explain(markErr))
 }
 
 // isOvertaken reports whether the former cluster has run since its archive was read, or another restore has replaced it.
@@ -99,14 +97,14 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 		return false, nil
 	}
 
-	isReplaced, err := s.IsReplaced(ctx, s.key, p.FormerCluster, "") // "" = the whole cluster
+	isReplaced, err := s.IsReplaced(ctx, s.publicKey, p.FormerCluster, offsite.WholeCluster)
 	if err != nil {
 		return false, err
 	}
 	if isReplaced {
 		// The former cluster is marked as replaced, but by whom? If by an interrupted run of this restore, then
 		// IsReplacing is set, and this cluster's mark "unfinished" is gone. Otherwise it was another restore.
-		isUnfinished, err := s.IsUnfinished(ctx, s.key, s.own.ID)
+		isUnfinished, err := s.IsUnfinished(ctx, s.publicKey, s.newCluster.ID)
 		if err != nil {
 			return false, err
 		}
@@ -121,18 +119,18 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 	return !slices.Equal(ends, p.FormerEnds), nil
 }
 
-// succeedFormer records at the address that the former cluster is replaced, once the new cluster has an archive. Its
-// servers then stop themselves, and no restore takes its archive.
-func (r *restoring) succeedFormer(ctx context.Context) error {
+// markFormerReplaced records at the address that the former cluster is replaced, once the new cluster has an archive.
+// The former servers then stop themselves, and no restore takes their archive.
+func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 	s, err := r.openSuccession()
 	if err != nil {
 		return err
 	}
 	if r.progress.Joins {
-		return r.succeedShopsHost(ctx, s)
+		return r.markShopHostReplaced(ctx, s)
 	}
 
-	if err := r.awaitArchive(ctx, r.restore); err != nil {
+	if err := r.awaitArchive(ctx, r.restoreFrom); err != nil {
 		return err
 	}
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
@@ -144,37 +142,37 @@ func (r *restoring) succeedFormer(ctx context.Context) error {
 	if err := r.saveProgress(); err != nil {
 		return err
 	}
-	if err := s.MarkSuccessor(ctx, s.key, s.own); err != nil {
-		return r.restore.failure(err)
+	if err := s.MarkSuccessor(ctx, s.publicKey, s.newCluster); err != nil {
+		return r.restoreFrom.explain(err)
 	}
 
 	r.progress.FormerEnds = nil // tells isOvertaken that the handover is done
 	return r.saveProgress()
 }
 
-// succeedShopsHost records that the shop's former host is replaced, since its shop could go on selling through the
+// markShopHostReplaced records that the shop's former host is replaced, since its shop could go on selling through the
 // nodes that have survived. A host whose node is a reachable voter is left alone.
-func (r *restoring) succeedShopsHost(ctx context.Context, s succession) error {
-	if r.progress.FormerCluster != s.own.ID { // in this cluster, the copy's node name may be another host's
+func (r *restoreRun) markShopHostReplaced(ctx context.Context, s succession) error {
+	if r.progress.FormerCluster != s.newCluster.ID { // in this cluster, the copy's node name may be another host's
 		fmt.Fprintln(r.out, "The copy is of an earlier cluster, so the shop's former host will not stop itself: erase it.")
 		return nil
 	}
 
-	former := path.Base(path.Dir(r.progress.Copy)) // a copy is named server/<node>/<time>.age
-	members, err := r.roster(ctx)
+	formerNode := path.Base(path.Dir(r.progress.Copy)) // a copy is named server/<node>/<time>.age
+	members, err := r.readMembership(ctx)
 	if err != nil {
 		return err
 	}
-	if former == r.node["node"] { // this host has that name now, and would stop itself
+	if formerNode == r.settings["node"] { // this host has that name now, and would stop itself
 		return nil
 	}
 
 	for _, m := range members.voters {
-		if m.Node == former && m.Reachable {
+		if m.Node == formerNode && m.Reachable {
 			return nil
 		}
 	}
 
-	err = s.MarkReplaced(ctx, s.key, s.own.ID, former)
-	return r.restore.failure(err)
+	err = s.MarkReplaced(ctx, s.publicKey, s.newCluster.ID, formerNode)
+	return r.restoreFrom.explain(err)
 }

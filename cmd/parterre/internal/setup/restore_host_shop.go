@@ -17,8 +17,8 @@ import (
 )
 
 // This file has the shop's part of `parterre setup --restore`. It writes the shop's keys and database from the hourly
-// copy (r.content), brings the database up to date from the cluster's orders, and starts the shop. "Survivors" are the
-// nodes of a cluster that still runs, and has lost only the shop's host. r.node has the settings of this host's node.
+// copy, brings the database up to date from the cluster's orders, and starts the shop. "Survivors" are the nodes of a
+// cluster that still runs, and has lost only the shop's host.
 
 const (
 	// skippedInvoices is how many invoice numbers the restored shop skips, so that it uses none twice. It is more than
@@ -29,15 +29,15 @@ const (
 	postgresDump = server.ShopData + "/restored.backup"
 )
 
-// unpackBesideNode writes the shop's files on a host that has joined the survivors. The node keeps its own files.
-func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
-	if r.address, err = netip.ParseAddr(peerHost(r.node)); err != nil {
+// unpackShopAfterJoining writes the shop's files on a host that has joined the survivors. The node keeps its files.
+func (r *restoreRun) unpackShopAfterJoining(ctx context.Context) (err error) {
+	if r.address, err = netip.ParseAddr(peerHost(r.settings)); err != nil {
 		return err
 	}
 
 	// Files that exist are skipped: joining has written them for this node.
-	settingsErr := r.content.WriteSettings(filepath.Dir(server.NodeSettings), server.Exists)
-	keyErr := writeRecoveryKey(r.key)
+	settingsErr := r.copy.content.WriteSettings(filepath.Dir(server.NodeSettings), server.Exists)
+	keyErr := writeRecoveryKey(r.copy.key)
 	if err := cmp.Or(settingsErr, keyErr); err != nil {
 		return err
 	}
@@ -46,19 +46,18 @@ func (r *restoring) unpackBesideNode(ctx context.Context) (err error) {
 	}
 
 	// The shop passes its customers' IP addresses on to the node, so the node must trust the shop's new host as a proxy.
-	// r.former().node has the settings of the lost host's node, from the copy.
-	if peerHost(r.former().node) == peerHost(r.node) {
+	if peerHost(r.formerSettings()) == peerHost(r.settings) {
 		return nil
 	}
-	if err := r.set(server.Settings{"trusted-proxies": r.movedProxies(r.node)}); err != nil {
+	if err := r.changeSettings(server.Settings{"trusted-proxies": r.movedProxies(r.settings)}); err != nil {
 		return err
 	}
 	return server.Systemctl(ctx, "restart", server.NodeUnit)
 }
 
 // unpackShop writes the shop's key file and database to the places that its settings name.
-func (r *restoring) unpackShop(ctx context.Context) error {
-	if !r.content.HasShop {
+func (r *restoreRun) unpackShop(ctx context.Context) error {
+	if !r.copy.content.HasShop {
 		return nil
 	}
 
@@ -72,7 +71,7 @@ func (r *restoring) unpackShop(ctx context.Context) error {
 
 	// A key file that exists outside the shop's data directory has come with the settings, and is kept.
 	if !server.Exists(shop.Keys) || filepath.Dir(shop.Keys) == server.ShopData {
-		if err := writeForShop(shop.Keys, bytes.NewReader(r.content.Content(offsite.ShopKeys))); err != nil {
+		if err := writeForShop(shop.Keys, bytes.NewReader(r.copy.content.Content(offsite.ShopKeys))); err != nil {
 			return err
 		}
 	}
@@ -85,8 +84,8 @@ func (r *restoring) unpackShop(ctx context.Context) error {
 	}
 
 	// The database is not kept in memory, so the copy is read a second time.
-	_, err = r.place.Read(ctx, r.name, r.key, func(database io.Reader) error { return writeForShop(file, database) })
-	if err != nil {
+	writeDatabase := func(database io.Reader) error { return writeForShop(file, database) }
+	if _, err := r.copy.place.Read(ctx, r.copy.name, r.copy.key, writeDatabase); err != nil {
 		return err
 	}
 	return r.pointShopAtNode()
@@ -107,19 +106,19 @@ func writeForShop(file string, content io.Reader) error {
 
 // pointShopAtNode makes the shop use this host's node, if it has used the former host's node. A shop that reaches the
 // cluster through a load balancer stays as it is.
-func (r *restoring) pointShopAtNode() error {
+func (r *restoreRun) pointShopAtNode() error {
 	shop, err := server.ReadSettings(server.ShopSettings)
 	if err != nil {
 		return err
 	}
-	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.former().node["http"]) {
+	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.formerSettings()["http"]) {
 		return nil
 	}
-	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(r.node["http"])})
+	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(r.settings["http"])})
 }
 
 // startShop makes database and cluster agree, and starts the shop.
-func (r *restoring) startShop(ctx context.Context) error {
+func (r *restoreRun) startShop(ctx context.Context) error {
 	if !server.Exists(server.ShopSettings) {
 		return nil
 	}
@@ -140,7 +139,7 @@ func (r *restoring) startShop(ctx context.Context) error {
 }
 
 // recoverShop runs `parterre-shop recover`, which brings the database up to the cluster's sales.
-func (r *restoring) recoverShop(ctx context.Context) error {
+func (r *restoreRun) recoverShop(ctx context.Context) error {
 	shop, err := server.FindShopFiles()
 	if err != nil {
 		return err
@@ -154,7 +153,7 @@ func (r *restoring) recoverShop(ctx context.Context) error {
 	// --without-backup lets the recovery accept an empty database. That is right for the copy's own database, since the
 	// copy may be older than the first purchase. A database in another directory may not be the copy's, so there the
 	// operator must give the flag.
-	if r.hasNoBackup || filepath.Dir(shop.Database) == server.ShopData {
+	if r.withoutBackup || filepath.Dir(shop.Database) == server.ShopData {
 		flags = append(flags, "--without-backup")
 	}
 
@@ -172,7 +171,7 @@ func (r *restoring) recoverShop(ctx context.Context) error {
 	return os.RemoveAll(postgresDump)
 }
 
-func (r *restoring) reportShop() error {
+func (r *restoreRun) printShopNextSteps() error {
 	shop, err := server.ReadSettings(server.ShopSettings)
 	if err != nil {
 		return err
@@ -182,7 +181,8 @@ func (r *restoring) reportShop() error {
 	fmt.Fprintln(r.out, server.SignInAdvice())
 	if r.progress.Joins {
 		fmt.Fprintf(r.out, "Check that trusted-proxies has %s on each other host; restart a node after a change.\n"+
-			"Then run `sudo parterre setup` here again: it gives the shop all nodes' addresses.\n", peerHost(r.node))
+			"Then run `sudo parterre setup` here again: it gives the shop all nodes' addresses.\n",
+			peerHost(r.settings))
 	} else {
 		fmt.Fprintln(r.out, `The events that were on sale are paused: settle the open items, then press "Go on selling".`)
 	}

@@ -10,7 +10,7 @@ import (
 
 func TestARestoreThatCannotStoreItsProgressAsksForARepeat(t *testing.T) {
 	for _, failsAfterUnpacking := range []bool{false, true} {
-		r := &restoring{}
+		r := &restoreRun{}
 		save := func() error {
 			if r.progress.IsUnpacked == failsAfterUnpacking {
 				return syscall.ENOSPC

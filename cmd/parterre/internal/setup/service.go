@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"net/netip"
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cluster"
@@ -15,7 +17,7 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
-// This file has the steps that all kinds of `parterre setup` share: they write the node's settings (s.node) and the
+// This file has the steps that all kinds of `parterre setup` share: they write the node's settings and the
 // cluster's own certificate authority, start the node's systemd service, and wait until it is ready.
 
 // regionTimeout is the value of Raft's timeouts for nodes in different regions (--regions). It outlasts a TCP
@@ -24,7 +26,7 @@ import (
 const regionTimeout = "750ms"
 
 // flagSettings returns the settings that --regions and --http-plain ask for.
-func (s *settingUp) flagSettings() server.Settings {
+func (s *setupRun) flagSettings() server.Settings {
 	wanted := server.Settings{}
 	if s.regions {
 		wanted = server.Settings{"raft-heartbeat": regionTimeout, "raft-election": regionTimeout, "raft-lease": regionTimeout}
@@ -35,55 +37,63 @@ func (s *settingUp) flagSettings() server.Settings {
 	return wanted
 }
 
-// ownSettings returns the settings of a node at this host's address. It keeps the ports that the settings file names.
-// It sets `join` to the node's own address, since a node with `join` founds no second cluster if its disk is emptied.
-func (s *settingUp) ownSettings(name string) server.Settings {
-	at := func(setting, usual string) string {
-		_, port, _ := net.SplitHostPort(cmp.Or(s.node[setting], usual))
-		return net.JoinHostPort(s.address.String(), port)
-	}
-	usual := node.DefaultConfig()
-
+// ownSettings returns the settings of a node at this host's address, with those that the flags ask for.
+func (s *setupRun) ownSettings(name string) server.Settings {
 	own := s.flagSettings()
-	own["node"] = name
-	own["data"] = s.node.Data()
-	own["authority"] = server.Authority
-	own["http"] = at("http", usual.HTTP)
-	own["peer"] = at("peer", usual.Peer)
-	own["join"] = own["peer"]
+	maps.Copy(own, settingsAtAddress(s.address, name, s.settings))
 	return own
 }
 
-// set changes the node's settings.
-func (s *settingUp) set(changes server.Settings) (err error) {
+// settingsAtAddress returns the settings that put a node at an address. The node keeps the ports and the data directory
+// of its present settings. `join` gets its own address, since a node with `join` founds no second cluster if its disk
+// is emptied.
+func settingsAtAddress(address netip.Addr, name string, present server.Settings) server.Settings {
+	moved := func(hostPort string) string {
+		_, port, _ := net.SplitHostPort(hostPort)
+		return net.JoinHostPort(address.String(), port)
+	}
+	defaults := node.DefaultConfig()
+	http := moved(cmp.Or(present["http"], defaults.HTTP))
+	peer := moved(cmp.Or(present["peer"], defaults.Peer))
+
+	return server.Settings{
+		"node": name, "data": present.Data(), "authority": server.Authority, "http": http, "peer": peer, "join": peer,
+	}
+}
+
+// archiveAddress returns the backup address in the node's settings.
+func (s *setupRun) archiveAddress() backupAddress { return backupAddress(s.settings["archive"]) }
+
+// changeSettings changes the node's settings.
+func (s *setupRun) changeSettings(changes server.Settings) (err error) {
 	if err := server.Set(server.NodeSettings, changes); err != nil {
 		return err
 	}
-	s.node, err = server.ReadSettings(server.NodeSettings)
+	s.settings, err = server.ReadSettings(server.NodeSettings)
 	return err
 }
 
-// isPlain reports whether a node with these settings serves its API without TLS.
-func isPlain(settings server.Settings) bool {
+// servesPlainHTTP reports whether a node with these settings serves its API without TLS.
+func servesPlainHTTP(settings server.Settings) bool {
 	plain, _ := typed.YesOrNo(settings["http-plain"]) // a missing setting means no
 	return plain
 }
 
 // apiURL returns the URL of the API at a member's host:port.
-func (s *settingUp) apiURL(address string) string {
-	if isPlain(s.node) {
+func (s *setupRun) apiURL(address string) string {
+	if servesPlainHTTP(s.settings) {
 		return "http://" + address
 	}
 	return "https://" + address
 }
 
 // writeForNode writes a file that only root and the node can read.
-func (s *settingUp) writeForNode(path, text string) error {
+func (s *setupRun) writeForNode(path, text string) error {
 	return server.Write(path, text, osuser.User{Group: s.user.Group}, 0o640)
 }
 
 // createAuthority writes a new certificate authority for the cluster, or completes the files of an interrupted run.
-func (s *settingUp) createAuthority() (err error) {
+func (s *setupRun) createAuthority() (err error) {
 	var signer *authority.Authority
 	if server.Exists(server.Authority) {
 		signer, err = authority.Load(server.Authority)
@@ -97,7 +107,7 @@ func (s *settingUp) createAuthority() (err error) {
 }
 
 // writeAuthority writes the authority with its private key for the node, and its certificates for clients.
-func (s *settingUp) writeAuthority(signer *authority.Authority) error {
+func (s *setupRun) writeAuthority(signer *authority.Authority) error {
 	if err := s.writeForNode(server.Authority, string(signer.PEM())); err != nil {
 		return err
 	}
@@ -106,9 +116,9 @@ func (s *settingUp) writeAuthority(signer *authority.Authority) error {
 
 // checkNoAuthority returns an error if writeAuthority would replace a file that no setup has written. The files count
 // as a setup's if a setup has written the node's settings, or if an interrupted setup is pending.
-func (s *settingUp) checkNoAuthority() error {
+func (s *setupRun) checkNoAuthority() error {
 	for _, file := range []string{server.Authority, server.TrustedAuthority} {
-		if server.Exists(file) && !s.isFromSetup() && s.pending == "" {
+		if server.Exists(file) && !s.isFromSetup() && s.pendingTask == "" {
 			return fmt.Errorf("%s exists already: move it away, or %s", file, setUpByHand)
 		}
 	}
@@ -117,7 +127,7 @@ func (s *settingUp) checkNoAuthority() error {
 
 // startNode starts the node, now and at each boot, and waits until it is ready. It restarts a running node only for
 // --backup.
-func (s *settingUp) startNode(ctx context.Context) error {
+func (s *setupRun) startNode(ctx context.Context) error {
 	if err := s.prepareBackup(ctx); err != nil {
 		return err
 	}
@@ -128,7 +138,7 @@ func (s *settingUp) startNode(ctx context.Context) error {
 }
 
 // awaitNode waits until the node is ready, or systemd has given it up.
-func (s *settingUp) awaitNode(ctx context.Context) error {
+func (s *setupRun) awaitNode(ctx context.Context) error {
 	const log = "`journalctl -u parterre` says more"
 	var unready, unusable error
 	hasFailed := false
@@ -155,7 +165,7 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 		return errors.New("the node cannot start: run `parterre config check`. " + log)
 	case err != nil && s.token != nil: // a host with a token joins a cluster
 		return fmt.Errorf("the node has not caught up yet (%w). Much data takes longer. Check that no firewall keeps the "+
-			"other nodes from %s. %s", err, s.node["peer"], log)
+			"other nodes from %s. %s", err, s.settings["peer"], log)
 	case err != nil:
 		return fmt.Errorf("the node is not ready (%w): %s", err, log)
 	}
@@ -164,8 +174,8 @@ func (s *settingUp) awaitNode(ctx context.Context) error {
 
 // checkDataUsable returns an error if the node will never start with its data, as after its removal from the cluster.
 // It reports only a *cluster.StartError, and only for a node whose settings a setup has written.
-func (s *settingUp) checkDataUsable() error {
-	err := cluster.CheckData(cluster.Config{Node: s.node["node"], Dir: s.node.Data()})
+func (s *setupRun) checkDataUsable() error {
+	err := cluster.CheckData(cluster.Config{Node: s.settings["node"], Dir: s.settings.Data()})
 	if refusal, is := errors.AsType[*cluster.StartError](err); is && s.isFromSetup() {
 		return fmt.Errorf(`%s. Follow "Replace a lost node" on the manual's page "Add, remove and replace nodes"`, refusal.Problem)
 	}
@@ -173,7 +183,7 @@ func (s *settingUp) checkDataUsable() error {
 }
 
 // checkReady returns the first reason why the node is not ready.
-func (s *settingUp) checkReady(ctx context.Context) error {
+func (s *setupRun) checkReady(ctx context.Context) error {
 	readiness, err := s.api.Ready(ctx)
 	if err != nil {
 		return err
@@ -191,10 +201,10 @@ func (s *settingUp) checkReady(ctx context.Context) error {
 }
 
 // printAddress tells where clients find the node.
-func (s *settingUp) printAddress() {
+func (s *setupRun) printAddress() {
 	trust := " Clients trust " + server.TrustedAuthority + "."
-	if isPlain(s.node) || s.node["http-cert"] != "" {
+	if servesPlainHTTP(s.settings) || s.settings["http-cert"] != "" {
 		trust = ""
 	}
-	fmt.Fprintf(s.out, "%s runs at %s.%s\n", s.node["node"], s.apiURL(s.node["http"]), trust)
+	fmt.Fprintf(s.out, "%s runs at %s.%s\n", s.settings["node"], s.apiURL(s.settings["http"]), trust)
 }

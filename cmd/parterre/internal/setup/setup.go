@@ -25,8 +25,8 @@ import (
 // chooses one kind of work: found a cluster, join one with a token, grow a single server into a cluster, restore a lost
 // server, or set a backup address. The work itself is in the other files.
 
-// settingUp is one run of `parterre setup`. It plans first, which changes no file. Each later step can be repeated.
-type settingUp struct {
+// setupRun is one run of `parterre setup`. It plans first, which changes no file. Each later step can be repeated.
+type setupRun struct {
 	out io.Writer
 	in  *bufio.Reader
 
@@ -36,13 +36,13 @@ type settingUp struct {
 	regions, httpPlain bool
 	backupFlags
 
-	node    server.Settings // the node's file as it is now
-	user    osuser.User     // the user of the node's service
-	api     *client.Client  // asks this host's node through the owner's socket
-	pending setupTask       // the unfinished task that the file pendingSetup names; "" = there is none
+	settings    server.Settings // the node's file as it is now
+	user        osuser.User     // the user of the node's service
+	api         *client.Client  // asks this host's node through the owner's socket
+	pendingTask setupTask       // the unfinished task that pendingTaskFile names; "" = there is none
 
-	isBackupRepeated bool          // --backup has changed nothing
-	leftPlainArchive backupAddress // an unencrypted archive that --backup has moved away from; "" = there is none
+	isBackupUnchanged  bool          // --backup has changed nothing
+	formerPlainArchive backupAddress // an unencrypted archive that --backup has moved away from; "" = there is none
 }
 
 // setupWork makes the changes that a plan has checked.
@@ -57,12 +57,12 @@ const (
 	taskGrow        setupTask = "grow to a cluster"
 	taskRestartShop setupTask = "restart the shop"
 
-	// pendingSetup is the file that names a setupTask, from the task's first change until its last.
-	pendingSetup = "/etc/parterre/node-setup-is-unfinished"
+	// pendingTaskFile is the file that names a setupTask, from the task's first change until its last.
+	pendingTaskFile = "/etc/parterre/node-setup-is-unfinished"
 )
 
 func newSetup(std cli.Streams) *cobra.Command {
-	s := &settingUp{out: std.Out}
+	s := &setupRun{out: std.Out}
 	address := ""
 	cmd := &cobra.Command{
 		Use:   "setup [TOKEN]",
@@ -84,7 +84,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 			}
 
 			// cli.Fail returns nil if its error is nil.
-			if s.step != "" { // `parterre-shop setup` asks for one step of --backup
+			if s.backupStep != "" { // `parterre-shop setup` asks for one step of --backup
 				return cli.Fail(cli.ExitFailure, s.runBackupStep(cmd.Context()))
 			}
 
@@ -105,7 +105,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-func (s *settingUp) readAddress(text string) error {
+func (s *setupRun) readAddress(text string) error {
 	if text == "" {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (s *settingUp) readAddress(text string) error {
 	return nil
 }
 
-func (s *settingUp) checkFlags(hasToken bool) error {
+func (s *setupRun) checkFlags(hasToken bool) error {
 	if hasToken && (s.partitions != 0 || s.regions || s.httpPlain) {
 		return errors.New("--partitions, --regions and --http-plain are for the first host, and the others take its settings: " +
 			"leave them out")
@@ -131,7 +131,7 @@ func (s *settingUp) checkFlags(hasToken bool) error {
 
 // readToken reads the token, if there are arguments. An empty argument is an error, so that a script's empty variable
 // founds no cluster.
-func (s *settingUp) readToken(ctx context.Context, args []string) error {
+func (s *setupRun) readToken(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
@@ -149,7 +149,7 @@ func (s *settingUp) readToken(ctx context.Context, args []string) error {
 }
 
 // run checks the host, and then does the work. Its errors tell the operator whether the host was changed.
-func (s *settingUp) run(ctx context.Context) error {
+func (s *setupRun) run(ctx context.Context) error {
 	end, err := server.Begin(setUpByHand) // no other setup can run until end is called
 	if err != nil {
 		return server.Unchanged(err)
@@ -161,7 +161,7 @@ func (s *settingUp) run(ctx context.Context) error {
 	}
 	defer s.api.Close()
 
-	if s.restore != "" {
+	if s.restoreFrom != "" {
 		return s.runRestore(ctx)
 	}
 
@@ -173,42 +173,54 @@ func (s *settingUp) run(ctx context.Context) error {
 		return server.Unchanged(err)
 	}
 
-	if err := inTurn(ctx, work, s.finishBackup); err != nil {
+	if err := runSteps(ctx, work, s.finishBackup); err != nil {
 		return server.Unfinished(err)
 	}
 	return nil
 }
 
 // plan chooses the work by the command line and the host's state, and makes all checks.
-func (s *settingUp) plan(ctx context.Context) (setupWork, error) {
+func (s *setupRun) plan(ctx context.Context) (setupWork, error) {
 	switch {
 	case s.token != nil:
 		return s.planJoining(ctx)
 	case !s.hasData():
-		return s.found, s.checkFounding(ctx)
-	case s.pending == taskFounding: // an earlier run was interrupted
+		return s.foundCluster, s.checkFounding(ctx)
+	case s.pendingTask == taskFounding: // an earlier run was interrupted
 		return s.finishFounding, s.checkSameFlags(ctx)
-	case s.pending == taskGrow:
+	case s.pendingTask == taskGrow:
 		return s.grow, s.checkGrowingAgain(ctx)
 	case s.isFromSetup(): // the host is a member already
 		return s.resume, errors.Join(s.checkDataUsable(), s.checkSameFlags(ctx))
 	case s.address.IsValid(): // a single server becomes a cluster
 		return s.grow, s.checkGrowing(ctx)
-	case s.backup != "": // only the backup address changes
+	case s.hasBackupFlag(): // only the backup address changes
 		return s.startNode, s.checkSameFlags(ctx)
 	}
 	return nil, fmt.Errorf("%s has a node's data already. To make a single server the first node of a cluster, add "+
-		"--address with this host's address", s.node.Data())
+		"--address with this host's address", s.settings.Data())
 }
 
 // beginTask stores the task that this run begins.
-func (s *settingUp) beginTask(task setupTask) error {
-	s.pending = task
-	return server.Write(pendingSetup, string(task)+"\n", osuser.User{}, 0o644) // the zero User is root
+func (s *setupRun) beginTask(task setupTask) error {
+	s.pendingTask = task
+	return server.Write(pendingTaskFile, string(task)+"\n", osuser.User{}, 0o644) // the zero User is root
 }
 
 // endTask stores that no task is pending.
-func (s *settingUp) endTask() error {
-	s.pending = ""
-	return os.RemoveAll(pendingSetup)
+func (s *setupRun) endTask() error {
+	s.pendingTask = ""
+	return os.RemoveAll(pendingTaskFile)
+}
+
+func (s *setupRun) prompt() server.Prompt { return server.Prompt{In: s.in, Out: s.out} }
+
+// runSteps runs steps in order, until one fails.
+func runSteps(ctx context.Context, steps ...setupWork) error {
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
