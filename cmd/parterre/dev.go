@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"strings"
@@ -22,16 +23,17 @@ import (
 
 // devConfig are the settings of `parterre dev`.
 type devConfig struct {
-	data                  string
-	nodes                 int
-	http, peer, admin     int
-	logStore, logLevel    string
-	drainTimeout, forming time.Duration // how long the nodes may take to stop, and to form a cluster
-	example               bool
+	data               string
+	nodes              int
+	http, peer, admin  int
+	logStore, logLevel string
+	drainTimeout       time.Duration
+	formingTimeout     time.Duration // how long the nodes may take to form a cluster
+	example            bool
 }
 
 func newDev(std cli.Streams) *cobra.Command {
-	c := devConfig{drainTimeout: 20 * time.Second, forming: time.Minute}
+	c := devConfig{drainTimeout: 20 * time.Second, formingTimeout: time.Minute}
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run three nodes on this machine until Ctrl-C; the data stays in a directory",
@@ -58,68 +60,88 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 	ctx, stop := signal.NotifyContext(ctx, hangups()...)
 	defer stop()
 
-	binary, err := os.Executable()
-	if err != nil {
-		return err
-	}
-
-	var printing sync.Mutex // keeps the lines of different nodes apart
-	cluster, err := nodes.Start(nodes.Options{
-		Binary: binary, Dir: c.data, Count: c.nodes,
-		FirstHTTP: c.http, FirstPeer: c.peer, FirstAdmin: c.admin,
-		Args: []string{"--log-store", c.logStore, "--log-level", c.logLevel, "--log-format", "text"},
-		Output: func(node, text string) {
-			printing.Lock()
-			defer printing.Unlock()
-			fmt.Fprintf(std.Err, "%s | %s\n", node, text)
-		},
-	})
+	cluster, err := c.startNodes(std.Err)
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
 
-	forming, cancel := context.WithTimeout(ctx, c.forming)
+	forming, cancel := context.WithTimeout(ctx, c.formingTimeout)
 	defer cancel()
-	forming, giveUp := context.WithCancelCause(forming)
-	// Stop waiting if a node exits, for example because its port is taken. guard.Process starts a goroutine whose panic
-	// ends the program, and its argument says why that must be so.
-	guard.Process("the command would wait for ever").Go(func() {
-		if n := firstExit(forming, cluster); n != nil {
-			giveUp(fmt.Errorf("%s ended: %w", n.Name, n.ExitErr()))
-		}
-	})
+	forming = untilNodeExits(forming, cluster)
 	if err := cluster.WaitReady(forming); err != nil {
 		if ctx.Err() != nil { // the user has stopped the command, which is no failure
 			return nil
 		}
 		return errors.Join(err, context.Cause(forming))
 	}
+	c.announce(forming, std.Out, cluster)
 
-	// The example comes first, since a user may paste a request as soon as the nodes are called ready.
+	if exited := firstExit(ctx, cluster); exited != nil {
+		return exitError(exited)
+	}
+	return c.drain(std.Out, cluster)
+}
+
+// startNodes starts the nodes as child processes, whose lines go to logs.
+func (c devConfig) startNodes(logs io.Writer) (*nodes.Cluster, error) {
+	binary, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+
+	var printing sync.Mutex // keeps the lines of different nodes apart
+	return nodes.Start(nodes.Options{
+		Binary: binary, Dir: c.data, Count: c.nodes,
+		FirstHTTP: c.http, FirstPeer: c.peer, FirstAdmin: c.admin,
+		Args: []string{"--log-store", c.logStore, "--log-level", c.logLevel, "--log-format", "text"},
+		Output: func(node, text string) {
+			printing.Lock()
+			defer printing.Unlock()
+			fmt.Fprintf(logs, "%s | %s\n", node, text)
+		},
+	})
+}
+
+// untilNodeExits returns a context that also ends when a node exits, for example because its port is taken.
+func untilNodeExits(parent context.Context, cluster *nodes.Cluster) context.Context {
+	ctx, cancel := context.WithCancelCause(parent)
+	guard.Process("the command would wait for ever").Go(func() {
+		if exited := firstExit(ctx, cluster); exited != nil {
+			cancel(exitError(exited))
+		}
+	})
+	return ctx
+}
+
+func exitError(n *nodes.Node) error { return fmt.Errorf("%s ended: %w", n.Name, n.ExitErr()) }
+
+// announce tells the user that the nodes are ready. It makes the event of --example first, since the user may paste a
+// request at once.
+func (c devConfig) announce(ctx context.Context, out io.Writer, cluster *nodes.Cluster) {
 	var example string
 	if c.example {
-		example = offerExample(forming, cluster.Endpoints()) + "\n"
+		example = offerExample(ctx, cluster.Endpoints()) + "\n"
 	}
-	fmt.Fprintf(std.Out, "%d nodes are ready: %s (Ctrl-C drains)\n", c.nodes, strings.Join(cluster.Endpoints(), " "))
-	fmt.Fprintln(std.Out, "Only this machine reaches them. All requests are allowed until you make an API key "+
+
+	fmt.Fprintf(out, "%d nodes are ready: %s (Ctrl-C drains)\n", c.nodes, strings.Join(cluster.Endpoints(), " "))
+	fmt.Fprintln(out, "Only this machine reaches them. All requests are allowed until you make an API key "+
 		"(parterre key make --help).")
-	fmt.Fprint(std.Out, example)
+	fmt.Fprint(out, example)
+}
 
-	ended := firstExit(ctx, cluster)
-	if ended != nil {
-		return fmt.Errorf("%s ended: %w", ended.Name, ended.ExitErr())
-	}
+// drain stops the nodes gracefully, until drainTimeout or a further signal ends the wait.
+func (c devConfig) drain(out io.Writer, cluster *nodes.Cluster) error {
+	fmt.Fprintln(out, "draining")
+	ctx, cancel := context.WithTimeout(context.Background(), c.drainTimeout)
+	defer cancel()
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
 
-	fmt.Fprintln(std.Out, "draining")
-	limited, cancelDrain := context.WithTimeout(context.Background(), c.drainTimeout)
-	defer cancelDrain()
-	draining, stopDrain := signal.NotifyContext(limited, syscall.SIGTERM, syscall.SIGINT)
-	defer stopDrain()
-	if err := cluster.Stop(draining); err != nil {
+	if err := cluster.Stop(ctx); err != nil {
 		return errors.Join(errors.New("the nodes did not drain cleanly"), err)
 	}
-	fmt.Fprintln(std.Out, "drained; the data stays in", c.data)
+	fmt.Fprintln(out, "drained; the data stays in", c.data)
 	return nil
 }
 
