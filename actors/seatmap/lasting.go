@@ -25,7 +25,7 @@ const (
 	limitOrders      lastingLimit = iota // the records of holds and orders, including tombstones
 	limitClaims                          // the records of places in areas, of rosters' places, and of cancelled tickets
 	limitTexts                           // the bytes in the arena
-	limitAreaTickets                     // the numbers that tickets of standing areas have used up
+	limitAreaTickets                     // the numbers that tickets of standing areas and moves have used up
 	limitFares
 	limitPriceLists
 	limitAllotments

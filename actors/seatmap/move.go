@@ -204,7 +204,7 @@ type chartMove struct {
 	addsSeats      bool            // the new chart has slots that are the heirs of no old slot
 	allottedClaims []allottedClaim // the new map's claims whose places were in an allotment
 
-	voidTickets voidTicketCache // since feature.FreshTickets
+	usedTickets usedTicketCache // since feature.FreshTickets
 }
 
 func newChartMove(from, to *Map, req *MoveRequest, now int64) *chartMove {

@@ -24,7 +24,7 @@ func (r *reseatedPlace) mapTickets(newTickets map[uint32]uint32) {
 // reseat records that an order gets newSlot in place of oldSlot.
 func (mv *chartMove) reseat(order carriedOrder, oldSlot, newSlot uint32) {
 	if mv.from.level >= feature.FreshTickets {
-		mv.avoidVoidTicket(order, newSlot)
+		mv.avoidUsedTicket(order, oldSlot, newSlot)
 	}
 
 	freed := mv.from.slotMove(oldSlot, StatusSold, StatusFree)
@@ -32,20 +32,24 @@ func (mv *chartMove) reseat(order carriedOrder, oldSlot, newSlot uint32) {
 	mv.replaceTickets(order, freed, sold)
 }
 
-// voidTicketCache has the void tickets of one order of the old map.
-type voidTicketCache struct {
+// usedTicketCache has the ticket numbers that one order of the old map has, or once had.
+type usedTicketCache struct {
 	order  *hold
-	isVoid map[uint32]bool // by ticket number
+	isUsed map[uint32]bool
 }
 
-// avoidVoidTicket gives a seat a new ticket number if the order that gets the seat has a void ticket with the present
-// number. A ticket's name is its order and its number, so the printout of a refunded ticket would open the door again.
-func (mv *chartMove) avoidVoidTicket(order carriedOrder, newSlot uint32) {
-	if mv.voidTickets.order != order.old {
-		mv.voidTickets = voidTicketCache{order: order.old, isVoid: mv.from.voidTickets(order.old)}
+// avoidUsedTicket gives newSlot a new ticket number if the order has used the present number before. A ticket's name is
+// its order and its number, so an earlier printout would open the door, also after its own ticket is refunded.
+func (mv *chartMove) avoidUsedTicket(order carriedOrder, oldSlot, newSlot uint32) {
+	ticket := mv.to.tickets[newSlot]
+	if ticket == mv.from.ticketOf(oldSlot) { // the request names the seat as its own replacement
+		return
 	}
 
-	if mv.voidTickets.isVoid[mv.to.tickets[newSlot]] {
+	if mv.usedTickets.order != order.old {
+		mv.usedTickets = usedTicketCache{order: order.old, isUsed: mv.from.usedTickets(order.old)}
+	}
+	if mv.usedTickets.isUsed[ticket] {
 		mv.to.tickets[newSlot] = mv.to.areaTicket(1) // the next number that no ticket has had
 	}
 }

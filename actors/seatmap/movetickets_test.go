@@ -60,6 +60,31 @@ func TestAMoveMakesNoVoidTicketValidAgain(t *testing.T) {
 	}
 }
 
+// The guest of the seat b gets another seat, and the order's other guest gets b. The first guest is then refunded.
+func TestAMoveGivesNoTicketTheNameOfAnotherInItsOrder(t *testing.T) {
+	const ticketOfB = 1
+	for name, q := range map[string]MoveRequest{
+		"a row is shifted":  {To: rowOf(t, "std", "a b c"), Places: []Swap{{"a", "b"}, {"b", "c"}}},
+		"seats are swapped": {To: rowOf(t, "std", "a b c"), Places: []Swap{{"a", "b"}, {"b", "a"}}},
+		"best available":    {To: rowOf(t, "std", "b c"), Places: []Swap{{"b", "c"}}, BestAvailable: true},
+	} {
+		v := movingWith(t, feature.FreshTickets, rowOf(t, "std", "a b c"))
+		order := v.sell(seats("a", "b"))
+		v.pause()
+		v.ok(moveTo(q))
+		v.check()
+
+		for _, place := range v.ok(Request{Op: OpGetOrder, ID: order}).Places {
+			if place.Label != "b" {
+				v.ok(Request{Op: OpCancel, ID: order, Tickets: []uint32{place.Ticket}})
+			}
+		}
+		if code := v.scan(order, ticketOfB); code != CodeTicketVoid {
+			t.Errorf("%s: the refunded guest's first ticket gets %v", name, code)
+		}
+	}
+}
+
 func TestAMoveRenewsATicketOnlyFromItsLevel(t *testing.T) {
 	for level, want := range map[uint8]Code{feature.FreshTickets - 1: CodeOK, feature.FreshTickets: CodeTicketVoid} {
 		v := movingWith(t, level, rowOf(t, "std", "a b"))

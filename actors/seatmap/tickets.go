@@ -49,15 +49,14 @@ func (m *Map) keepTickets(before *Map) {
 	m.areaTickets = nextNumber - uint32(m.plan.slots)
 }
 
-// voidTickets returns the numbers of the tickets that an order has lost, and has not got again.
-func (m *Map) voidTickets(order *hold) map[uint32]bool {
-	void := map[uint32]bool{}
+// usedTickets returns the numbers of the tickets that an order has, or once had.
+func (m *Map) usedTickets(order *hold) map[uint32]bool {
+	used := map[uint32]bool{}
+	m.eachTicket(order, func(_, ticket uint32) { used[ticket] = true })
 	for i := order.lastCancelled(); i != none; i = m.cancelled.at(i).before {
-		void[m.cancelled.at(i).ticket] = true
+		used[m.cancelled.at(i).ticket] = true
 	}
-
-	m.eachTicket(order, func(_, ticket uint32) { delete(void, ticket) })
-	return void
+	return used
 }
 
 // ticketsElement returns what the table adds to the state hash. fold and finish are the steps of the hash function
