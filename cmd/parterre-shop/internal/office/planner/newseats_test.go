@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -144,6 +145,32 @@ func TestAChangeRevivesNoCodeIfTheOrderGetsAndReturnsItsNewSeatAtTheLastMoment(t
 		t.Fatal("the change has not ended")
 	}
 	h.wantVoid(returned)
+}
+
+func TestAnOfflineScanFollowsATicketThatAChangeBringsBackToItsSeat(t *testing.T) {
+	h, ctx := newHouse(t), t.Context()
+	h.Sale.Core = h.core
+	o := h.sellAtTheDoor("A-1-1")
+	first := o.Places[0].Ticket
+	_, err := h.core.SetTicketMetadata(ctx, "gig", first, client.Metadata{record.FirstName: first})
+	h.must(err)
+	away := client.OrderChangeRequest{Replace: []client.Replacement{{Ticket: first, Seat: "A-1-3"}}}
+	moved, err := h.core.ChangeOrder(ctx, "gig", o.Order, away)
+	h.must(err)
+
+	h.begin(20, "A-1-3")
+	h.step(Decision{}, false, "paused")
+	h.step(h.chooses("A-1-3", "A-1-1"), true, "on_sale")
+
+	back, err := h.core.Order(ctx, "gig", o.Order)
+	h.must(err)
+	for _, scanned := range []string{first, moved.Places[0].Ticket} {
+		name, err := h.Sale.PresentName(ctx, "gig", scanned, nil)
+		h.must(err)
+		if name != back.Places[0].Ticket {
+			t.Errorf("a scan of %s counts for %q, want %s", scanned, name, back.Places[0].Ticket)
+		}
+	}
 }
 
 // inRowsOf100 moves the event to a hall with some rows, sells seats in it, and begins a change that renames all.

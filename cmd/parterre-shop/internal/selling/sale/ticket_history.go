@@ -61,6 +61,19 @@ func endOf(o *client.Order, ticket string, from int) int {
 	return -1
 }
 
+// oldestName walks back through o.Removed[:end], from a ticket's name to each name that it has replaced, and returns
+// the last one. isReused says that an earlier ticket of the order had that name, too.
+func oldestName(o *client.Order, ticket string, end int) (name string, isReused bool) {
+	for _, entry := range slices.Backward(o.Removed[:end]) {
+		if entry.ReplacedBy == ticket {
+			ticket = entry.Ticket
+		} else if entry.Ticket == ticket {
+			return ticket, true
+		}
+	}
+	return ticket, false
+}
+
 // followReplacements follows the ticket of o.Removed[i] through its changes of seats. It returns the ticket's last
 // name, and the index in o.Removed at which that name ended; -1 = the name is still valid.
 func followReplacements(o *client.Order, i int) (name string, end int) {
@@ -89,13 +102,11 @@ func validNameAfter(o *client.Order, i int) string {
 	if isNameReused {
 		return ""
 	}
-	return successorByNote(o, name)
+	return ticketWithFirstName(o, cmp.Or(o.TicketMetadata[name][record.FirstName], name))
 }
 
-// successorByNote returns the valid ticket of an order that has the same first name as an ended name, going by the
-// shop's notes. It returns "" if there is none.
-func successorByNote(o *client.Order, ended string) string {
-	first := cmp.Or(o.TicketMetadata[ended][record.FirstName], ended)
+// ticketWithFirstName returns the valid ticket of an order for which the shop has noted this first name, or "".
+func ticketWithFirstName(o *client.Order, first string) string {
 	for _, place := range o.Places {
 		if o.TicketMetadata[place.Ticket][record.FirstName] == first {
 			return place.Ticket
@@ -124,7 +135,9 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 		case entry.ReplacedBy != "":
 			ticket = entry.ReplacedBy
 		case entry.Why == WhyChanged:
-			return successorByNote(o, ticket), nil
+			// A move to another chart takes the note along to the new name, so the history may have to tell.
+			oldest, _ := oldestName(o, ticket, at)
+			return ticketWithFirstName(o, cmp.Or(o.TicketMetadata[ticket][record.FirstName], oldest)), nil
 		case isSplitOffAfterScan:
 			return s.PresentName(ctx, event, entry.Order+"-"+TicketNumber(ticket), scanned)
 		default:

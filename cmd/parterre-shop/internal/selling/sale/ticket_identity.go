@@ -49,14 +49,10 @@ func (g lineage) firstName(o *client.Order, ticket string, end int) string {
 		return noted
 	}
 
-	// There is no usable note, as after a move that another program has made. So walk back through the order's history,
-	// from each name to the one that it has replaced.
-	for _, entry := range slices.Backward(o.Removed[:end]) {
-		if entry.ReplacedBy == ticket {
-			ticket = entry.Ticket
-		} else if entry.Ticket == ticket { // an earlier ticket had this name, so ours began after it
-			return ticket
-		}
+	// There is no usable note, as after a move that another program has made.
+	ticket, isReused := oldestName(o, ticket, end)
+	if isReused { // so our ticket began in this order, after the earlier one
+		return ticket
 	}
 
 	// ticket is now the oldest name in this order. If it was split off from another order, its history goes on there.
