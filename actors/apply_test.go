@@ -210,7 +210,7 @@ func TestAnEntryMayTouchManyEvents(t *testing.T) {
 // The mailbox delivers a message that has a GetMessages method, and also each message inside it. So none of the actors'
 // messages may have that method.
 func TestTheMailboxUnpacksNoMessage(t *testing.T) {
-	for _, m := range []any{&batch{}, &freeze{}, &check{}, &publish{}} {
+	for _, m := range []any{&batch{}, &freezeRequest{}, &rehashRequest{}, &publishRequest{}} {
 		if _, apart := m.(actor.MessageBatch); apart {
 			t.Errorf("%T would be", m)
 		}

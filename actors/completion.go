@@ -9,19 +9,19 @@ import "sync/atomic"
 // completion counts the messages that were sent together and are not handled yet.
 type completion struct {
 	pending atomic.Int32
-	all     chan struct{} // gets one signal when pending reaches zero
+	done    chan struct{} // gets one signal when pending reaches zero
 	failed  chan struct{} // gets a signal when an actor has failed, and so may never complete its message
 }
 
 func newCompletion() *completion {
-	return &completion{all: make(chan struct{}, 1), failed: make(chan struct{}, 1)}
+	return &completion{done: make(chan struct{}, 1), failed: make(chan struct{}, 1)}
 }
 
 // pendingMessage is the part of a message for which the apply goroutine waits.
 type pendingMessage struct {
-	event     *Event
-	group     *completion // counts this message and those that were sent with it
-	completed atomic.Bool
+	event      *Event
+	completion *completion // counts this message and those that were sent with it
+	completed  atomic.Bool
 }
 
 // awaitable is a message that embeds a pendingMessage.
@@ -29,10 +29,10 @@ type awaitable interface{ message() *pendingMessage }
 
 func (m *pendingMessage) message() *pendingMessage { return m }
 
-// reset prepares the message to be sent to e's actor, and to be counted in group.
-func (m *pendingMessage) reset(e *Event, group *completion) {
+// reset prepares the message to be sent to e's actor, and to be counted in sentWith.
+func (m *pendingMessage) reset(e *Event, sentWith *completion) {
 	m.event = e
-	m.group = group
+	m.completion = sentWith
 	m.completed.Store(false)
 }
 
@@ -42,27 +42,27 @@ func (m *pendingMessage) complete() {
 	if m.completed.Swap(true) {
 		return
 	}
-	if m.group.pending.Add(-1) == 0 {
-		m.group.all <- struct{}{}
+	if m.completion.pending.Add(-1) == 0 {
+		m.completion.done <- struct{}{}
 	}
 }
 
 // noteFailure wakes the apply goroutine, which then completes the messages of failed actors.
-func (g *completion) noteFailure() {
+func (c *completion) noteFailure() {
 	select {
-	case g.failed <- struct{}{}:
+	case c.failed <- struct{}{}:
 	default:
 	}
 }
 
 // await returns once no actor can touch any of the messages again. A failed actor's mailbox is suspended for ever,
 // so its message counts as completed.
-func await[M awaitable](g *completion, messages []M) {
+func await[M awaitable](c *completion, messages []M) {
 	for {
 		select {
-		case <-g.all:
+		case <-c.done:
 			return
-		case <-g.failed:
+		case <-c.failed:
 			for _, m := range messages {
 				if pending := m.message(); pending.event.failed.Load() {
 					pending.complete()

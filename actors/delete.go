@@ -11,7 +11,7 @@ import (
 
 // deleteEvent deletes an event unless it is still in use. A repeated request succeeds while the name is remembered.
 func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err error) {
-	defer p.haltAtPanic(c.Event, &err)
+	defer p.haltOnPanic(c.Event, &err)
 
 	e := p.state.byKey[c.Event]
 	name, deleted := p.state.deleted.byName.Get(c.Event)
@@ -26,21 +26,20 @@ func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err 
 	case p.Level() < feature.ForgottenNames && p.state.deleted.byName.Len() >= p.limits.deletedNames:
 		result.Answer = overloaded("The partition has deleted too many events. Finish the upgrade to feature level 7.")
 		return result, nil
-	case p.entry.nowMillis-e.madeMillis < seatmap.KeyLifeMillis: // a retry of its creation would make it again
+	case p.entry.nowMillis-e.createdMillis < seatmap.KeyLifeMillis: // a retry of its creation would make it again
 		result.Answer = inUse("The event was made less than 24 hours ago.")
 		return result, nil
 	}
 
 	// The seat map decides whether the event is still in use.
-	var results [1]command.Result
-	// The zero ID says that no hold of a group is concerned.
-	if err := p.decideParts([]command.Command{*c}, results[:], seatmap.ID{}); err != nil {
+	result, err = p.decideInActor(*c)
+	if err != nil {
 		return result, err
 	}
-	if results[0].Answer.Code == seatmap.CodeOK {
+	if result.Answer.Code == seatmap.CodeOK {
 		p.forgetEvent(e)
 	}
-	return results[0], nil
+	return result, nil
 }
 
 // forgetEvent removes an event from the partition and stops its actor. Waiting readers get ErrGone.
@@ -51,7 +50,7 @@ func (p *Partition) forgetEvent(e *Event) {
 	p.registry.Unlock()
 	close(e.gone)
 
-	p.sum.replace(e.term, 0) // takes the event's element (term) out of the state hash
+	p.sum.remove(e.element)
 	p.rememberName(e)
 	p.state.groupOrders.forget(e)
 
@@ -90,7 +89,7 @@ func (p *Partition) deleteChart(name string) seatmap.Answer {
 	p.registry.Lock()
 	p.state.removeChart(stored)
 	p.registry.Unlock()
-	p.sum.replace(stored.term(), 0) // takes the chart out of the state hash
+	p.sum.remove(stored.element())
 	p.dropPlan(stored.Plan)
 	return seatmap.Answer{}
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 )
 
-// This file remembers the names of deleted events, each with its last revision. The names are replicated state. So each
-// has a term, which is its element of the state hash, and every change also updates that sum: sum.replace(old, new)
-// exchanges a term, where 0 stands for none.
+// This file remembers the names of deleted events, each with its last revision. The names are replicated state, so
+// every change also updates the state hash.
 
 // deletedName is all that a partition keeps of a deleted event.
 type deletedName struct {
@@ -28,9 +27,9 @@ func (n deletedName) isOlderThan(other deletedName) bool {
 	return cmp.Or(cmp.Compare(n.index, other.index), cmp.Compare(n.name, other.name)) < 0
 }
 
-// term returns the name's element of the state hash. An unknown index is left out, so that names from before
+// element returns the name's element of the state hash. An unknown index is left out, so that names from before
 // feature.ForgottenNames keep their hash.
-func (n deletedName) term() uint64 {
+func (n deletedName) element() uint64 {
 	withIndex := n.index != 0
 	return mix(deletedSeed, xxhash.Sum64(n.appendFields(nil, withIndex)))
 }
@@ -62,14 +61,14 @@ func (d *deletedNames) put(sum *stateSum, n deletedName) {
 	d.remove(sum, n.name)
 	d.byName.Set(n.name, n)
 	d.byAge.Set(n)
-	sum.replace(0, n.term())
+	sum.add(n.element())
 }
 
 func (d *deletedNames) remove(sum *stateSum, name string) (n deletedName, found bool) {
 	n, found = d.byName.Delete(name)
 	if found {
 		d.byAge.Delete(n)
-		sum.replace(n.term(), 0)
+		sum.remove(n.element())
 	}
 	return n, found
 }
@@ -92,14 +91,14 @@ func (d *deletedNames) keepNewest(sum *stateSum, limit int) {
 }
 
 func (d *deletedNames) raiseFirstRevision(sum *stateSum, to uint64) {
-	before := d.firstRevisionTerm()
+	before := d.firstRevisionElement()
 	d.firstRevision = max(d.firstRevision, to)
-	sum.replace(before, d.firstRevisionTerm())
+	sum.replace(before, d.firstRevisionElement())
 }
 
-// firstRevisionTerm returns what firstRevision adds to the state hash. That is 0 until a name is forgotten, so that the
-// hashes of earlier feature levels stay the same.
-func (d *deletedNames) firstRevisionTerm() uint64 {
+// firstRevisionElement returns what firstRevision adds to the state hash. That is 0 until a name is forgotten, so that
+// the hashes of earlier feature levels stay the same.
+func (d *deletedNames) firstRevisionElement() uint64 {
 	if d.firstRevision == 0 {
 		return 0
 	}
@@ -114,7 +113,7 @@ func encodeDeleted(out *recordWriter, names *btree.Map[string, deletedName], lev
 }
 
 // readDeleted reads the snapshot's record of the names of deleted events, if there is one.
-func (s *staged) readDeleted() error {
+func (s *stagedState) readDeleted() error {
 	s.state.deleted.raiseFirstRevision(&s.sum, s.header.FirstRevision)
 	if s.header.Deleted == 0 {
 		return nil

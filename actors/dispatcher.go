@@ -23,8 +23,8 @@ type dispatcher struct {
 var _ actor.Dispatcher = (*dispatcher)(nil)
 
 // Schedule implements actor.Dispatcher: run handles the messages in the mailbox.
-func (t *dispatcher) Schedule(run func()) {
-	if t.inline.CompareAndSwap(true, false) {
+func (d *dispatcher) Schedule(run func()) {
+	if d.inline.CompareAndSwap(true, false) {
 		run()
 		return
 	}
@@ -32,7 +32,7 @@ func (t *dispatcher) Schedule(run func()) {
 }
 
 // Throughput implements actor.Dispatcher: after so many messages in a row the actor's goroutine yields.
-func (t *dispatcher) Throughput() int { return mailboxThroughput }
+func (d *dispatcher) Throughput() int { return mailboxThroughput }
 
 // dispatch decides the batches on this goroutine or, if there are many commands and cores, on several goroutines.
 func (p *Partition) dispatch(batches []*batch, commands int) {

@@ -76,7 +76,7 @@ func TestAskingForAViewDoesNotRunTheActor(t *testing.T) {
 			<-release
 		}
 	}
-	r.publish(r.event("a")) // returns although the actor is blocked
+	r.requestView(r.event("a")) // returns although the actor is blocked
 	close(release)
 }
 
@@ -94,7 +94,7 @@ func TestALeftOverInlineMarkChangesNothing(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		r.publish(e)
+		r.requestView(e)
 		r.do(hold("a", n+1, fmt.Sprintf("A-%d", n+1)), seatmap.CodeOK)
 	}
 	readers.Wait()

@@ -13,10 +13,10 @@
 // # What an actor must not do
 //
 // An actor never calls Raft, another actor, or anything that waits. Requests never queue in its mailbox before the log
-// has them; a mailbox holds these messages only: batch (commands of a committed entry), freeze (copy-on-write state for
-// a snapshot), check (hash from scratch), publish (a view is wanted), and the few others of eventactor.go. Each message
-// is a pointer to a type of this package. No message type may have a method GetMessages, since proto.actor would take
-// it for a batch of several messages. The futures of proto.actor are not used.
+// has them; a mailbox holds these messages only: batch (commands of a committed entry), freezeRequest (copy-on-write
+// state for a snapshot), rehashRequest (hash from scratch), publishRequest (a view is wanted), and the few others of
+// messages.go. Each message is a pointer to a type of this package. No message type may have a method GetMessages,
+// since proto.actor would take it for a batch of several messages. The futures of proto.actor are not used.
 //
 // # Views
 //
@@ -34,7 +34,7 @@
 //
 // An event may have a general waiting room and named rooms (package waitroom), owned by the same actor. The first OpPut
 // creates a room, and OpDelete deletes it (roomrequests.go). A command that takes places is first checked against the
-// rooms (roomguards.go). With every entry, rooms see the log time and their stock (the counts of free, held and sold
+// rooms (roomadmission.go). With every entry, rooms see the log time and their stock (the counts of free, held and sold
 // places), so deadlines expire on time and a freed place is given out at once. Each room is part of the event's hash
 // and has its own record in snapshots. An event without a room pays only a nil check. Rooms change with every visitor,
 // so they have their own views ([Event.Rooms]), and the seat map is not encoded again for them.

@@ -26,35 +26,35 @@ type Event struct {
 	// venue changes only when the event is moved to another chart.
 	venue atomic.Pointer[venue]
 
-	// These are set at creation. Later only Partition.SetBack changes madeMillis. identity is computed again whenever
-	// madeMillis or the venue changes.
-	createKey   seatmap.Key // idempotency key of the command that created the event
-	fingerprint [32]byte    // of that command: see creationFingerprint
-	bornAt      uint64      // revision right after creation
-	madeMillis  int64       // log time; 0 = created before feature.BoxOffice
-	identity    uint64      // hash of these fields, the venue and the key
+	// These are set at creation. Later only Partition.SetBack changes createdMillis. identityHash is computed again
+	// whenever createdMillis or the venue changes.
+	createKey       seatmap.Key // idempotency key of the command that created the event
+	fingerprint     [32]byte    // of that command: see creationFingerprint
+	createdRevision uint64      // revision right after creation
+	createdMillis   int64       // log time; 0 = created before feature.BoxOffice
+	identityHash    uint64      // hash of these fields, the venue and the key
 
-	view     atomic.Pointer[View]
-	revision atomic.Uint64 // newest decided revision; the actor sets it before it completes a batch
-	wanted   atomic.Uint64 // the highest revision that a reader waits for
-	asked    atomic.Bool   // a message that asks the actor to publish a view is under way
-	looked   atomic.Bool   // the newest view was read
-	failed   atomic.Bool   // the actor panicked: its mailbox is suspended
+	view           atomic.Pointer[View]
+	revision       atomic.Uint64 // newest decided revision; the actor sets it before it completes a batch
+	wantedRevision atomic.Uint64 // the highest revision that a reader waits for
+	publishPending atomic.Bool   // a message that asks the actor to publish a view is under way
+	viewWasRead    atomic.Bool   // the newest view was read
+	failed         atomic.Bool   // the actor panicked: its mailbox is suspended
 
 	rooms        atomic.Pointer[RoomsView] // never nil
 	roomRevision atomic.Uint64             // like revision, for the rooms
 	entries      atomic.Uint64             // see Entries
 
-	publishing    publish       // the message that asks for a view; the same value is sent each time
-	viewEntry     scheduleEntry // in the schedule of views that are to be published later
-	roomViewEntry scheduleEntry // the same, for the view of the waiting rooms
-	dispatcher    dispatcher
+	publishMessage publishRequest // the message that asks for a view; the same value is sent each time
+	viewEntry      scheduleEntry  // in the schedule of views that are to be published later
+	roomViewEntry  scheduleEntry  // the same, for the view of the waiting rooms
+	dispatcher     dispatcher
 
 	// Owned by the goroutine that applies the log's entries.
-	touched       *batch // collects the event's commands until the next flush; nil = none yet
-	listed        bool   // listed in eventsWithRoom
+	openBatch     *batch // collects the event's commands until the next flush; nil = none yet
+	inRoomIndex   bool   // listed in eventsWithRoom
 	hash          uint64 // of the actor's state
-	term          uint64 // this event's element, a term of the sum that is the state hash; it is no Raft term
+	element       uint64 // the event's element of the state hash
 	deadlineEntry scheduleEntry
 }
 
@@ -91,9 +91,9 @@ func (e *Event) Latest() *View { return e.view.Load() }
 // View returns the newest published view, never nil. If the view is older than [ViewInterval] and the event has changed
 // since, View requests a newer view but does not wait for it. A view gets that old only while nobody reads it.
 func (e *Event) View() *View {
-	v, recent := e.look()
+	v, recent := e.readView()
 	if !recent {
-		e.partition.publish(e)
+		e.partition.requestView(e)
 	}
 	return v
 }
@@ -101,7 +101,7 @@ func (e *Event) View() *View {
 // Recent returns a view that is not older than [ViewInterval], if ctx and the event's actor allow, or else the newest
 // view.
 func (e *Event) Recent(ctx context.Context) *View {
-	v, recent := e.look()
+	v, recent := e.readView()
 	if recent {
 		return v
 	}
@@ -121,24 +121,24 @@ func (e *Event) Current() (v *View, ok bool) {
 	return v, e.isRecent(v)
 }
 
-// look marks the newest view as read, so that the next view follows soon.
-func (e *Event) look() (v *View, recent bool) {
+// readView marks the newest view as read, so that the next view follows soon.
+func (e *Event) readView() (v *View, recent bool) {
 	v = e.view.Load()
-	if !e.looked.Load() { // most readers need no write to memory that all of them share
-		e.looked.Store(true)
+	if !e.viewWasRead.Load() { // most readers need no write to memory that all of them share
+		e.viewWasRead.Store(true)
 	}
 	return v, e.isRecent(v)
 }
 
 // isRecent reports whether v is up to date, or younger than ViewInterval.
 func (e *Event) isRecent(v *View) bool {
-	return v.Revision() >= e.revision.Load() || e.partition.uptime()-v.shownAt < ViewInterval
+	return v.Revision() >= e.revision.Load() || e.partition.uptime()-v.publishedAt < ViewInterval
 }
 
-// interval returns the time between two views that no reader demands. It is longer for an event without readers,
+// publishInterval returns the time between two views that no reader demands. It is longer for an event without readers,
 // because views are not free: after publishing one, the actor must copy every page that it changes.
-func (e *Event) interval() time.Duration {
-	if e.looked.Load() {
+func (e *Event) publishInterval() time.Duration {
+	if e.viewWasRead.Load() {
 		return ViewInterval
 	}
 	return UnseenViewInterval
@@ -156,9 +156,9 @@ func (e *Event) ViewAt(ctx context.Context, revision uint64) (*View, error) {
 
 		// The wanted revision is stored before the revision is read. So either the actor sees it after its next batch,
 		// or this call sees the decided revision and asks for the view.
-		raise(&e.wanted, revision)
+		storeMax(&e.wantedRevision, revision)
 		if e.revision.Load() >= revision {
-			e.partition.publish(e)
+			e.partition.requestView(e)
 		}
 
 		var err error
@@ -214,36 +214,36 @@ func (e *Event) Fresh(ctx context.Context) (*View, error) {
 // Records returns the holds and orders as they are when the event's actor handles the request. They include everything
 // that was applied before the call. Errors as for ViewAt.
 func (e *Event) Records(ctx context.Context) (*seatmap.Records, error) {
-	l, err := e.askForList(ctx, false /* withView */)
+	request, err := e.requestRecords(ctx, false /* withView */)
 	if err != nil {
 		return nil, err
 	}
-	return l.records, nil
+	return request.records, nil
 }
 
 // RecordsAndView returns the holds and orders like Records, and the places at the same revision.
 func (e *Event) RecordsAndView(ctx context.Context) (*seatmap.Records, *seatmap.View, error) {
-	l, err := e.askForList(ctx, true /* withView */)
+	request, err := e.requestRecords(ctx, true /* withView */)
 	if err != nil {
 		return nil, nil, err
 	}
-	return l.records, l.view, nil
+	return request.records, request.view, nil
 }
 
-// askForList asks the event's actor for its holds and orders, and waits until the actor has put them into the message.
-// With withView, the actor adds a view of the same revision.
-func (e *Event) askForList(ctx context.Context, withView bool) (*list, error) {
+// requestRecords asks the event's actor for its holds and orders, and waits until the actor has put them into the
+// message. With withView, the actor adds a view of the same revision.
+func (e *Event) requestRecords(ctx context.Context, withView bool) (*recordsRequest, error) {
 	for {
-		l := &list{taken: make(chan struct{}), withView: withView}
-		e.partition.notify(e, l)
+		request := &recordsRequest{answered: make(chan struct{}), withView: withView}
+		e.partition.notify(e, request)
 		var err error
-		if e, err = e.await(ctx, l.taken); err != nil {
+		if e, err = e.await(ctx, request.answered); err != nil {
 			return nil, err
 		}
 
 		select {
-		case <-l.taken:
-			return l, nil
+		case <-request.answered:
+			return request, nil
 		default: // the event was restored meanwhile
 		}
 	}
@@ -266,8 +266,8 @@ func (e *Event) ShownUpTo(v *View) uint64 {
 	return max(applied, v.AppliedIndex)
 }
 
-// showView replaces the newest view and wakes all readers that wait for it. Only the actor calls it.
-func (e *Event) showView(v *View) {
+// publishView replaces the newest view and wakes all readers that wait for it. Only the actor calls it.
+func (e *Event) publishView(v *View) {
 	v.Picture = v.View // the deprecated name of the same field
 	v.renewed = make(chan struct{})
 
@@ -277,10 +277,10 @@ func (e *Event) showView(v *View) {
 	}
 }
 
-// publish asks e's actor for a view, unless a request is pending or the actor is stopping.
-func (p *Partition) publish(e *Event) {
-	if !e.asked.Swap(true) {
-		p.notify(e, &e.publishing)
+// requestView asks e's actor for a view, unless a request is pending or the actor is stopping.
+func (p *Partition) requestView(e *Event) {
+	if !e.publishPending.Swap(true) {
+		p.notify(e, &e.publishMessage)
 	}
 }
 
@@ -310,8 +310,8 @@ func (p *Partition) successor(e *Event) (*Event, error) {
 	return nil, ErrGone
 }
 
-// raise sets v to at least to.
-func raise(v *atomic.Uint64, to uint64) {
+// storeMax sets v to at least to.
+func storeMax(v *atomic.Uint64, to uint64) {
 	for {
 		old := v.Load()
 		if old >= to || v.CompareAndSwap(old, to) {

@@ -82,7 +82,7 @@ func (x *eventIndex) leaveVenue(e *Event) {
 	if x.eventsInChart[in.chart].Len() == 0 {
 		delete(x.eventsInChart, in.chart)
 	}
-	x.leavePlan(in.plan)
+	x.releasePlan(in.plan)
 }
 
 func (x *eventIndex) addChart(c *StoredChart) {
@@ -94,7 +94,7 @@ func (x *eventIndex) addChart(c *StoredChart) {
 func (x *eventIndex) removeChart(c *StoredChart) {
 	x.charts.Delete(c.Name)
 	x.bytes -= int64(len(c.Document))
-	x.leavePlan(c.Plan)
+	x.releasePlan(c.Plan)
 }
 
 // EventIn returns an event that uses a chart. Any goroutine may call it.

@@ -15,9 +15,8 @@ import (
 )
 
 // This file keeps the partition's table of group holds. A group hold is one hold over several events: each event has an
-// ordinary hold as its part, and this table records which parts belong together. The table is replicated state. So it
-// is written to snapshots, and each change also updates the state hash: a hold's term is its element of that sum, and
-// sum.replace(old, new) exchanges a term, where 0 stands for none.
+// ordinary hold as its part, and this table records which parts belong together. The table is replicated state, so it
+// is written to snapshots, and each change also updates the state hash.
 
 // groupHold links holds of several events that are paid, extended and released together. It is immutable: a change
 // replaces it, so that a snapshot can be written meanwhile.
@@ -74,7 +73,7 @@ func (g *groupHolds) full() bool {
 func (g *groupHolds) put(sum *stateSum, h *groupHold) {
 	old := g.byID[h.id]
 	if old != nil {
-		sum.replace(old.term(), 0)
+		sum.remove(old.element())
 		g.count(old, -1)
 		h.position = old.position
 		g.queue[h.position] = h
@@ -85,7 +84,7 @@ func (g *groupHolds) put(sum *stateSum, h *groupHold) {
 
 	g.byID[h.id] = h
 	g.byKey[h.key] = h
-	sum.replace(0, h.term())
+	sum.add(h.element())
 	g.count(h, 1)
 }
 
@@ -96,8 +95,8 @@ func (g *groupHolds) count(h *groupHold, n int) {
 	}
 }
 
-// advance ends expired holds and forgets holds that ended a day ago, a bounded number at a time.
-func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
+// expire ends expired holds and forgets holds that ended a day ago, a bounded number at a time.
+func (g *groupHolds) expire(sum *stateSum, nowMillis int64) {
 	for range forgetPerGroupCommand {
 		if len(g.queue) == 0 || g.queue[0].dueMillis() > nowMillis {
 			return
@@ -105,27 +104,35 @@ func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
 
 		h := g.queue[0]
 		if !h.ended {
-			g.put(sum, h.until(h.untilMillis, true /* ended */))
+			g.put(sum, h.endedAt(h.untilMillis))
 			continue
 		}
 
 		heap.Pop(&g.queue)
 		delete(g.byID, h.id)
 		delete(g.byKey, h.key)
-		sum.replace(h.term(), 0)
+		sum.remove(h.element())
 	}
 }
 
-// until returns a copy of the group hold with the given untilMillis and ended.
-func (h *groupHold) until(millis int64, ended bool) *groupHold {
+// openUntil returns a copy of the group hold that is open, and has the given deadline.
+func (h *groupHold) openUntil(deadlineMillis int64) *groupHold {
 	next := *h
-	next.untilMillis = millis
-	next.ended = ended
+	next.untilMillis = deadlineMillis
+	next.ended = false
 	return &next
 }
 
-// term returns the hold's term in the state sum.
-func (h *groupHold) term() uint64 {
+// endedAt returns a copy of the group hold that has ended, and is remembered for a day from the given time.
+func (h *groupHold) endedAt(millis int64) *groupHold {
+	next := *h
+	next.untilMillis = millis
+	next.ended = true
+	return &next
+}
+
+// element returns the hold's element of the state hash.
+func (h *groupHold) element() uint64 {
 	fields := h.appendFields(make([]byte, 0, 512))
 	return mix(groupHoldSeed, xxhash.Sum64(fields))
 }
@@ -189,7 +196,7 @@ func (r *recordReader) groupHold() *groupHold {
 }
 
 // readGroupHolds reads the snapshot's record of the group holds, if there is one.
-func (s *staged) readGroupHolds() error {
+func (s *stagedState) readGroupHolds() error {
 	if s.header.GroupHolds == 0 {
 		return nil
 	}

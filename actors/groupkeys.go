@@ -14,8 +14,7 @@ import (
 // This file remembers the idempotency keys of payments for groups of events. Such a key is spent once it has bought, or
 // has got a refusal after which the shop refunds the money. A retry with a spent key must never buy.
 //
-// The keys are replicated state. So they are written to snapshots, and each change also updates the state hash: a key's
-// term is its element of that sum, and sum.replace(old, new) exchanges a term, where 0 stands for none.
+// The keys are replicated state, so they are written to snapshots, and each change also updates the state hash.
 
 // spentKey records a spent key, and the answer that spent it.
 type spentKey struct {
@@ -32,8 +31,8 @@ func keyInGroup(key seatmap.Key, group string) seatmap.Key {
 	return seatmap.Key(sum[:len(key)])
 }
 
-// term returns the key's term in the state sum.
-func (k *spentKey) term() uint64 {
+// element returns the key's element of the state hash.
+func (k *spentKey) element() uint64 {
 	return mix(spentKeySeed, xxhash.Sum64(k.appendFields(make([]byte, 0, 64))))
 }
 
@@ -70,11 +69,11 @@ func (s *spentKeys) find(key seatmap.Key) *spentKey {
 
 func (s *spentKeys) add(sum *stateSum, k spentKey) {
 	s.numbers[k.key] = s.queue.Push(k)
-	sum.replace(0, k.term())
+	sum.add(k.element())
 }
 
-// advance forgets the keys that are a day old at nowMillis. One call forgets at most forgetPerGroupCommand keys.
-func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
+// expire forgets the keys that are a day old at nowMillis. One call forgets at most forgetPerGroupCommand keys.
+func (s *spentKeys) expire(sum *stateSum, nowMillis int64) {
 	for range min(s.count(), forgetPerGroupCommand) {
 		oldest := s.queue.At(s.queue.Head)
 		if nowMillis-oldest.atMillis < seatmap.KeyLifeMillis {
@@ -82,7 +81,7 @@ func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
 		}
 
 		delete(s.numbers, oldest.key)
-		sum.replace(oldest.term(), 0)
+		sum.remove(oldest.element())
 		s.queue.Pop()
 	}
 }
@@ -92,9 +91,9 @@ func (s *spentKeys) advance(sum *stateSum, nowMillis int64) {
 func (s *spentKeys) setTimeBack(sum *stateSum, toMillis int64) {
 	for number := s.queue.Head; number < s.queue.Tail; number++ {
 		k := s.queue.Edit(number)
-		before := k.term()
+		before := k.element()
 		k.atMillis = min(k.atMillis, toMillis)
-		sum.replace(before, k.term())
+		sum.replace(before, k.element())
 	}
 }
 
@@ -111,7 +110,7 @@ func (s *spentKeys) all(yield func(*spentKey) bool) {
 func (s *spentKeys) freeze() spentKeys { return spentKeys{queue: s.queue.Share()} }
 
 // readSpentKeys reads the snapshot's record of the spent keys, if there is one.
-func (s *staged) readSpentKeys() error {
+func (s *stagedState) readSpentKeys() error {
 	if s.header.SpentKeys == 0 {
 		return nil
 	}

@@ -102,11 +102,11 @@ func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string
 // eventsWithOrders returns the sorted keys of the group's events that have an order of the hold. It changes nothing,
 // and its result is the same on all replicas.
 func (p *Partition) eventsWithOrders(group string, hold seatmap.ID) (events []string, err error) {
-	var questions []*findOrder
+	var questions []*findOrderRequest
 	for _, key := range p.state.groupOrders.candidates(group, hold) {
 		if e := p.state.byKey[key]; e != nil && isInGroup(key, group) {
-			question := &findOrder{id: partID(hold, key)}
-			question.reset(e, p.entry.group)
+			question := &findOrderRequest{id: partID(hold, key)}
+			question.reset(e, p.entry.completion)
 			questions = append(questions, question)
 		}
 	}

@@ -8,75 +8,73 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// This file keeps the rule for payments in confirmations for a group of events. A shop gives the money back after a
-// final refusal. So an idempotency key that has got such a refusal must never buy, and a key that has bought must never
-// get one. Either answer spends the key.
+// This file keeps the rule for payments, which are the confirmations for a group of events. A shop gives the money back
+// after a final refusal. So an idempotency key that has got such a refusal must never buy, and a key that has bought
+// must never get one. Either answer spends the key.
 //
 // The events remember the answers, and the partition remembers that a key is spent. Both forget after a day, but not at
-// the same moment, while orders stay. So a confirmation looks for its orders before it is refused (readOrders). It
-// knows them by its key, or by its reference, which is the shop's own name for the payment.
+// the same moment, while orders stay. So a payment looks for its orders before it is refused. It knows them by its key,
+// or by its reference, which is the shop's own name for the payment.
 //
-// A groupStep (group.go) is one command while it is decided. s.parts has a command for each event. s.results has their
-// answers in the trial, in which nothing changes. A fingerprint is the hash of a request's content, and tells a retry
-// from another request with the same key. Joint holds were made one by one, and are paid together.
-//
-// decidePayment looks the key up, calls decide in group.go, and records the key afterwards. decide calls back into this
-// file at four points, in this order:
-//
-//  1. confirmForgotten answers in place of the trial if the partition does not know the hold.
-//  2. paidBefore answers after the trial if the payment has orders already.
-//  3. answerSpent answers if the key is spent, unless the events repeat a valid answer (repeatsValidAnswer).
-//  4. refuseTotal answers if the parts do not cost what the caller expects.
+// decidePayment wraps groupDecision.decide (group.go), which tries the command in each event without changing anything.
+// After that trial it calls answerIfPaid, and for a spent key answerSpentKey. For a hold that the partition does not
+// know, it calls confirmForgotten in place of the trial.
 
 // decidePayment decides a confirmation whose key the caller chose, and records the key if the answer spends it. If the
 // table of spent keys has no room, it answers "overloaded" in place of a final refusal that it could not remember.
-func (s *groupStep) decidePayment() (command.Result, error) {
-	keys := &s.p.state.spentKeys
-	limit := s.p.limits.spentKeys
+func (g *groupDecision) decidePayment() (command.Result, error) {
+	keys := &g.partition.state.spentKeys
+	limit := g.partition.limits.spentKeys
 
-	// A key that is spent already needs no new record, and s.spent keeps decide from selling. Any other key needs room.
-	// It is stored under one or two names (grouproutes.go), of which the last is its name in requests for the group.
-	names := s.namesOfKey()
-	s.spent = keys.find(names[len(names)-1])
-	if s.spent != nil {
-		return s.decide()
+	names := g.namesOfKey()
+	nameOnGroupRoute := names[len(names)-1]
+	g.spent = keys.find(nameOnGroupRoute)
+	if g.spent != nil { // the key needs no new record, and decide sells nothing to it
+		return g.decide()
 	}
 	if keys.count()+len(names) > limit {
 		return tooManyPayments(), nil
 	}
 
-	// Decide, and go on only if the answer spends the key.
-	result, err := s.decide()
+	result, err := g.decide()
 	if err != nil {
 		return result, err
 	}
-	answer := &result.Answer
-	if !s.c.Request.SpendsKey(answer.Code) {
+	if !g.cmd.Request.SpendsKey(result.Answer.Code) {
 		return result, nil
 	}
 
-	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
-	// The partition did not know the key, so a mismatch means that another request has used it in an event. That
-	// request's fingerprint is unknown, and the event's refusal names the answer that it got.
-	if answer.Code == seatmap.CodeIdempotencyMismatch {
-		spent.fingerprint = 0
-		spent.code = firstAnswer(answer)
-	}
-
-	// Record the key. A new purchase (Created) is always recorded. All other answers may fill only a quarter of the
-	// table, so that they leave room for purchases.
-	switch {
-	case answer.Created || keys.count() < limit/4:
-		for _, name := range names {
-			spent.key = name
-			if keys.find(name) == nil {
-				keys.add(&s.p.sum, spent)
-			}
-		}
-	case spent.code != seatmap.CodeOK: // a refusal that cannot be remembered
+	// A new purchase is always recorded. All other answers may fill only a quarter of the table, so that they leave
+	// room for purchases.
+	spent := g.spentBy(&result.Answer)
+	isNewPurchase := result.Answer.Created
+	if isNewPurchase || keys.count() < limit/4 {
+		g.recordSpent(spent, names)
+	} else if spent.code != seatmap.CodeOK { // a refusal that cannot be remembered
 		return tooManyPayments(), nil
 	}
 	return result, nil
+}
+
+// spentBy returns the record of a key that an answer has spent, and that the partition did not know before.
+func (g *groupDecision) spentBy(answer *seatmap.Answer) spentKey {
+	nowMillis := g.partition.entry.nowMillis
+	if answer.Code == seatmap.CodeIdempotencyMismatch {
+		// Another request has used the key in an event. Its fingerprint is unknown.
+		return spentKey{atMillis: nowMillis, code: firstCodeOfKey(answer)}
+	}
+	return spentKey{fingerprint: g.cmd.Request.Fingerprint, atMillis: nowMillis, code: answer.Code}
+}
+
+// recordSpent stores the record of a key under each of its names that has none yet.
+func (g *groupDecision) recordSpent(spent spentKey, names []seatmap.Key) {
+	keys := &g.partition.state.spentKeys
+	for _, name := range names {
+		if keys.find(name) == nil {
+			spent.key = name
+			keys.add(&g.partition.sum, spent)
+		}
+	}
 }
 
 func tooManyPayments() command.Result {
@@ -84,8 +82,9 @@ func tooManyPayments() command.Result {
 	return command.Result{Answer: overloaded(reason)}
 }
 
-// firstAnswer returns the code that the key got first. A refusal with CodeIdempotencyMismatch names it in its Labels.
-func firstAnswer(mismatch *seatmap.Answer) seatmap.Code {
+// firstCodeOfKey returns the code that the key got first. A refusal with CodeIdempotencyMismatch names it in its
+// Labels.
+func firstCodeOfKey(mismatch *seatmap.Answer) seatmap.Code {
 	for code := range seatmap.Code(seatmap.Codes) {
 		if slices.Contains(mismatch.Labels, code.String()) {
 			return code
@@ -96,147 +95,172 @@ func firstAnswer(mismatch *seatmap.Answer) seatmap.Code {
 
 // repeatsValidAnswer reports whether the trial of a spent key has found this request's first answer, and that answer
 // still holds. A refusal does not hold once the key has orders.
-func (s *groupStep) repeatsValidAnswer() bool {
-	if part := s.refusing(); part >= 0 {
-		return s.results[part].Answer.Replayed && s.spent.code != seatmap.CodeOK
+func (g *groupDecision) repeatsValidAnswer() bool {
+	if part := g.refusedPart(); part >= 0 {
+		return g.results[part].Answer.Replayed && g.spent.code != seatmap.CodeOK
 	}
-	return s.repeated()
+	return allReplayed(g.results)
 }
 
-// answerSpent answers a confirmation whose key is spent, if the events have no answer to repeat. It sells nothing. The
-// answer is the payment's orders, or else the refusal that this same request has got, or else CodeIdempotencyMismatch.
-func (s *groupStep) answerSpent() (command.Result, error) {
-	bought := s.spent.code == seatmap.CodeOK
-	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
+// answerSpentKey answers a confirmation whose key is spent, if the events have no answer to repeat. It sells nothing.
+// The answer is the payment's orders, or else the refusal that this same request has got, or else
+// CodeIdempotencyMismatch.
+func (g *groupDecision) answerSpentKey() (command.Result, error) {
+	bought := g.spent.code == seatmap.CodeOK
+	sameRequest := g.spent.fingerprint == g.cmd.Request.Fingerprint
 
-	// If the key has bought, only the same request gets the orders. If it was refused, there may still be orders with
-	// the request's reference.
-	if (bought && sameRequest) || (!bought && s.c.Request.Reference != "") {
-		result, found, err := s.readOrders(bought)
+	var orders command.Result
+	var found bool
+	var err error
+	switch {
+	case bought && sameRequest: // another request with the key does not get its orders
+		orders, found, err = g.answerWithOrders(anyOrder)
+	case !bought && g.cmd.Request.Reference != "": // the payment may have bought under another key
+		orders, found, err = g.answerWithOrders(withSameReference)
+	}
+	if err != nil {
+		return command.Result{}, err
+	}
+
+	switch {
+	case found:
+		return orders, nil
+	case sameRequest && !bought:
+		return command.Result{Answer: seatmap.Answer{Code: g.spent.code, Replayed: true}}, nil
+	}
+	return command.Result{Answer: keyReused(g.spent.code)}, nil
+}
+
+// answerIfPaid keeps a payment that has bought from being refused, as the trial may do if an event has forgotten the
+// key. If paid is true, result is the answer: the orders, or else CodeIdempotencyMismatch, after which no shop refunds.
+// If paid is false, the answers of the trial stand.
+func (g *groupDecision) answerIfPaid() (result command.Result, paid bool, err error) {
+	bought := slices.ContainsFunc(g.results, showsPurchase)
+	answeredBefore := slices.ContainsFunc(g.results, func(r command.Result) bool { return r.Answer.Replayed })
+
+	if g.refusedPart() < 0 {
+		isPlainRetry := allReplayed(g.results)
+		isNewPurchase := !bought && g.checkPartsAgree().Code == seatmap.CodeOK
+		if isPlainRetry || isNewPurchase {
+			return command.Result{}, false, nil
+		}
+	}
+
+	// If no event has sold under this key, only the reference can lead to orders.
+	if !bought {
+		if answeredBefore && g.cmd.Request.Reference == "" {
+			return command.Result{}, false, nil
+		}
+		return g.answerWithOrders(withSameReference)
+	}
+
+	// The key has bought. Only the request that did so gets the orders.
+	if answeredBefore {
+		orders, found, err := g.answerWithOrders(anyOrder)
 		if err != nil {
-			return result, err
+			return command.Result{}, false, err
 		}
 		if found {
-			return result, nil
+			return orders, true, nil
 		}
 	}
-
-	if sameRequest && !bought {
-		return command.Result{Answer: seatmap.Answer{Code: s.spent.code, Replayed: true}}, nil
-	}
-	return command.Result{Answer: keyWasUsed(s.spent.code)}, nil
+	g.renewEndedHold()
+	return command.Result{Answer: g.keyReusedAfterSuccess()}, true, nil
 }
 
-// paidBefore runs after the trial, and keeps a payment that has bought from being refused. The trial may refuse it if
-// an event has forgotten the key, for example. If paid is true, result is the answer: the orders, or else
-// CodeIdempotencyMismatch, after which no shop refunds. Otherwise decide goes on. It also does for a plain retry, in
-// which all events repeat their orders.
-func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
-	// Collect what the events know about the key.
-	bought := false      // an event has sold under this key, to this request or to another
-	sameRequest := false // an event has answered this very request before, with an order or a refusal
-	for i := range s.results {
-		a := &s.results[i].Answer
-		repeatsOrder := a.Replayed && a.Code == seatmap.CodeOK
-		boughtForOther := a.Code == seatmap.CodeIdempotencyMismatch && slices.Contains(a.Labels, seatmap.CodeOK.String())
-		sameRequest = sameRequest || a.Replayed
-		bought = bought || repeatsOrder || boughtForOther
+// showsPurchase reports whether an event's answer shows that it has sold under the key, to this request or to another.
+func showsPurchase(r command.Result) bool {
+	if r.Answer.Code == seatmap.CodeIdempotencyMismatch {
+		return slices.Contains(r.Answer.Labels, seatmap.CodeOK.String())
 	}
-
-	// Choose whether to look for the orders.
-	passed := s.refusing() < 0 // no part was refused in the trial
-	switch {
-	case passed && (s.repeated() || (!bought && s.disagreement().Code == seatmap.CodeOK)):
-		return result, false, nil // a plain retry, or a new purchase
-	case bought && !sameRequest:
-		// Another request has bought with the key. This request does not get its orders, and is refused below.
-
-	// Look for the orders, unless this request repeats a refusal and has no reference by which to find any.
-	case bought || !sameRequest || s.c.Request.Reference != "":
-		result, paid, err = s.readOrders(bought)
-		if err != nil {
-			return result, false, err
-		}
-		if paid {
-			return result, true, nil
-		}
-	}
-
-	// No orders answer the request. If the key has bought all the same, the refusal must be one that causes no refund.
-	if !bought {
-		return command.Result{}, false, nil
-	}
-	s.keepKnown()
-	return command.Result{Answer: s.keyHasSucceeded()}, true, nil
+	return r.Answer.Code == seatmap.CodeOK && r.Answer.Replayed
 }
 
-// readOrders looks for the orders that the parts have become, and answers with them. An order counts if it has the
-// request's reference. The caller sets anyReference if the key is known to have bought: then every order counts.
+// orderFilter says which orders count as a payment's own.
+type orderFilter int
+
+const (
+	withSameReference orderFilter = iota // the orders that have the request's reference
+	anyOrder                             // all orders, since the request's key is known to have bought
+)
+
+// answerWithOrders looks for the orders that the parts have become, and answers with them.
 //
 // For a group's hold one order is enough, since cancelled events may have left the hold. Joint holds must all be
 // orders. If only some are, and the trial's refusal would cause a refund, the answer is CodeIdempotencyMismatch, after
 // which no shop refunds.
-func (s *groupStep) readOrders(anyReference bool) (result command.Result, found bool, err error) {
-	// Ask each event for the order that has the ID of its part.
-	reads := make([]command.Command, len(s.parts))
-	results := make([]command.Result, len(s.parts))
-	for i := range s.parts {
-		reads[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
-		reads[i].Request = seatmap.Request{
-			Op: seatmap.OpGetOrder, ID: s.parts[i].Request.ID, Account: s.c.Request.Account, Group: seatmap.GroupDo,
-		}
-	}
-	// The zero ID says that these reads concern no hold of a group.
-	if err := s.p.decideParts(reads, results, seatmap.ID{}); err != nil {
+func (g *groupDecision) answerWithOrders(filter orderFilter) (result command.Result, found bool, err error) {
+	reads, orders, err := g.readOrders(filter)
+	if err != nil {
 		return result, false, err
 	}
-
-	// Collect the orders that count. They are put into a second groupStep only so that its method answer can join them.
-	orders := groupStep{c: s.c, hold: &groupHold{id: s.c.Request.ID}}
-	for i := range results {
-		if a := &results[i].Answer; a.Code == seatmap.CodeOK && (anyReference || a.Reference == s.c.Request.Reference) {
-			a.Replayed = anyReference // the answer is a repetition only if this key has bought the order
-			orders.parts = append(orders.parts, reads[i])
-			orders.results = append(orders.results, results[i])
-		}
-	}
-
-	if len(orders.parts) == 0 {
+	if len(orders) == 0 {
 		return result, false, nil
 	}
-	// If only some joint holds are orders, the mismatch counts as found only where it prevents a refund.
-	if s.joint() && len(orders.parts) < len(s.parts) {
-		return command.Result{Answer: s.keyHasSucceeded()}, s.wouldRefundReference(), nil
+	if g.isJoint() && len(orders) < len(g.parts) {
+		return command.Result{Answer: g.keyReusedAfterSuccess()}, g.wouldRefundReference(), nil
 	}
-	s.keepKnown() // the partition remembers an ended hold for another day, so that a retry finds it
-	return orders.answer(), true, nil
+
+	g.renewEndedHold()
+	result = joinResults(reads, orders)
+	if !g.isJoint() {
+		result.Answer.ID = g.cmd.Request.ID
+	}
+	return result, true, nil
+}
+
+// readOrders asks each event for the order that has the id of its part. It returns the orders that pass the filter,
+// and the command that has read each of them.
+func (g *groupDecision) readOrders(filter orderFilter) (reads []command.Command, orders []command.Result, err error) {
+	q := &g.cmd.Request
+	questions := make([]command.Command, len(g.parts))
+	for i := range g.parts {
+		questions[i] = command.Command{Kind: command.KindEvent, Event: g.parts[i].Event}
+		questions[i].Request = seatmap.Request{
+			Op: seatmap.OpGetOrder, ID: g.parts[i].Request.ID, Account: q.Account, Group: seatmap.GroupDo,
+		}
+	}
+	results, err := g.partition.decideParts(questions)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	for i := range results {
+		answer := &results[i].Answer
+		if answer.Code == seatmap.CodeOK && (filter == anyOrder || answer.Reference == q.Reference) {
+			answer.Replayed = filter == anyOrder // the answer is a repetition only if this key has bought the order
+			reads = append(reads, questions[i])
+			orders = append(orders, results[i])
+		}
+	}
+	return reads, orders, nil
 }
 
 // wouldRefundReference reports whether the request has a reference, and the trial's refusal would make the shop refund
 // it.
-func (s *groupStep) wouldRefundReference() bool {
-	q := &s.c.Request
-	part := s.refusing()
-	return s.p.Level() >= feature.FinalPayments && q.Reference != "" && part >= 0 &&
-		q.IsRefundedAfter(s.results[part].Answer.Code)
+func (g *groupDecision) wouldRefundReference() bool {
+	q := &g.cmd.Request
+	part := g.refusedPart()
+	return g.partition.Level() >= feature.FinalPayments && q.Reference != "" && part >= 0 &&
+		q.IsRefundedAfter(g.results[part].Answer.Code)
 }
 
 // confirmForgotten answers the confirmation of a group's hold that the partition does not know. It forgets a hold after
 // a day, but the events keep its orders.
-func (s *groupStep) confirmForgotten() (command.Result, error) {
-	// Without the hold, its events are unknown. So each event that may have an order gets a part, for readOrders.
-	events, err := s.eventsToAsk()
+func (g *groupDecision) confirmForgotten() (command.Result, error) {
+	// Without the hold, its events are unknown. So each event that may have an order gets a part.
+	events, err := g.eventsToAsk()
 	if err != nil {
 		return command.Result{}, err
 	}
 	for _, event := range events {
-		s.add(event, command.Command{}, s.c.Request.ID)
+		g.addPart(event, command.Command{}, g.cmd.Request.ID)
 	}
 
-	if s.spent != nil {
-		return s.answerSpent()
+	if g.spent != nil {
+		return g.answerSpentKey()
 	}
-	result, found, err := s.readOrders(false /* anyReference */)
+	result, found, err := g.answerWithOrders(withSameReference)
 	if err != nil {
 		return command.Result{}, err
 	}
@@ -249,13 +273,13 @@ func (s *groupStep) confirmForgotten() (command.Result, error) {
 // eventsToAsk returns the sorted keys of the events that may have orders of a forgotten hold. Below feature.GroupOrders
 // it returns all events of the group, as older versions do. Asking an event also expires its due holds, so all replicas
 // must ask the same events.
-func (s *groupStep) eventsToAsk() (events []string, err error) {
-	group := s.c.Event
-	if s.p.Level() >= feature.GroupOrders {
-		return s.p.eventsWithOrders(group, s.c.Request.ID)
+func (g *groupDecision) eventsToAsk() (events []string, err error) {
+	group := g.cmd.Event
+	if g.partition.Level() >= feature.GroupOrders {
+		return g.partition.eventsWithOrders(group, g.cmd.Request.ID)
 	}
 
-	s.p.state.events.Ascend(group+":", func(key string, _ *Event) bool {
+	g.partition.state.events.Ascend(group+":", func(key string, _ *Event) bool {
 		if !isInGroup(key, group) {
 			return false
 		}
@@ -263,20 +287,4 @@ func (s *groupStep) eventsToAsk() (events []string, err error) {
 		return true
 	})
 	return events, nil
-}
-
-// refuseTotal refuses a command whose parts do not add up to the expected total. It sends the total of all parts to the
-// first event alone, which refuses it, and so remembers the refusal for a retry.
-func (s *groupStep) refuseTotal() (command.Result, error) {
-	s.keepKnown()
-
-	box := *s.parts[0].Request.BoxOffice // the entry's command must not change
-	box.GroupTotal = seatmap.AmountOf(s.total())
-	s.parts = s.parts[:1]
-	s.parts[0].Request.BoxOffice = &box
-
-	if err := s.take(seatmap.GroupDo); err != nil {
-		return command.Result{}, err
-	}
-	return s.results[0], nil
 }

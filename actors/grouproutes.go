@@ -16,45 +16,44 @@ import (
 
 // namesOfKey returns the names under which the partition remembers the command's key: the name for the events' route,
 // if any, and then that for the group's route. Names are forgotten in this order.
-func (s *groupStep) namesOfKey() (names []seatmap.Key) {
-	if key := s.c.Request.EventKey(); key != (seatmap.Key{}) {
-		names = append(names, keyInGroup(key, s.c.Event))
+func (g *groupDecision) namesOfKey() (names []seatmap.Key) {
+	if key := g.cmd.Request.EventKey(); key != (seatmap.Key{}) {
+		names = append(names, keyInGroup(key, g.cmd.Event))
 	}
-	return append(names, keyInGroup(s.c.Request.Key, s.c.Event))
+	return append(names, keyInGroup(g.cmd.Request.Key, g.cmd.Event))
 }
 
-// recallInEvents asks the parts' events what the key has got on their own routes. If an event gave it a final refusal,
-// it sets s.spent, so that the key buys nothing. If an event sold to it, it sets s.boughtInEvent: the key may still
-// buy, but must not get a refusal that causes a refund.
-func (s *groupStep) recallInEvents() error {
-	key := s.c.Request.EventKey()
-	if s.spent != nil || key == (seatmap.Key{}) {
+// recallKeyFromEvents asks the parts' events what the key has got on their own routes. If an event gave it a final
+// refusal, it sets g.spent, so that the key buys nothing. If an event sold to it, it sets g.boughtInEvent: the key may
+// still buy, but must not get a refusal that causes a refund.
+func (g *groupDecision) recallKeyFromEvents() error {
+	key := g.cmd.Request.EventKey()
+	if g.spent != nil || key == (seatmap.Key{}) {
 		return nil
 	}
 
-	// With GroupRecall, a confirmation buys nothing: it only asks what the event remembers of the key. The zero ID says
-	// that no hold of a group is concerned.
-	questions := make([]command.Command, len(s.parts))
-	results := make([]command.Result, len(s.parts))
-	for i := range s.parts {
-		questions[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
+	// With GroupRecall, a confirmation buys nothing: it only asks what the event remembers of the key.
+	questions := make([]command.Command, len(g.parts))
+	for i := range g.parts {
+		questions[i] = command.Command{Kind: command.KindEvent, Event: g.parts[i].Event}
 		questions[i].Request = seatmap.Request{Op: seatmap.OpConfirm, Key: key, Group: seatmap.GroupRecall}
 	}
-	if err := s.p.decideParts(questions, results, seatmap.ID{}); err != nil {
+	results, err := g.partition.decideParts(questions)
+	if err != nil {
 		return err
 	}
 
 	for i := range results {
 		if a := &results[i].Answer; a.Code == seatmap.CodeOK {
-			s.boughtInEvent = true
+			g.boughtInEvent = true
 		} else if a.Replayed { // the event remembers a final refusal
-			s.spent = &spentKey{code: a.Code}
+			g.spent = &spentKey{code: a.Code}
 		}
 	}
 	// If one event has refused the key and another has sold to it, the key buys no more, but must not be refunded
 	// either. So it is marked like a key that has bought: spent, with CodeOK.
-	if s.spent != nil && s.boughtInEvent {
-		s.spent.code = seatmap.CodeOK
+	if g.spent != nil && g.boughtInEvent {
+		g.spent.code = seatmap.CodeOK
 	}
 	return nil
 }
@@ -90,11 +89,5 @@ func (p *Partition) decideAfterGroup(c *command.Command) (command.Result, error)
 	box := *informed.Request.WithBoxOffice()
 	box.GroupAnswer = new(p.spentInGroup(c).code)
 	informed.Request.BoxOffice = &box
-
-	results := make([]command.Result, 1)
-	// The zero ID says that no hold of a group is concerned.
-	if err := p.decideParts([]command.Command{informed}, results, seatmap.ID{}); err != nil {
-		return command.Result{}, err
-	}
-	return results[0], nil
+	return p.decideInActor(informed)
 }

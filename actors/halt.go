@@ -18,7 +18,7 @@ func (p *Partition) Halt(reason error) {
 		if reason == nil {
 			reason = errors.New("no reason given")
 		}
-		p.reason = fmt.Errorf("%w: partition %d: %w", ErrHalted, p.number, reason)
+		p.haltReason = fmt.Errorf("%w: partition %d: %w", ErrHalted, p.number, reason)
 		close(p.halted)
 
 		attrs := []any{"reason", reason.Error(), "applied_index", p.applied.Load()}
@@ -34,7 +34,7 @@ func (p *Partition) Halt(reason error) {
 func (p *Partition) Halted() error {
 	select {
 	case <-p.halted:
-		return p.reason
+		return p.haltReason
 	default:
 		return nil
 	}
@@ -56,7 +56,7 @@ func (p *Partition) reportHalt(ended <-chan struct{}) {
 // haltingSupervisor handles the panic of an event's actor. proto.actor suspends the actor's mailbox, and then asks the
 // supervisor what to do. Its default would restart the actor with an empty seat map. This supervisor does not answer,
 // so the mailbox stays suspended. Usually the actor has already halted the partition, with more detail (see
-// eventActor.fail), and only that first reason counts.
+// eventActor.haltOnPanic), and only that first reason counts.
 type haltingSupervisor struct{ partition *Partition }
 
 // HandleFailure runs on the failing actor's goroutine.

@@ -14,8 +14,7 @@ import (
 
 // This file stores a partition's plans. A plan arrives in the log as its code, a compressed encoding, and is known by
 // its hash. The partition counts the charts and events that use each plan. An unused plan stays until it is dropped, at
-// the latest when its room is needed. A plan's term is its element of the state hash: p.sum.replace(0, term) adds it to
-// that hash, and p.sum.replace(term, 0) takes it out.
+// the latest when its room is needed.
 
 // storedPlan is a compiled chart, stored once for all charts and events with its content hash.
 type storedPlan struct {
@@ -42,7 +41,7 @@ func (x *eventIndex) usePlan(hash seatmap.PlanHash) {
 	p.users++
 }
 
-func (x *eventIndex) leavePlan(hash seatmap.PlanHash) {
+func (x *eventIndex) releasePlan(hash seatmap.PlanHash) {
 	p := x.plans[hash]
 	p.users--
 	if p.users == 0 {
@@ -69,38 +68,35 @@ func (p *Partition) HasPlan(h seatmap.PlanHash) bool {
 
 // installPlan keeps a compiled chart for the events of this partition.
 func (p *Partition) installPlan(c *command.Chart) seatmap.Answer {
-	answer, created := p.keepPlan(c, true /* keepDecoded */, 0 /* otherBytes */)
-	answer.Created = created
-	return answer
-}
-
-// keepPlan stores the plan if it is new and valid. With keepDecoded the decoded form is kept too, for an event that
-// needs it next. otherBytes is how much else the command will store.
-func (p *Partition) keepPlan(
-	c *command.Chart, keepDecoded bool, otherBytes int64,
-) (answer seatmap.Answer, created bool) {
 	if p.state.plans[c.Plan] != nil {
-		return seatmap.Answer{}, false
+		return seatmap.Answer{}
 	}
 
+	plan, refusal := p.storePlan(c, 0 /* otherBytes */)
+	if refusal.Code != seatmap.CodeOK {
+		return refusal
+	}
+	p.state.plans[c.Plan].plan = plan // an event needs it next
+	return seatmap.Answer{Created: true}
+}
+
+// storePlan checks and stores the code of a new plan, and returns the decoded plan. otherBytes is how much else the
+// command will store.
+func (p *Partition) storePlan(c *command.Chart, otherBytes int64) (plan *seatmap.Plan, refusal seatmap.Answer) {
 	if fits := p.makeRoom(1 /* plans */, int64(len(c.PlanCode))+otherBytes); !fits {
-		return p.tooManyCharts(), false
+		return nil, p.tooManyCharts()
 	}
 	plan, err := decodePlan(c.PlanCode, c.Plan)
 	if err != nil {
-		return invalid("chart", err.Error()), false
+		return nil, invalid("chart", err.Error())
 	}
 
 	stored := &storedPlan{hash: c.Plan, code: bytes.Clone(c.PlanCode)}
-	if keepDecoded {
-		stored.plan = plan
-	}
-
 	p.registry.Lock()
 	p.state.addPlan(stored)
 	p.registry.Unlock()
-	p.sum.replace(0, stored.term())
-	return seatmap.Answer{}, true
+	p.sum.add(stored.element())
+	return plan, seatmap.Answer{}
 }
 
 // makeRoom reports whether the partition can store that many more plans, and size more bytes. If necessary it drops
@@ -136,7 +132,7 @@ func (p *Partition) dropPlan(hash seatmap.PlanHash) {
 	delete(p.state.plans, hash)
 	p.state.bytes -= int64(len(stored.code))
 	p.registry.Unlock()
-	p.sum.replace(stored.term(), 0)
+	p.sum.remove(stored.element())
 }
 
 var errPlanHash = errors.New("plan is not what its hash says")
@@ -161,9 +157,9 @@ func decodePlan(packed []byte, hash seatmap.PlanHash) (*seatmap.Plan, error) {
 	return seatmap.DecodePlan(code)
 }
 
-// ready returns the decoded plan, and decodes it for the first event that needs it. Most charts of a partition serve
+// decoded returns the decoded plan, and decodes it for the first event that needs it. Most charts of a partition serve
 // events of other partitions, and cost only their compressed code here.
-func (p *storedPlan) ready() (*seatmap.Plan, error) {
+func (p *storedPlan) decoded() (*seatmap.Plan, error) {
 	if p.plan == nil {
 		plan, err := decodePlan(p.code, p.hash)
 		if err != nil {

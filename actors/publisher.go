@@ -18,42 +18,42 @@ func newPublisher(publish func(*Event)) *publisher {
 }
 
 // uptime returns the monotonic time since the publisher started.
-func (h *publisher) uptime() time.Duration { return time.Since(h.started) }
+func (p *publisher) uptime() time.Duration { return time.Since(p.started) }
 
 // publishAt schedules a view for the given uptime. e is the event's entry in the schedule. Actors call it, and it never
 // waits.
-func (h *publisher) publishAt(e *scheduleEntry, at time.Duration) {
-	h.due.set(e, int64(at))
+func (p *publisher) publishAt(e *scheduleEntry, at time.Duration) {
+	p.due.set(e, int64(at))
 
 	// The goroutine needs a new timer only if this is the earliest entry.
-	if first, _ := h.due.next(); first == int64(at) {
+	if first, _ := p.due.next(); first == int64(at) {
 		select {
-		case h.wake <- struct{}{}:
+		case p.wake <- struct{}{}:
 		default:
 		}
 	}
 }
 
 // run asks actors for their views when they are due, until ended is closed.
-func (h *publisher) run(ended <-chan struct{}) {
+func (p *publisher) run(ended <-chan struct{}) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 
 	for {
 		var alarm <-chan time.Time // nil while nothing is scheduled
-		if first, ok := h.due.next(); ok {
-			timer.Reset(time.Duration(first) - h.uptime())
+		if first, ok := p.due.next(); ok {
+			timer.Reset(time.Duration(first) - p.uptime())
 			alarm = timer.C
 		}
 
 		select {
 		case <-ended:
 			return
-		case <-h.wake:
+		case <-p.wake:
 		case <-alarm:
-			now := int64(h.uptime())
-			for e := h.due.take(now); e != nil; e = h.due.take(now) {
-				h.publish(e)
+			now := int64(p.uptime())
+			for e := p.due.take(now); e != nil; e = p.due.take(now) {
+				p.publish(e)
 			}
 		}
 	}

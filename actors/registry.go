@@ -14,11 +14,11 @@ import (
 
 // This file decides the commands that store a chart or create an event. They change the registry, which is the
 // partition's tables of charts, plans and events (eventIndex). So no actor decides them, but the apply goroutine, which
-// applies the log's entries. Each new item also adds its term, which is its element of the state hash, to p.sum.
+// applies the log's entries.
 
 // decideRegistry decides a command about charts or a new event. A panic halts the partition, as it does in an actor.
 func (p *Partition) decideRegistry(c *command.Command) (answer seatmap.Answer, err error) {
-	defer p.haltAtPanic(c.Event, &err)
+	defer p.haltOnPanic(c.Event, &err)
 	p.inject("registry", c.Event, c) // a hook for tests
 
 	switch c.Kind {
@@ -33,8 +33,8 @@ func (p *Partition) decideRegistry(c *command.Command) (answer seatmap.Answer, e
 	}
 }
 
-// haltAtPanic halts the partition after a panic. The apply goroutine defers it when it decides a command itself.
-func (p *Partition) haltAtPanic(event string, err *error) {
+// haltOnPanic halts the partition after a panic. The apply goroutine defers it when it decides a command itself.
+func (p *Partition) haltOnPanic(event string, err *error) {
 	if value := recover(); value != nil {
 		p.Halt(&PanicError{Event: event, Index: p.entry.index, Doing: "registry", Value: value, Stack: debug.Stack()})
 		*err = p.Halted()
@@ -68,8 +68,10 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	if fits := p.makeRoom(0 /* plans */, size); !fits {
 		return p.tooManyCharts()
 	}
-	if answer, _ := p.keepPlan(c, false /* keepDecoded */, size); answer.Code != seatmap.CodeOK {
-		return answer
+	if p.state.plans[c.Plan] == nil {
+		if _, refusal := p.storePlan(c, size); refusal.Code != seatmap.CodeOK {
+			return refusal
+		}
 	}
 
 	stored := &StoredChart{
@@ -84,7 +86,7 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	p.registry.Lock()
 	p.state.addChart(stored)
 	p.registry.Unlock()
-	p.sum.replace(0, stored.term())
+	p.sum.add(stored.element())
 	return seatmap.Answer{Created: true}
 }
 
@@ -106,36 +108,52 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	case p.state.events.Len() >= p.limits.events:
 		return p.tooManyEvents()
 	}
-	plan, err := stored.ready()
+	plan, err := stored.decoded()
 	if err != nil {
 		return invalid("chart", err.Error())
 	}
 
-	// Later feature levels add a default for the rule about buyers, and spell names with the chart's Unicode forms.
-	config := c.Config
+	config := p.configOfNewEvent(c.Config, plan)
+	seats, err := seatmap.New(plan, &config)
+	if err != nil {
+		return refusedConfig(err)
+	}
+
+	e := p.startEvent(key, c, fingerprint, seats)
+	if p.onChange != nil {
+		var r seatmap.Recorder
+		r.Created(e.createdRevision, e.Chart(), seats.Config(), c.By, c.RequestID)
+		p.entry.changes = appendChanges(p.entry.changes, e.key, r.Bytes())
+	}
+	return seatmap.Answer{Created: true, Revision: e.createdRevision}
+}
+
+// configOfNewEvent applies the rules of later feature levels to a new event's settings: they add a default for the rule
+// about buyers, and spell names with the chart's Unicode forms.
+func (p *Partition) configOfNewEvent(config seatmap.Config, plan *seatmap.Plan) seatmap.Config {
 	if config.Buyers == seatmap.BuyersUnsaid && p.Level() >= feature.BuyerRule {
 		config.Buyers = seatmap.BuyersByLimit
 	}
 	if p.Level() >= feature.UnicodeForms {
 		config = plan.SpellConfig(config)
 	}
-	seats, err := seatmap.New(plan, &config)
-	if err != nil {
-		return refusedConfig(err)
-	}
+	return config
+}
 
-	// Nothing can be refused from here on. The event's revisions continue those of a deleted event of its name.
+// startEvent adds a new event to the partition, and starts the actor that owns its seat map.
+func (p *Partition) startEvent(key string, c *command.Create, fingerprint [32]byte, seats *seatmap.Map) *Event {
+	// The event's revisions continue those of a deleted event of its name.
 	p.registry.Lock()
 	firstRevision := p.state.deleted.take(&p.sum, key)
 	p.registry.Unlock()
 	seats.CountOn(firstRevision)
 
 	e := &Event{
-		key: strings.Clone(key), createKey: c.Key, fingerprint: fingerprint, bornAt: seats.Revision(),
+		key: strings.Clone(key), createKey: c.Key, fingerprint: fingerprint, createdRevision: seats.Revision(),
 	}
 	e.venue.Store(&venue{chart: strings.Clone(c.Chart), plan: c.Plan})
 	if p.Level() >= feature.BoxOffice {
-		e.madeMillis = p.entry.nowMillis
+		e.createdMillis = p.entry.nowMillis
 	}
 
 	// Later commands of this entry may be about the event, so its first view claims only the previous entry's index.
@@ -145,14 +163,8 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	p.registry.Lock()
 	p.state.addEvent(e)
 	p.registry.Unlock()
-	p.sum.replace(0, e.term)
-
-	if p.onChange != nil {
-		var r seatmap.Recorder
-		r.Created(e.bornAt, e.Chart(), seats.Config(), c.By, c.RequestID)
-		p.entry.changes = appendChanges(p.entry.changes, e.key, r.Bytes())
-	}
-	return seatmap.Answer{Created: true, Revision: e.bornAt}
+	p.sum.add(e.element)
+	return e
 }
 
 // createdBefore answers a request to create an event that exists. A retry gets its first answer, and an equal request
@@ -162,7 +174,7 @@ func createdBefore(old *Event, c *command.Create, fingerprint [32]byte) seatmap.
 	case old.fingerprint != fingerprint:
 		return seatmap.Answer{Code: seatmap.CodeEventExists}
 	case sameAttempt(old.createKey, c.Key):
-		return seatmap.Answer{Created: true, Replayed: true, Revision: old.bornAt}
+		return seatmap.Answer{Created: true, Replayed: true, Revision: old.createdRevision}
 	default:
 		return seatmap.Answer{Revision: old.revision.Load()}
 	}
@@ -177,17 +189,17 @@ func (p *Partition) initEvent(
 	e.generation = in
 	e.gone = make(chan struct{})
 
-	e.identity = e.identify()
+	e.identityHash = e.hashIdentity()
 	e.hash = eventHash(seats, rooms)
-	e.term = mix(e.identity, e.hash)
+	e.element = mix(e.identityHash, e.hash)
 
-	e.publishing.event = e
+	e.publishMessage.event = e
 	e.viewEntry.event = e
 	e.roomViewEntry.event = e
 	e.deadlineEntry.event = e
 
 	e.revision.Store(seats.Revision())
-	e.showView(&View{View: seats.View(), AppliedIndex: index, NowMillis: nowMillis})
+	e.publishView(&View{View: seats.View(), AppliedIndex: index, NowMillis: nowMillis})
 	e.publishRooms(rooms, index, nowMillis)
 	e.roomRevision.Store(e.Rooms().revision)
 }

@@ -32,20 +32,20 @@ type Pace struct {
 // restoreWorkers build the seat maps of a snapshot's events while the next record is read. Checking a map costs far
 // more than reading its record.
 type restoreWorkers struct {
-	buffers chan *bytes.Buffer // one for each worker; a worker holds its buffer while it works
-	ahead   int                // how many bytes of a record are buffered; maxAheadBytes except in tests
-	rest    float64            // see Pace
-	working sync.WaitGroup
+	buffers    chan *bytes.Buffer // one for each worker; a worker holds its buffer while it works
+	aheadBytes int                // how many bytes of a record are buffered; maxAheadBytes except in tests
+	rest       float64            // see Pace
+	working    sync.WaitGroup
 
-	mu    sync.Mutex
-	maps  []*seatmap.Map // in the order of the events
-	first int            // number of the earliest event that failed; err is its error
-	err   error
+	mu       sync.Mutex
+	maps     []*seatmap.Map // in the order of the events
+	failedAt int            // number of the earliest event that failed; err is its error
+	err      error
 }
 
 func newRestoreWorkers(pace Pace) *restoreWorkers {
 	workers := max(1, cmp.Or(pace.Workers, pace.Members))
-	w := &restoreWorkers{buffers: make(chan *bytes.Buffer, workers), ahead: maxAheadBytes, rest: pace.Rest}
+	w := &restoreWorkers{buffers: make(chan *bytes.Buffer, workers), aheadBytes: maxAheadBytes, rest: pace.Rest}
 	for range workers {
 		w.buffers <- &bytes.Buffer{}
 	}
@@ -57,17 +57,17 @@ func newRestoreWorkers(pace Pace) *restoreWorkers {
 func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan) error {
 	record := <-w.buffers // waits for a free worker
 	record.Reset()
-	if _, err := record.ReadFrom(io.LimitReader(in, int64(w.ahead))); err != nil {
+	if _, err := record.ReadFrom(io.LimitReader(in, int64(w.aheadBytes))); err != nil {
 		return err
 	}
-	number, err := w.next()
+	number, err := w.reserve()
 	if err != nil {
 		return err
 	}
 
 	// The buffer is full, so the record may go on. This goroutine restores it from the buffer and the rest of the
 	// stream.
-	if record.Len() == w.ahead {
+	if record.Len() == w.aheadBytes {
 		seats, err := seatmap.Restore(plan, io.MultiReader(record, in))
 		if in.err == nil { // otherwise the reader's error is the cause
 			w.put(number, e, seats, err)
@@ -86,8 +86,8 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 	return nil
 }
 
-// next reserves the next event's position in maps. It also returns the error of an earlier event, if one has failed.
-func (w *restoreWorkers) next() (int, error) {
+// reserve reserves the next event's position in maps. It also returns the error of an earlier event, if one has failed.
+func (w *restoreWorkers) reserve() (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.maps = append(w.maps, nil)
@@ -99,8 +99,8 @@ func (w *restoreWorkers) put(number int, e *Event, seats *seatmap.Map, err error
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.maps[number] = seats
-	if err != nil && (w.err == nil || number < w.first) {
-		w.first = number
+	if err != nil && (w.err == nil || number < w.failedAt) {
+		w.failedAt = number
 		w.err = fmt.Errorf("%w: event %q: %w", ErrSnapshotContent, e.key, err)
 	}
 }

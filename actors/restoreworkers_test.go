@@ -17,9 +17,9 @@ func TestARestoreHasTheSameResultWithAnyNumberOfWorkers(t *testing.T) {
 	for _, workers := range []int{1, 2, 7} {
 		for _, ahead := range []int{1, 100, maxAheadBytes} {
 			t.Run(fmt.Sprintf("%d workers, %d bytes ahead", workers, ahead), func(t *testing.T) {
-				read := func(b []byte) (*staged, error) {
-					s := newStaged(3, bytes.NewReader(b), Pace{Workers: workers})
-					s.workers.ahead = ahead
+				read := func(b []byte) (*stagedState, error) {
+					s := newStagedState(3, bytes.NewReader(b), Pace{Workers: workers})
+					s.workers.aheadBytes = ahead
 					return s, s.read()
 				}
 				s, err := read(snapshot)
@@ -56,7 +56,7 @@ func TestTheFirstRefusedEventIsNamed(t *testing.T) {
 		}
 	}
 	for range 50 {
-		s := newStaged(3, bytes.NewReader(seal(frames)), Pace{Workers: 4})
+		s := newStagedState(3, bytes.NewReader(seal(frames)), Pace{Workers: 4})
 		err := s.read()
 		if !errors.Is(err, ErrSnapshotContent) || !errors.Is(err, seatmap.ErrDamaged) ||
 			!bytes.Contains([]byte(err.Error()), []byte(`event "b"`)) {

@@ -79,12 +79,12 @@ func (l *roomLedger) hash() uint64 {
 }
 
 // Encode writes the ledger for a snapshot.
-func (l *roomLedger) Encode(w io.Writer) error { return l.code(coder.NewWriter(w)) }
+func (l *roomLedger) Encode(w io.Writer) error { return l.encodeOrDecode(coder.NewWriter(w)) }
 
-// code writes or reads the ledger, depending on c, so that one list of fields serves both. The texts name the fields in
-// errors. Words handles numbers of 32 bits. The last argument of Text, Number and List is the largest valid length or
-// value. Want makes the reading fail unless its condition holds.
-func (l *roomLedger) code(c *coder.Coder) error {
+// encodeOrDecode writes or reads the ledger, depending on c, so that one list of fields serves both. The texts name the
+// fields in errors. Words handles numbers of 32 bits. The last argument of Text, Number and List is the largest valid
+// length or value. Want makes the reading fail unless its condition holds.
+func (l *roomLedger) encodeOrDecode(c *coder.Coder) error {
 	for i := range l.slots {
 		s := &l.slots[i]
 		c.Text("room", &s.name, waitroom.MaxRoomName)

@@ -48,35 +48,45 @@ func (a *eventActor) decideRoomRequest(nowMillis int64, q *waitroom.Request, res
 }
 
 // operateRoom carries out q. The room writes its answer into answer, and a refusal by the event is returned.
-func (a *eventActor) operateRoom(nowMillis int64, q *waitroom.Request, answer *waitroom.Answer) (refusal seatmap.Answer) {
-	slot, room := a.rooms.find(q.Room)
+func (a *eventActor) operateRoom(
+	nowMillis int64, q *waitroom.Request, answer *waitroom.Answer,
+) (refusal seatmap.Answer) {
 	if q.Op == waitroom.OpPut && q.Room != "" {
-		refusal = a.checkGuarded(nowMillis, q)
-	}
-
-	switch {
-	case refusal.Code != seatmap.CodeOK:
-	case q.Op == waitroom.OpDelete && a.rooms.hasDeletedFor(q): // a retry succeeds, and deletes nothing
-	case q.Op == waitroom.OpPut && room == nil && q.Set == 0: // q.Set names the settings to change; 0 = all are given
-		return a.createRoom(nowMillis, q, answer)
-	case room == nil, q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round:
-		// A room's round is how many rooms the event had deleted when the room was made. So a request of another round
-		// is about the visitors of a deleted room that had the same name.
-		answer.Code = waitroom.CodeNoRoom
-	case q.Op == waitroom.OpDelete:
-		return a.deleteRoom(nowMillis, slot, q)
-	default:
-		isNewcomer := q.Op == waitroom.OpEnter && !room.IsInside(q)
-		room.Do(nowMillis, q, a.stock(nowMillis, slot, room.Allotments()), answer)
-		if isNewcomer && answer.Session != 0 {
-			a.event.entries.Add(1) // for metrics
+		if refusal := a.checkRoomAllotments(nowMillis, q); refusal.Code != seatmap.CodeOK {
+			return refusal
 		}
 	}
-	return refusal
+	if q.Op == waitroom.OpDelete && a.rooms.isRepeatedDeletion(q) {
+		return seatmap.Answer{} // a retry succeeds, and deletes nothing
+	}
+
+	slot, room := a.rooms.find(q.Room)
+	givesAllSettings := q.Op == waitroom.OpPut && q.Set == 0 // otherwise q.Set names the settings to change
+	if room == nil && givesAllSettings {
+		return a.createRoom(nowMillis, q, answer)
+	}
+
+	// A room's round is how many rooms the event had deleted when the room was made. So a request of another round is
+	// about the visitors of a deleted room that had the same name.
+	isForDeletedRoom := q.Op.NamesVisitors() && q.Round != a.rooms.ledger.slots[slot].round
+	if room == nil || isForDeletedRoom {
+		answer.Code = waitroom.CodeNoRoom
+		return seatmap.Answer{}
+	}
+	if q.Op == waitroom.OpDelete {
+		return a.deleteRoom(nowMillis, slot, q)
+	}
+
+	isNewcomer := q.Op == waitroom.OpEnter && !room.IsInside(q)
+	room.Do(nowMillis, q, a.roomStock(nowMillis, slot, room.Allotments()), answer)
+	if isNewcomer && answer.Session != 0 {
+		a.event.entries.Add(1) // for metrics
+	}
+	return seatmap.Answer{}
 }
 
-// checkGuarded checks the allotments that a request gives to a named room.
-func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal seatmap.Answer) {
+// checkRoomAllotments checks the allotments that a request gives to a named room.
+func (a *eventActor) checkRoomAllotments(nowMillis int64, q *waitroom.Request) (refusal seatmap.Answer) {
 	// The allotments stay as they are if the request has no settings, or if q.Set names only other settings.
 	if q.Config == nil || (q.Set != 0 && q.Set&waitroom.SetAllotments == 0) {
 		return refusal
@@ -98,11 +108,11 @@ func (a *eventActor) checkGuarded(nowMillis int64, q *waitroom.Request) (refusal
 
 // createRoom decides the first OpPut of a room. A named room takes the first vacant slot.
 func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *waitroom.Answer) (refusal seatmap.Answer) {
-	s := a.rooms
+	rs := a.rooms
 	slot := uint8(waitroom.GeneralSlot)
 	var counted []string // the allotments of its stock; nil, for the general room, means the open places
 	if q.Room != "" && q.Config != nil {
-		slot = uint8(bits.TrailingZeros16(^uint16(s.used | generalRoom))) // the lowest bit that is not set
+		slot = uint8(bits.TrailingZeros16(^uint16(rs.used | generalRoom))) // the lowest bit that is not set
 		counted = q.Config.Allotments
 	}
 	if slot == roomSlots {
@@ -110,42 +120,42 @@ func (a *eventActor) createRoom(nowMillis int64, q *waitroom.Request, answer *wa
 		return seatmap.Answer{Code: seatmap.CodeLimitReached, Reason: reason}
 	}
 
-	record := &s.ledger.slots[slot]
+	record := &rs.ledger.slots[slot]
 	room := waitroom.NewAfter(record.deleted) // so that the passes of the slot's deleted room stay invalid
 	room.At(a.level)
-	room.Do(nowMillis, q, a.stock(nowMillis, slot, counted), answer)
+	room.Do(nowMillis, q, a.roomStock(nowMillis, slot, counted), answer)
 
 	if answer.Code == waitroom.CodeOK {
-		s.occupy(slot, room)
+		rs.occupy(slot, room)
 		record.name = strings.Clone(q.Room)
-		record.round = s.ledger.deletions
-		a.noteOtherRooms()
+		record.round = rs.ledger.deletions
+		a.noteRoomsChanged()
 	}
 	return refusal
 }
 
 // deleteRoom deletes a room unless visitors or places still need it.
 func (a *eventActor) deleteRoom(nowMillis int64, slot uint8, q *waitroom.Request) (refusal seatmap.Answer) {
-	s := a.rooms
-	room := s.inSlot[slot]
+	rs := a.rooms
+	room := rs.inSlot[slot]
 
-	a.advanceRooms(nowMillis, 1<<slot) // for this slot alone (a bit set), so that expired visits do not count
+	a.advanceRooms(nowMillis, onlyRoom(slot)) // so that expired visits do not count
 	if reason := cmp.Or(neededByVisitors(nowMillis, slot, room), a.neededByPlaces(nowMillis, slot)); reason != "" {
 		return inUse(reason)
 	}
 
-	s.ledger.noteDeletion(nowMillis, slot, room, deletionHash(q))
-	s.inSlot[slot] = nil
-	s.used &^= 1 << slot
-	a.noteOtherRooms()
+	rs.ledger.noteDeletion(nowMillis, slot, room, deletionHash(q))
+	rs.inSlot[slot] = nil
+	rs.used &^= onlyRoom(slot)
+	a.noteRoomsChanged()
 	return refusal
 }
 
-// noteOtherRooms notes that a room was made or deleted. The next view of the rooms is published at once, since nodes
+// noteRoomsChanged notes that a room was made or deleted. The next view of the rooms is published at once, since nodes
 // take the keys with which they sign passes from that view.
-func (a *eventActor) noteOtherRooms() {
+func (a *eventActor) noteRoomsChanged() {
 	a.rooms.ledgerHash = a.rooms.ledger.hash()
-	a.roomShown = 0 // as if no view had been published yet
+	a.roomsPublishedAt = 0 // as if no view had been published yet
 }
 
 // neededByVisitors returns why visitors still need a room, or "".
@@ -177,7 +187,7 @@ func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
 	// Compare the rooms as they are with a copy in which this room's slot is vacant.
 	with := a.rooms
 	without := *a.rooms
-	without.used &^= 1 << slot
+	without.used &^= onlyRoom(slot)
 
 	for _, name := range a.seats.SellableAllotments() {
 		state := a.seats.AllotmentState(nowMillis, name)
@@ -195,10 +205,10 @@ func (a *eventActor) neededByPlaces(nowMillis int64, slot uint8) string {
 	return ""
 }
 
-// hasDeletedFor reports whether a deletion is a retry, which must not delete a newer room of the same name.
-func (s *rooms) hasDeletedFor(q *waitroom.Request) bool {
+// isRepeatedDeletion reports whether a deletion is a retry, which must not delete a newer room of the same name.
+func (rs *rooms) isRepeatedDeletion(q *waitroom.Request) bool {
 	isSame := func(r slotRecord) bool { return r.deletedBy == deletionHash(q) }
-	return q.Key != [16]byte{} && slices.ContainsFunc(s.ledger.slots[:], isSame)
+	return q.Key != [16]byte{} && slices.ContainsFunc(rs.ledger.slots[:], isSame)
 }
 
 func deletionHash(q *waitroom.Request) uint64 {

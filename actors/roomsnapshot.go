@@ -20,15 +20,15 @@ type frozenRooms struct {
 }
 
 // freeze takes a copy-on-write image of the rooms, which can be written while they go on changing.
-func (s *rooms) freeze() (f frozenRooms) {
-	for _, room := range s.in(generalRoom) { // at most one
+func (rs *rooms) freeze() (f frozenRooms) {
+	for _, room := range rs.each(generalRoom) { // at most one
 		f.general = room.Freeze()
 	}
-	for _, room := range s.in(s.named()) {
+	for _, room := range rs.each(rs.named()) {
 		f.named = append(f.named, room.Freeze())
 	}
-	if !s.ledger.isEmpty() {
-		f.ledger = new(s.ledger) // a copy
+	if !rs.ledger.isEmpty() {
+		f.ledger = new(rs.ledger) // a copy
 	}
 	return f
 }
@@ -43,7 +43,7 @@ func (f *frozenRooms) release() {
 }
 
 // encodeRooms writes all general rooms, and then each ledger with its named rooms.
-func encodeRooms(out *recordWriter, events []*freeze) {
+func encodeRooms(out *recordWriter, events []*freezeRequest) {
 	for _, e := range events {
 		if e.rooms.general != nil {
 			out.stream(frameRoom, appendText(nil, e.event.key), e.rooms.general)
@@ -61,7 +61,7 @@ func encodeRooms(out *recordWriter, events []*freeze) {
 }
 
 // readRooms reads what encodeRooms has written.
-func (s *staged) readRooms() error {
+func (s *stagedState) readRooms() error {
 	readGeneral := func(into *rooms) error { return s.readRoom(into, waitroom.GeneralSlot) }
 	if err := s.readRoomRecords(frameRoom, s.header.Rooms, readGeneral); err != nil {
 		return err
@@ -70,7 +70,7 @@ func (s *staged) readRooms() error {
 }
 
 // readRoomRecords reads records that begin with the key of an event that was read before.
-func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *rooms) error) error {
+func (s *stagedState) readRoomRecords(kind byte, count uint32, readRest func(into *rooms) error) error {
 	last := ""
 	for range count {
 		s.in.begin(kind)
@@ -83,8 +83,8 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 		if e == nil || key <= last { // the keys must ascend
 			return fmt.Errorf("%w: the room of event %q stands where none may", ErrSnapshotContent, key)
 		}
-		if !e.listed { // this is the event's first record about rooms
-			e.listed = true
+		if !e.inRoomIndex { // this is the event's first record about rooms
+			e.inRoomIndex = true
 			s.rooms[e] = &rooms{}
 			s.state.eventsWithRoom.Set(e.key, e)
 		}
@@ -103,9 +103,8 @@ func (s *staged) readRoomRecords(kind byte, count uint32, readRest func(into *ro
 }
 
 // readLedger reads the rest of a ledger's record, and a record for each room that it names.
-func (s *staged) readLedger(into *rooms) error {
-	// The ledger's method named code both writes and reads its fields. It reads here, since it is given a reader.
-	if err := into.ledger.code(coder.NewReader(s.in, waitroom.ErrDamaged)); err != nil {
+func (s *stagedState) readLedger(into *rooms) error {
+	if err := into.ledger.encodeOrDecode(coder.NewReader(s.in, waitroom.ErrDamaged)); err != nil {
 		return err
 	}
 	into.ledgerHash = into.ledger.hash()
@@ -126,7 +125,7 @@ func (s *staged) readLedger(into *rooms) error {
 	return nil
 }
 
-func (s *staged) readRoom(into *rooms, slot uint8) error {
+func (s *stagedState) readRoom(into *rooms, slot uint8) error {
 	room, err := waitroom.Restore(s.in)
 	if err != nil {
 		return err

@@ -10,9 +10,9 @@ import (
 )
 
 // This file publishes immutable views of an event's waiting rooms, for readers outside the actor. An event may have a
-// general room, whose name is empty, and named rooms. Each room is in a numbered slot, which has nothing to do with the
-// slots of seats. The rooms' ledger is a record with their names, and with what outlasts a deleted room. A draw is the
-// lottery that orders the visitors who came before a room opened.
+// general room, whose name is empty, and named rooms. Each room is in a numbered room slot. The rooms' ledger is a
+// record with their names, and with what outlasts a deleted room. A draw is the lottery that orders the visitors who
+// came before a room opened.
 
 // RoomView shows a waiting room as it was at one moment. Rooms change with every visitor, so they have
 // separate views, and a seat map's encodings stay cached.
@@ -28,14 +28,14 @@ type RoomView struct {
 	// Round differs between this room and deleted rooms of the same name. A request about visitors must carry it.
 	Round uint32
 
-	among *RoomsView // the view that this view is a part of
+	parent *RoomsView // the view that this view is a part of
 }
 
 // OtherDraws returns the draws of the event's deleted rooms, and then those of its other rooms. Only the largest draws
 // of deleted rooms are kept, but deleted counts them all.
 func (v *RoomView) OtherDraws() (draws []waitroom.Draw, deleted int) {
 	isOwn := func(d waitroom.Draw) bool { return d.DeletedMillis == 0 && d.Room == v.Name }
-	return slices.DeleteFunc(slices.Clone(v.among.draws), isOwn), int(v.among.deletedDraws)
+	return slices.DeleteFunc(slices.Clone(v.parent.draws), isOwn), int(v.parent.deletedDraws)
 }
 
 // RoomsView shows all waiting rooms of an event as they were at one moment.
@@ -113,7 +113,7 @@ func (e *Event) FreshRooms(ctx context.Context) (*RoomsView, error) {
 		if v.revision >= wanted {
 			next, err = e.partition.successor(e)
 		} else {
-			e.partition.publish(e)
+			e.partition.requestView(e)
 			next, err = e.await(ctx, v.renewed)
 		}
 		if err != nil {
@@ -131,31 +131,31 @@ func (e *Event) FreshRooms(ctx context.Context) (*RoomsView, error) {
 }
 
 // publishRooms replaces the newest view and wakes all readers that wait for it. Only the actor and initEvent call it.
-func (e *Event) publishRooms(s *rooms, index uint64, nowMillis int64) {
+func (e *Event) publishRooms(rs *rooms, index uint64, nowMillis int64) {
 	v := &RoomsView{renewed: make(chan struct{})}
-	if s != nil {
-		v.show(s, index, nowMillis)
+	if rs != nil {
+		v.fill(rs, index, nowMillis)
 	}
 	if old := e.rooms.Swap(v); old != nil {
 		close(old.renewed)
 	}
 }
 
-// show fills v with the current state of the rooms.
-func (v *RoomsView) show(s *rooms, index uint64, nowMillis int64) {
-	v.revision = s.revision()
-	v.draws = slices.Clip(s.ledger.draws) // so that append below copies the ledger's list
-	v.deletedDraws = s.ledger.deletedDraws
+// fill fills v with the current state of the rooms.
+func (v *RoomsView) fill(rs *rooms, index uint64, nowMillis int64) {
+	v.revision = rs.revision()
+	v.draws = slices.Clip(rs.ledger.draws) // so that append below copies the ledger's list
+	v.deletedDraws = rs.ledger.deletedDraws
 	for slot := range roomSlots {
-		v.deletedKeys[slot] = s.ledger.slots[slot].deleted.Key
+		v.deletedKeys[slot] = rs.ledger.slots[slot].deleted.Key
 	}
 
-	for slot, room := range s.in(s.used) { // all rooms, in the order of their slots
-		record := &s.ledger.slots[slot]
+	for slot, room := range rs.each(rs.used) { // all rooms, in the order of their slots
+		record := &rs.ledger.slots[slot]
 		view := room.View()
 		v.rooms = append(v.rooms, &RoomView{
 			View: view, Picture: view, AppliedIndex: index, NowMillis: nowMillis,
-			Name: record.name, Slot: slot, Round: record.round, among: v,
+			Name: record.name, Slot: slot, Round: record.round, parent: v,
 		})
 		if draw := room.Draw(record.name); draw.Numbers > 0 { // without numbers, there was no draw
 			v.draws = append(v.draws, draw)
@@ -164,23 +164,23 @@ func (v *RoomsView) show(s *rooms, index uint64, nowMillis int64) {
 	slices.SortFunc(v.rooms, func(a, b *RoomView) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// showRooms publishes a view of the rooms if they have changed. It does so at once if force is set, if ViewInterval
-// has passed, or if a room was just made or deleted (roomShown is then 0). Otherwise it schedules the view for later.
-func (a *eventActor) showRooms(force bool) {
+// publishRooms publishes a view of the rooms if they have changed. With whenDue it only schedules the view, unless
+// ViewInterval has passed, or a room was just made or deleted (roomsPublishedAt is then 0).
+func (a *eventActor) publishRooms(when urgency) {
 	e := a.event
 	if a.rooms == nil || e.roomRevision.Load() == e.Rooms().revision || a.partition.Halted() != nil {
 		return
 	}
 
 	uptime := a.partition.uptime()
-	if !force && a.roomShown != 0 && uptime-a.roomShown < ViewInterval {
-		a.partition.publisher.publishAt(&e.roomViewEntry, a.roomShown+ViewInterval)
+	if when == whenDue && a.roomsPublishedAt != 0 && uptime-a.roomsPublishedAt < ViewInterval {
+		a.partition.publisher.publishAt(&e.roomViewEntry, a.roomsPublishedAt+ViewInterval)
 		return
 	}
 
-	a.doing = "publish"
-	a.roomShown = uptime
-	e.publishRooms(a.rooms, a.shown, a.nowMillis)
+	a.activity = "publish"
+	a.roomsPublishedAt = uptime
+	e.publishRooms(a.rooms, a.viewIndex, a.nowMillis)
 }
 
 // EventsWithRooms lists the events that have or had a waiting room. Any goroutine may call it.

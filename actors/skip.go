@@ -17,18 +17,18 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	}
 
 	events := p.state.events.Values()
-	skips := make([]*skip, len(events))
-	// Each event's actor gets a skip, which raises its revision and brings back its new hash.
+	skips := make([]*skipRequest, len(events))
+	// Each event's actor gets a request, which raises its revision and brings back its new hash.
 	for i, e := range events {
-		skips[i] = &skip{revisions: revisions}
-		skips[i].reset(e, p.entry.group)
+		skips[i] = &skipRequest{revisions: revisions}
+		skips[i].reset(e, p.entry.completion)
 	}
 	if err := sendAll(p, skips); err != nil {
 		return err
 	}
 	for i, e := range events {
 		e.hash = skips[i].hash
-		p.countEvent(e) // updates the state hash
+		p.updateElement(e) // updates the state hash
 	}
 
 	// Deleted events skip too, since a new event of such a name continues their revisions.

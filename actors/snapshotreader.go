@@ -25,12 +25,12 @@ type recordReader struct {
 	digest  hash.Hash // of every byte before the trailer
 	records uint64    // how many records were begun, without the trailer
 
-	kind    byte
-	frame   []byte // prefix, payload and checksum of the newest frame
-	payload []byte // the unread part of the payload
-	last    bool   // the newest frame ends the record
-	taken   uint64 // payload bytes of the record so far, with the newest frame
-	err     error  // the first refusal
+	kind        byte
+	frame       []byte // prefix, payload and checksum of the newest frame
+	payload     []byte // the unread part of the payload
+	last        bool   // the newest frame ends the record
+	recordBytes uint64 // payload bytes of the record so far, with the newest frame
+	err         error  // the first refusal
 }
 
 func newRecordReader(r io.Reader) *recordReader {
@@ -63,7 +63,7 @@ func (r *recordReader) preamble() (level uint16) {
 // begin opens the next record, which must be of the given kind.
 func (r *recordReader) begin(kind byte) {
 	r.kind = kind
-	r.taken = 0
+	r.recordBytes = 0
 	if err := r.nextFrame(); err != nil {
 		return // end reports it
 	}
@@ -88,7 +88,7 @@ func (r *recordReader) nextFrame() error {
 		return r.refuse(ErrSnapshotKind, "%d where %d must stand (record %d)", kind, r.kind, r.records)
 	case flags&^flagLast != 0:
 		return r.refuse(ErrSnapshotContent, "frame flags %#x", flags)
-	case r.taken+uint64(length) > maxEventBytes:
+	case r.recordBytes+uint64(length) > maxEventBytes:
 		return r.refuse(ErrSnapshotLimit, "record longer than %d bytes", maxEventBytes)
 	case length > maxFrameBytes:
 		return r.refuse(ErrSnapshotLimit, "frame of %d bytes, at most %d", length, maxFrameBytes)
@@ -97,12 +97,12 @@ func (r *recordReader) nextFrame() error {
 	// A record has only one form: all frames before the last are full, and the last is empty only if it is alone.
 	r.last = flags&flagLast != 0
 	tooShort := !r.last && length != maxFrameBytes
-	needless := r.last && length == 0 && r.taken > 0
+	needless := r.last && length == 0 && r.recordBytes > 0
 	if tooShort || needless {
 		return r.refuse(ErrSnapshotContent, "frame of %d bytes within a record", length)
 	}
 
-	r.taken += uint64(length)
+	r.recordBytes += uint64(length)
 	r.frame = r.frame[:framePrefixBytes+int(length)+frameSuffixBytes]
 	if err := r.fill(r.frame[framePrefixBytes:]); err != nil {
 		return err

@@ -9,16 +9,18 @@ import (
 )
 
 // This file computes a partition's state hash, which replicas compare. Each item of the state, such as a chart or an
-// event, has a hash of its own, its element. This package calls that the item's term, as in a sum; it has nothing to do
-// with Raft's terms.
+// event, has a hash of its own, its element.
 
-// stateSum is the hash of a partition's charts, plans and events: the wrapping sum of one well-mixed term per item. A
-// sum does not depend on order, and subtracting a term undoes adding it. So an entry only pays for the items that it
-// touches.
+// stateSum is the hash of a partition's charts, plans and events: the wrapping sum of one well-mixed element per item.
+// A sum does not depend on order, and subtracting an element undoes adding it. So an entry only pays for the items that
+// it touches.
 type stateSum uint64
 
-// replace exchanges an item's term in the sum. old is 0 for a new item, and term is 0 for a removed item.
-func (s *stateSum) replace(old, term uint64) { *s += stateSum(term - old) }
+func (s *stateSum) add(element uint64)    { *s += stateSum(element) }
+func (s *stateSum) remove(element uint64) { *s -= stateSum(element) }
+
+// replace exchanges the element of an item that has changed.
+func (s *stateSum) replace(old, element uint64) { *s += stateSum(element - old) }
 
 // Hash returns the state hash at AppliedIndex. It covers all replicated state, including the log's time. Only the
 // goroutine that applies entries may call it.
@@ -42,7 +44,7 @@ func mix(a, b uint64) uint64 {
 	return xxhash.Sum64(text[:])
 }
 
-// Seeds distinguish terms of different kinds with equal content.
+// Seeds distinguish elements of different kinds with equal content.
 const (
 	chartSeed = iota + 1
 	planSeed
@@ -53,18 +55,18 @@ const (
 	spentKeySeed
 )
 
-func (c *StoredChart) term() uint64 {
+func (c *StoredChart) element() uint64 {
 	return mix(chartSeed, xxhash.Sum64(c.appendFields(make([]byte, 0, 256))))
 }
 
-func (p *storedPlan) term() uint64 { return mix(planSeed, xxhash.Sum64(p.hash[:])) }
+func (p *storedPlan) element() uint64 { return mix(planSeed, xxhash.Sum64(p.hash[:])) }
 
-// identify hashes the fields of an event that its actor does not own, such as its key and chart. The event's term mixes
-// this with the hash of its seat map and rooms.
-func (e *Event) identify() uint64 {
+// hashIdentity hashes the fields of an event that its actor does not own, such as its key and chart. The event's
+// element mixes this with the hash of its seat map and rooms.
+func (e *Event) hashIdentity() uint64 {
 	b := e.appendFields(make([]byte, 0, 384), e.venue.Load())
-	if e.madeMillis != 0 { // events from older feature levels lack it, and keep their hash
-		b = binary.LittleEndian.AppendUint64(b, uint64(e.madeMillis))
+	if e.createdMillis != 0 { // events from older feature levels lack it, and keep their hash
+		b = binary.LittleEndian.AppendUint64(b, uint64(e.createdMillis))
 	}
 	return mix(eventSeed, xxhash.Sum64(b))
 }

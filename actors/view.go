@@ -22,8 +22,8 @@ type View struct {
 	// Deprecated: use View, which is the same.
 	Picture *seatmap.View `json:"-"`
 
-	renewed chan struct{} // closed when a newer view is published
-	shownAt time.Duration // when it was published, as the partition's uptime
+	renewed     chan struct{} // closed when a newer view is published
+	publishedAt time.Duration // when it was published, as the partition's uptime
 
 	mu        sync.Mutex
 	encodings []*namedEncoding

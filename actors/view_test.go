@@ -138,7 +138,7 @@ func TestARevisionThatAReaderWaitsForIsPublishedAtOnce(t *testing.T) {
 		_, err := e.ViewAt(soon(t), want)
 		shown <- err
 	}()
-	poll.For(t, "the reader waits", func() bool { return e.wanted.Load() == want })
+	poll.For(t, "the reader waits", func() bool { return e.wantedRevision.Load() == want })
 	r.do(hold("a", 2, "A-2"), seatmap.CodeOK)
 	if err := <-shown; err != nil {
 		t.Error(err)
