@@ -31,7 +31,7 @@ func newWaiters() *waiters { return &waiters{waiting: make(map[*waiter]struct{})
 
 // wait returns once applied() has reached index. It returns ErrOverloaded if too many callers wait.
 func (w *waiters) wait(ctx context.Context, index uint64, applied func() uint64) error {
-	one := &waiter{index: index, done: make(chan struct{})}
+	caller := &waiter{index: index, done: make(chan struct{})}
 
 	w.mu.Lock()
 	if w.ended != nil {
@@ -46,30 +46,30 @@ func (w *waiters) wait(ctx context.Context, index uint64, applied func() uint64)
 		w.mu.Unlock()
 		return ErrOverloaded
 	}
-	w.waiting[one] = struct{}{}
+	w.waiting[caller] = struct{}{}
 	w.count.Add(1)
 	w.mu.Unlock()
 
 	// Check after registering: if the index was applied before the waiter was in the map, nothing would wake it.
 	if applied() >= index {
-		w.forget(one)
+		w.forget(caller)
 		return nil
 	}
 
 	select {
-	case <-one.done:
-		return one.err
+	case <-caller.done:
+		return caller.err
 	case <-ctx.Done():
-		w.forget(one)
+		w.forget(caller)
 		return ctx.Err()
 	}
 }
 
-func (w *waiters) forget(one *waiter) {
+func (w *waiters) forget(caller *waiter) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if _, ok := w.waiting[one]; ok {
-		delete(w.waiting, one)
+	if _, ok := w.waiting[caller]; ok {
+		delete(w.waiting, caller)
 		w.count.Add(-1)
 	}
 }
@@ -77,7 +77,7 @@ func (w *waiters) forget(one *waiter) {
 // advance wakes the waiters whose index is applied.
 func (w *waiters) advance(applied uint64) {
 	if w.count.Load() > 0 {
-		w.wake(func(one *waiter) bool { return one.index <= applied }, nil)
+		w.wake(func(caller *waiter) bool { return caller.index <= applied }, nil)
 	}
 }
 
@@ -93,14 +93,14 @@ func (w *waiters) end(reason error) {
 }
 
 // wake ends the selected waits, with err as their result.
-func (w *waiters) wake(which func(*waiter) bool, err error) {
+func (w *waiters) wake(selected func(*waiter) bool, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for one := range w.waiting {
-		if which(one) {
-			one.err = err
-			close(one.done)
-			delete(w.waiting, one)
+	for caller := range w.waiting {
+		if selected(caller) {
+			caller.err = err
+			close(caller.done)
+			delete(w.waiting, caller)
 			w.count.Add(-1)
 		}
 	}

@@ -45,8 +45,8 @@ func (c *checkpointer) dueAt() time.Time {
 	return c.lastAt.Add(checkpointInterval)
 }
 
-// settled notes that d was applied.
-func (c *checkpointer) settled(d *draft, now time.Time) {
+// noteApplied notes that d was applied.
+func (c *checkpointer) noteApplied(d *draft, now time.Time) {
 	if d.kind == kindCheckpoint {
 		c.entries = 0
 		c.lastAt = now
@@ -89,8 +89,8 @@ type commitFlush struct {
 	at time.Time // zero = never
 }
 
-// settled notes that d was applied. An empty entry needs no flush, or each flush would cause the next.
-func (f *commitFlush) settled(d *draft, now time.Time) {
+// noteApplied notes that d was applied. An empty entry needs no flush, or each flush would cause the next.
+func (f *commitFlush) noteApplied(d *draft, now time.Time) {
 	f.at = time.Time{}
 	if d.kind == kindCheckpoint || d.count > 0 {
 		f.at = now.Add(flushAfter)
@@ -99,8 +99,8 @@ func (f *commitFlush) settled(d *draft, now time.Time) {
 
 func (f *commitFlush) due(now time.Time) bool { return !f.at.IsZero() && !now.Before(f.at) }
 
-// earlier returns the earlier of u and the time at which the flush is due; zero = never.
-func (f *commitFlush) earlier(u time.Time) time.Time {
+// earlierOf returns the earlier of u and the time at which the flush is due; zero = never.
+func (f *commitFlush) earlierOf(u time.Time) time.Time {
 	if u.IsZero() || (!f.at.IsZero() && f.at.Before(u)) {
 		return f.at
 	}

@@ -11,10 +11,10 @@ func TestTheP99OfEntriesIsBoundedFromAboveByHalfAnOctave(t *testing.T) {
 		t.Errorf("nothing was noted, got %v", got)
 	}
 	for range 980 {
-		l.note(300 * time.Microsecond)
+		l.observe(300 * time.Microsecond)
 	}
 	for range 20 {
-		l.note(30 * time.Millisecond)
+		l.observe(30 * time.Millisecond)
 	}
 	if got := l.p99(); got < 30*time.Millisecond || got > 45*time.Millisecond {
 		t.Errorf("got %v, want 30 ms or half an octave more", got)
@@ -23,9 +23,9 @@ func TestTheP99OfEntriesIsBoundedFromAboveByHalfAnOctave(t *testing.T) {
 		t.Errorf("what was looked at is not forgotten: %v", got)
 	}
 	for range 1_000 {
-		l.note(300 * time.Microsecond)
+		l.observe(300 * time.Microsecond)
 	}
-	l.note(time.Second)
+	l.observe(time.Second)
 	if got := l.p99(); got < 300*time.Microsecond || got > 450*time.Microsecond {
 		t.Errorf("one in a thousand counts: %v", got)
 	}

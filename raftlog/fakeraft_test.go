@@ -128,7 +128,7 @@ func withProposer(t *testing.T, maxQueued int, scenario func(p *proposer, r *fak
 		clock := func() int64 { return time.Now().UnixMilli() }
 		p := newProposer(clock, func() int64 { return 0 }, maxQueued, newMetrics(nil, 0))
 		r.proposer = p
-		p.use(r)
+		p.setApplier(r)
 		go p.run()
 		defer func() {
 			p.close()

@@ -337,7 +337,7 @@ func TestTheLeaderOfAnIdleNodeBeatsSlowerAndAFollowersPatienceStays(t *testing.T
 	first := s.leader()
 	to := (first + 1) % 3
 	want := s.config(0).Timing.Heartbeat
-	slow := idleBeat(want)
+	slow := idleHeartbeatTimeout(want)
 	look := func(leader int) {
 		t.Helper()
 		poll.For(t, "every node to have its interval", func() bool {
@@ -359,7 +359,7 @@ func TestTheLeaderOfAnIdleNodeBeatsSlowerAndAFollowersPatienceStays(t *testing.T
 	slow = want
 	s.nodes[to].group.SetBusy(true)
 	look(to)
-	slow = idleBeat(want)
+	slow = idleHeartbeatTimeout(want)
 	s.nodes[to].group.SetBusy(false)
 	look(to)
 }

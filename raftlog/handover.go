@@ -28,50 +28,50 @@ const (
 // errHandoverFailed means that a transfer to this follower failed recently.
 var errHandoverFailed = errors.New("raftlog: transfer: a transfer to this node failed recently")
 
-// handovers remembers the followers to which a leadership transfer failed, to avoid a fault of the Raft library
+// failedTransfers remembers the followers to which a leadership transfer failed, to avoid a fault of the Raft library
 // (v1.7.3, raft.go, leadershipTransfer). A transfer signals the goroutine that replicates to the follower, on a channel
 // of capacity 1. If the follower is silent, that goroutine is busy and the signal stays in the channel, so a second
 // attempt blocks. If the leadership ends meanwhile, it blocks for ever, and in every later term Raft reports a transfer
 // in progress and refuses everything. So a second attempt is allowed only after handoverPause, by when the first signal
 // has been received.
-type handovers struct {
+type failedTransfers struct {
 	mu     sync.Mutex
 	term   uint64
 	failed map[string]time.Time // failed transfers in this term, by follower
 }
 
-// may reports whether the leadership of a term may be offered to a follower. Failures of other terms do not count.
-func (h *handovers) may(term uint64, to string, now time.Time) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+// mayOffer reports whether the leadership of a term may be offered to a follower. Failures of other terms do not count.
+func (f *failedTransfers) mayOffer(term uint64, to string, now time.Time) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	at, failed := h.failed[to]
-	return term != h.term || !failed || now.Sub(at) >= handoverPause
+	at, failed := f.failed[to]
+	return term != f.term || !failed || now.Sub(at) >= handoverPause
 }
 
-// fail notes that a follower did not take the leadership of a term.
-func (h *handovers) fail(term uint64, to string, now time.Time) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+// add notes that a follower did not take the leadership of a term.
+func (f *failedTransfers) add(term uint64, to string, now time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	if term != h.term || h.failed == nil {
-		h.term = term
-		h.failed = map[string]time.Time{}
+	if term != f.term || f.failed == nil {
+		f.term = term
+		f.failed = map[string]time.Time{}
 	}
-	h.failed[to] = now
+	f.failed[to] = now
 }
 
 // MayTransfer reports whether the leadership may be offered to a node. It returns false for a while after a failed
 // transfer: see TransferLeadership.
 func (g *Group) MayTransfer(to string) bool {
-	return g.handovers.may(g.Leadership().Term, to, time.Now())
+	return g.failedTransfers.mayOffer(g.Leadership().Term, to, time.Now())
 }
 
 // TransferLeadership transfers the leadership to another node, which must catch up within an election timeout. It
 // returns ErrNotLeader if this node does not lead. Commands wait during the transfer, and are not refused if it fails.
 // After a failure the same node is not tried again for 12 s in this term.
 func (g *Group) TransferLeadership(ctx context.Context, to string) error {
-	return g.wait(ctx, func() error { return g.transfer(to) })
+	return g.runAndWait(ctx, func() error { return g.transfer(to) })
 }
 
 // transfer offers the leadership to one voter, and waits for the outcome.
@@ -88,7 +88,7 @@ func (g *Group) transfer(to string) error {
 		if !ok {
 			return fmt.Errorf("raftlog: transfer: %q is not a voter of the group", to)
 		}
-		if !g.handovers.may(term, to, time.Now()) {
+		if !g.failedTransfers.mayOffer(term, to, time.Now()) {
 			return errHandoverFailed
 		}
 
@@ -100,7 +100,7 @@ func (g *Group) transfer(to string) error {
 		case errors.Is(err, raft.ErrLeadershipTransferInProgress): // a concurrent attempt
 			return fmt.Errorf("raftlog: transfer: %w", err)
 		case err != nil:
-			g.handovers.fail(term, to, time.Now())
+			g.failedTransfers.add(term, to, time.Now())
 			return fmt.Errorf("raftlog: transfer: %w", err)
 		}
 		return nil

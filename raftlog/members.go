@@ -65,14 +65,14 @@ const changeEnqueue = 500 * time.Millisecond
 
 // AddLearner adds a node without a vote. An existing voter keeps its vote.
 func (g *Group) AddLearner(ctx context.Context, m Member) error {
-	return g.change(ctx, func(r *raft.Raft) raft.IndexFuture {
+	return g.changeMembers(ctx, func(r *raft.Raft) raft.IndexFuture {
 		return r.AddNonvoter(raft.ServerID(m.Node), raft.ServerAddress(m.Peer), 0, changeEnqueue)
 	})
 }
 
 // AddVoter gives a learner its vote.
 func (g *Group) AddVoter(ctx context.Context, m Member) error {
-	return g.change(ctx, func(r *raft.Raft) raft.IndexFuture {
+	return g.changeMembers(ctx, func(r *raft.Raft) raft.IndexFuture {
 		return r.AddVoter(raft.ServerID(m.Node), raft.ServerAddress(m.Peer), 0, changeEnqueue)
 	})
 }
@@ -82,12 +82,12 @@ func (g *Group) RemoveServer(ctx context.Context, node string) error {
 	if node == g.config.Node {
 		return errors.New("raftlog: a leader does not remove itself")
 	}
-	return g.change(ctx, func(r *raft.Raft) raft.IndexFuture {
+	return g.changeMembers(ctx, func(r *raft.Raft) raft.IndexFuture {
 		return r.RemoveServer(raft.ServerID(node), 0, changeEnqueue)
 	})
 }
 
-func (g *Group) change(ctx context.Context, f func(*raft.Raft) raft.IndexFuture) error {
+func (g *Group) changeMembers(ctx context.Context, f func(*raft.Raft) raft.IndexFuture) error {
 	return g.whileLeading(ctx, func(r *raft.Raft) error { return f(r).Error() })
 }
 
@@ -98,14 +98,13 @@ func (g *Group) Confirm(ctx context.Context) error {
 	// expects a version that none ever has. Raft's barrier would do too, but state machines do not see barriers, and
 	// would appear to lag until the next write.
 	entry := sealRegister(MembersRegister, neverVersion, nil, g.config.ClockMillis())
-	const noTimeout = 0
 	return g.whileLeading(ctx, func(r *raft.Raft) error { return r.Apply(entry, noTimeout).Error() })
 }
 
 // whileLeading runs f if this node is a ready leader. It turns f's error into ErrNotLeader if Raft has logged nothing,
 // and otherwise into ErrOutcomeUnknown.
 func (g *Group) whileLeading(ctx context.Context, f func(*raft.Raft) error) error {
-	return g.wait(ctx, func() error {
+	return g.runAndWait(ctx, func() error {
 		return g.withRaft(func(r *raft.Raft) error {
 			if l := g.Leadership(); !l.Self || !l.Ready {
 				return ErrNotLeader
@@ -123,9 +122,9 @@ func (g *Group) whileLeading(ctx context.Context, f func(*raft.Raft) error) erro
 	})
 }
 
-// holdsNothing reports whether log and snapshots are empty, as in a joining group that has received no data yet. Such a
+// hasNoData reports whether log and snapshots are empty, as in a joining group that has received no data yet. Such a
 // group may still have stored a term.
-func holdsNothing(s *disk.Stores) (bool, error) {
+func hasNoData(s *disk.Stores) (bool, error) {
 	last, err := s.Log.LastIndex()
 	if err != nil {
 		return false, fmt.Errorf("raftlog: last index: %w", err)

@@ -215,19 +215,19 @@ func TestEachBatchThatAFullQueueRefusesIsCountedOnce(t *testing.T) {
 }
 
 func TestThreeInstallsInARowAreALoop(t *testing.T) {
-	i := newInstalls()
+	i := newInstallLoopDetector()
 	for range 10 {
-		i.note()
-		i.note()
-		i.progress()
+		i.countInstall()
+		i.countInstall()
+		i.reset()
 	}
-	if len(i.loop) != 0 {
+	if len(i.detected) != 0 {
 		t.Error("installs with progress in between count as a loop")
 	}
 	for range installsWithoutProgress {
-		i.note()
+		i.countInstall()
 	}
-	if len(i.loop) != 1 {
+	if len(i.detected) != 1 {
 		t.Error("a loop was not noticed")
 	}
 }
@@ -319,7 +319,7 @@ func TestALateDecisionDoesNotTouchABatchThatWasGivenUp(t *testing.T) {
 		}
 		<-submit(t, p, reads("b", 3))
 		synctest.Wait()
-		for _, kept := range p.spare {
+		for _, kept := range p.spareResults {
 			if &kept[:1][0] == &late.results[0] {
 				t.Error("results that the FSM may still write are used again")
 			}

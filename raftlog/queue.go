@@ -91,8 +91,8 @@ type queue struct {
 	commands int
 	bytes    int
 	spare    []*draft
-	// hint is the approximate size of the last entry, used as the capacity of the next buffer.
-	hint int
+	// lastEntryBytes is the approximate size of the last entry, used as the capacity of the next buffer.
+	lastEntryBytes int
 }
 
 // isLarge reports whether a command is encoded before the lock is taken.
@@ -126,7 +126,7 @@ func encodeLarge(b *Batch) [][]byte {
 // add appends the batch's commands, all of them or none. encoded is nil, or the result of encodeLarge.
 func (q *queue) add(b *Batch, encoded [][]byte) error {
 	// The rollback is deferred, so that it also runs if the encoder panics.
-	before := q.mark()
+	before := q.savepoint()
 	added := false
 	defer func() {
 		if !added {
@@ -153,7 +153,7 @@ func (q *queue) add(b *Batch, encoded [][]byte) error {
 // addCommand encodes command i of b into the open draft.
 func (q *queue) addCommand(b *Batch, i int) error {
 	// The size of a command is known only after it is encoded.
-	d := q.open()
+	d := q.openDraft()
 	start := len(d.data)
 	d.data = command.AppendCommand(d.data, &b.Commands[i])
 	size := len(d.data) - start
@@ -173,7 +173,7 @@ func (q *queue) addCommand(b *Batch, i int) error {
 		d = next
 	}
 
-	q.count(d, b, i, size)
+	q.noteAdded(d, b, i, size)
 	return nil
 }
 
@@ -185,7 +185,7 @@ func (q *queue) addEncoded(b *Batch, i int, code []byte) error {
 		return fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
 	}
 
-	d := q.open()
+	d := q.openDraft()
 	if d.count == 0 {
 		d.data = code // no copy: code has room for the header
 	} else if len(d.data)+size-entryHeaderBytes > MaxEntryBytes {
@@ -194,12 +194,12 @@ func (q *queue) addEncoded(b *Batch, i int, code []byte) error {
 		d.data = append(d.data, code[entryHeaderBytes:]...)
 	}
 
-	q.count(d, b, i, size)
+	q.noteAdded(d, b, i, size)
 	return nil
 }
 
-// count records that command i of b, of size bytes, was appended to d.
-func (q *queue) count(d *draft, b *Batch, i, size int) {
+// noteAdded records that command i of b, of size bytes, was appended to d.
+func (q *queue) noteAdded(d *draft, b *Batch, i, size int) {
 	d.count++
 	q.commands++
 	q.bytes += size
@@ -211,8 +211,8 @@ func (q *queue) count(d *draft, b *Batch, i, size int) {
 	d.segments = append(d.segments, segment{batch: b, from: i, to: i + 1})
 }
 
-// open returns the draft for the next command: the last draft, or a new draft if that is full.
-func (q *queue) open() *draft {
+// openDraft returns the draft for the next command: the last draft, or a new draft if that is full.
+func (q *queue) openDraft() *draft {
 	if n := len(q.drafts); n > 0 {
 		d := q.drafts[n-1]
 		if d.count < MaxEntryCommands && len(d.data)-entryHeaderBytes < MaxEntryBytes {
@@ -224,10 +224,10 @@ func (q *queue) open() *draft {
 
 // newDraft appends an empty draft to the queue. Its buffer is data, or a new buffer if data is nil.
 func (q *queue) newDraft(data []byte) *draft {
-	d := q.reuse()
+	d := q.emptyDraft()
 	if data == nil {
 		// A quarter more than the last entry, so that the buffer rarely has to grow.
-		capacity := min(max(q.hint+q.hint/4, minDraftBytes), MaxEntryBytes+minDraftBytes)
+		capacity := min(max(q.lastEntryBytes+q.lastEntryBytes/4, minDraftBytes), MaxEntryBytes+minDraftBytes)
 		data = make([]byte, entryHeaderBytes, capacity)
 	}
 
@@ -237,8 +237,8 @@ func (q *queue) newDraft(data []byte) *draft {
 	return d
 }
 
-// reuse returns an empty draft that is not in the queue.
-func (q *queue) reuse() *draft {
+// emptyDraft returns an empty draft that is not in the queue.
+func (q *queue) emptyDraft() *draft {
 	if n := len(q.spare); n > 0 {
 		d := q.spare[n-1]
 		q.spare = q.spare[:n-1]
@@ -260,7 +260,7 @@ func (q *queue) pop() *draft {
 
 	q.commands -= d.count
 	q.bytes -= len(d.data) - entryHeaderBytes
-	q.hint = len(d.data)
+	q.lastEntryBytes = len(d.data)
 	return d
 }
 
@@ -276,14 +276,14 @@ func (q *queue) recycle(d *draft) {
 	}
 }
 
-// position is a state of the queue to which it can be rolled back.
-type position struct {
+// savepoint is a state of the queue to which it can be rolled back.
+type savepoint struct {
 	drafts, commands, bytes    int
 	dataBytes, count, segments int // of the last draft
 }
 
-func (q *queue) mark() position {
-	p := position{drafts: len(q.drafts), commands: q.commands, bytes: q.bytes}
+func (q *queue) savepoint() savepoint {
+	p := savepoint{drafts: len(q.drafts), commands: q.commands, bytes: q.bytes}
 	if p.drafts > 0 {
 		last := q.drafts[p.drafts-1]
 		p.dataBytes = len(last.data)
@@ -293,8 +293,8 @@ func (q *queue) mark() position {
 	return p
 }
 
-// rollBack removes all that was added since p was marked. The lock must have been held since then.
-func (q *queue) rollBack(p position) {
+// rollBack removes all that was added since the savepoint p. The lock must have been held since then.
+func (q *queue) rollBack(p savepoint) {
 	clear(q.drafts[p.drafts:])
 	q.drafts = q.drafts[:p.drafts]
 	q.commands = p.commands

@@ -1,15 +1,11 @@
 package raftlog
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/binary"
 	"fmt"
-	"hash/crc32"
-	"io"
 	"math"
-	"slices"
 
 	"github.com/hashicorp/raft"
 
@@ -18,7 +14,7 @@ import (
 
 // This file has a group's registers: small values that are replicated through the log, but are no part of the
 // partition's state. Package cluster keeps its list of members in one, and the API keys in the other. The file has
-// their writes, their log entries, and their form in snapshots.
+// their writes and their log entries; registersnapshot.go has their form in snapshots.
 
 // RegisterNumber identifies a register. The numbers are stored in logs and snapshots: never renumber, only append.
 type RegisterNumber uint8
@@ -27,7 +23,7 @@ type RegisterNumber uint8
 const (
 	MembersRegister RegisterNumber = 0
 	AccessRegister  RegisterNumber = 1 // needs feature.Access
-	registers                      = 2 // how many there are
+	registerCount                  = 2 // how many there are
 )
 
 // Size limits of the registers' values.
@@ -64,7 +60,9 @@ func (g *Group) Register(n RegisterNumber) Register { return g.fsm.registers[n].
 
 // RegisterChanged returns a channel that is closed at the register's next change. Call it before Register, so that no
 // change is missed.
-func (g *Group) RegisterChanged(n RegisterNumber) <-chan struct{} { return g.fsm.registers[n].next() }
+func (g *Group) RegisterChanged(n RegisterNumber) <-chan struct{} {
+	return g.fsm.registers[n].changed()
+}
 
 // SetRegister writes the register if it still has that version, and returns once the write is committed and applied
 // here. Nothing was written after ErrNotLeader (also returned while a member may not know the register yet),
@@ -80,7 +78,7 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 	entry := sealRegister(n, version, value, g.config.ClockMillis())
 	var answer any // of applyRegister: an error, or whether the write took effect
 	err := g.whileLeading(ctx, func(r *raft.Raft) error {
-		f := r.Apply(entry, 0 /* no timeout */)
+		f := r.Apply(entry, noTimeout)
 		if err := f.Error(); err != nil {
 			return err
 		}
@@ -94,7 +92,7 @@ func (g *Group) SetRegister(ctx context.Context, n RegisterNumber, version uint6
 	if refusal, ok := answer.(error); ok {
 		return refusal
 	}
-	if answer != true { // answer has the type any, so it needs the comparison
+	if written, _ := answer.(bool); !written {
 		return ErrRegisterChanged
 	}
 	return nil
@@ -113,7 +111,7 @@ func sealRegister(n RegisterNumber, version uint64, value []byte, timeMillis int
 
 // register decodes the write that sealRegister has encoded. The returned Version is the one that the write expects.
 func (e *entry) register() (RegisterNumber, Register, error) {
-	if e.count >= registers {
+	if e.count >= registerCount {
 		return 0, Register{}, fmt.Errorf("%w: register %d", ErrUnknownEntry, e.count)
 	}
 
@@ -129,7 +127,7 @@ func (e *entry) register() (RegisterNumber, Register, error) {
 func (f *fsm) applyRegister(l *raft.Log, e *entry) any {
 	n, write, err := e.register()
 	if err != nil {
-		return f.refuse(l, err)
+		return f.haltAt(l, err)
 	}
 	f.machine.NoteApplied(l.Index, f.machine.NowMillis())
 
@@ -149,121 +147,4 @@ func (f *fsm) applyAccess(l *raft.Log) {
 	if e, err := decodeEntry(l.Data); err == nil && e.kind == kindRegister && e.count == int(AccessRegister) {
 		f.applyRegister(l, &e)
 	}
-}
-
-// In a snapshot, the registers that were ever written precede the state, sorted by number, each little endian:
-//
-//	magic    [8]byte
-//	number   uint16  of the register, plus one
-//	version  uint64
-//	length   uint32
-//	value    [length]byte
-//	checksum uint32  CRC-32C of everything before it
-//
-// A register that was never written is omitted, so that versions without that register can read the snapshot.
-const (
-	registerMagic       = "PTREGIST"
-	registerHeaderBytes = len(registerMagic) + 2 + 8 + 4
-)
-
-func appendRegisters(b []byte, all *[registers]Register) []byte {
-	for n, r := range all {
-		if r.Version > 0 {
-			b = appendRegister(b, RegisterNumber(n), r)
-		}
-	}
-	return b
-}
-
-func appendRegister(b []byte, n RegisterNumber, r Register) []byte {
-	from := len(b)
-	b = append(b, registerMagic...)
-	b = binary.LittleEndian.AppendUint16(b, uint16(n)+1)
-	b = binary.LittleEndian.AppendUint64(b, r.Version)
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(r.Value)))
-	b = append(b, r.Value...)
-	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b[from:], castagnoli))
-}
-
-// readRegisters reads the registers at the beginning of a snapshot. It leaves all other bytes for the state's reader to
-// check.
-func readRegisters(r *bufio.Reader) (all [registers]Register, err error) {
-	next := 0 // the lowest number that may follow
-	for {
-		magic, err := r.Peek(len(registerMagic))
-		if err != nil {
-			return all, nil // the state's reader reports a snapshot that is too short
-		}
-		if string(magic) != registerMagic {
-			return all, nil
-		}
-
-		n, one, err := readRegister(r)
-		if err != nil {
-			return all, err
-		}
-		if int(n) < next || one.Version == 0 {
-			return all, fmt.Errorf("%w: register %d of the snapshot, version %d", ErrDamagedEntry, n, one.Version)
-		}
-		all[n] = one
-		next = int(n) + 1
-	}
-}
-
-func readRegister(r *bufio.Reader) (RegisterNumber, Register, error) {
-	head := make([]byte, registerHeaderBytes)
-	if _, err := io.ReadFull(r, head); err != nil {
-		return 0, Register{}, fmt.Errorf("raftlog: the snapshot's register is truncated: %w", err)
-	}
-
-	number := binary.LittleEndian.Uint16(head[8:]) // the fields begin at 8 (number), 10 (version) and 18 (length)
-	if number == 0 || number > registers {
-		return 0, Register{}, fmt.Errorf("%w: the snapshot has an unexpected register %d",
-			ErrUnknownEntry, int(number)-1)
-	}
-	n := RegisterNumber(number - 1)
-	length := binary.LittleEndian.Uint32(head[18:])
-	if int64(length) > int64(n.maxBytes()) {
-		return 0, Register{}, fmt.Errorf("%w: the snapshot's register has %d bytes", ErrDamagedEntry, length)
-	}
-
-	rest := make([]byte, length+4) // value and checksum
-	if _, err := io.ReadFull(r, rest); err != nil {
-		return 0, Register{}, fmt.Errorf("raftlog: the snapshot's register is truncated: %w", err)
-	}
-	sum := crc32.Checksum(slices.Concat(head, rest[:length]), castagnoli)
-	if binary.LittleEndian.Uint32(rest[length:]) != sum {
-		return 0, Register{}, fmt.Errorf("%w: the snapshot's register has a wrong checksum", ErrDamagedEntry)
-	}
-
-	return n, Register{Version: binary.LittleEndian.Uint64(head[10:]), Value: rest[:length:length]}, nil
-}
-
-// restore reads a snapshot's registers and state. A register never goes back to an older version: when Raft is
-// reopened, it restores its last snapshot over newer registers, and then applies the later entries again. Their writes
-// expect an outdated version, and so have no effect.
-func (f *fsm) restore(from io.Reader) error {
-	r := bufio.NewReaderSize(from, snapshotBufferBytes)
-	all, err := readRegisters(r)
-	if err != nil {
-		return err
-	}
-	if err := f.machine.RestoreWith(r, f.pace()); err != nil {
-		return err
-	}
-
-	for n, one := range all {
-		if board := &f.registers[n]; one.Version > board.current().Version {
-			board.publish(one)
-		}
-	}
-	return nil
-}
-
-// currentRegisters returns the registers' values for a snapshot.
-func (f *fsm) currentRegisters() (all [registers]Register) {
-	for n := range f.registers {
-		all[n] = f.registers[n].current()
-	}
-	return all
 }

@@ -241,7 +241,7 @@ func TestRegistersOfVersion1AreReadForEver(t *testing.T) {
 
 // An unwritten register is omitted, so that an older version can read the snapshot.
 func TestUnwrittenRegistersAddNothingToASnapshot(t *testing.T) {
-	if b := appendRegisters(nil, &[registers]Register{}); len(b) != 0 {
+	if b := appendRegisters(nil, &[registerCount]Register{}); len(b) != 0 {
 		t.Errorf("%x", b)
 	}
 	machine := actors.NewPartition(actors.Options{Partition: 7, Logger: quiet(t)})

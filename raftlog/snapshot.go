@@ -43,9 +43,9 @@ const (
 // snapshot streams a frozen state to the disk while later entries are applied.
 type snapshot struct {
 	frozen    *actors.Frozen
-	registers [registers]Register // small values beside the state, such as the members
-	journal   *journal.Journal    // the stored changes of each entry; nil = no journal
-	abort     <-chan struct{}     // closed when the group closes: a half-written snapshot is worth nothing
+	registers [registerCount]Register // small values beside the state, such as the members
+	journal   *journal.Journal        // the stored changes of each entry; nil = no journal
+	abort     <-chan struct{}         // closed when the group closes: a half-written snapshot is worth nothing
 	metrics   *metrics
 }
 
@@ -110,7 +110,7 @@ func (w *countingWriter) Write(b []byte) (int, error) {
 type backlog struct {
 	maxBytes, maxEntries float64
 	bytes, entries       float64
-	stretch              float64       // random factor on the limits until the next snapshot
+	jitter               float64       // random factor on the limits until the next snapshot
 	due                  chan struct{} // capacity 1
 	// overdue is set when the log has grown so long that a snapshot does not wait for followers.
 	overdue atomic.Bool
@@ -126,18 +126,18 @@ func newBacklog(maxBytes int64, maxEntries uint64) *backlog {
 func (b *backlog) add(bytes int) {
 	b.bytes += float64(bytes)
 	b.entries++
-	if b.bytes < b.stretch*b.maxBytes && b.entries < b.stretch*b.maxEntries {
+	if b.bytes < b.jitter*b.maxBytes && b.entries < b.jitter*b.maxEntries {
 		return
 	}
 
 	if b.bytes >= overdueFactor*b.maxBytes || b.entries >= overdueFactor*b.maxEntries {
 		b.overdue.Store(true)
 	}
-	b.ask()
+	b.requestSnapshot()
 }
 
-// ask requests a snapshot. Any goroutine may call it.
-func (b *backlog) ask() {
+// requestSnapshot requests a snapshot. Any goroutine may call it.
+func (b *backlog) requestSnapshot() {
 	signal(b.due)
 }
 
@@ -152,15 +152,15 @@ func (b *backlog) reset() {
 	default:
 	}
 
-	b.stretch = 1 + snapshotJitter*rand.Float64()
+	b.jitter = 1 + snapshotJitter*rand.Float64()
 }
 
 // sendingPoll is how often a postponed snapshot checks whether the follower has caught up.
 const sendingPoll = 250 * time.Millisecond
 
-// sending reports whether a follower is catching up from a snapshot. Another snapshot would trim the entries that the
-// follower needs next, so it would be sent the whole state again and again.
-func (g *Group) sending() bool {
+// isSendingSnapshot reports whether a follower is catching up from a snapshot. Another snapshot would trim the entries
+// that the follower needs next, so it would be sent the whole state again and again.
+func (g *Group) isSendingSnapshot() bool {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	return g.instance != nil && g.instance.transport.Sending(sendingGrace)
@@ -175,10 +175,10 @@ func (g *Group) snapshotLoop() {
 			return
 		}
 
-		if g.sending() && !g.backlog.overdue.Load() {
+		if g.isSendingSnapshot() && !g.backlog.overdue.Load() {
 			select {
 			case <-time.After(sendingPoll):
-				g.backlog.ask()
+				g.backlog.requestSnapshot()
 			case <-g.closing:
 				return
 			}
@@ -196,7 +196,7 @@ func (g *Group) snapshotLoop() {
 		g.logger.Warn("snapshot failed, trying again", "error", err.Error(), "pause", snapshotRetry)
 		select {
 		case <-time.After(snapshotRetry):
-			g.backlog.ask() // the failed attempt has reset the count, so add would not ask soon
+			g.backlog.requestSnapshot() // the failed attempt has reset the count, so add would not ask soon
 		case <-g.closing:
 			return
 		}
@@ -207,7 +207,7 @@ func (g *Group) snapshotLoop() {
 // entry is applied.
 func (g *Group) Snapshot(ctx context.Context) error {
 	for {
-		err := g.wait(ctx, g.snapshot)
+		err := g.runAndWait(ctx, g.snapshot)
 		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err
 		}

@@ -312,7 +312,7 @@ func (s *stage) agree() {
 	s.t.Helper()
 	leader := s.nodes[s.leader()].group
 	before := leader.Status().HashIndex
-	leader.proposer.change(func() { leader.proposer.opening = true })
+	leader.proposer.updateFlags(func() { leader.proposer.needsFirstEntry = true })
 	var want Status
 	poll.For(s.t, "a checkpoint at the leader", func() bool {
 		want = leader.Status()

@@ -24,7 +24,7 @@ func (g *Group) SetStalled(stalled bool) {
 
 // setStalled stops or resumes the loop that proposes entries. Closing p.stall ends its wait for the entry in flight.
 func (p *proposer) setStalled(stalled bool) {
-	p.change(func() {
+	p.updateFlags(func() {
 		switch {
 		case stalled && !p.stalled:
 			close(p.stall)
@@ -35,8 +35,8 @@ func (p *proposer) setStalled(stalled bool) {
 	})
 }
 
-// stalling returns a channel that is closed when the group stalls.
-func (p *proposer) stalling() <-chan struct{} {
+// stallSignal returns a channel that is closed when the group stalls.
+func (p *proposer) stallSignal() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.stall

@@ -51,7 +51,7 @@ func (s *streams) accept() {
 		case current == nil:
 			_ = conn.Close()
 		default:
-			if taken := current.give(conn); !taken {
+			if taken := current.deliver(conn); !taken {
 				_ = conn.Close()
 			}
 		}
@@ -60,7 +60,7 @@ func (s *streams) accept() {
 
 // lend returns the stream layer for a new instance.
 func (s *streams) lend() *lease {
-	l := &lease{of: s, incoming: make(chan net.Conn), closed: make(chan struct{})}
+	l := &lease{owner: s, incoming: make(chan net.Conn), closed: make(chan struct{})}
 	s.mu.Lock()
 	s.current = l
 	s.mu.Unlock()
@@ -81,7 +81,7 @@ func (s *streams) close() error {
 // lease is a stream layer for one Raft instance. Closing it leaves the group's stream layer open; the instance's
 // transport closes its own connections.
 type lease struct {
-	of        *streams
+	owner     *streams
 	incoming  chan net.Conn
 	closed    chan struct{}
 	closeOnce sync.Once
@@ -89,8 +89,8 @@ type lease struct {
 
 var _ raft.StreamLayer = (*lease)(nil)
 
-// give passes conn to the instance's Accept. It returns false if the lease has ended.
-func (l *lease) give(conn net.Conn) bool {
+// deliver passes conn to the instance's Accept. It returns false if the lease has ended.
+func (l *lease) deliver(conn net.Conn) bool {
 	select {
 	case l.incoming <- conn:
 		return true
@@ -111,16 +111,16 @@ func (l *lease) Accept() (net.Conn, error) {
 
 // Dial opens a connection to a peer.
 func (l *lease) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	return l.of.Dial(address, timeout)
+	return l.owner.Dial(address, timeout)
 }
 
 // DialMember implements transport.MemberDialer.
 func (l *lease) DialMember(node string, address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	return transport.DialMember(l.of.StreamLayer, node, address, timeout)
+	return transport.DialMember(l.owner.StreamLayer, node, address, timeout)
 }
 
 // Addr returns the group's own address.
-func (l *lease) Addr() net.Addr { return l.of.Addr() }
+func (l *lease) Addr() net.Addr { return l.owner.Addr() }
 
 // Close ends the lease.
 func (l *lease) Close() error {

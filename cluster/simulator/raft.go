@@ -17,7 +17,7 @@ const (
 	election      = raftlog.DefaultElection
 	leaderLease   = raftlog.DefaultLeaderLease
 	commitTimeout = raftlog.DefaultCommit
-	beatFactor    = 2 // approximates raftlog.idleBeat
+	beatFactor    = 2 // approximates raftlog.idleHeartbeatTimeout
 	maxAppend     = 64
 	trailing      = 24
 )
