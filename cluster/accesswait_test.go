@@ -18,7 +18,7 @@ func TestAChangeOfKeysWaitsForTheMembersWithinReach(t *testing.T) {
 		{time.Hour, accessPatience, []string{"slow", "down"}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			n, began := &Node{table: newTable(1)}, time.Now()
+			n, began := &Node{peerTable: newPeerTable(1)}, time.Now()
 			n.activeMembers.Store(&activeMembers{peers: []*peer{
 				{member: raftlog.Member{Node: "slow"}}, {member: raftlog.Member{Node: "down"}},
 			}})
@@ -27,7 +27,7 @@ func TestAChangeOfKeysWaitsForTheMembersWithinReach(t *testing.T) {
 				if time.Since(began) >= c.appliesAfter {
 					r.Access = 2
 				}
-				n.table.answered(r, time.Now(), reading{})
+				n.peerTable.noteAnswered(r, time.Now(), reading{})
 			}
 			answer()
 			go func() {
@@ -37,7 +37,7 @@ func TestAChangeOfKeysWaitsForTheMembersWithinReach(t *testing.T) {
 			}()
 			waits := n.awaitAccess(t.Context(), 2)
 			late := time.Since(began) - c.returnsAfter
-			if !slices.Equal(waits, c.waits) || late < 0 || late > orderPoll {
+			if !slices.Equal(waits, c.waits) || late < 0 || late > requestPoll {
 				t.Errorf("%+v: after %v it names %v", c, time.Since(began), waits)
 			}
 		})

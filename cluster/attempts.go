@@ -43,9 +43,9 @@ type attempts struct {
 	unknownLevel uint8
 	waitingBytes int64 // its part of Node.waitingResults
 
-	running bool            // run has begun, and so it is run that waits for the end of each batch
-	leave   <-chan struct{} // closed when the caller stops waiting for a batch; nil = never
-	left    bool            // the caller has left, and a group or a link still owns the batch
+	running   bool            // run has begun, and so it is run that waits for the end of each batch
+	leave     <-chan struct{} // closed when the caller stops waiting for a batch; nil = never
+	abandoned bool            // the caller has left, and a group or a link still owns the batch
 }
 
 // run makes attempts until every command has a result or an error. Every command that this node submits is retried
@@ -56,19 +56,19 @@ func (m *Many) run(ctx context.Context, cause error) {
 		m.wake = make(chan struct{}, 1)
 	}
 
-	var changes changes
+	var changes leaderChanges
 	for {
 		pause := false
 		if cause != nil {
-			pause = m.classify(cause)
-			if m.full() { // the results that wait for the remaining commands take too much memory
+			pause = m.handleFailure(cause)
+			if m.exceedsResultBudget() { // the results that wait for the remaining commands take too much memory
 				m.fail(ErrOverloaded)
 				return
 			}
 		}
 
 		if pause {
-			if m.node.stopped(m.part) { // no leader will come before an operator has acted
+			if m.node.needsOperator(m.part) { // no leader will come before an operator has acted
 				m.fail(ErrHalted)
 				return
 			}
@@ -79,13 +79,13 @@ func (m *Many) run(ctx context.Context, cause error) {
 			return
 		}
 		// In the simulator, ctx.Err also waits for the Many's turn (see inTurn).
-		if ctx.Err() != nil || m.left || m.node.closing() || m.node.retired() {
+		if ctx.Err() != nil || m.abandoned || m.node.closing() || m.node.isOutOfService() {
 			m.fail(m.timeoutError())
 			return
 		}
 
 		if m.pauses > 0 { // most first attempts succeed, and need no channels
-			changes = m.node.changes(m.part)
+			changes = m.node.leaderChanges(m.part)
 		}
 		cause = m.attempt()
 		if cause == nil {
@@ -94,8 +94,8 @@ func (m *Many) run(ctx context.Context, cause error) {
 	}
 }
 
-// end returns the index after the last command of the current attempt.
-func (m *Many) end() int {
+// attemptEnd returns the index after the last command of the current attempt.
+func (m *Many) attemptEnd() int {
 	if m.singly {
 		return m.first + 1
 	}
@@ -109,7 +109,7 @@ func (m *Many) attempt() error {
 		return raftlog.ErrNotLeader
 	}
 
-	commands := m.Commands[m.first:m.end()]
+	commands := m.Commands[m.first:m.attemptEnd()]
 	m.batch.Commands = commands
 	m.batch.Results = m.Results[m.first:]
 	if local {
@@ -139,8 +139,9 @@ func (n *Node) route(part *partition) (local bool, to *peer) {
 	if leads(leadership) {
 		return true, nil
 	}
-	if c := n.table.reportedLeader(part.id); c != nil && (leadership.Node == "" || c.term > leadership.Term) {
-		return false, n.peer(c.node)
+	reported := n.peerTable.reportedLeader(part.id)
+	if reported != nil && (leadership.Node == "" || reported.term > leadership.Term) {
+		return false, n.peer(reported.node)
 	}
 	return false, n.peer(leadership.Node) // nil without a leader, and for this node while it is not ready
 }
@@ -154,7 +155,7 @@ func (m *Many) await() error {
 		select {
 		case <-m.wake: // an answer that has arrived counts
 		default:
-			m.left = true
+			m.abandoned = true
 			return raftlog.ErrOutcomeUnknown
 		}
 	}
@@ -201,9 +202,9 @@ func (m *Many) correctResult(i int) {
 	answer.Replayed = answer.Replayed && m.callerKeys[i]
 }
 
-// classify records the error of an attempt, and reports whether to pause before the next attempt. It fails the commands
-// for which the error is final.
-func (m *Many) classify(err error) (pause bool) {
+// handleFailure records the error of an attempt, and reports whether to pause before the next attempt. It fails the
+// commands for which the error is final.
+func (m *Many) handleFailure(err error) (pause bool) {
 	var reason string
 	switch {
 	case errors.Is(err, raftlog.ErrOutcomeUnknown):
@@ -239,7 +240,7 @@ func (m *Many) classify(err error) (pause bool) {
 // commands are sent again one by one.
 func (m *Many) reject(err error) {
 	switch {
-	case m.end()-m.first > 1:
+	case m.attemptEnd()-m.first > 1:
 		m.singly = true
 		return
 	case m.unknown(m.first):
@@ -254,9 +255,9 @@ func (m *Many) reject(err error) {
 // its writes, as it does for a caller's key. Otherwise that attempt could be decided after a later one was refused, and
 // take places that the caller was told it does not have.
 func (m *Many) markUnknown() {
-	m.unknownTo = max(m.unknownTo, m.end())
+	m.unknownTo = max(m.unknownTo, m.attemptEnd())
 	m.unknownLevel = m.part.machine.Level()
-	if m.left {
+	if m.abandoned {
 		return // the attempt still reads the commands, and no other attempt follows
 	}
 
@@ -291,7 +292,7 @@ func (m *Many) timeoutError() error {
 	switch {
 	case m.node.removed.Load() != nil:
 		return errRemoved
-	case m.node.closing(), m.node.retired():
+	case m.node.closing(), m.node.isOutOfService():
 		return errClosing
 	case m.refusal != nil:
 		return m.refusal
@@ -299,16 +300,16 @@ func (m *Many) timeoutError() error {
 	return ErrNoLeader
 }
 
-// changes holds the channels that close when Raft or a peer reports a new leader. Callers fetch them before they look
-// the leader up, so that they miss no change.
-type changes struct{ leadership, reportedLeader <-chan struct{} }
+// leaderChanges holds the channels that close when Raft or a peer reports a new leader. Callers fetch them before they
+// look the leader up, so that they miss no change.
+type leaderChanges struct{ leadership, reportedLeader <-chan struct{} }
 
-func (n *Node) changes(part *partition) changes {
-	return changes{leadership: part.group.LeadershipChanged(), reportedLeader: n.table.changed()}
+func (n *Node) leaderChanges(part *partition) leaderChanges {
+	return leaderChanges{leadership: part.group.LeadershipChanged(), reportedLeader: n.peerTable.leadersChanged()}
 }
 
 // pause waits before the next attempt: until the leader changes, but not for long.
-func (m *Many) pause(ctx context.Context, c changes) {
+func (m *Many) pause(ctx context.Context, c leaderChanges) {
 	d := min(firstPause<<min(m.pauses, 16), maxPause) // doubles each time; 16 keeps the shift from overflowing
 	m.pauses++
 

@@ -38,14 +38,14 @@ func answerWith(m *Many, answers ...seatmap.Answer) error {
 // fault as the mutant OVERLOADED_ONE_BY_ONE.
 func TestAfterAnUnknownOutcomeOverloadIsNoRefusal(t *testing.T) {
 	fresh := holds(1)
-	if fresh.classify(raftlog.ErrOverloaded) || !errors.Is(fresh.Errs[0], ErrOverloaded) {
+	if fresh.handleFailure(raftlog.ErrOverloaded) || !errors.Is(fresh.Errs[0], ErrOverloaded) {
 		t.Errorf("at first: %v", fresh.Errs)
 	}
 	m := holds(2)
 	m.Commands[1].Request.Op = seatmap.OpGetHold
-	m.classify(raftlog.ErrOutcomeUnknown)
-	m.classify(errors.New("unreadable")) // the commands now travel one by one
-	if !m.classify(raftlog.ErrOverloaded) || m.first != 0 {
+	m.handleFailure(raftlog.ErrOutcomeUnknown)
+	m.handleFailure(errors.New("unreadable")) // the commands now travel one by one
+	if !m.handleFailure(raftlog.ErrOverloaded) || m.first != 0 {
 		t.Errorf("after an unknown outcome: ended with %v", m.Errs)
 	}
 	m.fail(m.refusal)
@@ -62,15 +62,15 @@ func TestAfterAnUnknownOutcomeAnswersThatNoKeyRemembersAreNotBelieved(t *testing
 		seatmap.CodeSeatUnavailable: true,
 	} {
 		m := holds(2)
-		m.classify(raftlog.ErrOutcomeUnknown)
+		m.handleFailure(raftlog.ErrOutcomeUnknown)
 		err := answerWith(m, seatmap.Answer{Code: code}, seatmap.Answer{})
 		if err != nil || errors.Is(m.Errs[0], ErrOutcomeUnknown) == believed || m.Errs[1] != nil {
 			t.Errorf("%v: %v, %v", code, err, m.Errs)
 		}
 	}
 	m := holds(1)
-	m.classify(raftlog.ErrOutcomeUnknown)
-	if err := answerWith(m, seatmap.Answer{Code: seatmap.CodeOverloaded}); !m.classify(err) || m.first != 0 {
+	m.handleFailure(raftlog.ErrOutcomeUnknown)
+	if err := answerWith(m, seatmap.Answer{Code: seatmap.CodeOverloaded}); !m.handleFailure(err) || m.first != 0 {
 		t.Errorf("a single command for a full event: %v, %v, want another attempt", err, m.Errs)
 	}
 }
@@ -80,7 +80,7 @@ func TestAfterAnUnknownOutcomeASaleIsNotOnSaleOnlyIfThatIsFinal(t *testing.T) {
 		m := holds(1)
 		m.Commands[0].Request.Op = seatmap.OpSale
 		m.part.machine.Raise(level)
-		m.classify(raftlog.ErrOutcomeUnknown)
+		m.handleFailure(raftlog.ErrOutcomeUnknown)
 		m.part.machine.Raise(feature.FinalRefusals) // perhaps only after the decision
 		err := answerWith(m, seatmap.Answer{Code: seatmap.CodeNotOnSale})
 		if err != nil || errors.Is(m.Errs[0], ErrOutcomeUnknown) == believed {
@@ -92,8 +92,8 @@ func TestAfterAnUnknownOutcomeASaleIsNotOnSaleOnlyIfThatIsFinal(t *testing.T) {
 func TestAfterAnUnknownOutcomeRefusalsAreRememberedAndOnlyCallersKeysReplay(t *testing.T) {
 	m := holds(2)
 	m.Commands[1].Request.CallerKey = true
-	m.classify(raftlog.ErrOutcomeUnknown)
-	m.classify(raftlog.ErrOutcomeUnknown)
+	m.handleFailure(raftlog.ErrOutcomeUnknown)
+	m.handleFailure(raftlog.ErrOutcomeUnknown)
 	if !m.Commands[0].Request.CallerKey {
 		t.Error("a refusal of the next attempt would not be remembered")
 	}
@@ -107,8 +107,8 @@ func TestAfterAnUnknownOutcomeRefusalsAreRememberedAndOnlyCallersKeysReplay(t *t
 
 func TestACommandThatWasNeverSentHasNoUnknownOutcome(t *testing.T) {
 	m := holds(2)
-	m.classify(errors.New("unreadable"))
-	m.classify(raftlog.ErrOutcomeUnknown)
+	m.handleFailure(errors.New("unreadable"))
+	m.handleFailure(raftlog.ErrOutcomeUnknown)
 	m.fail(ErrNoLeader)
 	if !errors.Is(m.Errs[0], ErrOutcomeUnknown) || !errors.Is(m.Errs[1], ErrNoLeader) {
 		t.Errorf("got %v", m.Errs)
@@ -121,14 +121,14 @@ func TestACallerThatLeavesTakesAnAnswerThatHasArrivedOrLeavesTheBatchAlone(t *te
 	for range 100 { // select picks at random
 		m := holds(1)
 		m.leave = over
-		if err := answerWith(m, seatmap.Answer{}); err != nil || m.left {
-			t.Fatalf("with an answer: %v, left %v", err, m.left)
+		if err := answerWith(m, seatmap.Answer{}); err != nil || m.abandoned {
+			t.Fatalf("with an answer: %v, left %v", err, m.abandoned)
 		}
 	}
 	m := holds(1)
 	m.leave = over
-	m.classify(m.await())
-	if !m.left || !m.unknown(0) || m.Commands[0].Request.CallerKey {
+	m.handleFailure(m.await())
+	if !m.abandoned || !m.unknown(0) || m.Commands[0].Request.CallerKey {
 		t.Errorf("without an answer: %+v, %+v", m.attempts, m.Commands[0].Request)
 	}
 	m.batch.Done(&m.batch) // the late answer must not block its group
@@ -138,7 +138,7 @@ func TestOnlyASingleDroppedWriteIsSentAgain(t *testing.T) {
 	m := holds(1)
 	m.Results[0].Dropped = true
 	err := answerWith(m, seatmap.Answer{})
-	if err == nil || !m.classify(err) || m.first != 0 {
+	if err == nil || !m.handleFailure(err) || m.first != 0 {
 		t.Fatalf("a single write gets no further attempt: %v", err)
 	}
 
@@ -169,7 +169,7 @@ func TestResultsThatWaitForAnotherAttemptShareTheNodesRoom(t *testing.T) {
 	}
 
 	for range 2 {
-		if first.full() {
+		if first.exceedsResultBudget() {
 			t.Fatal("one result fills the room, or is counted at each attempt")
 		}
 	}

@@ -75,26 +75,30 @@ func (n *Node) Partitions() int { return n.meta.Partitions }
 func (n *Node) fillJournals() {
 	pause := fillInterval
 	for sleep(n.ctx, pause) {
-		filled := false
-		missing := false
-		for _, part := range n.parts {
-			if part.journal == nil {
-				continue
-			}
-			for _, gap := range part.journal.Missing() {
-				missing = true
-				if n.fill(part, gap) {
-					filled = true
-				}
-			}
-		}
-
-		// The pause doubles while a gap is left and no peer has sent anything.
-		pause = min(2*pause, fillPatience)
-		if filled || !missing {
+		if stuck := n.fillGaps(); stuck {
+			pause = min(2*pause, fillPatience)
+		} else {
 			pause = fillInterval
 		}
 	}
+}
+
+// fillGaps asks for the first part of each gap. It reports whether there are gaps, and no peer has sent anything.
+func (n *Node) fillGaps() (stuck bool) {
+	hasGaps := false
+	filledAny := false
+	for _, part := range n.parts {
+		if part.journal == nil {
+			continue
+		}
+		for _, gap := range part.journal.Missing() {
+			hasGaps = true
+			if n.fill(part, gap) {
+				filledAny = true
+			}
+		}
+	}
+	return hasGaps && !filledAny
 }
 
 // fill asks one peer after the other for the first part of a gap, until one has it.
@@ -120,7 +124,7 @@ func (n *Node) fillFrom(node string, part *partition, gap journal.Gap) error {
 	ctx, cancel := context.WithTimeout(n.ctx, fillTimeout)
 	defer cancel()
 
-	conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)}, peerport.KindFill)
+	conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.addressOf(node)}, peerport.KindFill)
 	if err != nil {
 		return err
 	}

@@ -97,7 +97,7 @@ func (data *dataDir) load(c *Config) error {
 		if err := data.meta.matches(c); err != nil {
 			return err
 		}
-		return data.starts.checkPlace() // refuses a copy of the directory
+		return data.starts.checkNotCopied() // refuses a copy of the directory
 	}
 
 	// The directory is new. A joining node gets its metadata later, from a member.
@@ -124,15 +124,15 @@ func lockDataDir(dir string) (unlock func(), err error) {
 }
 
 // advance durably writes the directory's next stage.
-func (data *dataDir) advance(s stage) error { return data.change(func(m *meta) { m.Stage = s }) }
+func (data *dataDir) advance(s stage) error { return data.updateMeta(func(m *meta) { m.Stage = s }) }
 
-// keep writes the newest member list.
-func (data *dataDir) keep(list *memberList) error {
-	return data.change(func(m *meta) { m.MemberList = list })
+// storeMembers writes the newest member list.
+func (data *dataDir) storeMembers(list *memberList) error {
+	return data.updateMeta(func(m *meta) { m.MemberList = list })
 }
 
-// change applies alter to a copy of the metadata, and adopts the copy once it is on disk.
-func (data *dataDir) change(alter func(*meta)) error {
+// updateMeta applies alter to a copy of the metadata, and adopts the copy once it is on disk.
+func (data *dataDir) updateMeta(alter func(*meta)) error {
 	data.mu.Lock()
 	defer data.mu.Unlock()
 

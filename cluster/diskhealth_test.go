@@ -13,9 +13,9 @@ func writing(usual ...time.Duration) (peers []diskReport) {
 }
 
 // lookFor runs the judge for a duration on a disk of a cluster of three.
-func (j *diskJudge) lookFor(d time.Duration, write uint64, usual time.Duration, peers []diskReport) diskVerdict {
+func (j *diskAssessor) lookFor(d time.Duration, write uint64, usual time.Duration, peers []diskReport) diskVerdict {
 	for range d / healthInterval {
-		j.look(write, usual, peers, 2)
+		j.assess(write, usual, peers, 2)
 	}
 	return j.last
 }
@@ -42,7 +42,7 @@ func TestADiskIsJudgedByTheOthers(t *testing.T) {
 		"all hang":                     {write: 7, usual: ms, peers: []diskReport{heldUp, heldUp}},
 		"all take seconds for a write": {write: 7, usual: 2000 * ms, peers: writing(2000*ms, 2000*ms), slow: true},
 	} {
-		var j diskJudge
+		var j diskAssessor
 		if v := j.lookFor(time.Second, c.write, c.usual, c.peers); !v.check().OK {
 			t.Errorf("%s: after a second: %+v", name, v)
 		}
@@ -54,7 +54,7 @@ func TestADiskIsJudgedByTheOthers(t *testing.T) {
 }
 
 func TestANodeWhoseDiskWasSlowGetsNoLeadershipBackAtOnce(t *testing.T) {
-	var j diskJudge
+	var j diskAssessor
 	peers := writing(time.Millisecond, time.Millisecond)
 	for _, shun := range []time.Duration{shunFirst, shunAgain} {
 		j.lookFor(slowAfter, 0, slowWrite, peers)

@@ -46,7 +46,7 @@ func (n *Node) CheckJoinKey(ctx context.Context, text string) (*access.Grant, er
 	// Another goroutine (followAccess) compiles the stored keys into the table, so the table may still be older.
 	version := n.parts[0].group.Register(raftlog.AccessRegister).Version
 	for n.Access().Version < version {
-		if !sleep(ctx, orderPoll) {
+		if !sleep(ctx, requestPoll) {
 			return nil, ErrBehind
 		}
 	}
@@ -74,7 +74,7 @@ func (n *Node) AddLearner(ctx context.Context, peer string) (string, error) {
 		if err == nil {
 			return name, nil
 		}
-		if !isOvertaken(err) {
+		if !lostToOtherChange(err) {
 			return "", err
 		}
 		if !sleep(ctx, joinPollInterval) {
@@ -83,8 +83,8 @@ func (n *Node) AddLearner(ctx context.Context, peer string) (string, error) {
 	}
 }
 
-// isOvertaken reports whether a new member was refused because another change came first.
-func isOvertaken(err error) bool {
+// lostToOtherChange reports whether a new member was refused because another change came first.
+func lostToOtherChange(err error) bool {
 	var refusal *MemberError
 	return errors.As(err, &refusal) &&
 		slices.Contains([]string{MemberChangeUnderWay, MemberExists, MemberNameUsed}, refusal.Code)

@@ -78,7 +78,7 @@ func (n *Node) damageRemedy(err error) string {
 	}
 	// The remedy depends on whether the other voters are a majority without this node.
 	self := []raftlog.Member{{Node: n.meta.Node}}
-	switch others := len(n.members().votersBeside(self)); {
+	switch others := len(n.members().votersExcept(self)); {
 	case others > 1 || n.state() != MemberVoter:
 		return "Keep this folder, and replace the node " + replaceSteps(n.meta.Node)
 	case others == 1:

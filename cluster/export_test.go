@@ -40,21 +40,21 @@ func (n *Node) LogStatus(partition uint32) raftlog.Status { return n.parts[parti
 
 // InFlight returns the number of the event's commands in flight at this node.
 func (n *Node) InFlight(event string) int {
-	return int(n.inflight.slots[xxhash.Sum64String(event)%inflightSlots].Load())
+	return int(n.inflight.counters[xxhash.Sum64String(event)%inflightCounters].Load())
 }
 
 // Halt stops this node's replica of a partition, as a differing state hash does.
 func (n *Node) Halt(partition uint32, reason error) { n.parts[partition].machine.Halt(reason) }
 
 // Answer returns the reply to a peer's message.
-func (n *Node) Answer(payload string) string { return string(n.answer([]byte(payload))) }
+func (n *Node) Answer(payload string) string { return string(n.handleMessage([]byte(payload))) }
 
 // DemandGreetings lets Raft talk only to members that report their starts.
 func (n *Node) DemandGreetings() { n.authorizer.greetingsDemanded.Store(true) }
 
 // AddressesOf returns a member's addresses in the member list and in each partition's configuration.
 func (n *Node) AddressesOf(node string) []string {
-	at := []string{n.members().peerOf(node)}
+	at := []string{n.members().addressOf(node)}
 	for _, part := range n.parts {
 		servers, _ := part.group.Servers()
 		for _, s := range servers {

@@ -50,8 +50,8 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	r.CertificateEnds = facts.CertificateEnds
 
 	nodeWarnings := n.warnings()
-	fullPartitions := stored(&n.health.full)
-	undialledPeers := stored(&n.health.undialled) // the peers that only old connections still reach
+	fullPartitions := loadWarnings(&n.health.fullPartitions)
+	undialledPeers := loadWarnings(&n.health.undialledPeers) // the peers that only old connections still reach
 	r.Warnings = slices.Concat(nodeWarnings, facts.Warnings, fullPartitions, undialledPeers)
 	advice := slices.Concat(facts.Advice, n.distantVoters(now))
 	if address := n.checkAddress(); !address.OK { // behind NAT, a single node may never find itself
@@ -71,23 +71,24 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	}
 }
 
-// stored returns the warnings that a background check, such as judgeLimits, has stored; nil before its first run.
-func stored(warnings *atomic.Pointer[[]Warning]) []Warning {
+// loadWarnings returns the warnings that a background check, such as assessLimits, has stored; nil before its first
+// run.
+func loadWarnings(warnings *atomic.Pointer[[]Warning]) []Warning {
 	if found := warnings.Load(); found != nil {
 		return *found
 	}
 	return nil
 }
 
-// judgeLimits records the partitions that this node leads and that are near their limit on events.
-func (n *Node) judgeLimits() {
+// assessLimits records the partitions that this node leads and that are near their limit on events.
+func (n *Node) assessLimits() {
 	var warnings []Warning
 	for _, part := range n.parts {
 		if leads(part.group.Leadership()) {
 			warnings = append(warnings, nearEventLimit(part.id, part.machine.Limits())...)
 		}
 	}
-	n.health.full.Store(&warnings)
+	n.health.fullPartitions.Store(&warnings)
 }
 
 func nearEventLimit(partition uint32, uses []actors.LimitUse) []Warning {
@@ -108,9 +109,9 @@ func (n *Node) distantVoters(now time.Time) []Warning {
 	}
 
 	for _, voter := range n.members().voters() {
-		seen, reachable := n.table.of(voter, now) // the table has what this node has last heard from each peer
+		state, reachable := n.peerTable.lookup(voter, now)
 		// The peer needs a full set of measurements, since the first ones include the time to connect.
-		if trip := seen.trips.shortest(); reachable && seen.trips.count >= keptRoundTrips && trip >= farApart {
+		if trip := state.trips.shortest(); reachable && state.trips.count >= keptRoundTrips && trip >= farApart {
 			return []Warning{{Check: "distance", Detail: fmt.Sprintf(
 				"a round trip to %s takes %v, so with a lease of %v one lost packet can cause an election: "+
 					"set raft-heartbeat, raft-election and raft-lease to %v, and restart the node", voter, trip, lease, farLease)}}
@@ -147,7 +148,7 @@ func (n *Node) addClusterFindings(s *Status, reports []*report, now time.Time) {
 			"give all nodes the same setting `archive`", one, other)
 	}
 	for _, node := range s.PreferredLeaders {
-		if left := n.preference.waits(node, now); left > 0 {
+		if left := n.preference.remainingWait(node, now); left > 0 {
 			add(&s.Notes, "preferred", "%s did not take or keep its leaderships: it waits another %v",
 				node, left.Round(time.Second))
 		}

@@ -25,7 +25,7 @@ func TestFourFifthsOfTheEventsCauseAWarning(t *testing.T) {
 }
 
 func TestOnlyALastingDistanceNeedsALongerLease(t *testing.T) {
-	n, now := &Node{table: newTable(1), meta: &meta{Node: "n1"}}, time.Now()
+	n, now := &Node{peerTable: newPeerTable(1), meta: &meta{Node: "n1"}}, time.Now()
 	n.activeMembers.Store(&activeMembers{memberList: foundingMembers([]raftlog.Member{{Node: "n1"}, {Node: "n2"}})})
 	for _, step := range []struct {
 		exchanges   int
@@ -39,7 +39,8 @@ func TestOnlyALastingDistanceNeedsALongerLease(t *testing.T) {
 		{keptRoundTrips - 1, time.Second, 0, 0},
 	} {
 		for range step.exchanges {
-			n.table.answered(&report{Node: "n2"}, now, reading{latest: (step.trip + readingSlack).Milliseconds()})
+			n.peerTable.noteAnswered(&report{Node: "n2"}, now,
+				reading{latest: (step.trip + readingSlack).Milliseconds()})
 		}
 		n.cfg.Timing.LeaderLease = step.lease
 		if got := n.distantVoters(now); len(got) != step.want {

@@ -124,9 +124,9 @@ func TestANodesFileOfANewerVersionIsRefused(t *testing.T) {
 func messages() map[string]*message {
 	return map[string]*message{
 		"message-report.json":   {Report: exampleReport()},
-		"message-transfer.json": {Transfer: &transferOrder{Partition: 2, To: "n2"}},
-		"message-order.json": {Order: &memberOrder{
-			Kind: orderAdd, Node: "n4", Peer: "127.0.0.1:4", HTTP: "127.0.0.1:8084", Role: RoleVoter,
+		"message-transfer.json": {Transfer: &transferRequest{Partition: 2, To: "n2"}},
+		"message-order.json": {MemberChange: &memberRequest{
+			Kind: requestAdd, Node: "n4", Peer: "127.0.0.1:4", HTTP: "127.0.0.1:8084", Role: RoleVoter,
 		}},
 	}
 }
@@ -186,11 +186,11 @@ func TestTheMembersInALogOfVersion1AreReadForEver(t *testing.T) {
 	raised.Held = true
 	for name, want := range map[string]*memberList{"register.json": changedMemberList(), "register-raised.json": raised} {
 		want.Logged = true
-		written, err := want.value()
+		written, err := want.encode()
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := memberListOf(raftlog.Register{Version: want.Version, Value: fixture(t, name, written)})
+		got, err := decodeMemberList(raftlog.Register{Version: want.Version, Value: fixture(t, name, written)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -39,7 +39,7 @@ func FuzzHello(f *testing.F) {
 func FuzzMessage(f *testing.F) {
 	for _, v := range []any{
 		message{Report: &report{Node: "n1", HTTP: "http://n1:8080", Version: "v1", ClockMillis: 1, Ready: true, Partitions: []partitionReport{{Applied: 7, Hash: 1 << 63}}}},
-		message{Transfer: &transferOrder{Partition: 2, To: "n2"}},
+		message{Transfer: &transferRequest{Partition: 2, To: "n2"}},
 		reply{Error: "no", Removed: true},
 	} {
 		b, err := encodeMessage(v)
@@ -69,24 +69,24 @@ func FuzzMessage(f *testing.F) {
 // FuzzDirectory fuzzes the member list as the log stores it.
 func FuzzDirectory(f *testing.F) {
 	d := foundingMembers([]raftlog.Member{{Node: "n1", Peer: "127.0.0.1:1"}, {Node: "n2", Peer: "127.0.0.1:2"}})
-	value, err := d.value()
+	value, err := d.encode()
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(value)
 	f.Add([]byte(`{"format":2}`))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		d, err := memberListOf(raftlog.Register{Version: 3, Value: b})
+		d, err := decodeMemberList(raftlog.Register{Version: 3, Value: b})
 		if err != nil {
 			return
 		}
 		_ = d.check()
-		_ = d.peerOf("n1")
-		again, err := d.value()
+		_ = d.addressOf("n1")
+		again, err := d.encode()
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := memberListOf(raftlog.Register{Version: 3, Value: again})
+		got, err := decodeMemberList(raftlog.Register{Version: 3, Value: again})
 		if err != nil || len(got.Members) != len(d.Members) || len(got.Removed) != len(d.Removed) {
 			t.Errorf("%+v was read again as %+v, %v", d, got, err)
 		}
@@ -130,7 +130,7 @@ func FuzzStartsFile(f *testing.F) {
 			return
 		}
 		before := s.record.Own
-		if err := s.count(); err != nil {
+		if err := s.recordOwnStart(); err != nil {
 			t.Fatal(err)
 		}
 		again, err := readStarts(dir)

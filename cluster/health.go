@@ -28,39 +28,39 @@ const (
 
 // health is what a node knows of its own disk and archive, and of pauses.
 type health struct {
-	meter     disk.Meter
-	disk      atomic.Pointer[diskVerdict]
-	archive   atomic.Pointer[string]    // why the archive is stuck; nil = it is not
-	full      atomic.Pointer[[]Warning] // the partitions that are near their limit on events
-	undialled atomic.Pointer[[]Warning] // the peers that only old connections reach
-	looks     atomic.Int64              // how many rounds watchHealth has made
-	looked    atomic.Pointer[time.Time] // the time of its last round
-	resumed   atomic.Pointer[time.Time] // the time of its first round after the last pause
+	meter          disk.Meter
+	disk           atomic.Pointer[diskVerdict]
+	archive        atomic.Pointer[string]    // why the archive is stuck; nil = it is not
+	fullPartitions atomic.Pointer[[]Warning] // the partitions that are near their limit on events
+	undialledPeers atomic.Pointer[[]Warning] // the peers that only old connections reach
+	rounds         atomic.Int64              // how many rounds watchHealth has made
+	lastRoundAt    atomic.Pointer[time.Time] // the time of its last round
+	resumedAt      atomic.Pointer[time.Time] // the time of its first round after the last pause
 }
 
 // watchHealth checks disk and archive four times a second. It measures time by counting checks, so that a pause of the
 // process, however long, counts as one check and is not mistaken for a fault.
 func (n *Node) watchHealth() {
-	var judge diskJudge
+	var assessor diskAssessor
 	waits := make([]archiveWait, len(n.parts))
 
 	last := time.Now()
 	for sleep(n.ctx, healthInterval) {
 		now := time.Now()
 		if late := now.Sub(last) - healthInterval; late >= pausedAfter {
-			n.health.resumed.Store(&now)
+			n.health.resumedAt.Store(&now)
 			n.metrics.paused.Add(late.Seconds())
 			n.log.Warn("this node was paused, or got no processor time; it is running again",
 				"for", late.Round(healthInterval).String())
 		}
 
 		last = now
-		n.health.looked.Store(&now)
-		n.health.looks.Add(1)
+		n.health.lastRoundAt.Store(&now)
+		n.health.rounds.Add(1)
 
-		n.judgeDisk(&judge, now)
-		n.judgeArchive(waits)
-		n.judgeLimits()
+		n.assessDisk(&assessor, now)
+		n.assessArchive(waits)
+		n.assessLimits()
 	}
 }
 
@@ -69,15 +69,17 @@ func (n *Node) watchHealth() {
 func (n *Node) JustResumed() bool {
 	// The process was paused, but watchHealth has not run since, and so has not noticed. On a closing node that loop
 	// has ended, so its silence proves no pause.
-	if looked := n.health.looked.Load(); looked != nil && time.Since(*looked) >= healthInterval+pausedAfter {
+	if last := n.health.lastRoundAt.Load(); last != nil && time.Since(*last) >= healthInterval+pausedAfter {
 		return !n.closing()
 	}
-	resumed := n.health.resumed.Load()
+	resumed := n.health.resumedAt.Load()
 	return resumed != nil && time.Since(*resumed) < resumedFor
 }
 
-// awake returns for how long this node has run, without its pauses.
-func (n *Node) awake() time.Duration { return time.Duration(n.health.looks.Load()) * healthInterval }
+// timeAwake returns for how long this node has run, without its pauses.
+func (n *Node) timeAwake() time.Duration {
+	return time.Duration(n.health.rounds.Load()) * healthInterval
+}
 
 // archiveWait records how long a partition's archive has been stuck at one entry while later entries waited.
 type archiveWait struct {
@@ -85,8 +87,8 @@ type archiveWait struct {
 	waited   time.Duration
 }
 
-// judgeArchive records the partitions that this node leads and whose archive is stuck.
-func (n *Node) judgeArchive(waits []archiveWait) {
+// assessArchive records the partitions that this node leads and whose archive is stuck.
+func (n *Node) assessArchive(waits []archiveWait) {
 	if n.cfg.Archive.Store == nil {
 		return
 	}

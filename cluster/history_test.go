@@ -16,7 +16,7 @@ import (
 )
 
 func TestAHistoryRemembersItsStartsAndNoOthers(t *testing.T) {
-	var h history
+	var h startHistory
 	var announced []start
 	for range 3 * maxRuns {
 		h = h.next()
@@ -64,7 +64,7 @@ func TestADirectoryKnowsTheOthersBeforeItsFirstStart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	other := new(history).next()
+	other := new(startHistory).next()
 	forgotten, err := s.noteStart("n2", &other, false)
 	if err != nil {
 		t.Fatal(err)
@@ -78,7 +78,7 @@ func TestADirectoryKnowsTheOthersBeforeItsFirstStart(t *testing.T) {
 	if own := s.own(); own != nil {
 		t.Errorf("it has started: %+v", own)
 	}
-	another := new(history).next() // as of a directory that was lost
+	another := new(startHistory).next() // as of a directory that was lost
 	forgotten, err = s.noteStart("n2", &another, false)
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestADirectoryKnowsTheOthersBeforeItsFirstStart(t *testing.T) {
 func TestStartsOfVersion1AreReadForEver(t *testing.T) {
 	want := startsRecord{
 		Format: 1, Created: "1790000000.000000001",
-		Own:      history{Count: 3, Runs: []string{"0123456789abcdef", "fedcba9876543210"}},
+		Own:      startHistory{Count: 3, Runs: []string{"0123456789abcdef", "fedcba9876543210"}},
 		Received: map[string]start{"n2": {Number: 2, Run: "00112233aabbccdd"}},
 	}
 	dir := t.TempDir()
@@ -128,7 +128,7 @@ func TestStartsOfVersion1AreReadForEver(t *testing.T) {
 func TestAGreetingWithStartsIsReadForEver(t *testing.T) {
 	want := hello{
 		Format: 1, Node: "n1", Cluster: nodeFileID, Partitions: 3, Stage: stageFormed,
-		Starts:    &history{Count: 9, Runs: []string{"0123456789abcdef"}},
+		Starts:    &startHistory{Count: 9, Runs: []string{"0123456789abcdef"}},
 		Forgotten: &start{Number: 4, Run: "fedcba9876543210"},
 	}
 	var b bytes.Buffer
@@ -151,7 +151,7 @@ func TestAGreetingWithStartsIsReadForEver(t *testing.T) {
 
 // A greeting must fit, however often a node was started.
 func TestTheLongestGreetingFits(t *testing.T) {
-	h := history{Count: math.MaxUint64 - 2*maxRuns}
+	h := startHistory{Count: math.MaxUint64 - 2*maxRuns}
 	for range 2 * maxRuns {
 		h = h.next()
 	}

@@ -12,21 +12,21 @@ import (
 func TestALevelIsAgreedFirstAndInForceWhenAllHaveItOnDisk(t *testing.T) {
 	const known = 3
 	for name, c := range map[string]struct {
-		survey         survey
+		survey         levelSurvey
 		level, inForce uint8
 		held           bool
 		waited         time.Duration
 		wantLevel      uint8 // 0 = no step
 		wantInForce    uint8
 	}{
-		"a new cluster":              {survey{known: known, fresh: true}, 0, 0, false, 0, known, 0},
-		"just upgraded":              {survey{known: known}, 2, 2, false, levelDelay - 1, 0, 0},
-		"upgraded long ago":          {survey{known: known, stored: 2}, 2, 2, false, levelDelay, known, 2},
-		"held back":                  {survey{known: known, stored: 2}, 2, 2, true, levelDelay, 0, 0},
-		"one does not know it":       {survey{known: 2, stored: 2}, 2, 2, false, levelDelay, 0, 0},
-		"one has it not on disk yet": {survey{known: known, stored: 2}, known, 2, false, levelDelay, 0, 0},
-		"all have it on disk":        {survey{known: known, stored: known}, known, 2, true, 0, known, known},
-		"done":                       {survey{known: known, stored: known}, known, known, false, levelDelay, 0, 0},
+		"a new cluster":              {levelSurvey{known: known, isNewCluster: true}, 0, 0, false, 0, known, 0},
+		"just upgraded":              {levelSurvey{known: known}, 2, 2, false, levelDelay - 1, 0, 0},
+		"upgraded long ago":          {levelSurvey{known: known, stored: 2}, 2, 2, false, levelDelay, known, 2},
+		"held back":                  {levelSurvey{known: known, stored: 2}, 2, 2, true, levelDelay, 0, 0},
+		"one does not know it":       {levelSurvey{known: 2, stored: 2}, 2, 2, false, levelDelay, 0, 0},
+		"one has it not on disk yet": {levelSurvey{known: known, stored: 2}, known, 2, false, levelDelay, 0, 0},
+		"all have it on disk":        {levelSurvey{known: known, stored: known}, known, 2, true, 0, known, known},
+		"done":                       {levelSurvey{known: known, stored: known}, known, known, false, levelDelay, 0, 0},
 	} {
 		next := c.survey.next(&memberList{Level: c.level, InForce: c.inForce, Held: c.held}, c.waited)
 		if next == nil {

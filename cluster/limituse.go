@@ -79,8 +79,8 @@ func (c *limitsCollector) logNear(e actors.FullestEvent) {
 		c.resetAt = time.Now()
 	}
 
-	if about := (eventLimit{e.Event, e.Name}); !c.logged[about] {
-		c.logged[about] = true
+	if key := (eventLimit{e.Event, e.Name}); !c.logged[key] {
+		c.logged[key] = true
 		c.node.log.Warn("an event is near a limit", "event", e.Event, "limit", e.Name, "used", e.Used, "max", e.Max)
 	}
 }
@@ -95,7 +95,7 @@ func (n *Node) registerLimits() []actors.LimitUse {
 		now = time.UnixMilli(n.clock.Millis())
 	}
 	keys, keyBytes := n.Access().State().Needed(now)
-	names, maxNames := members.names()
+	names, maxNames := members.nameUse()
 
 	return []actors.LimitUse{
 		{Name: "api_keys", Used: int64(keys), Max: access.MaxKeys},

@@ -115,16 +115,16 @@ type registerValue struct {
 	RemovedHashes []byte `json:"removed_hashes,omitempty"`
 }
 
-// value encodes the member list for the register.
-func (list *memberList) value() ([]byte, error) {
+// encode encodes the member list for the register.
+func (list *memberList) encode() ([]byte, error) {
 	return json.Marshal(registerValue{
 		Format: memberListFormat, Members: list.Members, Removed: list.Removed, Level: list.Level, InForce: list.InForce,
 		Founded: list.Founded, Held: list.Held, RemovedHashes: list.RemovedHashes, Prefer: list.Prefer,
 	})
 }
 
-// memberListOf decodes the register.
-func memberListOf(r raftlog.Register) (*memberList, error) {
+// decodeMemberList decodes the register.
+func decodeMemberList(r raftlog.Register) (*memberList, error) {
 	var v registerValue
 	if err := json.Unmarshal(r.Value, &v); err != nil {
 		return nil, fmt.Errorf("cluster: the member directory cannot be read: %w", err)
@@ -150,8 +150,8 @@ func (list *memberList) member(node string) *memberEntry {
 	return nil
 }
 
-// peerOf returns a member's address, or "" for a non-member.
-func (list *memberList) peerOf(node string) string {
+// addressOf returns a member's address, or "" for a non-member.
+func (list *memberList) addressOf(node string) string {
 	if m := list.member(node); m != nil {
 		return m.Peer
 	}
@@ -189,8 +189,9 @@ func (list *memberList) clone() *memberList {
 	return &next
 }
 
-// completed returns the member list after the pending change is done in every partition. A change must be under way.
-func (list *memberList) completed(now time.Time) *memberList {
+// withChangeCompleted returns the member list after the pending change is done in every partition. A change must be
+// under way.
+func (list *memberList) withChangeCompleted(now time.Time) *memberList {
 	next := list.clone()
 	m := next.underWay()
 	switch m.State {
@@ -232,6 +233,5 @@ func (list *memberList) check() error {
 			return fmt.Errorf("member %s has state %q", m.Node, m.State)
 		}
 	}
-	const noSelf = "" // no particular node has to be among the members
 	return checkMembers(noSelf, members)
 }

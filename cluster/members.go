@@ -11,12 +11,12 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// This file has the operator's calls that add, promote, move, remove and list members. Here an "order" is such a
-// request, not a buyer's order. Any node sends it to the leader of partition 0, which checks it (order.go) and writes
-// it into the member list. The order has then "begun", and is "done" once every partition has carried it out
-// (reconcile.go). A "learner" is a new member that gets the logs, but has no vote until it is promoted.
+// This file has the operator's calls that add, promote, move, remove and list members. Any node sends such a request to
+// the leader of partition 0, which checks it (memberrequest.go) and writes it into the member list. The request has
+// then "begun", and is "done" once every partition has carried it out (reconcile.go). A "learner" is a new member that
+// gets the logs, but has no vote until it is promoted.
 
-// MemberError is the reason why a membership order was refused. Nothing was changed.
+// MemberError is the reason why a membership request was refused. Nothing was changed.
 type MemberError struct {
 	Code   string `json:"code"`
 	Reason string `json:"reason"` // in words, for an operator
@@ -76,26 +76,20 @@ type RemovedMember struct {
 	At   time.Time
 }
 
-const (
-	orderPoll    = 25 * time.Millisecond // between two looks at whether an order has taken effect
-	orderResend  = time.Second           // until an order without effect is sent again
-	orderTimeout = 5 * time.Second       // for the leader to write an order
-)
-
 // AddMember adds a node as a gateway, or as a learner that PromoteMember can make a voter. It returns the member's
-// state when every partition has added it, or when ctx ends. An accepted order is carried out even after a change of
-// leader. Retrying is safe. A *MemberError means that the order was refused. After ErrNoLeader or ErrOutcomeUnknown it
-// is not known whether the order was accepted.
+// state when every partition has added it, or when ctx ends. An accepted request is carried out even after a change of
+// leader. Retrying is safe. A *MemberError means that the request was refused. After ErrNoLeader or ErrOutcomeUnknown
+// it is not known whether the request was accepted.
 func (n *Node) AddMember(ctx context.Context, m NewMember) (MemberStatus, error) {
-	o := memberOrder{Kind: orderAdd, Node: m.Node, Peer: m.Peer, HTTP: m.HTTP, Role: cmp.Or(m.Role, RoleVoter)}
-	return n.order(ctx, o)
+	req := memberRequest{Kind: requestAdd, Node: m.Node, Peer: m.Peer, HTTP: m.HTTP, Role: cmp.Or(m.Role, RoleVoter)}
+	return n.requestChange(ctx, req)
 }
 
 // PromoteMember gives a learner that has caught up its vote in every partition. See AddMember.
 func (n *Node) PromoteMember(ctx context.Context, node string) (s MemberStatus, err error) {
 	// The leader may learn later than the caller that the learner has caught up, so that refusal is tried again.
 	for retries := 2; ; retries-- {
-		s, err = n.order(ctx, memberOrder{Kind: orderPromote, Node: node})
+		s, err = n.requestChange(ctx, memberRequest{Kind: requestPromote, Node: node})
 		if !isNotCaughtUp(err) || retries == 0 {
 			return s, err
 		}
@@ -113,7 +107,7 @@ func isNotCaughtUp(err error) bool {
 // RemoveMember permanently removes a node from every partition, after transferring its leaderships. Its name cannot be
 // used again. See AddMember.
 func (n *Node) RemoveMember(ctx context.Context, node string) (MemberStatus, error) {
-	return n.order(ctx, memberOrder{Kind: orderRemove, Node: node})
+	return n.requestChange(ctx, memberRequest{Kind: requestRemove, Node: node})
 }
 
 // MoveMember changes the address of a member's peer port. Either stop the member first and start it at the new address
@@ -125,11 +119,11 @@ func (n *Node) MoveMember(ctx context.Context, node, peer string) (MemberStatus,
 	}
 
 	// The move would cut off a member that runs at its old address only.
-	if old := n.peerOf(node); old != "" && n.answersAt(ctx, node, old) && !n.answersAt(ctx, node, peer) {
+	if old := n.addressOf(node); old != "" && n.answersAt(ctx, node, old) && !n.answersAt(ctx, node, peer) {
 		return MemberStatus{}, refused(MemberExists, "%s runs at %s, and is not reached at %s: stop it before it is moved",
 			node, old, peer)
 	}
-	return n.order(ctx, memberOrder{Kind: orderMove, Node: node, Peer: peer})
+	return n.requestChange(ctx, memberRequest{Kind: requestMove, Node: node, Peer: peer})
 }
 
 func (n *Node) answersAt(ctx context.Context, node, peer string) bool {
@@ -137,53 +131,58 @@ func (n *Node) answersAt(ctx context.Context, node, peer string) bool {
 	return err == nil
 }
 
-// order sends an order to the leader of partition 0, and waits until it is done.
-func (n *Node) order(ctx context.Context, o memberOrder) (MemberStatus, error) {
-	return n.orderUntil(ctx, o, (*memberOrder).done)
+// requestChange sends a request to the leader of partition 0, and waits until it is done.
+func (n *Node) requestChange(ctx context.Context, req memberRequest) (MemberStatus, error) {
+	return n.requestUntil(ctx, req, (*memberRequest).done)
 }
 
-// orderUntil sends an order to the leader of partition 0 until the function enough returns true for this node's member
-// list, or ctx ends. The leader only starts the work and may fail meanwhile, so the order is repeated after
-// orderResend.
-func (n *Node) orderUntil(
-	ctx context.Context, o memberOrder, enough func(*memberOrder, *memberList) bool,
+// requestUntil sends a request to the leader of partition 0 until isReached returns true for this node's member
+// list, or ctx ends. The leader only starts the work and may fail meanwhile, so the request is repeated after
+// requestResend.
+func (n *Node) requestUntil(
+	ctx context.Context, req memberRequest, isReached func(*memberRequest, *memberList) bool,
 ) (MemberStatus, error) {
 	err := error(ErrNoLeader) // the result if no attempt is made
-	for ctx.Err() == nil && !n.retired() && !n.closing() {
-		err = n.askLeader(ctx, 0 /* partition */, message{Order: &o})
+	for ctx.Err() == nil && !n.isOutOfService() && !n.closing() {
+		err = n.askLeader(ctx, 0 /* partition */, message{MemberChange: &req})
 		if refusal, ok := errors.AsType[*MemberError](err); ok {
 			return MemberStatus{}, refusal
 		}
 
 		if err == nil {
-			resend := time.Now().Add(orderResend)
-			for time.Now().Before(resend) && !enough(&o, n.members().memberList) {
-				if !sleep(ctx, orderPoll) {
-					break
-				}
-			}
+			n.awaitMemberList(ctx, func(list *memberList) bool { return isReached(&req, list) })
 		}
 
 		// Even after an error, an earlier attempt may have succeeded.
-		if enough(&o, n.members().memberList) {
-			return n.memberStatus(o.Node), nil
+		if isReached(&req, n.members().memberList) {
+			return n.memberStatus(req.Node), nil
 		}
-		sleep(ctx, orderPoll)
+		sleep(ctx, requestPoll)
 	}
 
 	switch {
 	case n.Removed():
 		return MemberStatus{}, errRemoved
-	case o.begun(n.members().memberList): // the leaders finish it without this call
-		return n.memberStatus(o.Node), nil
-	case err == nil: // the leader has accepted the order, but this node's list does not show it
+	case req.begun(n.members().memberList): // the leaders finish it without this call
+		return n.memberStatus(req.Node), nil
+	case err == nil: // the leader has accepted the request, but this node's list does not show it
 		return MemberStatus{}, ErrOutcomeUnknown
 	}
 	return MemberStatus{}, noLeader(err)
 }
 
-// takeOrder validates an order and starts it, if this node leads partition 0. It does not wait.
-func (n *Node) takeOrder(o memberOrder) error {
+// awaitMemberList waits until this node's member list meets a condition, but no longer than requestResend.
+func (n *Node) awaitMemberList(ctx context.Context, isMet func(*memberList) bool) {
+	resendAt := time.Now().Add(requestResend)
+	for time.Now().Before(resendAt) && !isMet(n.members().memberList) {
+		if !sleep(ctx, requestPoll) {
+			return
+		}
+	}
+}
+
+// handleMemberRequest validates a request and starts it, if this node leads partition 0. It does not wait.
+func (n *Node) handleMemberRequest(req memberRequest) error {
 	if !leads(n.parts[0].group.Leadership()) {
 		return fmt.Errorf("%w: %s does not lead partition 0", ErrNoLeader, n.meta.Node)
 	}
@@ -192,35 +191,35 @@ func (n *Node) takeOrder(o memberOrder) error {
 	if err != nil {
 		return err
 	}
-	if o.begun(list) { // the order is a repetition
+	if req.begun(list) { // the request is a repetition
 		return nil
 	}
-	next, err := n.checkOrder(list, o)
+	next, err := n.checkMemberRequest(list, req)
 	if err != nil {
 		return err
 	}
 
-	return n.spawnOnce(&n.ordering, func() {
-		ctx, cancel := context.WithTimeout(n.ctx, orderTimeout)
+	return n.spawnOnce(&n.writingMembers, func() {
+		ctx, cancel := context.WithTimeout(n.ctx, requestTimeout)
 		defer cancel()
 
-		// A voter that has just died still counts as ready. So the order is checked again with fresh reports of all
+		// A voter that has just died still counts as ready. So the request is checked again with fresh reports of all
 		// peers, since it could otherwise leave too few voters for a majority.
 		n.exchangeAll(ctx)
-		_, err := n.checkOrder(list, o)
+		_, err := n.checkMemberRequest(list, req)
 		if err != nil {
-			n.logOrder(o, err)
+			n.logMemberRequest(req, err)
 			return
 		}
 
 		err = n.writeMembers(ctx, next)
-		n.logOrder(o, err)
+		n.logMemberRequest(req, err)
 	})
 }
 
-// logOrder logs the outcome of an order. err is nil if the order was written.
-func (n *Node) logOrder(o memberOrder, err error) {
-	n.log.Info("a membership change", "order", o.Kind, "member", o.Node, "error", err)
+// logMemberRequest logs the outcome of a request. err is nil if the request was written.
+func (n *Node) logMemberRequest(req memberRequest, err error) {
+	n.log.Info("a membership change", "order", req.Kind, "member", req.Node, "error", err)
 }
 
 // Members returns the members as this node knows them.
@@ -248,8 +247,8 @@ func (n *Node) memberStatus(node string) MemberStatus {
 	if node == n.meta.Node {
 		r = n.report()
 		s.Reachable = true
-	} else if known, reachable := n.table.of(node, time.Now()); !known.received.IsZero() {
-		r = &known.report
+	} else if state, reachable := n.peerTable.lookup(node, time.Now()); !state.receivedAt.IsZero() {
+		r = &state.report
 		s.Reachable = reachable
 	}
 	if r != nil {
@@ -288,8 +287,8 @@ func (n *Node) memberReplica(part *partition, node string, r *report) MemberRepl
 // newestCommitted returns the newest index of a partition that is known to be committed.
 func (n *Node) newestCommitted(part *partition) uint64 {
 	newest := part.group.Status().Committed
-	if c := n.table.reportedLeader(part.id); c != nil {
-		leader, _ := n.table.of(c.node, time.Now())
+	if reported := n.peerTable.reportedLeader(part.id); reported != nil {
+		leader, _ := n.peerTable.lookup(reported.node, time.Now())
 		if int(part.id) < len(leader.report.Partitions) {
 			newest = max(newest, leader.report.Partitions[part.id].Committed)
 		}

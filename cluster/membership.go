@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/actors/command"
@@ -17,8 +15,7 @@ import (
 )
 
 // This file makes a running node follow the member list. It keeps a "link" to each other member: the connection that
-// carries forwarded commands and status reports. It decides who may connect to the peer port, and stops serving when
-// this node is removed.
+// carries forwarded commands and status reports. It stops serving when this node is removed.
 
 // leaveDelay is how long the links of a removed node stay open, so that it gets pending answers and learns of its
 // removal.
@@ -32,66 +29,13 @@ type activeMembers struct {
 	byName map[string]*peer
 }
 
-// authorizer admits members to the peer port. It is created before the Node.
-type authorizer struct {
-	node       string
-	memberList atomic.Pointer[memberList] // nil while it is not known yet
-	// greeted holds the members whose greeting has shown that they do not run from an older copy of their data
-	// directory (see starts.go). While greetingsDemanded is set, Raft accepts only those members.
-	greeted           sync.Map
-	greetingsDemanded atomic.Bool
-	reached           atomic.Bool // another member has connected
-}
-
-var _ peerport.Authorizer = (*authorizer)(nil)
-
-// Introduce returns this node's name and the version of its member list.
-func (a *authorizer) Introduce() (node string, version uint64) {
-	if known := a.memberList.Load(); known != nil {
-		version = known.Version
-	}
-	return a.node, version
-}
-
-// Admit accepts members, and nodes with a newer member list, which may be members that this node does not know yet. It
-// refuses removed nodes, unless they ask to join. from is the connecting node's name, and version is that of its member
-// list. from is "" if that node runs a release from before members could change.
-func (a *authorizer) Admit(k peerport.Kind, from string, version uint64) error {
-	known := a.memberList.Load()
-	// A member that connects proves that this node can be reached at its address (see checkOwnAddress).
-	if known != nil && k != peerport.KindJoin && from != a.node && known.member(from) != nil {
-		a.reached.Store(true)
-	}
-
-	switch {
-	case known == nil:
-		return peerport.ErrStranger
-	case known.wasRemoved(from) && k != peerport.KindJoin: // the answer to a join explains the removal
-		return peerport.ErrRemoved
-	case k == peerport.KindRaft && a.greetingsDemanded.Load() && !a.hasGreeted(from):
-		return peerport.ErrStranger
-	case k == peerport.KindJoin, known.member(from) != nil:
-		return nil
-	case from != "" && version > known.Version:
-		return nil
-	case from == "" && known.Version == 0: // the members are still the founders, as that old release expects
-		return nil
-	}
-	return peerport.ErrStranger
-}
-
-func (a *authorizer) hasGreeted(node string) bool {
-	_, ok := a.greeted.Load(node)
-	return ok
-}
-
 // members returns the current members.
 func (n *Node) members() *activeMembers { return n.activeMembers.Load() }
 
-// peerOf returns the address at which to dial a member, or "" for a non-member.
-func (n *Node) peerOf(node string) string {
+// addressOf returns the address at which to dial a member, or "" for a non-member.
+func (n *Node) addressOf(node string) string {
 	// An address that an operator wrote into the data directory overrides the member list's (see moves.go).
-	return n.dataDir.moves.Load().of(node, n.members().peerOf(node))
+	return n.dataDir.moves.Load().addressOf(node, n.members().addressOf(node))
 }
 
 // peer returns the other member of that name, or nil.
@@ -106,33 +50,13 @@ func (n *Node) setMembers(list *memberList) {
 		return
 	}
 
-	// A member that stays keeps its peer, and so its link and the commands under way on it.
 	old := n.activeMembers.Load()
-	next := &activeMembers{memberList: list, byName: map[string]*peer{}}
-	var added, removed []*peer
-	for _, m := range list.Members {
-		if m.Node == n.meta.Node {
-			continue
-		}
-		var p *peer
-		if old != nil {
-			p = old.byName[m.Node]
-		}
-		if p == nil {
-			p = &peer{member: raftlog.Member{Node: m.Node}, poke: make(chan struct{}, 1)}
-			p.ctx, p.cancel = context.WithCancel(n.ctx)
-			added = append(added, p)
-		}
-		next.peers = append(next.peers, p)
-		next.byName[m.Node] = p
+	if old == nil { // the node is starting
+		old = &activeMembers{}
 	}
-	if old != nil {
-		for _, p := range old.peers {
-			if next.byName[p.member.Node] == nil {
-				removed = append(removed, p)
-			}
-		}
-	}
+	next := n.nextMembers(old, list)
+	added := next.peersNotIn(old)
+	removed := old.peersNotIn(next)
 
 	// Readers take no lock, so the links exist before the list is published.
 	for _, p := range added {
@@ -151,10 +75,40 @@ func (n *Node) setMembers(list *memberList) {
 	}
 }
 
+// nextMembers returns a member list with its peers. A member that stays keeps its peer from old, and so its link and
+// the commands under way on it. A new peer has no link yet.
+func (n *Node) nextMembers(old *activeMembers, list *memberList) *activeMembers {
+	next := &activeMembers{memberList: list, byName: map[string]*peer{}}
+	for _, m := range list.Members {
+		if m.Node == n.meta.Node {
+			continue
+		}
+
+		p := old.byName[m.Node]
+		if p == nil {
+			p = &peer{member: raftlog.Member{Node: m.Node}, exchangeNow: make(chan struct{}, 1)}
+			p.ctx, p.cancel = context.WithCancel(n.ctx)
+		}
+		next.peers = append(next.peers, p)
+		next.byName[m.Node] = p
+	}
+	return next
+}
+
+// peersNotIn returns the peers that m has and other lacks.
+func (m *activeMembers) peersNotIn(other *activeMembers) (peers []*peer) {
+	for _, p := range m.peers {
+		if other.byName[p.member.Node] == nil {
+			peers = append(peers, p)
+		}
+	}
+	return peers
+}
+
 // disconnect drops a removed node's reports at once, and closes its connections after leaveDelay.
 func (n *Node) disconnect(p *peer) {
 	p.cancel()
-	n.table.forget(p.member.Node)
+	n.peerTable.forget(p.member.Node)
 	n.log.Info("a node was removed from the members", "removed", p.member.Node)
 
 	end := func() {
@@ -186,17 +140,14 @@ func (n *Node) linkTo(p *peer) *link.Client {
 	})
 }
 
-// abandonAfter is how long forwarded commands may still be answered by a node that has lost the leadership to another.
-const abandonAfter = 100 * time.Millisecond
-
 // peer is another member and the link to it.
 type peer struct {
-	member raftlog.Member // has no address, since a member can move: see Node.peerOf
-	link   *link.Client
-	poke   chan struct{}   // asks for an exchange of status reports now
-	apart  time.Duration   // added to the pause after a poke; set only in a simulator, see gossipApart
-	ctx    context.Context // ends when the peer is removed or the node closes
-	cancel context.CancelFunc
+	member      raftlog.Member // has no address, since a member can move: see Node.addressOf
+	link        *link.Client
+	exchangeNow chan struct{}   // asks for an exchange of status reports now
+	extraPause  time.Duration   // added to the pause before an early exchange; set only in a simulator, see gossipApart
+	ctx         context.Context // ends when the peer is removed or the node closes
+	cancel      context.CancelFunc
 }
 
 func (p *peer) close() error {
@@ -208,7 +159,7 @@ func (p *peer) close() error {
 // leaves.
 func (n *Node) dialLink(node string) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
-		conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)}, peerport.KindLink)
+		conn, err := n.dial(ctx, raftlog.Member{Node: node, Peer: n.addressOf(node)}, peerport.KindLink)
 
 		// A member whose list is merely outdated would admit this node (see Admit), so a refusal proves the removal.
 		// The name of a gateway that joined by itself is not remembered, so after its removal it is refused as a
@@ -247,7 +198,7 @@ func (n *Node) serveLink(ctx context.Context, conn net.Conn) {
 	}
 
 	err := link.Serve(ctx, conn, submitter{n}, link.ServeOptions{
-		Commands: n.cfg.Limits.ForwardCommands, Exchange: n.answer, Logger: n.log, Metrics: n.linkMetrics,
+		Commands: n.cfg.Limits.ForwardCommands, Exchange: n.handleMessage, Logger: n.log, Metrics: n.linkMetrics,
 	})
 	if err != nil {
 		n.log.Debug("a link ended", "from", conn.RemoteAddr().String(), "error", err)

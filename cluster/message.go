@@ -9,16 +9,16 @@ import (
 )
 
 // This file defines what nodes send each other beside Raft's traffic and forwarded commands: their regular status
-// reports (gossip.go), and an operator's requests to a leader, which are called "orders".
+// reports (gossip.go), and an operator's requests to a leader.
 
 // message is a request over link.Exchange, with exactly one field set. reply is the answer. Both are JSON. That is fast
 // enough for a few messages per second and peer, and it lets an older version skip the fields that it does not know.
 type message struct {
-	Report   *report        `json:"report,omitempty"`
-	Transfer *transferOrder `json:"transfer,omitempty"`
-	Order    *memberOrder   `json:"order,omitempty"`
-	Time     *timeOrder     `json:"time,omitempty"`
-	Access   *access.Change `json:"access,omitempty"`
+	Report       *report          `json:"report,omitempty"`
+	Transfer     *transferRequest `json:"transfer,omitempty"`
+	MemberChange *memberRequest   `json:"order,omitempty"`
+	Time         *timeRequest     `json:"time,omitempty"`
+	Access       *access.Change   `json:"access,omitempty"`
 	// Samples asks for the peer's live figures: see Sampler.
 	Samples json.RawMessage `json:"samples,omitempty"`
 }
@@ -28,7 +28,7 @@ type reply struct {
 	Error  string  `json:"error,omitempty"`
 	// Removed means that the asking node was permanently removed.
 	Removed bool `json:"removed,omitempty"`
-	// Refusal is the reason why a membership order was refused.
+	// Refusal is the reason why a membership request was refused.
 	Refusal *MemberError `json:"refusal,omitempty"`
 	// Invalid is the reason why a key change was refused.
 	Invalid *access.Error `json:"invalid,omitempty"`
@@ -36,8 +36,8 @@ type reply struct {
 	Samples json.RawMessage `json:"samples,omitempty"`
 }
 
-// transferOrder asks the leader of a partition to hand it to a node.
-type transferOrder struct {
+// transferRequest asks the leader of a partition to hand it to a node.
+type transferRequest struct {
 	Partition uint32 `json:"partition"`
 	To        string `json:"to"`
 }

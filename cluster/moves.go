@@ -31,17 +31,17 @@ type move struct {
 	To   string `json:"to"`
 }
 
-// of returns the current address of a member whose address in the member list is peer.
-func (m *moves) of(node, peer string) string {
+// addressOf returns the current address of a member whose address in the member list is peer.
+func (m *moves) addressOf(node, listed string) string {
 	if m == nil {
-		return peer
+		return listed
 	}
 	for _, move := range *m {
-		if move.Node == node && move.From == peer {
+		if move.Node == node && move.From == listed {
 			return move.To
 		}
 	}
-	return peer
+	return listed
 }
 
 // Readdress stores the new addresses of members, including its own, in a stopped node's directory. The cluster adopts
@@ -66,7 +66,7 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 
 	pending := moves{}
 	for _, a := range addresses {
-		from := m.members().peerOf(a.Node)
+		from := m.members().addressOf(a.Node)
 		if from == "" {
 			return badConfig("%s is not a member of the cluster", a.Node)
 		}
@@ -75,12 +75,12 @@ func Readdress(dir string, addresses []raftlog.Member) error {
 		}
 	}
 
-	if missing := m.members().votersBeside(addresses); len(missing) > 0 {
+	if missing := m.members().votersExcept(addresses); len(missing) > 0 {
 		return badConfig("%s: the address is missing. Give the address of every voter, even if it has not moved",
 			strings.Join(missing, ", "))
 	}
 	// The list must still be valid with the new addresses.
-	if err := m.members().moved(&pending).check(); err != nil {
+	if err := m.members().withMoves(&pending).check(); err != nil {
 		return err
 	}
 	return replaceFile(dir, movesFile, pending)
@@ -103,7 +103,7 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 		return nil
 	}
 
-	for _, e := range m.members().moved(data.moves.Load()).Members {
+	for _, e := range m.members().withMoves(data.moves.Load()).Members {
 		members = append(members, raftlog.Member{Node: e.Node, Peer: e.Peer})
 	}
 	return members
@@ -111,12 +111,16 @@ func KnownMembers(dir string) (members []raftlog.Member) {
 
 // KnownAddress returns a node's address among KnownMembers, or "".
 func KnownAddress(dir, node string) string {
-	// These need not be the founders. foundingMembers only makes a memberList of them, which has the method peerOf.
-	return foundingMembers(KnownMembers(dir)).peerOf(node)
+	for _, m := range KnownMembers(dir) {
+		if m.Node == node {
+			return m.Peer
+		}
+	}
+	return ""
 }
 
-// votersBeside returns the voters that are not in some.
-func (list *memberList) votersBeside(some []raftlog.Member) (names []string) {
+// votersExcept returns the voters that are not in some.
+func (list *memberList) votersExcept(some []raftlog.Member) (names []string) {
 	for _, e := range list.Members {
 		if e.Role == RoleVoter && !slices.ContainsFunc(some, func(m raftlog.Member) bool { return m.Node == e.Node }) {
 			names = append(names, e.Node)
@@ -125,13 +129,13 @@ func (list *memberList) votersBeside(some []raftlog.Member) (names []string) {
 	return names
 }
 
-// moved returns the member list with the new addresses, or the same list if no move applies.
-func (list *memberList) moved(m *moves) *memberList {
+// withMoves returns the member list with the new addresses, or the same list if no move applies.
+func (list *memberList) withMoves(m *moves) *memberList {
 	next := list.clone()
 	changed := false
 	for i := range next.Members {
 		e := &next.Members[i]
-		at := m.of(e.Node, e.Peer)
+		at := m.addressOf(e.Node, e.Peer)
 		changed = changed || at != e.Peer
 		e.Peer = at
 	}
@@ -176,7 +180,7 @@ func (n *Node) reconcileAddresses() {
 	}
 
 	list := n.members().memberList
-	next := list.moved(pending)
+	next := list.withMoves(pending)
 	if next == list { // no move applies any more
 		if err := os.Remove(filepath.Join(n.dataDir.dir, movesFile)); err != nil {
 			n.log.Warn("cannot delete the file of new addresses, which is no longer needed", "error", err)

@@ -31,17 +31,17 @@ func (o *origin) ancestors() []string {
 	return append([]string{o.Cluster}, o.Earlier...)
 }
 
-// rivals reports whether another cluster, with that id and origin, shares an ancestor with this cluster without being
+// isRival reports whether another cluster, with that id and origin, shares an ancestor with this cluster without being
 // an ancestor itself. That happens when one backup is restored twice.
-func (o *origin) rivals(id string, other *origin) bool {
+func (o *origin) isRival(id string, other *origin) bool {
 	mine := o.ancestors()
 	return !slices.Contains(mine, id) &&
 		slices.ContainsFunc(other.ancestors(), func(id string) bool { return slices.Contains(mine, id) })
 }
 
-// former returns the ancestors' ids in the form that peer connections carry: their first 8 hexadecimal digits, as a
-// number.
-func (o *origin) former() []uint32 {
+// ancestorNumbers returns the ancestors' ids in the form that peer connections carry: their first 8 hexadecimal digits,
+// as a number.
+func (o *origin) ancestorNumbers() []uint32 {
 	var numbers []uint32
 	for _, id := range o.ancestors() {
 		if number, err := strconv.ParseUint(id[:min(historyLetters, len(id))], 16, 32); err == nil {
@@ -63,7 +63,7 @@ func (m *meta) id() (text string, number uint32) {
 // lineage returns the numbers of the cluster and then of its ancestors, whose tokens it accepts.
 func (m *meta) lineage() []uint32 {
 	_, own := m.id()
-	return append([]uint32{own}, m.Origin.former()...)
+	return append([]uint32{own}, m.Origin.ancestorNumbers()...)
 }
 
 // renew makes m describe a new cluster with the same founders. It changes m only in memory. A caller that builds a

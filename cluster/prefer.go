@@ -30,7 +30,7 @@ func (n *Node) PreferLeaders(ctx context.Context, nodes []string) error {
 	if err := n.permitsLevel(feature.PreferredLeaders); err != nil {
 		return err
 	}
-	_, err := n.order(ctx, memberOrder{Kind: orderPrefer, Nodes: nodes})
+	_, err := n.requestChange(ctx, memberRequest{Kind: requestPrefer, Nodes: nodes})
 	return err
 }
 
@@ -57,7 +57,7 @@ type standing struct {
 	eligibleSince time.Time // zero while it may not lead
 	leads         bool      // it leads a partition
 	ousted        bool      // its last loss of the leaderships was not planned
-	returned      time.Time // when it got them back after an unplanned loss, which began its probation
+	returnedAt    time.Time // when it got them back after an unplanned loss, which began its probation
 	waitsUntil    time.Time // the end of its wait after a failed probation, or after maxOffers
 
 	offers [MaxPartitions]uint8 // by partition: this node's transfers to it since it last led there
@@ -90,24 +90,15 @@ func (p *preference) observe(list []string, view leaderView, now time.Time) {
 		p.standings = map[string]standing{}
 	}
 
-	for i, node := range list {
+	// While a partition has no known leader, no loss is counted: this node may be the one that is cut off.
+	allLed := !slices.Contains(view.leaders, "")
+	betterLeads := false // a node that comes earlier in the list leads
+	for _, node := range list {
 		s := p.standings[node]
 		eligible := slices.Contains(view.eligible, node)
-		if !eligible {
-			s.eligibleSince = time.Time{}
-		} else if s.eligibleSince.IsZero() {
-			s.eligibleSince = now
-		}
+		s.noteEligible(eligible, now)
+		s.resetOffers(node, view.leaders)
 
-		for partition, leader := range view.leaders {
-			if leader == node {
-				s.offers[partition] = 0
-			}
-		}
-
-		betterLeads := slices.ContainsFunc(list[:i], func(better string) bool { return p.standings[better].leads })
-		// While a partition has no known leader, no loss is counted: this node may be the one that is cut off.
-		allLed := !slices.Contains(view.leaders, "")
 		switch leads := slices.Contains(view.leaders, node); {
 		case leads && !s.leads:
 			s.gain(now)
@@ -116,7 +107,27 @@ func (p *preference) observe(list []string, view leaderView, now time.Time) {
 			planned := gaveWayToBetter || slices.Contains(view.excused, node)
 			s.lose(now, p.probation, planned)
 		}
+
 		p.standings[node] = s
+		betterLeads = betterLeads || s.leads
+	}
+}
+
+// noteEligible records since when the node has been eligible without a break.
+func (s *standing) noteEligible(eligible bool, now time.Time) {
+	if !eligible {
+		s.eligibleSince = time.Time{}
+	} else if s.eligibleSince.IsZero() {
+		s.eligibleSince = now
+	}
+}
+
+// resetOffers forgets the offers of the partitions that the node now leads.
+func (s *standing) resetOffers(node string, leaders []string) {
+	for partition, leader := range leaders {
+		if leader == node {
+			s.offers[partition] = 0
+		}
 	}
 }
 
@@ -124,27 +135,27 @@ func (p *preference) observe(list []string, view leaderView, now time.Time) {
 func (s *standing) gain(now time.Time) {
 	s.leads = true
 	if s.ousted {
-		s.returned = now
+		s.returnedAt = now
 	}
 }
 
 // lose records that the node leads no partition any more. A planned loss is not held against it. After an unplanned
 // loss it must be eligible for returnAfter again, and if that loss came during its probation, it also has to wait.
 func (s *standing) lose(now time.Time, probation time.Duration, planned bool) {
-	if !planned && now.Sub(s.returned) < probation {
+	if !planned && now.Sub(s.returnedAt) < probation {
 		s.waitsUntil = now.Add(probation)
 	}
 
 	s.leads = false
 	s.ousted = !planned
-	s.returned = time.Time{}
+	s.returnedAt = time.Time{}
 	if !planned {
 		s.eligibleSince = time.Time{}
 	}
 }
 
-// due returns the first listed node that may get the leaderships, or "".
-func (p *preference) due(now time.Time) string {
+// dueLeader returns the first listed node that may get the leaderships, or "".
+func (p *preference) dueLeader(now time.Time) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -180,8 +191,8 @@ func (p *preference) offer(node string, partition uint32, now time.Time) bool {
 	return may
 }
 
-// waits returns how much longer a node waits because it did not take or keep its leaderships, or 0.
-func (p *preference) waits(node string, now time.Time) time.Duration {
+// remainingWait returns how much longer a node waits because it did not take or keep its leaderships, or 0.
+func (p *preference) remainingWait(node string, now time.Time) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return max(0, p.standings[node].waitsUntil.Sub(now))
@@ -202,16 +213,16 @@ func (n *Node) viewLeaders(list []string, now time.Time) leaderView {
 	anyPinned := false
 	for _, part := range n.parts {
 		view.leaders = append(view.leaders, n.LeaderOf(part.id))
-		pinned, _ := n.pins.of(part.id, now)
+		pinned, _ := n.pins.lookup(part.id, now)
 		anyPinned = anyPinned || pinned != ""
 	}
 
 	// A node that drains before a stop gives its leaderships up on purpose. A pin means that an operator has recently
 	// moved a leadership by hand, which excuses every eligible node.
 	for _, node := range list {
-		s, _ := n.table.of(node, now)
+		state, _ := n.peerTable.lookup(node, now)
 		movedByOperator := anyPinned && slices.Contains(view.eligible, node)
-		if s.report.Draining || movedByOperator {
+		if state.report.Draining || movedByOperator {
 			view.excused = append(view.excused, node)
 		}
 	}
@@ -220,7 +231,7 @@ func (n *Node) viewLeaders(list []string, now time.Time) leaderView {
 
 // returnToPreferred transfers one leadership to the preferred leader that is due.
 func (n *Node) returnToPreferred(now time.Time) {
-	to := n.preference.due(now)
+	to := n.preference.dueLeader(now)
 	for _, part := range n.parts {
 		if !n.mayMove(part, to, now) {
 			continue
@@ -236,7 +247,7 @@ func (n *Node) returnToPreferred(now time.Time) {
 func (n *Node) listedSuccessor(part *partition, now time.Time) string {
 	eligible := n.eligible(now)
 	for _, node := range n.members().Prefer {
-		if slices.Contains(eligible, node) && n.preference.waits(node, now) == 0 && n.canLead(part, node, now) {
+		if slices.Contains(eligible, node) && n.preference.remainingWait(node, now) == 0 && n.canLead(part, node, now) {
 			return node
 		}
 	}

@@ -42,7 +42,7 @@ func TestWhenAPreferredLeaderIsDue(t *testing.T) {
 		p.observe([]string{"n1", "n2"}, leaderView{
 			eligible: strings.Fields(step.eligible), leaders: []string{step.leader}, excused: []string{step.excused},
 		}, now)
-		if due := p.due(now); due != step.due {
+		if due := p.dueLeader(now); due != step.due {
 			t.Fatalf("%s: %q is due, want %q", step.name, due, step.due)
 		}
 	}
@@ -50,11 +50,11 @@ func TestWhenAPreferredLeaderIsDue(t *testing.T) {
 
 func TestAnOldMemberIsNamedWhenLeadersCannotBePreferred(t *testing.T) {
 	const before = feature.PreferredLeaders - 1
-	n := &Node{table: newTable(1)}
+	n := &Node{peerTable: newPeerTable(1)}
 	n.activeMembers.Store(&activeMembers{
 		memberList: &memberList{Level: before, InForce: before}, peers: []*peer{{member: raftlog.Member{Node: "n3"}}},
 	})
-	n.table.answered(&report{Node: "n3", Level: before}, time.Now().Add(time.Hour), reading{})
+	n.peerTable.noteAnswered(&report{Node: "n3", Level: before}, time.Now().Add(time.Hour), reading{})
 	err := n.PreferLeaders(t.Context(), []string{"n1"})
 	if level, is := errors.AsType[*LevelError](err); !is || level.Waits != "n3 must be upgraded first" {
 		t.Error(err)
@@ -74,14 +74,14 @@ func TestAPreferredLeaderThatTakesNoTransferWaits(t *testing.T) {
 	offersWithin := func(span time.Duration, leader string) (offers int) {
 		for end := now.Add(span); now.Before(end); now = now.Add(balanceInterval) {
 			p.observe(list, leaderView{eligible: list, leaders: []string{leader}, excused: list}, now)
-			if leader != "n1" && p.due(now) == "n1" && p.offer("n1", 0, now) {
+			if leader != "n1" && p.dueLeader(now) == "n1" && p.offer("n1", 0, now) {
 				offers++
 			}
 		}
 		return offers
 	}
-	if got := offersWithin(probation, "n3"); got != maxOffers || p.due(now) != "n2" {
-		t.Errorf("%d transfers at first, and then %q is due", got, p.due(now))
+	if got := offersWithin(probation, "n3"); got != maxOffers || p.dueLeader(now) != "n2" {
+		t.Errorf("%d transfers at first, and then %q is due", got, p.dueLeader(now))
 	}
 	if got := offersWithin(probation, "n2"); got != 1 {
 		t.Errorf("%d transfers after the wait", got)

@@ -47,7 +47,9 @@ func TestAPartitionIsChangedStepByStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var servers []raftlog.Server
 			for _, s := range strings.Fields(c.servers) {
-				servers = append(servers, raftlog.Server{Node: s[1:], Peer: c.memberList.peerOf(s[1:]), Votes: s[0] == '+'})
+				servers = append(servers, raftlog.Server{
+					Node: s[1:], Peer: c.memberList.addressOf(s[1:]), Votes: s[0] == '+',
+				})
 			}
 			s := nextStep(c.memberList, servers)
 			if got := s.kind.String() + " " + s.member.Node; got != c.want {
@@ -93,7 +95,7 @@ func TestPendingMemberChangesComplete(t *testing.T) {
 		"n4 joining": "n4 learner", "n4 promoting": "n4 voter", "n4 leaving": "removed n4",
 	} {
 		d := directoryWith("n1 voter", before)
-		next := d.completed(time.UnixMilli(9))
+		next := d.withChangeCompleted(time.UnixMilli(9))
 		got := ""
 		if len(next.Members) == 2 {
 			got = next.Members[1].Node + " " + string(next.Members[1].State)
@@ -106,7 +108,7 @@ func TestPendingMemberChangesComplete(t *testing.T) {
 	}
 	d := directoryWith("n1 voter", "g1 joining")
 	d.Members[1].Role = RoleGateway
-	if got := d.completed(time.Now()).Members[1].State; got != MemberGateway {
+	if got := d.withChangeCompleted(time.Now()).Members[1].State; got != MemberGateway {
 		t.Errorf("a gateway that joined is a %s", got)
 	}
 }
@@ -114,11 +116,11 @@ func TestPendingMemberChangesComplete(t *testing.T) {
 func TestADirectoryIsReadAsItWasWritten(t *testing.T) {
 	d := directoryWith("n1 voter", "n4 joining")
 	d.Removed = []removedName{{Node: "n2", AtMillis: 7}}
-	value, err := d.value()
+	value, err := d.encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := memberListOf(raftlog.Register{Version: 5, Value: value})
+	got, err := decodeMemberList(raftlog.Register{Version: 5, Value: value})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +129,7 @@ func TestADirectoryIsReadAsItWasWritten(t *testing.T) {
 		t.Error(diff)
 	}
 	for _, bad := range []string{``, `{}`, `{"format":2}`, `[]`} {
-		if _, err := memberListOf(raftlog.Register{Version: 5, Value: []byte(bad)}); err == nil {
+		if _, err := decodeMemberList(raftlog.Register{Version: 5, Value: []byte(bad)}); err == nil {
 			t.Errorf("%q was read", bad)
 		}
 	}
@@ -135,7 +137,7 @@ func TestADirectoryIsReadAsItWasWritten(t *testing.T) {
 	for i := range maxRemoved {
 		d.Removed = append(d.Removed, removedName{Node: fmt.Sprintf("%064d", i), AtMillis: 1_800_000_000_000})
 	}
-	value, _ = d.value()
+	value, _ = d.encode()
 	if len(value) > raftlog.MaxRegisterBytes {
 		t.Errorf("%d bytes", len(value))
 	}
@@ -177,15 +179,15 @@ func TestTheAuthorizerKnowsMembersFromStrangers(t *testing.T) {
 }
 
 func TestNothingIsOrderedThatAnOldVersionCannotRead(t *testing.T) {
-	n := &Node{meta: &meta{Format: metaFormat, Node: "n1"}, table: newTable(1)}
+	n := &Node{meta: &meta{Format: metaFormat, Node: "n1"}, peerTable: newPeerTable(1)}
 	d := directoryWith("n1 voter", "n2 voter", "n3 voter")
 	now := time.Now()
-	n.table.answered(&report{Node: "n2", Members: true}, now, reading{})
-	if old := n.tooOld(d); old != "" {
+	n.peerTable.noteAnswered(&report{Node: "n2", Members: true}, now, reading{})
+	if old := n.tooOldMember(d); old != "" {
 		t.Errorf("%s is not old, and n3 was not heard of", old)
 	}
-	n.table.answered(&report{Node: "n3"}, now, reading{})
-	_, err := n.checkOrder(d, memberOrder{Kind: orderAdd, Node: "n4", Peer: "h:1", Role: RoleVoter})
+	n.peerTable.noteAnswered(&report{Node: "n3"}, now, reading{})
+	_, err := n.checkMemberRequest(d, memberRequest{Kind: requestAdd, Node: "n4", Peer: "h:1", Role: RoleVoter})
 	var refusal *MemberError
 	if !errors.As(err, &refusal) || refusal.Code != MemberTooOld || !strings.Contains(refusal.Reason, "n3") {
 		t.Errorf("%v", err)

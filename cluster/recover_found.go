@@ -17,8 +17,7 @@ import (
 
 // This file is the last step of a recovery or a restore. The former cluster's data has been opened (Remains) and
 // replayed (Rebuilt), up to the "restore point" if the operator chose one. Found now founds a new cluster of one node:
-// it writes a data directory in which each rebuilt state is the first snapshot of a new log. In this file, "found" is
-// the verb "to found", and not the past of "to find".
+// it writes a data directory in which each rebuilt state is the first snapshot of a new log.
 
 // Successor is a new cluster of one node.
 type Successor struct {
@@ -41,7 +40,7 @@ const unfinishedFile = "unfinished"
 // can fix are *StartError.
 func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 	members := r.meta.members().succeededBy(s.Self)
-	unlock, err := r.beginDir(s.Dir)
+	unlock, err := r.prepareDir(s.Dir)
 	if err != nil {
 		return "", err
 	}
@@ -53,7 +52,7 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 				return "", fmt.Errorf("partition %d: %w", p, err)
 			}
 		}
-		if err := state.found(groupDir(s.Dir, p), uint32(p), s); err != nil {
+		if err := state.writePartition(groupDir(s.Dir, p), uint32(p), s); err != nil {
 			return "", fmt.Errorf("partition %d: %w", p, err)
 		}
 	}
@@ -69,7 +68,7 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 	m.Stage = stageFormed
 	m.MemberList = members
 	m.renew() // gives the cluster a new id, and records the former one
-	if err := errors.Join(m.check(), checkMembers("" /* self */, []raftlog.Member{s.Self})); err != nil {
+	if err := errors.Join(m.check(), checkMembers(noSelf, []raftlog.Member{s.Self})); err != nil {
 		return "", err
 	}
 
@@ -95,7 +94,7 @@ func (list *memberList) succeededBy(self raftlog.Member) *memberList {
 // replaceRegisters gives partition 0 the new member list and the newest API keys, so that a key that was revoked after
 // the restore point stays revoked. Each of the two is stored in a register, a value with a version.
 func (r *Rebuilt) replaceRegisters(members *memberList) error {
-	value, err := members.value()
+	value, err := members.encode()
 	if err != nil {
 		return err
 	}
@@ -104,12 +103,12 @@ func (r *Rebuilt) replaceRegisters(members *memberList) error {
 	return nil
 }
 
-// found writes the partition's directory.
-func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
+// writePartition writes the partition's directory.
+func (r *Rebuilt) writePartition(dir string, partition uint32, s Successor) error {
 	var pauses []raftlog.LogEntry
 	if s.Pause {
 		var err error
-		if pauses, err = r.pauses(); err != nil {
+		if pauses, err = r.pauseEntries(); err != nil {
 			return err
 		}
 	}
@@ -128,8 +127,8 @@ func (r *Rebuilt) found(dir string, partition uint32, s Successor) error {
 	}, pauses)
 }
 
-// pauses returns the entries that take all events off sale.
-func (r *Rebuilt) pauses() ([]raftlog.LogEntry, error) {
+// pauseEntries returns the entries that take all events off sale.
+func (r *Rebuilt) pauseEntries() ([]raftlog.LogEntry, error) {
 	var commands []command.Command
 	after := ""
 	for {
@@ -145,7 +144,7 @@ func (r *Rebuilt) pauses() ([]raftlog.LogEntry, error) {
 				return nil, err
 			}
 			if view.Config().State == seatmap.SaleOn {
-				commands = append(commands, pause(e))
+				commands = append(commands, pauseCommand(e))
 				r.Paused = append(r.Paused, e.Key())
 			}
 		}
@@ -160,15 +159,15 @@ func (r *Rebuilt) pauses() ([]raftlog.LogEntry, error) {
 	return entries, nil
 }
 
-func pause(e *actors.Event) command.Command {
+func pauseCommand(e *actors.Event) command.Command {
 	patch := &seatmap.ConfigPatch{Set: seatmap.FieldState, Config: seatmap.Config{State: seatmap.SalePaused}}
 	return command.Command{
 		Kind: command.KindEvent, Event: e.Key(), Request: seatmap.Request{Op: seatmap.OpConfigure, Patch: patch},
 	}
 }
 
-// beginDir locks the directory of a new cluster. It must be empty or left unfinished by Found.
-func (r *Remains) beginDir(dir string) (unlock func(), err error) {
+// prepareDir locks the directory of a new cluster. It must be empty or left unfinished by Found.
+func (r *Remains) prepareDir(dir string) (unlock func(), err error) {
 	_, statErr := os.Stat(dir)
 	isNew := statErr != nil
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -178,20 +177,8 @@ func (r *Remains) beginDir(dir string) (unlock func(), err error) {
 		_ = disk.GiveTo(r.owner, dir) // if this fails, the node reports the problem when it starts
 	}
 
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, &StartError{Problem: "the new data folder cannot be read", Err: err}
-	}
-	unfinished := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == unfinishedFile })
-	used := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return !disk.IsLitter(e.Name()) })
-	notEmpty := &StartError{Problem: "the new data folder " + dir + " is not empty", Remedy: "Name another, or empty it"}
-	m, err := readMeta(dir)
-	if err != nil {
-		return nil, notEmpty // even a damaged file may be a node's
-	}
-	hasOtherFiles := used && !unfinished // not the leftovers of an earlier attempt
-	if m != nil || hasOtherFiles {
-		return nil, notEmpty
+	if err := checkUnusedDir(dir); err != nil {
+		return nil, err
 	}
 
 	// unfinishedFile comes before all other files, so that a later attempt may delete what a crash has left.
@@ -206,4 +193,25 @@ func (r *Remains) beginDir(dir string) (unlock func(), err error) {
 		return nil, &StartError{Problem: "the new data folder cannot be emptied", Err: err}
 	}
 	return unlock, nil
+}
+
+// checkUnusedDir refuses a directory that has a node's metadata, or files that are no leftovers of Found.
+func checkUnusedDir(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return &StartError{Problem: "the new data folder cannot be read", Err: err}
+	}
+	unfinished := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == unfinishedFile })
+	used := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return !disk.IsLitter(e.Name()) })
+
+	notEmpty := &StartError{Problem: "the new data folder " + dir + " is not empty", Remedy: "Name another, or empty it"}
+	m, err := readMeta(dir)
+	if err != nil {
+		return notEmpty // even a damaged file may be a node's
+	}
+	hasOtherFiles := used && !unfinished // not the leftovers of an earlier attempt
+	if m != nil || hasOtherFiles {
+		return notEmpty
+	}
+	return nil
 }

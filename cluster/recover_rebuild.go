@@ -62,24 +62,24 @@ func (r *Remains) Rebuild(o RebuildOptions) (_ []*Rebuilt, err error) {
 	}()
 
 	for p := range r.meta.Partitions {
-		one, err := r.rebuild(uint32(p), o)
+		rebuilt, err := r.rebuild(uint32(p), o)
 		if err != nil {
 			return all, fmt.Errorf("partition %d: %w", p, err)
 		}
-		all = append(all, one)
+		all = append(all, rebuilt)
 	}
 
-	err = r.takeMembers(all[0].members) // partition 0 stores the member list
+	err = r.adoptMembers(all[0].members) // partition 0 stores the member list
 	return all, err
 }
 
-// takeMembers notes the member list that the log ends with, if it is the newest.
-func (r *Remains) takeMembers(newest raftlog.Register) error {
+// adoptMembers notes the member list that the log ends with, if it is the newest.
+func (r *Remains) adoptMembers(newest raftlog.Register) error {
 	if newest.Version <= r.meta.members().Version {
 		return nil
 	}
 
-	list, err := memberListOf(newest)
+	list, err := decodeMemberList(newest)
 	if err != nil {
 		return err
 	}
@@ -89,13 +89,13 @@ func (r *Remains) takeMembers(newest raftlog.Register) error {
 
 // CloseRebuilt stops the states' actors.
 func CloseRebuilt(all []*Rebuilt) {
-	for _, one := range all {
-		one.Close()
+	for _, rebuilt := range all {
+		rebuilt.Close()
 	}
 }
 
 // rebuild replays one partition up to its restore point.
-func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err error) {
+func (r *Remains) rebuild(partition uint32, o RebuildOptions) (rebuilt *Rebuilt, err error) {
 	if len(o.Only) > 0 && !slices.Contains(o.Only, int(partition)) {
 		o.UntilMillis = 0
 	}
@@ -111,31 +111,31 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err
 	}
 
 	// With a restore point the log is replayed twice: first to its end, and then only up to that point.
-	one = &Rebuilt{}
+	rebuilt = &Rebuilt{}
 	if o.UntilMillis != 0 {
-		if err := one.lookFurther(source, options, o.OnLater); err != nil {
+		if err := rebuilt.replayToEnd(source, options, o.OnLater); err != nil {
 			return nil, err
 		}
 	}
 
-	if one.State, err = rebuild.Run(source, options); err != nil {
+	if rebuilt.State, err = rebuild.Run(source, options); err != nil {
 		return nil, err
 	}
-	if one.Machine.NowMillis() == 0 { // a learner without data, or a moment before the cluster was founded
-		one.Close()
+	if rebuilt.Machine.NowMillis() == 0 { // a learner without data, or a moment before the cluster was founded
+		rebuilt.Close()
 		return nil, errors.New("nothing was decided by then")
 	}
 
 	if o.UntilMillis == 0 {
-		one.Proven = one.State.Proven()
-		one.note(one.State)
+		rebuilt.Proven = rebuilt.State.Proven()
+		rebuilt.keepNewest(rebuilt.State)
 	}
-	return one, nil
+	return rebuilt, nil
 }
 
-// lookFurther replays the log to its end. That yields the changes after the restore point and verifies the state before
+// replayToEnd replays the log to its end. That yields the changes after the restore point and verifies the state before
 // it.
-func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLater func(uint64, int64, []byte)) error {
+func (r *Rebuilt) replayToEnd(source *partitionRemains, o rebuild.Options, onLater func(uint64, int64, []byte)) error {
 	later := false // the replay has passed the restore point
 	o.OnChange = func(index uint64, nowMillis int64, changes []byte) {
 		if later && onLater != nil {
@@ -151,37 +151,37 @@ func (r *Rebuilt) lookFurther(source *partitionRemains, o rebuild.Options, onLat
 	later = true
 	laterErr := s.Advance(math.MaxInt64) // no time limit: to the end of the log
 	r.Proven = s.Proven()
-	r.note(s)
+	r.keepNewest(s)
 	s.Close() // one state at a time: they may be large
 
 	// If the archive has a gap after the restore point, the entries after the gap must be replayed by themselves.
-	if source.newest != nil {
+	if source.afterGap != nil {
 		o.UntilMillis = 0
 		o.OnChange = nil
-		endErr := r.lookAtEnd(source.newest, o)
+		endErr := r.replayAfterGap(source.afterGap, o)
 		laterErr = errors.Join(laterErr, endErr)
 	}
 	if laterErr != nil && o.Partition == 0 { // partition 0 stores the keys
 		laterErr = fmt.Errorf("API keys that were revoked later may be valid again, check them: %w", laterErr)
 	}
-	r.Later = errors.Join(laterErr, source.later)
+	r.Later = errors.Join(laterErr, source.gapErr)
 	return nil
 }
 
-// lookAtEnd replays the part of an archive after a gap, for its registers and revisions. Its checkpoints say nothing
-// about the state before the gap, so Proven stays.
-func (r *Rebuilt) lookAtEnd(newest rebuild.Source, o rebuild.Options) error {
+// replayAfterGap replays the part of an archive after a gap, for its registers and revisions. Its checkpoints say
+// nothing about the state before the gap, so Proven stays.
+func (r *Rebuilt) replayAfterGap(newest rebuild.Source, o rebuild.Options) error {
 	s, err := rebuild.Run(newest, o)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	r.note(s)
+	r.keepNewest(s)
 	return nil
 }
 
-// note keeps the member list, the API keys and the events' revisions of a newer state.
-func (r *Rebuilt) note(s *rebuild.State) {
+// keepNewest keeps the member list, the API keys and the events' revisions of a newer state.
+func (r *Rebuilt) keepNewest(s *rebuild.State) {
 	r.members = s.Register(raftlog.MembersRegister)
 	r.access = s.Register(raftlog.AccessRegister)
 	r.revisions = append(r.revisions, s.Machine.Revisions())

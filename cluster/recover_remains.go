@@ -41,10 +41,10 @@ type Remains struct {
 type partitionRemains struct {
 	rebuild.Source
 	close func() error
-	// later is the error to report if Source lacks entries that were written after the restore point. If the archive
-	// goes on after that gap, newest has its last run of entries. Otherwise newest is nil.
-	later  error
-	newest rebuild.Source
+	// gapErr is the error to report if Source lacks entries that were written after the restore point. If the archive
+	// goes on after that gap, afterGap has its last run of entries. Otherwise afterGap is nil.
+	gapErr   error
+	afterGap rebuild.Source
 }
 
 // OpenRemains locks the directories of stopped nodes of one cluster, and changes nothing in them. Errors are
@@ -199,10 +199,10 @@ func openSpan(p *archive.Partition, untilMillis int64) (*partitionRemains, error
 	newest := spans[len(spans)-1]
 	// There is a gap between the restore point and the newest span, or between that span and the archive's last entry.
 	if end, _ := p.End(); moment.Before(newest.From) || newest.Last < end {
-		r.later = fmt.Errorf("%w: the archive has a gap after the restore point", raftlog.ErrLogGap)
+		r.gapErr = fmt.Errorf("%w: the archive has a gap after the restore point", raftlog.ErrLogGap)
 	}
 	if moment.Before(newest.From) {
-		r.newest = p.Part(newest)
+		r.afterGap = p.Part(newest)
 	}
 	return r, nil
 }

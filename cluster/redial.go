@@ -26,12 +26,12 @@ func (n *Node) redial() {
 		for _, p := range n.members().peers {
 			node := p.member.Node
 			// A peer that is not reachable at all gets its warning from the exchange of status reports.
-			if _, reachable := n.table.of(node, time.Now()); !reachable {
+			if _, reachable := n.peerTable.lookup(node, time.Now()); !reachable {
 				continue
 			}
 
 			// A greeting opens a new connection. Only its success matters here.
-			_, err := n.founder.greet(n.ctx, raftlog.Member{Node: node, Peer: n.peerOf(node)})
+			_, err := n.founder.greet(n.ctx, raftlog.Member{Node: node, Peer: n.addressOf(node)})
 			if err != nil {
 				failures[node] = before[node] + 1
 			}
@@ -41,6 +41,6 @@ func (n *Node) redial() {
 						"correct certificates, names or firewall before any node restarts", node, err)})
 			}
 		}
-		n.health.undialled.Store(&warnings) // for `parterre status`
+		n.health.undialledPeers.Store(&warnings) // for `parterre status`
 	}
 }

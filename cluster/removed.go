@@ -63,8 +63,8 @@ func (list *memberList) noteRemoved(node string, now time.Time) {
 	}
 }
 
-// names returns how many names the cluster has used, and how many it may use.
-func (list *memberList) names() (used, limit int) {
+// nameUse returns how many names the cluster has used, and how many it may use.
+func (list *memberList) nameUse() (used, limit int) {
 	used = len(list.Members) + len(list.Removed) + len(list.RemovedHashes)/nameHashBytes
 	if list.inForce() < feature.LastingLimits {
 		return used, maxRemoved
@@ -74,7 +74,7 @@ func (list *memberList) names() (used, limit int) {
 
 // checkNameLeft refuses a new member if all names are used. A gateway that joins by itself uses no name up.
 func (list *memberList) checkNameLeft(node string) *MemberError {
-	switch used, limit := list.names(); {
+	switch used, limit := list.nameUse(); {
 	case used < limit || joinsItself(node):
 		return nil
 	case limit < maxNames:

@@ -12,8 +12,8 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-func addGateway(node string) memberOrder {
-	return memberOrder{Kind: orderAdd, Node: node, Peer: "gateway.example:7000", Role: RoleGateway}
+func addGateway(node string) memberRequest {
+	return memberRequest{Kind: requestAdd, Node: node, Peer: "gateway.example:7000", Role: RoleGateway}
 }
 
 func TestAClusterWithoutNamesGetsMoreAndNoRemovedNodeComesBack(t *testing.T) {
@@ -36,8 +36,8 @@ func TestAClusterWithoutNamesGetsMoreAndNoRemovedNodeComesBack(t *testing.T) {
 		address := strings.Repeat("a", MaxPeerBytes)
 		d.Members = append(d.Members, memberEntry{name(-1 - i), address, address, RoleGateway, MemberGateway})
 	}
-	value, _ := d.value()
-	d, err := memberListOf(raftlog.Register{Version: 5, Value: value})
+	value, _ := d.encode()
+	d, err := decodeMemberList(raftlog.Register{Version: 5, Value: value})
 	if err != nil || len(value) > raftlog.MaxRegisterBytes {
 		t.Fatal(len(value), err)
 	}
@@ -63,9 +63,9 @@ func TestAnEqualHashExpelsNoMember(t *testing.T) {
 }
 
 func TestANodeKeepsNothingElseOfARemovedPeer(t *testing.T) {
-	peers := newTable(1)
+	peers := newPeerTable(1)
 	peers.forget("n2")
-	peers.lost("n2", time.Now())
+	peers.noteUnreachable("n2", time.Now())
 	d := directoryWith("n1 voter")
 	d.noteRemoved("n2", time.Now())
 	s := &starts{record: startsRecord{Received: map[string]start{"n1": {}, "n2": {}, "not-known-yet": {}}}}

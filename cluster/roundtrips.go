@@ -38,8 +38,8 @@ func (r *recentTrips) shortest() time.Duration {
 func (n *Node) roundTripsMillis(now time.Time) map[string]int64 {
 	trips := map[string]int64{}
 	for _, p := range n.members().peers {
-		if s, reachable := n.table.of(p.member.Node, now); reachable {
-			trips[p.member.Node] = s.trips.shortest().Milliseconds()
+		if state, reachable := n.peerTable.lookup(p.member.Node, now); reachable {
+			trips[p.member.Node] = state.trips.shortest().Milliseconds()
 		}
 	}
 	return trips

@@ -49,7 +49,7 @@ func (n *Node) AskForSamples(ctx context.Context, question []byte) map[string][]
 	answers := map[string][]byte{}
 
 	for _, p := range n.members().peers {
-		if _, reachable := n.table.of(p.member.Node, time.Now()); !reachable {
+		if _, reachable := n.peerTable.lookup(p.member.Node, time.Now()); !reachable {
 			continue
 		}
 		guard.Task(n.log, "fetching samples").GoIn(&asking, func() {

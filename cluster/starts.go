@@ -24,7 +24,7 @@ import (
 // A node that starts from an older copy of its data directory has forgotten votes and acknowledged entries, so a seat
 // could be sold twice. This file detects that. Each node records its starts, and sends that history in the "greeting"
 // that precedes every Raft connection. It also remembers the newest start of every other member: a history that lacks
-// that start comes from an older copy. A second check compares the directory's creation time (checkPlace).
+// that start comes from an older copy. A second check compares the directory's creation time (checkNotCopied).
 
 const (
 	// startsFile is separate from node.json, so that older versions ignore it.
@@ -41,21 +41,21 @@ type start struct {
 	Run    string `json:"run"`
 }
 
-// history is what a directory remembers of its starts.
-type history struct {
+// startHistory is what a directory remembers of its starts.
+type startHistory struct {
 	Count uint64   `json:"count"`
 	Runs  []string `json:"runs"` // random ids of the newest starts, the oldest first
 }
 
 // valid reports whether h is a possible history of a directory that was started at least once.
-func (h *history) valid() bool {
+func (h *startHistory) valid() bool {
 	return len(h.Runs) > 0 && uint64(len(h.Runs)) <= h.Count && h.Count < math.MaxUint64
 }
 
-func (h *history) last() start { return start{Number: h.Count, Run: h.Runs[len(h.Runs)-1]} }
+func (h *startHistory) last() start { return start{Number: h.Count, Run: h.Runs[len(h.Runs)-1]} }
 
 // has reports whether the history contains a start. For a start older than Runs it compares only the count.
-func (h *history) has(s start) bool {
+func (h *startHistory) has(s start) bool {
 	if s.Number > h.Count {
 		return false
 	}
@@ -64,13 +64,13 @@ func (h *history) has(s start) bool {
 }
 
 // next returns the history with one more start. It does not change h.
-func (h *history) next() history {
+func (h *startHistory) next() startHistory {
 	var run [8]byte
 	_, _ = rand.Read(run[:]) // it never fails
 
 	kept := h.Runs[max(0, len(h.Runs)-maxRuns+1):]                // the newest, with room for one more
 	runs := append(slices.Clip(kept), hex.EncodeToString(run[:])) // Clip makes append copy
-	return history{Count: h.Count + 1, Runs: runs}
+	return startHistory{Count: h.Count + 1, Runs: runs}
 }
 
 // starts holds the data that detects an older copy of a node's directory: its creation time and the known starts. See
@@ -88,7 +88,7 @@ type startsRecord struct {
 	// Created is the creation time of the partitions' directory, as read at the newest start; "" = unknown (see
 	// creationTime).
 	Created  string           `json:"born,omitempty"`
-	Own      history          `json:"own"`
+	Own      startHistory     `json:"own"`
 	Received map[string]start `json:"heard,omitempty"` // the newest start of each other member that this node knows of
 	// Forgot describes a start that a member knew and this directory did not. If set, the node must never start again.
 	Forgot string `json:"forgot,omitempty"`
@@ -129,10 +129,10 @@ func readStarts(dir string) (*starts, error) {
 	return s, nil
 }
 
-// checkPlace refuses a directory that was copied since its last start.
-func (s *starts) checkPlace() error {
+// checkNotCopied refuses a directory that was copied since its last start.
+func (s *starts) checkNotCopied() error {
 	created := creationTime(filepath.Join(s.dir, partitionsDir))
-	if was := s.record.Created; was == "" || created == "" || was == created {
+	if recorded := s.record.Created; recorded == "" || created == "" || recorded == created {
 		return nil
 	}
 
@@ -172,23 +172,23 @@ func Moved(dir string) error {
 		return &StartError{Problem: "no node has its data in " + dir, Remedy: "Name the node's folder with --data"}
 	}
 
-	// Without a stored time checkPlace passes, and the next start stores the time of the new location.
+	// Without a stored time checkNotCopied passes, and the next start stores the time of the new location.
 	s, err := readStarts(dir)
 	if err != nil {
 		return err
 	}
-	return s.change(func(r *startsRecord) { r.Created = "" })
+	return s.update(func(r *startsRecord) { r.Created = "" })
 }
 
-// change does what replace does, and takes the lock for it.
-func (s *starts) change(alter func(*startsRecord)) error {
+// update does what replace does, and takes the lock for it.
+func (s *starts) update(alter func(*startsRecord)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.replace(alter)
+	return s.updateLocked(alter)
 }
 
-// replace applies alter and writes the file; s.mu is held.
-func (s *starts) replace(alter func(*startsRecord)) error {
+// updateLocked applies alter and writes the file; s.mu is held.
+func (s *starts) updateLocked(alter func(*startsRecord)) error {
 	r := s.record
 	alter(&r)
 	if err := replaceFile(s.dir, startsFile, &r); err != nil {
@@ -199,7 +199,7 @@ func (s *starts) replace(alter func(*startsRecord)) error {
 }
 
 // own returns this directory's history, or nil before its first start.
-func (s *starts) own() *history {
+func (s *starts) own() *startHistory {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.record.Own.Count == 0 {
@@ -209,13 +209,13 @@ func (s *starts) own() *history {
 	return &h
 }
 
-// count durably records a new start of this node.
-func (s *starts) count() error {
+// recordOwnStart durably records a new start of this node.
+func (s *starts) recordOwnStart() error {
 	partitions := filepath.Join(s.dir, partitionsDir)
 	if err := os.MkdirAll(partitions, 0o700); err != nil { // a joining node does not have this directory yet
 		return &StartError{Problem: "the data folder cannot be written", Err: err}
 	}
-	return s.change(func(r *startsRecord) {
+	return s.update(func(r *startsRecord) {
 		r.Created = creationTime(partitions)
 		r.Own = r.Own.next()
 	})
@@ -223,7 +223,7 @@ func (s *starts) count() error {
 
 // noteStart records a member's newest start. If the member's history lacks a start that this node knows, and mayForget
 // is false, it records nothing and returns that start.
-func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *start, err error) {
+func (s *starts) noteStart(node string, h *startHistory, mayForget bool) (forgotten *start, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -235,7 +235,7 @@ func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *
 		return nil, nil
 	}
 
-	return nil, s.replace(func(r *startsRecord) {
+	return nil, s.updateLocked(func(r *startsRecord) {
 		received := maps.Clone(r.Received)
 		if received == nil {
 			received = map[string]start{}
@@ -258,7 +258,7 @@ func (s *starts) forgetRemoved(list *memberList) {
 // announceStart counts this start, and announces it to the members before any group is open. An unreachable member
 // learns of the start before the first Raft connection.
 func (n *Node) announceStart() error {
-	if err := n.dataDir.starts.count(); err != nil {
+	if err := n.dataDir.starts.recordOwnStart(); err != nil {
 		return err
 	}
 
@@ -266,7 +266,7 @@ func (n *Node) announceStart() error {
 	errs := make([]error, len(peers))
 	var wg sync.WaitGroup
 	for i, p := range peers {
-		at := raftlog.Member{Node: p.member.Node, Peer: n.peerOf(p.member.Node)}
+		at := raftlog.Member{Node: p.member.Node, Peer: n.addressOf(p.member.Node)}
 		fatalOnPanic.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
 	}
 	wg.Wait()
@@ -296,7 +296,7 @@ func (n *Node) exchangeStarts(ctx context.Context, m raftlog.Member) error {
 		s := n.dataDir.starts
 		text := fmt.Sprintf("%s remembers start %d of node %s, which this folder does not remember",
 			m.Node, h.Forgotten.Number, n.meta.Node)
-		saveErr := s.change(func(r *startsRecord) { r.Forgot = text })
+		saveErr := s.update(func(r *startsRecord) { r.Forgot = text })
 		return errors.Join(olderCopy(s.dir, text), saveErr)
 	}
 

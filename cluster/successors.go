@@ -21,7 +21,7 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	// Only a restored node that is still alone, and has a founder's address, checks. n.meta.Members are the founders:
 	// the first members of the original cluster.
 	own := n.members()
-	isSelf := func(m raftlog.Member) bool { return m.Peer == own.peerOf(n.meta.Node) }
+	isSelf := func(m raftlog.Member) bool { return m.Peer == own.addressOf(n.meta.Node) }
 	loneSuccessor := n.meta.Origin != nil && len(own.Members) <= 1
 	if !loneSuccessor || !slices.ContainsFunc(n.meta.Members, isSelf) {
 		return nil
@@ -54,7 +54,7 @@ func (n *Node) checkSuccessor(ctx context.Context, peer string) error {
 		return nil // no node serves there
 	}
 	// Rivals are clusters that were restored from a common ancestor.
-	if a.Cluster == n.meta.Cluster || !n.meta.Origin.rivals(a.Cluster, a.Origin) {
+	if a.Cluster == n.meta.Cluster || !n.meta.Origin.isRival(a.Cluster, a.Origin) {
 		return nil // a node of the former cluster, for example, will stop by itself
 	}
 

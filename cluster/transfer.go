@@ -29,12 +29,12 @@ func (n *Node) Transfer(ctx context.Context, partition uint32, to string) error 
 	if int(partition) >= len(n.parts) {
 		return fmt.Errorf("%w: %d of %d", ErrUnknownPartition, partition, len(n.parts))
 	}
-	if n.members().peerOf(to) == "" { // a node without an address is no member
+	if n.members().addressOf(to) == "" { // a node without an address is no member
 		return fmt.Errorf("%w: %s", ErrUnknownNode, to)
 	}
 
-	order := &transferOrder{Partition: partition, To: to}
-	if err := n.askLeader(ctx, partition, message{Transfer: order}); err != nil {
+	req := &transferRequest{Partition: partition, To: to}
+	if err := n.askLeader(ctx, partition, message{Transfer: req}); err != nil {
 		return noLeader(err)
 	}
 
@@ -47,9 +47,9 @@ func (n *Node) Transfer(ctx context.Context, partition uint32, to string) error 
 	return nil
 }
 
-// orderTransfer begins to hand over a partition that this node leads, and does not wait.
-func (n *Node) orderTransfer(partition uint32, to string) error {
-	if int(partition) >= len(n.parts) || n.members().peerOf(to) == "" {
+// handleTransferRequest begins to hand over a partition that this node leads, and does not wait.
+func (n *Node) handleTransferRequest(partition uint32, to string) error {
+	if int(partition) >= len(n.parts) || n.members().addressOf(to) == "" {
 		return fmt.Errorf("%w, or %w", ErrUnknownPartition, ErrUnknownNode)
 	}
 	part := n.parts[partition]
@@ -64,7 +64,7 @@ func (n *Node) orderTransfer(partition uint32, to string) error {
 		if to != n.meta.Node {
 			n.transfer(n.ctx, part, to, "operator")
 		}
-		n.pokeAll() // tells the peers of the pin at once
+		n.gossipNow() // tells the peers of the pin at once
 	})
 }
 
@@ -118,8 +118,8 @@ func (n *Node) Drain(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// retired reports whether this node's commands can never be decided: it was removed, or it is alone and drained.
-func (n *Node) retired() bool {
+// isOutOfService reports whether this node's commands can never be decided: it was removed, or it is alone and drained.
+func (n *Node) isOutOfService() bool {
 	return n.removed.Load() != nil || (n.drained.Load() && len(n.members().peers) == 0)
 }
 
@@ -138,21 +138,7 @@ func (n *Node) exchangeAll(ctx context.Context) {
 func (n *Node) handOver(ctx context.Context) {
 	giveUpAt := time.Now().Add(drainAlone)
 	for ctx.Err() == nil && !n.closing() && len(n.members().peers) > 0 {
-		leading := false
-		moved := false
-		for _, part := range n.parts {
-			if !part.group.Leadership().Self {
-				continue
-			}
-			leading = true
-			to := n.successor(part, time.Now())
-			if to == "" {
-				continue
-			}
-			if n.transfer(ctx, part, to, "drain") {
-				moved = true
-			}
-		}
+		leading, moved := n.transferAll(ctx)
 		if !leading {
 			return
 		}
@@ -172,10 +158,29 @@ func (n *Node) handOver(ctx context.Context) {
 	}
 }
 
+// transferAll offers each of this node's leaderships to its successor once. It reports whether the node had any, and
+// whether a transfer has succeeded.
+func (n *Node) transferAll(ctx context.Context) (leading, moved bool) {
+	for _, part := range n.parts {
+		if !part.group.Leadership().Self {
+			continue
+		}
+		leading = true
+		to := n.successor(part, time.Now())
+		if to == "" {
+			continue
+		}
+		if n.transfer(ctx, part, to, "drain") {
+			moved = true
+		}
+	}
+	return leading, moved
+}
+
 // lastToStop reports whether every peer has said that it stops, too.
 func (n *Node) lastToStop(now time.Time) bool {
 	for _, p := range n.members().peers {
-		if last, _ := n.table.of(p.member.Node, now); !last.report.Draining {
+		if last, _ := n.peerTable.lookup(p.member.Node, now); !last.report.Draining {
 			return false
 		}
 	}
