@@ -66,7 +66,7 @@
 //   - books: a purchase's entries in the journal, and the opening and closing of the books
 //   - cart: holding places, checking and pricing them, limits for each person, fraud rules, and the checkout
 //   - change: changes of sold tickets, from the request and its plan to the refund, transfer, other seat or other type
-//   - event: the cancellation of a whole event, with its refunds
+//   - event: the kinds of events, and the cancellation of a whole event, with its refunds
 //   - exchange: giving tickets back as credit for a new purchase
 //   - giftcard: selling gift cards, paying with them, and blocking or replacing them
 //   - import: orders from another system
