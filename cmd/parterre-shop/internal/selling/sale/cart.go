@@ -30,30 +30,30 @@ const maxStaffPlaces = 1000
 // fillCart writes the prices, the fee and the deadline of all lines into the cart, which then waits for the buyer. A
 // line that the buyer may not have is turned down.
 func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next, error) {
-	if err := s.shareFee(ctx, p, held); err != nil {
+	if err := s.assignOrderFee(ctx, p, held); err != nil {
 		return jobs.Next{}, err
 	}
 
 	places := p.addUp(held)
-	wrong, why, err := s.judge(ctx, p, places)
+	refused, why, err := s.judge(ctx, p, places)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if wrong != nil {
-		return p.turnDown(wrong, why), nil
+	if refused != nil {
+		return p.turnDown(refused, why), nil
 	}
 
-	// The fraud rules count the lines that a buyer has chosen. The new ones are counted now, since shareDeadline gives
+	// The fraud rules count the lines that a buyer has chosen. The new ones are counted now, since alignDeadlines gives
 	// them a deadline, after which they look like the others.
 	choices := p.newChoices()
 
 	if err := s.addVAT(ctx, p.Bill, nil); err != nil { // nil: there is no earlier bill whose rates must be kept
 		return jobs.Next{}, err
 	}
-	if err := s.noteCredit(ctx, p); err != nil {
+	if err := s.setExchangeCredit(ctx, p); err != nil {
 		return jobs.Next{}, err
 	}
-	if err := s.shareDeadline(ctx, p, held); err != nil {
+	if err := s.alignDeadlines(ctx, p, held); err != nil {
 		return jobs.Next{}, err
 	}
 
@@ -74,7 +74,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 
 // addUp works out the bill and the sums of a cart, and returns the places of each hold.
 func (p *Purchase) addUp(held holds) map[Part][]client.Place {
-	got := map[Part][]client.Place{}
+	placesByPart := map[Part][]client.Place{}
 	p.Bill = nil
 	p.Amount = 0
 	p.Discount = 0
@@ -94,52 +94,59 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 
 			p.Bill.addPlaces(h.Event, h.Places)
 			p.Bill.addFees(h.Event, fees)
-			got[Part{h.Event, h.Hold}] = h.Places
+			placesByPart[Part{h.Event, h.Hold}] = h.Places
 		}
 
 		p.Amount += l.Total
 		p.Discount += l.Discount
 	}
-	return got
+	return placesByPart
 }
 
-// misfit returns a line that goes beyond the limits of a cart, and why.
-func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line, why string, err error) {
+// findLineOverLimit returns a line that goes beyond the limits of a cart, and why; nil = there is none.
+func (s *Sale) findLineOverLimit(ctx context.Context, p *Purchase, held holds) (_ *Line, why string, _ error) {
 	// New lines, whose Until is 0, are counted last. So a new line cannot push an older one out of the cart.
 	lines := slices.Clone(p.Lines)
 	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(min(b.Until, 1), min(a.Until, 1)) })
 
-	counts := map[string]int{}
+	placesByEvent := map[string]int{}
 	for _, l := range lines {
 		for i := range held[l] {
-			event := held[l][i].Event
-			if held[l][i].Currency != p.Currency {
+			h := &held[l][i]
+			if h.Currency != p.Currency {
 				return l, ReasonCurrency, nil
 			}
 			if l.IsExtra {
 				continue
 			}
 
-			counts[event] += l.Count()
-			if counts[event] == l.Count() { // the event's first line: the core has checked that hold against the limit
+			isFirstOfEvent := placesByEvent[h.Event] == 0
+			placesByEvent[h.Event] += l.Count()
+			if isFirstOfEvent { // the core has checked that hold against the limit
 				continue
 			}
-			limit, err := s.maxPlaces(ctx, p, l, event)
+			limit, err := s.maxPlaces(ctx, p, l, h.Event)
 			if err != nil {
 				return nil, "", err
 			}
-			if counts[event] > limit {
+			if placesByEvent[h.Event] > limit {
 				return l, ReasonTooMany, nil
 			}
 		}
 	}
 
-	// The provider's payment names all holds in its metadata, so that a purchase can be rebuilt if the database loses
-	// it. A cart must not grow beyond what fits there. The argument shop is "", since that part is not measured.
-	if about := p.paymentMetadata(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > maxMetadataBytes {
+	if p.overflowsMetadata() && len(lines) > 1 {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
 	return nil, "", nil
+}
+
+// overflowsMetadata reports whether a cart's holds do not fit into the metadata of its payment. That names them all, so
+// that a purchase can be rebuilt if the database loses it.
+func (p *Purchase) overflowsMetadata() bool {
+	const anyShop = "" // that part is not measured
+	metadata := p.paymentMetadata(anyShop)
+	return len(metadata.Extras)+len(metadata.Lines) > maxMetadataBytes
 }
 
 // maxPlaces returns how many places of an event a cart may have when it gets a line. A promo code may have given that
@@ -169,40 +176,54 @@ func orderFees(h *client.Hold) (sum int64) {
 	return sum
 }
 
-// shareFee makes a cart pay the fee per order only once, although the core charges it for each hold. One line, the
-// bearer, keeps its fee, and the others get NoFee. A season (a subscription) always keeps its fee, and so is the
-// bearer. Otherwise the bearer is the line with the highest fee, and of equal lines the first.
-func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
+// assignOrderFee makes a cart pay the fee per order only once, although the core charges it for each hold. One line,
+// the bearer, keeps its fee, and the others get NoFee. A season (a subscription) leaves its fee to no other line.
+func (s *Sale) assignOrderFee(ctx context.Context, p *Purchase, held holds) error {
 	// An exchange pays no fee if the credit for its old tickets includes none.
-	hasFee, err := s.noteWorth(ctx, p)
+	paysFee, err := s.setExchangeWorth(ctx, p)
 	if err != nil {
 		return err
 	}
 
 	fees := map[*Line]int64{}
-	var bearer *Line
 	for _, l := range p.Lines {
 		for i := range held[l] {
 			fees[l] += orderFees(&held[l][i])
 		}
-		beatsBearer := bearer != nil && !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])
-		comesFirst := bearer == nil || beatsBearer
-		if hasFee && fees[l] > 0 && comesFirst {
-			bearer = l
-		}
+	}
+	var bearer *Line
+	if paysFee {
+		bearer = chooseFeeBearer(p.Lines, fees)
 	}
 
 	for _, l := range p.Lines {
 		isBorneByOther := l != bearer && !l.IsSeason()
 		isWaived := fees[l] > 0 && (p.Request.WaivesFee || isBorneByOther)
-		l.NoFee = isWaived || l.IsSplitOff
-		// NoFee stays set only if the shop may waive fees. If not, the core will charge the fee, so the cart must show
-		// it.
-		if l.NoFee {
-			if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
-				return err
-			}
+		if !isWaived && !l.IsSplitOff {
+			l.NoFee = false
+			continue
+		}
+
+		// If the shop may not waive fees, the core will charge the fee, so the cart must show it.
+		if l.NoFee, err = s.Catalog.MayWaiveFees(ctx); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// chooseFeeBearer returns the first season that has a fee, or else the first of the lines with the highest fee. It
+// returns nil if no line has a fee.
+func chooseFeeBearer(lines []*Line, fees map[*Line]int64) (bearer *Line) {
+	var highest int64
+	for _, l := range lines {
+		if l.IsSeason() && fees[l] > 0 {
+			return l
+		}
+		if fees[l] > highest {
+			bearer = l
+			highest = fees[l]
+		}
+	}
+	return bearer
 }

@@ -4,15 +4,16 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Each line of a cart has its own hold, with its own expiry (Line.Until), but the buyer sees one deadline (PayUntil).
-// This file extends the holds to keep them together. A "date" is a line for a performance, and an "extra" is a line
-// such as parking. An event allows a hold only a few extensions, but an overriding extension, which needs the role
-// box_office, does not count against those.
+// This file extends the holds to keep them together. A line is for a performance, or is an "extra" such as parking. An
+// event allows a hold only a few extensions, but an overriding extension, which needs the role box_office, does not
+// count against those. Times are in Unix milliseconds.
 
 // maxHoldTime is the longest extension that the core allows.
 const maxHoldTime = 24 * time.Hour
@@ -21,35 +22,32 @@ const maxHoldTime = 24 * time.Hour
 // could hold places for ever, by adding lines.
 const maxCartAge = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
-// shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
-// deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline. held has the holds of each
-// line, as the core has them now.
-func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error {
-	var wanted int64 // the latest expiry of a new date, to which the older lines are extended; 0 = there is none
-	isNew := map[*Line]bool{}
+// alignDeadlines sets the expiry of each line from its holds, and gives the cart the earliest one as its deadline.
+// Before that, it extends the older lines to the expiry of a new performance, and a new extra to the cart's deadline. A
+// reservation keeps its own deadline.
+func (s *Sale) alignDeadlines(ctx context.Context, p *Purchase, held holds) error {
+	var newLines []*Line
 	for _, l := range p.Lines {
-		isNew[l] = l.Until == 0 // a line gets its first expiry here
-		l.Until = math.MaxInt64
-		for i := range held[l] {
-			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
+		if l.Until == 0 { // the line gets its first expiry now
+			newLines = append(newLines, l)
 		}
-		if isNew[l] && !l.IsExtra && p.PayUntil > 0 { // PayUntil is 0 while the cart is filled for the first time
-			wanted = max(wanted, min(l.Until, p.Created+maxCartAge.Milliseconds()))
-		}
+		l.Until = earliestExpiry(held[l])
 	}
 
 	if p.IsReserved() {
 		return s.extendReserved(ctx, p)
 	}
 
+	olderLinesUntil := p.expiryForOlderLines(newLines)
 	for _, l := range p.Lines {
-		until := wanted
-		if isNew[l] && l.IsExtra {
-			until = p.PayUntil
-		} else if isNew[l] {
-			continue
+		var err error
+		switch {
+		case !slices.Contains(newLines, l):
+			err = s.extendLineTo(ctx, l, olderLinesUntil)
+		case l.IsExtra:
+			err = s.extendLineTo(ctx, l, p.PayUntil)
 		}
-		if err := s.keepUntil(ctx, l, until); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -58,38 +56,80 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 	return nil
 }
 
-// keepUntil extends a line to a time in Unix milliseconds, without using up the extension that its checkout needs. A
-// line whose event has a waiting room is left alone, so that no buyer keeps places for longer than the room allows. A
-// line with a pass has such an event. For any other line the core is asked, since a browser can leave the pass out.
-func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
-	if until-l.Until < time.Second.Milliseconds() || l.Pass != "" {
+func earliestExpiry(held []client.Hold) int64 {
+	earliest := int64(math.MaxInt64)
+	for i := range held {
+		earliest = min(earliest, held[i].ExpiresAt.UnixMilli())
+	}
+	return earliest
+}
+
+// expiryForOlderLines returns the time to which new lines extend the cart's older lines: the latest expiry of a new
+// performance, but within maxCartAge. It returns 0 if they extend nothing.
+func (p *Purchase) expiryForOlderLines(newLines []*Line) (until int64) {
+	if p.PayUntil <= 0 { // the cart is filled for the first time
+		return 0
+	}
+
+	limit := p.Created + maxCartAge.Milliseconds()
+	for _, l := range newLines {
+		if !l.IsExtra {
+			until = max(until, min(l.Until, limit))
+		}
+	}
+	return until
+}
+
+// extendLineTo extends a line to a time, without using up the extension that its checkout needs. It leaves a line alone
+// that would gain less than a second, or whose event has a waiting room: no buyer keeps places for longer than the room
+// allows.
+func (s *Sale) extendLineTo(ctx context.Context, l *Line, until int64) error {
+	if until-l.Until < time.Second.Milliseconds() {
+		return nil
+	}
+	hasRoom, err := s.hasWaitingRoom(ctx, l)
+	if err != nil {
+		return err
+	}
+	if hasRoom {
 		return nil
 	}
 
-	for _, event := range l.Events() {
-		_, err := s.Core.Room(ctx, event)
-		if err == nil { // the event has a room
-			return nil
-		}
-		if !IsRefusal(err) { // a refusal says that the event has no room
-			return err
-		}
-	}
-
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(until)).Seconds()))
-	err := l.extend(ctx, s.Core, seconds, overridingExtension, "") // "": no idempotency key
-	if client.CodeOf(err) == client.CodeNotAllowed {               // the shop's key lacks the role box_office
+	err = l.extend(ctx, s.Core, seconds, overridingExtension, noExtensionKey)
+	if client.CodeOf(err) == client.CodeNotAllowed { // the shop's key lacks the role box_office
 		return nil
 	}
 	return err
 }
 
+// hasWaitingRoom reports whether one of a line's events has a waiting room.
+func (s *Sale) hasWaitingRoom(ctx context.Context, l *Line) (bool, error) {
+	if l.Pass != "" {
+		return true, nil
+	}
+
+	// A browser can leave the pass out, so the core is asked.
+	for _, event := range l.Events() {
+		_, err := s.Core.Room(ctx, event)
+		if IsRefusal(err) { // the event has no room
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		return true, nil
+	}
+	return false, nil
+}
+
 // deadline returns when the earliest hold ends. Extras do not count in an offer from the waiting list, or in a cart
 // that staff have filled: an extra whose hold has ended is taken again with the payment.
 func (p *Purchase) deadline() int64 {
+	countsExtras := !p.IsOffer() && !p.Request.ByStaff
 	until := p.Lines[0].Until
 	for _, l := range p.Lines {
-		if !l.IsExtra || (!p.IsOffer() && !p.Request.ByStaff) {
+		if !l.IsExtra || countsExtras {
 			until = min(until, l.Until)
 		}
 	}
@@ -131,9 +171,9 @@ func (s *Sale) KeepFor(ctx context.Context, p *Purchase, duration time.Duration)
 
 	seconds := int(math.Ceil(min(duration, maxHoldTime).Seconds()))
 	for _, l := range p.Lines {
-		err := l.extend(ctx, s.Core, seconds, overridingExtension, "") // "": no idempotency key
+		err := l.extend(ctx, s.Core, seconds, overridingExtension, noExtensionKey)
 		if client.CodeOf(err) == client.CodeNotAllowed {
-			err = l.extend(ctx, s.Core, seconds, countedExtension, "")
+			err = l.extend(ctx, s.Core, seconds, countedExtension, noExtensionKey)
 		}
 		if err != nil {
 			return err
@@ -150,35 +190,40 @@ const (
 	countedExtension    = false
 )
 
+// noExtensionKey is the keyPrefix of an extension that needs no idempotency key.
+const noExtensionKey = ""
+
 // extend keeps the places of a line for a time from now, and notes that in Until. Unless it is overriding, it uses up
-// one of the extensions that the event allows. keyPrefix begins the idempotency keys; "" = the call needs none.
+// one of the extensions that the event allows. keyPrefix begins the idempotency keys.
 func (l *Line) extend(
 	ctx context.Context, core *client.Client, seconds int, isOverriding bool, keyPrefix string,
 ) error {
-	until := int64(math.MaxInt64) // the end of the earliest hold; 0 = one hold was not extended
+	const unknownExpiry = 0       // it stays the minimum, whatever the other holds answer
+	until := int64(math.MaxInt64) // the earliest expiry
 
 	// A unit is a hold, or the holds of a subscription that the core extends with one call.
-	for _, r := range l.holdUnits() {
+	for _, unit := range l.holdUnits() {
 		options := l.showPass()
-		if keyPrefix != "" { // the key names the hold, since a line that is chosen again has its old ID
-			options = append(options, client.WithKey(keyPrefix+r.parts[0].Hold))
+		if keyPrefix != noExtensionKey { // the key names the hold, since a line that is chosen again has its old ID
+			options = append(options, client.WithKey(keyPrefix+unit.parts[0].Hold))
 		}
 
-		ends, err := r.extend(ctx, core, seconds, isOverriding, options...)
+		expiry, err := unit.extend(ctx, core, seconds, isOverriding, options...)
 		switch {
 		case IsRefusal(err) || lacksPass(err): // it may have had all its extensions, or have expired
-			until = 0
+			until = unknownExpiry
 		case err != nil:
 			return err
-		case ends == nil: // the answer names no expiry
-			until = 0
+		case expiry == nil: // the answer names no expiry
+			until = unknownExpiry
 		default:
-			until = min(until, ends.UnixMilli())
+			until = min(until, expiry.UnixMilli())
 		}
 	}
 
 	// A repeated key gets its first answer, which may be stale. So with keys the deadline only moves later.
-	if until > l.Until || (until > 0 && keyPrefix == "") {
+	isUpToDate := keyPrefix == noExtensionKey && until > unknownExpiry
+	if isUpToDate || until > l.Until {
 		l.Until = until
 	}
 	return nil

@@ -41,7 +41,8 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 
-	switch l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID)); {
+	l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID))
+	switch {
 	case l == nil || l.IsExtra: // another browser tab has removed the line, or it is an extra, which is not edited here
 	case l.IsSeason():
 		l.dropFromSeason(&edit.Remove)

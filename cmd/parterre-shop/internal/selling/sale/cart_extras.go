@@ -71,6 +71,7 @@ func (p *Purchase) QuantityOf(event, area string) (quantity int) {
 // SetExtra sets how many places of an extra are in a cart; 0 removes it. If too few places are free, the cart gets no
 // place of it. A form that is sent twice changes nothing, and neither does a form for a purchase that is no cart now.
 func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
+	ignoreClosedCart := func(*Purchase) error { return nil }
 	return s.changeLines(ctx, id, func(p *Purchase) (c CartChange) {
 		for _, l := range p.Lines {
 			old := l.extra()
@@ -87,7 +88,7 @@ func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
 			c.Add = []*Line{e.line(p)}
 		}
 		return c
-	}, nil) // nil: it is no error if the purchase is not a cart now
+	}, ignoreClosedCart)
 }
 
 // mayAdd reports whether an extra may have a ticket type. Unlike [Purchase.mayTake], it makes no exception for a cart

@@ -116,17 +116,40 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 // not count against a mail address, which anybody can type, and later purchases do not count against earlier purchases.
 // Each line counts when it is held, and a cart that has got its lines is not refused for them later.
 func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
+	recent, err := s.countRecentPurchases(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	ofOrigin := recent.ofOrigin
+	if p.Step == Hold && p.Origin != "" { // before a hold, each line counts, and not only each purchase
+		ofOrigin = recent.choicesOfOrigin + p.newChoices()
+	}
+
+	const originRule = "same_connection"
+	r := &risk{Decision: GoOn}
+	r.apply(&s.Rules, "same_buyer", recent.ofBuyer, s.Rules.Refuse)
+	r.apply(&s.Rules, originRule, ofOrigin, s.Rules.RefuseAddress)
+	if r.Decision == Refuse && r.rule == originRule {
+		s.Audience.AddressRefused(p.Origin)
+	}
+	return r, nil
+}
+
+// recentPurchases counts the purchases that the rules hold against a purchase.
+type recentPurchases struct {
+	ofBuyer         int // the sold purchases with the same mail address, and the purchase itself
+	ofOrigin        int
+	choicesOfOrigin int
+}
+
+func (s *Sale) countRecentPurchases(ctx context.Context, p *Purchase) (recent recentPurchases, _ error) {
 	since := time.Now().Add(-s.Rules.Window).UnixMilli()
 	until := p.Created
-	// A line joins the cart now. So all purchases up to now count, and the cart itself, even if it is older than
-	// Window.
-	if p.Step == Hold && p.PayUntil > 0 {
+	isLineJoining := p.Step == Hold && p.PayUntil > 0
+	if isLineJoining { // all purchases up to now count, and the cart itself, even if it is older than Window
 		since, until = min(since, p.Created), math.MaxInt64
 	}
 
-	// The query counts the sold purchases with the same mail address, and this one; then the purchases from the same
-	// origin, and their choices. "Connection" is another word for the origin.
-	var ofBuyer, ofConnection, choices int
 	// The condition that same.origin is not empty lets the database use the partial index purchases_origin.
 	err := s.Store.QueryRowContext(ctx, `select
 		(select count(*) from people one join people other on other.mail_hash = one.mail_hash
@@ -135,21 +158,8 @@ func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
 		count(*), cast(coalesce(sum(same.choices), 0) as bigint)
 		from purchases own join purchases same on same.origin = own.origin
 		where own.purchase = $1 and same.origin != '' and same.created >= $2 and same.created <= $3`,
-		p.ID, since, until).Scan(&ofBuyer, &ofConnection, &choices)
-	if err != nil {
-		return nil, err
-	}
-	if p.Step == Hold && p.Origin != "" { // before a hold, each line counts, and not only each purchase
-		ofConnection = choices + p.newChoices()
-	}
-
-	r := &risk{Decision: GoOn}
-	r.apply(&s.Rules, "same_buyer", ofBuyer, s.Rules.Refuse)
-	r.apply(&s.Rules, "same_connection", ofConnection, s.Rules.RefuseAddress)
-	if r.Decision == Refuse && r.rule == "same_connection" {
-		s.Audience.AddressRefused(p.Origin)
-	}
-	return r, nil
+		p.ID, since, until).Scan(&recent.ofBuyer, &recent.ofOrigin, &recent.choicesOfOrigin)
+	return recent, err
 }
 
 // assessCard applies the rules to the card, once the buyer has paid with it.

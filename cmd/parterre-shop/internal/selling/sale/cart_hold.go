@@ -69,29 +69,39 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	for _, l := range p.Lines {
 		// The best seats of a season are stored before they are held. After a crash, the same idempotency key must ask
 		// for the same seats.
-		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
+		if l.needsSeatChoice() {
 			if err := s.chooseSeats(ctx, l); err != nil {
 				return s.afterFailedHold(ctx, p, t, l, err)
 			}
 			return jobs.Next{Step: Hold, Write: p.writeLines}, nil
 		}
 
-		wasNamed := l.Hold != "" // the hold existed before this step, so a browser may have changed it
+		isNewHold := l.Hold == ""
 		if held[l], err = s.holdLine(ctx, p, l); err != nil {
 			return s.afterFailedHold(ctx, p, t, l, err)
 		}
-		if err := s.notePlaces(ctx, p, l, held[l], wasNamed); err != nil {
+		if err := s.copyHeldPlaces(ctx, p, l, held[l], isNewHold); err != nil {
 			return s.afterFailedHold(ctx, p, t, l, err)
 		}
 	}
 
+	return s.priceCart(ctx, p, held)
+}
+
+// needsSeatChoice reports whether a line asks for the best seats of a season, which the shop has yet to choose.
+func (l *Line) needsSeatChoice() bool {
+	return l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil
+}
+
+// priceCart goes on with the step Hold once all lines are held.
+func (s *Sale) priceCart(ctx context.Context, p *Purchase, held holds) (jobs.Next, error) {
 	// A line that does not fit leaves now, before it can take the code's uses from other lines.
-	wrong, why, err := s.misfit(ctx, p, held)
+	refused, why, err := s.findLineOverLimit(ctx, p, held)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if wrong != nil {
-		return p.turnDown(wrong, why), nil
+	if refused != nil {
+		return p.turnDown(refused, why), nil
 	}
 
 	// Each place that gets a promo code's price needs one of the code's "uses". The cart takes these first.
@@ -194,7 +204,7 @@ func (s *Sale) newHold(ctx context.Context, p *Purchase, l *Line) ([]client.Hold
 		return nil, err
 	}
 
-	if h, err = s.keepLonger(ctx, p, h); err != nil { // only for an offer from the waiting list
+	if h, err = s.extendOfferHold(ctx, p, h); err != nil {
 		return nil, err
 	}
 
@@ -227,16 +237,16 @@ func (p *Purchase) isOverdue() bool {
 // isHopeless reports whether a request for places would be refused again. A refused API key or a rate limit is not
 // hopeless: the key can be mended, and the limit passes.
 func isHopeless(err error) bool {
-	p, isProblem := errors.AsType[*client.Problem](err)
+	problem, isProblem := errors.AsType[*client.Problem](err)
 	if !isProblem {
 		return false
 	}
 
 	temporary := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
-	isFinal := p.Status/100 == 4 && !slices.Contains(temporary, p.Status)
+	isFinal := problem.Status/100 == 4 && !slices.Contains(temporary, problem.Status)
 	// CodeTooManyHolds comes with the status 429, too. But it is the limit of unpaid places: the buyer has to pay for
 	// some or give some back, so the step does not wait for it.
-	return isFinal || p.Code == client.CodeTooManyHolds || lacksPass(err)
+	return isFinal || problem.Code == client.CodeTooManyHolds || lacksPass(err)
 }
 
 // turnDown returns the step that takes a line out of a cart. If at most extras, such as parking, would be left, the

@@ -52,19 +52,19 @@ func (s *Sale) ChangeCart(ctx context.Context, id string, c CartChange) error {
 		}
 
 		if p.Step == Pay {
-			if p.isDoneBy(&c) { // a form that is sent again must not close the payment page
+			if p.isUnchangedBy(&c) { // a form that is sent again must not close the payment page
 				return nil
 			}
 			if err := s.BackToCart(ctx, id); err != nil {
 				return err
 			}
 		}
-		return s.changeLines(ctx, id, func(*Purchase) CartChange { return c }, ErrNoCart)
+		return s.changeLines(ctx, id, func(*Purchase) CartChange { return c }, whyCartIsClosed)
 	})
 }
 
-// isDoneBy reports whether a change would leave the cart as it is.
-func (p *Purchase) isDoneBy(c *CartChange) bool {
+// isUnchangedBy reports whether a change would leave the cart as it is.
+func (p *Purchase) isUnchangedBy(c *CartChange) bool {
 	addsLine := slices.ContainsFunc(c.Add, func(l *Line) bool { return !p.Has(l) })
 	return !addsLine && !slices.ContainsFunc(c.Remove, func(id string) bool { return p.Line(id) != nil })
 }
@@ -79,10 +79,20 @@ func (p *Purchase) IsCart() bool {
 	return Changeable.Has(p.Step) && p.Reason == ""
 }
 
-// changeLines makes the change that plan returns for a cart. That needs a purchase that waits in the step Cart. For any
-// other purchase it changes nothing. It then returns the error notNow, or ErrBusy if the purchase may soon be back in
-// that step. A caller that wants neither error passes nil as notNow.
-func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) CartChange, notNow error) error {
+// whyCartIsClosed returns the error for a change of a purchase that does not wait in the step Cart: ErrBusy if it may
+// soon be back in that step, and else ErrNoCart.
+func whyCartIsClosed(p *Purchase) error {
+	if p.IsCart() || (p.Step == Open && p.Busy) {
+		return ErrBusy
+	}
+	return ErrNoCart
+}
+
+// changeLines makes the change that plan returns for a cart. If the purchase does not wait in the step Cart, it changes
+// nothing, and returns the result of ifClosed.
+func (s *Sale) changeLines(
+	ctx context.Context, id string, plan func(*Purchase) CartChange, ifClosed func(*Purchase) error,
+) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		// The row is locked before it is read, so that two tabs which change the cart at once lose no line.
 		if err := lockRow(tx, id); err != nil {
@@ -94,15 +104,11 @@ func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) 
 		}
 
 		if p.Step != Cart || p.Busy {
-			maySoonWait := p.IsCart() || (p.Step == Open && p.Busy)
-			if notNow != nil && maySoonWait {
-				return ErrBusy
-			}
-			return notNow
+			return ifClosed(p)
 		}
 
 		c := plan(p)
-		if p.isDoneBy(&c) {
+		if p.isUnchangedBy(&c) {
 			return nil
 		}
 		next, err := p.apply(tx, &c)
@@ -117,15 +123,8 @@ func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) 
 // apply writes a change into a cart, and returns the step that carries it out.
 func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 	// Lines that leave are only marked. They stay in the row until the step Hold has released their places.
-	at := len(p.Lines) // where the next new line goes
-	staying := 0
-	for i, l := range p.Lines {
+	for _, l := range p.Lines {
 		l.IsLeaving = slices.Contains(c.Remove, l.ID)
-		if l.IsLeaving {
-			at = min(at, i)
-		} else {
-			staying++
-		}
 	}
 
 	// A new promo code replaces the cart's own only if that has no uses in this cart.
@@ -134,23 +133,9 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		p.CodeLimit = noLimit
 	}
 
-	for _, asked := range c.Add {
-		l := asked.begin()
-		switch {
-		case p.Has(l):
-			continue
-		case staying == MaxLines:
-			return "", ErrCartFull
-		case l.HasCodeRights && c.Code != p.Code: // the uses of the cart's code must not pay for another code's places
-			return "", ErrOtherCode
-		case l.Hold != "" && c.Name != p.ID: // its places are held under the page's name
-			l.Buyer = c.Name
-		}
-		p.Lines = slices.Insert(p.Lines, at, l)
-		at++
-		staying++
+	if err := p.insertLines(c); err != nil {
+		return "", err
 	}
-
 	if len(p.Chosen()) == 0 { // at most extras, such as parking, are left
 		return Undo, nil
 	}
@@ -163,6 +148,39 @@ func (p *Purchase) apply(tx *sql.Tx, c *CartChange) (next string, err error) {
 		gift_card = coalesce((select c.code from codes c where c.code = $6 and c.currency = $7), gift_card)`,
 		asJSON{p.Lines}, asJSON{&p.Request}, p.Code, p.CodeLimit, cmp.Or(p.GiftCard, c.GiftCard), p.Currency)
 	return Hold, write(tx)
+}
+
+// insertLines puts the new lines of a change before the first line that leaves, or else at the end.
+func (p *Purchase) insertLines(c *CartChange) error {
+	at := len(p.Lines)
+	staying := 0
+	for i, l := range p.Lines {
+		if l.IsLeaving {
+			at = min(at, i)
+		} else {
+			staying++
+		}
+	}
+
+	for _, asked := range c.Add {
+		l := asked.begin()
+		switch {
+		case p.Has(l):
+			continue
+		case staying == MaxLines:
+			return ErrCartFull
+		case l.HasCodeRights && c.Code != p.Code: // the uses of the cart's code must not pay for another code's places
+			return ErrOtherCode
+		}
+
+		if l.Hold != "" && c.Name != p.ID { // its places are held under the page's name
+			l.Buyer = c.Name
+		}
+		p.Lines = slices.Insert(p.Lines, at, l)
+		at++
+		staying++
+	}
+	return nil
 }
 
 // begin returns a new line with the choice of l and a fresh idempotency key. The step Hold will hold its places.

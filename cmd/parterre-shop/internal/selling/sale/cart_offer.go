@@ -70,8 +70,8 @@ func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool
 	})
 }
 
-// keepLonger extends the new hold of an offer until the offer's deadline. Other holds are returned as they are.
-func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
+// extendOfferHold extends the new hold of an offer until the offer's deadline. Other holds are returned as they are.
+func (s *Sale) extendOfferHold(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
 	// The time is rounded up, so that an offer until 9:00 is not shown as ending at 8:59.
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds()))
 	if !p.IsOffer() || seconds < 1 || !isHeld(h, p.ID) {

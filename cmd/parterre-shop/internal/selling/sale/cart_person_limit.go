@@ -56,6 +56,14 @@ func (s *Sale) mailboxOf(address string) identity {
 
 func (i identity) lockName() string { return fmt.Sprintf("person %x%s", i.wide, i.card) }
 
+// rule returns the name under which staff see a refusal for this identity.
+func (i identity) rule() string {
+	if i.card != "" {
+		return "limit_card"
+	}
+	return "limit_mailbox"
+}
+
 // limitsOf returns the limits that hold for a purchase. Places that staff have chosen have none. Without a limit it
 // does not use the database.
 func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit, _ error) {
@@ -76,24 +84,31 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []personLimit,
 			}
 		}
 	}
-	if len(limits) == 0 || !p.isSwapDue() {
-		return limits, nil
-	}
 
-	// The purchase is an exchange, so the places that it gives back are taken off.
-	x, err := s.ExchangeOf(ctx, p)
-	if err != nil {
-		return nil, err
-	}
-	if x == nil {
-		return limits, nil
-	}
-	for i := range x.Tickets {
-		if at := slices.IndexFunc(limits, func(l personLimit) bool { return l.event == x.Tickets[i].Event }); at >= 0 {
-			limits[at].returned++
+	if len(limits) > 0 && p.isSwapDue() {
+		if err := s.countReturnedPlaces(ctx, p, limits); err != nil {
+			return nil, err
 		}
 	}
 	return limits, nil
+}
+
+// countReturnedPlaces notes in the limits how many places the exchange p gives back at their events.
+func (s *Sale) countReturnedPlaces(ctx context.Context, p *Purchase, limits []personLimit) error {
+	exchange, err := s.ExchangeOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	if exchange == nil {
+		return nil
+	}
+
+	for _, t := range exchange.Tickets {
+		if at := slices.IndexFunc(limits, func(l personLimit) bool { return l.event == t.Event }); at >= 0 {
+			limits[at].returned++
+		}
+	}
+	return nil
 }
 
 // CheckLimit returns ErrOverLimit if a purchase would take a mailbox beyond a limit. It saves the buyer a payment in
@@ -136,25 +151,27 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 		return next, err
 	}
 
-	// The second count comes with the write of the next step, and also notes the identities in counted_as.
 	ctx = context.WithoutCancel(ctx) // Write runs after the step has returned, when its context is cancelled
-	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
-		all, err := p.identities(ctx, tx, card) // the buyer may have corrected the address meanwhile
-		if err != nil {
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return s.recountLocked(ctx, tx, p, card, limits) })
+	return next, nil
+}
+
+// recountLocked makes the second count of admit. It locks the purchase's identities, and notes them in counted_as.
+func (s *Sale) recountLocked(ctx context.Context, tx *sql.Tx, p *Purchase, card string, limits []personLimit) error {
+	identities, err := p.identities(ctx, tx, card) // the buyer may have corrected the address since the first count
+	if err != nil {
+		return err
+	}
+
+	for _, who := range identities {
+		if err := s.Store.LockIn(tx, who.lockName()); err != nil {
 			return err
 		}
-
-		for _, who := range all {
-			if err := s.Store.LockIn(tx, who.lockName()); err != nil {
-				return err
-			}
-			if err := p.countAs(tx, who); err != nil {
-				return err
-			}
+		if err := p.countAs(tx, who); err != nil {
+			return err
 		}
-		return p.checkLimits(ctx, tx, limits, all)
-	})
-	return next, nil
+	}
+	return p.checkLimits(ctx, tx, limits, identities)
 }
 
 // identities returns the mailboxes and cards of a purchase. They are sorted, so that all transactions lock them in the
@@ -195,8 +212,29 @@ func (e *excess) Unwrap() error { return ErrOverLimit }
 // exchange that gives 2 of the 4 places back, it gains only 1, and is allowed. A purchase that gains nothing is always
 // allowed. So an order that is above the limit, as from before it was set, can still be exchanged place for place.
 func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []personLimit, all []identity) error {
-	// The query finds an identity's other purchases that are sold or being sold, and whose bills name the event. $1 is
-	// this purchase, $2 the mailbox, $3 the card, $4 the event, and $5 the wide mailbox. Transfers (payer) do not
+	for _, limit := range limits {
+		for _, who := range all {
+			others, returned, err := p.countOtherPlaces(ctx, db, who, limit)
+			if err != nil {
+				return err
+			}
+
+			gain := p.Bill.placesAt(limit.event) - returned
+			if total := others + gain; gain > 0 && total > limit.maxPlaces {
+				facts := fmt.Sprintf("%d places at %s, limit %d", total, limit.event, limit.maxPlaces)
+				return &excess{risk: risk{Decision: Refuse, rule: who.rule(), facts: facts}, line: limit.line}
+			}
+		}
+	}
+	return nil
+}
+
+// countOtherPlaces returns how many places an identity has at a limit's event in its other purchases that are sold or
+// being sold, and how many of those p gives back as an exchange.
+func (p *Purchase) countOtherPlaces(
+	ctx context.Context, db store.Querier, who identity, limit personLimit,
+) (places, returned int64, _ error) {
+	// $1 is this purchase, $2 the mailbox, $3 the card, $4 the event, and $5 the wide mailbox. Transfers (payer) do not
 	// count. mail_hash finds the plain addresses among the rows that have no mailbox yet.
 	query := `select purchase, bill from purchases where purchase in (
 			select purchase from people where mailbox in ($2, $5) union select purchase from people where mail_hash = $2
@@ -208,33 +246,19 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []p
 		and purchase != $1 and payer = '' and ` + store.Contains(`bill`, `$4`) + `
 		and (sold_at > 0 or reason = '' and step in ` + StepsWith(Selling) + `)`
 
-	for _, l := range limits {
-		for _, who := range all {
-			var had int64                    // the places in the identity's other purchases
-			gain := p.Bill.placesAt(l.event) // the places that this purchase adds to them
-			for scan := range store.RowsIn(ctx, db, query, p.ID, who.mailbox, who.card, l.event, who.wide) {
-				var other Purchase
-				if err := scan(&other.ID, asJSON{&other.Bill}); err != nil {
-					return err
-				}
-				has := other.Bill.placesAt(l.event)
-				had += has
-				if other.ID == p.Request.Instead {
-					gain -= min(has, l.returned)
-				}
-			}
+	for scan := range store.RowsIn(ctx, db, query, p.ID, who.mailbox, who.card, limit.event, who.wide) {
+		var other Purchase
+		if err := scan(&other.ID, asJSON{&other.Bill}); err != nil {
+			return 0, 0, err
+		}
 
-			rule := "limit_mailbox"
-			if who.card != "" {
-				rule = "limit_card"
-			}
-			if gain > 0 && had+gain > l.maxPlaces {
-				facts := fmt.Sprintf("%d places at %s, limit %d", had+gain, l.event, l.maxPlaces)
-				return &excess{risk: risk{Decision: Refuse, rule: rule, facts: facts}, line: l.line}
-			}
+		count := other.Bill.placesAt(limit.event)
+		places += count
+		if other.ID == p.Request.Instead {
+			returned += min(count, limit.returned)
 		}
 	}
-	return nil
+	return places, returned, nil
 }
 
 // placesAt returns how many places of an event a bill has. Lines without a category are fees, and Kept lines are sums

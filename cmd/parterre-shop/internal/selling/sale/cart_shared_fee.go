@@ -17,8 +17,8 @@ import (
 // cancelled, the core's orders cost 20. The shop makes that 22, so the buyer gets 30 back and not 32.
 //
 // Settling calls addSharedFee once it has added up the orders. That finds such a fee (sharedFee), makes sure that no
-// old exchange has given it back already (wasFeeCredited), and puts it on the new bill as a "kept" line (keep). The
-// plan of a change uses the same three functions (change_plan_money.go).
+// old exchange has given it back already (wasFeeCredited), and puts it on the new bill as a "kept" line (addKeptFee).
+// The plan of a change uses the same three functions (change_plan_money.go).
 //
 // Two bills take part. p.Bill is the stored one, from the last settling. A soldOrders has the purchase's present
 // orders, and the new bill that is being made from them. A Line is a choice in the purchase, while a BillLine is a row
@@ -58,8 +58,8 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 	return nil
 }
 
-// keep adds a fee that stays due to the bill and the totals of s.
-func (s *soldOrders) keep(fee Bill) {
+// addKeptFee adds a fee that stays due to the bill and the totals of s.
+func (s *soldOrders) addKeptFee(fee Bill) {
 	for i := range fee {
 		s.bill.add(&fee[i])
 		s.keptFeeOf = fee[i].Event
@@ -70,16 +70,18 @@ func (s *soldOrders) keep(fee Bill) {
 
 // orderFeeOf returns, as kept lines, the fees per order of a line's orders (family) that the bill b still charges.
 func (b Bill) orderFeeOf(event string, family []*client.Order) (fees Bill) {
-	// If a restored cluster has lost the orders, family is empty. Then only the fees that b has kept already are known.
-	for _, l := range b {
-		if len(family) == 0 && l.Event == event && l.IsFee && l.Quantity > 0 {
-			l.VAT = 0
-			fees = append(fees, l)
+	if len(family) == 0 { // a restored cluster has lost the orders, so only the fees that b has kept already are known
+		for _, l := range b {
+			if l.Event == event && l.IsFee && l.Quantity > 0 {
+				l.VAT = 0
+				fees = append(fees, l)
+			}
 		}
+		return fees
 	}
 
-	// Otherwise the orders name their fees: fee.Each keeps the amount after the core has given a fee back. An order
-	// whose last ticket went to another order has passed its fee on with it.
+	// fee.Each keeps the amount after the core has given a fee back. An order whose last ticket went to another order
+	// has passed its fee on with it.
 	for _, o := range family {
 		for _, fee := range o.Fees {
 			if isPerOrder(fee) && fee.Each > 0 && !wasPassedOn(o) && b.chargesOrderFee(o, fee.Each) {
@@ -125,32 +127,41 @@ func (s *Sale) wasFeeCredited(ctx context.Context, p *Purchase, fee Bill) (bool,
 	}
 
 	for _, part := range p.partsIf(func(l *Line) bool { return l.mayBearFee() && l.Event == fee[0].Event }) {
-		// Read the last exchange that has ended tickets of this order, and whose credit had at least this much in fees.
-		var r Request
-		var version uint32
-		err := s.Store.QueryRowContext(ctx, `select p.request, x.version from exchanges x
-			join purchases p on p.purchase = x.purchase where x.event = $1 and x.order_id = $2 and x.at > 0 and x.fees >= $3
-			order by x.version desc limit 1`, part.Event, part.Hold, fee.total()).Scan(asJSON{&r}, &version)
-		if errors.Is(err, sql.ErrNoRows) {
-			continue
-		}
+		isCredited, err := s.wasEndedByLegacyExchange(ctx, p, part, fee.total())
 		if err != nil {
 			return false, err
 		}
-		if !isReleasedKey(r.Exchanged) || p.HasLost(part) { // isReleasedKey: the key is from release 0.4.0 or earlier
-			continue
-		}
-
-		// The exchange has raised the order's version by one. If it is no higher, that was the last change.
-		o, err := s.Core.Order(ctx, part.Event, part.Hold)
-		if err != nil {
-			return false, err
-		}
-		if o.Version <= version+1 {
+		if isCredited {
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// wasEndedByLegacyExchange reports whether the last change of an order was an exchange of release 0.4.0 or earlier,
+// whose credit had at least minFees in fees.
+func (s *Sale) wasEndedByLegacyExchange(ctx context.Context, p *Purchase, part Part, minFees int64) (bool, error) {
+	var request Request
+	var versionBefore uint32
+	err := s.Store.QueryRowContext(ctx, `select p.request, x.version from exchanges x
+		join purchases p on p.purchase = x.purchase where x.event = $1 and x.order_id = $2 and x.at > 0 and x.fees >= $3
+		order by x.version desc limit 1`, part.Event, part.Hold, minFees).Scan(asJSON{&request}, &versionBefore)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	if !isReleasedKey(request.Exchanged) || p.HasLost(part) {
+		return false, nil
+	}
+
+	// The exchange has raised the order's version by one. If it is no higher, that was the last change.
+	o, err := s.Core.Order(ctx, part.Event, part.Hold)
+	if err != nil {
+		return false, err
+	}
+	return o.Version <= versionBefore+1, nil
 }
 
 // addSharedFee adds the fee that stays due to what is sold.
@@ -162,7 +173,7 @@ func (s *Sale) addSharedFee(ctx context.Context, p *Purchase, all *soldOrders) e
 	}
 
 	if !isCredited {
-		all.keep(fee)
+		all.addKeptFee(fee)
 	}
 	return nil
 }

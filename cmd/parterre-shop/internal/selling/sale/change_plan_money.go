@@ -125,7 +125,7 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 	cost := func() *soldOrders {
 		all := copies.addUp(pl.payer.Bill, pl.events.eventKinds)
 		if keepsFee {
-			all.keep(all.sharedFee(pl.payer))
+			all.addKeptFee(all.sharedFee(pl.payer))
 		}
 		return all
 	}

@@ -21,7 +21,7 @@ import (
 //     planExchange. A reason against the exchange is no error: pl.refuse notes it in the plan, and pl.Err returns it.
 //  2. MakeExchange makes a new cart an exchange. The cart does not store the plan, but its "key": a short text that
 //     names the old tickets (exchange_key.go). From that, ExchangeOf makes the plan again whenever it is needed.
-//  3. While the cart is filled, noteWorth and noteCredit work out its sums.
+//  3. While the cart is filled, setExchangeWorth and setExchangeCredit work out its sums.
 //  4. judgeExchange checks several times that the exchange is still allowed.
 //  5. After the new tickets are sold and paid, exchange_swap.go cancels the old ones.
 //
@@ -235,10 +235,10 @@ func (p *Purchase) isSwapDue() bool { return p.Request.Instead != "" && p.mayBeU
 // mayBeUndone reports whether a purchase can still be refused. An exchange cannot once its old tickets are cancelled.
 func (p *Purchase) mayBeUndone() bool { return p.SoldAt == 0 && !p.isSwapped }
 
-// noteWorth sets p.Worth to the worth of the tickets that a cart exchanges. It reports false if the exchange waives
-// the cart's fee per order: if that worth includes no such fee, and the shop may waive fees. An exchange that release
-// 0.3.0 began has no key: it gets no worth, and is paid in full.
-func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
+// setExchangeWorth sets p.Worth to the worth of the tickets that a cart exchanges. It reports false if the exchange
+// waives the cart's fee per order: if that worth includes no such fee, and the shop may waive fees. An exchange that
+// release 0.3.0 began has no key: it gets no worth, and is paid in full.
+func (s *Sale) setExchangeWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
 	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return false, err
@@ -251,13 +251,13 @@ func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err err
 	return !x.WaivesFee, nil
 }
 
-// noteCredit sets p.Credit, the part of the old tickets' worth that pays for a cart. As with a gift card, the rest to
-// pay is either nothing, or at least the provider's smallest payment. If that is 0.50, a worth of 50.00 gives a cart of
-// 50.20 a credit of 49.70.
+// setExchangeCredit sets p.Credit, the part of the old tickets' worth that pays for a cart. As with a gift card, the
+// rest to pay is either nothing, or at least the provider's smallest payment. If that is 0.50, a worth of 50.00 gives a
+// cart of 50.20 a credit of 49.70.
 //
 // The credit pays nothing of a cart that buys a gift card: if the cart's other tickets were returned later, the credit
 // would have paid for that card.
-func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
+func (s *Sale) setExchangeCredit(ctx context.Context, p *Purchase) error {
 	p.Credit = 0
 	if p.Worth == 0 {
 		return nil
@@ -299,7 +299,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 		return nil, ReasonNotExchanged, nil
 	}
 	// Neither a credit nor an evening's price can be carried into another currency. An exchange without a key carries
-	// nothing: see noteWorth.
+	// nothing: see setExchangeWorth.
 	carriesMoney := (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != ""
 	if carriesMoney && x.old.Currency != p.Currency {
 		return nil, ReasonExchangeCurrency, nil

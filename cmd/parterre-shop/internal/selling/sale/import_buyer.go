@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"context"
 	"crypto/rand"
 	"database/sql"
 	"strings"
@@ -36,7 +35,7 @@ func (p *Purchase) endLinks(tx *sql.Tx) error {
 		return ErrBusy
 	}
 
-	return settleAgain(context.Background(), tx, p.ID /* payer */, p.ID /* owner */)
+	return SettleAgain(tx, p.ID)
 }
 
 // RemoveFromBuyer returns the write that removes details from the buyer of an imported order. Its links end with its
