@@ -6,22 +6,19 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
 // This file corrects the mail address of a purchase, and sends its tickets again.
 //
 // The mails to the wrong address may have reached a stranger, so all that they contain must stop working. One
 // transaction writes the right address, gives the purchase's gift cards new codes, and begins a new edition, which ends
-// its links. The step Reissue then gives the tickets new codes: the core moves them to new orders with the same buyer.
-// The core moves no ticket of a cancelled event, so the step is repeated if that event takes place after all.
+// its links. The step Reissue (change_reissue.go) then gives the tickets new codes.
 
 // maxCorrections is how often a buyer may correct the address. There is a limit since each correction sends a mail to
 // an address that the buyer may choose freely.
@@ -56,7 +53,10 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	}
 
 	byBuyer := Author{}
-	edition, err := s.sendTo(ctx, p.ID, address, next, byBuyer, store.InOrder(p.countCorrection, checkPersonLimit))
+	edition, err := s.redeliver(ctx, redelivery{
+		purchase: p.ID, address: address, nextEdition: next, by: byBuyer,
+		allow: store.InOrder(p.countCorrection, checkPersonLimit),
+	})
 	if err != nil {
 		return err
 	}
@@ -120,65 +120,85 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next st
 // SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times. If its gift
 // cards get new codes, their history says that the author has done that.
 func (s *Sale) SendAgain(ctx context.Context, id, address string, a *orderhistory.Action, by Author) error {
-	_, err := s.sendTo(ctx, id, address, rand.Text(), by, func(tx *sql.Tx) error { return s.History().Add(tx, id, a) })
+	_, err := s.redeliver(ctx, redelivery{
+		purchase: id, address: address, nextEdition: rand.Text(), by: by,
+		allow: func(tx *sql.Tx) error { return s.History().Add(tx, id, a) },
+	})
 	return err
 }
 
-// sendTo sends a purchase's tickets to an address, and returns the edition of its links. The edition next begins if
-// another mailbox had the tickets. allow is called in the transaction, and may refuse.
-func (s *Sale) sendTo(
-	ctx context.Context, id, address, next string, by Author, allow func(*sql.Tx) error,
-) (string, error) {
-	var edition string
-	err := whenFree(ctx, func() error {
-		p, err := s.Find(ctx, id)
-		if err != nil {
-			return err
-		}
-		old, err := s.BuyerOf(p)
-		if err != nil {
-			return err
-		}
-		cards, err := codes.BoughtBy(ctx, s.Store, id)
-		if err != nil {
-			return err
-		}
+// redelivery asks for a purchase's tickets to be sent again.
+type redelivery struct {
+	purchase, address string
+	nextEdition       string // begins if another mailbox had the tickets
+	by                Author
+	allow             func(*sql.Tx) error // is called in the transaction, and may refuse
+}
 
-		isNewMailbox := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
-		edition = p.Edition
-		if isNewMailbox {
-			edition = next
-		}
-
-		return s.change(ctx, id, func(tx *sql.Tx) error {
-			// "stale = stale" changes nothing, and only locks the row. The row is free if its edition is still the one
-			// that was read. For a new mailbox ($3), no worker may have it and no cancellation may be under way either,
-			// since the step Reissue would replace their step.
-			var isFree bool
-			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
-				returning edition = $2 and (not $3 or busy = 0 and step not in `+StepsWith(Returning)+`)`,
-				id, p.Edition, isNewMailbox).Scan(&isFree)
-			if err != nil {
-				return err
-			}
-			if !isFree {
-				return ErrBusy
-			}
-
-			if err := allow(tx); err != nil {
-				return err
-			}
-			if err := s.writePerson(tx, id, Person{Name: old.Name, Mail: address}); err != nil {
-				return err
-			}
-
-			if isNewMailbox {
-				return s.beginEdition(tx, p, next, cards, by)
-			}
-			return p.mailAgain(tx, fmt.Sprint("again.", jobs.Now()))
-		})
+// redeliver sends a purchase's tickets to an address, and returns the edition of its links. It waits while the purchase
+// is busy.
+func (s *Sale) redeliver(ctx context.Context, r redelivery) (edition string, err error) {
+	err = whenFree(ctx, func() (err error) {
+		edition, err = s.tryRedelivery(ctx, r)
+		return err
 	})
 	return edition, err
+}
+
+// tryRedelivery makes one attempt of redeliver.
+func (s *Sale) tryRedelivery(ctx context.Context, r redelivery) (edition string, _ error) {
+	p, err := s.Find(ctx, r.purchase)
+	if err != nil {
+		return "", err
+	}
+	buyer, err := s.BuyerOf(p)
+	if err != nil {
+		return "", err
+	}
+	cards, err := codes.BoughtBy(ctx, s.Store, r.purchase)
+	if err != nil {
+		return "", err
+	}
+
+	isNewMailbox := p.SoldAt > 0 && buyer.Mail != "" && !strings.EqualFold(buyer.Mail, r.address)
+	edition = p.Edition
+	if isNewMailbox {
+		edition = r.nextEdition
+	}
+
+	return edition, s.change(ctx, r.purchase, func(tx *sql.Tx) error {
+		if err := p.lockForRedelivery(tx, isNewMailbox); err != nil {
+			return err
+		}
+		if err := r.allow(tx); err != nil {
+			return err
+		}
+		if err := s.writePerson(tx, r.purchase, Person{Name: buyer.Name, Mail: r.address}); err != nil {
+			return err
+		}
+
+		if isNewMailbox {
+			return s.beginEdition(tx, p, r.nextEdition, cards, r.by)
+		}
+		return p.mailAgain(tx, fmt.Sprint("again.", jobs.Now()))
+	})
+}
+
+// lockForRedelivery locks the purchase's row, by an update that changes nothing. It returns ErrBusy if p's edition has
+// ended. For a new mailbox, no worker may have the row and no cancellation may be under way either, since the step
+// Reissue would replace their step.
+func (p *Purchase) lockForRedelivery(tx *sql.Tx, isNewMailbox bool) error {
+	var isFree bool
+	err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
+		returning edition = $2 and (not $3 or busy = 0 and step not in `+StepsWith(Returning)+`)`,
+		p.ID, p.Edition, isNewMailbox).Scan(&isFree)
+	if err != nil {
+		return err
+	}
+	if !isFree {
+		return ErrBusy
+	}
+	return nil
 }
 
 // beginEdition replaces the codes of the purchase's gift cards, ends its links, and schedules the step Reissue. The
@@ -186,7 +206,7 @@ func (s *Sale) sendTo(
 func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code, by Author) error {
 	for _, card := range cards {
 		_, err := s.replaceCard(tx, *card, edition)
-		if errors.Is(err, codes.ErrChanged) { // sendTo then reads the cards again
+		if errors.Is(err, codes.ErrChanged) { // redeliver then reads the cards again
 			return ErrBusy
 		}
 		if err != nil {
@@ -217,155 +237,6 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 
 	_, err = addNews(tx, p.ID+"."+name, p.ID, MailInvoice, &unpaid)
 	return err
-}
-
-// reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
-func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	// An interrupted change of seats or types (the purchase's intent, which its first line stores) names the present
-	// orders. It must be finished before the tickets leave them.
-	if p.Lines[0].Intent.orders() > 0 {
-		return s.completeIntent(ctx, p, Reissue)
-	}
-
-	kinds, err := readEventKinds(ctx, s.Store)
-	if err != nil {
-		return jobs.Next{}, err
-	}
-
-	events := strings.Fields(p.oldCodes)
-	cancelled := "" // the events whose tickets keep their old codes for now
-	for _, part := range p.Parts() {
-		if !slices.Contains(events, part.Event) || kinds.isGiftCard(part.Event) { // a gift card's ticket has no code
-			continue
-		}
-		err := s.reissuePart(ctx, part)
-		if client.CodeOf(err) == client.CodeEventCancelled {
-			cancelled += " " + part.Event
-		} else if err != nil {
-			return jobs.Next{}, err
-		}
-	}
-
-	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
-	if err != nil {
-		return jobs.Next{}, err
-	}
-	moves := p.followMoves(sold) // the old and new names of the tickets
-
-	ctx = context.WithoutCancel(ctx) // Write runs after the step has returned, when its context is cancelled
-	return jobs.Next{Step: Settle, Write: func(tx *sql.Tx) error {
-		if err := p.writeOrders(ctx, tx, sold.orders); err != nil {
-			return err
-		}
-		err := p.set(`reissued = $2, old_codes = $3, lines = $4, code_tickets = $5`,
-			asJSON{p.Reissued}, cancelled, asJSON{p.Lines}, asJSON{p.codeTickets})(tx)
-		if err != nil {
-			return err
-		}
-
-		// What the buyer has answered to an event's questions is stored by ticket, and must follow the new names.
-		if err := s.renameAnswers(ctx, tx, p, moves); err != nil {
-			return err
-		}
-		if err := s.followTickets(ctx, tx, p); err != nil {
-			return err
-		}
-
-		// One edition has a second mail if a cancelled event takes place after all. So the name counts the new orders.
-		return p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued)))
-	}}, nil
-}
-
-// canReissue reports whether an event whose tickets have kept their old codes is not cancelled any more.
-func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
-	for key := range strings.FieldsSeq(p.oldCodes) {
-		event, err := s.Core.Event(ctx, key, client.Strong())
-		if IsRefusal(err) { // the event was deleted
-			continue
-		}
-		if err != nil {
-			return false, err
-		}
-		if event.State != stateCancelled {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// settleOldCodes schedules the purchases for settling whose tickets for an event have kept their old codes. The column
-// busy is 1 while a worker has the row, and else 0. A busy row is only marked as stale, so that it is settled again
-// afterwards. Any other row gets the step Settle, and a new version.
-func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
-	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
-		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
-		where old_codes != '' and `+store.Contains(`' ' || old_codes || ' '`, `$1`)+`
-		and (busy = 1 or step in `+StepsWith(Resting)+`)`,
-		" "+event+" ", Settle, jobs.Now())
-	return err
-}
-
-// reissuePart moves the tickets of an order to a new order. A ticket stays if its holder is inside, since a new code
-// would let a second person in.
-func (s *Sale) reissuePart(ctx context.Context, part Part) error {
-	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
-	if IsRefusal(err) { // the event is long over, and was deleted
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-
-	err = s.splitOff(ctx, o, o.Places, o.Version)
-	if refusal, is := errors.AsType[*client.Problem](err); is && refusal.Code == client.CodeAlreadyInside {
-		err = s.splitOffOutside(ctx, o, refusal.Seats)
-	}
-
-	// A temporary refusal goes to the caller. Any other is only logged, since it would keep the purchase in this step
-	// for ever, and its buyer without a mail.
-	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
-	if IsRefusal(err) && !slices.Contains(temporary, client.CodeOf(err)) {
-		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
-		return nil
-	}
-	return err
-}
-
-// splitOff moves places of an order to a new order.
-func (s *Sale) splitOff(ctx context.Context, o *client.Order, places []client.Place, version uint32) error {
-	if len(places) == 0 {
-		return nil
-	}
-
-	request := client.OrderSplitRequest{IfVersion: version}
-	for _, place := range places {
-		request.Tickets = append(request.Tickets, place.Ticket)
-	}
-	_, err := s.Core.SplitOrder(ctx, o.Event, o.Order, request)
-	return err
-}
-
-// splitOffOutside moves the tickets whose holders have not entered the venue to new orders. inside has the places that
-// the core's refusal has named. For a standing area that is only the area, and the shop's key may not read tickets to
-// learn who is inside. So the tickets of such an area are tried one by one.
-func (s *Sale) splitOffOutside(ctx context.Context, o *client.Order, inside []string) error {
-	isNamed := func(place client.Place) bool { return slices.Contains(inside, labelOf(&place)) }
-	if err := s.splitOff(ctx, o, slices.DeleteFunc(slices.Clone(o.Places), isNamed), o.Version); err != nil {
-		return err
-	}
-
-	for i, place := range o.Places {
-		if place.Area == "" || !isNamed(place) {
-			continue
-		}
-
-		const anyVersion = 0 // each split raises the order's version, so o.Version is out of date
-		err := s.splitOff(ctx, o, o.Places[i:i+1], anyVersion)
-		if err != nil && client.CodeOf(err) != client.CodeAlreadyInside {
-			return err
-		}
-	}
-	return nil
 }
 
 // HasLostExchange reports whether p is an exchange that must not go on, because the address of the old purchase was

@@ -154,31 +154,14 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 // joinPlan adds the tickets and the money of an earlier purchase's plan to pl. The two sums cannot simply be added,
 // since both may come out of the same payment. So the way back of the money, pl.Back, is worked out anew for both.
 func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
-	// pl.funding lists the purchases whose money has paid for pl's tickets, the newest first: B and then A, if the
-	// value of A's old ticket (its credit) has paid for B. The list stops at an exchange that has used no credit.
-	// Extend it until it has the purchase that paid for the add-ons.
-	isPayers := func(source fundingSource) bool { return source.of.ID == earlier.Payer }
-	for !slices.ContainsFunc(pl.funding, isPayers) {
-		p, err := s.Find(ctx, cmp.Or(pl.funding[len(pl.funding)-1].of.CreditFrom(), earlier.Payer))
-		if err != nil {
-			return err
-		}
-		more, err := s.fundingOf(ctx, p, p.Bill.total())
-		if err != nil {
-			return err
-		}
-
-		more[0].cost = p.Bill.total() // fundingOf has cut the first cost down to what is paid
-		if err := s.refreshCosts(ctx, more); err != nil {
-			return err
-		}
-		pl.funding = append(pl.funding, more...)
+	payer, err := s.extendFundingTo(ctx, pl, earlier.Payer)
+	if err != nil {
+		return err
 	}
 
 	// Note the add-ons' cost at their payer. It has a paid part (Worth), and a part that was never paid (OwesLess).
 	// RefundSplitOf adds the field addOns by itself. So in the example, pl.Worth stays 4000, and pl.Back comes to 4500.
-	payerAt := slices.IndexFunc(pl.funding, isPayers)
-	pl.funding[payerAt].addOns += earlier.Worth + earlier.OwesLess
+	payer.addOns += earlier.Worth + earlier.OwesLess
 	pl.Back = pl.RefundSplitOf(pl.Worth)
 
 	pl.Tickets = append(pl.Tickets, earlier.Tickets...)
@@ -188,6 +171,30 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	pl.EarlierWorth += earlier.Worth
 	pl.IsHeld = pl.IsHeld || earlier.IsHeld
 	return nil
+}
+
+// extendFundingTo extends pl.funding until it has the money of an earlier purchase, and returns that entry. pl.funding
+// lists the purchases whose money has paid for pl's tickets, the newest first: B and then A, if the value of A's old
+// ticket (its credit) has paid for B. It stops at an exchange that has used no credit, and so may lack A.
+func (s *Sale) extendFundingTo(ctx context.Context, pl *Plan, id string) (*fundingSource, error) {
+	isWanted := func(source fundingSource) bool { return source.purchase.ID == id }
+	for !slices.ContainsFunc(pl.funding, isWanted) {
+		p, err := s.Find(ctx, cmp.Or(pl.funding.oldest().CreditFrom(), id))
+		if err != nil {
+			return nil, err
+		}
+		more, err := s.fundingOf(ctx, p, p.Bill.total())
+		if err != nil {
+			return nil, err
+		}
+
+		more[0].cost = p.Bill.total() // fundingOf has cut the first cost down to what is paid
+		if err := s.refreshCosts(ctx, more); err != nil {
+			return nil, err
+		}
+		pl.funding = append(pl.funding, more...)
+	}
+	return &pl.funding[slices.IndexFunc(pl.funding, isWanted)], nil
 }
 
 // cancelEarlier cancels those tickets of p.Cancelling, the list of an accepted refund, that belong to earlier
@@ -204,12 +211,13 @@ func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.
 	for _, earlier := range all {
 		// ending has the earlier purchase's orders of which the refund cancels a ticket.
 		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.own(p.Cancelling)) == 0 })
-		if payer := later.CreditFrom(); len(ending) > 0 {
-			openItems, err := s.cancelIn(ctx, p, earlier.ID, ending)
+		if len(ending) > 0 {
+			payer := later.CreditFrom()
+			openCases, err := s.cancelOtherOrders(ctx, p, earlier.ID, ending)
 			if err != nil {
 				return nil, err
 			}
-			write = store.InOrder(write, openItems, func(tx *sql.Tx) error {
+			write = store.InOrder(write, openCases, func(tx *sql.Tx) error {
 				return settleAgain(context.WithoutCancel(ctx), tx, payer, earlier.ID)
 			})
 		}

@@ -21,11 +21,11 @@ import (
 //
 //   - The first order "decides" (cancelFirst). It is cancelled only as it was planned, and its refusal stops
 //     everything. After that there is no way back, since a cancelled seat may be sold at once.
-//   - The other orders "follow" (cancelIn, which calls cancelFollowing for each). They are cancelled even if a ticket
-//     is scanned meanwhile, and also after a crash. If the core refuses a ticket, staff get a case.
+//   - The other orders (cancelOtherOrders) are cancelled even if a ticket is scanned meanwhile, and also after a crash.
+//     If the core refuses a ticket, staff get a case.
 //
-// Without a plan no order decides: all are cancelled as far as the core allows, and no check-in is overridden. Both
-// ways call the core through cancelTickets. The step Swap of an exchange uses cancelFirst and cancelFollowing, too.
+// Without a plan no order decides: all are cancelled as far as the core allows, and no check-in is overridden. The step
+// Swap of an exchange uses cancelFirst and cancelWhatIsAllowed, too.
 
 // acceptedPlan says how the step Cancel carries out a plan.
 type acceptedPlan struct {
@@ -37,11 +37,28 @@ type acceptedPlan struct {
 
 // cancel is the step Cancel. Whether the core cancels the tickets or refuses, the next step is Settle.
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	// Read the plan. p.accepted stays nil if there is none.
+	if err := s.prepareCancel(ctx, p); err != nil {
+		return jobs.Next{}, err
+	}
+	if p.accepted != nil {
+		return s.cancelAsPlanned(ctx, p)
+	}
+
+	for _, part := range p.Parts() {
+		if err := s.cancelWhatIsAllowed(ctx, part, part.own(p.Cancelling), respectCheckIn); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	return p.afterCancel(nil), nil
+}
+
+// prepareCancel reads what the step needs into p, and writes what a recovery needs into the core. p.accepted stays nil
+// if there is no plan.
+func (s *Sale) prepareCancel(ctx context.Context, p *Purchase) error {
 	err := s.Store.QueryRowContext(ctx, `select accepted from purchases where purchase = $1`, p.ID).
 		Scan(asJSON{&p.accepted})
 	if err != nil {
-		return jobs.Next{}, err
+		return err
 	}
 
 	// If the database is lost now, a recovery has only the orders. They do not show a refund that is half done, a fee
@@ -49,76 +66,73 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	// purchase's record, the signed summary that its orders carry.
 	if p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack() {
 		if err := s.recordChange(ctx, p); err != nil {
-			return jobs.Next{}, err
+			return err
 		}
 	}
 
 	// An exchange that release 0.3.0 began comes here without a list of tickets.
 	if len(p.Cancelling) == 0 {
 		if p.Cancelling, err = s.ticketsOfKeylessExchange(ctx, p); err != nil {
-			return jobs.Next{}, err
+			return err
 		}
 	}
+	return nil
+}
 
-	// Cancel the order that decides. Afterwards, parts has only the orders that follow.
-	terms := p.accepted
-	parts := p.Parts()
-	if terms != nil {
-		firstTickets := terms.First.own(p.Cancelling) // own picks the tickets that belong to that order
-		_, err := s.cancelFirst(ctx, terms, firstTickets)
-		if IsRefusal(err) { // nothing has changed, so the history must not tell of a refund
-			if err := s.History().Withdraw(terms.Action); err != nil {
-				return jobs.Next{}, err
-			}
-			return p.afterCancel(err), nil
-		}
-		if err != nil {
+// cancelAsPlanned cancels the tickets of an accepted plan.
+func (s *Sale) cancelAsPlanned(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	first := p.accepted.First
+	others := slices.DeleteFunc(p.Parts(), func(part Part) bool { return part == first })
+
+	_, err := s.cancelFirst(ctx, p.accepted, first.own(p.Cancelling))
+	if IsRefusal(err) { // nothing has changed, so the history must not tell of a refund
+		if err := s.History().Withdraw(p.accepted.Action); err != nil {
 			return jobs.Next{}, err
 		}
-		parts = slices.DeleteFunc(parts, func(part Part) bool { return part == terms.First })
+		return p.afterCancel(err), nil
+	}
+	if err != nil {
+		return jobs.Next{}, err
 	}
 
-	// Cancel the orders that follow. A ticket that the core refuses stays valid and paid.
-	openItems, err := s.cancelIn(ctx, p, p.ID, parts)
+	openCases, err := s.cancelOtherOrders(ctx, p, p.ID, others)
 	if err != nil {
 		return jobs.Next{}, err
 	}
 
 	// Add-ons, such as parking, may belong to a purchase whose tickets were exchanged for these.
-	var settleEarlier func(*sql.Tx) error
-	if terms != nil {
-		if settleEarlier, err = s.cancelEarlier(ctx, p); err != nil {
-			return jobs.Next{}, err
-		}
+	settleEarlier, err := s.cancelEarlier(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
 	}
 
 	next := p.afterCancel(nil)
-	next.Write = store.InOrder(next.Write, openItems, settleEarlier)
+	next.Write = store.InOrder(next.Write, openCases, settleEarlier)
 	return next, nil
 }
 
-// cancelIn cancels the tickets of p.Cancelling in some orders that follow. owner is the purchase that has those orders:
-// p itself, or an earlier purchase with add-ons. If p has a plan, cancelIn returns the write that opens cases for staff
-// about the tickets that the core has refused to cancel.
-func (s *Sale) cancelIn(ctx context.Context, p *Purchase, owner string, parts []Part) (open func(*sql.Tx) error, _ error) {
+// cancelOtherOrders cancels the tickets of p's accepted plan in some orders that do not decide. owner is the purchase
+// that has those orders: p itself, or an earlier purchase with add-ons. A ticket that the core refuses stays valid and
+// paid, and the returned write opens a case for staff about it.
+func (s *Sale) cancelOtherOrders(
+	ctx context.Context, p *Purchase, owner string, parts []Part,
+) (openCases func(*sql.Tx) error, _ error) {
 	for _, part := range parts {
 		tickets := part.own(p.Cancelling)
-		overridesCheckIn := p.accepted != nil
-		if err := s.cancelFollowing(ctx, part, tickets, overridesCheckIn); err != nil {
+		if len(tickets) == 0 {
+			continue
+		}
+		if err := s.cancelWhatIsAllowed(ctx, part, tickets, overrideCheckIn); err != nil {
 			return nil, err
 		}
 
-		// cancelFollowing reports no refusal, so the order is read again to see which tickets have stayed.
-		var stayed []string
-		if p.accepted != nil && len(tickets) > 0 {
-			var err error
-			if stayed, err = s.notCancelled(ctx, part, tickets); err != nil {
-				return nil, err
-			}
+		stayed, err := s.uncancelledPlaces(ctx, part, tickets)
+		if err != nil {
+			return nil, err
 		}
-		open = store.InOrder(open, unfinished(owner, ToRefund, part.Event, stayed))
+		openCases = store.InOrder(openCases, unfinished(owner, ToRefund, part.Event, stayed))
 	}
-	return open, nil
+	return openCases, nil
 }
 
 // refundsSeveralOrders reports whether p has a plan with tickets in more than one order. It needs p.accepted, which the
@@ -127,9 +141,9 @@ func (p *Purchase) refundsSeveralOrders() bool {
 	return p.accepted != nil && len(p.accepted.First.own(p.Cancelling)) < len(p.Cancelling)
 }
 
-// notCancelled returns the places of those tickets of an order that are not cancelled.
-func (s *Sale) notCancelled(ctx context.Context, part Part, tickets []string) (places []string, _ error) {
-	o, err := s.readFollowing(ctx, part)
+// uncancelledPlaces returns the places of those tickets of an order that are not cancelled.
+func (s *Sale) uncancelledPlaces(ctx context.Context, part Part, tickets []string) (places []string, _ error) {
+	o, err := s.readOrderOrEmpty(ctx, part)
 	if err != nil {
 		return nil, err
 	}
@@ -167,13 +181,13 @@ func (s *Sale) ticketsOfKeylessExchange(ctx context.Context, p *Purchase) ([]str
 
 // cancelFirst cancels the tickets of the order that decides, and returns when they were cancelled. It also succeeds if
 // they are all cancelled already, as by a call before a crash. The core refuses an order that is not as planned.
-func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []string) (at int64, _ error) {
+func (s *Sale) cancelFirst(ctx context.Context, accepted *acceptedPlan, tickets []string) (at int64, _ error) {
 	if len(tickets) == 0 { // a recovery has sold them again, in another order
 		return 0, &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 	}
 
-	request := client.CancelRequest{Tickets: tickets, IfVersion: terms.Version}
-	o, refusal := s.cancelTickets(ctx, terms.First, request, terms.AllTheSame)
+	request := client.CancelRequest{Tickets: tickets, IfVersion: accepted.Version}
+	o, refusal := s.cancelTickets(ctx, accepted.First, request, checkInRule(accepted.AllTheSame))
 	if refusal != nil && !IsRefusal(refusal) {
 		return 0, refusal
 	}
@@ -182,7 +196,7 @@ func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []s
 	// refusal.
 	if refusal != nil {
 		var err error
-		if o, err = s.readOld(ctx, terms.First); err != nil {
+		if o, err = s.readOrderOrCopy(ctx, accepted.First); err != nil {
 			return 0, err
 		}
 	}
@@ -201,7 +215,7 @@ func (s *Sale) cancelFirst(ctx context.Context, terms *acceptedPlan, tickets []s
 // lastEnd returns how a ticket has left its order; zero = it has not. A seat that leaves an order and comes back gets
 // its old ticket's name again, so a name can be both among the removed places and valid.
 func lastEnd(o *client.Order, ticket string) client.RemovedPlace {
-	isValid := slices.ContainsFunc(o.Places, func(p client.Place) bool { return p.Ticket == ticket })
+	isValid := hasTicket(o, ticket)
 	for _, gone := range slices.Backward(o.Removed) {
 		if gone.Ticket == ticket && !isValid {
 			return gone
@@ -210,22 +224,33 @@ func lastEnd(o *client.Order, ticket string) client.RemovedPlace {
 	return client.RemovedPlace{}
 }
 
-// cancelFollowing cancels what the core allows of some tickets of an order that does not decide, but follows. A ticket
-// that stays valid is still charged. With overrides, it also cancels tickets whose holders are checked in.
-func (s *Sale) cancelFollowing(ctx context.Context, part Part, tickets []string, overrides bool) error {
+// checkInRule says whether a ticket is cancelled although its holder is checked in.
+type checkInRule bool
+
+const (
+	respectCheckIn  checkInRule = false
+	overrideCheckIn checkInRule = true
+)
+
+// cancelWhatIsAllowed cancels as many of some tickets of an order as the core allows. A refusal is no error: the ticket
+// stays valid, and is still charged.
+func (s *Sale) cancelWhatIsAllowed(ctx context.Context, part Part, tickets []string, rule checkInRule) error {
 	if len(tickets) == 0 {
 		return nil
 	}
 
-	_, err := s.cancelTickets(ctx, part, client.CancelRequest{Tickets: tickets}, overrides)
+	_, err := s.cancelTickets(ctx, part, client.CancelRequest{Tickets: tickets}, rule)
 	if !IsRefusal(err) {
 		return err
 	}
+	if len(tickets) == 1 {
+		return nil
+	}
 
-	// One ticket makes the core refuse the whole request, so each is tried alone. If there was only one, it has just
-	// been tried alone, and the recursion ends.
-	for i := 0; i < len(tickets) && len(tickets) > 1; i++ {
-		if err := s.cancelFollowing(ctx, part, tickets[i:i+1], overrides); err != nil {
+	// One ticket makes the core refuse the whole request, so each is tried alone.
+	for _, ticket := range tickets {
+		_, err := s.cancelTickets(ctx, part, client.CancelRequest{Tickets: []string{ticket}}, rule)
+		if err != nil && !IsRefusal(err) {
 			return err
 		}
 	}
@@ -234,10 +259,10 @@ func (s *Sale) cancelFollowing(ctx context.Context, part Part, tickets []string,
 
 // cancelTickets makes one cancellation. If asked to, it overrides a check-in, as far as the shop's key may.
 func (s *Sale) cancelTickets(
-	ctx context.Context, part Part, request client.CancelRequest, overrides bool,
+	ctx context.Context, part Part, request client.CancelRequest, rule checkInRule,
 ) (*client.Order, error) {
 	o, refusal := s.Core.Cancel(ctx, part.Event, part.Hold, request)
-	if !overrides || client.CodeOf(refusal) != client.CodeAlreadyInside {
+	if rule == respectCheckIn || client.CodeOf(refusal) != client.CodeAlreadyInside {
 		return o, refusal
 	}
 
@@ -249,9 +274,10 @@ func (s *Sale) cancelTickets(
 	return o, err
 }
 
-// readOld reads an order whose tickets are to end. If a restored cluster has lost the order, the result has only the
-// tickets that have ended in the shop's copy. The recovery has not sold those again, and they count as cancelled.
-func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
+// readOrderOrCopy reads an order whose tickets are to end. If a restored cluster has lost the order, the result has
+// only the tickets that have ended in the shop's copy. The recovery has not sold those again, and they count as
+// cancelled.
+func (s *Sale) readOrderOrCopy(ctx context.Context, part Part) (*client.Order, error) {
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
 	if client.CodeOf(err) != client.CodeUnknownOrder {
 		return o, err
@@ -264,9 +290,9 @@ func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
 	return &client.Order{Removed: removed}, nil
 }
 
-// readFollowing works like readOld, and returns an empty order if the event was deleted.
-func (s *Sale) readFollowing(ctx context.Context, part Part) (*client.Order, error) {
-	o, err := s.readOld(ctx, part)
+// readOrderOrEmpty works like readOrderOrCopy, and returns an empty order if the event was deleted.
+func (s *Sale) readOrderOrEmpty(ctx context.Context, part Part) (*client.Order, error) {
+	o, err := s.readOrderOrCopy(ctx, part)
 	if IsRefusal(err) {
 		return &client.Order{}, nil
 	}

@@ -17,9 +17,9 @@ import (
 )
 
 // This file carries out a change of seats or ticket types, which staff have accepted as a Plan. The core is called with
-// the API key of the staff, which no worker has. So the staff's request makes the calls itself, in replace:
+// the API key of the staff, which no worker has. So the staff's request makes the calls itself, in replaceTickets:
 //
-//  1. noteIntent stores what is about to be done, the "intent", in the first line of the payer's purchase. It also
+//  1. storeIntent stores what is about to be done, the "intent", in the first line of the payer's purchase. It also
 //     "claims" that purchase: it marks the row as busy for a time, as a worker would.
 //  2. sendIntent changes the orders in the core, one after the other.
 //  3. endClaim removes the intent and frees the purchase, which is then settled.
@@ -56,9 +56,9 @@ func (in *intent) orders() int { return len(in.Seats) + len(in.Types) }
 // isDenied reports whether the core has refused a request, or the key with which it came.
 func isDenied(err error) bool { return IsRefusal(err) || client.CodeOf(err) == client.CodeNotAllowed }
 
-// replace carries out a plan for other seats or types. c has the client with the staff's key, and the entry for the
-// history. It returns ErrBusy if the purchase is busy, or if an order has changed since the plan.
-func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
+// replaceTickets carries out a plan for other seats or types. c has the client with the staff's key, and the entry for
+// the history. It returns ErrBusy if the purchase is busy, or if an order has changed since the plan.
+func (s *Sale) replaceTickets(ctx context.Context, pl *Plan, c Consent) error {
 	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it halfway
 
 	in := intent{Regular: pl.regular, Owner: pl.old.ID, Action: rand.Text()}
@@ -71,7 +71,7 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	// The intent and the entry in the history are stored before the core is called, so that a crash loses neither.
 	var claim int64 // the row's version, by which endClaim knows that the claim is still this request's
 	err := s.Store.Tx(func(tx *sql.Tx) (err error) {
-		if claim, err = pl.noteIntent(ctx, tx, in); err != nil {
+		if claim, err = pl.storeIntent(ctx, tx, in); err != nil {
 			return err
 		}
 		return s.History().AddAs(tx, in.Action, in.Owner, c.Action)
@@ -87,7 +87,11 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 		s.Log.Warn("a change of tickets is settled later", "purchase", pl.Payer, "error", err)
 	}
 
-	// Turn the outcome into the answer for staff.
+	return errorForStaff(outcome)
+}
+
+// errorForStaff turns the error of sendIntent into the answer of replaceTickets.
+func errorForStaff(outcome error) error {
 	switch {
 	case client.CodeOf(outcome) == client.CodeVersionChanged:
 		return ErrBusy
@@ -101,18 +105,10 @@ func (s *Sale) replace(ctx context.Context, pl *Plan, c Consent) error {
 	return outcome
 }
 
-// noteIntent claims the payer's purchase, and writes an intent and the plan's discounts into its lines. It returns the
+// storeIntent claims the payer's purchase, and writes an intent and the plan's discounts into its lines. It returns the
 // version of the row.
-func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim int64, _ error) {
-	// Claim the row, unless a worker has it or tickets are being cancelled. The row is due when the claim expires, and
-	// a purchase that was at rest gets the step Settle. So a worker takes over if this request never ends the claim.
-	err := tx.QueryRow(`update purchases set busy = 1, due = $2, version = version + 1,
-		step = case when step in `+StepsWith(Resting)+` then $3 else step end
-		where purchase = $1 and busy = 0 and step not in `+StepsWith(Returning)+` returning version`,
-		pl.Payer, jobs.Now()+replaceLease.Milliseconds(), Settle).Scan(&claim)
-	if errors.Is(err, sql.ErrNoRows) {
-		return 0, ErrBusy
-	}
+func (pl *Plan) storeIntent(ctx context.Context, tx *sql.Tx, in intent) (claim int64, _ error) {
+	claim, err := claimRow(tx, pl.Payer)
 	if err != nil {
 		return 0, err
 	}
@@ -129,23 +125,43 @@ func (pl *Plan) noteIntent(ctx context.Context, tx *sql.Tx, in intent) (claim in
 	// An earlier intent may still list regular seats. They go into their lines now, since the new intent replaces it.
 	p.adoptRegular(pl.families.orders())
 	p.Lines[0].Intent = in
-
-	// A line with a promo code notes what the code takes off each changed ticket.
-	for _, t := range pl.Tickets {
-		if l := p.Line(pl.soldIn(t).ID); l.IsCoded {
-			firstNumber := TicketNumber(pl.firstNameOf(t))
-			key := discountKey(firstNumber, pl.Becomes[t.Name].Price)
-			discounts := map[string]int64{} // l.Discounts may be nil
-			maps.Copy(discounts, l.Discounts)
-			discounts[key] = pl.discounts[t.Name]
-			l.Discounts = discounts
-		}
-	}
+	pl.copyDiscountsTo(p)
 
 	if err := p.set(`lines = $2`, asJSON{p.Lines})(tx); err != nil {
 		return 0, err
 	}
 	return claim, nil
+}
+
+// claimRow marks a purchase as busy, and returns the row's new version. It returns ErrBusy if a worker has the row, or
+// if tickets are being cancelled. The row is due when the claim expires, and a purchase that was at rest gets the step
+// Settle. So a worker takes over if the request never ends the claim.
+func claimRow(tx *sql.Tx, id string) (claim int64, _ error) {
+	err := tx.QueryRow(`update purchases set busy = 1, due = $2, version = version + 1,
+		step = case when step in `+StepsWith(Resting)+` then $3 else step end
+		where purchase = $1 and busy = 0 and step not in `+StepsWith(Returning)+` returning version`,
+		id, jobs.Now()+replaceLease.Milliseconds(), Settle).Scan(&claim)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, ErrBusy
+	}
+	return claim, err
+}
+
+// copyDiscountsTo notes in the payer's lines with a promo code what the code takes off each changed ticket.
+func (pl *Plan) copyDiscountsTo(payer *Purchase) {
+	for _, t := range pl.Tickets {
+		l := payer.Line(pl.soldIn(t).ID)
+		if !l.IsCoded {
+			continue
+		}
+
+		firstNumber := TicketNumber(pl.firstNameOf(t))
+		key := discountKey(firstNumber, pl.Becomes[t.Name].Price)
+		discounts := map[string]int64{} // l.Discounts may be nil
+		maps.Copy(discounts, l.Discounts)
+		discounts[key] = pl.discounts[t.Name]
+		l.Discounts = discounts
+	}
 }
 
 // sendIntent changes the orders with the staff's key.
@@ -172,7 +188,7 @@ func (s *Sale) sendIntent(ctx context.Context, pl *Plan, in intent, core *client
 }
 
 // endClaim frees the payer's purchase, and has it and the owner's purchase settled. claim is the version that
-// noteIntent has returned. outcome is the error of sendIntent, and decides what becomes of the intent:
+// storeIntent has returned. outcome is the error of sendIntent, and decides what becomes of the intent:
 //
 //   - If all orders were changed, or the core has refused the change, the intent is removed.
 //   - If only some orders were changed, it stays for completeIntent.
@@ -248,28 +264,28 @@ func (in *intent) changes() (kind ChangeKind, all []orderChange) {
 	return kind, all
 }
 
-// completeIntent deals with an intent that replace has left in the row. It is called by a worker's step, whose name is
-// step, and returns that same step, so that it begins again without the intent.
+// completeIntent deals with an intent that replaceTickets has left in the row. It is called by a worker's step, whose
+// name is step, and returns that same step, so that it begins again without the intent.
 func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jobs.Next, error) {
 	in := p.Lines[0].Intent
-	kind, all := in.changes()
+	kind, changes := in.changes()
 
 	// Ask the core which orders show their change already.
-	left := map[Part]*client.Order{} // the orders that are not changed yet
-	for _, c := range all {
-		o, err := s.readFollowing(ctx, c.order())
+	pending := map[Part]*client.Order{} // the orders that are not changed yet
+	for _, c := range changes {
+		o, err := s.readOrderOrEmpty(ctx, c.order())
 		if err != nil {
 			return jobs.Next{}, err
 		}
 		if !c.isMadeIn(o) {
-			left[c.order()] = o
+			pending[c.order()] = o
 		}
 	}
 
 	// If none does, the change has not begun, and is dropped with its entry in the history. That is not so if a
 	// restored cluster has lost one of the orders, since that order may have been changed.
 	isLost := func(c orderChange) bool { return p.HasLost(c.order()) }
-	if len(left) == len(all) && !slices.ContainsFunc(all, isLost) {
+	if len(pending) == len(changes) && !slices.ContainsFunc(changes, isLost) {
 		if err := s.History().Withdraw(in.Action); err != nil {
 			return jobs.Next{}, err
 		}
@@ -278,8 +294,8 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 
 	// Change the other orders. For each one that the core refuses, unfinished opens a case for staff.
 	write := p.endIntent
-	for _, c := range all {
-		o := left[c.order()]
+	for _, c := range changes {
+		o := pending[c.order()]
 		if o == nil {
 			continue
 		}
@@ -304,7 +320,7 @@ func (s *Sale) completeChange(ctx context.Context, c orderChange, o *client.Orde
 	}
 
 	// The refusal may be due to the staff's own request, which got no answer and has arrived meanwhile.
-	o, err = s.readFollowing(ctx, c.order())
+	o, err = s.readOrderOrEmpty(ctx, c.order())
 	if err != nil {
 		return nil, err
 	}

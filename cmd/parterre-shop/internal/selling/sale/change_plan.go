@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -22,15 +20,13 @@ import (
 //
 //  1. beginPlan reads the orders from the core, lists the valid tickets, and takes those that the user has "ticked" on
 //     the form.
-//  2. A function for the kind of change, such as planRefund, completes the tickets. Add-ons such as parking may
-//     "follow" them. It also notes the "obstacles", the reasons why the change is refused: the functions whose names
-//     begin with refuse add them to the plan, and planning goes on.
+//  2. A function for the kind of change, such as planRefund, completes the tickets: add-ons such as parking may
+//     "follow" them. With pl.refuse it notes the "obstacles", the reasons why the change is refused.
 //  3. planMoney (change_plan_money.go) works out the sums, and an "ending" for each order: what changes in that order.
 //  4. sortEndings chooses the order that "decides". The core changes one order at a time. If it refuses the first, the
 //     whole change is refused. If it refuses a later one, it is too late for that.
 //  5. planEarlier adds the add-ons that an exchange has left on an earlier purchase.
-//  6. refuseUnchecked deals with missing scans. Scans at the door are read from the "copy" of the cluster's orders in
-//     the shop's database, which may be behind.
+//  6. refuseUnchecked (change_plan_scans.go) deals with scans at the door that the shop may not know yet.
 
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
@@ -118,7 +114,7 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 		return nil, err
 	}
 
-	pl.tick()
+	pl.selectTickets()
 	return pl, nil
 }
 
@@ -165,11 +161,11 @@ func kindOf(place *client.Place) string {
 	return "seat"
 }
 
-// tick fills pl.Tickets with the valid tickets that the request names: one by one, by their event, or by the key of an
-// exchange (see [Plan.Key]). The request is refused if it names a ticket that is gone, or an event at which it has no
-// ticket. Two requests may do the latter: the cancellation of a performance, and an exchange by staff of an order that
-// has no tickets left (sellsAgain).
-func (pl *Plan) tick() {
+// selectTickets fills pl.Tickets with the valid tickets that the request names: one by one, by their event, or by the
+// key of an exchange (see [Plan.Key]). The request is refused if it names a ticket that is gone, or an event at which
+// it has no ticket. Two requests may do the latter: the cancellation of a performance, and an exchange by staff of an
+// order that has no tickets left (exchangesEmptyOrder).
+func (pl *Plan) selectTickets() {
 	request := &pl.Request
 	names := slices.AppendSeq(slices.Clone(request.Tickets), maps.Keys(request.To))
 
@@ -181,11 +177,11 @@ func (pl *Plan) tick() {
 		}
 	case request.Event != "":
 		pl.Tickets = where(pl.valid, func(t Ticket) bool { return t.Event == request.Event })
-		if len(pl.Tickets) == 0 && request.Kind != ToCancelDate && !pl.sellsAgain() {
+		if len(pl.Tickets) == 0 && request.Kind != ToCancelDate && !pl.exchangesEmptyOrder() {
 			pl.refuse(ErrTicketsChanged)
 		}
 	case request.Kind == ToExchange:
-		pl.tickKey()
+		pl.selectByKey()
 	default:
 		pl.refuse(ErrNoneTicked)
 	}
@@ -196,29 +192,17 @@ func (pl *Plan) include(names []string) {
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return pl.Has(t.Name) || slices.Contains(names, t.Name) })
 }
 
-// refuse adds an obstacle.
-func (pl *Plan) refuse(why error, tickets ...Ticket) {
-	pl.Obstacles = append(pl.Obstacles, Obstacle{why, tickets})
-}
-
-// refuseIf adds an obstacle for the plan's tickets that meet a condition, if there are any.
-func (pl *Plan) refuseIf(why error, isRefused func(Ticket) bool) {
-	if refused := where(pl.Tickets, isRefused); len(refused) > 0 {
-		pl.refuse(why, refused...)
-	}
-}
-
 // where returns the tickets that meet a condition.
-func where(tickets []Ticket, counts func(Ticket) bool) (some []Ticket) {
+func where(tickets []Ticket, matches func(Ticket) bool) (some []Ticket) {
 	for _, t := range tickets {
-		if counts(t) {
+		if matches(t) {
 			some = append(some, t)
 		}
 	}
 	return some
 }
 
-// among returns a function that reports whether a ticket is one of some.
+// among returns a function that reports whether a ticket is in a list.
 func among(tickets []Ticket) func(Ticket) bool {
 	names := namesOf(tickets)
 	return func(t Ticket) bool { return slices.Contains(names, t.Name) }
@@ -243,211 +227,9 @@ func (pl *Plan) soldIn(t Ticket) *Line {
 	return l
 }
 
-// planRefund adds what ends together with the ticked tickets, and finds the obstacles of a refund.
-func (s *Sale) planRefund(ctx context.Context, pl *Plan) error {
-	// A buyer may have to return a subscription's place with all its evenings. Staff may return single evenings.
-	if !pl.Request.ByStaff {
-		if err := s.keepPlacesWhole(ctx, pl); err != nil {
-			return err
-		}
-	}
-	if err := s.addFollowers(ctx, pl); err != nil {
-		return err
-	}
-
-	// An add-on that follows its tickets needs no right of its own to be returned.
-	if !pl.Request.ByStaff {
-		follows := among(pl.Followers)
-		pl.refuseIf(ErrTooLate, func(t Ticket) bool { return pl.rightTo(t) == NoReturn && !follows(t) })
-	}
-
-	if err := s.refuseScanned(ctx, pl); err != nil {
-		return err
-	}
-	return s.refuseCards(ctx, pl)
-}
-
-// rightTo returns how the buyer may return a ticket. If the request brings no rights, the buyer may return every ticket
-// that does not come from a subscription.
-func (pl *Plan) rightTo(t Ticket) Right {
-	switch {
-	case pl.Request.Rights != nil:
-		return pl.Request.Rights[t.Name]
-	case pl.soldIn(t).IsFromSeason():
-		return NoReturn
-	}
-	return ReturnWithPlace
-}
-
-// planTransfer finds the obstacles of a transfer. Tickets cannot be passed on while they wait for an invoice to be
-// paid, and a buyer cannot pass on tickets that are bound to that buyer.
-func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
-	// HidesCodes means that the tickets' barcodes are withheld for an unpaid invoice. ErrUnpaid replaces any obstacle
-	// that was found before.
-	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
-		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
-	}
-
-	if !pl.Request.ByStaff {
-		err := s.checkUnbound(ctx, pl.old, pl.Names())
-		if errors.Is(err, ErrBound) {
-			pl.refuse(ErrBound)
-		} else if err != nil {
-			return err
-		}
-	}
-
-	if err := pl.refuseCalledOff(ctx); err != nil {
-		return err
-	}
-	if err := s.refuseInside(ctx, pl); err != nil {
-		return err
-	}
-	return s.refuseCards(ctx, pl)
-}
-
-// refuseCalledOff refuses the tickets of cancelled events. The core lets such tickets end, but not change.
-func (pl *Plan) refuseCalledOff(ctx context.Context) error {
-	isCalledOff := map[string]bool{}
-	for _, t := range pl.Tickets {
-		e, err := pl.events.read(ctx, t.Event, client.Strong())
-		if err != nil {
-			return err
-		}
-		isCalledOff[t.Event] = e.IsCancelled()
-	}
-
-	pl.refuseIf(ErrCalledOff, func(t Ticket) bool { return isCalledOff[t.Event] })
-	return nil
-}
-
-// refuseScanned adds an obstacle for tickets that were used. A buyer is refused every ticket that was ever scanned.
-// Staff are refused only the tickets whose holders are inside now, and may override that.
-func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
-	switch {
-	case !pl.Request.ByStaff:
-		used, err := s.usedTickets(ctx, pl.old)
-		if err != nil {
-			return err
-		}
-		pl.refuseIf(ErrTicketUsed, among(used))
-		return nil
-	case pl.Request.AllTheSame: // staff have chosen to override check-ins
-		return nil
-	}
-	return s.refuseInside(ctx, pl)
-}
-
-// refuseInside refuses the tickets whose holders are inside.
-func (s *Sale) refuseInside(ctx context.Context, pl *Plan) error {
-	inside, err := s.scannedOf(ctx, pl, pl.Tickets, stillInside)
-	if err != nil {
-		return err
-	}
-	pl.refuseIf(pl.errScanned(), among(inside))
-	return nil
-}
-
-// errScanned returns the obstacle for a ticket that is checked in.
-func (pl *Plan) errScanned() error {
-	if pl.Request.ByStaff {
-		return ErrInside
-	}
-	return ErrTicketUsed
-}
-
-// copyPatience is how long a plan waits for the newest scans. It is short, so that the box office can change single
-// orders while the copy is stuck: the core checks those itself.
-const copyPatience = 3 * time.Second
-
-// whichScans says whether a scan still counts after its ticket was checked out.
-type whichScans bool
-
-const (
-	everScanned whichScans = true
-	stillInside whichScans = false
-)
-
-// scannedOf returns those of some tickets that were scanned, unless their event is cancelled. It reads the copy, since
-// the shop's API key may not read tickets in the core. If the copy does not catch up within copyPatience, it answers
-// from what the copy has, and sets pl.lacksScans.
-func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) ([]Ticket, error) {
-	waiting, stop := context.WithTimeout(ctx, copyPatience)
-	defer stop()
-
-	var scanned []Ticket
-	for _, o := range pl.families.orders() {
-		own := where(tickets, isIn(o))
-		if len(own) == 0 {
-			continue
-		}
-
-		// A copy that is behind is no error here. refuseUnchecked decides whether the plan can do without its scans.
-		if s.Copier.Await(waiting, o.Event) != nil {
-			pl.lacksScans = true
-		}
-
-		names, err := s.Store.Texts(ctx, `select ticket from admissions where event = $1 and order_id = $2
-			and (left_at is null or $4) and not exists (select 1 from events where event = $1 and state = $3)`,
-			o.Event, o.Order, stateCancelled, which == everScanned)
-		if err != nil {
-			return nil, err
-		}
-		scanned = append(scanned, where(own, func(t Ticket) bool { return slices.Contains(names, t.Name) })...)
-	}
-	return scanned, nil
-}
-
-// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. The cancellation of a performance
-// fails, and its step is tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
-func (pl *Plan) refuseUnchecked() error {
-	if !pl.lacksScans || !pl.reliesOnCopy() {
-		return nil
-	}
-
-	switch {
-	case pl.Request.Kind == ToCancelDate:
-		return ErrScansMissing
-	case !pl.Request.ByStaff:
-		return ErrBusy
-	case !pl.Request.AllTheSame:
-		pl.refuse(ErrScansMissing)
-	}
-	return nil
-}
-
-// reliesOnCopy reports whether a missing scan could make a plan give money back wrongly. The core itself refuses
-// tickets that are checked in, but that is not enough in two cases. In a refund of several orders, only the first order
-// can refuse. And the core does not remember that an add-on was used once it has been checked out again.
-func (pl *Plan) reliesOnCopy() bool {
-	refundsSeveralOrders := pl.Request.Kind == ToRefund && len(pl.endings) > 1
-	takesAddOnsAlong := !pl.Request.OnlyTicked && slices.ContainsFunc(pl.Followers, among(pl.Tickets))
-	return refundsSeveralOrders || takesAddOnsAlong
-}
-
 // isIn returns a function that reports whether a ticket belongs to an order.
 func isIn(o *client.Order) func(Ticket) bool {
 	return func(t Ticket) bool { return strings.HasPrefix(t.Name, o.Order+"-") }
-}
-
-// refuseCards adds an obstacle for each gift card among the plan's tickets that must stay with the purchase. A card
-// is never passed on. For other changes, whyCardStays decides: a card stays if it was used, for example.
-func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
-	cards, err := codes.BoughtBy(ctx, s.Store, pl.old.ID)
-	if err != nil {
-		return err
-	}
-
-	for _, card := range cards {
-		why := whyCardStays(card, pl.Request.ByStaff)
-		if pl.Request.Kind == ToTransfer {
-			why = ErrCardKept
-		}
-		if why != nil {
-			pl.refuseIf(why, func(t Ticket) bool { return t.Name == card.Ticket })
-		}
-	}
-	return nil
 }
 
 // sortEndings puts the order of the performance nearest to now first, whether it is past or to come. Only the first

@@ -57,7 +57,7 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 	if err != nil {
 		return nil, err
 	}
-	stored, err := shows.Tables{Store: s.Store}.ReadSubscriptions(ctx)
+	subscriptions, err := shows.Tables{Store: s.Store}.ReadSubscriptions(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +79,12 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 			return nil, err
 		}
 
-		isReduced := code != nil && pl.hasUse(t)
+		isReduced := code != nil && pl.usesPromoCode(t)
 		for _, other := range event.TicketTypes {
-			// A subscription's ticket gets only the types of that subscription, and a single ticket none of them. Gift
-			// cards and donations get no other type.
+			// A subscription's ticket gets only the types of that subscription, and a single ticket none of them.
 			isOfItsKind := catalog.IsSeason(other.Key) == catalog.IsSeason(t.Type) &&
-				stored.Owner(other.Key) == stored.Owner(t.Type)
-			isCardOrDonation := pl.events.eventKinds[t.Event] != ""
-			if other.Key == t.Type || !isOfItsKind || isCardOrDonation {
+				subscriptions.Owner(other.Key) == subscriptions.Owner(t.Type)
+			if other.Key == t.Type || !isOfItsKind || pl.events.isCardOrDonation(t.Event) {
 				continue
 			}
 
@@ -102,8 +100,9 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 	return all, nil
 }
 
-// hasUse reports whether the payer's promo code applies to a ticket. Each such ticket counts as one use of the code.
-func (pl *Plan) hasUse(t Ticket) bool {
+// usesPromoCode reports whether the payer's promo code applies to a ticket. Each such ticket counts as one use of the
+// code.
+func (pl *Plan) usesPromoCode(t Ticket) bool {
 	l := pl.soldIn(t)
 	return l.IsCoded && pl.payer.CodeUses > 0 &&
 		slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
@@ -191,16 +190,16 @@ func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
 // paysOrderFees reports whether the core charges a line's fees per order to an order. When tickets are split off into a
 // new order, the fees stay with the old one, unless it is left empty, as when all tickets get new codes.
 func (families orderFamilies) paysOrderFees(l *Line, o *client.Order) bool {
-	for _, from := range families.of(l) {
-		// from is the parent of o if it has lost a place to o.
-		split := slices.IndexFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
-		if split < 0 {
+	for _, parent := range families.of(l) {
+		split := slices.IndexFunc(parent.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
+		if split < 0 { // o was not split off from this order
 			continue
 		}
 
 		// The fees came along if the split left the parent empty, and the parent had them.
-		wentLater := func(gone client.RemovedPlace) bool { return gone.At.After(from.Removed[split].At) }
-		return len(from.Places) == 0 && !slices.ContainsFunc(from.Removed, wentLater) && families.paysOrderFees(l, from)
+		wentLater := func(gone client.RemovedPlace) bool { return gone.At.After(parent.Removed[split].At) }
+		wasLeftEmpty := len(parent.Places) == 0 && !slices.ContainsFunc(parent.Removed, wentLater)
+		return wasLeftEmpty && families.paysOrderFees(l, parent)
 	}
 
 	// An order that was not split off has the fees, if the line was sold with it.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
@@ -17,8 +16,9 @@ import (
 // A transfer passes tickets on to another person. It is a new purchase that costs nothing. The money stays with the
 // giver's purchase, which the new one has as its Payer. A transfer goes this way:
 //
-//  1. [Sale.Accept] calls give with a [Plan], which says which tickets go. give stores the new purchase in the step
-//     Take, with the tickets' names in Request.Take. It has one line for each order of the giver that loses tickets.
+//  1. [Sale.Accept] calls beginTransfer with a [Plan], which says which tickets go. That stores the new purchase in the
+//     step Take, with the tickets' names in Request.Take. It has one line for each order of the giver that loses
+//     tickets.
 //  2. The queue runs that step, which is the function takeOver. After a crash or an error it runs it again.
 //  3. For each line, takePart has the core split the tickets off into a new order. That gives them new names and
 //     barcodes, so the giver's barcodes stop working.
@@ -28,31 +28,15 @@ import (
 // later order is refused, takeTheRest takes as many of its tickets as it can. A [Part] names one order by its event and
 // ID.
 
-// give begins a transfer: it stores the purchase of the new owner of a plan's tickets, and runs its steps.
-func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
-	from := pl.old
-	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, from.Language), Payer: from.ID}
-	// pl.endings has the plan's tickets order by order, with the order that decides first. Take keeps that sequence.
-	for _, e := range pl.endings {
-		p.Request.Take = append(p.Request.Take, namesOf(e.tickets)...)
-	}
-
-	// A line names the giver's order until takeOver replaces it with the new order.
-	for _, l := range from.Lines {
-		for _, part := range from.PartsOf(l) {
-			if len(part.own(p.Request.Take)) > 0 {
-				isExtra := l.IsExtra && len(p.Lines) > 0 // a purchase's first line is never an extra
-				p.Lines = append(p.Lines, &Line{
-					ID: strconv.Itoa(len(p.Lines)), Event: part.Event, Hold: part.Hold, IsExtra: isExtra,
-				})
-			}
-		}
-	}
+// beginTransfer stores the purchase of the new owner of a plan's tickets, and runs its steps.
+func (s *Sale) beginTransfer(ctx context.Context, pl *Plan, c Consent) error {
+	giver := pl.old
+	p := pl.newOwnersPurchase(c)
 
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
-		// The statement only locks the giver's row, so that no refund begins at the same time: see seize.
+		// The statement only locks the giver's row, so that no refund begins at the same time: see setStepIfUnchanged.
 		isFree, err := store.Changed(tx.Exec(`update purchases set stale = stale where purchase = $1
-			and step not in `+StepsWith(Returning), from.ID))
+			and step not in `+StepsWith(Returning), giver.ID))
 		if err != nil {
 			return err
 		}
@@ -77,12 +61,37 @@ func (s *Sale) give(ctx context.Context, pl *Plan, c Consent) error {
 
 		// Write the entry in the giver's history, and the new owner's details.
 		if c.Action != nil {
-			if err := s.History().AddAs(tx, p.transferAction(), from.ID, c.Action); err != nil {
+			if err := s.History().AddAs(tx, p.transferAction(), giver.ID, c.Action); err != nil {
 				return err
 			}
 		}
 		return s.writePerson(tx, p.ID, c.NewOwner)
 	})
+}
+
+// newOwnersPurchase returns the purchase that a transfer begins.
+func (pl *Plan) newOwnersPurchase(c Consent) *Purchase {
+	giver := pl.old
+	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, giver.Language), Payer: giver.ID}
+
+	// pl.endings has the plan's tickets order by order, with the order that decides first. Take keeps that sequence.
+	for _, e := range pl.endings {
+		p.Request.Take = append(p.Request.Take, namesOf(e.tickets)...)
+	}
+
+	// A line names the giver's order until takeOver replaces it with the new order.
+	for _, l := range giver.Lines {
+		for _, part := range giver.PartsOf(l) {
+			if len(part.own(p.Request.Take)) == 0 {
+				continue
+			}
+			isExtra := l.IsExtra && len(p.Lines) > 0 // a purchase's first line is never an extra
+			p.Lines = append(p.Lines, &Line{
+				ID: strconv.Itoa(len(p.Lines)), Event: part.Event, Hold: part.Hold, IsExtra: isExtra,
+			})
+		}
+	}
+	return p
 }
 
 // transferAction returns the ID of a transfer's line in the giver's history.
@@ -99,30 +108,23 @@ func (s *Sale) hasGiven(ctx context.Context, giver, id string) (has bool, err er
 // ticket of a later order stays with the giver if its holder is inside, since a new code would admit a second person.
 // Staff then get a case about it.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	// Sort the lines as Request.Take has their tickets, so that the order that decides comes first. l.Hold is still the
-	// giver's order, with whose ID the names of its tickets begin.
-	lines := slices.Clone(p.Lines)
-	rank := func(l *Line) int {
-		return slices.IndexFunc(p.Request.Take, func(name string) bool { return strings.HasPrefix(name, l.Hold+"-") })
-	}
-	slices.SortStableFunc(lines, func(a, b *Line) int { return rank(a) - rank(b) })
-
-	// Split order after order. taken collects the lines that have got a new order, and write what the step will store.
-	var taken []*Line
+	var taken []*Line // the lines that have got a new order
 	write := p.writeLines
-	for _, l := range lines {
+	for i, l := range p.linesInTakingOrder() {
+		decides := i == 0
 		from := Part{l.Event, l.Hold}
 		o, err := s.takePart(ctx, p, &from, client.WithKey(p.ID+"/take/"+l.ID))
 		if err != nil {
 			return jobs.Next{}, err
 		}
-		if o == nil && len(taken) == 0 { // the order that decides is refused
+		if decides && o == nil {
 			break
 		}
 
 		// A later order is refused, or a call before a crash has taken only some of its tickets. Take what can be had,
 		// and open a case about the places that stay with the giver.
-		if len(taken) > 0 && (o == nil || len(o.Places) < len(from.own(p.Request.Take))) {
+		isIncomplete := o == nil || len(o.Places) < len(from.own(p.Request.Take))
+		if !decides && isIncomplete {
 			var stayed []string
 			if o, stayed, err = s.takeTheRest(ctx, p, from, o); err != nil {
 				return jobs.Next{}, err
@@ -156,6 +158,17 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	return jobs.Next{Step: Settle, Write: write}, nil
 }
 
+// linesInTakingOrder returns a transfer's lines in the sequence in which Request.Take has their tickets. The lines must
+// still name the giver's orders.
+func (p *Purchase) linesInTakingOrder() []*Line {
+	rank := func(l *Line) int {
+		return slices.IndexFunc(p.Request.Take, func(ticket string) bool { return orderIn(ticket) == l.Hold })
+	}
+	lines := slices.Clone(p.Lines)
+	slices.SortStableFunc(lines, func(a, b *Line) int { return rank(a) - rank(b) })
+	return lines
+}
+
 // takePart splits the transfer's tickets off the giver's order from, and returns their new order. It returns nil if the
 // core refuses that, and no earlier try has succeeded.
 func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client.Option) (*client.Order, error) {
@@ -174,32 +187,16 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 // takeTheRest takes what the core allows of an order that it has refused. If a call before a crash has made the new
 // order already, the caller passes it as taken, and nothing more is taken. It returns the new order, if there is one,
 // and the labels of the places that stay with the giver.
-//
-// For example, seats 1, 2 and 3 are to go, and the holder of seat 2 is inside. The first round is refused because of
-// seat 2. The second round takes seats 1 and 3, and seat 2 stays.
 func (s *Sale) takeTheRest(
 	ctx context.Context, p *Purchase, from Part, taken *client.Order,
 ) (_ *client.Order, stayed []string, _ error) {
-	old, err := s.readFollowing(ctx, from)
+	old, err := s.readOrderOrEmpty(ctx, from)
 	if err != nil {
 		return nil, nil, err
 	}
-
-	// left has the tickets to ask for, at first all that the order still has. Each round leaves out those that the last
-	// refusal has named. tried is how many the last round has asked for, so the loop ends if a refusal removes none.
-	left := slices.DeleteFunc(from.own(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
-	for tried := 0; taken == nil && len(left) > 0 && len(left) != tried; {
-		tried = len(left)
-		o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, client.OrderSplitRequest{Tickets: left, Buyer: p.ID})
-		refusal, _ := errors.AsType[*client.Problem](err)
-		switch {
-		case err == nil:
-			taken = o
-		case !IsRefusal(err):
+	if taken == nil {
+		if taken, err = s.takeTicketsNotInside(ctx, p, from, old); err != nil {
 			return nil, nil, err
-		case refusal.Code == client.CodeAlreadyInside:
-			// For a standing ticket the refusal names only the area, so all tickets of that area are left out.
-			left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(refusal.Seats, placeOf(old, name)) })
 		}
 	}
 
@@ -210,6 +207,35 @@ func (s *Sale) takeTheRest(
 		}
 	}
 	return taken, stayed, nil
+}
+
+// takeTicketsNotInside splits off those of the transfer's tickets that the giver's order old still has, and whose
+// holders are not inside. It returns their new order, or nil.
+//
+// For example, seats 1, 2 and 3 are to go, and the holder of seat 2 is inside. The first round is refused because of
+// seat 2. The second round takes seats 1 and 3.
+func (s *Sale) takeTicketsNotInside(
+	ctx context.Context, p *Purchase, from Part, old *client.Order,
+) (*client.Order, error) {
+	tickets := slices.DeleteFunc(from.own(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
+	for len(tickets) > 0 {
+		o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, client.OrderSplitRequest{Tickets: tickets, Buyer: p.ID})
+		if !IsRefusal(err) {
+			return o, err
+		}
+		refusal, _ := errors.AsType[*client.Problem](err)
+		if refusal.Code != client.CodeAlreadyInside {
+			break
+		}
+
+		// For a standing ticket the refusal names only the area, so all tickets of that area are left out.
+		isInside := func(name string) bool { return slices.Contains(refusal.Seats, placeOf(old, name)) }
+		if !slices.ContainsFunc(tickets, isInside) { // the same request would be refused again
+			break
+		}
+		tickets = slices.DeleteFunc(tickets, isInside)
+	}
+	return nil, nil
 }
 
 // takenBefore returns the order into which an earlier try has split the transfer's tickets, or nil. The history of the

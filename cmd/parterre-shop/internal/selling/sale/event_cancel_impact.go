@@ -9,11 +9,11 @@ import (
 
 // Before staff cancel a performance, a page shows what that would cost. This file works that out for all purchases at
 // once, from the stored bills and the copy, and reads no order from the core. ImpactOfCancelling counts the event's
-// tickets (holdingsAt), reads the purchases in batches (readBilled), and calls addPurchase for each. That works out:
+// tickets (ticketSumsAt), reads the purchases in batches (readBilled), and calls addPurchase for each. That works out:
 //
-//  1. which add-ons, such as parking, "follow": they end with the performance, unless they were used (following);
+//  1. which add-ons, such as parking, "follow": they end with the performance, unless they were used (followingAddOns);
 //  2. what the purchase would still cost (costWithout), and so how much of its bill falls away;
-//  3. by which ways that amount goes back: through the provider, to gift cards, or from staff (free).
+//  3. by which ways that amount goes back: through the provider, to gift cards, or from staff (countedRefunds).
 //
 // Say a bill of 87 has tickets for 60 for the cancelled performance, a fee per order of 2, parking for 5 on that
 // evening, and a ticket for 20 for another day, which shares the fee. That ticket and the fee stay, so 65 go back. If
@@ -29,21 +29,28 @@ type CancellationImpact struct {
 	Elsewhere    int64 // what the tickets of other sellers have cost, with their fees
 }
 
-// holding sums up one purchase's valid tickets for one event, as the copy has them. It has nothing to do with a hold.
-type holding struct {
+// ticketSums sums up one purchase's valid tickets for one event, as the copy has them.
+type ticketSums struct {
 	orders, tickets, prices, ticketFees int64
 	unused, unusedCost                  int64 // the number and the cost of the tickets that were never scanned
 	orderFees                           int64
 }
+
+func (sums ticketSums) total() int64 { return sums.prices + sums.ticketFees + sums.orderFees }
+
+func (sums ticketSums) hasUsed() bool { return sums.unused < sums.tickets }
+
+// usedCost returns the cost of the tickets that were scanned.
+func (sums ticketSums) usedCost() int64 { return sums.prices + sums.ticketFees - sums.unusedCost }
 
 // cancellationTally adds up what the cancellation of a performance would do to each purchase. Its eventCache reads
 // events, and knows which add-ons follow (settle_addons.go).
 type cancellationTally struct {
 	CancellationImpact
 	*eventCache
-	event    string
-	holdings map[string]map[string]holding // by event and purchase
-	freed    map[string]int64              // by purchase: the part of its cost that was counted already: see free
+	event   string
+	sums    map[string]map[string]ticketSums // by event and purchase
+	counted countedRefunds
 }
 
 // ImpactOfCancelling returns what follows for buyers if an event is cancelled.
@@ -53,18 +60,18 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 		return nil, err
 	}
 	t := &cancellationTally{
-		eventCache: events, event: event, holdings: map[string]map[string]holding{}, freed: map[string]int64{},
+		eventCache: events, event: event, sums: map[string]map[string]ticketSums{}, counted: countedRefunds{},
 	}
 
 	// All tickets count as sold elsewhere at first. Each purchase of the shop then takes its own out of that sum.
-	held, err := t.holdingsAt(ctx, event)
+	byPurchase, err := t.ticketSumsAt(ctx, event)
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range held {
-		t.Orders += h.orders
-		t.Tickets += h.tickets
-		t.Elsewhere += h.prices + h.ticketFees + h.orderFees
+	for _, sums := range byPurchase {
+		t.Orders += sums.orders
+		t.Tickets += sums.tickets
+		t.Elsewhere += sums.total()
 	}
 
 	// Go through the purchases that have paid for tickets of the event, and through the earlier purchases whose tickets
@@ -79,8 +86,7 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 			return nil, err
 		}
 		for _, p := range billed {
-			h := held[p.ID]
-			t.Elsewhere -= h.prices + h.ticketFees + h.orderFees
+			t.Elsewhere -= byPurchase[p.ID].total()
 			if err := t.addPurchase(ctx, p); err != nil {
 				return nil, err
 			}
@@ -89,14 +95,14 @@ func (s *Sale) ImpactOfCancelling(ctx context.Context, event string) (*Cancellat
 	return &t.CancellationImpact, nil
 }
 
-// holdingsAt returns the holdings of an event by the IDs of the purchases that have paid. It reads each event once, and
-// keeps the result in t.holdings.
-func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[string]holding, error) {
-	if all := t.holdings[event]; all != nil {
+// ticketSumsAt returns the sums of an event by the IDs of the purchases that have paid. It reads each event once, and
+// keeps the result in t.sums.
+func (t *cancellationTally) ticketSumsAt(ctx context.Context, event string) (map[string]ticketSums, error) {
+	if all := t.sums[event]; all != nil {
 		return all, nil
 	}
 
-	all := map[string]holding{}
+	all := map[string]ticketSums{}
 	isCounted := map[string]bool{} // by order: each ticket's row repeats the order's fees, which count once
 	for scan := range t.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.fees, t.price, t.fees,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
@@ -109,23 +115,23 @@ func (t *cancellationTally) holdingsAt(ctx context.Context, event string) (map[s
 			return nil, err
 		}
 
-		h := all[purchase]
-		h.tickets++
-		h.prices += price
-		h.ticketFees += fees
+		sums := all[purchase]
+		sums.tickets++
+		sums.prices += price
+		sums.ticketFees += fees
 		if !isUsed {
-			h.unused++
-			h.unusedCost += price + fees
+			sums.unused++
+			sums.unusedCost += price + fees
 		}
 		if !isCounted[order] {
-			h.orders++
-			h.orderFees += orderFees
+			sums.orders++
+			sums.orderFees += orderFees
 		}
-		all[purchase] = h
+		all[purchase] = sums
 		isCounted[order] = true
 	}
 
-	t.holdings[event] = all
+	t.sums[event] = all
 	return all, nil
 }
 
@@ -172,66 +178,56 @@ func (s *Sale) readBilled(ctx context.Context, batch []any) (all []billedPurchas
 
 // addPurchase adds the add-ons that one purchase would lose, and the money that would go back to its buyer.
 func (t *cancellationTally) addPurchase(ctx context.Context, p billedPurchase) error {
-	following, err := t.following(ctx, p)
+	following, err := t.followingAddOns(ctx, p)
 	if err != nil {
 		return err
 	}
 
 	// ended gets the events in which the purchase loses tickets: the performance, and those of the add-ons that follow.
 	ended := []string{t.event}
-	handedOut := int64(0) // the cost of the add-ons that were used, which stays due
+	usedAddOns := int64(0) // the cost of the add-ons that were used, which stays due
 	for _, event := range following {
-		held, err := t.holdingsAt(ctx, event)
+		byPurchase, err := t.ticketSumsAt(ctx, event)
 		if err != nil {
 			return err
 		}
-		h := held[p.ID]
-		t.AddOns += h.unused
+		sums := byPurchase[p.ID]
+		t.AddOns += sums.unused
 		ended = append(ended, event)
-		if h.unused < h.tickets {
-			handedOut += h.prices + h.ticketFees - h.unusedCost
+		if sums.hasUsed() {
+			usedAddOns += sums.usedCost()
 		}
 	}
 
 	// What falls away is the bill, less all that the buyer still has to pay for.
-	money, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
+	funding, err := t.sale.fundingOf(ctx, p.Purchase, p.Bill.total())
 	if err != nil {
 		return err
 	}
-	amount := max(0, p.Bill.total()-handedOut-t.costWithout(p.Purchase, ended))
+	amount := max(0, p.Bill.total()-usedAddOns-t.costWithout(p.Purchase, ended))
 
 	// Divide that amount among the ways back. If the sum TooOld grows, this purchase has a payment that is too old.
 	tooOldBefore := t.TooOld
-	money.free(amount, t.freed, &t.RefundSplit)
+	t.counted.add(funding, amount, &t.RefundSplit)
 	if t.TooOld > tooOldBefore {
 		t.TooOldOrders++
 	}
 	return nil
 }
 
-// free works out where the money goes if a purchase costs an amount less, and adds that to split. It moves no money.
-//
-// The chain has the money of that purchase, and then that of the earlier ones whose exchanged tickets have paid for it.
-// Each source gives back what it can, and passes on to the next the part that came from there. So two purchases of one
-// chain draw on the same payments. To count no money twice, freed has by how much earlier calls have lowered the cost
-// of each purchase, and this call adds to it.
-func (all fundingChain) free(amount int64, freed map[string]int64, split *RefundSplit) {
-	for _, source := range all {
-		source.cost = source.of.Bill.total() - freed[source.of.ID]
-		freed[source.of.ID] += amount
-		amount = source.addToSplit(split, amount)
-	}
-}
-
-// following returns the events of a purchase's add-ons that follow the performance.
-func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (events []string, _ error) {
+// followingAddOns returns the events of a purchase's add-ons that follow the performance.
+func (t *cancellationTally) followingAddOns(ctx context.Context, p billedPurchase) (events []string, _ error) {
 	if !slices.ContainsFunc(p.Lines, t.isAddOn) {
 		return nil, nil
 	}
 
 	// Sort the purchase's performances into those that end, were exchanged, or stay. follows decides by these lists.
-	var o orderPerformances
-	if err := t.addPerformancesOf(ctx, &o, p.Purchase, t.event, p.mayHaveExchanges); err != nil {
+	addPerformances := t.addBilledPerformances // saves the query for exchanges
+	if p.mayHaveExchanges {
+		addPerformances = t.addAllPerformances
+	}
+	var sorted orderPerformances
+	if err := addPerformances(ctx, &sorted, p.Purchase, t.event); err != nil {
 		return nil, err
 	}
 
@@ -239,7 +235,7 @@ func (t *cancellationTally) following(ctx context.Context, p billedPurchase) (ev
 		if !t.isAddOn(l) || slices.Contains(events, l.Event) {
 			continue
 		}
-		follows, err := t.follows(ctx, l, o)
+		follows, err := t.follows(ctx, l, sorted)
 		if err != nil {
 			return nil, err
 		}
@@ -272,12 +268,12 @@ func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64
 		}
 	}
 
-	// An ended event keeps its fee per order if other lines share it, or if an add-on was handed out and so stays.
+	// An ended event keeps its fee per order if other lines share it, or if an add-on was used and so stays.
 	for _, event := range ended {
-		h := t.holdings[event][p.ID]
-		isHandedOut := event != t.event && h.unused < h.tickets
-		if keepsFee(event) || isHandedOut {
-			cost += h.orderFees
+		sums := t.sums[event][p.ID]
+		hasUsedAddOn := event != t.event && sums.hasUsed()
+		if keepsFee(event) || hasUsedAddOn {
+			cost += sums.orderFees
 		}
 	}
 	return cost

@@ -83,18 +83,16 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 	// The job is written before the event is cancelled, and staff may take a cancellation back. So each step asks the
 	// core.
 	event, err := s.Core.Event(ctx, t.ID, client.Strong())
-	switch {
-	case client.CodeOf(err) == client.CodeUnknownEvent:
+	if client.CodeOf(err) == client.CodeUnknownEvent {
 		return jobs.Next{Step: jobs.Done}, nil
-	case err != nil:
+	}
+	if err != nil {
 		return jobs.Next{}, err
-	case event.State != stateCancelled && t.Step == giveUp:
-		return jobs.Next{Step: jobs.Failed}, nil
-	case event.State != stateCancelled && time.Since(time.UnixMilli(created)) > cancelledWithin:
-		return jobs.Next{Step: giveUp}, nil
-	case event.State != stateCancelled: // it is about to be cancelled, or the cancellation was undone
-		return jobs.Next{Wait: lookAgain}, nil
-	case t.Step == giveUp: // it was cancelled at the last moment
+	}
+	if event.State != stateCancelled {
+		return whileNotCancelled(t.Step, time.UnixMilli(created)), nil
+	}
+	if t.Step == giveUp { // it was cancelled at the last moment
 		return jobs.Next{Step: cancelOrders}, nil
 	}
 
@@ -118,6 +116,17 @@ func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error
 		return jobs.Next{Wait: time.Second}, nil
 	}
 	return s.cancelPage(ctx, t.ID, page)
+}
+
+// whileNotCancelled returns what follows a step of the job that finds its event not cancelled.
+func whileNotCancelled(step string, requestedAt time.Time) jobs.Next {
+	switch {
+	case step == giveUp:
+		return jobs.Next{Step: jobs.Failed}
+	case time.Since(requestedAt) > cancelledWithin:
+		return jobs.Next{Step: giveUp}
+	}
+	return jobs.Next{Wait: lookAgain} // the event is about to be cancelled, or the cancellation was undone
 }
 
 // cancelPage cancels the orders of a page.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -15,19 +14,17 @@ import (
 // old tickets worth 50 are exchanged for new ones at 30, the credit is 30 and the surplus 20. If the new ones cost 80,
 // the credit is 50, and the buyer pays 30.
 //
-// This file says what an exchange may give back, and for how much. An exchange goes through it in this order:
+// This file has the cart's side of an exchange, which goes through these stages:
 //
-//  1. The user ticks (selects) old tickets. [Sale.Plan] makes a Plan, the preview of the change, and calls
-//     planExchange. A reason against the exchange is no error: pl.refuse notes it in the plan, and pl.Err returns it.
+//  1. The user selects old tickets. [Sale.Plan] makes a Plan, the preview of the change (exchange_plan.go).
 //  2. MakeExchange makes a new cart an exchange. The cart does not store the plan, but its "key": a short text that
 //     names the old tickets (exchange_key.go). From that, ExchangeOf makes the plan again whenever it is needed.
 //  3. While the cart is filled, setExchangeWorth and setExchangeCredit work out its sums.
 //  4. judgeExchange checks several times that the exchange is still allowed.
 //  5. After the new tickets are sold and paid, exchange_swap.go cancels the old ones.
 //
-// Below, p is the new cart, and pl or x is the plan. The plan's old is the purchase that owns the old tickets, and its
-// payer the one that has paid for them. An "evening" is a ticket at a subscription's price, which its new ticket may
-// take over.
+// The plan's old is the purchase that owns the old tickets. An "evening" is a ticket at a subscription's price, which
+// its new ticket may take over.
 
 // Reasons why an exchange came to nothing.
 const (
@@ -45,158 +42,27 @@ func (p *Purchase) FirstLineFor(event string) *Line {
 	return nil
 }
 
-// planExchange completes the plan of an exchange. It adds the "followers": the add-ons that end together with the
-// ticked tickets. It then gives the plan its key, and notes in the plan each reason to refuse it.
-func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
-	// AllTheSame lets staff exchange tickets that were scanned. A cart remembers that choice by a signature in its key,
-	// which isForced checks.
-	request := &pl.Request
-	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.isForced(pl.old.ID, request.Key))
-	if err := s.addFollowers(ctx, pl); err != nil {
-		return err
-	}
-
-	// The key is made only now, since it names the followers, too.
-	pl.key = s.keyOf(pl)
-	pl.Evenings = len(where(pl.Tickets, pl.isEvening))
-	if pl.isReleased { // release 0.4.0 or an earlier one began the cart, which keeps its key and its rules
-		pl.key = request.Key
-	}
-
-	// Check the subscriptions. Each place of a subscription has a ticket for each evening. It is broken if one of those
-	// was passed on or exchanged. Only the rules up to release 0.4.0 (isReleased) refuse that.
-	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
-	if err != nil {
-		return err
-	}
-	for _, place := range places {
-		if pl.isReleased && place.IsBroken {
-			pl.refuseIf(ErrSeasonBroken, among(place.Tickets))
+// lineOfOrder returns the line that has an order, or nil.
+func (p *Purchase) lineOfOrder(order string) *Line {
+	for _, l := range p.Lines {
+		if slices.ContainsFunc(p.PartsOf(l), func(part Part) bool { return part.Hold == order }) {
+			return l
 		}
 	}
-	if pl.AllowsSeason, err = s.allowsSeason(ctx, pl, places); err != nil {
-		return err
-	}
-
-	// Check the tickets and their money. Evenings need one of two rights: to pass their price on to new tickets, or to
-	// be exchanged for another subscription.
-	pl.refuseMixture()
-	if !pl.mayCarryPrices() && !pl.AllowsSeason {
-		pl.refuseIf(ErrNoExchange, pl.isEvening)
-	}
-	if err := s.refuseDoubtful(ctx, pl); err != nil {
-		return err
-	}
-	if err := s.refuseOver(ctx, pl); err != nil {
-		return err
-	}
-
-	// Check deadlines and scans, but only before there is a cart. For a cart that has begun, judgeExchange checks them,
-	// so that its buyer learns the exact reason.
-	if request.BeganMillis > 0 {
-		return nil
-	}
-	isInTime, err := s.isInTime(ctx, pl)
-	if err != nil {
-		return err
-	}
-	if !isInTime {
-		pl.refuse(ErrTooLate)
-	}
-	return s.refuseScanned(ctx, pl)
-}
-
-// performances returns the plan's tickets without the add-ons.
-func (pl *Plan) performances() []Ticket {
-	return where(pl.Tickets, func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) })
-}
-
-// refuseMixture refuses what no exchange takes: gift cards, donations, extras alone, and several dates that are not a
-// subscription's.
-func (pl *Plan) refuseMixture() {
-	performances := pl.performances()
-	pl.refuseIf(ErrNoExchange, func(t Ticket) bool {
-		isCardOrDonation := pl.events.eventKinds[t.Event] != ""
-		return isCardOrDonation || (len(performances) == 0 && pl.soldIn(t).IsExtra)
-	})
-
-	hasSeveralDates := slices.ContainsFunc(performances, func(t Ticket) bool { return t.Event != performances[0].Event })
-	if hasSeveralDates && slices.ContainsFunc(performances, func(t Ticket) bool { return !pl.soldIn(t).IsEvening(t) }) {
-		pl.refuse(ErrSeveralDates)
-	}
-}
-
-// refuseDoubtful refuses an exchange whose money staff have settled by hand, or a bank may have taken back.
-func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
-	isInDoubt, err := s.mayBeTakenBack(ctx, pl.payer)
-	if err != nil {
-		return err
-	}
-	if isInDoubt || pl.payer.isSettledByHand {
-		pl.refuse(ErrNoExchange)
-	}
 	return nil
-}
-
-// refuseOver refuses tickets whose performance was over when the exchange began, unless a person has ticked them one by
-// one.
-func (s *Sale) refuseOver(ctx context.Context, pl *Plan) error {
-	if len(pl.Request.Tickets) > 0 || readKey(pl.old, pl.Request.Key).isTicked {
-		return nil
-	}
-
-	isOver, err := s.isAnyOver(ctx, pl.performances(), cmp.Or(pl.Request.BeganMillis, jobs.Now()))
-	if err != nil {
-		return err
-	}
-	if isOver {
-		pl.refuse(ErrOverNotTicked)
-	}
-	return nil
-}
-
-// isInTime reports whether the deadlines allow an exchange. Evenings must be within the deadline for moving them, and
-// other tickets within that for returns. Staff have no deadline, and neither has an add-on that follows.
-func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
-	if pl.Request.ByStaff {
-		return true, nil
-	}
-
-	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
-	if err != nil {
-		return false, err
-	}
-	if !may {
-		return false, nil
-	}
-
-	follows := among(pl.Followers)
-	others := where(pl.Tickets, func(t Ticket) bool { return !pl.isEvening(t) && !follows(t) })
-	return allows(ctx, s.Ticketing.MayReturn, pl.old, others)
-}
-
-// deadlineCheck reports whether a buyer can still give some tickets back.
-type deadlineCheck func(context.Context, *Purchase, []Ticket) (bool, error)
-
-// allows runs a check of deadlines, unless there is no ticket to check.
-func allows(ctx context.Context, isInTime deadlineCheck, p *Purchase, tickets []Ticket) (bool, error) {
-	if len(tickets) == 0 {
-		return true, nil
-	}
-	return isInTime(ctx, p, tickets)
 }
 
 // MakeExchange turns a purchase that has not begun yet into an exchange. It gives back the tickets of old that the plan
-// x lists. Request.Instead names the old purchase, and Request.Exchanged has the key of those tickets.
-func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
+// lists. Request.Instead names the old purchase, and Request.Exchanged has the key of those tickets.
+func (p *Purchase) MakeExchange(old *Purchase, plan *Plan) {
 	p.Request.Instead = old.ID
 	p.Request.InsteadEdition = old.Edition
-	p.Request.Exchanged = x.Key()
-	p.Request.HasEvenings = x.Evenings > 0
+	p.Request.Exchanged = plan.Key()
+	p.Request.HasEvenings = plan.Evenings > 0
 
 	// PaidBy is set only if the old tickets were passed on, or stand for tickets that were.
-	if x.Payer != old.ID || old.Request.PaidBy != "" {
-		p.Request.PaidBy = x.Payer
+	if plan.Payer != old.ID || old.Request.PaidBy != "" {
+		p.Request.PaidBy = plan.Payer
 	}
 }
 
@@ -204,7 +70,7 @@ func (p *Purchase) MakeExchange(old *Purchase, x *Plan) {
 func (p *Purchase) CreditFrom() string { return cmp.Or(p.Request.PaidBy, p.Request.Instead) }
 
 // ExchangeOf returns what a purchase would give back now; nil = it is no exchange, or its tickets cannot be exchanged.
-func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
+func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (plan *Plan, _ error) {
 	if p.Request.Instead == "" {
 		return nil, nil
 	}
@@ -216,14 +82,14 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Plan, _ error) {
 	request := ChangeRequest{
 		Kind: ToExchange, Key: p.Request.Exchanged, BeganMillis: p.Created, ByStaff: p.Request.ByStaff,
 	}
-	x, err = s.Plan(ctx, old, request)
+	plan, err = s.Plan(ctx, old, request)
 	if err != nil {
 		return nil, err
 	}
-	if x.Err() != nil {
+	if plan.Err() != nil {
 		return nil, nil
 	}
-	return x, nil
+	return plan, nil
 }
 
 // Surplus returns what the old tickets of an exchange are worth beyond its credit. The old purchase refunds that.
@@ -239,16 +105,16 @@ func (p *Purchase) mayBeUndone() bool { return p.SoldAt == 0 && !p.isSwapped }
 // waives the cart's fee per order: if that worth includes no such fee, and the shop may waive fees. An exchange that
 // release 0.3.0 began has no key: it gets no worth, and is paid in full.
 func (s *Sale) setExchangeWorth(ctx context.Context, p *Purchase) (hasFee bool, err error) {
-	x, err := s.ExchangeOf(ctx, p)
+	plan, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return false, err
 	}
-	if x == nil || p.Request.Exchanged == "" {
+	if plan == nil || p.Request.Exchanged == "" {
 		return true, nil
 	}
 
-	p.Worth = x.Worth
-	return !x.WaivesFee, nil
+	p.Worth = plan.Worth
+	return !plan.WaivesFee, nil
 }
 
 // setExchangeCredit sets p.Credit, the part of the old tickets' worth that pays for a cart. As with a gift card, the
@@ -263,11 +129,11 @@ func (s *Sale) setExchangeCredit(ctx context.Context, p *Purchase) error {
 		return nil
 	}
 
-	k, err := readEventKinds(ctx, s.Store)
+	kinds, err := readEventKinds(ctx, s.Store)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(p.Events(), k.isGiftCard) {
+	if slices.ContainsFunc(p.Events(), kinds.isGiftCard) {
 		return nil
 	}
 
@@ -282,7 +148,7 @@ func (s *Sale) setExchangeCredit(ctx context.Context, p *Purchase) error {
 // judgeExchange returns why a purchase may not replace the tickets that it exchanges, or else their plan and "". If the
 // purchase has no old tickets to cancel, it returns neither. It runs when the cart is filled, before money is asked
 // for, before it is taken, and once more in claimOld, just before the old tickets are cancelled.
-func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why string, _ error) {
+func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (plan *Plan, why string, _ error) {
 	if !p.isSwapDue() {
 		return nil, "", nil
 	}
@@ -291,63 +157,68 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (x *Plan, why str
 	}
 
 	// The old tickets must still be exchangeable, and be worth at least what the cart has counted on.
-	x, err := s.ExchangeOf(ctx, p)
+	plan, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return nil, "", err
 	}
-	if x == nil || x.Worth < p.Worth {
+	if plan == nil || plan.Worth < p.Worth {
 		return nil, ReasonNotExchanged, nil
 	}
 	// Neither a credit nor an evening's price can be carried into another currency. An exchange without a key carries
 	// nothing: see setExchangeWorth.
-	carriesMoney := (x.Worth > 0 || x.Evenings > 0) && p.Request.Exchanged != ""
-	if carriesMoney && x.old.Currency != p.Currency {
+	carriesMoney := (plan.Worth > 0 || plan.Evenings > 0) && p.Request.Exchanged != ""
+	if carriesMoney && plan.old.Currency != p.Currency {
 		return nil, ReasonExchangeCurrency, nil
 	}
 
 	// The deadlines and the rules for a subscription's evenings must allow the exchange.
-	isInTime, err := s.isInTime(ctx, x)
+	isInTime, err := s.isInTime(ctx, plan)
 	if err != nil {
 		return nil, "", err
 	}
 	if !isInTime {
 		return nil, ReasonTooLate, nil
 	}
-	if why := p.judgeEvenings(x); why != "" {
+	if why := p.judgeEvenings(plan); why != "" {
 		return nil, why, nil
 	}
 
-	// The cart may have borrowed uses of its promo code from old tickets. lendable lists the tickets that it still
-	// cancels and that have such a use, and each borrowed use must be among them.
-	lendable := x.lendable(p)
-	if p.CodeUses > 0 && slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) {
+	if !p.mayKeepBorrowedUses(plan) {
 		return nil, ReasonCodeKept, nil
 	}
 
-	isUsed, err := s.exchangesUsed(ctx, p, x)
+	isUsed, err := s.returnsUsedTicket(ctx, p, plan)
 	if err != nil {
 		return nil, "", err
 	}
 	if isUsed {
 		return nil, client.CodeAlreadyInside, nil
 	}
-	return x, "", nil
+	return plan, "", nil
 }
 
-// exchangesUsed reports whether an exchange would give back a ticket that was scanned. Staff may exchange such a ticket
-// if its holder had left before they began.
-func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Plan) (bool, error) {
-	if x.Request.AllTheSame {
+// mayKeepBorrowedUses reports whether the exchange still cancels each old ticket from which the cart has borrowed a use
+// of its promo code.
+func (p *Purchase) mayKeepBorrowedUses(plan *Plan) bool {
+	lendable := plan.lendable(p) // the tickets that the plan cancels, and that have such a use
+	isMissing := func(ticket string) bool { return !slices.Contains(lendable, ticket) }
+	return p.CodeUses <= 0 || !slices.ContainsFunc(p.borrowed, isMissing)
+}
+
+// returnsUsedTicket reports whether an exchange would give back a ticket that was scanned. Staff may exchange such a
+// ticket if its holder had left before they began.
+func (s *Sale) returnsUsedTicket(ctx context.Context, p *Purchase, plan *Plan) (bool, error) {
+	if plan.Request.AllTheSame {
 		return false, nil
 	}
 
-	used, err := s.usedTickets(ctx, x.old)
+	used, err := s.usedTickets(ctx, plan.old)
 	if err != nil {
 		return false, err
 	}
 
 	for _, t := range used {
-		if !slices.Contains(x.Names(), t.Name) {
+		if !slices.Contains(plan.Names(), t.Name) {
 			continue
 		}
 		if !p.Request.ByStaff {

@@ -14,7 +14,7 @@ import (
 //
 //  1. The first plan has the tickets that the user has chosen ("ticked"). keyOf writes their key.
 //  2. The new purchase keeps the key in Request.Exchanged.
-//  3. A later plan gets it in [ChangeRequest.Key]. tickKey parses it with readKey, and finds the tickets again.
+//  3. A later plan gets it in [ChangeRequest.Key]. selectByKey parses it with readKey, and finds the tickets again.
 //
 // A ticket's name is its order's ID, a dash and its number. New barcodes move a ticket to another order, so the key has
 // only the numbers. For example:
@@ -24,14 +24,13 @@ import (
 // After the prefix come "groups", with commas between them. A group is the tickets of one line of the old purchase at
 // one event, and begins with a hash of the two. Here the key names the tickets 17 and 18 of the first group, and all
 // tickets of the second, of which there were 2. If a later plan does not find 4 tickets, it is refused. The last word
-// is optional: a signature by which staff "force" the exchange of scanned tickets ([ChangeRequest.AllTheSame]).
+// is optional: a signature that lets staff exchange scanned tickets ([ChangeRequest.AllTheSame]).
 //
-// Release 0.4.0 wrote a line's ID, and then numbers, "all" or nothing, with commas between them. The code calls such a
-// key "released", after that release; it has nothing to do with releasing a hold.
+// A legacy key, from release 0.4.0, has a line's ID, and then numbers, "all" or nothing, with commas between them.
 
 const (
-	keyPrefix = "~"
-	forceMark = "_"
+	keyPrefix     = "~"
+	signatureMark = "_"
 	// maxNumbers is the most tickets that a group lists by number if it means all tickets. A larger group only counts
 	// them, since the key must fit into the purchase's record.
 	maxNumbers = 8
@@ -50,7 +49,7 @@ func groupOf(l *Line, event string) string {
 
 // keyOf returns the key of a plan's tickets.
 func (s *Sale) keyOf(pl *Plan) string {
-	if pl.sellsAgain() { // there are no tickets to name, so the key is only a line's ID, as in release 0.4.0
+	if pl.exchangesEmptyOrder() { // there are no tickets to name, so the key is only a line's ID, as in release 0.4.0
 		return pl.old.Lines[0].ID
 	}
 
@@ -76,20 +75,20 @@ func (s *Sale) keyOf(pl *Plan) string {
 	}
 
 	if pl.Request.AllTheSame && pl.Request.ByStaff {
-		return s.forced(pl.old.ID, key)
+		return s.signOverride(pl.old.ID, key)
 	}
 	return key
 }
 
-// forced returns a key with the signature that lets staff exchange scanned tickets.
-func (s *Sale) forced(purchase, key string) string {
-	return key + "," + s.Store.Keys.Link("exchange "+purchase+" "+key, forceMark)
+// signOverride returns a key with the signature that lets staff exchange scanned tickets.
+func (s *Sale) signOverride(purchase, key string) string {
+	return key + "," + s.Store.Keys.Link("exchange "+purchase+" "+key, signatureMark)
 }
 
-// isForced reports whether a key has that signature.
-func (s *Sale) isForced(purchase, key string) bool {
-	plain, _, isSigned := strings.Cut(key, ","+forceMark)
-	return isSigned && key == s.forced(purchase, plain)
+// hasOverrideSignature reports whether a key has that signature.
+func (s *Sale) hasOverrideSignature(purchase, key string) bool {
+	plain, _, isSigned := strings.Cut(key, ","+signatureMark)
+	return isSigned && key == s.signOverride(purchase, plain)
 }
 
 // exchangeKey is a parsed key.
@@ -100,19 +99,19 @@ type exchangeKey struct {
 }
 
 // readKey parses a key of a purchase's tickets. An empty key is read as the ID of the first line. There is no error: a
-// wrong key gives no groups, or groups that match no tickets, and tickKey deals with that.
+// wrong key gives no groups, or groups that match no tickets, and selectByKey deals with that.
 func readKey(old *Purchase, key string) exchangeKey {
 	words := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
 	k := exchangeKey{numbers: map[string][]string{}, isTicked: len(words) > 1}
 
 	if isReleasedKey(key) {
-		k.readReleased(old, old.Line(words[0]), words[1:])
+		k.readLegacy(old, old.Line(words[0]), words[1:])
 		return k
 	}
 
 	// Each word after the prefix is a group, either "hash.17.18" or "hash-2", until the signature comes.
 	for _, word := range words[1:] {
-		if strings.HasPrefix(word, forceMark) {
+		if strings.HasPrefix(word, signatureMark) {
 			break
 		}
 		group, countText, _ := strings.Cut(word, "-")
@@ -125,8 +124,8 @@ func readKey(old *Purchase, key string) exchangeKey {
 	return k
 }
 
-// readReleased reads a key of release 0.4.0 or an earlier one, which names a line and perhaps its tickets' numbers.
-func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) {
+// readLegacy reads a key of release 0.4.0 or an earlier one, which names a line and perhaps its tickets' numbers.
+func (k *exchangeKey) readLegacy(old *Purchase, line *Line, numbers []string) {
 	if slices.Equal(numbers, []string{"all"}) {
 		numbers = nil
 	}
@@ -137,7 +136,7 @@ func (k *exchangeKey) readReleased(old *Purchase, line *Line, numbers []string) 
 	k.count = len(numbers)
 	for _, l := range old.Lines {
 		for _, event := range l.Events() {
-			if l.goesWith(line) {
+			if l.sharesLegacyKeyWith(line) {
 				k.numbers[groupOf(l, event)] = numbers
 			}
 		}
@@ -150,15 +149,15 @@ func (k *exchangeKey) names(l *Line, event, ticket string) bool {
 	return has && (len(numbers) == 0 || slices.Contains(numbers, TicketNumber(ticket)))
 }
 
-// tickKey fills pl.Tickets with the valid tickets that the key of the request names. It refuses the plan if the key has
-// no group, or if the tickets have changed since the key was written.
-func (pl *Plan) tickKey() {
+// selectByKey fills pl.Tickets with the valid tickets that the key of the request names. It refuses the plan if the key
+// has no group, or if the tickets have changed since the key was written.
+func (pl *Plan) selectByKey() {
 	k := readKey(pl.old, pl.Request.Key)
 	pl.Request.OnlyTicked = true // the key lists the add-ons, too, so no others are added
 	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.old.LineOf(t.Name), t.Event, t.Name) })
 
 	hasOtherCount := k.count > 0 && k.count != len(pl.Tickets)
-	needsTickets := !pl.isReleased && !pl.sellsAgain()
+	needsTickets := !pl.isReleased && !pl.exchangesEmptyOrder()
 	switch {
 	case len(k.numbers) == 0:
 		pl.refuse(ErrNoExchange)
@@ -167,14 +166,14 @@ func (pl *Plan) tickKey() {
 	}
 }
 
-// sellsAgain reports whether staff exchange an order that has no tickets left. Money that it has yet to give back can
-// then pay for the new ones.
-func (pl *Plan) sellsAgain() bool {
+// exchangesEmptyOrder reports whether staff exchange an order that has no tickets left. Money that it has yet to give
+// back can then pay for the new ones.
+func (pl *Plan) exchangesEmptyOrder() bool {
 	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
 }
 
-// goesWith reports whether a key of release 0.4.0 that names the line other also names l. It names that line itself,
-// and further lines of the same event, as after seats were added to a cart. Seasons and extras stand alone.
-func (l *Line) goesWith(other *Line) bool {
+// sharesLegacyKeyWith reports whether a key of release 0.4.0 that names the line other also names l. It names that line
+// itself, and further lines of the same event, as after seats were added to a cart. Seasons and extras stand alone.
+func (l *Line) sharesLegacyKeyWith(other *Line) bool {
 	return l == other || (l.Event == other.Event && !l.IsSeason() && !other.IsSeason() && !l.IsExtra && !other.IsExtra)
 }

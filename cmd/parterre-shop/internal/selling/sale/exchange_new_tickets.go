@@ -36,11 +36,11 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 		return nil, store.Optional(err)
 	}
 
-	had, err := s.oldTickets(ctx, p)
+	before, err := s.oldTickets(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	got, err := s.ticketsToPair(ctx, p)
+	after, err := s.ticketsToPair(ctx, p)
 	if err != nil {
 		return nil, err
 	}
@@ -61,11 +61,11 @@ func (s *Sale) NewTickets(ctx context.Context, exchange string) (map[string]NewT
 
 	// Pair the lists. If one is longer, its last tickets have no partner.
 	all := map[string]NewTicket{}
-	for i := range min(len(had), len(got)) {
-		if got[i].isValid {
-			all[had[i].Name] = NewTicket{Ticket: got[i].Ticket, Purchase: p.ID}
-		} else if t, has := further[got[i].Name]; has {
-			all[had[i].Name] = t
+	for i := range min(len(before), len(after)) {
+		if after[i].isValid {
+			all[before[i].Name] = NewTicket{Ticket: after[i].Ticket, Purchase: p.ID}
+		} else if t, has := further[after[i].Name]; has {
+			all[before[i].Name] = t
 		}
 	}
 	return all, nil
@@ -117,8 +117,7 @@ func (s *Sale) ticketsToPair(ctx context.Context, p *Purchase) (all []pairedTick
 	// The tickets are in the purchase's own orders, in the orders of those to whom it has passed tickets on (given),
 	// and in the orders that a restored cluster has lost. Each part names one order.
 	for _, part := range slices.Concat(p.Parts(), given, p.lost) {
-		// LineOf takes a ticket's name, but looks only at its beginning, which is the order's ID and a hyphen.
-		l := cmp.Or(p.LineOf(part.Hold+"-"), p.FirstLineFor(part.Event))
+		l := cmp.Or(p.lineOfOrder(part.Hold), p.FirstLineFor(part.Event))
 		if l == nil || !kinds.isPerformance(l) {
 			continue
 		}

@@ -57,9 +57,7 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
 	s.Queue().Run(ctx, id) // finishes any step that is due
 
-	// seen has the row's version, and is read before the purchase. seen.seize later sets the step only if the row still
-	// has that version, and else returns ErrBusy. So no change after this read goes unnoticed.
-	seen, err := s.readState(ctx, id)
+	row, err := s.readRowState(ctx, id) // before the purchase, so that any later change is noticed
 	if err != nil {
 		return err
 	}
@@ -80,75 +78,87 @@ func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.A
 	// The mark is stored only together with the next step, and so not for an order that stays.
 	p.Request.Old.IsTakenBack = true
 	if p.IsPaidBefore() {
-		return s.cancelImported(ctx, p, seen, a)
+		return s.cancelImported(ctx, p, row, a)
 	}
-	return s.releaseImported(ctx, p, seen, a)
+	return s.releaseImported(ctx, p, row, a)
 }
 
 // cancelImported begins to cancel all tickets of a paid, imported order, as a refund does. It returns ErrTouched if the
 // order's money or tickets have changed since the import.
-func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
-	// Check the money. An untouched order has no invoice, no open sum, and no doubt after a recovery. Its only payment
-	// is the one from the other system, whose means is Opening.
-	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
-	if p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney) {
+func (s *Sale) cancelImported(ctx context.Context, p *Purchase, row rowState, a *orderhistory.Action) error {
+	if p.hasTouchedMoney() {
 		return ErrTouched
 	}
 	if !Resting.Has(p.Step) { // only an order that is sold and settled can be changed
 		return ErrBusy
 	}
-
-	// Plan a refund of all tickets, which changes nothing yet, and find the tickets that were ever scanned.
-	tickets, err := s.Tickets(ctx, p)
-	if err != nil {
-		return err
-	}
-	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToRefund, Tickets: namesOf(tickets), ByStaff: true, OnlyTicked: true})
-	if err != nil {
-		return err
-	}
-	if errors.Is(pl.Err(), ErrScansMissing) { // it is not known yet whether a ticket was used
-		return ErrBusy
-	}
-	used, err := s.usedTickets(ctx, p)
+	pl, err := s.planTakingBack(ctx, p)
 	if err != nil {
 		return err
 	}
 
-	// Check the tickets. The plan must be allowed, leave no ticket, and have an ending for each order of the purchase.
-	// No ticket may have been scanned, and no order may have lost a ticket or changed a price.
-	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
-	endsAll := pl.Err() == nil && len(pl.Stays) == 0 && len(pl.endings) == len(p.Parts())
-	if !endsAll || len(used) > 0 || slices.ContainsFunc(pl.families.orders(), isChanged) {
-		return ErrTouched
-	}
-
-	// Hand the tickets to the step Cancel. The terms have the first order's version, so that the core refuses if that
-	// order changes before it is cancelled.
-	terms := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
+	// Hand the tickets to the step Cancel. The accepted plan has the first order's version, so that the core refuses if
+	// that order changes before it is cancelled.
+	accepted := acceptedPlan{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
 	return s.change(ctx, p.ID, store.InOrder(
-		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) }, // the step Cancel is due at once (0)
-		func(tx *sql.Tx) error { return s.History().AddAs(tx, terms.Action, p.ID, a) },
-		p.set(`cancelling = $2, accepted = $3, request = $4`, asJSON{pl.Names()}, asJSON{terms}, asJSON{&p.Request}),
+		func(tx *sql.Tx) error { return row.setStepIfUnchanged(tx, Cancel, dueNow) },
+		func(tx *sql.Tx) error { return s.History().AddAs(tx, accepted.Action, p.ID, a) },
+		p.set(`cancelling = $2, accepted = $3, request = $4`, asJSON{pl.Names()}, asJSON{accepted}, asJSON{&p.Request}),
 	))
 }
 
+// hasTouchedMoney reports whether a paid, imported order has an invoice, an open sum, a doubt after a recovery, or any
+// payment besides the one from the other system.
+func (p *Purchase) hasTouchedMoney() bool {
+	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
+	return p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney)
+}
+
+// planTakingBack plans the refund of all tickets of an imported order, which changes nothing yet. It returns ErrTouched
+// unless the plan is allowed and ends every order, no ticket was ever scanned, and no order has lost a ticket or
+// changed a price.
+func (s *Sale) planTakingBack(ctx context.Context, p *Purchase) (*Plan, error) {
+	tickets, err := s.Tickets(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	pl, err := s.Plan(ctx, p, ChangeRequest{Kind: ToRefund, Tickets: namesOf(tickets), ByStaff: true, OnlyTicked: true})
+	if err != nil {
+		return nil, err
+	}
+	if errors.Is(pl.Err(), ErrScansMissing) { // it is not known yet whether a ticket was used
+		return nil, ErrBusy
+	}
+	used, err := s.usedTickets(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+
+	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
+	endsAll := pl.Err() == nil && len(pl.Stays) == 0 && len(pl.endings) == len(p.Parts())
+	if !endsAll || len(used) > 0 || slices.ContainsFunc(pl.families.orders(), isChanged) {
+		return nil, ErrTouched
+	}
+	return pl, nil
+}
+
 // releaseImported releases an imported reservation, unless some of it is paid. It may have ended already.
-func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
-	// Request.Old.Places is the number of places with which the reservation was imported. PayUntil is 0 until it has
-	// got its places and its deadline.
+func (s *Sale) releaseImported(ctx context.Context, p *Purchase, row rowState, a *orderhistory.Action) error {
+	hasImportedCount := p.PlaceCount() == p.Request.Old.Places
+	hasNoPlacesYet := p.PayUntil == 0 && p.SoldAt == 0
+
 	next := Undo
 	switch {
-	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places: // it has ended, and need only leave its import
+	case p.Step == jobs.Failed && hasImportedCount: // it has ended, and need only leave its import
 		next = Settle
-	case p.PayUntil == 0 && p.SoldAt == 0, Holding.Has(p.Step), p.Step == Undo: // it is taking or releasing its places
+	case hasNoPlacesYet, Holding.Has(p.Step), p.Step == Undo: // it is taking or releasing its places
 		return ErrBusy
-	case p.Step != Cart || p.Payments.Sum() != 0 || p.PlaceCount() != p.Request.Old.Places: // it was paid or changed
+	case p.Step != Cart || p.Payments.Sum() != 0 || !hasImportedCount: // it was paid or changed
 		return ErrTouched
 	}
 
 	return s.change(ctx, p.ID, store.InOrder(
-		func(tx *sql.Tx) error { return seen.seize(tx, next, 0) }, // the step next is due at once (0)
+		func(tx *sql.Tx) error { return row.setStepIfUnchanged(tx, next, dueNow) },
 		func(tx *sql.Tx) error { return s.History().Add(tx, p.ID, a) },
 		p.set(`request = $2`, asJSON{&p.Request}),
 	))
