@@ -134,42 +134,43 @@ func (s *Sale) ReplaceLostCard(ctx context.Context, card *codes.Code, by Author)
 func (s *Sale) changeCard(
 	ctx context.Context, card *codes.Code, by Author, what codes.ActionKind, write func(*sql.Tx) error,
 ) error {
-	// change is the work that every card needs, whether it was bought or not.
-	change := func(tx *sql.Tx) error {
+	writeCard := store.InOrder(
 		// The purchases are locked before the card, in the same order as at a checkout.
-		waiting, err := lockPaidBy(tx, card.ID)
-		if err != nil {
-			return err
-		}
-		for _, id := range waiting {
-			// settleAgain takes an order's payer and its owner. Here one purchase is named as both.
-			if err := settleAgain(context.Background(), tx, id, id); err != nil {
-				return err
-			}
-		}
-
-		if err := write(tx); err != nil {
-			return err
-		}
-		return by.record(tx, card, what)
-	}
+		func(tx *sql.Tx) error { return settlePaidBy(tx, card.ID) },
+		write,
+		func(tx *sql.Tx) error { return by.record(tx, card, what) },
+	)
 	if card.Purchase == "" {
-		return s.Store.Tx(change)
+		return s.Store.Tx(writeCard)
 	}
 
-	// A card that was bought also gets a line in the history of the purchase that bought it. s.change, unlike the
-	// function change above, commits a transaction and then runs that purchase's steps.
+	// A card that was bought also gets a line in the history of the purchase that bought it.
 	text := (&codes.Action{What: what, Name: card.Name}).Text()
 	a := &orderhistory.Action{Who: by.Key, What: text.Key, Values: text.Values}
 	return s.change(ctx, card.Purchase, func(tx *sql.Tx) error {
-		if err := settleAgain(context.Background(), tx, card.Purchase, card.Purchase); err != nil {
+		if err := SettleAgain(tx, card.Purchase); err != nil {
 			return err
 		}
 		if err := s.History().Add(tx, card.Purchase, a); err != nil {
 			return err
 		}
-		return change(tx)
+		return writeCard(tx)
 	})
+}
+
+// settlePaidBy locks the purchases that a gift card has paid for, and schedules those for settling whose refunds may
+// wait for it.
+func settlePaidBy(tx *sql.Tx, card string) error {
+	waiting, err := lockPaidBy(tx, card)
+	if err != nil {
+		return err
+	}
+	for _, id := range waiting {
+		if err := SettleAgain(tx, id); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // lockPaidBy locks all purchases that a gift card has paid for, by an update that changes nothing. It returns only

@@ -27,41 +27,35 @@ type forgottenCards struct {
 	fee int64
 }
 
-// readForgottenCards reads the cards that a purchase has bought with some of its orders (holds). These are all of one
+// readForgottenCards reads the cards that a purchase has bought with some of its orders. These are all of one
 // event, and there must be at least one.
-func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part) (f forgottenCards, _ error) {
+func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, orders []Part) (f forgottenCards, _ error) {
 	// Read the purchase's cancelled tickets from the shop's copy. A ticket that only moved to another order is left
 	// out.
 	cancelled, err := s.Store.Texts(ctx, `select t.ticket from orders o cross join tickets t
 		where o.event = $1 and o.reference = $2 and t.event = o.event and t.order_id = o.order_id
-		and t.cancelled_at is not null and t.cancelled_why != $3`, holds[0].Event, p.ID, WhyPassedOn)
+		and t.cancelled_at is not null and t.cancelled_why != $3`, orders[0].Event, p.ID, WhyPassedOn)
 	if err != nil {
 		return f, err
 	}
 
-	// Read the purchase's cards. isOfHolds reports whether a ticket's name is that of one of the given orders.
-	isOfHolds := func(ticket string) bool {
-		return slices.ContainsFunc(holds, func(part Part) bool { return part.own([]string{ticket}) != nil })
-	}
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
 	if err != nil {
 		return f, err
 	}
 
 	// Sort the cards of these orders into ended and valid ones.
-	for _, c := range cards {
-		// A ticket's name is its order's ID and a number. When it is split off into another order, only the number
-		// stays, but its card keeps the first name. So tickets are compared by their number and their line of the
-		// purchase. The line of an order that was passed on is unknown, so its ticket counts for each line. If that
-		// ends a valid card, the bill does not add up and is in doubt.
-		isCancelled := isOfHolds(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
-			l := p.LineOf(ticket)
-			return TicketNumber(ticket) == TicketNumber(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
-		})
-		switch {
-		case isCancelled && c.Until > 0: // Until is when the card has ended
-			f.ended = append(f.ended, c.Ticket)
-		case isOfHolds(c.Ticket):
+	for _, card := range cards {
+		hasCard := func(part Part) bool { return part.own([]string{card.Ticket}) != nil }
+		if !slices.ContainsFunc(orders, hasCard) {
+			continue
+		}
+
+		isCardsTicket := func(ticket string) bool { return p.isTicketOfCard(ticket, card) }
+		isCancelled := slices.ContainsFunc(cancelled, isCardsTicket)
+		if isCancelled && card.Until > 0 { // Until is when the card has ended
+			f.ended = append(f.ended, card.Ticket)
+		} else {
 			f.valid++
 			f.hasUnsettled = f.hasUnsettled || isCancelled
 		}
@@ -73,56 +67,77 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 	err = s.Store.QueryRowContext(ctx, `select cast(coalesce(sum(o.fees), 0) as bigint) from orders o
 		where o.event = $1 and o.reference = $2 and o.state = 'cancelled' and $3 != (select t.cancelled_why from tickets t
 			where t.event = o.event and t.order_id = o.order_id order by t.cancelled_at desc limit 1)`,
-		holds[0].Event, p.ID, WhyPassedOn).Scan(&f.fee)
+		orders[0].Event, p.ID, WhyPassedOn).Scan(&f.fee)
 	return f, err
+}
+
+// isTicketOfCard reports whether a ticket is the one with which a card was bought.
+//
+// A ticket's name is its order's ID and a number. When it is split off into another order, only the number stays, but
+// its card keeps the first name. So tickets are compared by their number and their line of the purchase. The line of an
+// order that was passed on is unknown, so its ticket counts for each line. If that ends a valid card, the bill does not
+// add up and is in doubt.
+func (p *Purchase) isTicketOfCard(ticket string, card *codes.Code) bool {
+	l := p.LineOf(ticket)
+	return TicketNumber(ticket) == TicketNumber(card.Ticket) && (l == nil || l == p.LineOf(card.Ticket))
+}
+
+// billedCards is what a stored bill says about the gift cards of one event.
+type billedCards struct {
+	count  int64 // the cards that it charges in full
+	spent  int64 // the sum of its lines for what was spent of ended cards
+	hasFee bool  // it has a kept line that is a real fee
+}
+
+// withoutSpentLines returns the bill without its lines for what was spent of an event's gift cards, and what the whole
+// bill says about those cards.
+func (b Bill) withoutSpentLines(event string) (rest Bill, billed billedCards) {
+	for _, l := range b {
+		switch {
+		case l.Event != event: // a line of another event stays as it is
+		case l.IsFee:
+			billed.hasFee = true
+		case l.Kept:
+			billed.spent += l.Quantity * l.Price
+			continue
+		case l.Category != "": // the cards themselves
+			billed.count += l.Quantity
+		}
+		rest = append(rest, l)
+	}
+	return rest, billed
 }
 
 // lessReturnedToCards returns the purchase's stored bill, less the money that has come back since to its cancelled gift
 // cards of a deleted event. If the bill is in doubt, it is returned as it is.
 func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
-	// Take the lines for spent money out of the bill, since they are made again below. rest gets all other lines.
-	var rest Bill
-	var billed, spentBefore int64 // the number of cards on the bill; the sum of its lines for spent money
-	var hasFee bool
-	for _, l := range p.Bill {
-		switch {
-		case l.Event != event: // a line of another event stays as it is
-		case l.IsFee: // a kept line that is a real fee
-			hasFee = true
-		case l.Kept: // what was spent of an ended card
-			spentBefore += l.Quantity * l.Price
-			continue
-		case l.Category != "": // the cards themselves
-			billed += l.Quantity
-		}
-		rest = append(rest, l)
-	}
+	rest, billed := p.Bill.withoutSpentLines(event) // those lines are made again below
 
 	// Read the cards, by the orders that they were first sold with. If none has ended, the bill stays as it is.
-	holds := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
-	f, err := s.readForgottenCards(ctx, p, holds)
+	orders := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
+	cards, err := s.readForgottenCards(ctx, p, orders)
 	if err != nil {
 		return p.Bill, false, err
 	}
-	if len(f.ended) == 0 && spentBefore == 0 {
+	if len(cards.ended) == 0 && billed.spent == 0 {
 		return p.Bill, false, nil
 	}
 
 	// Check that the tables explain the bill: it must charge as many cards as are valid. Earlier versions wrote a fee
 	// that stays due like money that was spent, so rest lacks it. Such a hidden fee is added again if its amount is
 	// certain.
-	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee
-	isFeeUncertain := hasHiddenFee && (f.hasUnsettled || len(holds) > 1)
-	if billed != f.valid || isFeeUncertain {
+	hasHiddenFee := cards.fee > 0 && billed.count > 0 && !billed.hasFee
+	isFeeUncertain := hasHiddenFee && (cards.hasUnsettled || len(orders) > 1)
+	if billed.count != cards.valid || isFeeUncertain {
 		return p.Bill, true, nil
 	}
 	if hasHiddenFee {
-		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: f.fee, Kept: true, IsFee: true})
+		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: cards.fee, Kept: true, IsFee: true})
 	}
 
 	// Make the new lines for spent money. voidCards is called for its result: a line for each card of which something
 	// is spent now. The cards have ended already, and ending them again is harmless.
-	spent, err := s.voidCards(p, event, f.ended)
+	spent, err := s.voidCards(p, event, cards.ended)
 	if err != nil {
 		return p.Bill, false, err
 	}

@@ -69,22 +69,8 @@ const MaxImports = 16
 // details that its buyer lacks. It returns an [ImportRefusal] if the order cannot be had, and ErrBusy if the order is
 // still under way.
 func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
-	id, exists, err := s.purchaseFor(ctx, o.Key)
+	p, err := s.findOrBeginImport(ctx, o)
 	if err != nil {
-		return nil, err
-	}
-
-	var p *Purchase
-	if exists {
-		// An earlier import of this order may have been interrupted, so it is finished first.
-		s.Queue().Run(ctx, id)
-		if p, err = s.awaitImport(ctx, id); err != nil {
-			return nil, err
-		}
-		if p.Import == "" { // its holds have expired since that crash, so it has failed, and the import begins again
-			return s.Import(ctx, o)
-		}
-	} else if p, err = s.beginImport(ctx, id, o); err != nil {
 		return nil, err
 	}
 
@@ -104,6 +90,28 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 	}
 	found.Tickets, err = s.ticketsFor(ctx, p, o)
 	return found, err
+}
+
+// findOrBeginImport returns the purchase of an old order, once it is sold or reserved.
+func (s *Sale) findOrBeginImport(ctx context.Context, o *OldOrder) (*Purchase, error) {
+	id, exists, err := s.purchaseFor(ctx, o.Key)
+	if err != nil {
+		return nil, err
+	}
+	if !exists {
+		return s.beginImport(ctx, id, o)
+	}
+
+	// An earlier import of this order may have been interrupted, so it is finished first.
+	s.Queue().Run(ctx, id)
+	p, err := s.awaitImport(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if p.Import == "" { // its holds have expired since that crash, so it has failed, and the import begins again
+		return s.findOrBeginImport(ctx, o)
+	}
+	return p, nil
 }
 
 // purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get. The ID is "" if
@@ -216,11 +224,13 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 		return nil, err
 	}
 
+	if p.Import == "" { // it has ended and has no places, even if it is due to be settled once more
+		return p, nil
+	}
+
 	// A paid order is finished when it is sold, and a reservation when it has its deadline.
 	isUnfinished := p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0)
-	switch {
-	case p.Import == "": // it has ended and has no places, even if it is due to be settled once more
-	case p.IsTakenBack(), isUnfinished:
+	if p.IsTakenBack() || isUnfinished {
 		return nil, ErrBusy
 	}
 	return p, nil
@@ -230,20 +240,20 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 // order. If staff have corrected the mail address, the old address is not used. If they have given a reservation to
 // another person, nothing is filled in.
 func (s *Sale) completeBuyer(p *Purchase, old Person) error {
-	has, err := s.BuyerOf(p)
+	stored, err := s.BuyerOf(p)
 	if err != nil {
 		return err
 	}
-	if !p.IsPaidBefore() && has.Name != "" && !nameindex.Agree(has.Name, old.Name) {
+	if !p.IsPaidBefore() && stored.Name != "" && !nameindex.Agree(stored.Name, old.Name) {
 		return nil
 	}
 
 	if p.IsCorrected() {
 		old.Mail = ""
 	}
-	whole := Person{Name: cmp.Or(has.Name, old.Name), Mail: cmp.Or(has.Mail, old.Mail)}
-	whole.Customer = cmp.Or(has.Customer, old.Customer)
-	if whole == has || p.Step == jobs.Failed {
+	completed := Person{Name: cmp.Or(stored.Name, old.Name), Mail: cmp.Or(stored.Mail, old.Mail)}
+	completed.Customer = cmp.Or(stored.Customer, old.Customer)
+	if completed == stored || p.Step == jobs.Failed {
 		return nil
 	}
 
@@ -258,7 +268,7 @@ func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 		if !isSame {
 			return nil
 		}
-		return s.writePerson(tx, p.ID, whole)
+		return s.writePerson(tx, p.ID, completed)
 	})
 }
 

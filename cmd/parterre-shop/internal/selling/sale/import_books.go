@@ -36,29 +36,12 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 		return nil, nil
 	}
 
-	// first is the purchase as it was sold: withBack puts the cancelled tickets back into an order.
-	first := purchaseTotals{currency: p.Currency}
-	for _, o := range sold.orders {
-		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
-		first.bill.addPlaces(o.Event, o.Places)
-		first.bill.addFees(o.Event, o.Fees)
-	}
-
-	// Orders may be lost, or have other prices by now. One more line makes the bill come to what was paid.
-	// That line gets the event and the category of the bill's first line. If there is none, its category is a
-	// placeholder.
-	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1}
-	if len(first.bill) > 0 {
-		rest.Event = first.bill[0].Event
-		rest.Category = first.bill[0].Category
-	}
-	rest.Price = paid - first.bill.total()
-	first.bill.add(&rest)
-	if err := s.addVAT(ctx, first.bill, p.Bill); err != nil {
+	bill, err := s.billAsImported(ctx, p, sold, paid)
+	if err != nil {
 		return nil, err
 	}
-
-	rows := first.sales(sold.kinds)
+	imported := purchaseTotals{currency: p.Currency, bill: bill}
+	rows := imported.sales(sold.kinds)
 	for i := range rows {
 		r := &rows[i]
 		r.Kind = journal.KindImported
@@ -67,6 +50,32 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 		r.VAT = -r.VAT
 	}
 	return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now(), rows...) }, nil
+}
+
+// billAsImported returns the bill of a purchase as it was sold, with the tickets that were cancelled since. Its total
+// is paid, the sum that the buyer has paid in the old system.
+func (s *Sale) billAsImported(ctx context.Context, p *Purchase, sold *soldOrders, paid int64) (bill Bill, _ error) {
+	for _, o := range sold.orders {
+		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
+		bill.addPlaces(o.Event, o.Places)
+		bill.addFees(o.Event, o.Fees)
+	}
+
+	// Orders may be lost, or have other prices by now. One more line makes the bill come to what was paid.
+	// That line gets the event and the category of the bill's first line. If there is none, its category is a
+	// placeholder.
+	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1}
+	if len(bill) > 0 {
+		rest.Event = bill[0].Event
+		rest.Category = bill[0].Category
+	}
+	rest.Price = paid - bill.total()
+	bill.add(&rest)
+
+	if err := s.addVAT(ctx, bill, p.Bill); err != nil {
+		return nil, err
+	}
+	return bill, nil
 }
 
 // unbookOpening reverses the payment of an imported order that has ended without a refund.
