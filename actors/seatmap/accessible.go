@@ -85,9 +85,10 @@ func (s *seating) bestAccessibleBlock(party accessibleParty, orphans OrphanRule)
 // findBlocksOfAnySeats returns a bank's blocks of one size, with accessible, companion and ordinary seats alike. The
 // result is valid until the next search.
 func (s *seating) findBlocksOfAnySeats(bankNumber uint32, size int) *bankBlocks {
-	refuseSingles := s.refuse && !s.newer // the orphan rule binds these parties only below feature.OrphanRules
+	// The orphan rule binds these parties only below feature.OrphanRules.
+	refuseSingles := s.refusesOrphans && !s.newOrphanRules
 	found := &s.scratch.blocks
-	s.look(found, bankNumber, everyone, size, refuseSingles)
+	s.findBlocks(found, bankNumber, everyone, size, refuseSingles)
 	return found
 }
 
@@ -114,7 +115,7 @@ func (s *seating) freeAccessible(bankNumber uint32) (seats int) {
 func (s *seating) accessibleSeats(found *bankBlocks, slot uint32) (seats int) {
 	bitmap := s.l.accessible[found.row.word : int(found.row.word)+found.row.words()]
 	for i := 0; i < int(found.size); i += 64 {
-		word := later(bitmap, 0, int(slot-found.row.first)+i) // the 64 seats from the block's seat i on
+		word := bitsToRight(bitmap, 0, int(slot-found.row.first)+i) // the 64 seats from the block's seat i on
 		if rest := int(found.size) - i; rest < 64 {
 			word &= 1<<rest - 1 // without the seats after the block
 		}

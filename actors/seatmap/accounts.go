@@ -44,10 +44,10 @@ func (m *Map) hasAccounts() bool {
 
 // accounts writes the accounts of the partners' buyers into a snapshot, or reads them from it.
 func (s *snapshot) accounts() {
-	// s.some calls the function for each buyer that has an account: when writing, those that isPartnersBuyer selects,
-	// and when reading, those that the snapshot lists. s.Want marks a snapshot that is being read as damaged unless its
-	// condition holds.
-	s.some("account", int(s.m.buyers.high), s.m.isPartnersBuyer, func(number int) {
+	// s.selected calls the function for each buyer that has an account: when writing, those that isPartnersBuyer
+	// selects, and when reading, those that the snapshot lists. s.Want marks a snapshot that is being read as damaged
+	// unless its condition holds.
+	s.selected("account", int(s.m.buyers.high), s.m.isPartnersBuyer, func(number int) {
 		b := s.m.buyers.at(uint32(number))
 		s.text("account", &b.account, MaxAccountBytes)
 		s.Want("account", b.account != 0 && b.holds > 0)

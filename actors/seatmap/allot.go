@@ -217,7 +217,7 @@ func (m *Map) moveAllotted(selection allotSelection, from, to uint8) (changed bo
 	joins := to != openPlaces
 	for _, slot := range selection.named.slots {
 		// A named seat joins from any allotment. But a request can open only the seats of its own allotment.
-		present := a.slots.At(slot).in
+		present := a.slots.At(slot).allotment
 		if present != to && (joins || present == from) {
 			m.allot(slot, to)
 			changed = true
@@ -233,7 +233,7 @@ func (m *Map) moveAllotted(selection allotSelection, from, to uint8) (changed bo
 		return changed
 	}
 	for slot := range uint32(m.plan.slots) {
-		if a.slots.At(slot).in == from && selection.matches(slot) {
+		if a.slots.At(slot).allotment == from && selection.matches(slot) {
 			m.allot(slot, to)
 			changed = true
 		}
@@ -251,7 +251,7 @@ func (m *Map) blockAllotted(d *decision, p *picks) Code {
 	}
 
 	// Unowned places of other allotments have the status blocked, too. OpBlock takes them, but OpUnblock refuses them.
-	mayMove := func(slot uint32) bool { return to == blockedPlaces || a.slots.At(slot).in == blockedPlaces }
+	mayMove := func(slot uint32) bool { return to == blockedPlaces || a.slots.At(slot).allotment == blockedPlaces }
 	for _, slot := range p.slots {
 		status := *m.status.At(slot)
 		available := status == StatusFree || (status == StatusBlocked && mayMove(slot))
@@ -268,7 +268,7 @@ func (m *Map) blockAllotted(d *decision, p *picks) Code {
 	}
 
 	for _, slot := range p.slots {
-		if a.slots.At(slot).in != to && mayMove(slot) {
+		if a.slots.At(slot).allotment != to && mayMove(slot) {
 			m.allot(slot, to)
 			d.changed = true
 		}

@@ -28,7 +28,7 @@ func (m *Map) moveWholeAreas(marks []bool, from, to uint8) (changed bool) {
 		}
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			share := *m.claimedShare(m.claims.at(i))
-			if share.in == from && marks[share.area] {
+			if share.allotment == from && marks[share.area] {
 				m.moveClaim(i, share.area, to)
 				changed = true
 			}

@@ -20,15 +20,15 @@ func (v *allotted) element(slot uint32) uint64 {
 	if *v == (allotted{}) {
 		return 0
 	}
-	inAndFrom := uint64(v.in) | uint64(v.from)<<8 // 8 bits each
-	return finish(fold(fold(seedAllotted, uint64(slot)), inAndFrom))
+	bothAllotments := uint64(v.allotment) | uint64(v.takenFrom)<<8 // 8 bits each
+	return finish(fold(fold(seedAllotted, uint64(slot)), bothAllotments))
 }
 
 func (v *areaShare) element(number uint32) uint64 {
 	if *v == (areaShare{}) {
 		return 0
 	}
-	return finish(fold(fold(seedAreaShare, pair(number, v.area)), pair(uint32(v.free), uint32(v.in))))
+	return finish(fold(fold(seedAreaShare, pair(number, v.area)), pair(uint32(v.unowned), uint32(v.allotment))))
 }
 
 // recomputeSum computes the sum of all elements from scratch.
@@ -92,10 +92,10 @@ func (m *Map) checkAllotted() error {
 	for slot := range uint32(m.plan.slots) {
 		seat := *a.slots.At(slot)
 		status := *m.status.At(slot)
-		bothExist := !a.list[seat.in].isVacant() && !a.list[seat.from].isVacant()
+		bothExist := !a.list[seat.allotment].isVacant() && !a.list[seat.takenFrom].isVacant()
 		unowned := status == StatusFree || status == StatusBlocked
-		if !bothExist || (unowned && (seat.from != seat.in || status != a.idle(seat.in))) {
-			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, seat.in, seat.from)
+		if !bothExist || (unowned && (seat.takenFrom != seat.allotment || status != a.unownedStatus(seat.allotment))) {
+			return broken("slot %d is %s in allotment %d, taken from %d", slot, status, seat.allotment, seat.takenFrom)
 		}
 	}
 	return nil
@@ -114,11 +114,11 @@ func (m *Map) checkShares() error {
 			continue // vacant; the first shares, one for each area, always exist even if they are all zero
 		}
 
-		found, ok := a.shareOf(share.area, share.in)
-		if !ok || found != number || a.list[share.in].isVacant() || share.free < 0 {
+		found, ok := a.shareOf(share.area, share.allotment)
+		if !ok || found != number || a.list[share.allotment].isVacant() || share.unowned < 0 {
 			return broken("share %d is %+v", number, *share)
 		}
-		unowned[share.area][a.idle(share.in)] += share.free
+		unowned[share.area][a.unownedStatus(share.allotment)] += share.unowned
 	}
 
 	for i := range unowned {
@@ -140,7 +140,7 @@ func (m *Map) checkShareClaims() error {
 		if c.quantity == 0 || c.place < first {
 			continue
 		}
-		if m.claimedShare(c).in == openPlaces {
+		if m.claimedShare(c).allotment == openPlaces {
 			return broken("claim %d is on share %d, which is vacant", number, c.place)
 		}
 	}

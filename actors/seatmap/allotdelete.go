@@ -30,20 +30,20 @@ func (m *Map) deleteAllotment(d *decision) Code {
 func (m *Map) openAllotment(allotment uint8) {
 	a := m.allotments
 	for slot := range uint32(m.plan.slots) {
-		if a.slots.At(slot).in == allotment {
+		if a.slots.At(slot).allotment == allotment {
 			m.allot(slot, openPlaces)
 		}
 		// A held or sold slot also remembers the allotment that it was taken from.
-		if seat := *a.slots.At(slot); seat.from == allotment {
-			m.setAllotted(slot, allotted{in: seat.in, from: openPlaces})
+		if seat := *a.slots.At(slot); seat.takenFrom == allotment {
+			m.setAllotted(slot, allotted{allotment: seat.allotment, takenFrom: openPlaces})
 		}
 	}
 
 	// A share can be dropped only when no claim names it any more.
 	m.openClaims(allotment)
 	for number := m.firstAllottedShare(); number < a.high; number++ {
-		if share := *a.shares.At(number); share.in == allotment {
-			m.allotArea(share.area, allotment, openPlaces, share.free)
+		if share := *a.shares.At(number); share.allotment == allotment {
+			m.allotArea(share.area, allotment, openPlaces, share.unowned)
 			m.dropShare(number)
 		}
 	}
@@ -67,7 +67,7 @@ func (m *Map) openClaims(allotment uint8) {
 		switch {
 		case c.quantity == 0:
 			continue // the record is not in use
-		case c.place >= slots && m.claimedShare(&c).in == allotment:
+		case c.place >= slots && m.claimedShare(&c).allotment == allotment:
 			c.place = m.placeOf(c.place) // the share of an area's open places has the area's number
 		case c.place < slots && c.ticket == ticketFrom(c.place, allotment):
 			c.ticket = c.place // a slot in a roster, which now counts as taken from the open places

@@ -62,7 +62,7 @@ func (v *Allotment) isVacant() bool { return v.Name == "" }
 
 // allotted has the allotment that a slot is in, and the allotment from which its owner took it. Without an owner, both
 // are the same. They differ if the slot was put into another allotment while it had that owner, for example.
-type allotted struct{ in, from uint8 }
+type allotted struct{ allotment, takenFrom uint8 }
 
 // useAllotments returns the event's allotments, and creates them if needed.
 func (m *Map) useAllotments() *allotments {
@@ -78,7 +78,7 @@ func (m *Map) useAllotments() *allotments {
 	// The places that were blocked until now join the allotment of blocked places.
 	for slot := range uint32(m.plan.slots) {
 		if *m.status.At(slot) == StatusBlocked {
-			m.setAllotted(slot, allotted{in: blockedPlaces, from: blockedPlaces})
+			m.setAllotted(slot, allotted{allotment: blockedPlaces, takenFrom: blockedPlaces})
 		}
 	}
 
@@ -124,15 +124,15 @@ func (m *Map) setAllotment(number uint8, settings Allotment) {
 // setAllotted replaces a slot's allotments, and their element of the state hash.
 func (m *Map) setAllotted(slot uint32, seat allotted) {
 	stored := m.allotments.slots.Edit(slot)
-	if stored.in != seat.in {
+	if stored.allotment != seat.allotment {
 		m.allotments.seatings.extents = nil // they list the slots by allotment, and are stale now
 	}
 	m.sum += seat.element(slot) - stored.element(slot)
 	*stored = seat
 }
 
-// idle returns the status of an allotment's unowned places.
-func (a *allotments) idle(allotment uint8) Status {
+// unownedStatus returns the status of an allotment's unowned places.
+func (a *allotments) unownedStatus(allotment uint8) Status {
 	if allotment == openPlaces || a.list[allotment].Released {
 		return StatusFree
 	}
@@ -147,20 +147,20 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 
 	// StatusFree asks for a slot without an owner, which is blocked unless its allotment is open to everybody.
 	if status == StatusFree {
-		status = a.idle(seat.in)
-		if seat.from != seat.in {
-			m.setAllotted(slot, allotted{in: seat.in, from: seat.in})
+		status = a.unownedStatus(seat.allotment)
+		if seat.takenFrom != seat.allotment {
+			m.setAllotted(slot, allotted{allotment: seat.allotment, takenFrom: seat.allotment})
 		}
 	}
 
-	a.counts[seat.in][*m.status.At(slot)]--
-	a.counts[seat.in][status]++
+	a.counts[seat.allotment][*m.status.At(slot)]--
+	a.counts[seat.allotment][status]++
 
 	// A seating is the search state of best available, and one is cached for each set of allotments that requests have
 	// named. Tell each of them whether its set may take the slot now.
 	for i := range a.seatings.kept {
 		cached := &a.seatings.kept[i]
-		cached.seating.set(slot, cached.set.takes(status, seat.in))
+		cached.seating.set(slot, cached.set.takes(status, seat.allotment))
 	}
 	return status
 }
@@ -170,10 +170,10 @@ func (m *Map) allot(slot uint32, allotment uint8) {
 	a := m.allotments
 	status := *m.status.At(slot)
 	seat := *a.slots.At(slot)
-	a.counts[seat.in][status]--
+	a.counts[seat.allotment][status]--
 	a.counts[allotment][status]++
 
-	seat.in = allotment
+	seat.allotment = allotment
 	m.setAllotted(slot, seat)
 
 	// A slot without an owner gets the status of its new allotment: see allottedStatus.
@@ -185,17 +185,17 @@ func (m *Map) allot(slot uint32, allotment uint8) {
 // soldFrom returns the name of the allotment from which a change sells places, for the feed of changes. It returns ""
 // if the change is no sale, or if the places are open. A sale after an allotment's release does not count for the
 // allotment, even if the places were held before.
-func (m *Map) soldFrom(change *move) string {
-	if m.allotments == nil || change.was == StatusSold || change.is != StatusSold {
+func (m *Map) soldFrom(change *statusChange) string {
+	if m.allotments == nil || change.oldStatus == StatusSold || change.newStatus != StatusSold {
 		return ""
 	}
 
-	from := change.from
+	from := change.allotment
 	if change.place < uint32(m.plan.slots) {
 		from = m.takenFrom(change.place)
 	}
 
-	if m.allotments.idle(from) == StatusFree {
+	if m.allotments.unownedStatus(from) == StatusFree {
 		return ""
 	}
 	return m.allotments.list[from].Name
@@ -205,7 +205,7 @@ func (m *Map) soldFrom(change *move) string {
 // undone.
 func (m *Map) updateUnownedStatus(allotment uint8, oldStatus Status) {
 	for slot := range uint32(m.plan.slots) {
-		if m.allotments.slots.At(slot).in == allotment && *m.status.At(slot) == oldStatus {
+		if m.allotments.slots.At(slot).allotment == allotment && *m.status.At(slot) == oldStatus {
 			m.setSlot(slot, StatusFree, none, none) // allottedStatus turns StatusFree into the new status
 		}
 	}
@@ -249,13 +249,13 @@ func (m *Map) countAllotted() {
 	a := m.allotments
 	a.counts = make([]tally, len(a.list))
 	for slot := range uint32(m.plan.slots) {
-		a.counts[a.slots.At(slot).in][*m.status.At(slot)]++
+		a.counts[a.slots.At(slot).allotment][*m.status.At(slot)]++
 	}
 
 	// A share counts only its unowned places. The held and sold places of areas are in the claims.
 	for number := range a.high {
 		share := a.shares.At(number)
-		a.counts[share.in][a.idle(share.in)] += share.free
+		a.counts[share.allotment][a.unownedStatus(share.allotment)] += share.unowned
 	}
 
 	for number := range m.holds.high {
@@ -267,13 +267,13 @@ func (m *Map) countAllotted() {
 		status := h.placeStatus()
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
-			a.counts[m.claimedShare(c).in][status] += int32(c.quantity)
+			a.counts[m.claimedShare(c).allotment][status] += int32(c.quantity)
 		}
 	}
 }
 
-// share returns an immutable copy for readers, which uses the same memory pages until a changes them.
-func (a *allotments) share() *allotments {
+// frozenCopy returns an immutable copy for readers, which uses the same memory pages until a changes them.
+func (a *allotments) frozenCopy() *allotments {
 	if a == nil {
 		return nil
 	}

@@ -15,9 +15,9 @@ package seatmap
 // areaShare is one allotment's part of one area. Its held and sold places are counted by the claims that name it. A
 // vacant (unused) share is zero.
 type areaShare struct {
-	area uint32
-	free int32 // its unowned places, even if their status is blocked
-	in   uint8 // the allotment
+	area      uint32
+	unowned   int32 // places without an owner, whether their status is free or blocked
+	allotment uint8
 }
 
 type shareKey struct {
@@ -33,13 +33,13 @@ func (m *Map) makeFirstShares() {
 	for area := range areas {
 		a.shares.Grow(area)
 		a.high++
-		m.setShare(area, areaShare{area: area, free: m.areas.At(area).Free})
+		m.setShare(area, areaShare{area: area, unowned: m.areas.At(area).Free})
 	}
 
 	for area := range areas {
 		if blocked := m.areas.At(area).Blocked; blocked > 0 {
 			number := m.makeShare(area, blockedPlaces)
-			m.setShare(number, areaShare{area: area, free: blocked, in: blockedPlaces})
+			m.setShare(number, areaShare{area: area, unowned: blocked, allotment: blockedPlaces})
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (m *Map) useShare(area uint32, allotment uint8) uint32 {
 // makeShare creates a share with the lowest vacant number.
 func (m *Map) makeShare(area uint32, allotment uint8) (number uint32) {
 	a := m.allotments
-	for a.vacant < a.high && a.shares.At(a.vacant).in != openPlaces { // a vacant share is zero, like openPlaces
+	for a.vacant < a.high && a.shares.At(a.vacant).allotment != openPlaces { // a vacant share is zero, like openPlaces
 		a.vacant++
 	}
 	number = a.vacant
@@ -80,7 +80,7 @@ func (m *Map) makeShare(area uint32, allotment uint8) (number uint32) {
 		a.high++
 	}
 
-	m.setShare(number, areaShare{area: area, in: allotment})
+	m.setShare(number, areaShare{area: area, allotment: allotment})
 	a.byArea[shareKey{area, allotment}] = number
 	return number
 }
@@ -89,7 +89,7 @@ func (m *Map) makeShare(area uint32, allotment uint8) (number uint32) {
 func (m *Map) dropShare(number uint32) {
 	a := m.allotments
 	share := a.shares.At(number)
-	delete(a.byArea, shareKey{share.area, share.in})
+	delete(a.byArea, shareKey{share.area, share.allotment})
 	m.setShare(number, areaShare{})
 	a.vacant = min(a.vacant, number)
 }
@@ -111,41 +111,43 @@ func (m *Map) claimedShare(c *claim) *areaShare {
 // unownedIn returns how many unowned places an allotment has in an area.
 func (a *allotments) unownedIn(area uint32, allotment uint8) int32 {
 	if number, ok := a.shareOf(area, allotment); ok {
-		return a.shares.At(number).free
+		return a.shares.At(number).unowned
 	}
 	return 0
 }
 
 // areaChange describes that some places of an area, which no order has, get another status.
-func (m *Map) areaChange(area uint32, oldStatus, newStatus Status, places int32) move {
-	return move{place: uint32(m.plan.slots) + area, quantity: uint32(places), was: oldStatus, is: newStatus}
+func (m *Map) areaChange(area uint32, oldStatus, newStatus Status, places int32) statusChange {
+	return statusChange{
+		place: uint32(m.plan.slots) + area, quantity: uint32(places), oldStatus: oldStatus, newStatus: newStatus,
+	}
 }
 
 // moveShare is called by moveArea, and counts a change of status in the share that change.place names. It then rewrites
 // the change for moveStatus, which knows only areas. In the example above, the hold's change "share 2, from free to
 // held" becomes "area 0, from blocked to held".
-func (m *Map) moveShare(change *move) {
+func (m *Map) moveShare(change *statusChange) {
 	a := m.allotments
 	number := change.place - uint32(m.plan.slots)
 	places := int32(change.quantity)
 
 	// The caller says StatusFree for unowned places, whose real status depends on their allotment.
 	share := *a.shares.At(number)
-	if change.was == StatusFree {
-		change.was = a.idle(share.in)
-		share.free -= places
+	if change.oldStatus == StatusFree {
+		change.oldStatus = a.unownedStatus(share.allotment)
+		share.unowned -= places
 	}
-	if change.is == StatusFree {
-		change.is = a.idle(share.in)
-		share.free += places
+	if change.newStatus == StatusFree {
+		change.newStatus = a.unownedStatus(share.allotment)
+		share.unowned += places
 	}
 
-	a.counts[share.in][change.was] -= places
-	a.counts[share.in][change.is] += places
+	a.counts[share.allotment][change.oldStatus] -= places
+	a.counts[share.allotment][change.newStatus] += places
 	m.setShare(number, share)
 
 	change.place = uint32(m.plan.slots) + share.area
-	change.from = share.in
+	change.allotment = share.allotment
 }
 
 // allotArea puts unowned places of an area from one allotment into another.
@@ -154,7 +156,7 @@ func (m *Map) allotArea(area uint32, from, to uint8, places int32) {
 	m.addToShare(area, to, places)
 
 	// The area's own counts change only if the places get another status.
-	oldStatus, newStatus := m.allotments.idle(from), m.allotments.idle(to)
+	oldStatus, newStatus := m.allotments.unownedStatus(from), m.allotments.unownedStatus(to)
 	if oldStatus != newStatus && places > 0 {
 		m.moveStatus(m.areaChange(area, oldStatus, newStatus, places))
 	}
@@ -165,20 +167,20 @@ func (m *Map) addToShare(area uint32, allotment uint8, places int32) {
 	a := m.allotments
 	number := m.useShare(area, allotment)
 	share := *a.shares.At(number)
-	share.free += places
+	share.unowned += places
 	m.setShare(number, share)
-	a.counts[allotment][a.idle(allotment)] += places
+	a.counts[allotment][a.unownedStatus(allotment)] += places
 }
 
 // updateShareStatus is the part of updateUnownedStatus for areas.
 func (m *Map) updateShareStatus(allotment uint8, oldStatus Status) {
 	a := m.allotments
-	newStatus := a.idle(allotment)
+	newStatus := a.unownedStatus(allotment)
 	for number := m.firstAllottedShare(); number < a.high; number++ {
-		if share := a.shares.At(number); share.in == allotment && share.free > 0 {
-			a.counts[allotment][oldStatus] -= share.free
-			a.counts[allotment][newStatus] += share.free
-			m.moveStatus(m.areaChange(share.area, oldStatus, newStatus, share.free))
+		if share := a.shares.At(number); share.allotment == allotment && share.unowned > 0 {
+			a.counts[allotment][oldStatus] -= share.unowned
+			a.counts[allotment][newStatus] += share.unowned
+			m.moveStatus(m.areaChange(share.area, oldStatus, newStatus, share.unowned))
 		}
 	}
 }

@@ -92,7 +92,7 @@ func (p *View) TakingFrom(names []string) *View {
 func (a *allotments) allotmentOf(slot uint32, status Status) uint8 {
 	switch {
 	case a != nil:
-		return a.slots.At(slot).in
+		return a.slots.At(slot).allotment
 	case status == StatusBlocked:
 		return blockedPlaces
 	}
@@ -118,8 +118,8 @@ func (p *View) takeableByArea(set *allotmentSet) []int32 {
 
 	// A share is one allotment's part of one area.
 	for number := range a.high {
-		if share := a.shares.At(number); set.takes(a.idle(share.in), share.in) {
-			free[share.area] += share.free
+		if share := a.shares.At(number); set.takes(a.unownedStatus(share.allotment), share.allotment) {
+			free[share.area] += share.unowned
 		}
 	}
 	return free

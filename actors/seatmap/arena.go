@@ -110,8 +110,8 @@ func (a *arena) wasteful() bool {
 	return garbage > arenaIdleGarbage && garbage > a.live
 }
 
-// share returns a copy that never changes. It shares the chunks' bytes, which is safe: put only writes behind the
+// frozenCopy returns a copy that never changes. It shares the chunks' bytes, which is safe: put only writes behind the
 // lengths that the copy knows.
-func (a *arena) share() arena {
+func (a *arena) frozenCopy() arena {
 	return arena{chunks: append([][]byte(nil), a.chunks...), live: a.live, used: a.used}
 }

@@ -7,8 +7,8 @@ import "math/bits"
 // free neighbour. Some seats, such as accessible ones, are sold alone by their nature, and never count as singles. The
 // orphan rule is the event's setting that may forbid leaving a single.
 //
-// look finds all blocks of one size, and bestOf then picks the best of them. Both are methods of seating, the state of
-// the search. It has the free seats (s.free), and the layout of the rows (s.l).
+// findBlocks finds all blocks of one size, and bestOf then picks the best of them. Both are methods of seating, the
+// state of the search. It has the free seats (s.free), and the layout of the rows (s.l).
 //
 // All work is done on bitmaps in which bit i is about seat i of the row, so one instruction handles 64 seats. "Left"
 // means the lower seats, and "right" the higher ones. For example, these are the bitmaps for blocks of three, in a row
@@ -32,12 +32,13 @@ type bankBlocks struct {
 	free      []uint64 // the free seats of the row, of any category
 	soldAlone []uint64 // these seats are never singles; nil = every seat can be one
 	joints    []uint64 // this seat and the next one are free neighbours
-	run       []uint64 // scratch memory, in which look counts the joints in a row
+	run       []uint64 // scratch memory, in which findStarts counts the joints in a row
 }
 
-// look fills b with a bank's blocks of size seats. kind is the class of seats that may be used: ordinary (no accessible
-// or companion seats), or everyone. With refuseSingles, it keeps only the blocks that the orphan rule allows.
-func (s *seating) look(b *bankBlocks, bankNumber uint32, kind, size int, refuseSingles bool) {
+// findBlocks fills b with a bank's blocks of size seats. kind is the class of seats that may be used: ordinary (no
+// accessible or companion seats), or everyone. With refuseSingles, it keeps only the blocks that the orphan rule
+// allows.
+func (s *seating) findBlocks(b *bankBlocks, bankNumber uint32, kind, size int, refuseSingles bool) {
 	l := s.l
 	b.bank = &l.banks[bankNumber]
 	b.size = uint32(size)
@@ -49,7 +50,7 @@ func (s *seating) look(b *bankBlocks, bankNumber uint32, kind, size int, refuseS
 	b.free = s.free[first : first+words]
 	linked := l.linked[first : first+words] // no aisle is between this seat and the next
 	b.soldAlone = nil
-	if s.newer { // only since feature.OrphanRules do seats that are sold alone not count as singles
+	if s.newOrphanRules { // only since feature.OrphanRules do seats that are sold alone not count as singles
 		b.soldAlone = l.soldAlone[first : first+words]
 	}
 
@@ -68,36 +69,44 @@ func (s *seating) look(b *bankBlocks, bankNumber uint32, kind, size int, refuseS
 
 	// A row of up to 64 seats takes a shorter way to the same result.
 	if words == 1 {
-		b.lookWord(linked[0], refuseSingles)
+		b.finishInOneWord(linked[0], refuseSingles)
 		return
 	}
 
-	// Find the joints. b.joints gets all of them, since a seat of any category can become a single. b.run gets only
-	// those between seats that fit. later(bitmap, i, 1) gives each seat the bit of the seat on its right.
-	for i := range linked {
-		b.joints[i] = b.free[i] & later(b.free, i, 1) & linked[i]
-		b.run[i] = fit[i] & later(fit, i, 1) & linked[i]
-	}
-
-	// A block begins where size-1 joints of b.run follow each other. In the loop, a bit of b.run says that length
-	// joints in a row begin at its seat. A round can double that number: for a block of 6, it is 1, 2, 4, 5.
-	if size > 1 {
-		for length := 1; length < size-1; {
-			step := min(length, size-1-length)
-			for i := range b.run {
-				b.run[i] &= later(b.run, i, step)
-			}
-			length += step
-		}
-		copy(b.starts, b.run)
-	}
-
+	b.findStarts(linked)
 	b.markClean(refuseSingles)
 }
 
-// lookWord finishes look for a row that fits into one word. It takes the steps of look and markClean, without the loops
-// over words.
-func (b *bankBlocks) lookWord(linked uint64, refuseSingles bool) {
+// findStarts fills b.joints, and narrows b.starts from the seats that fit to those at which b.size of them begin side
+// by side.
+func (b *bankBlocks) findStarts(linked []uint64) {
+	// b.joints gets all joints, since a seat of any category can become a single. b.run gets only those between seats
+	// that fit.
+	fit := b.starts
+	for i := range linked {
+		b.joints[i] = b.free[i] & bitsToRight(b.free, i, 1) & linked[i]
+		b.run[i] = fit[i] & bitsToRight(fit, i, 1) & linked[i]
+	}
+
+	jointsInBlock := int(b.size) - 1
+	if jointsInBlock <= 0 {
+		return
+	}
+
+	// In the loop, a bit of b.run says that length joints in a row begin at its seat. A round can double that number:
+	// for a block of 6, it is 1, 2, 4, 5.
+	for length := 1; length < jointsInBlock; {
+		step := min(length, jointsInBlock-length)
+		for i := range b.run {
+			b.run[i] &= bitsToRight(b.run, i, step)
+		}
+		length += step
+	}
+	copy(b.starts, b.run)
+}
+
+// finishInOneWord does the work of findStarts and markClean for a row that fits into one word, without their loops.
+func (b *bankBlocks) finishInOneWord(linked uint64, refuseSingles bool) {
 	free := b.free[0]
 	starts := b.starts[0]
 	last := b.size - 1
@@ -141,16 +150,16 @@ func (b *bankBlocks) markClean(refuseSingles bool) {
 	for i := range b.starts {
 		// For a block that begins at a seat, left says that a free neighbour is on its left, and left2 that this
 		// neighbour has another one. right and right2 say the same about the other side.
-		left := earlier(b.joints, i, 1)
-		left2 := earlier(b.joints, i, 2)
-		right := later(b.joints, i, last)
-		right2 := later(b.joints, i, last+1)
+		left := bitsToLeft(b.joints, i, 1)
+		left2 := bitsToLeft(b.joints, i, 2)
+		right := bitsToRight(b.joints, i, last)
+		right2 := bitsToRight(b.joints, i, last+1)
 
 		// A neighbour that has no further one would be a single, unless it is sold alone by its nature.
 		singleLeft, singleRight := left&^left2, right&^right2
 		if b.soldAlone != nil {
-			singleLeft &^= earlier(b.soldAlone, i, 1)
-			singleRight &^= later(b.soldAlone, i, last+1)
+			singleLeft &^= bitsToLeft(b.soldAlone, i, 1)
+			singleRight &^= bitsToRight(b.soldAlone, i, last+1)
 		}
 
 		b.clean[i] = b.starts[i] &^ singleLeft &^ singleRight
@@ -175,9 +184,9 @@ func (b *bankBlocks) all(yield func(slot uint32, clean bool) bool) {
 	}
 }
 
-// later returns word i of a bitmap in which each seat has the bit of the seat that is "by" seats to its right. Beyond
-// the end of the bitmap, all bits are 0.
-func later(bitmap []uint64, i, by int) uint64 {
+// bitsToRight returns word i of a bitmap in which each seat has the bit of the seat that is "by" seats to its right.
+// Beyond the end of the bitmap, all bits are 0.
+func bitsToRight(bitmap []uint64, i, by int) uint64 {
 	at := i + by>>6 // a word has 64 seats
 	shift := by & 63
 	if at >= len(bitmap) {
@@ -191,8 +200,8 @@ func later(bitmap []uint64, i, by int) uint64 {
 	return word
 }
 
-// earlier is like later, for the seat that is one or two seats to the left.
-func earlier(bitmap []uint64, i, by int) uint64 {
+// bitsToLeft is like bitsToRight, for the seat that is one or two seats to the left.
+func bitsToLeft(bitmap []uint64, i, by int) uint64 {
 	word := bitmap[i] << by
 	if i > 0 {
 		word |= bitmap[i-1] >> (64 - by)

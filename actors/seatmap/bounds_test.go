@@ -75,7 +75,7 @@ func (o *largeOrder) inflate(records int) {
 	h := o.m.open(number)
 	c := o.m.claimOfTicket(h, o.tickets[0])
 	for i := range records {
-		o.m.noteCancelled(h, &c, c.ticket, removal{at: o.now + int64(i), why: RemovedRepriced})
+		o.m.addToHistory(h, &c, c.ticket, removal{at: o.now + int64(i), why: RemovedRepriced})
 	}
 	o.m.close(number)
 	o.now += int64(records)

@@ -98,7 +98,7 @@ func (m *Map) freeTickets(number uint32, h *hold, tickets []uint32) {
 // freeAreaTicket frees one place of an area.
 func (m *Map) freeAreaTicket(h *hold, ticket uint32) {
 	c := m.cutTicket(h, ticket)
-	m.moveArea(c.move(StatusSold, StatusFree))
+	m.moveArea(c.statusChange(StatusSold, StatusFree))
 }
 
 // cutTicket takes one place of an area out of an opened order's claims, and returns it as a claim of its own. A ticket

@@ -249,9 +249,9 @@ func (s *snapshot) movedSlots() {
 	p := s.m.plan
 	categories := slices.Clone(p.category)
 	isMoved := func(slot int) bool { return categories[slot] != p.drawn[slot] }
-	// s.some calls the function for each moved slot: when writing, those that isMoved selects, and when reading, those
-	// that the snapshot lists. s.Want marks a snapshot that is being read as damaged unless its condition holds.
-	s.some(what, p.slots, isMoved, func(slot int) {
+	// s.selected calls the function for each moved slot: when writing, those that isMoved selects, and when reading,
+	// those that the snapshot lists. s.Want marks a snapshot that is being read as damaged unless its condition holds.
+	s.selected(what, p.slots, isMoved, func(slot int) {
 		coder.Number(s.Coder, what, &categories[slot], uint64(len(p.categories)-1))
 		s.Want(what, isMoved(slot))
 	})

@@ -248,14 +248,13 @@ func (rc *recordChecker) checkDistinctSlots(number uint32, r *roster) error {
 		}
 	}
 
-	// m.marked sets the slot's bit in m.scratch.marks, and reports whether it was set before.
 	twice := false
 	eachSlot(func(slot uint32) {
-		if seen := m.marked(slot); seen {
+		if seen := m.testAndSetMark(slot); seen {
 			twice = true
 		}
 	})
-	eachSlot(func(slot uint32) { m.scratch.marks[slot>>6] &^= 1 << (slot & 63) }) // the next user expects no marks
+	eachSlot(func(slot uint32) { m.clearMark(slot) }) // the next user expects no marks
 
 	if twice {
 		return broken("roster %d names a slot twice", number)
@@ -297,7 +296,7 @@ func (rc *recordChecker) checkFreeStacks() error {
 func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint32) bool) error {
 	var zero T
 	free := make([]bool, s.high)
-	for i := range s.idle { // idle is the height of the stack s.free
+	for i := range s.freeCount {
 		number := *s.free.At(i)
 		if number >= s.high || free[number] || used(number) || *s.at(number) != zero {
 			return broken("%s %d is free twice, or not free", what, number)

@@ -25,11 +25,10 @@ func (m *Map) checkSeatingOf(s *seating, r *reach) error {
 		return nil
 	}
 
-	// The new seating needs the same orphan rule, which says whether a choice may leave a single free seat. refuse says
-	// that it may not, and newer that the rule is the one of feature.OrphanRules.
+	// The new seating needs the same orphan rule, which says whether a choice may leave a single free seat.
 	fresh := newSeating(m, r)
-	fresh.refuse = s.refuse
-	fresh.newer = s.newer
+	fresh.refusesOrphans = s.refusesOrphans
+	fresh.newOrphanRules = s.newOrphanRules
 
 	sameSeats := slices.Equal(s.free, fresh.free) && slices.Equal(s.open, fresh.open)
 	sameCounts := slices.Equal(s.counts, fresh.counts) && slices.Equal(s.totals, fresh.totals)

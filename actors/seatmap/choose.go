@@ -140,7 +140,7 @@ func (s *seating) blockByScan(m *Map, party, kind int) uint32 {
 				continue
 			}
 
-			s.look(found, bankNumber, kind, party, s.refuse)
+			s.findBlocks(found, bankNumber, kind, party, s.refusesOrphans)
 			cleanSlot, anySlot := s.bestOf(found)
 			bestClean = min(bestClean, s.l.blockScore(cleanSlot, found.size))
 			best = min(best, s.l.blockScore(anySlot, found.size))

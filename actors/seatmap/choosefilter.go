@@ -116,15 +116,15 @@ func (s *seating) freeSeats() (ordinarySeats, otherSeats uint32) {
 	for _, sp := range s.scratch.spans {
 		isWholeCategory := sp.from == s.l.firstBank[sp.category] && sp.to == s.l.firstBank[sp.category+1]
 		if isWholeCategory {
-			ordinarySeats += s.totals[sp.category][0]
-			otherSeats += s.totals[sp.category][1]
+			ordinarySeats += s.totals[sp.category][ordinaryCount]
+			otherSeats += s.totals[sp.category][specialCount]
 			continue
 		}
 
 		// The span is a part of the category, so the counts of its cells are added up: see addSpans.
 		for i := s.l.banks[sp.from].cell; i <= s.l.banks[sp.to-1].cell; i++ {
-			ordinarySeats += s.counts[i][0]
-			otherSeats += s.counts[i][1]
+			ordinarySeats += s.counts[i][ordinaryCount]
+			otherSeats += s.counts[i][specialCount]
 		}
 	}
 	return ordinarySeats, otherSeats

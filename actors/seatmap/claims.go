@@ -111,7 +111,7 @@ func (m *Map) cutPlaces(h *hold, a areaPick, each func(claim)) {
 // growClaim gives free places of an area to a held hold.
 func (m *Map) growClaim(h *hold, a areaPick) {
 	c := claim{place: uint32(m.plan.slots) + a.area, quantity: uint16(a.quantity), fare: a.fare, next: none}
-	m.moveArea(c.move(StatusFree, StatusHeld))
+	m.moveArea(c.statusChange(StatusFree, StatusHeld))
 	m.mergeClaim(h, c)
 }
 

@@ -35,12 +35,11 @@ func (m *Map) compact() {
 		record.gate = m.text.put(old.get(record.gate))
 	})
 
-	// The receipt of a refusal keeps its texts in the field about. The third queue of receipts, m.changes, has only
-	// successes, and so no texts.
+	// Only refusals have texts. The third queue of receipts, m.changes, has only successes.
 	for _, q := range []*pages.Queue[receipt]{&m.kept.records, &m.recent.records} {
 		for number := q.Head; number < q.Tail; number++ {
 			if r := q.At(number); r.code != CodeOK {
-				q.Edit(number).about = uint32(m.text.put(old.get(r.refusalTexts())))
+				q.Edit(number).epochOrTexts = uint32(m.text.put(old.get(r.refusalTexts())))
 			}
 		}
 	}

@@ -220,20 +220,21 @@ func inOrder(plan *Plan, prices []CategoryPrice) (ordered []CategoryPrice) {
 	return ordered
 }
 
-// own returns a deep copy of c with its prices in the chart's order of categories, so that equivalent settings are
-// equal.
-func (c *Config) own(plan *Plan) *Config {
+// normalizedCopy returns a deep copy of c with its prices in the chart's order of categories, so that equivalent
+// settings are equal.
+func (c *Config) normalizedCopy(plan *Plan) *Config {
 	kept := *c
 	kept.Name = strings.Clone(c.Name)
 	kept.Currency = strings.Clone(c.Currency)
 	kept.TimeZone = strings.Clone(c.TimeZone)
 	kept.Prices = inOrder(plan, c.Prices)
-	kept.TicketTypes, kept.Fees = c.ownTypes(plan)
+	kept.TicketTypes, kept.Fees = c.normalizedTypes(plan)
 	return &kept
 }
 
-// equal reports whether two settings are the same. Both must come from own. It compares most fields through element,
-// their hash. That hash leaves out LivePrices, ticket types and fees, which are compared directly, as are the prices.
+// equal reports whether two settings are the same. Both must come from normalizedCopy. It compares most fields through
+// element, their hash. That hash leaves out LivePrices, ticket types and fees, which are compared directly, as are the
+// prices.
 func (c *Config) equal(d *Config) bool {
 	a, b := *c, *d
 	a.Prices, b.Prices = nil, nil

@@ -80,7 +80,7 @@ func (m *Map) configure(d *decision) Code {
 	return CodeOK
 }
 
-// patchedConfig returns the settings that the event has after a request, checked and copied by Config.own.
+// patchedConfig returns the settings that the event has after a request, checked and normalized.
 func (m *Map) patchedConfig(d *decision) (*Config, Code) {
 	if d.req.Patch == nil {
 		return nil, d.invalid("patch", "nothing is said about what to change")
@@ -97,7 +97,7 @@ func (m *Map) patchedConfig(d *decision) (*Config, Code) {
 	if e := next.check(m.plan); e != nil {
 		return nil, d.invalid(e.Field, e.Reason)
 	}
-	return next.own(m.plan), CodeOK
+	return next.normalizedCopy(m.plan), CodeOK
 }
 
 // patched returns c with the settings that patch names, or nil if patch names an unknown setting.

@@ -93,9 +93,9 @@ func wornMapAt(t testing.TB, level uint8) (*Map, venue) {
 		}
 	}
 	unchanged := m.kept.records.Count() + m.recent.records.Count()
-	if m.rosters.live() == 0 || m.claims.idle == 0 || unchanged < 3 || len(m.books) < 2 || m.buyers.live() < 3 {
+	if m.rosters.live() == 0 || m.claims.freeCount == 0 || unchanged < 3 || len(m.books) < 2 || m.buyers.live() < 3 {
 		t.Fatalf("the map is not worn: %d rosters, %d idle claims, %d refusals, %d prices, %d buyers", m.rosters.live(),
-			m.claims.idle, unchanged, len(m.books), m.buyers.live())
+			m.claims.freeCount, unchanged, len(m.books), m.buyers.live())
 	}
 	if err := m.Check(); err != nil {
 		t.Fatal(err)

@@ -65,7 +65,7 @@ func (m *Map) totalToPay(number uint32) int64 {
 	if h.ordered() { // a fee may remain due for tickets that were removed
 		state = h.state
 	}
-	shown := receipt{hold: number, state: state, about: epoch}
+	shown := receipt{hold: number, state: state, epochOrTexts: epoch}
 
 	priced := &m.scratch.priced
 	priced.Reset()

@@ -74,8 +74,8 @@ func (f *fares) at(number uint16) keptFare {
 	return f.table[number]
 }
 
-// share returns a copy for readers. They can share the table, since it is only appended to.
-func (f *fares) share() fares {
+// frozenCopy returns a copy for readers. They can share the table, since it is only appended to.
+func (f *fares) frozenCopy() fares {
 	return fares{table: f.table, slots: f.slots.Share()}
 }
 

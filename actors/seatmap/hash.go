@@ -147,12 +147,12 @@ func (m *Map) receiptElement(seed, number uint64, r *receipt) uint64 {
 	x = fold(fold(x, uint64(r.atMillis)), r.revision)
 	x = fold(x, pair(r.hold, r.expiresAfterMillis))
 
-	// In a success, about is the hold's epoch. In a refusal, it points to the refusal's texts in the arena.
-	about := uint64(r.about)
+	// A success counts with its hold's epoch, and a refusal with the content of its texts.
+	epochOrTexts := uint64(r.epochOrTexts)
 	if r.code != CodeOK {
-		about = hashText(m.text.get(r.refusalTexts()))
+		epochOrTexts = hashText(m.text.get(r.refusalTexts()))
 	}
-	x = fold(x, about)
+	x = fold(x, epochOrTexts)
 
 	// Four fields of 8 bits each.
 	octets := uint64(r.code) | uint64(r.state)<<8 | uint64(octetOf(r.created))<<16 | uint64(r.extensionsLeft)<<24

@@ -55,10 +55,10 @@ func (m *Map) setState(h *hold, state HoldState) {
 	m.byState[state]++
 }
 
-// tidy frees what nobody can ask for any more. A hold's rosters (the list that begins at h.past) are needed while
-// receipts refer to the hold, for retries, and while it is expired, for a retake. Otherwise tidy frees them. If the
-// hold's tombstone has been forgotten, too, it frees the whole record.
-func (m *Map) tidy(number uint32) {
+// freeUnneeded frees what nobody can ask for any more. A hold's rosters (the list that begins at h.past) are needed
+// while receipts refer to the hold, for retries, and while it is expired, for a retake. Otherwise they are freed. If
+// the hold's tombstone has been forgotten, too, it frees the whole record.
+func (m *Map) freeUnneeded(number uint32) {
 	h := m.holds.at(number)
 	if h.receipts > 0 || h.state == HoldExpired {
 		return

@@ -75,8 +75,8 @@ func (l *ledger) find(key Key) (r *receipt, number uint64, ok bool) {
 	}
 }
 
-// note appends a receipt to a ledger, and updates the index, the state hash and the counts.
-func (m *Map) note(l *ledger, r *receipt) {
+// addReceipt appends a receipt to a ledger, and updates the index, the state hash and the counts.
+func (m *Map) addReceipt(l *ledger, r *receipt) {
 	number := l.records.Push(*r)
 	l.keys.Insert(hashID(r.key), lowBits(number), l.each)
 	m.sum += m.receiptElement(l.seed, number, r)
@@ -85,13 +85,14 @@ func (m *Map) note(l *ledger, r *receipt) {
 		l.bytes += textSize(m.text.get(r.refusalTexts()))
 	}
 	if r.hold != none {
-		// The count keeps the hold's record and rosters alive for as long as a retry needs them: see tidy.
+		// The count keeps the hold's record and rosters alive for as long as a retry needs them: see freeUnneeded.
 		m.holds.edit(r.hold).receipts++
 	}
 }
 
-// drop forgets the oldest receipt of a ledger. It undoes all that note has done, and frees a refusal's texts.
-func (m *Map) drop(l *ledger) {
+// dropOldestReceipt forgets the oldest receipt of a ledger. It undoes all that addReceipt has done, and frees a
+// refusal's texts.
+func (m *Map) dropOldestReceipt(l *ledger) {
 	number := l.records.Head
 	r := *l.records.At(number)
 	m.sum -= m.receiptElement(l.seed, number, &r)
@@ -104,7 +105,7 @@ func (m *Map) drop(l *ledger) {
 	}
 	if r.hold != none {
 		m.holds.edit(r.hold).receipts--
-		m.tidy(r.hold)
+		m.freeUnneeded(r.hold)
 	}
 }
 
@@ -193,7 +194,7 @@ func (m *Map) remember(r *receipt, d *decision) {
 
 	switch {
 	case d.changed:
-		m.note(&m.changes, r)
+		m.addReceipt(&m.changes, r)
 	case !d.req.CallerKey || r.code.LeavesKeyFree(d.req.Op, m.level):
 		// The key stays unknown, so another attempt is decided anew.
 	case m.level < feature.FinalRefusals:
@@ -221,16 +222,16 @@ func (m *Map) storeUnchanged(l *ledger, r *receipt, ans *Answer) {
 		if len(m.scratch.words) > m.limits.refusalBytes {
 			return // these texts alone exceed the limit for all refusals
 		}
-		r.about = uint32(m.text.putBytes(m.scratch.words))
+		r.epochOrTexts = uint32(m.text.putBytes(m.scratch.words))
 	}
-	m.note(l, r)
+	m.addReceipt(l, r)
 }
 
 // storeAndEvict calls storeUnchanged, and forgets the oldest receipts beyond the limits of refusals.
 func (m *Map) storeAndEvict(l *ledger, r *receipt, ans *Answer) {
 	m.storeUnchanged(l, r, ans)
 	for l.records.Count() > uint64(m.limits.refusals) || l.bytes > m.limits.refusalBytes {
-		m.drop(l)
+		m.dropOldestReceipt(l)
 	}
 }
 
@@ -244,7 +245,7 @@ func (m *Map) forget(now int64) {
 			}
 
 			if m.level < feature.FinalRefusals {
-				m.drop(l)
+				m.dropOldestReceipt(l)
 				continue
 			}
 			// retire drops the receipt, or moves it to m.kept if a payment still needs it.

@@ -27,15 +27,15 @@ func (m *Map) Records() *Records {
 		tickets:    m.tickets,
 		former:     m.former,
 		next:       m.next.Share(),
-		fares:      m.fares.share(),
-		holds:      m.holds.share(),
-		claims:     m.claims.share(),
-		rosters:    m.rosters.share(),
-		buyers:     m.buyers.share(),
-		allotments: m.allotments.share(),
-		cancelled:  m.cancelled.share(),
-		text:       m.text.share(),
-		metadata:   m.metadata.share(),
+		fares:      m.fares.frozenCopy(),
+		holds:      m.holds.frozenCopy(),
+		claims:     m.claims.frozenCopy(),
+		rosters:    m.rosters.frozenCopy(),
+		buyers:     m.buyers.frozenCopy(),
+		allotments: m.allotments.frozenCopy(),
+		cancelled:  m.cancelled.frozenCopy(),
+		text:       m.text.frozenCopy(),
+		metadata:   m.metadata.frozenCopy(),
 	}}
 }
 
@@ -223,14 +223,14 @@ func (r *Records) Read(number uint32, ans *Answer) {
 	m := &r.state
 	h := m.holds.at(number)
 
-	// Answers are built from receipts, so make one up for the present state. Its field about is the epoch to show.
+	// Answers are built from receipts, so make one up for the present state.
 	shown := receipt{
-		revision: m.revision, hold: number, state: h.state, about: h.epoch, extensionsLeft: m.extensionsLeft(h),
+		revision: m.revision, hold: number, state: h.state, epochOrTexts: h.epoch, extensionsLeft: m.extensionsLeft(h),
 	}
 	if h.state == HoldExpired {
 		// Only the receipt of a held hold or of an order lists places. The last places are those of the epoch before.
 		shown.state = HoldHeld
-		shown.about = h.epoch - 1
+		shown.epochOrTexts = h.epoch - 1
 	}
 
 	ans.Reset()

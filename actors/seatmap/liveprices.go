@@ -124,12 +124,12 @@ func (m *Map) joiningFare(book uint16, place uint32, named Fare) keptFare {
 	return keptFare{Fare: m.books[book].plainest(named)}
 }
 
-// swappedFare returns the new fare of places that stay in a hold while the request names another fare for them. That is
+// changedFare returns the new fare of places that stay in a hold while the request names another fare for them. That is
 // the fare of a joining place, with one exception: with live prices, a seat or whole table that keeps its ticket type.
 //   - If the request sets an own price, the seat gets it, and keeps the category in which it was taken.
 //   - If it sets none, and the seat had none, nothing changes. The seat does not get the price in force.
 //   - If it sets none, and the seat had one, the seat gets the price and the category in force.
-func (m *Map) swappedFare(book uint16, s *swap) keptFare {
+func (m *Map) changedFare(book uint16, s *fareChange) keptFare {
 	next := m.joiningFare(book, s.place, s.named)
 	if m.live == nil || s.place >= uint32(m.plan.slots) { // the numbers after the slots are areas
 		return next

@@ -110,8 +110,8 @@ type metadataTable struct {
 	count  uint32 // holds with metadata
 }
 
-// share returns a copy of the table that shares its memory pages (copy-on-write).
-func (t *metadataTable) share() metadataTable {
+// frozenCopy returns a copy of the table that shares its memory pages (copy-on-write).
+func (t *metadataTable) frozenCopy() metadataTable {
 	return metadataTable{texts: t.texts.Share(), length: t.length, count: t.count}
 }
 
@@ -166,12 +166,12 @@ func (m *Map) recomputeSumOfMetadata() (sum uint64) {
 	return sum
 }
 
-// metadata writes the metadata of the holds and orders to a snapshot, or reads it if s.Reads is set. s.some visits only
-// the holds that have metadata. s.Want makes a reader reject the snapshot as damaged if its condition is false.
+// metadata writes the metadata of the holds and orders to a snapshot, or reads it if s.Reads is set. s.selected visits
+// only the holds that have metadata. s.Want makes a reader reject the snapshot as damaged if its condition is false.
 func (s *snapshot) metadata() {
 	m := s.m
 	has := func(i int) bool { return m.metadataOf(uint32(i)) != "" }
-	s.some("metadata", int(m.holds.high), has, func(i int) {
+	s.selected("metadata", int(m.holds.high), has, func(i int) {
 		packed := m.metadataOf(uint32(i))
 		h := m.holds.at(uint32(i))
 		s.Text("metadata", &packed, MaxMetadataBytes)
@@ -199,7 +199,7 @@ func (m *Map) swapMetadata(number uint32, swaps []swapped, replaced []replacing)
 	}
 	for i := range replaced {
 		if r := &replaced[i]; r.moves() {
-			replacements[r.was.ticket] = m.ticketOf(r.to)
+			replacements[r.old.ticket] = m.ticketOf(r.to)
 		}
 	}
 	m.setMetadata(number, renumberMetadata(packed, replacements))

@@ -89,7 +89,8 @@ func (mv *chartMove) allotHeirs() {
 func (mv *chartMove) carriedAllotments(heirs []uint32) []uint8 {
 	carried := slices.Repeat([]uint8{openPlaces}, mv.to.plan.slots)
 	for oldSlot, heir := range heirs {
-		if allotment := mv.from.allotments.slots.At(uint32(oldSlot)).in; allotment != openPlaces && heir != none {
+		allotment := mv.from.allotments.slots.At(uint32(oldSlot)).allotment
+		if allotment != openPlaces && heir != none {
 			carried[heir] = allotment
 		}
 	}
@@ -99,8 +100,8 @@ func (mv *chartMove) carriedAllotments(heirs []uint32) []uint8 {
 // allotTargets puts each target into the allotment that its old seat was in.
 func (mv *chartMove) allotTargets() {
 	for oldSlot := range uint32(mv.from.plan.slots) {
-		allotment := mv.from.allotments.slots.At(oldSlot).in
-		if target, _ := mv.target(oldSlot); target != none && mv.to.allotments.slots.At(target).in != allotment {
+		allotment := mv.from.allotments.slots.At(oldSlot).allotment
+		if target, _ := mv.target(oldSlot); target != none && mv.to.allotments.slots.At(target).allotment != allotment {
 			mv.to.allot(target, allotment)
 		}
 	}
@@ -113,7 +114,7 @@ func (mv *chartMove) keepTakenFrom() {
 			return
 		}
 		seat := *mv.to.allotments.slots.At(newSlot)
-		seat.from = mv.from.takenFrom(oldSlot)
+		seat.takenFrom = mv.from.takenFrom(oldSlot)
 		mv.to.setAllotted(newSlot, seat)
 	}
 
@@ -139,7 +140,7 @@ func (mv *chartMove) rememberAllotment(old *claim, newClaim, newArea uint32) {
 	if mv.from.allotments == nil {
 		return
 	}
-	if allotment := mv.from.claimedShare(old).in; allotment != openPlaces {
+	if allotment := mv.from.claimedShare(old).allotment; allotment != openPlaces {
 		mv.allottedClaims = append(mv.allottedClaims,
 			allottedClaim{number: newClaim, area: newArea, allotment: allotment})
 	}
@@ -159,11 +160,11 @@ func (mv *chartMove) keepShares() {
 	for number := range old.high {
 		share := old.shares.At(number)
 		area, ok := mv.targetArea(share.area)
-		if !ok || share.in == openPlaces || share.in == blockedPlaces { // keepBlockedAreas has the blocked places
-			continue
+		if !ok || share.allotment == openPlaces || share.allotment == blockedPlaces {
+			continue // keepBlockedAreas has the blocked places
 		}
-		if places := min(share.free, mv.to.allotments.unownedIn(uint32(area), openPlaces)); places > 0 {
-			mv.to.allotArea(uint32(area), openPlaces, share.in, places)
+		if places := min(share.unowned, mv.to.allotments.unownedIn(uint32(area), openPlaces)); places > 0 {
+			mv.to.allotArea(uint32(area), openPlaces, share.allotment, places)
 		}
 	}
 }

@@ -118,7 +118,7 @@ func premiumAsker(t *testing.T, category, premium, sold string) *asker {
 func keptSeats(m *Map) string {
 	var labels []string
 	for slot := range uint32(m.plan.slots) {
-		if m.allotments.slots.At(slot).in != openPlaces {
+		if m.allotments.slots.At(slot).allotment != openPlaces {
 			labels = append(labels, m.plan.Label(slot))
 		}
 	}

@@ -76,10 +76,10 @@ func (m *Map) recordReseated(oldMap *Map, places []reseatedPlace, now int64) {
 
 	b = pack.AppendArray(b, 2*len(places))
 	for i := range places { // freed places first: the order may get one of them for another place
-		b = oldMap.appendMove(b, &places[i].freed, withTickets, places[i].oldBook)
+		b = oldMap.appendStatusChange(b, &places[i].freed, withTickets, places[i].oldBook)
 	}
 	for i := range places {
-		b = m.appendMove(b, &places[i].sold, withTickets, m.holds.at(number).book)
+		b = m.appendStatusChange(b, &places[i].sold, withTickets, m.holds.at(number).book)
 	}
 
 	var noScannedTickets []uint32

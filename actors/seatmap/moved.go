@@ -78,7 +78,7 @@ func (m *Map) replayBefore(d *decision, wantsAnswer bool) bool {
 		d.ans.Revision = m.revision
 	}
 	if number, ok := m.findHold(d.ans.ID); ok {
-		d.ans.State = m.holds.at(number).now()
+		d.ans.State = m.holds.at(number).reportedState()
 		d.ans.Metadata = m.metadataOf(number)
 	}
 	if d.ans.Ticket != nil {
@@ -104,7 +104,7 @@ func (m *Map) endedBefore(req *Request) Code {
 	if req.Op == OpRelease {
 		return CodeOK
 	}
-	return ended(before.holds.at(number).state)
+	return endedCode(before.holds.at(number).state)
 }
 
 // formerPlaces is the number by which a record names the place Map.former[0]; Map.former[i] has formerPlaces + i. It is

@@ -23,14 +23,14 @@ import "slices"
 
 // findHeirs sets mv.heirs, mv.otherHeirs and mv.addsSeats.
 func (mv *chartMove) findHeirs() {
-	// First assume that every entry for a sold seat only moves its buyer. That is certain if no label changes.
-	mv.heirs = mv.heirsIf(mv.isSold)
-
-	// Otherwise that result becomes the other reading. Entries now count as new names, except where a buyer goes from a
-	// removed seat to one that stays.
-	if !mv.onlyBuyersMove() {
-		mv.otherHeirs = mv.heirs
+	// If no label changes, every entry for a sold seat moves only its buyer. Otherwise that is only the other reading,
+	// and entries count as new names, except where a buyer goes from a removed seat to one that stays.
+	ifBuyersMove := mv.heirsIf(mv.isSold)
+	if mv.keepsAllLabels(ifBuyersMove) {
+		mv.heirs = ifBuyersMove
+	} else {
 		mv.heirs = mv.heirsIf(mv.leavesRemovedSeat)
+		mv.otherHeirs = ifBuyersMove
 	}
 
 	// A slot that is nobody's heir is a seat that the new chart adds.
@@ -56,29 +56,30 @@ func (mv *chartMove) heirsIf(movesBuyer func(slot uint32) bool) []uint32 {
 	}
 
 	// Renamed seats, and sold seats without an entry, get their heirs first.
-	var unnamed []uint32 // unsold seats without an entry
-	var vacated []uint32 // seats whose entry moves only the buyer
+	var withoutEntry []uint32 // unsold seats without an entry
+	var leftByBuyer []uint32  // seats whose entry moves only the buyer
 	for slot := range uint32(mv.from.plan.slots) {
 		switch target, hasEntry := mv.target(slot); {
 		case hasEntry && movesBuyer(slot):
-			vacated = append(vacated, slot)
+			leftByBuyer = append(leftByBuyer, slot)
 		case hasEntry, mv.isSold(slot):
 			inherit(slot, target)
 		default:
-			unnamed = append(unnamed, slot)
+			withoutEntry = append(withoutEntry, slot)
 		}
 	}
 
 	// The other seats keep their labels, unless a renamed seat has taken them.
-	for _, slot := range slices.Concat(unnamed, vacated) {
+	for _, slot := range slices.Concat(withoutEntry, leftByBuyer) {
 		if namesake := mv.namesake(slot); namesake != none && !isHeir[namesake] {
 			inherit(slot, namesake)
 		}
 	}
 
 	// If a buyer has left a seat that cannot keep its label, and the buyer's new seat is nobody's heir, then the entry
-	// was a new name after all.
-	for _, slot := range vacated {
+	// was a new name after all. Say A1 is sold and A2 is not, with the entries "A1 to B1" and "A2 to A1". The new A1 is
+	// the heir of A2, so B1 becomes the heir of A1.
+	for _, slot := range leftByBuyer {
 		if target, _ := mv.target(slot); heirs[slot] == none && target != none && !isHeir[target] {
 			inherit(slot, target)
 		}
@@ -100,10 +101,10 @@ func (mv *chartMove) namesake(slot uint32) uint32 {
 	return namesake
 }
 
-// onlyBuyersMove reports whether both charts have the same labels, and mv.heirs gives no seat another label.
-func (mv *chartMove) onlyBuyersMove() bool {
+// keepsAllLabels reports whether both charts have the same labels, and heirs gives no seat another label.
+func (mv *chartMove) keepsAllLabels(heirs []uint32) bool {
 	for slot := range uint32(mv.from.plan.slots) {
-		if namesake := mv.namesake(slot); namesake == none || mv.heirs[slot] != namesake {
+		if namesake := mv.namesake(slot); namesake == none || heirs[slot] != namesake {
 			return false
 		}
 	}

@@ -174,12 +174,12 @@ func (mv *chartMove) carryAreas(order carriedOrder) {
 		carried.next = none
 		if renamed { // tickets name their area, so it needs new ones
 			carried.ticket = to.areaTicket(uint32(carried.quantity))
-			freed := old.move(StatusSold, StatusFree)
+			freed := old.statusChange(StatusSold, StatusFree)
 			freed.place = from.placeOf(freed.place) // the area itself, where the claim names an allotment's share
-			mv.replaceTickets(order, freed, carried.move(StatusFree, StatusSold))
+			mv.replaceTickets(order, freed, carried.statusChange(StatusFree, StatusSold))
 		}
 
-		to.moveArea(carried.move(StatusFree, StatusSold))
+		to.moveArea(carried.statusChange(StatusFree, StatusSold))
 		lastClaim = to.appendClaim(&order.record.firstClaim, lastClaim, carried)
 		to.addPlaces(order.record, int(carried.quantity))
 		mv.rememberAllotment(old, lastClaim, uint32(area))

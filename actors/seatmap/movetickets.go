@@ -8,10 +8,10 @@ import "github.com/parterre/parterre/actors/feature"
 // reseatedPlace is a place of an order in the old map, with its replacement in the new map. It stands for one seat or
 // table, or for some places of an area, whose tickets have consecutive numbers.
 type reseatedPlace struct {
-	order   uint32 // number in the new map
-	oldBook uint16 // the order's price list in the old map
-	freed   move   // in the old map
-	sold    move   // in the new map
+	order   uint32       // number in the new map
+	oldBook uint16       // the order's price list in the old map
+	freed   statusChange // in the old map
+	sold    statusChange // in the new map
 }
 
 // mapTickets enters the place's new ticket numbers into newTickets, by the old numbers.
@@ -27,8 +27,8 @@ func (mv *chartMove) reseat(order carriedOrder, oldSlot, newSlot uint32) {
 		mv.avoidUsedTicket(order, oldSlot, newSlot)
 	}
 
-	freed := mv.from.slotMove(oldSlot, StatusSold, StatusFree)
-	sold := mv.to.slotMove(newSlot, StatusFree, StatusSold)
+	freed := mv.from.slotChange(oldSlot, StatusSold, StatusFree)
+	sold := mv.to.slotChange(newSlot, StatusFree, StatusSold)
 	mv.replaceTickets(order, freed, sold)
 }
 
@@ -56,7 +56,7 @@ func (mv *chartMove) avoidUsedTicket(order carriedOrder, oldSlot, newSlot uint32
 
 // replaceTickets raises an order's epoch, puts the tickets for the freed place into its history, and lists the change
 // in mv.reseated.
-func (mv *chartMove) replaceTickets(order carriedOrder, freed, sold move) {
+func (mv *chartMove) replaceTickets(order carriedOrder, freed, sold statusChange) {
 	// All new places of an order are one change, and so share one epoch.
 	if !mv.reseatedOrders[order.number] {
 		mv.reseatedOrders[order.number] = true

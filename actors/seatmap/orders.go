@@ -64,7 +64,7 @@ type removal struct {
 func (m *Map) noteRemoved(h *hold, tickets []uint32, r removal) {
 	for _, ticket := range tickets {
 		c := m.claimOfTicket(h, ticket)
-		m.noteCancelled(h, &c, ticket, r)
+		m.addToHistory(h, &c, ticket, r)
 	}
 }
 
@@ -88,19 +88,19 @@ func (m *Map) claimOfTicket(h *hold, ticket uint32) claim {
 // its claims. The tickets of one claim have consecutive numbers, from c.ticket on.
 func (m *Map) rememberAllCancelled(h *hold, now int64) {
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		m.noteCancelled(h, &claim{place: slot, fare: m.fareAt(slot)}, m.ticketOf(slot), removal{at: now})
+		m.addToHistory(h, &claim{place: slot, fare: m.fareAt(slot)}, m.ticketOf(slot), removal{at: now})
 	}
 	for number := h.firstClaim; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		for i := range uint32(c.quantity) {
-			m.noteCancelled(h, c, c.ticket+i, removal{at: now})
+			m.addToHistory(h, c, c.ticket+i, removal{at: now})
 		}
 	}
 }
 
-// noteCancelled adds a ticket of a claim to the history of an opened order, and ends its check-in. A ticket that only
+// addToHistory adds a ticket of a claim to the history of an opened order, and ends its check-in. A ticket that only
 // gets another price stays valid, and so stays checked in.
-func (m *Map) noteCancelled(h *hold, c *claim, ticket uint32, r removal) {
+func (m *Map) addToHistory(h *hold, c *claim, ticket uint32, r removal) {
 	number := m.cancelled.take()
 	*m.cancelled.edit(number) = cancelledTicket{
 		atMillis: r.at,

@@ -68,11 +68,12 @@ func (m *Map) hasGivers() bool {
 	return false
 }
 
-// passed writes the counts to a snapshot, or reads them from it. s.some visits only the buyers who have a count, and
-// s.Words writes or reads the count. s.Want makes a reader reject the snapshot as damaged if its condition is false.
+// passed writes the counts to a snapshot, or reads them from it. s.selected visits only the buyers who have a count,
+// and s.Words writes or reads the count. s.Want makes a reader reject the snapshot as damaged if its condition is
+// false.
 func (s *snapshot) passed() {
 	const what = "passed places"
-	s.some(what, int(s.m.buyers.high), s.m.isGiver, func(number int) {
+	s.selected(what, int(s.m.buyers.high), s.m.isGiver, func(number int) {
 		b := s.m.buyers.at(uint32(number))
 		s.Words(what, &b.passed)
 		s.Want(what, b.passed > 0 && b.holds > 0)

@@ -93,8 +93,9 @@ func (m *Map) hasRoomFor(op Op) bool {
 
 // cannotBeFinal reports whether a payment's refusal must not be given, because there is no room to remember it.
 func (m *Map) cannotBeFinal(req *Request, code Code) bool {
-	return req.Op.pays() && req.CallerKey && m.level >= feature.FinalRefusals &&
-		!code.LeavesKeyFree(req.Op, m.level) && !m.hasRoomFor(req.Op)
+	mustBeRemembered := req.Op.pays() && req.CallerKey && m.level >= feature.FinalRefusals &&
+		!code.LeavesKeyFree(req.Op, m.level)
+	return mustBeRemembered && !m.hasRoomFor(req.Op)
 }
 
 // keepMended runs after the mend d was remembered. It copies the refusals that lead to the mend into m.kept, unless
@@ -108,7 +109,7 @@ func (m *Map) keepMended(d *decision) {
 
 		refusal, keeper := m.receiptAnywhere(key) // keeper is m, or the event's map from before a move
 		copied := m.copyRefusal(refusal, keeper, d.now)
-		m.note(&m.kept, &copied)
+		m.addReceipt(&m.kept, &copied)
 	}
 }
 
@@ -117,7 +118,7 @@ func (m *Map) keepMended(d *decision) {
 func (m *Map) copyRefusal(r *receipt, keeper *Map, atMillis int64) receipt {
 	copied := *r
 	copied.atMillis = atMillis
-	copied.about = uint32(m.text.put(keeper.text.get(r.refusalTexts())))
+	copied.epochOrTexts = uint32(m.text.put(keeper.text.get(r.refusalTexts())))
 	return copied
 }
 
@@ -143,29 +144,42 @@ func (m *Map) lastMend(key Key) (last *receipt, lastKeeper *Map) {
 func (m *Map) retire(l *ledger, now int64) bool {
 	r := *l.records.At(l.records.Head)
 	if now-r.atMillis < KeyLifeMillis && m.madeOrder(&r) {
-		// Only an event at its limit of keys retires such a young receipt.
-		if m.kept.records.Count() >= maxKeptReceipts {
-			return false
-		}
-		// note adds the copy before drop removes the original. Otherwise the order could be without a receipt for a
-		// moment, and tidy would free the rosters that a retry needs.
-		m.note(&m.kept, &r)
-		m.drop(l)
+		return m.moveOldestToKept(l, &r) // only an event at its limit of keys retires such a young receipt
+	}
+	if l == &m.kept && r.mendable() {
+		m.retireMendable(&r, now)
 		return true
 	}
 
-	if l == &m.kept && r.mendable() {
-		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
-			// A retry finds the mend only through this refusal, so the refusal must live as long.
-			renewed := m.copyRefusal(&r, m, mend.atMillis)
-			m.drop(l)
-			m.note(l, &renewed)
-			return true
-		}
+	m.dropOldestReceipt(l)
+	return true
+}
+
+// moveOldestToKept moves a ledger's oldest receipt, of which r is a copy, to m.kept. It reports whether there was room.
+func (m *Map) moveOldestToKept(l *ledger, r *receipt) bool {
+	if m.kept.records.Count() >= maxKeptReceipts {
+		return false
 	}
 
-	m.drop(l)
+	// The copy is added first. Otherwise the order could be without a receipt for a moment, and freeUnneeded would free
+	// the rosters that a retry needs.
+	m.addReceipt(&m.kept, r)
+	m.dropOldestReceipt(l)
 	return true
+}
+
+// retireMendable forgets the oldest receipt of m.kept, which is a refusal that a mend may have followed. A retry finds
+// the mend only through this refusal. So if the mend is still young, the refusal is stored again with the mend's time.
+func (m *Map) retireMendable(refusal *receipt, now int64) {
+	mend, _ := m.lastMend(refusal.key)
+	if mend == nil || now-mend.atMillis >= KeyLifeMillis {
+		m.dropOldestReceipt(&m.kept)
+		return
+	}
+
+	renewed := m.copyRefusal(refusal, m, mend.atMillis)
+	m.dropOldestReceipt(&m.kept)
+	m.addReceipt(&m.kept, &renewed)
 }
 
 // madeOrder reports whether a receipt may belong to the payment that made its order. Receipts do not name their

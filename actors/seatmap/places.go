@@ -1,10 +1,9 @@
 package seatmap
 
 // This file changes the status and owner of places. Only its functions write slots and areas, and they update the state
-// hash (m.sum) and the counts. In claims and moves, the field place has a slot, or else plan.slots + an area's number.
+// hash (m.sum) and the counts. In a claim or a statusChange, place is a slot, or else plan.slots + an area's number.
 //
-// A move is here a change of status (recorder.go), and has nothing to do with OpMove. A hold is opened while its record
-// is being changed: between Map.open and Map.close (hold.go).
+// A hold is opened while its record is being changed: between Map.open and Map.close (holdrecord.go).
 
 // tally is a number of places by status.
 type tally [StatusBlocked + 1]int32
@@ -26,13 +25,13 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 		section := m.plan.SectionOf(slot)
 		m.moveTally(category, section, oldStatus, status, 1)
 		if m.recorder != nil {
-			m.recorder.moves = append(m.recorder.moves, m.slotMove(slot, oldStatus, status))
+			m.recorder.statusChanges = append(m.recorder.statusChanges, m.slotChange(slot, oldStatus, status))
 		}
 		if m.seating != nil && (oldStatus == StatusFree || status == StatusFree) {
 			m.seating.change(slot, status == StatusFree) // keeps the search trees of best available current
 		}
 
-		// The fare is cleared last, since the recorded move needs it.
+		// The fare is cleared last, since the recorded change needs it.
 		if owner == none {
 			m.setFare(slot, 0) // the default fare
 		}
@@ -43,14 +42,16 @@ func (m *Map) setSlot(slot uint32, status Status, owner, next uint32) {
 	*storedNext = next
 }
 
-// slotMove returns a move of a seat or whole table.
-func (m *Map) slotMove(slot uint32, from, to Status) move {
-	return move{place: slot, quantity: 1, ticket: m.ticketOf(slot), fare: m.fareAt(slot), was: from, is: to}
+// slotChange describes that a seat or whole table gets another status.
+func (m *Map) slotChange(slot uint32, from, to Status) statusChange {
+	return statusChange{
+		place: slot, quantity: 1, ticket: m.ticketOf(slot), fare: m.fareAt(slot), oldStatus: from, newStatus: to,
+	}
 }
 
 // moveArea moves places of an area from one status to another. With allotments, change names a share: one allotment's
 // part of the area. moveShare then counts the change there, and makes it name the area.
-func (m *Map) moveArea(change move) {
+func (m *Map) moveArea(change statusChange) {
 	if m.allotments != nil {
 		m.moveShare(&change)
 	}
@@ -58,26 +59,28 @@ func (m *Map) moveArea(change move) {
 }
 
 // moveStatus moves places of an area, whatever allotment they are in.
-func (m *Map) moveStatus(change move) {
+func (m *Map) moveStatus(change statusChange) {
 	if m.recorder != nil {
-		m.recorder.moves = append(m.recorder.moves, change)
+		m.recorder.statusChanges = append(m.recorder.statusChanges, change)
 	}
 
 	area := m.plan.areaIndex(change.place)
 	places := int32(change.quantity)
 	a := m.areas.Edit(area)
 	m.sum -= areaElement(area, a)
-	*a.places(change.was) -= places
-	*a.places(change.is) += places
+	*a.places(change.oldStatus) -= places
+	*a.places(change.newStatus) += places
 	m.sum += areaElement(area, a)
 
 	spec := &m.plan.areas[area]
-	m.moveTally(spec.Category, spec.Section, change.was, change.is, places)
+	m.moveTally(spec.Category, spec.Section, change.oldStatus, change.newStatus, places)
 }
 
-// move returns a move of all places of a claim on an area.
-func (c *claim) move(from, to Status) move {
-	return move{place: c.place, quantity: uint32(c.quantity), ticket: c.ticket, fare: c.fare, was: from, is: to}
+// statusChange describes that all places of a claim get another status.
+func (c *claim) statusChange(from, to Status) statusChange {
+	return statusChange{
+		place: c.place, quantity: uint32(c.quantity), ticket: c.ticket, fare: c.fare, oldStatus: from, newStatus: to,
+	}
 }
 
 // places returns a pointer to the number of an area's places that have a status.
@@ -141,7 +144,7 @@ func (m *Map) claimAreas(h *hold, areas []areaPick, status Status) {
 		if status == StatusSold {
 			c.ticket = m.areaTicket(uint32(c.quantity))
 		}
-		m.moveArea(c.move(StatusFree, status))
+		m.moveArea(c.statusChange(StatusFree, status))
 		last = m.appendClaim(&h.firstClaim, last, c)
 	}
 }
@@ -164,7 +167,7 @@ func (m *Map) vacate(h *hold, status Status) {
 
 	for number := h.firstClaim; number != none; {
 		c := m.claims.at(number)
-		m.moveArea(c.move(status, StatusFree))
+		m.moveArea(c.statusChange(status, StatusFree))
 		number = c.next
 	}
 	m.freeClaims(h.firstClaim)
@@ -208,7 +211,7 @@ func (m *Map) block(d *decision) Code {
 		}
 	}
 	for _, a := range p.areas {
-		m.moveArea(move{place: m.plan.areaPlace(a.area), quantity: uint32(a.quantity), was: from, is: to})
+		m.moveArea(m.areaChange(a.area, from, to, a.quantity))
 		d.changed = true
 	}
 	return CodeOK

@@ -88,8 +88,9 @@ func (f *Fee) check(seen map[string]bool) *ConfigError {
 	return nil
 }
 
-// ownTypes returns deep copies of c's ticket types and fees. Each type's prices get the chart's order of categories.
-func (c *Config) ownTypes(plan *Plan) (types []TicketType, fees []Fee) {
+// normalizedTypes returns deep copies of c's ticket types and fees. Each type's prices get the chart's order of
+// categories.
+func (c *Config) normalizedTypes(plan *Plan) (types []TicketType, fees []Fee) {
 	for _, t := range c.TicketTypes {
 		t.Key = strings.Clone(t.Key)
 		t.Prices = inOrder(plan, t.Prices)

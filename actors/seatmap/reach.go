@@ -90,7 +90,7 @@ func (m *Map) mayTake(r *reach, slot uint32) bool {
 	if r == nil {
 		return *m.status.At(slot) == StatusFree
 	}
-	return r.set.takes(*m.status.At(slot), m.allotments.slots.At(slot).in)
+	return r.set.takes(*m.status.At(slot), m.allotments.slots.At(slot).allotment)
 }
 
 // checkReach checks that a request may take everything picked. A refusal lists the missing places in the answer's
@@ -157,7 +157,7 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, allotment uint8) {
 	}
 
 	// Nothing is taken yet, so the share still counts as free what this request has picked from it before.
-	free := a.shares.At(share).free
+	free := a.shares.At(share).unowned
 	var sameFare *areaPick
 	for i := range p.areas {
 		earlier := &p.areas[i]
@@ -205,7 +205,7 @@ func (m *Map) takenFrom(slot uint32) uint8 {
 	if m.allotments == nil {
 		return openPlaces
 	}
-	return m.allotments.slots.At(slot).from
+	return m.allotments.slots.At(slot).takenFrom
 }
 
 // checkReturn checks that a late payment can get the places of its expired hold back. They must be free, and either
@@ -224,7 +224,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	for ; number != none && m.plan.isSlot(m.claims.at(number).place); number = m.claims.at(number).next {
 		c := m.claims.at(number)
 		status := *m.status.At(c.place)
-		allotment := a.slots.At(c.place).in
+		allotment := a.slots.At(c.place).allotment
 		freeInSameAllotment := status == StatusBlocked && c.ticket == ticketFrom(c.place, allotment)
 		if status != StatusFree && !freeInSameAllotment {
 			d.ans.Labels = append(d.ans.Labels, m.plan.Label(c.place))
@@ -239,7 +239,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 		c := m.claims.at(number)
 		share := a.shares.At(m.plan.areaIndex(c.place))
 		asked := areaPick{area: share.area, quantity: int32(c.quantity), fare: c.fare}
-		if enough := a.pickShares(p, asked, []uint8{share.in, openPlaces}); !enough {
+		if enough := a.pickShares(p, asked, []uint8{share.allotment, openPlaces}); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[share.area].Key)
 		}
 	}

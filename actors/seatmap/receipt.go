@@ -19,7 +19,7 @@ func (m *Map) describe(r *receipt, number uint32) {
 
 	h := m.holds.at(number)
 	r.state = h.state
-	r.about = h.epoch
+	r.epochOrTexts = h.epoch
 	r.extensionsLeft = m.extensionsLeft(h)
 	if h.state == HoldHeld {
 		r.expiresAfterMillis = uint32(h.deadlineMillis() - r.atMillis)
@@ -60,7 +60,7 @@ func (m *Map) answer(r *receipt, ans *Answer, limit *AnswerLimit) {
 
 	// These facts come from the hold as it is now.
 	h := m.holds.at(r.hold)
-	ans.State = h.now()
+	ans.State = h.reportedState()
 	ans.ID = h.id
 	ans.Currency = m.config.Currency
 	owner := m.buyerID(h.buyer)

@@ -32,29 +32,29 @@ import (
 // Records outlive the program, and replicas of two versions must write the same bytes. So a new value goes at the end
 // of an array, and is written only if a field of the command or the entry's feature level calls for it.
 type Recorder struct {
-	records     []byte
-	moves       []move           // of the change that is being decided
-	replaced    []replacedTicket // by that change
-	fees        []Charge         // of its hold
-	totalBefore int64            // of its order, before the change
-	categorized int              // slots that the change has moved to another category
+	records       []byte
+	statusChanges []statusChange   // of the change that is being decided
+	replaced      []replacedTicket // by that change
+	fees          []Charge         // of its hold
+	totalBefore   int64            // of its order, before the change
+	categorized   int              // slots that the change has moved to another category
 	// GroupHold is the group hold that the current changes belong to; zero = none.
 	GroupHold ID
 }
 
-// move is a place, or a number of places of an area, whose status changed. It has nothing to do with OpMove.
-type move struct {
-	place    uint32 // slot, or Slots + area
-	quantity uint32
-	ticket   uint32 // in an order: the ticket of the first place
-	fare     uint16
-	was, is  Status
-	from     uint8 // allotment of places of an area
+// statusChange is a place, or a number of places of an area, whose status changed.
+type statusChange struct {
+	place                uint32 // slot, or Slots + area
+	quantity             uint32
+	ticket               uint32 // in an order: the ticket of the first place
+	fare                 uint16
+	oldStatus, newStatus Status
+	allotment            uint8 // allotment of places of an area
 }
 
 // replacedTicket is a ticket as it was before it was replaced, and its number now.
 type replacedTicket struct {
-	former    move
+	former    statusChange
 	newTicket uint32
 }
 
@@ -102,7 +102,7 @@ func (r *Recorder) Reset() {
 	}
 
 	r.records = r.records[:0]
-	r.moves = r.moves[:0]
+	r.statusChanges = r.statusChanges[:0]
 	r.GroupHold = ID{}
 	r.replaced = nil
 }
@@ -125,11 +125,12 @@ func (r *Recorder) Created(revision uint64, chart string, config *Config, by, re
 // RecordTo makes r record every change from now on. nil turns recording off.
 func (m *Map) RecordTo(r *Recorder) { m.recorder = r }
 
-// noteMove adds places to the journal's record of a change that leaves their status as it is, such as a new owner.
-func (m *Map) noteMove(v move) {
+// noteStatusChange adds places to the journal's record of a change that leaves their status as it is, such as a new
+// owner.
+func (m *Map) noteStatusChange(v statusChange) {
 	if m.recorder != nil {
 		v.place = m.placeOf(v.place)
-		m.recorder.moves = append(m.recorder.moves, v)
+		m.recorder.statusChanges = append(m.recorder.statusChanges, v)
 	}
 }
 
@@ -173,7 +174,7 @@ func (m *Map) record(cause Op, number uint32, now int64, req *Request, conflict 
 	b := pack.AppendArray(r.records, last)
 	b = pack.AppendUint(b, uint64(cause))
 	b = pack.AppendUint(b, m.revision)
-	b = m.appendMoves(b, r.moves, number)
+	b = m.appendStatusChanges(b, r.statusChanges, number)
 	if last >= recordHold {
 		b = m.appendHold(b, number, now, cause, req.Tickets)
 	}
@@ -211,7 +212,7 @@ func (m *Map) record(cause Op, number uint32, now int64, req *Request, conflict 
 	}
 
 	r.records = b
-	r.moves = r.moves[:0]
+	r.statusChanges = r.statusChanges[:0]
 }
 
 // appendCategorized appends a category, and the number of slots that have moved to it.
@@ -226,7 +227,7 @@ func (m *Map) appendReplaced(b []byte, replaced []replacedTicket, book uint16) [
 	b = pack.AppendArray(b, len(replaced))
 	for i := range replaced {
 		b = pack.AppendArray(b, 2)
-		b = m.appendMove(b, &replaced[i].former, true /* ordered */, book)
+		b = m.appendStatusChange(b, &replaced[i].former, true /* ordered */, book)
 		b = pack.AppendUint(b, uint64(replaced[i].newTicket))
 	}
 	return b
@@ -345,8 +346,8 @@ func (m *Map) appendAllotment(b []byte, name string) []byte {
 	return pack.AppendUint(b, uint64(allotment.Version))
 }
 
-// appendMoves appends the places of a change, at the prices of the hold that it is about. number may be none.
-func (m *Map) appendMoves(b []byte, moves []move, number uint32) []byte {
+// appendStatusChanges appends the places of a change, at the prices of the hold that it is about. number may be none.
+func (m *Map) appendStatusChanges(b []byte, changes []statusChange, number uint32) []byte {
 	ordered := false
 	book := m.newestBook()
 	if number != none {
@@ -355,15 +356,15 @@ func (m *Map) appendMoves(b []byte, moves []move, number uint32) []byte {
 		book = h.book
 	}
 
-	b = pack.AppendArray(b, len(moves))
-	for i := range moves {
-		b = m.appendMove(b, &moves[i], ordered, book)
+	b = pack.AppendArray(b, len(changes))
+	for i := range changes {
+		b = m.appendStatusChange(b, &changes[i], ordered, book)
 	}
 	return b
 }
 
-// appendMove appends one place in the form that Recorder describes.
-func (m *Map) appendMove(b []byte, change *move, ordered bool, book uint16) []byte {
+// appendStatusChange appends one place in the form that Recorder describes.
+func (m *Map) appendStatusChange(b []byte, change *statusChange, ordered bool, book uint16) []byte {
 	p := m.plan
 	kind := PlaceSeat
 	var label string
@@ -382,7 +383,7 @@ func (m *Map) appendMove(b []byte, change *move, ordered bool, book uint16) []by
 	}
 
 	ticketType, price := m.fareIn(book, category, change.fare)
-	if m.live != nil && !change.was.owned() && !change.is.owned() {
+	if m.live != nil && !change.oldStatus.owned() && !change.newStatus.owned() {
 		// A place without an owner has no fare that keeps a live price, so it gets the price in force.
 		category = m.categoryNow(change.place)
 		price = m.live.prices[category]
@@ -400,7 +401,7 @@ func (m *Map) appendMove(b []byte, change *move, ordered bool, book uint16) []by
 	}
 
 	b = pack.AppendArray(b, length)
-	b = append(b, byte(change.was), byte(change.is), byte(kind)) // msgpack encodes small numbers as themselves
+	b = append(b, byte(change.oldStatus), byte(change.newStatus), byte(kind)) // in msgpack, a small number is one byte
 	b = pack.AppendString(b, label)
 	b = pack.AppendString(b, p.categories[category].Key)
 	b = pack.AppendUint(b, uint64(price))

@@ -48,8 +48,8 @@ const (
 
 func (h *hold) forgotten() bool { return h.state >= forgottenReleased }
 
-// now returns the hold's state as answers report it.
-func (h *hold) now() HoldState {
+// reportedState returns the hold's state as answers report it.
+func (h *hold) reportedState() HoldState {
 	switch h.state {
 	case forgottenReleased:
 		return HoldReleased
@@ -123,7 +123,7 @@ type receipt struct {
 	hold        uint32 // the hold that the answer is about; none for block, unblock, configure and refusals
 	// expiresAfterMillis is the deadline at that time, counted from atMillis; 0 = no deadline.
 	expiresAfterMillis uint32
-	about              uint32 // holdEpoch or refusalTexts
+	epochOrTexts       uint32 // holdEpoch or refusalTexts
 	code               Code
 	state              HoldState // the hold's state at that time; without a hold: unpriced, beyondMending or 0
 	created            bool      // the request changed something
@@ -131,10 +131,10 @@ type receipt struct {
 }
 
 // holdEpoch returns the epoch that the hold of a success had at the time of the receipt.
-func (r *receipt) holdEpoch() uint32 { return r.about }
+func (r *receipt) holdEpoch() uint32 { return r.epochOrTexts }
 
 // refusalTexts returns where the arena has the packed texts of a refusal.
-func (r *receipt) refusalTexts() text { return text(r.about) }
+func (r *receipt) refusalTexts() text { return text(r.epochOrTexts) }
 
 // warnings returns the warnings of a success without a hold.
 func (r *receipt) warnings() Warnings { return Warnings(r.extensionsLeft) }

@@ -30,7 +30,7 @@ func (m *Map) release(d *decision) Code {
 			// The places are free already. The roster that was kept for a retake is not needed any more.
 			m.setState(m.open(number), HoldReleased)
 			m.close(number)
-			m.tidy(number) // frees that roster, unless a receipt needs it
+			m.freeUnneeded(number) // frees that roster, unless a receipt needs it
 			d.changed = true
 		}
 	}
@@ -88,7 +88,7 @@ func (m *Map) forgetTombstone() {
 	m.holdIDs.Remove(hashID(h.id), number, m.holdHash)
 	m.setMetadata(number, "") // erases it
 
-	// The record stays as long as a remembered idempotency key refers to it, and tidy frees it otherwise. Until then,
+	// The record stays as long as a remembered idempotency key refers to it, and is freed below otherwise. Until then,
 	// its state tells how the hold ended. Below feature.ReleaseForGood, a released hold counts as expired here.
 	m.byState[h.state]--
 	if h.state == HoldReleased && m.level >= feature.ReleaseForGood {
@@ -97,7 +97,7 @@ func (m *Map) forgetTombstone() {
 		h.state = forgottenExpired
 	}
 	m.close(number)
-	m.tidy(number)
+	m.freeUnneeded(number)
 }
 
 // boundTombstones forgets the oldest tombstones beyond the limit.

@@ -29,12 +29,12 @@ type Replacement struct {
 
 // replacing is a Replacement that was looked up in its order.
 type replacing struct {
-	was  claim    // the ticket's place, number and fare before the change
+	old  claim    // the ticket's place, number and fare before the change
 	to   uint32   // its place afterwards
 	fare keptFare // its fare afterwards
 }
 
-func (r *replacing) moves() bool { return r.to != r.was.place }
+func (r *replacing) moves() bool { return r.to != r.old.place }
 
 // Replacements returns BoxOfficeRequest.Replace, or nil.
 func (r *Request) Replacements() []Replacement {
@@ -52,9 +52,9 @@ func (m *Map) pickReplacements(d *decision, c *orderChange) Code {
 		if !m.hasTicket(c.number, c.order, named.Ticket) {
 			return d.invalid(path+".ticket", "is not part of the order, or not any more")
 		}
-		r := replacing{was: m.claimOfTicket(c.order, named.Ticket)}
-		isSame := func(earlier replacing) bool { return earlier.was.ticket == named.Ticket }
-		if slices.ContainsFunc(c.replaced, isSame) || slices.Contains(c.remove.slots, r.was.place) {
+		r := replacing{old: m.claimOfTicket(c.order, named.Ticket)}
+		isSame := func(earlier replacing) bool { return earlier.old.ticket == named.Ticket }
+		if slices.ContainsFunc(c.replaced, isSame) || slices.Contains(c.remove.slots, r.old.place) {
 			return d.invalid(path+".ticket", "is named twice")
 		}
 
@@ -66,7 +66,7 @@ func (m *Map) pickReplacements(d *decision, c *orderChange) Code {
 		}
 
 		if r.moves() {
-			c.remove.insert(m.plan, r.was.place)
+			c.remove.insert(m.plan, r.old.place)
 			c.add.insert(m.plan, r.to)
 		}
 		c.replaced = append(c.replaced, r)
@@ -76,19 +76,19 @@ func (m *Map) pickReplacements(d *decision, c *orderChange) Code {
 
 // findSeat sets r.to, the place that a replaced ticket gets. path is the seat's field in the request, for a refusal.
 func (m *Map) findSeat(d *decision, c *orderChange, r *replacing, seat, path string) Code {
-	r.to = r.was.place
+	r.to = r.old.place
 	if seat == "" {
 		return CodeOK
 	}
 
 	to, exists := m.plan.Slot(seat)
 	switch {
-	case !m.plan.isSlot(r.was.place):
+	case !m.plan.isSlot(r.old.place):
 		return d.invalid(path, "a ticket for an area can only change its type and price")
 	case !exists:
 		d.ans.Labels = append(d.ans.Labels, seat)
 		return CodeUnknownSeat
-	case to == r.was.place: // naming its own seat is like naming none
+	case to == r.old.place: // naming its own seat is like naming none
 	case *m.owner.At(to) == c.number:
 		return d.invalid(path, "is in the order already")
 	case slices.Contains(c.add.slots, to):
@@ -104,7 +104,7 @@ func (m *Map) findSeat(d *decision, c *orderChange, r *replacing, seat, path str
 // prices have risen. On the balcony, or with another type, it costs today's price. A named price overrides all that.
 func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, path string) Code {
 	// Only a new type is checked. So a ticket may keep a type that the caller could not choose.
-	if named.Type == m.ticketTypeIn(h.book, r.was.fare) {
+	if named.Type == m.ticketTypeIn(h.book, r.old.fare) {
 		named.Type = ""
 	}
 	if code := m.checkFare(d, m.newestBook(), &named, path); code != CodeOK {
@@ -115,9 +115,9 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, path stri
 	case named.Type != "": // another type costs today's price
 		r.fare = m.fareNow(h.book, r.to, named)
 	case r.moves(): // the price stays if the category stays
-		r.fare = m.fareAfter(h, swapped{from: r.was.place, to: r.to})
+		r.fare = m.fareAfter(h, swapped{from: r.old.place, to: r.to})
 	default:
-		r.fare = m.fares.at(r.was.fare)
+		r.fare = m.fares.at(r.old.fare)
 	}
 	if named.Price.Said() {
 		r.fare.Price = named.Price
@@ -131,7 +131,7 @@ func (m *Map) findFare(d *decision, h *hold, r *replacing, named Fare, path stri
 // those is also to be replaced, the request is refused.
 func withoutReplaced(d *decision, leaving []uint32, replaced []replacing) ([]uint32, Code) {
 	for i := range replaced {
-		at := slices.Index(leaving, replaced[i].was.ticket)
+		at := slices.Index(leaving, replaced[i].old.ticket)
 		if at < 0 {
 			continue
 		}
@@ -149,7 +149,7 @@ func (m *Map) repricesAny(c *orderChange) bool {
 	book := c.order.book
 	defaultType := m.books[book].typeKey(0) // a fare without a type has the book's first type
 	return slices.ContainsFunc(c.replaced, func(r replacing) bool {
-		oldFare := m.fares.at(r.was.fare)
+		oldFare := m.fares.at(r.old.fare)
 		return cmp.Or(r.fare.Type, defaultType) != cmp.Or(oldFare.Type, defaultType) ||
 			m.priceWith(book, r.to, r.fare) != m.priceWith(book, r.to, oldFare)
 	})
@@ -167,7 +167,7 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 
 		// This adds the fare to the event's table, which is part of the state, even if the ticket then stays as it is.
 		newFare := m.fareNumber(r.fare)
-		if !m.describedAlike(r.to, h.book, r.was.fare, newFare) {
+		if !m.describedAlike(r.to, h.book, r.old.fare, newFare) {
 			m.repriceTicket(h, r, newFare, now)
 		}
 	}
@@ -176,9 +176,9 @@ func (m *Map) replaceTickets(h *hold, replaced []replacing, now int64) {
 // renumberTicket ends the old number of a ticket that moves, and passes its check-in on to the number of the new seat.
 func (m *Map) renumberTicket(h *hold, r *replacing, now int64) {
 	newTicket := m.ticketOf(r.to)
-	m.passCheckIn(r.was.ticket, newTicket)
-	m.noteCancelled(h, &r.was, r.was.ticket, removal{at: now, why: RemovedReplaced, into: newTicket})
-	m.noteReplaced(&r.was, newTicket)
+	m.passCheckIn(r.old.ticket, newTicket)
+	m.addToHistory(h, &r.old, r.old.ticket, removal{at: now, why: RemovedReplaced, into: newTicket})
+	m.noteReplaced(&r.old, newTicket)
 }
 
 // describedAlike reports whether answers show a place with the same category, ticket type and price under two fares.
@@ -192,9 +192,9 @@ func (m *Map) describedAlike(place uint32, book, oldFare, newFare uint16) bool {
 // repriceTicket gives a ticket that stays its new fare. All places of a claim have the same fare. So a ticket for an
 // area is cut out of its claim, and gets a claim of its own at the end of the order.
 func (m *Map) repriceTicket(h *hold, r *replacing, newFare uint16, now int64) {
-	m.noteCancelled(h, &r.was, r.was.ticket, removal{at: now, why: RemovedRepriced})
+	m.addToHistory(h, &r.old, r.old.ticket, removal{at: now, why: RemovedRepriced})
 
-	repriced := r.was
+	repriced := r.old
 	repriced.fare = newFare
 	if m.plan.isSlot(repriced.place) {
 		m.setFare(repriced.place, newFare)
@@ -203,8 +203,8 @@ func (m *Map) repriceTicket(h *hold, r *replacing, newFare uint16, now int64) {
 		m.appendClaim(&h.firstClaim, m.lastClaim(h), repriced)
 	}
 
-	m.noteMove(repriced.move(StatusSold, StatusSold)) // for the journal of changes: the place stays sold
-	m.noteReplaced(&r.was, repriced.ticket)
+	m.noteStatusChange(repriced.statusChange(StatusSold, StatusSold)) // for the journal: the place stays sold
+	m.noteReplaced(&r.old, repriced.ticket)
 }
 
 // noteReplaced gives the journal of changes a ticket as it was, and its number now.
@@ -213,7 +213,7 @@ func (m *Map) noteReplaced(old *claim, newTicket uint32) {
 		return
 	}
 
-	former := old.move(StatusSold, StatusSold)
+	former := old.statusChange(StatusSold, StatusSold)
 	former.place = m.placeOf(former.place) // turns an allotment's share of an area into that area
 	m.recorder.replaced = append(m.recorder.replaced, replacedTicket{former: former, newTicket: newTicket})
 }

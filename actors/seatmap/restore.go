@@ -145,7 +145,7 @@ func (m *Map) recount() {
 
 		for i := h.firstClaim; i != none; i = m.claims.at(i).next {
 			c := m.claims.at(i)
-			taking := c.move(StatusFree, h.placeStatus())
+			taking := c.statusChange(StatusFree, h.placeStatus())
 			taking.place = m.placeOf(c.place) // the claim may name an allotment's share of the area
 			m.moveStatus(taking)
 		}

@@ -62,7 +62,7 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	h.waive(d.req) // drops the fees per order, if the request asks for that
 	m.becomeOrder(h, d.req.Reference, d.now)
 	m.close(number)
-	m.tidy(number) // frees the roster that was kept for this retake
+	m.freeUnneeded(number) // frees the roster that was kept for this retake
 	return CodeOK
 }
 
@@ -162,7 +162,7 @@ func (m *Map) allotmentOfPast(c *claim) uint8 {
 	case m.plan.isSlot(c.place):
 		return c.pastAllotment()
 	}
-	return m.allotments.shares.At(m.plan.areaIndex(c.place)).in // a share is one allotment's part of an area
+	return m.allotments.shares.At(m.plan.areaIndex(c.place)).allotment // a share is one allotment's part of an area
 }
 
 func (m *Map) allotmentName(allotment uint8) string {
@@ -203,14 +203,13 @@ func (m *Map) mayTakeAll(allowed allotmentSet, p *picks) bool {
 	}
 
 	for _, slot := range p.slots {
-		if !allowed.takes(*m.status.At(slot), a.slots.At(slot).in) {
+		if !allowed.takes(*m.status.At(slot), a.slots.At(slot).allotment) {
 			return false
 		}
 	}
 	for i := range p.areas {
-		allotment := a.shares.At(p.areas[i].share()).in
-		unsoldStatus := a.idle(allotment)
-		if !allowed.takes(unsoldStatus, allotment) {
+		allotment := a.shares.At(p.areas[i].share()).allotment
+		if !allowed.takes(a.unownedStatus(allotment), allotment) {
 			return false
 		}
 	}

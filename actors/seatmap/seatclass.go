@@ -129,8 +129,8 @@ func (c *class) refresh(size int) {
 func (c *class) rescanBank(bank uint32, size int) {
 	s := c.s
 	found := &s.scratch.blocks
-	obeysOrphanRule := size != anySeat && s.refuse
-	s.look(found, bank, c.kind, max(size, 1), obeysOrphanRule)
+	obeysOrphanRule := size != anySeat && s.refusesOrphans
+	s.findBlocks(found, bank, c.kind, max(size, 1), obeysOrphanRule)
 	clean, all := s.bestOf(found) // first slots of the best block that leaves no single, and of the best of all
 	c.blocks[size].setBlock(s.l, bank, all)
 	if size != anySeat {

@@ -20,15 +20,15 @@ import (
 // seats with the best score, no matter when or how often seating was built, so all replicas decide alike. An event
 // without such requests has no seating. Requests that name allotments have seatings of their own (seatings.go).
 type seating struct {
-	plan    *Plan
-	l       *layout
-	free    []uint64    // a bit for each free seat; each row begins at its line.word
-	open    []uint64    // a bit for each line that has a free seat
-	counts  [][2]uint32 // free seats by cell, and then by ordinaryCount or specialCount
-	totals  [][2]uint32 // the same by category
-	refuse  bool        // the event's orphan rule is OrphansRefuse: trees hold only the blocks that it allows
-	newer   bool        // the orphan rules are those of feature.OrphanRules, and not the earlier ones
-	classes [2]*class   // by the constants ordinary and everyone; each is made when it is first needed
+	plan           *Plan
+	l              *layout
+	free           []uint64    // a bit for each free seat; each row begins at its line.word
+	open           []uint64    // a bit for each line that has a free seat
+	counts         [][2]uint32 // free seats by cell, and then by ordinaryCount or specialCount
+	totals         [][2]uint32 // the same by category
+	refusesOrphans bool        // the event's orphan rule is OrphansRefuse: trees hold only the blocks that it allows
+	newOrphanRules bool        // the orphan rules are those of feature.OrphanRules, and not the earlier ones
+	classes        [2]*class   // by the constants ordinary and everyone; each is made when it is first needed
 
 	scratch seatingScratch
 }
@@ -185,9 +185,9 @@ func (s *seating) class(kind int) *class {
 func (s *seating) setRule(rule OrphanRule, level uint8) {
 	refuse := rule == OrphansRefuse
 	newer := level >= feature.OrphanRules
-	if refuse != s.refuse || newer != s.newer {
-		s.refuse = refuse
-		s.newer = newer
+	if refuse != s.refusesOrphans || newer != s.newOrphanRules {
+		s.refusesOrphans = refuse
+		s.newOrphanRules = newer
 		for _, c := range s.classes {
 			if c != nil {
 				c.markAll()

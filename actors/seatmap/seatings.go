@@ -123,7 +123,7 @@ func (m *Map) extentOf(allotment uint8) *extent {
 	if len(a.seatings.extents) != len(a.list) {
 		a.seatings.extents = make([]extent, len(a.list))
 		for slot := range uint32(m.plan.slots) {
-			a.seatings.extents[a.slots.At(slot).in].add(slot)
+			a.seatings.extents[a.slots.At(slot).allotment].add(slot)
 		}
 	}
 	return &a.seatings.extents[allotment]

@@ -19,11 +19,11 @@ const none = ^uint32(0)
 // slab holds records by number. Freed numbers are reused before new numbers, the last freed first. This order is part
 // of the state, so all replicas number alike.
 type slab[T any] struct {
-	records pages.Array[T]
-	high    uint32              // numbers below it have been given out at some time
-	free    pages.Array[uint32] // stack of the numbers given back
-	idle    uint32              // height of that stack
-	sum     uint64              // what that stack adds to the state hash: one freeElement for each entry
+	records   pages.Array[T]
+	high      uint32              // numbers below it have been given out at some time
+	free      pages.Array[uint32] // stack of the numbers given back
+	freeCount uint32              // height of that stack
+	sum       uint64              // what that stack adds to the state hash: one freeElement for each entry
 }
 
 func newSlab[T any]() slab[T] {
@@ -31,14 +31,14 @@ func newSlab[T any]() slab[T] {
 }
 
 // live returns the number of records that are in use.
-func (s *slab[T]) live() uint32 { return s.high - s.idle }
+func (s *slab[T]) live() uint32 { return s.high - s.freeCount }
 
 // take allocates a number; its record is zero.
 func (s *slab[T]) take() uint32 {
-	if s.idle > 0 {
-		s.idle--
-		number := *s.free.At(s.idle)
-		s.sum -= freeElement(s.idle, number)
+	if s.freeCount > 0 {
+		s.freeCount--
+		number := *s.free.At(s.freeCount)
+		s.sum -= freeElement(s.freeCount, number)
 		return number
 	}
 	s.records.Grow(s.high)
@@ -55,16 +55,16 @@ func (s *slab[T]) give(number uint32) {
 
 // push puts a number on the stack of free numbers.
 func (s *slab[T]) push(number uint32) {
-	s.free.Grow(s.idle)
-	*s.free.Edit(s.idle) = number
-	s.sum += freeElement(s.idle, number)
-	s.idle++
+	s.free.Grow(s.freeCount)
+	*s.free.Edit(s.freeCount) = number
+	s.sum += freeElement(s.freeCount, number)
+	s.freeCount++
 }
 
 // recomputeSum computes sum from scratch.
 func (s *slab[T]) recomputeSum() uint64 {
 	var sum uint64
-	for i := range s.idle {
+	for i := range s.freeCount {
 		sum += freeElement(i, *s.free.At(i))
 	}
 	return sum
@@ -74,7 +74,7 @@ func (s *slab[T]) recomputeSum() uint64 {
 func (s *slab[T]) at(number uint32) *T   { return s.records.At(number) }
 func (s *slab[T]) edit(number uint32) *T { return s.records.Edit(number) }
 
-// share returns a read-only copy that shares the slab's pages.
-func (s *slab[T]) share() slab[T] {
-	return slab[T]{records: s.records.Share(), high: s.high, free: s.free.Share(), idle: s.idle, sum: s.sum}
+// frozenCopy returns a read-only copy that shares the slab's pages.
+func (s *slab[T]) frozenCopy() slab[T] {
+	return slab[T]{records: s.records.Share(), high: s.high, free: s.free.Share(), freeCount: s.freeCount, sum: s.sum}
 }

@@ -34,22 +34,22 @@ func (m *Map) Freeze() *Frozen {
 		status:     m.status.Share(),
 		next:       m.next.Share(),
 		areas:      m.areas.Share(),
-		fares:      m.fares.share(),
-		allotments: m.allotments.share(),
+		fares:      m.fares.frozenCopy(),
+		allotments: m.allotments.frozenCopy(),
 
-		holds:      m.holds.share(),
-		claims:     m.claims.share(),
-		rosters:    m.rosters.share(),
-		buyers:     m.buyers.share(),
-		cancelled:  m.cancelled.share(),
-		inside:     checkIns{records: m.inside.records.share()},
-		metadata:   m.metadata.share(),
+		holds:      m.holds.frozenCopy(),
+		claims:     m.claims.frozenCopy(),
+		rosters:    m.rosters.frozenCopy(),
+		buyers:     m.buyers.frozenCopy(),
+		cancelled:  m.cancelled.frozenCopy(),
+		inside:     checkIns{records: m.inside.records.frozenCopy()},
+		metadata:   m.metadata.frozenCopy(),
 		tombstones: m.tombstones.Share(),
-		text:       m.text.share(),
+		text:       m.text.frozenCopy(),
 
-		changes: m.changes.share(),
-		kept:    m.kept.share(),
-		recent:  m.recent.share(),
+		changes: m.changes.frozenCopy(),
+		kept:    m.kept.frozenCopy(),
+		recent:  m.recent.frozenCopy(),
 
 		tickets: m.tickets,
 		former:  m.former,
@@ -58,7 +58,7 @@ func (m *Map) Freeze() *Frozen {
 	return &Frozen{state: state, hash: m.Hash()}
 }
 
-func (l *ledger) share() ledger { return ledger{records: l.records.Share(), seed: l.seed} }
+func (l *ledger) frozenCopy() ledger { return ledger{records: l.records.Share(), seed: l.seed} }
 
 // Hash returns the state hash of the frozen state.
 func (f *Frozen) Hash() uint64 { return f.hash }
@@ -112,19 +112,7 @@ func (m *Map) snapshotVersion() uint64 {
 // code writes the map, or reads a snapshot into the empty map.
 func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	s := &snapshot{Coder: c, m: m}
-	if !s.Reads {
-		s.version = m.snapshotVersion()
-	}
-
-	s.Mark(snapshotMagic)
-	coder.Number(c, "version", &s.version, 1<<32)
-	if s.version < snapshotPlain || s.version > snapshotWithParts {
-		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
-	}
-	plan := m.plan.hash // a reader overwrites this copy with the stored hash
-	s.Bytes("plan hash", plan[:])
-	s.Want("it is of another plan", plan == m.plan.hash)
-
+	s.header()
 	s.config()
 	s.books()
 	coder.Number(c, "revision", &m.revision, math.MaxUint64)
@@ -153,8 +141,25 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	return s.Close()
 }
 
-// long codes values of the type int64, which are times and prices.
-func (s *snapshot) long(what string, list ...*int64) {
+// header codes the format's name and version, and the hash of the plan to which the snapshot belongs.
+func (s *snapshot) header() {
+	if !s.Reads {
+		s.version = s.m.snapshotVersion()
+	}
+
+	s.Mark(snapshotMagic)
+	coder.Number(s.Coder, "version", &s.version, 1<<32)
+	if s.version < snapshotPlain || s.version > snapshotWithParts {
+		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
+	}
+
+	plan := s.m.plan.hash // a reader overwrites this copy with the stored hash
+	s.Bytes("plan hash", plan[:])
+	s.Want("it is of another plan", plan == s.m.plan.hash)
+}
+
+// int64s codes times and prices.
+func (s *snapshot) int64s(what string, list ...*int64) {
 	for _, v := range list {
 		coder.Number(s.Coder, what, v, math.MaxInt64)
 	}
@@ -174,7 +179,7 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], limit uint64, reco
 	high := slab.high
 	coder.Number(s.Coder, what, &high, limit)
 
-	for i := range s.Count(what, uint64(slab.idle), uint64(high)) {
+	for i := range s.Count(what, uint64(slab.freeCount), uint64(high)) {
 		var free uint32
 		if !s.Reads {
 			free = *slab.free.At(uint32(i))
@@ -223,10 +228,10 @@ func (s *snapshot) config() {
 
 	s.Text("name", &c.Name, MaxNameBytes)
 	s.Text("currency", &c.Currency, 3) // a code such as EUR
-	s.long("starts at", &c.StartsAtMillis)
+	s.int64s("starts at", &c.StartsAtMillis)
 
 	for i, p := range coder.List(s.Coder, "prices", &c.Prices, uint64(len(categories))) {
-		s.long("price", &p.Price)
+		s.int64s("price", &p.Price)
 		if s.Reads {
 			p.Category = categories[i].Key
 		}
@@ -234,7 +239,7 @@ func (s *snapshot) config() {
 	s.Want("prices", len(c.Prices) == 0 || len(c.Prices) == len(categories))
 
 	coder.Octet(s.Coder, "sale state", &c.State, SaleCancelled)
-	s.long("times of the sale", &c.SaleOpensMillis, &c.SaleClosesMillis)
+	s.int64s("times of the sale", &c.SaleOpensMillis, &c.SaleClosesMillis)
 	coder.Number(s.Coder, "hold ttl", &c.HoldTTLSeconds, MaxHoldTTLSeconds)
 	coder.Number(s.Coder, "hold extensions", &c.HoldExtensions, MaxHoldExtensions)
 	coder.Number(s.Coder, "places per hold", &c.PlacesPerHold, MaxPlacesPerHold)
@@ -293,9 +298,7 @@ func (s *snapshot) buyer(_ uint32, b *buyer) {
 	}
 }
 
-// groupedShift packs two fields of a hold into one byte: extensions has the low seven bits, and grouped the top bit.
-const groupedShift = 7
-
+// hold codes the record of a hold or order, with its chain of slots and its history.
 func (s *snapshot) hold(number uint32, h *hold) {
 	coder.Octet(s.Coder, "hold", &h.state, 255)
 	if h.state == 0 { // a free record
@@ -307,7 +310,7 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	}
 
 	s.Bytes("hold", h.id[:])
-	s.long("hold", &h.stamp)
+	s.int64s("hold", &h.stamp)
 	s.Link("hold", &h.buyer, s.m.buyers.high)
 	s.text("hold", &h.reference, MaxReferenceBytes)
 	s.slots(number, h)
@@ -319,7 +322,17 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	}
 	coder.Number(s.Coder, "hold", &h.places, math.MaxUint16)
 	coder.Number(s.Coder, "hold", &h.book, MaxPriceBooks)
+	s.extensionsAndGrouped(h)
 
+	if s.version >= snapshotWithHistory && h.ordered() {
+		s.cancelled(h)
+	}
+}
+
+// groupedShift packs two fields of a hold into one byte: extensions has the low seven bits, and grouped the top bit.
+const groupedShift = 7
+
+func (s *snapshot) extensionsAndGrouped(h *hold) {
 	packed := h.extensions | octetOf(h.grouped)<<groupedShift
 	coder.Octet(s.Coder, "hold", &packed, 255)
 	if s.Reads {
@@ -328,13 +341,10 @@ func (s *snapshot) hold(number uint32, h *hold) {
 		s.m.grouped = s.m.grouped || h.grouped
 		s.Want("hold", h.extensions <= MaxHoldExtensions)
 	}
-
-	if s.version >= snapshotWithHistory && h.ordered() {
-		s.cancelled(h)
-	}
 }
 
-// slots codes the chain of a hold's slots. A reader sets their owner on the way.
+// slots codes the chain of a hold's slots. A reader sets their owner on the way. link points to the field that names
+// the next slot: a writer writes that field, and a reader fills it.
 func (s *snapshot) slots(number uint32, h *hold) {
 	for link := &h.firstSlot; ; link = s.m.next.At(*link) {
 		s.Link("slot of a hold", link, uint32(s.m.plan.slots))
@@ -350,7 +360,8 @@ func (s *snapshot) slots(number uint32, h *hold) {
 }
 
 // cancelled codes the chain of the tickets that an order has lost, which begins at h.position. A record without a place
-// ends it.
+// ends it. As in slots, link points to the field that names the next record. For a reader, that is none until the
+// record is read and stored.
 func (s *snapshot) cancelled(h *hold) {
 	for link := &h.position; ; {
 		c := cancelledTicket{place: none, before: none}
@@ -363,7 +374,7 @@ func (s *snapshot) cancelled(h *hold) {
 		}
 
 		s.Words("cancelled ticket", &c.ticket)
-		s.long("cancelled ticket", &c.atMillis)
+		s.int64s("cancelled ticket", &c.atMillis)
 		s.Words("cancelled ticket", &c.epoch)
 		if s.Reads {
 			*link = s.m.cancelled.take()
@@ -393,7 +404,7 @@ func (s *snapshot) roster(_ uint32, r *roster) {
 func (s *snapshot) receipt(r *receipt) {
 	s.Bytes("key", r.key[:])
 	s.Hash("key", &r.fingerprint)
-	s.long("key", &r.atMillis)
+	s.int64s("key", &r.atMillis)
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
 	s.receiptCode(r)
 
@@ -409,7 +420,7 @@ func (s *snapshot) refusalReceipt(r *receipt) {
 	texts := r.refusalTexts()
 	s.text("key", &texts, MaxRefusalBytes)
 	if s.Reads {
-		r.about = uint32(texts)
+		r.epochOrTexts = uint32(texts)
 		r.hold = none
 	}
 }
@@ -425,7 +436,7 @@ func (s *snapshot) successReceipt(r *receipt) {
 	s.Link("key", &r.hold, s.m.holds.high)
 	if r.hold != none {
 		s.Want("key", flags&^createdFlag == 0)
-		s.Words("key", &r.about, &r.expiresAfterMillis)
+		s.Words("key", &r.epochOrTexts, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)
 		coder.Octet(s.Coder, "key", &r.extensionsLeft, MaxHoldExtensions)
 	}

@@ -15,8 +15,8 @@ import (
 // To code a value is to write it, or to read it if s.Reads is set: one function does both (snapshot.go). Each call of
 // the coder names the field for error messages, and most end with the highest value that a reader accepts. s.Want makes
 // a reader reject the snapshot as damaged if a condition is false. A reader also rejects what a writer would never
-// write, such as an empty part, so that a restored map encodes to the same bytes. s.long codes times and prices,
-// s.Words codes numbers of 32 bits, and coder.Octet codes one byte.
+// write, such as an empty part, so that a restored map encodes to the same bytes. s.Words codes numbers of 32 bits, and
+// coder.Octet codes one byte.
 
 // snapshotPart is a part of a snapshot that only some events have. An event that uses no part keeps the bytes that it
 // had before the part was added.
@@ -52,19 +52,18 @@ func (s *snapshot) parts() {
 	all := snapshotParts()
 	used := func(i int) bool { return all[i].used(s.m) }
 	code := func(i int) { all[i].code(s) }
-	s.some("part", len(all), used, code)
+	s.selected("part", len(all), used, code)
 }
 
-// some codes a selection from count elements: those for which used returns true. It calls code for each of them. Each
-// is preceded by its index plus one, and a zero ends the list.
-func (s *snapshot) some(what string, count int, used func(i int) bool, code func(i int)) {
+// selected codes a selection from count elements: those for which used returns true. It calls code for each of them.
+// Each is preceded by its index plus one, and a zero ends the list. So the elements 0 and 4 give: 1, element 0, 5,
+// element 4, 0.
+func (s *snapshot) selected(what string, count int, used func(i int) bool, code func(i int)) {
 	for last := 0; ; {
-		// A writer looks for the next used element. A reader takes its number from the snapshot instead.
-		next := last + 1
-		for !s.Reads && next <= count && !used(next-1) {
-			next++
+		var next int
+		if !s.Reads {
+			next = nextSelected(last, count, used)
 		}
-		next %= count + 1 // past the end it becomes the closing zero
 
 		coder.Number(s.Coder, what, &next, uint64(count))
 		s.Want(what, next == 0 || next > last)
@@ -77,8 +76,19 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 	}
 }
 
-// sparse is like some, for elements that have no index. walk visits all elements in a fixed order, and used says which
-// of them are to be coded. Each of these is preceded by its distance from the one before, and a zero ends the list.
+// nextSelected returns the first used element after last, or 0 if there is none. Both are an index plus one.
+func nextSelected(last, count int, used func(i int) bool) int {
+	for i := last; i < count; i++ {
+		if used(i) {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+// sparse is like selected, for elements that have no index. walk visits all elements in a fixed order, and used says
+// which of them are to be coded. Each of these is preceded by its distance from the one before, and a zero ends the
+// list. So the first and the fifth element have the distances 1 and 4.
 func sparse[T any](s *snapshot, what string, walk func(func(*T)), used func(*T) bool, code func(*T)) {
 	if s.Reads {
 		readSparse(s, what, walk, used, code)
@@ -154,7 +164,7 @@ func (s *snapshot) fares() {
 func (s *snapshot) types() {
 	m := s.m
 	hasTypes := func(i int) bool { return !m.books[i].plain() }
-	s.some("ticket types", len(m.books), hasTypes, func(i int) { s.typesOfBook(&m.books[i]) })
+	s.selected("ticket types", len(m.books), hasTypes, func(i int) { s.typesOfBook(&m.books[i]) })
 
 	if s.Reads {
 		newest := &m.books[m.newestBook()]
@@ -186,7 +196,7 @@ func (s *snapshot) fee(fee *Fee) {
 	if s.Reads {
 		fee.Per, fee.PaidOnly = readFeePer(per)
 	}
-	s.long("fee", &fee.Amount)
+	s.int64s("fee", &fee.Amount)
 }
 
 func (s *snapshot) ticketType(t *TicketType) {
@@ -204,7 +214,7 @@ func (s *snapshot) ticketType(t *TicketType) {
 		if s.Reads {
 			p.Category = categories[category].Key
 		}
-		s.long("price", &p.Price)
+		s.int64s("price", &p.Price)
 	}
 }
 
@@ -214,7 +224,7 @@ func (s *snapshot) configured() {
 }
 
 func (s *snapshot) doors() {
-	s.long("doors open", &s.m.config.DoorsOpenMillis)
+	s.int64s("doors open", &s.m.config.DoorsOpenMillis)
 	s.Want("doors open", s.m.config.DoorsOpenMillis != 0)
 }
 
@@ -284,7 +294,7 @@ func (s *snapshot) removals() {
 	})
 }
 
-// allotments codes the list of allotments, and which places they have. A field called in is the number of an allotment.
+// allotments codes the list of allotments, and which places they have.
 func (s *snapshot) allotments() {
 	if s.Reads {
 		s.m.allotments = s.m.newAllotments()
@@ -293,7 +303,7 @@ func (s *snapshot) allotments() {
 
 	for _, allotment := range coder.List(s.Coder, "allotments", &a.list, MaxAllotments+1) {
 		s.Text("allotment", &allotment.Name, MaxAllotmentBytes)
-		s.long("allotment", &allotment.OpensMillis, &allotment.ReleasesMillis)
+		s.int64s("allotment", &allotment.OpensMillis, &allotment.ReleasesMillis)
 		s.Flag("allotment", &allotment.Released)
 		s.Words("allotment", &allotment.Version)
 	}
@@ -310,31 +320,42 @@ func (s *snapshot) allottedSlots(a *allotments, maxNumber uint8) {
 	slots := uint32(s.m.plan.slots)
 	previous := -1
 	for slot := uint32(0); slot < slots && s.OK(); {
-		in := a.slots.At(slot).in
-		length := uint32(0)
-		for !s.Reads && slot+length < slots && a.slots.At(slot+length).in == in {
-			length++
+		allotment := a.slots.At(slot).allotment
+		var length uint32
+		if !s.Reads {
+			length = a.runLength(slot, slots)
 		}
 
 		coder.Number(s.Coder, "allotted", &length, uint64(slots-slot))
-		coder.Octet(s.Coder, "allotted", &in, maxNumber)
-		s.Want("allotted", length > 0 && int(in) != previous) // neighbouring runs differ
-		for i := uint32(0); s.Reads && i < length; i++ {
-			*a.slots.Edit(slot + i) = allotted{in: in, from: in}
+		coder.Octet(s.Coder, "allotted", &allotment, maxNumber)
+		s.Want("allotted", length > 0 && int(allotment) != previous) // neighbouring runs differ
+		if s.Reads {
+			for i := range length {
+				*a.slots.Edit(slot + i) = allotted{allotment: allotment, takenFrom: allotment}
+			}
 		}
 		slot += length
-		previous = int(in)
+		previous = int(allotment)
 	}
 }
 
-// takenElsewhere codes the owned slots that are now in another allotment (in) than the one that they were taken from.
+// runLength returns how many consecutive slots, from first up to before end, are in the allotment of first.
+func (a *allotments) runLength(first, end uint32) (length uint32) {
+	allotment := a.slots.At(first).allotment
+	for first+length < end && a.slots.At(first+length).allotment == allotment {
+		length++
+	}
+	return length
+}
+
+// takenElsewhere codes the owned slots that are now in another allotment than the one that they were taken from.
 func (s *snapshot) takenElsewhere(a *allotments, maxNumber uint8) {
 	elsewhere := func(slot int) bool {
 		at := a.slots.At(uint32(slot))
-		return at.from != at.in
+		return at.takenFrom != at.allotment
 	}
-	s.some("allotted", s.m.plan.slots, elsewhere, func(slot int) {
-		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).from, maxNumber)
+	s.selected("allotted", s.m.plan.slots, elsewhere, func(slot int) {
+		coder.Octet(s.Coder, "allotted", &a.slots.At(uint32(slot)).takenFrom, maxNumber)
 		s.Want("allotted", elsewhere(slot))
 	})
 }
@@ -349,10 +370,10 @@ func (s *snapshot) areaShares(a *allotments, maxNumber uint8) {
 		}
 		share := a.shares.At(uint32(number))
 		coder.Number(s.Coder, "share", &share.area, uint64(max(areas, 1)-1))
-		coder.Octet(s.Coder, "share", &share.in, maxNumber)
-		coder.Number(s.Coder, "share", &share.free, MaxAreaCapacity)
-		if s.Reads && share.in != openPlaces {
-			a.byArea[shareKey{share.area, share.in}] = uint32(number)
+		coder.Octet(s.Coder, "share", &share.allotment, maxNumber)
+		coder.Number(s.Coder, "share", &share.unowned, MaxAreaCapacity)
+		if s.Reads && share.allotment != openPlaces {
+			a.byArea[shareKey{share.area, share.allotment}] = uint32(number)
 		}
 	}
 	s.Want("shares of areas", a.high >= areas) // every area has a share of open places
@@ -368,7 +389,7 @@ func (s *snapshot) checkIns() {
 	for i, c := range coder.List(s.Coder, "tickets inside", &inside, MaxHolds) {
 		gate := s.m.text.get(c.gate)
 		coder.Number(s.Coder, "ticket inside", &c.ticket, uint64(none-1))
-		s.long("ticket inside", &c.atMillis)
+		s.int64s("ticket inside", &c.atMillis)
 		s.Text("gate", &gate, MaxGateBytes)
 		s.Want("ticket inside", c.atMillis != 0 && (i == 0 || c.ticket > inside[i-1].ticket))
 		if s.Reads && s.OK() {
@@ -405,7 +426,7 @@ func (s *snapshot) moved() {
 		m.moved = &moved{answer: &MoveAnswer{}}
 	}
 	lastMove := m.moved
-	s.long("move", &lastMove.atMillis)
+	s.int64s("move", &lastMove.atMillis)
 	s.Bytes("move", lastMove.key[:])
 	s.formerMap(lastMove)
 	coder.Number(s.Coder, "orders", &lastMove.answer.Orders, MaxHolds)

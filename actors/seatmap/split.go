@@ -86,46 +86,61 @@ func planRowOfSplit(score uint64) uint32 { return uint32(score & (1<<rowBits - 1
 // planRowOfBank returns the number that a bank's row has in the plan.
 func (l *layout) planRowOfBank(bank uint32) uint32 { return l.lines[l.banks[bank].line].group }
 
+// costsBySeats has, for each number of seats, the least cost of taking so many.
+type costsBySeats = [MaxSplitParty + 1]uint64
+
+// splitChoices has, by row and number of seats, how many of those seats the row takes. The rows behind take the rest.
+type splitChoices [MaxSplitGroups][MaxSplitParty + 1]uint8
+
 // divide returns the least cost of seating a party in the table's first rows, with one block in each of them. If there
 // is such a split, it sets t.sizes. Otherwise the cost is noCost.
+//
+// It begins with the last row alone, and adds the rows in front of it one by one. In the example at the top, behind
+// begins as row 1. With row 0, five seats cost min(1+22, 3+15, 6+9), and so choices[0][5] is 3.
 func (t *splitTable) divide(party, blocks int) uint64 {
-	// Walk from the last row to the first. costs[n] is the least cost of n seats in the rows behind the present one,
-	// and next[n] becomes the same with the present row included. choice[row][n] is how many of n seats that row takes.
-	// In the example at the top, costs begins as row 1, next[5] is min(1+22, 3+15, 6+9), and so choice[0][5] is 3.
-	var choice [MaxSplitGroups][MaxSplitParty + 1]uint8
-	costs := t.costs[blocks-1]
+	var choices splitChoices
+	behind := t.costs[blocks-1] // the costs in the rows behind the present row
 	for row := blocks - 2; row >= 0; row-- {
-		var next [MaxSplitParty + 1]uint64
-		least := blocks - row // each row from here on takes a seat
-		for seats := range next[:party+1] {
-			next[seats] = noCost
-			if seats < least || (row == 0 && seats < party) { // the first row needs only the whole party
+		var withRow costsBySeats
+		rowsBehind := blocks - 1 - row // each of them needs a seat
+		for seats := range withRow[:party+1] {
+			withRow[seats] = noCost
+			if seats <= rowsBehind || (row == 0 && seats < party) { // the first row needs only the whole party
 				continue
 			}
-			// Try each size in this row that leaves at least one seat for each row behind it.
-			for size := 1; size <= min(t.largest[row], seats-least+1); size++ {
-				if cost := t.costs[row][size] + costs[seats-size]; cost < next[seats] {
-					next[seats] = cost
-					choice[row][seats] = uint8(size)
-				}
-			}
+			withRow[seats], choices[row][seats] = t.cheapestSize(row, seats, seats-rowsBehind, &behind)
 		}
-		costs = next
+		behind = withRow
 	}
 
-	if costs[party] >= noCost {
-		return costs[party]
+	if behind[party] < noCost {
+		t.setSizes(&choices, party, blocks)
 	}
+	return behind[party]
+}
 
-	// Follow the choices from the first row on.
+// cheapestSize returns the least cost of some seats if a row takes up to maxSize of them, and the rows behind it take
+// the rest. It also returns how many the row then takes.
+func (t *splitTable) cheapestSize(row, seats, maxSize int, behind *costsBySeats) (leastCost uint64, bestSize uint8) {
+	leastCost = noCost
+	for size := 1; size <= min(t.largest[row], maxSize); size++ {
+		if cost := t.costs[row][size] + behind[seats-size]; cost < leastCost {
+			leastCost = cost
+			bestSize = uint8(size)
+		}
+	}
+	return leastCost, bestSize
+}
+
+// setSizes fills t.sizes by following the choices from the first row on.
+func (t *splitTable) setSizes(choices *splitChoices, party, blocks int) {
 	left := party
 	for row := range blocks - 1 {
-		t.sizes[row] = int(choice[row][left])
+		t.sizes[row] = int(choices[row][left])
 		left -= t.sizes[row]
 	}
 	t.sizes[blocks-1] = left
 	clear(t.sizes[blocks:])
-	return costs[party]
 }
 
 // split adds the seats of a party's best split to scratch.chosen, and reports whether there is a split.
@@ -211,9 +226,9 @@ func (c *class) refreshSplits(party int) {
 	t := &c.s.scratch.split
 	dirty := c.dirtyForSplits(party)
 	for word, rows := range dirty {
-		// Add the rows that are up to three before a changed row: later shifts the bitmap by so many rows.
+		// Add the rows that are up to three before a changed row. This bitmap has a bit for each row.
 		for before := 1; before < MaxSplitGroups; before++ {
-			rows |= later(dirty, word, before)
+			rows |= bitsToRight(dirty, word, before)
 		}
 		dirty[word] = 0
 
@@ -285,11 +300,11 @@ func (s *seating) addRowByScan(t *splitTable, bank uint32, party, kind int) {
 	for size := 1; size < party; size++ {
 		slot := none
 		if size <= maxSize {
-			// look finds the bank's blocks, and bestOf's second result is the best of them. s.refuse excludes blocks
-			// that leave a lone free seat, so with it a larger block may be allowed where a smaller one is not.
-			s.look(&s.scratch.blocks, bank, kind, size, s.refuse)
+			// If no block of this size exists, no larger one does. But the orphan rule may allow a larger block where
+			// it refuses a smaller one.
+			s.findBlocks(&s.scratch.blocks, bank, kind, size, s.refusesOrphans)
 			_, slot = s.bestOf(&s.scratch.blocks)
-			if slot == none && !s.refuse {
+			if slot == none && !s.refusesOrphans {
 				maxSize = size - 1
 			}
 		}

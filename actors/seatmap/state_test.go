@@ -168,7 +168,7 @@ func TestCompactingStringsChangesNoAnswer(t *testing.T) {
 		a.m.limits.tombstones = 10
 		a.m.limits.keys = 1 << 20
 		for a.m.changes.records.Count() > 20 {
-			a.m.drop(&a.m.changes) // as if a day had gone by
+			a.m.dropOldestReceipt(&a.m.changes) // as if a day had gone by
 		}
 		compacted = compacted || a.m.text.used < used
 	}
@@ -244,7 +244,7 @@ func TestAnySingleDifferenceShowsInTheStateHash(t *testing.T) {
 		differ("receipt's deadline", func(m *Map) { m.changes.records.Edit(first).expiresAfterMillis ^= flip })
 		differ("refusal", func(m *Map) {
 			r := m.kept.records.Edit(m.kept.records.Head)
-			r.about = uint32(m.text.put(fmt.Sprint("other", bit)))
+			r.epochOrTexts = uint32(m.text.put(fmt.Sprint("other", bit)))
 		})
 	}
 }

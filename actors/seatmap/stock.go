@@ -41,7 +41,7 @@ func (a *allotments) stock(named, selling *allotmentSet) (c Counts) {
 	for number := range a.list {
 		allotment := uint8(number)
 		counts := a.counts[allotment].counts()
-		unownedStatus := a.idle(allotment)
+		unownedStatus := a.unownedStatus(allotment)
 		if named.takes(unownedStatus, allotment) {
 			c.Held += counts.Held
 			c.Sold += counts.Sold

@@ -160,9 +160,9 @@ func (m *Map) noteTicket(order, ticket uint32) {
 		c := *m.claims.at(number)
 		c.ticket = ticket
 		c.quantity = 1
-		m.noteMove(c.move(StatusSold, StatusSold))
+		m.noteStatusChange(c.statusChange(StatusSold, StatusSold))
 	} else if slot := m.slotWithTicket(order, h, ticket); slot != none {
-		m.noteMove(m.slotMove(slot, StatusSold, StatusSold))
+		m.noteStatusChange(m.slotChange(slot, StatusSold, StatusSold))
 	}
 }
 

@@ -204,8 +204,8 @@ func (m *Map) numberFares(r *Request, p *picks, book uint16) {
 	})
 }
 
-// eachPickedFare calls visit for each slot, area and swap in p, with the fare that the place would have in a hold, and
-// the field of p that is to store the fare's number. liveprices.go explains what such a keptFare has.
+// eachPickedFare calls visit for each slot, area and fareChange in p, with the fare that the place would have in a
+// hold, and the field of p that is to store the fare's number. liveprices.go explains what such a keptFare has.
 func (m *Map) eachPickedFare(p *picks, book uint16, visit func(fare keptFare, number *uint16)) {
 	p.fares = append(p.fares[:0], make([]uint16, len(p.slots))...) // one zero for each slot
 	var fare keptFare
@@ -221,8 +221,8 @@ func (m *Map) eachPickedFare(p *picks, book uint16, visit func(fare keptFare, nu
 		a := &p.areas[i]
 		visit(m.joiningFare(book, m.plan.areaPlace(a.area), a.named), &a.fare)
 	}
-	for i := range p.swaps { // places that the hold keeps with another fare
-		visit(m.swappedFare(book, &p.swaps[i]), &p.swaps[i].fare)
+	for i := range p.fareChanges { // places that the hold keeps with another fare
+		visit(m.changedFare(book, &p.fareChanges[i]), &p.fareChanges[i].fare)
 	}
 }
 

@@ -98,7 +98,7 @@ func (m *Map) checkChangedTotal(d *decision, h *hold, remove, add *picks) Code {
 	}
 
 	// Change the fares, take out the places that leave areas, and add the new places.
-	q.swapFares(add.swaps)
+	q.changeFares(add.fareChanges)
 	for _, a := range remove.areas {
 		q.take(m.plan.areaPlace(a.area), a.named.Type, a.quantity)
 	}
@@ -131,7 +131,7 @@ func (m *Map) changedOrderTotal(change *orderChange) int64 {
 		subtract(m.claimOfTicket(h, ticket))
 	}
 	for _, r := range change.replaced {
-		subtract(r.was)
+		subtract(r.old)
 		if !r.moves() { // otherwise its new place is in change.add
 			add(r.to, r.fare, 1)
 		}
@@ -147,18 +147,17 @@ func (m *Map) changedOrderTotal(change *orderChange) int64 {
 	return m.totalWithFees(h, sum)
 }
 
-// swapFares changes the fares of the quote's places, as Map.swapFares does for a hold. A swap here keeps its place, and
-// changes only the fare.
-func (q *quote) swapFares(swaps []swap) {
+// changeFares changes the fares of the quote's places, as Map.changeFares does for a hold.
+func (q *quote) changeFares(changes []fareChange) {
 	var changed []quoteLine
-	for _, s := range swaps {
-		for _, line := range q.take(s.place, s.oldType, s.quantity) {
-			line.fare = q.m.swappedFare(q.hold.book, &s)
+	for _, change := range changes {
+		for _, line := range q.take(change.place, change.oldType, change.quantity) {
+			line.fare = q.m.changedFare(q.hold.book, &change)
 			changed = append(changed, line)
 		}
 	}
 
-	// The changed places come back last, so that no later swap takes them again.
+	// The changed places come back last, so that no later change takes them again.
 	for _, line := range changed {
 		at := slices.IndexFunc(q.lines, func(l quoteLine) bool { return l.place == line.place && l.fare == line.fare })
 		if at < 0 {

@@ -28,9 +28,6 @@ const (
 	_ = uint(64 - splitRankBits - rowBits - onesBits - 2) // a split's score; 2 bits count its blocks
 )
 
-// rankSum returns the sum of the ranks of size seats that begin at slot. l.sums has running sums of the ranks.
-func (l *layout) rankSum(slot, size uint32) uint64 { return l.sums[slot+size] - l.sums[slot] }
-
 // blockScore returns the score of the block of size seats that begins at slot, or noScore if slot is none. The score
 // has the sum of the seats' ranks in its high bits, and the slot in its low bits.
 func (l *layout) blockScore(slot, size uint32) uint64 {
@@ -55,6 +52,12 @@ const treeFan = 8
 // tree is a tournament tree over the banks of each category: each node holds the best score below it. A leaf holds
 // either the first slot of the bank's best block, or the score of the best split that begins in the bank. A score
 // identifies its leaf: a block's score contains its slot, and a split's score contains its row.
+//
+// For example, a category with 20 banks has two levels of inner nodes, and so four entries in nodes:
+//
+//	root     [               nodes[3]                 ]
+//	level 1  [ nodes[0]  ] [  nodes[1]  ] [ nodes[2]  ]
+//	leaves    banks 0 to 7  banks 8 to 15  banks 16 to 19
 type tree struct {
 	size   uint32   // seats of a block
 	blocks []uint32 // by bank; the constant none if the bank has no block
@@ -62,10 +65,13 @@ type tree struct {
 	nodes  []uint64 // level by level for each category, the root last
 }
 
+// widthAbove returns the number of nodes in the level above a level of width nodes or leaves.
+func widthAbove(width uint32) uint32 { return (width + treeFan - 1) / treeFan }
+
 // treeNodes returns the number of inner nodes over so many leaves.
 func treeNodes(leaves uint32) (nodes uint32) {
 	for leaves > 1 {
-		leaves = (leaves + treeFan - 1) / treeFan
+		leaves = widthAbove(leaves)
 		nodes += leaves
 	}
 	return nodes
@@ -123,67 +129,64 @@ func (t *tree) setSplit(l *layout, bank uint32, score uint64) {
 	}
 }
 
-// climb updates the nodes above the leaf of a bank whose score changed from old to score. It goes up level by level,
-// and stops where a node does not change.
-func (t *tree) climb(l *layout, bank uint32, old, score uint64) {
+// climb updates the nodes above the leaf of a bank whose score has changed. It goes up level by level, and stops where
+// a node does not change. In each round, oldScore and newScore are those of the child from which it comes.
+func (t *tree) climb(l *layout, bank uint32, oldScore, newScore uint64) {
 	category := l.banks[bank].category
-	first := l.firstBank[category]
-	width := l.firstBank[category+1] - first // number of nodes in the level below
-	at := bank - first                       // index within that level
+	firstBank := l.firstBank[category]
+	width := l.firstBank[category+1] - firstBank // of the child's level
+	at := bank - firstBank                       // the child's index in that level
 
-	var below []uint64 // nil while the level below is the leaves
+	var below []uint64 // the child's level; nil while that is the leaves
 	for level := t.nodes[l.firstNode[category]:]; width > 1; {
 		at /= treeFan // the parent
-		node := level[at]
+		parentScore := level[at]
 		switch {
-		case score < node: // a new winner
-		case old != node: // another child wins, as before
+		case newScore < parentScore: // the child is the new winner
+		case oldScore != parentScore: // another child wins, as before
 			return
-		default: // the winner has become worse, so all children are compared again
-			from, to := at*treeFan, min(at*treeFan+treeFan, width)
-			if below == nil {
-				for child := from; child < to; child++ {
-					score = min(score, t.score(l, first+child))
-				}
-			} else {
-				for _, other := range below[from:to] {
-					score = min(score, other)
-				}
+		case below == nil: // the winning leaf has become worse, so all the parent's leaves are compared again
+			for leaf, end := at*treeFan, min(at*treeFan+treeFan, width); leaf < end; leaf++ {
+				newScore = min(newScore, t.score(l, firstBank+leaf))
+			}
+		default: // the same for a winning inner node
+			for _, sibling := range below[at*treeFan : min(at*treeFan+treeFan, width)] {
+				newScore = min(newScore, sibling)
 			}
 		}
 
-		old = node
-		level[at] = score
-		width = (width + treeFan - 1) / treeFan
+		oldScore = parentScore
+		level[at] = newScore
+		width = widthAbove(width)
 		below = level
 		level = level[width:]
 	}
 }
 
-// best returns the best score of a span.
+// best returns the best score of a span. In each level, it takes single entries off both ends of the range, until the
+// rest is made of complete sets of treeFan children. Their parents have their best scores, so it goes on in the level
+// above. For the banks 6 to 17 in the example of tree, it reads the leaves 6, 7, 17 and 16, and then nodes[1].
 func (t *tree) best(l *layout, s span) uint64 {
-	first := l.firstBank[s.category]
-	width := l.firstBank[s.category+1] - first
-	from, to := s.from-first, s.to-first
+	firstBank := l.firstBank[s.category]
+	width := l.firstBank[s.category+1] - firstBank
+	from, to := s.from-firstBank, s.to-firstBank // the range ends before to
 	level := t.nodes[l.firstNode[s.category]:l.firstNode[s.category+1]]
 	if from == 0 && to == width && width > 1 {
 		return level[len(level)-1] // the root
 	}
 
-	// The range is from, up to but without to. In each level, take single nodes off both of its ends, until the rest
-	// is made of complete sets of treeFan children. Their parents have their best scores, so go on in the level above.
-	// The leaves come first, and have loops of their own, since their scores are stored differently.
+	// The leaves have loops of their own, since their scores are stored differently.
 	best := noScore
 	for ; from < to && from%treeFan != 0; from++ {
-		best = min(best, t.score(l, first+from))
+		best = min(best, t.score(l, firstBank+from))
 	}
 	for ; from < to && to%treeFan != 0; to-- {
-		best = min(best, t.score(l, first+to-1))
+		best = min(best, t.score(l, firstBank+to-1))
 	}
 
 	for from < to {
 		from, to = from/treeFan, to/treeFan
-		width = (width + treeFan - 1) / treeFan
+		width = widthAbove(width)
 		for ; from < to && from%treeFan != 0; from++ {
 			best = min(best, level[from])
 		}

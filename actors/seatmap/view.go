@@ -62,7 +62,7 @@ func (m *Map) View() *View {
 		status:     m.status.Share(),
 		areas:      m.areas.Share(),
 		tallies:    m.tallies.Share(),
-		allotments: m.allotments.share(),
+		allotments: m.allotments.frozenCopy(),
 		uses:       m.limitUses(),
 	}
 }

@@ -13,8 +13,8 @@ import (
 // Below, remove and add are the places that the request gives back and takes. h is the hold's record, and number is its
 // number.
 
-// swap is a place, or places of an area, that a hold keeps with a different fare.
-type swap struct {
+// fareChange is a place, or places of an area, that a hold keeps with a different fare.
+type fareChange struct {
 	place    uint32 // slot, or Plan.Slots() plus an area's index
 	quantity int32
 	oldType  string // for places of an area
@@ -22,47 +22,48 @@ type swap struct {
 	fare     uint16 // the new fare's number, set after all checks
 }
 
-// swaps reports whether the added places of an area are the removed places with another fare.
-func (m *Map) swaps(h *hold, add, remove *areaPick) bool {
+// onlyFareDiffers reports whether the added places of an area are the removed places with another fare.
+func (m *Map) onlyFareDiffers(h *hold, add, remove *areaPick) bool {
 	prices := &m.books[m.offeredBook(h)]
 	otherType := remove.named.Type != "" && prices.typeNumber(remove.named.Type) != prices.typeNumber(add.named.Type)
 	ownPrice := add.named.Price.Said() && m.level >= feature.AreaPrices // Said: the request gives a price
 	return add.area == remove.area && (otherType || ownPrice)
 }
 
-// setSwapsApart takes the places that only change their fare out of remove and add, and lists them in add.swaps.
-func (m *Map) setSwapsApart(number uint32, h *hold, remove, add *picks) {
+// separateFareChanges takes the places that only change their fare out of remove and add, and lists them in
+// add.fareChanges.
+func (m *Map) separateFareChanges(number uint32, h *hold, remove, add *picks) {
 	if len(add.named) == 0 && len(add.areas) == 0 { // the request names no fare for a seat, and adds no area
 		return
 	}
 
-	m.setSlotSwapsApart(number, add)
-	m.setAreaSwapsApart(h, remove, add)
+	m.separateSlotFareChanges(number, add)
+	m.separateAreaFareChanges(h, remove, add)
 }
 
-// setSlotSwapsApart makes a swap of each added slot that the hold has already.
-func (m *Map) setSlotSwapsApart(number uint32, add *picks) {
+// separateSlotFareChanges makes a fareChange of each added slot that the hold has already.
+func (m *Map) separateSlotFareChanges(number uint32, add *picks) {
 	// The walk goes backwards, since drop shifts the later slots.
 	for i := len(add.slots) - 1; i >= 0; i-- {
 		if slot := add.slots[i]; *m.owner.At(slot) == number {
-			add.swaps = append(add.swaps, swap{place: slot, quantity: 1, named: add.named[i]})
+			add.fareChanges = append(add.fareChanges, fareChange{place: slot, quantity: 1, named: add.named[i]})
 			add.drop(i)
 		}
 	}
 }
 
-// setAreaSwapsApart makes swaps of the places of areas that are removed, and added again with another fare.
-func (m *Map) setAreaSwapsApart(h *hold, remove, add *picks) {
+// separateAreaFareChanges makes fareChanges of the places of areas that are removed, and added again with another fare.
+func (m *Map) separateAreaFareChanges(h *hold, remove, add *picks) {
 	for i := range add.areas {
 		for k := range remove.areas {
 			added, removed := &add.areas[i], &remove.areas[k]
 			quantity := min(added.quantity, removed.quantity)
-			if quantity == 0 || !m.swaps(h, added, removed) {
+			if quantity == 0 || !m.onlyFareDiffers(h, added, removed) {
 				continue
 			}
 
 			place := m.plan.areaPlace(added.area)
-			add.swaps = append(add.swaps, swap{
+			add.fareChanges = append(add.fareChanges, fareChange{
 				place: place, quantity: quantity, oldType: removed.named.Type, named: added.named,
 			})
 			added.quantity -= quantity
@@ -87,23 +88,23 @@ func (p *picks) drop(i int) {
 	p.places--
 }
 
-// swapFares changes the fares of a hold's places. The caller has opened the hold's record for changes (Map.open).
-func (m *Map) swapFares(h *hold, swaps []swap) {
-	var changed []claim // these join the hold last, so that no later swap takes them again
-	for i := range swaps {
-		s := &swaps[i]
-		if m.plan.isSlot(s.place) {
-			m.setFare(s.place, s.fare)
-			m.noteMove(m.slotMove(s.place, StatusHeld, StatusHeld)) // for the journal of changes: the place stays held
+// changeFares changes the fares of a hold's places. The caller has opened the hold's record for changes (Map.open).
+func (m *Map) changeFares(h *hold, changes []fareChange) {
+	var changed []claim // these join the hold last, so that no later change takes them again
+	for i := range changes {
+		change := &changes[i]
+		if m.plan.isSlot(change.place) {
+			m.setFare(change.place, change.fare)
+			m.noteStatusChange(m.slotChange(change.place, StatusHeld, StatusHeld)) // for the journal
 			continue
 		}
 
 		// The places may be in several claims. Each part is cut out of the hold, and added again with the new fare.
-		for left := s.quantity; left > 0; {
-			c := m.takeClaimed(h, s.place, s.oldType, left)
+		for left := change.quantity; left > 0; {
+			c := m.takeClaimed(h, change.place, change.oldType, left)
 			left -= int32(c.quantity)
-			c.fare = s.fare
-			m.noteMove(c.move(StatusHeld, StatusHeld))
+			c.fare = change.fare
+			m.noteStatusChange(c.statusChange(StatusHeld, StatusHeld))
 			if m.level >= feature.AreaPrices {
 				changed = append(changed, c)
 			} else {
