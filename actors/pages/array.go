@@ -9,7 +9,8 @@ import (
 // Array is an array in pages.
 type Array[T any] struct {
 	pages []page[T]
-	shift uint8 // a page has 1<<shift cells
+	shift uint8  // a page has 1<<shift cells
+	mask  uint32 // 1<<shift - 1, which every access would otherwise compute
 }
 
 type page[T any] struct {
@@ -18,7 +19,7 @@ type page[T any] struct {
 }
 
 // NewArray creates an empty array whose pages have 1<<shift cells.
-func NewArray[T any](shift uint8) Array[T] { return Array[T]{shift: shift} }
+func NewArray[T any](shift uint8) Array[T] { return Array[T]{shift: shift, mask: 1<<shift - 1} }
 
 // Filled creates an array of exactly n cells of one value.
 func Filled[T comparable](shift uint8, n int, value T) Array[T] {
@@ -38,7 +39,7 @@ func Filled[T comparable](shift uint8, n int, value T) Array[T] {
 // At returns a cell for reading. The pointer is valid until the next Edit.
 func (a *Array[T]) At(i uint32) *T {
 	shift := a.shift & 31 // spares the compiler's check for longer shifts
-	return &a.pages[i>>shift].cells[i&(1<<shift-1)]
+	return &a.pages[i>>shift].cells[i&a.mask]
 }
 
 // Edit returns a cell for writing, on a page that no copy reads.
@@ -47,7 +48,7 @@ func (a *Array[T]) Edit(i uint32) *T {
 	if p.shared {
 		p.unshare()
 	}
-	return &p.cells[i&(1<<(a.shift&31)-1)]
+	return &p.cells[i&a.mask]
 }
 
 func (p *page[T]) unshare() {
@@ -85,7 +86,9 @@ func (a *Array[T]) Share() Array[T] {
 }
 
 // Own returns a copy of a shared array that can be edited.
-func (a *Array[T]) Own() Array[T] { return Array[T]{pages: slices.Clone(a.pages), shift: a.shift} }
+func (a *Array[T]) Own() Array[T] {
+	return Array[T]{pages: slices.Clone(a.pages), shift: a.shift, mask: a.mask}
+}
 
 // Bytes returns the memory that the array takes.
 func (a *Array[T]) Bytes() int {
