@@ -107,7 +107,7 @@ func (s *seating) trySplitsFrom(search *accessibleSearch, firstBank, category ui
 	}
 
 	s.fillTable(&search.table, firstBank, rows, search.party.size)
-	firstRow := s.l.lines[s.l.banks[firstBank].line].group // the plan calls the number of a row its group
+	firstRow := s.l.planRowOfBank(firstBank)
 	for groups := 2; groups <= rows; groups++ {
 		if search.hasSplit() && groups > search.best.groups {
 			break // fewer groups are always better

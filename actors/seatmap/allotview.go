@@ -17,16 +17,16 @@ type AllotmentPlaces struct {
 }
 
 // Allotments lists the event's allotments by name.
-func (p *View) Allotments() []AllotmentPlaces {
-	if p.allotments == nil { // every event has the allotment of blocked places, even before its state is made
+func (v *View) Allotments() []AllotmentPlaces {
+	if v.allotments == nil { // every event has the allotment of blocked places, even before its state is made
 		blocked := Allotment{Name: BlockedPlaces, Version: 1}
-		return []AllotmentPlaces{{Allotment: blocked, Free: p.counts.Blocked}}
+		return []AllotmentPlaces{{Allotment: blocked, Free: v.counts.Blocked}}
 	}
 
 	var all []AllotmentPlaces
-	for number := int(blockedPlaces); number < len(p.allotments.list); number++ {
-		if settings := p.allotments.list[number]; !settings.isVacant() {
-			c := p.allotments.counts[number].counts()
+	for number := int(blockedPlaces); number < len(v.allotments.list); number++ {
+		if settings := v.allotments.list[number]; !settings.isVacant() {
+			c := v.allotments.counts[number].counts()
 			unowned := c.Free + c.Blocked
 			all = append(all, AllotmentPlaces{Allotment: settings, Free: unowned, Held: c.Held, Sold: c.Sold})
 		}
@@ -37,45 +37,45 @@ func (p *View) Allotments() []AllotmentPlaces {
 }
 
 // HasAllotment reports whether the event has an allotment of that name.
-func (p *View) HasAllotment(name string) bool {
-	_, ok := p.allotments.find(name)
+func (v *View) HasAllotment(name string) bool {
+	_, ok := v.allotments.find(name)
 	return ok
 }
 
 // TakingFrom returns the view for requests that name these allotments. Places that they may take are free, and other
 // places without an owner are blocked.
-func (p *View) TakingFrom(names []string) *View {
+func (v *View) TakingFrom(names []string) *View {
 	var set allotmentSet
 	for _, name := range names {
-		if allotment, ok := p.allotments.find(name); ok {
+		if allotment, ok := v.allotments.find(name); ok {
 			set.add(allotment)
 		}
 	}
 	if set == (allotmentSet{1 << openPlaces}) { // the set, a bitmap, has only the open places
-		return p // every view shows the open places as free
+		return v // every view shows the open places as free
 	}
 
-	// A temporary map with its own pages lets the map's methods update the counts. The view p does not change.
-	shown := *p
-	m := Map{plan: p.plan, status: p.status.Own(), areas: p.areas.Own(), tallies: p.tallies.Own()}
-	for slot := range uint32(p.plan.slots) {
-		oldStatus := *p.status.At(slot)
+	// A temporary map with its own pages lets the map's methods update the counts. The view v does not change.
+	shown := *v
+	m := Map{plan: v.plan, status: v.status.Own(), areas: v.areas.Own(), tallies: v.tallies.Own()}
+	for slot := range uint32(v.plan.slots) {
+		oldStatus := *v.status.At(slot)
 		if oldStatus != StatusFree && oldStatus != StatusBlocked {
 			continue
 		}
 
 		newStatus := StatusBlocked
-		if set.takes(oldStatus, p.allotments.allotmentOf(slot, oldStatus)) {
+		if set.takes(oldStatus, v.allotments.allotmentOf(slot, oldStatus)) {
 			newStatus = StatusFree
 		}
 		if newStatus != oldStatus {
-			m.moveTally(p.plan.CategoryOf(slot), p.plan.SectionOf(slot), oldStatus, newStatus, 1)
+			m.moveTally(v.plan.CategoryOf(slot), v.plan.SectionOf(slot), oldStatus, newStatus, 1)
 			*m.status.Edit(slot) = newStatus
 		}
 	}
 
-	for area, free := range p.takeableByArea(&set) {
-		more := free - p.areas.At(uint32(area)).Free // negative if fewer places are free than in p
+	for area, free := range v.takeableByArea(&set) {
+		more := free - v.areas.At(uint32(area)).Free // negative if fewer places are free than in v
 		m.moveStatus(m.areaChange(uint32(area), StatusBlocked, StatusFree, more))
 	}
 
@@ -100,17 +100,17 @@ func (a *allotments) allotmentOf(slot uint32, status Status) uint8 {
 }
 
 // takeableByArea returns, by area, how many places may be taken from a set of allotments.
-func (p *View) takeableByArea(set *allotmentSet) []int32 {
-	free := make([]int32, len(p.plan.areas))
+func (v *View) takeableByArea(set *allotmentSet) []int32 {
+	free := make([]int32, len(v.plan.areas))
 
-	a := p.allotments
+	a := v.allotments
 	if a == nil { // there are open places and blocked ones only
 		for i := range free {
 			if set.has(openPlaces) {
-				free[i] += p.AreaState(i).Free
+				free[i] += v.AreaState(i).Free
 			}
 			if set.has(blockedPlaces) {
-				free[i] += p.AreaState(i).Blocked
+				free[i] += v.AreaState(i).Blocked
 			}
 		}
 		return free

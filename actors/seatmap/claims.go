@@ -54,8 +54,7 @@ func (m *Map) isOfType(h *hold, c *claim, ticketType string) bool {
 	if ticketType == "" {
 		return true
 	}
-	claimType, _ := m.fareIn(h.book, 0, c.fare) // any category will do: it affects only the price
-	return claimType == ticketType
+	return m.ticketTypeIn(h.book, c.fare) == ticketType
 }
 
 // takeClaimed removes up to limit places of an area from the newest matching claim of an opened hold, and returns them.

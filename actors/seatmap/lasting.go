@@ -70,9 +70,9 @@ var lastingLimits = [...]struct{ name, reason string }{
 type LimitUse struct{ Used, Max uint32 }
 
 // LimitUses yields the name and use of each of the limits above, always in the same order.
-func (p *View) LimitUses() iter.Seq2[string, LimitUse] {
+func (v *View) LimitUses() iter.Seq2[string, LimitUse] {
 	return func(yield func(string, LimitUse) bool) {
-		for limit, use := range p.uses {
+		for limit, use := range v.uses {
 			if !yield(lastingLimits[limit].name, use) {
 				return
 			}

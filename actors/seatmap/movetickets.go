@@ -42,7 +42,7 @@ type usedTicketCache struct {
 // its order and its number, so an earlier printout would open the door, also after its own ticket is refunded.
 func (mv *chartMove) avoidUsedTicket(order carriedOrder, oldSlot, newSlot uint32) {
 	ticket := mv.to.tickets[newSlot]
-	if ticket == mv.from.ticketOf(oldSlot) { // the request names the seat as its own replacement
+	if ticket == mv.from.ticketOf(oldSlot) { // the guest gets the same seat again
 		return
 	}
 

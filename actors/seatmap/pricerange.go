@@ -7,15 +7,15 @@ import "slices"
 // PriceRange returns the lowest and the highest price of the free places of some allotments, or of the open places if
 // allotments is empty. Prices are those of the first ticket type, with the fees per ticket. ok is false if no place is
 // free. The call walks all slots if it names allotments.
-func (p *View) PriceRange(allotments []string) (lowest, highest int64, ok bool) {
+func (v *View) PriceRange(allotments []string) (lowest, highest int64, ok bool) {
 	if len(allotments) > 0 {
-		p = p.TakingFrom(allotments)
+		v = v.TakingFrom(allotments)
 	}
 
 	var prices []int64
-	for category, counts := range p.CategoryCounts() {
+	for category, counts := range v.CategoryCounts() {
 		if counts.Free > 0 {
-			prices = append(prices, p.config.priceWithFees(category))
+			prices = append(prices, v.config.priceWithFees(category))
 		}
 	}
 

@@ -237,7 +237,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 	// Pick the places of the areas anew: from their former allotment, and then from the open places.
 	for ; number != none; number = m.claims.at(number).next {
 		c := m.claims.at(number)
-		share := a.shares.At(m.plan.areaIndex(c.place))
+		share := m.claimedShare(c)
 		asked := areaPick{area: share.area, quantity: int32(c.quantity), fare: c.fare}
 		if enough := a.pickShares(p, asked, []uint8{share.allotment, openPlaces}); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[share.area].Key)

@@ -162,7 +162,7 @@ func (m *Map) allotmentOfPast(c *claim) uint8 {
 	case m.plan.isSlot(c.place):
 		return c.pastAllotment()
 	}
-	return m.allotments.shares.At(m.plan.areaIndex(c.place)).allotment // a share is one allotment's part of an area
+	return m.claimedShare(c).allotment // a share is one allotment's part of an area
 }
 
 func (m *Map) allotmentName(allotment uint8) string {
