@@ -27,7 +27,7 @@ type commandTag struct {
 	id           string     // of a stream: as it was sent
 	generatedKey seatmap.ID // the idempotency key, if the node has generated it; otherwise zero
 
-	badPass *problem // of an expired waiting-room pass; reported only if the log asks for a pass
+	expiredPass *problem // reported only if the log asks for a waiting room's pass: see check
 }
 
 // refusal is an operation that was refused before it was a command.

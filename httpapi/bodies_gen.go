@@ -101,13 +101,13 @@ func (d *decoder) readConfirmRequest(v *seatmap.Request) {
 		case "expected_total":
 			v.WithBoxOffice().ExpectedTotal = d.total()
 		case "hold":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		case "if_expired":
 			v.Retake = d.Choice("refuse", "retake") == 1
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		case "order_fees":
-			v.WithBoxOffice().NoOrderFees = d.denied()
+			v.WithBoxOffice().NoOrderFees = d.isSwitchedOff()
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "reference":
@@ -117,7 +117,7 @@ func (d *decoder) readConfirmRequest(v *seatmap.Request) {
 		}
 		return true
 	})
-	d.Required("hold", !there || d.about != "")
+	d.Required("hold", !there || d.subjectID != "")
 }
 
 var formOfSaleRequest = form{
@@ -233,11 +233,11 @@ func (d *decoder) readBlockRequest(v *seatmap.Request) {
 	d.fields(&formOfBlockRequest, func(name string) bool {
 		switch name {
 		case "areas":
-			v.Add.Areas = list(d, 1000, (*decoder).readAreaQuantity)
+			v.Add.Areas = decodeList(d, 1000, (*decoder).readAreaQuantity)
 		case "seats":
 			v.Add.Seats = d.labels(20000)
 		case "tables":
-			v.Add.Tables = list(d, 20000, (*decoder).readTableChoice)
+			v.Add.Tables = decodeList(d, 20000, (*decoder).readTableChoice)
 		default:
 			return false
 		}
@@ -261,7 +261,7 @@ func (d *decoder) readSplitRequest(v *seatmap.Request) {
 		case "seats":
 			v.Add.Seats = d.labels(1000)
 		case "tables":
-			v.Add.Tables = list(d, 1000, (*decoder).readTableChoice)
+			v.Add.Tables = decodeList(d, 1000, (*decoder).readTableChoice)
 		default:
 			return false
 		}
@@ -393,13 +393,13 @@ func (d *decoder) readHoldName(v *seatmap.Request) {
 	there := d.fields(&formOfHoldName, func(name string) bool {
 		switch name {
 		case "hold":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		default:
 			return false
 		}
 		return true
 	})
-	d.Required("hold", !there || d.about != "")
+	d.Required("hold", !there || d.subjectID != "")
 }
 
 var formOfHoldExtension = form{
@@ -410,7 +410,7 @@ func (d *decoder) readHoldExtension(v *seatmap.Request) {
 	there := d.fields(&formOfHoldExtension, func(name string) bool {
 		switch name {
 		case "hold":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "ttl_seconds":
@@ -420,7 +420,7 @@ func (d *decoder) readHoldExtension(v *seatmap.Request) {
 		}
 		return true
 	})
-	d.Required("hold", !there || d.about != "")
+	d.Required("hold", !there || d.subjectID != "")
 	d.Required("ttl_seconds", !there || v.TTLSeconds != 0)
 }
 
@@ -439,7 +439,7 @@ func (d *decoder) readHoldChange(v *seatmap.Request) {
 		case "expected_total":
 			v.WithBoxOffice().ExpectedTotal = d.total()
 		case "hold":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		case "max_places_per_hold":
 			v.WithBoxOffice().PlacesPerHold = int32(d.Number(1, 1000))
 		case "metadata":
@@ -453,7 +453,7 @@ func (d *decoder) readHoldChange(v *seatmap.Request) {
 		}
 		return true
 	})
-	d.Required("hold", !there || d.about != "")
+	d.Required("hold", !there || d.subjectID != "")
 }
 
 var formOfOrderCancel = form{
@@ -467,7 +467,7 @@ func (d *decoder) readOrderCancel(v *seatmap.Request) {
 		case "if_version":
 			v.WithBoxOffice().IfVersion = uint32(d.Number(1, 4294967295))
 		case "order":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "tickets":
@@ -477,7 +477,7 @@ func (d *decoder) readOrderCancel(v *seatmap.Request) {
 		}
 		return true
 	})
-	d.Required("order", !there || d.about != "")
+	d.Required("order", !there || d.subjectID != "")
 }
 
 var formOfOrderName = form{
@@ -488,13 +488,13 @@ func (d *decoder) readOrderName(v *seatmap.Request) {
 	there := d.fields(&formOfOrderName, func(name string) bool {
 		switch name {
 		case "order":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		default:
 			return false
 		}
 		return true
 	})
-	d.Required("order", !there || d.about != "")
+	d.Required("order", !there || d.subjectID != "")
 }
 
 var formOfSplit = form{
@@ -510,21 +510,21 @@ func (d *decoder) readSplit(v *seatmap.Request) {
 		case "buyer":
 			v.Buyer = d.Words(128, false)
 		case "hold":
-			other := d.about
-			d.about = d.Words(128, true)
-			d.about = agreed(d, other, d.about, "order", "hold")
+			other := d.subjectID
+			d.subjectID = d.Words(128, true)
+			d.subjectID = agreed(d, other, d.subjectID, "order", "hold")
 		case "if_version":
 			v.WithBoxOffice().IfVersion = uint32(d.Number(1, 4294967295))
 		case "order":
-			other := d.about
-			d.about = d.Words(128, true)
-			d.about = agreed(d, other, d.about, "order", "hold")
+			other := d.subjectID
+			d.subjectID = d.Words(128, true)
+			d.subjectID = agreed(d, other, d.subjectID, "order", "hold")
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "seats":
 			v.Add.Seats = d.labels(1000)
 		case "tables":
-			v.Add.Tables = list(d, 1000, (*decoder).readTableChoice)
+			v.Add.Tables = decodeList(d, 1000, (*decoder).readTableChoice)
 		case "tickets":
 			d.tickets = d.filter("tickets", 1000)
 		default:
@@ -553,7 +553,7 @@ func (d *decoder) readOrderChange(v *seatmap.Request) {
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		case "order":
-			d.about = d.Words(128, true)
+			d.subjectID = d.Words(128, true)
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "remove":
@@ -567,7 +567,7 @@ func (d *decoder) readOrderChange(v *seatmap.Request) {
 		}
 		return true
 	})
-	d.Required("order", !there || d.about != "")
+	d.Required("order", !there || d.subjectID != "")
 }
 
 var formOfCheckIn = form{
@@ -587,13 +587,13 @@ func (d *decoder) readCheckIn(v *seatmap.Request) {
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "ticket":
-			d.about = d.Words(64, true)
+			d.subjectID = d.Words(64, true)
 		default:
 			return false
 		}
 		return true
 	})
-	d.Required("ticket", !there || d.about != "")
+	d.Required("ticket", !there || d.subjectID != "")
 }
 
 var formOfCheckOut = form{
@@ -609,13 +609,13 @@ func (d *decoder) readCheckOut(v *seatmap.Request) {
 		case "gate":
 			v.WithBoxOffice().Gate = d.Words(64, false)
 		case "ticket":
-			d.about = d.Words(64, true)
+			d.subjectID = d.Words(64, true)
 		default:
 			return false
 		}
 		return true
 	})
-	d.Required("ticket", !there || d.about != "")
+	d.Required("ticket", !there || d.subjectID != "")
 }
 
 func (d *decoder) groupPartField(name string, v *seatmap.Request) bool {
@@ -645,13 +645,13 @@ func (d *decoder) groupConfirmField(name string, v *seatmap.Request) bool {
 	case "expected_total":
 		v.WithBoxOffice().ExpectedTotal = d.total()
 	case "hold":
-		d.about = d.Words(128, true)
+		d.subjectID = d.Words(128, true)
 	case "if_expired":
 		v.Retake = d.Choice("refuse", "retake") == 1
 	case "metadata":
 		v.WithBoxOffice().Metadata = d.metadata()
 	case "order_fees":
-		v.WithBoxOffice().NoOrderFees = d.denied()
+		v.WithBoxOffice().NoOrderFees = d.isSwitchedOff()
 	case "override":
 		v.WithBoxOffice().Override = d.Boolean()
 	case "reference":

@@ -17,7 +17,7 @@ func (d *decoder) allotments() []string {
 	if d.Blank() {
 		d.unsetFields++ // see writesUnset
 	}
-	return list(d, maxReadAllotments, func(d *decoder, name *string) {
+	return decodeList(d, maxReadAllotments, func(d *decoder, name *string) {
 		*name = d.Line(seatmap.MaxAllotmentBytes, notEmpty)
 		if *name != "" && allotmentReason(*name) != "" {
 			d.Reject(allotmentReason(*name))
@@ -85,9 +85,9 @@ func (d *decoder) readNamedOrFiltered(s *seatmap.Selection, where **seatmap.Wher
 		case "seats":
 			s.Seats = d.labels(command.MaxBlockSelection)
 		case "tables":
-			s.Tables = list(d, command.MaxBlockSelection, (*decoder).readTableChoice)
+			s.Tables = decodeList(d, command.MaxBlockSelection, (*decoder).readTableChoice)
 		case "areas":
-			s.Areas = list(d, seatmap.MaxAreas, (*decoder).readAreaQuantity)
+			s.Areas = decodeList(d, seatmap.MaxAreas, (*decoder).readAreaQuantity)
 		case "where":
 			*where = d.where()
 		default:

@@ -21,8 +21,8 @@ type decoder struct {
 	body.Reader
 	arena *textArena // nil = slices are allocated
 
-	// about is the id of the hold or order that the body names, and tickets are the tickets that it names.
-	about       string
+	// subjectID names the hold, order or ticket that the body is about, and tickets are the tickets that it lists.
+	subjectID   string
 	tickets     []string
 	placeFares  *namedFares // nil = places are named without ticket types
 	splits      bool        // the named places leave a hold
@@ -59,7 +59,7 @@ func (d *decoder) problem() *problem {
 // returns the problem code for that, such as unknown_hold.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
 	// A batch or stream reads all its operations with one decoder.
-	d.about = ""
+	d.subjectID = ""
 	d.tickets = nil
 	d.placeFares = nil
 	d.splits = r.Op == seatmap.OpSplit
@@ -79,8 +79,8 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 	}
 	dropEmptyBoxOffice(r)
 
-	if d.about != "" && !d.contradicts {
-		unknown = parseSubject(r, d.about)
+	if d.subjectID != "" && !d.contradicts {
+		unknown = parseSubject(r, d.subjectID)
 		if unknown != "" {
 			return unknown
 		}
@@ -237,8 +237,8 @@ func agreed[T comparable](d *decoder, earlier, next T, name, others string) T {
 	return cmp.Or(earlier, next)
 }
 
-// list reads an array of at most limit elements.
-func list[T any](d *decoder, limit int, read func(*decoder, *T)) (all []T) {
+// decodeList reads an array of at most limit elements.
+func decodeList[T any](d *decoder, limit int, read func(*decoder, *T)) (all []T) {
 	d.Array(limit, func() {
 		all = append(all, *new(T))
 		read(d, &all[len(all)-1])

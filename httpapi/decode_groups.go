@@ -123,7 +123,7 @@ func (d *decoder) readGroupConfirm(c *command.Command) {
 		return true
 	})
 
-	hasGroupHold := d.about != "" // the decoder stores the value of the field "hold" in d.about
+	hasGroupHold := d.subjectID != "" // the value of the field "hold"
 	if hasGroupHold && len(c.Parts) > 0 {
 		d.RejectAt("holds", "name a group's hold, or a hold for each event, not both")
 	}

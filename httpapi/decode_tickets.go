@@ -202,8 +202,8 @@ func (d *decoder) partyTypes() (quantity int32) {
 // total reads the expected total.
 func (d *decoder) total() seatmap.Amount { return seatmap.AmountOf(d.Money(0, maxTotal)) }
 
-// denied reads a switch whose default is true, and reports whether it is off.
-func (d *decoder) denied() bool { return !d.Boolean() }
+// isSwitchedOff reads a switch whose default is true, and reports whether it is off.
+func (d *decoder) isSwitchedOff() bool { return !d.Boolean() }
 
 // maxTotal is the highest integer that every JSON parser represents exactly.
 const maxTotal = 1<<53 - 1

@@ -13,7 +13,7 @@
 //	handle      the route's handler; routes are in one table (routes.go)
 //	  read      path, query, key and body; an unknown field or a wrong type is 422 (params.go, decode_fields.go)
 //	  check     the buyer, an override, allotments and the waiting room's pass, for every kind of route (check.go)
-//	  decide    the cluster decides; ctx ends after Limits.RequestTimeout (operation.go)
+//	  decide    the cluster decides; ctx ends after Limits.RequestTimeout (decide.go)
 //	  answer    JSON or msgpack by Accept, in one Write, with Content-Length
 //	refuse      if any step set the request's problem, send it as problem+json
 //

@@ -87,7 +87,7 @@ func (r *request) decodeGroup(c *command.Command) {
 // names its event.
 func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) (*command.Result, idempotencyKey) {
 	passOf := func(event string) (string, bool) { return passes[event], passes[event] != "" }
-	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), passOf)
+	p, expiredPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), passOf)
 	r.refuse(p)
 
 	key := r.key()
@@ -107,7 +107,7 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	if result == nil && decided != nil {
 		a.explainGroupRefusal(r.problem, c, decided.Answer.Field)
 	}
-	r.problem = r.problem.orBadPass(badPass)
+	r.problem = r.problem.orExpiredPass(expiredPass)
 	r.blameEvent(c)
 	return result, key
 }

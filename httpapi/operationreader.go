@@ -25,7 +25,7 @@ type operation struct {
 	batch         *batch // has that command; nil = there is none yet
 	commandIndex  int    // of its command in the batch
 
-	badPass *problem // as in tag
+	expiredPass *problem // reported only if the log asks for a waiting room's pass: see check
 }
 
 // operationReader reads operations in place, one after the other, and groups them by the partitions of their events. It
@@ -152,10 +152,10 @@ func (rd *operationReader) checkSender() *problem {
 		return p
 	}
 
-	keyed := o.key != "" || rd.batchKey != ""
+	mayBeRetry := o.key != "" || rd.batchKey != ""
 	pass := func(string) (string, bool) { return o.pass, o.pass != "" } // the waiting-room pass, for any event
 	var p *problem
-	p, o.badPass = rd.a.check(&rd.who, rd.route, c, keyed, pass)
+	p, o.expiredPass = rd.a.check(&rd.who, rd.route, c, mayBeRetry, pass)
 	if p != nil {
 		return p
 	}
@@ -350,7 +350,7 @@ func (rd *operationReader) completeCommand() {
 	o := &rd.current
 	c := &o.batch.many.Commands[o.commandIndex]
 	r := &c.Request
-	t := commandTag{id: o.id, badPass: o.badPass}
+	t := commandTag{id: o.id, expiredPass: o.expiredPass}
 
 	// The part that a split takes out of a hold or order needs an id of its own.
 	if ops.Operations[r.Op].Splits {

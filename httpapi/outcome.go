@@ -33,7 +33,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 
 	if ans.Code != seatmap.CodeOK {
 		p := problemOf(&b.many.Results[i])
-		p = *p.orBadPass(t.badPass) // says "expired" and not "missing", if an expired pass was left out
+		p = *p.orExpiredPass(t.expiredPass) // says "expired" and not "missing", if an expired pass was left out
 		a.explain(&p, c.Event)
 		a.countRefusedOperation(c.Request.Op, c.Event, &p)
 

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"iter"
 	"net/http"
 	"strings"
 	"sync"
@@ -15,46 +14,26 @@ import (
 )
 
 // This file lets ordinary requests that arrive at the same time share one trip to the log. Each handler runs in a
-// coroutine (iter.Pull), and pauses when it submits its command. When all have paused or answered, the commands are
-// submitted together, and the handlers resume with their results. Only one handler runs at a time.
+// worker, which is a coroutine (pipeline_worker.go), so only one handler runs at a time. For two holds and a read:
+//
+//  1. The first hold's handler runs until it calls api.submit. That adds its command to a batch, and pauses.
+//  2. The second hold's handler does the same.
+//  3. The read must see both holds. So finishWaiting submits the batch, and resumes both handlers, which answer.
+//  4. The read's handler runs.
 
 // pipeline holds requests that arrived together, on one or several connections. Their commands are submitted in the
 // order of the requests.
 type pipeline struct {
-	handler http.Handler
-	node    Cluster
-	filling []*cluster.Many // batches that are not submitted yet, by partition; nil = none
-	used    []*cluster.Many // submitted batches, whose results the handlers read
-	waiting []*worker       // their handlers wait for a result
-	idle    []*worker
+	handler   http.Handler
+	node      Cluster
+	filling   []*cluster.Many // batches that are not submitted yet, by partition; nil = none
+	submitted []*cluster.Many // submitted batches, whose results the handlers read
+	waiting   []*worker       // their handlers wait for a result
+	idle      []*worker
 }
-
-// workers pools coroutines, so that a request rarely needs a new stack.
-var workers = make(chan *worker, 1_024)
 
 // batchPool pools batches, which have the type cluster.Many, with their memory.
 var batchPool = sync.Pool{New: func() any { return &cluster.Many{} }}
-
-// worker runs handlers, one after the other, in a coroutine.
-type worker struct {
-	pipeline *pipeline
-	exchange *http1.Exchange
-
-	// The pipeline calls next to run the handler, and the handler calls yield to give control back.
-	next  func() (answered, alive bool)
-	stop  func()
-	yield func(answered bool) bool
-
-	// The position of the command that the handler waits for.
-	batch        *cluster.Many
-	commandIndex int
-}
-
-// These are the values that a worker yields.
-const (
-	hasAnswered  = true
-	awaitsResult = false
-)
 
 // ServeTogether serves requests that arrived together, and returns how many of them, from the first on, it has served.
 // It implements the Serve of http1.Together for this package's handlers.
@@ -65,30 +44,30 @@ func ServeTogether(handler http.Handler, requests []*http1.Exchange) (served int
 	}
 
 	p := &pipeline{handler: handler}
-	defer p.end()
+	defer p.release()
 
-	for i, x := range requests {
-		if _, isSale := saleEvent(x.Request); !isSale {
-			p.decide() // any other request, such as a read, must see the effects of the earlier ones
+	for _, exchange := range requests {
+		if _, isSale := saleEvent(exchange.Request); !isSale {
+			p.finishWaiting() // any other request, such as a read, must see the effects of the earlier ones
 		}
-		p.serve(x)
 
-		if p.servesAgain(x.Status()) {
-			requests = requests[:i]
+		p.start(exchange)
+		if p.servesAgain(exchange.Status()) {
 			break
 		}
-		if x.Last() { // no later request may join, for example because it ends the connection
-			requests = requests[:i+1]
+		served++
+		if exchange.Last() { // no later request may join, for example because it ends the connection
 			break
 		}
 	}
 
-	p.decide()
-	return len(requests)
+	p.finishWaiting()
+	return served
 }
 
 // servesAgain reports whether an answer with this status is dropped. A 429 may only mean that the paused requests of
-// this pipeline use up the limit on concurrent requests. So its request is served again after them.
+// this pipeline use up the limit on concurrent requests. So its request does not count as served, and package http1
+// serves it again after them.
 func (p *pipeline) servesAgain(status int) bool {
 	return status == http.StatusTooManyRequests && len(p.waiting) > 0
 }
@@ -103,12 +82,13 @@ func (r *request) isServedAgain() bool {
 func saleEvent(r *http.Request) (event string, isSale bool) {
 	path, ofEvent := strings.CutPrefix(r.URL.Path, "/v1/events/")
 	event, rest, _ := strings.Cut(path, "/")
-	what, _, _ := strings.Cut(rest, "/")
-	return event, ofEvent && r.Method != http.MethodGet && (what == "holds" || what == "orders" || what == "sales")
+	resource, _, _ := strings.Cut(rest, "/")
+	isSaleResource := resource == "holds" || resource == "orders" || resource == "sales"
+	return event, ofEvent && r.Method != http.MethodGet && isSaleResource
 }
 
-// Group implements the Group of http1.Together: sales in one partition are submitted together, also if they come on
-// different connections.
+// Group reports whether a request may be served together with requests of other connections, and returns the partition
+// that they must have in common. It implements the Group of http1.Together.
 func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
 	event, isSale := saleEvent(r)
 
@@ -126,83 +106,6 @@ func (h *Handler) Group(r *http.Request) (partition uint32, shared bool) {
 		return 0, false
 	}
 	return h.api.node.PartitionOf(event), true
-}
-
-// serve runs the handler until it has answered, or waits.
-func (p *pipeline) serve(x *http1.Exchange) {
-	w := p.worker()
-	w.exchange = x
-	x.Attached = w // api.submit finds the worker there
-	p.resume(w)
-}
-
-// resume runs a worker's handler until it has answered, or waits again.
-func (p *pipeline) resume(w *worker) {
-	if answered, _ := w.next(); answered {
-		p.idle = append(p.idle, w)
-		return
-	}
-	p.waiting = append(p.waiting, w)
-}
-
-// worker returns a worker without a request: one of this pipeline, a pooled one, or a new one.
-func (p *pipeline) worker() *worker {
-	if n := len(p.idle); n > 0 {
-		w := p.idle[n-1]
-		p.idle = p.idle[:n-1]
-		return w
-	}
-
-	select {
-	case w := <-workers:
-		w.pipeline = p
-		return w
-	default:
-		return newWorker(p)
-	}
-}
-
-func newWorker(p *pipeline) *worker {
-	w := &worker{pipeline: p}
-	w.next, w.stop = iter.Pull(func(yield func(bool) bool) {
-		w.yield = yield
-		for {
-			w.exchange.Serve(w.pipeline.handler)
-			if !yield(hasAnswered) { // the worker was stopped
-				return
-			}
-		}
-	})
-	return w
-}
-
-// end returns the coroutines and unused memory to their pools.
-func (p *pipeline) end() {
-	for _, w := range p.waiting { // another handler panicked
-		w.stop()
-	}
-
-	for _, w := range p.idle {
-		w.pipeline = nil
-		w.exchange = nil
-		w.batch = nil
-		select {
-		case workers <- w:
-		default:
-			w.stop()
-		}
-	}
-
-	if len(p.waiting) > 0 {
-		return // the node may still be deciding the batches, so no other request may get them
-	}
-	for _, many := range p.used {
-		clear(many.Commands)
-		clear(many.Results)
-		many.Commands = many.Commands[:0]
-		many.Done = nil
-		batchPool.Put(many)
-	}
 }
 
 // submit submits a command, alone or with its pipeline, and waits for the result.
@@ -227,16 +130,16 @@ func (a *api) submit(ctx context.Context, c *command.Command) (*command.Result, 
 // add puts a command into the batch of its partition.
 func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 	p.node = a.node
-	part := int(a.node.PartitionOf(c.Event))
-	for part >= len(p.filling) {
+	partition := int(a.node.PartitionOf(c.Event))
+	for partition >= len(p.filling) {
 		p.filling = append(p.filling, nil)
 	}
 
-	many := p.filling[part]
+	many := p.filling[partition]
 	if many == nil {
 		many = batchPool.Get().(*cluster.Many)
 		many.Deadline = time.Now().Add(a.limits.RequestTimeout)
-		p.filling[part] = many
+		p.filling[partition] = many
 	}
 
 	w.batch = many
@@ -244,10 +147,10 @@ func (p *pipeline) add(a *api, w *worker, c *command.Command) {
 	many.Commands = append(many.Commands, *c)
 }
 
-// decide submits the collected commands and resumes their handlers, until no handler waits any more.
-func (p *pipeline) decide() {
+// finishWaiting submits the collected commands and resumes their handlers, until no handler waits any more.
+func (p *pipeline) finishWaiting() {
 	for len(p.waiting) > 0 {
-		p.submit()
+		p.submitBatches()
 
 		// A resumed handler may submit another command, and then waits again.
 		waiting := p.waiting
@@ -258,15 +161,15 @@ func (p *pipeline) decide() {
 	}
 }
 
-// submit submits the collected commands and waits for their results.
-func (p *pipeline) submit() {
+// submitBatches submits the collected commands and waits for their results.
+func (p *pipeline) submitBatches() {
 	var undecided sync.WaitGroup
 	for i, many := range p.filling {
 		if many == nil {
 			continue
 		}
 		p.filling[i] = nil
-		p.used = append(p.used, many)
+		p.submitted = append(p.submitted, many)
 
 		undecided.Add(1)
 		many.Done = func(*cluster.Many) { undecided.Done() }
@@ -274,4 +177,33 @@ func (p *pipeline) submit() {
 	}
 
 	undecided.Wait()
+}
+
+// release returns the workers and the batches to their pools.
+func (p *pipeline) release() {
+	for _, w := range p.waiting { // another handler panicked
+		w.stop()
+	}
+
+	for _, w := range p.idle {
+		w.pipeline = nil
+		w.exchange = nil
+		w.batch = nil
+		select {
+		case workers <- w:
+		default:
+			w.stop()
+		}
+	}
+
+	if len(p.waiting) > 0 {
+		return // the node may still be deciding the batches, so no other request may get them
+	}
+	for _, many := range p.submitted {
+		clear(many.Commands)
+		clear(many.Results)
+		many.Commands = many.Commands[:0]
+		many.Done = nil
+		batchPool.Put(many)
+	}
 }

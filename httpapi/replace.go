@@ -18,7 +18,7 @@ var formOfReplace = form{names: "ticket seat type price", blank: "seat type"}
 // number. The names are kept in d.tickets until resolveReplacedTickets turns them into numbers.
 func (d *decoder) replacements() []seatmap.Replacement {
 	d.tickets = nil
-	return list(d, command.MaxSelection, (*decoder).replacement)
+	return decodeList(d, command.MaxSelection, (*decoder).replacement)
 }
 
 func (d *decoder) replacement(r *seatmap.Replacement) {

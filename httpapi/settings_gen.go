@@ -26,7 +26,7 @@ func (d *decoder) eventPatchField(name string, v *seatmap.ConfigPatch) bool {
 		v.Config.DoorsOpenMillis = d.Moment()
 		v.Set |= 1 << 14
 	case "fees":
-		v.Config.Fees = list(d, 16, (*decoder).readFee)
+		v.Config.Fees = decodeList(d, 16, (*decoder).readFee)
 		v.Set |= 1 << 13
 	case "hold_extensions":
 		v.Config.HoldExtensions = int32(d.Number(0, 100))
@@ -65,7 +65,7 @@ func (d *decoder) eventPatchField(name string, v *seatmap.ConfigPatch) bool {
 		v.Config.State = seatmap.SaleState(1 + d.Choice(saleStateWords...))
 		v.Set |= 1 << 3
 	case "ticket_types":
-		v.Config.TicketTypes = list(d, 100, (*decoder).readTicketType)
+		v.Config.TicketTypes = decodeList(d, 100, (*decoder).readTicketType)
 		v.Set |= 1 << 12
 	case "time_zone":
 		v.Config.TimeZone = d.timeZone()
@@ -94,7 +94,7 @@ func (d *decoder) readEventSettings(v *ops.Create) {
 		case "doors_open_at":
 			v.Config.DoorsOpenMillis = d.Moment()
 		case "fees":
-			v.Config.Fees = list(d, 16, (*decoder).readFee)
+			v.Config.Fees = decodeList(d, 16, (*decoder).readFee)
 		case "hold_extensions":
 			v.Config.HoldExtensions = int32(d.Number(0, 100))
 		case "hold_ttl_seconds":
@@ -120,7 +120,7 @@ func (d *decoder) readEventSettings(v *ops.Create) {
 		case "state":
 			v.Config.State = seatmap.SaleState(1 + d.Choice(saleStateWords...))
 		case "ticket_types":
-			v.Config.TicketTypes = list(d, 100, (*decoder).readTicketType)
+			v.Config.TicketTypes = decodeList(d, 100, (*decoder).readTicketType)
 		case "time_zone":
 			v.Config.TimeZone = d.timeZone()
 		default:
@@ -147,7 +147,7 @@ func (d *decoder) roomSettingsField(name string, v *waitroom.Config) bool {
 	case "join":
 		v.Join = waitroom.Join(0 + d.Choice(joinWords...))
 	case "lanes":
-		v.Lanes = list(d, 7, (*decoder).readRoomLaneConfig)
+		v.Lanes = decodeList(d, 7, (*decoder).readRoomLaneConfig)
 	case "max_inside":
 		v.MaxInside = uint32(d.Number(1, 1000000))
 	case "max_per_address":

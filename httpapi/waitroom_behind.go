@@ -41,12 +41,11 @@ func (a *api) roomsForSigned(text, event string) (*actors.RoomsView, *problem) {
 
 // roomsAfterSigning returns an event's rooms after this node has applied all that was decided before a text was signed.
 func (a *api) roomsAfterSigning(text, event string) (*actors.RoomsView, *problem) {
-	// Checking against an empty ring verifies nothing, but returns the text's fields. The unverified time of signing
-	// only decides how new the barrier must be. The check's own time (0) does not matter.
-	unchecked, _ := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
+	// The time of signing is not verified, but it only decides how new the barrier must be.
+	unverified, _ := readWithoutKeys(text, event)
 
 	moment := time.Now()
-	age := a.millis() - unchecked.IssuedMillis
+	age := a.millis() - unverified.IssuedMillis
 	distance := max(age, -age) // the text may be dated in the future
 	if distance > justSigned.Milliseconds() {
 		moment = moment.Add(-recentBarrier)
@@ -82,10 +81,14 @@ func mayBeNewer(text, event string, rooms *actors.RoomsView) bool {
 		return false
 	}
 
-	// An empty ring checks all else first, such as the form and the event. So it reports a bad signature only for a
-	// text that the right key might accept.
-	_, err := pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0)
+	_, err := readWithoutKeys(text, event)
 	return errors.Is(err, pass.ErrBadSignature)
+}
+
+// readWithoutKeys returns the fields of a signed text, without verifying them. It checks all that needs no key first,
+// such as the form and the event. So the error is ErrBadSignature only for a text that the right key might accept.
+func readWithoutKeys(text, event string) (pass.Token, error) {
+	return pass.Ring{}.Check(text, pass.KindPass, pass.EventHash(event), 0) // without a key, the time 0 does not matter
 }
 
 // hasSeenKey reports whether a view knows a signing key of the room in a slot, or a later key. A later key has a higher

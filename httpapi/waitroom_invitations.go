@@ -12,64 +12,46 @@ import (
 )
 
 // An invitation is a signed text that lets its bearer join a certain lane (queue) of a waiting room. This file issues
-// and checks invitations. Most of it is about their life, the time for which they are valid.
-//
-// The life normally counts from the signing. But an invitation is "early" if it is made before the room begins to call
-// visitors in, which needs both the room and the sale to be open. Its life then counts from that beginning. The opening
-// may be postponed, so the end is worked out anew at each join. A room keeps a replaced signing key for
-// token_life_seconds after it last began to call visitors, so no life may be longer than that.
-//
-// An early invitation stores its life in Token.Number, which is 0 in other invitations. Its LifeSeconds are the life
-// plus the planned wait until the opening, since nodes of release 1.0.0 always count LifeSeconds from the signing.
+// and checks invitations. Their life, the time for which they are valid, is computed in waitroom_invitations_life.go.
 
 // invitationSeconds is an invitation's default life, unless the room's tokens have a shorter one.
 const invitationSeconds = 7 * 24 * 3600
 
+// invitationBody is the body of a request for an invitation.
+type invitationBody struct {
+	lane, buyer string
+	anyBuyer    bool
+	lifeSeconds uint32 // 0 = the default
+}
+
 // postInvitation handles POST /v1/events/{event}/room/invitations. It changes nothing: an invitation is a signature.
 func (a *api) postInvitation(r *request) {
 	at := r.roomName()
-	var lane, buyer string
-	var anyBuyer bool
-	var life uint32 // seconds; 0 = the default
-	r.decode(func(d *decoder) {
-		d.Record(map[string]func(){
-			"lane":         func() { lane = d.Line(waitroom.MaxLaneKey, notEmpty) },
-			"buyer":        func() { buyer = d.Words(maxRoomBuyerChars, emptyOK) },
-			"any_buyer":    func() { anyBuyer = d.Boolean() },
-			"life_seconds": func() { life = uint32(d.Number(1, pass.MaxLifeSeconds)) },
-		}, "lane")
-	})
-	if anyBuyer && a.node.FeatureLevel().Level < feature.AnyBuyer { // older nodes cannot read the token
+	var wanted invitationBody
+	r.decode(func(d *decoder) { d.readInvitation(&wanted) })
+	if wanted.anyBuyer && a.node.FeatureLevel().Level < feature.AnyBuyer { // older nodes cannot read the token
 		r.refuse(&problem{code: codeUpgradePending})
 	}
 
-	view := a.roomAllowingLife(r, at, life)
+	view := a.roomAllowingLife(r, at, wanted.lifeSeconds)
 	if view == nil {
 		return
 	}
-
 	room := view.Figures()
+
 	token := pass.Token{
-		Kind: pass.KindInvitation, Buyer: pass.BuyerHash(at.event, buyer), AnyBuyer: anyBuyer, IssuedMillis: a.millis(),
+		Kind: pass.KindInvitation, Lane: r.invitedLane(room, wanted.lane),
+		Buyer: pass.BuyerHash(at.event, wanted.buyer), AnyBuyer: wanted.anyBuyer, IssuedMillis: a.millis(),
 	}
-	life = cmp.Or(life, min(invitationSeconds, room.Config.TokenLifeSeconds))
-	expiresMillis := setInvitationLife(&token, room, life)
+	lifeSeconds := cmp.Or(wanted.lifeSeconds, min(invitationSeconds, room.Config.TokenLifeSeconds))
+	expiresMillis := setInvitationLife(&token, room, lifeSeconds)
 
-	var ok bool
-	token.Lane, ok = laneNamed(room, lane)
-	isOpenToAll := token.Lane == waitroom.PublicLane && room.Config.Join != waitroom.JoinInvitation
-	if !ok || isOpenToAll {
-		r.refuse(invalid("lane", "is not a lane of this room that takes invitations"))
-	}
-
-	// After a refusal the handler goes on. That is harmless: r.refuse ignores nil and keeps the first problem, and
-	// r.answer then sends no invitation.
 	text, p := a.signToken(token, at.event, view)
-	r.refuse(p)
+	r.refuse(p) // does nothing if p is nil; after any refusal, answer sends no invitation
 	r.answer(http.StatusCreated, func(w *writer) {
 		w.BeginObject()
 		at.encode(w)
-		w.Text("lane", lane)
+		w.Text("lane", wanted.lane)
 		encodeRound(w, view)
 		w.Text("invitation", text)
 		w.Moment("expires_at", expiresMillis)
@@ -77,8 +59,28 @@ func (a *api) postInvitation(r *request) {
 	})
 }
 
+func (d *decoder) readInvitation(wanted *invitationBody) {
+	d.Record(map[string]func(){
+		"lane":         func() { wanted.lane = d.Line(waitroom.MaxLaneKey, notEmpty) },
+		"buyer":        func() { wanted.buyer = d.Words(maxRoomBuyerChars, emptyOK) },
+		"any_buyer":    func() { wanted.anyBuyer = d.Boolean() },
+		"life_seconds": func() { wanted.lifeSeconds = uint32(d.Number(1, pass.MaxLifeSeconds)) },
+	}, "lane" /* required */)
+}
+
+// invitedLane returns the lane with that name. It refuses the request unless the lane exists and needs invitations.
+func (r *request) invitedLane(room *waitroom.Figures, name string) uint8 {
+	lane, exists := laneNamed(room, name)
+	isOpenToAll := lane == waitroom.PublicLane && room.Config.Join != waitroom.JoinInvitation
+	if !exists || isOpenToAll {
+		r.refuse(invalid("lane", "is not a lane of this room that takes invitations"))
+	}
+	return lane
+}
+
 // roomAllowingLife returns this node's view of a room. It refuses the request and returns nil if there is no such room,
-// or if the room allows no invitation with so long a life.
+// or if the life is longer than token_life_seconds. A room keeps a replaced signing key only for that long after it
+// last began to call visitors.
 func (a *api) roomAllowingLife(r *request, at roomName, lifeSeconds uint32) *actors.RoomView {
 	view := a.roomOf(r, at)
 	if view == nil || lifeSeconds <= view.Config().TokenLifeSeconds {
@@ -101,32 +103,6 @@ func (a *api) roomAllowingLife(r *request, at roomName, lifeSeconds uint32) *act
 	return view
 }
 
-// setInvitationLife writes a life into a new invitation. It returns the expiry, if room and sale open as planned.
-func setInvitationLife(token *pass.Token, room *waitroom.Figures, lifeSeconds uint32) (expiresMillis int64) {
-	token.LifeSeconds = lifeSeconds
-
-	if room.Config.OpensMillis <= token.IssuedMillis && hasBegunCalling(room) {
-		return token.ExpiresMillis()
-	}
-
-	// This is an early invitation: see the top of this file.
-	startMillis := max(token.IssuedMillis, room.Config.OpensMillis)
-	if room.Stock.Off { // the event's sale is closed; it opens at TurnsMillis, which is 0 if that is unknown
-		startMillis = max(startMillis, room.Stock.TurnsMillis)
-	}
-
-	waitSeconds := (startMillis - token.IssuedMillis + 999) / 1000 // rounded up
-	token.Number = uint64(lifeSeconds)
-	token.LifeSeconds = uint32(min(waitSeconds+int64(lifeSeconds), pass.MaxLifeSeconds))
-
-	return startMillis + int64(lifeSeconds)*1000
-}
-
-// hasBegunCalling reports whether a room calls visitors now, or has called one.
-func hasBegunCalling(room *waitroom.Figures) bool {
-	return room.CallingMillis > 0 || room.BeganMillis > 0
-}
-
 // checkInvitation verifies an invitation, and that its life is not over.
 func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.Token, *problem) {
 	nowMillis := a.millis()
@@ -145,22 +121,4 @@ func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.T
 	}
 
 	return token, nil
-}
-
-// hasInvitationExpired reports whether an invitation's life is over, given the room as it is now.
-func hasInvitationExpired(token *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
-	lifeSeconds := int64(token.Number)
-	if lifeSeconds == 0 {
-		if room.Config.OpensMillis <= token.IssuedMillis { // it is not early
-			return nowMillis >= token.ExpiresMillis()
-		}
-		lifeSeconds = int64(token.LifeSeconds) // an early invitation of release 1.0.0
-	}
-
-	// The life counts from the room's first call. Until then, it counts from when the room began to be ready to call
-	// (CallingMillis), which may still move. While neither is set, the life has not begun.
-	beganMillis := cmp.Or(room.BeganMillis, room.CallingMillis)
-	startMillis := max(token.IssuedMillis, room.Config.OpensMillis, beganMillis)
-
-	return beganMillis > 0 && nowMillis >= startMillis+lifeSeconds*1000
 }

@@ -223,7 +223,7 @@ func (r *reader) value(x string, t reflect.Type, f field, s *schema, name string
 			of = item.Ref[strings.LastIndexByte(item.Ref, '/')+1:]
 			item = r.schema(of)
 		}
-		r.p("%s = list(d, %d, (*decoder).%s)", x, s.MaxItems, r.object(of, item, t.Elem()))
+		r.p("%s = decodeList(d, %d, (*decoder).%s)", x, s.MaxItems, r.object(of, item, t.Elem()))
 	case s.Ref != "":
 		of := s.Ref[strings.LastIndexByte(s.Ref, '/')+1:]
 		r.p("d.%s(&%s)", r.object(of, r.schema(of), t), x)
@@ -255,7 +255,7 @@ func find(t reflect.Type, property string) (x string, of reflect.Type, f field) 
 	case t.Kind() != reflect.Struct:
 		return "*v", t, f
 	case property == "hold" || property == "order" || property == "ticket":
-		return "d.about", reflect.TypeFor[string](), f
+		return "d.subjectID", reflect.TypeFor[string](), f
 	case property == "types" && t == reflect.TypeFor[seatmap.BestAvailable]():
 		return "v.Quantity", reflect.TypeFor[int32](), field{read: "partyTypes"}
 	case property == "tickets":
