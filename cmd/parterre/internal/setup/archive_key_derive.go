@@ -40,44 +40,61 @@ func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
 // formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
 func formatIdentity(secret []byte) string {
 	const (
-		prefix       = "age-secret-key-"
-		letters      = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
-		checkLetters = 6
+		prefix  = "age-secret-key-"
+		letters = "qpzry9x8gf2tvdw0s3jn54khce6mua7l" // one for each value of five bits
 	)
 
-	// Each letter stands for five bits. So the secret's bits are regrouped by fives, the highest bit first.
-	values := make([]byte, (8*len(secret)+4)/5)
-	for bit := range 8 * len(secret) {
-		digit := secret[bit/8] >> (7 - bit%8) & 1
+	values := fiveBitValues(secret)
+	checksum := bech32Checksum(prefix, values)
+
+	text := []byte(prefix + "1")
+	for _, value := range slices.Concat(values, checksum) {
+		text = append(text, letters[value])
+	}
+	return strings.ToUpper(string(text))
+}
+
+// fiveBitValues regroups bits by fives, the highest bit first, and pads the last value with zeros. For example, the
+// byte 10110011 becomes 10110 and 01100.
+func fiveBitValues(data []byte) []byte {
+	values := make([]byte, (8*len(data)+4)/5)
+	for bit := range 8 * len(data) {
+		digit := data[bit/8] >> (7 - bit%8) & 1
 		values[bit/5] |= digit << (4 - bit%5)
 	}
+	return values
+}
+
+// bech32Checksum returns six values of five bits, as the function bech32_create_checksum of BIP 173 does.
+func bech32Checksum(prefix string, values []byte) []byte {
+	const checkValues = 6
 
 	// The checksum also covers the prefix: first the high bits of all its letters, and then the low bits.
 	var high, low []byte
 	for _, letter := range []byte(prefix) {
 		high, low = append(high, letter>>5), append(low, letter&31)
 	}
+	sum := bech32Polymod(slices.Concat(high, []byte{0}, low, values, make([]byte, checkValues))) ^ 1
 
-	// This is the function bech32_polymod of BIP 173, with its constants.
+	checksum := make([]byte, checkValues)
+	for i := range checksum {
+		shift := 5 * (checkValues - 1 - i) // the highest bits come first
+		checksum[i] = byte(sum >> shift & 31)
+	}
+	return checksum
+}
+
+// bech32Polymod computes the function bech32_polymod of BIP 173, with its constants. The result has 30 bits.
+func bech32Polymod(values []byte) uint32 {
 	sum := uint32(1)
-	for _, value := range slices.Concat(high, []byte{0}, low, values, make([]byte, checkLetters)) {
+	for _, value := range values {
 		top := sum >> 25
 		sum = (sum&0x1ffffff)<<5 ^ uint32(value)
 		for i, term := range []uint32{0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3} {
 			sum ^= (top >> i & 1) * term
 		}
 	}
-	// The checksum has 30 bits. It is appended as six values, the highest first, with its last bit flipped.
-	for i := range checkLetters {
-		shift := 5 * (checkLetters - 1 - i)
-		values = append(values, byte((sum^1)>>shift&31))
-	}
-
-	text := []byte(prefix + "1")
-	for _, value := range values {
-		text = append(text, letters[value])
-	}
-	return strings.ToUpper(string(text))
+	return sum
 }
 
 // hasCustomArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.

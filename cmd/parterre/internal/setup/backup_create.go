@@ -87,15 +87,25 @@ func (c *backupConfig) checkMayAdd(
 	ctx context.Context, to archive.Store, archived archive.Cluster, keys *disk.Keys,
 ) error {
 	hasBegun, err := checkKeysFit(ctx, to, archived, keys)
-	if err == nil && !hasBegun && keys == nil {
-		for _, id := range archived.Ancestors() {
-			// Partition 0 serves as the sample, since every cluster has it.
-			if _, err = archive.CheckKeys(ctx, to, id, 0); err != nil {
-				break
-			}
-		}
+	if err != nil {
+		return c.explainKeyMismatch(err)
+	}
+	if hasBegun || keys != nil {
+		return nil
 	}
 
+	// A new, unencrypted archive would begin. Without keys, CheckKeys fails for an ancestor's encrypted archive.
+	for _, id := range archived.Ancestors() {
+		// Partition 0 serves as the sample, since every cluster has it.
+		if _, err := archive.CheckKeys(ctx, to, id, 0); err != nil {
+			return c.explainKeyMismatch(err)
+		}
+	}
+	return nil
+}
+
+// explainKeyMismatch replaces an error about an archive's keys by advice. It returns any other error unchanged.
+func (c *backupConfig) explainKeyMismatch(err error) error {
 	// These errors do not wrap err: withKeyAdvice would then add its advice, which is only right for reading.
 	switch {
 	case errors.Is(err, archive.ErrEncrypted):

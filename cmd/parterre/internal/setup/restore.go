@@ -54,25 +54,14 @@ func newRestore(std cli.Streams) *cobra.Command {
 			"    --at 2027-03-01T20:04:00Z -o csv > later.csv",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if c.format != "table" && c.format != "csv" && c.format != "json" {
-				return fmt.Errorf("--output: %q is neither table, csv nor json", c.format)
+			untilMillis, err := c.readFlags()
+			if err != nil {
+				return err
 			}
-
-			until := int64(0)
-			if c.at != "" {
-				at, err := ctl.ParseMoment(c.at, time.Now())
-				if err != nil {
-					return err
-				}
-				until = at.UnixMilli()
-			} else if len(c.partitions) > 0 {
-				return errors.New("--partition needs --at: name the time to which it goes back")
-			}
-
 			if err := c.readKeyFlags(cmd.Flags()); err != nil {
 				return err
 			}
-			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, until))
+			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, untilMillis))
 		},
 	}
 
@@ -89,6 +78,25 @@ func newRestore(std cli.Streams) *cobra.Command {
 	c.access.registerRecoveryKey(f)
 	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd
+}
+
+// readFlags checks --output, --partition and --at. It returns the time of --at, or 0 without that flag.
+func (c *restoreConfig) readFlags() (untilMillis int64, _ error) {
+	if c.format != "table" && c.format != "csv" && c.format != "json" {
+		return 0, fmt.Errorf("--output: %q is neither table, csv nor json", c.format)
+	}
+	if c.at == "" && len(c.partitions) > 0 {
+		return 0, errors.New("--partition needs --at: name the time to which it goes back")
+	}
+	if c.at == "" {
+		return 0, nil
+	}
+
+	at, err := ctl.ParseMoment(c.at, time.Now())
+	if err != nil {
+		return 0, err
+	}
+	return at.UnixMilli(), nil
 }
 
 // readKeyFlags checks the flags that name keys. For an archive it also fills in those that were left out, from this
@@ -147,6 +155,14 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 		}
 	}
 
+	return c.reportLaterOrders(std, &later, all, untilMillis)
+}
+
+// reportLaterOrders lists the later orders on standard output. Before that, it says on standard error which orders the
+// list may lack.
+func (c *restoreConfig) reportLaterOrders(
+	std cli.Streams, later *laterOrders, all []*cluster.Rebuilt, untilMillis int64,
+) error {
 	for p, r := range all {
 		if r.Later != nil { // the error that ended the reading of the later entries
 			fmt.Fprintf(std.Err, "LATER ORDERS OF PARTITION %d ARE NOT ALL LISTED: %v\n", p, r.Later)
@@ -224,19 +240,23 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 	}
 
 	if c.fromArchive() {
-		// The message suggests a command that lists the orders in a surviving directory, and at is that command's --at.
-		at := c.at
-		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
-			at = formatMoment(newest)
-		}
-		if strings.ContainsFunc(at, unicode.IsSpace) { // the operator pastes it into a shell
-			at = "'" + at + "'"
-		}
 		fmt.Fprintf(out, "THE ARCHIVE ENDS AT %s. Later orders are not listed. They may be in the data directories of\n"+
 			"the former nodes, or in a cluster that was made from this one: 'parterre backup list' shows all clusters.\n"+
 			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n",
-			formatMoment(newest), at)
+			formatMoment(newest), c.suggestedAt(newest))
 	}
+}
+
+// suggestedAt returns the value of --at with which a second restore lists the orders of a surviving data directory. The
+// value is quoted for a shell if necessary.
+func (c *restoreConfig) suggestedAt(archiveEndMillis int64) string {
+	if c.at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
+		return formatMoment(archiveEndMillis)
+	}
+	if strings.ContainsFunc(c.at, unicode.IsSpace) {
+		return "'" + c.at + "'"
+	}
+	return c.at
 }
 
 // laterOrders are the changes of orders that a restored cluster does not have.

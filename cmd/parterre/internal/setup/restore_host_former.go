@@ -14,18 +14,25 @@ import (
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
-// This file hands over from the former cluster to the one that `parterre setup --restore` has made. The two cannot talk
-// to each other, so they use marks: small files at the backup address. A restore is "overtaken" if the former cluster
-// has run again, or another restore has replaced it, since this restore read the archive. If the cluster has survived,
-// and this host only joins it, there is no former cluster to replace, but only the shop's former host.
+// This file hands over from the former cluster to the new cluster that `parterre setup --restore` has made, so that the
+// two do not sell the same seats. They cannot talk to each other, so they use marks: small files at the backup address.
+//
+//	beginSuccession      1. marks the new cluster as unfinished, so that other restores skip its archive
+//	                        (the caller then starts the node, which writes that archive)
+//	markFormerReplaced   2. stores IsReplacing in the progress
+//	                     3. removes the mark of step 1, and then marks the former cluster as replaced
+//	                     4. clears FormerEnds in the progress: the handover is done
+//
+// Both functions first check that the restore is not "overtaken": that the former cluster has not run again, and that
+// no other restore has replaced it, since this restore read the archive.
+//
+// If the cluster has survived, and this host only joins it, only the shop's former host is marked as replaced.
 
 // errOvertaken ends a restore for good.
 var errOvertaken = errors.New("a former server or another restore has run since this restore began, and this host lacks " +
 	"its later sales: erase this host. If you still need a restore, begin it on a fresh host")
 
-// succession has what a restore needs to read and write the marks at its address. The marks keep the former cluster and
-// its successor from selling the same seats. A restore first marks its own cluster as unfinished. Once that cluster has
-// an archive, the restore takes that mark away, and marks the former cluster as replaced.
+// succession has what a restore needs to read and write the marks at its address.
 type succession struct {
 	offsite.Place
 	publicKey  *age.X25519Recipient // the public half of the recovery key
@@ -66,9 +73,7 @@ func (r *restoreRun) beginSuccession(ctx context.Context) error {
 		return err
 	}
 
-	// An earlier run may have taken the mark away already, and replaced the former cluster. The mark must not come
-	// back.
-	if r.progress.IsReplacing {
+	if r.progress.IsReplacing { // an earlier run may have removed the mark in step 3, and it must not come back
 		return nil
 	}
 	err = s.MarkUnfinished(ctx, s.publicKey, s.newCluster.ID)
@@ -93,7 +98,8 @@ func (r *restoreRun) checkFormerStayedOff(ctx context.Context, s succession) err
 
 // isOvertaken reports whether the former cluster has run since its archive was read, or another restore has replaced it.
 func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, error) {
-	if len(p.FormerEnds) == 0 { // this restore has replaced the former cluster already
+	isHandoverDone := len(p.FormerEnds) == 0
+	if isHandoverDone {
 		return false, nil
 	}
 
@@ -102,16 +108,25 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 		return false, err
 	}
 	if isReplaced {
-		// The former cluster is marked as replaced, but by whom? If by an interrupted run of this restore, then
-		// IsReplacing is set, and this cluster's mark "unfinished" is gone. Otherwise it was another restore.
-		isUnfinished, err := s.IsUnfinished(ctx, s.publicKey, s.newCluster.ID)
-		if err != nil {
-			return false, err
-		}
-		return isUnfinished || !p.IsReplacing, nil
+		return s.wasReplacedByAnotherRestore(ctx, p)
 	}
+	return s.hasFormerRunAgain(ctx, p)
+}
 
-	// If the former archive now ends at other entries, the former cluster has run again.
+// wasReplacedByAnotherRestore reports whether the former cluster's mark "replaced" comes from another restore, and not
+// from an interrupted run of this restore. Such a run writes the mark only after it has stored IsReplacing and removed
+// the new cluster's mark "unfinished".
+func (s succession) wasReplacedByAnotherRestore(ctx context.Context, p restoreProgress) (bool, error) {
+	isUnfinished, err := s.IsUnfinished(ctx, s.publicKey, s.newCluster.ID)
+	if err != nil {
+		return false, err
+	}
+	isOwnMark := p.IsReplacing && !isUnfinished
+	return !isOwnMark, nil
+}
+
+// hasFormerRunAgain reports whether the former cluster's archive ends at other entries than when it was read.
+func (s succession) hasFormerRunAgain(ctx context.Context, p restoreProgress) (bool, error) {
 	ends, err := s.Ends(ctx, archive.Cluster{ID: p.FormerCluster, Partitions: len(p.FormerEnds)})
 	if err != nil {
 		return false, err
@@ -146,7 +161,7 @@ func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 		return r.restoreFrom.explain(err)
 	}
 
-	r.progress.FormerEnds = nil // tells isOvertaken that the handover is done
+	r.progress.FormerEnds = nil // the handover is done
 	return r.saveProgress()
 }
 

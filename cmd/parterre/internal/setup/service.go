@@ -137,39 +137,64 @@ func (s *setupRun) startNode(ctx context.Context) error {
 	return s.awaitNode(ctx)
 }
 
-// awaitNode waits until the node is ready, or systemd has given it up.
+// journalAdvice ends the errors about a node that does not become ready.
+const journalAdvice = "`journalctl -u parterre` says more"
+
+// awaitNode waits until the node is ready. It gives up early if the node has failed permanently.
 func (s *setupRun) awaitNode(ctx context.Context) error {
-	const log = "`journalctl -u parterre` says more"
-	var unready, unusable error
-	hasFailed := false
+	var previousReason, permanentErr error
 
-	err := server.Await(ctx, func(ctx context.Context) error {
-		// If the deadline cuts an attempt short, the reason from the attempt before says more.
-		if err := s.checkReady(ctx); ctx.Err() == nil || unready == nil {
-			unready = err
+	// Await repeats this function until it returns nil, or the time is up.
+	waitErr := server.Await(ctx, func(ctx context.Context) error {
+		reason := s.checkReady(ctx)
+		wasCutShort := ctx.Err() != nil
+		if wasCutShort && previousReason != nil {
+			reason = previousReason // it says more than "deadline exceeded"
 		}
+		previousReason = reason
 
-		// `systemctl is-failed` succeeds if the service has failed.
-		hasFailed = unready != nil && server.Systemctl(ctx, "is-failed", server.NodeUnit) == nil
-		unusable = s.checkDataUsable()
-		if hasFailed || unusable != nil {
-			return nil // ends the wait, since these failures are permanent
+		permanentErr = s.findPermanentFailure(ctx, reason)
+		if permanentErr != nil {
+			return nil // waiting longer would not help
 		}
-		return unready
+		return reason
 	})
 
-	switch {
-	case unusable != nil:
-		return unusable
-	case hasFailed:
-		return errors.New("the node cannot start: run `parterre config check`. " + log)
-	case err != nil && s.token != nil: // a host with a token joins a cluster
-		return fmt.Errorf("the node has not caught up yet (%w). Much data takes longer. Check that no firewall keeps the "+
-			"other nodes from %s. %s", err, s.settings["peer"], log)
-	case err != nil:
-		return fmt.Errorf("the node is not ready (%w): %s", err, log)
+	if permanentErr != nil {
+		return permanentErr
+	}
+	if waitErr != nil {
+		return s.explainNotReady(waitErr)
 	}
 	return nil
+}
+
+// findPermanentFailure returns an error if the node's data is unusable, or systemd has given its service up. notReady
+// is the result of checkReady: systemd is not asked about a node that is ready.
+func (s *setupRun) findPermanentFailure(ctx context.Context, notReady error) error {
+	isGivenUp := notReady != nil && hasServiceFailed(ctx)
+	if err := s.checkDataUsable(); err != nil {
+		return err
+	}
+	if isGivenUp {
+		return errors.New("the node cannot start: run `parterre config check`. " + journalAdvice)
+	}
+	return nil
+}
+
+// hasServiceFailed reports whether the node's service is in systemd's state "failed".
+func hasServiceFailed(ctx context.Context) bool {
+	return server.Systemctl(ctx, "is-failed", server.NodeUnit) == nil
+}
+
+// explainNotReady adds the remedy to the reason why the node has not become ready in time.
+func (s *setupRun) explainNotReady(reason error) error {
+	isJoining := s.token != nil
+	if isJoining {
+		return fmt.Errorf("the node has not caught up yet (%w). Much data takes longer. Check that no firewall keeps the "+
+			"other nodes from %s. %s", reason, s.settings["peer"], journalAdvice)
+	}
+	return fmt.Errorf("the node is not ready (%w): %s", reason, journalAdvice)
 }
 
 // checkDataUsable returns an error if the node will never start with its data, as after its removal from the cluster.
