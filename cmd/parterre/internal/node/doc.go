@@ -1,7 +1,7 @@
 // Package node is the server process: it reads the settings, starts a cluster.Node, puts the HTTP API in front of it,
 // and drains both at the end. It owns the commands serve, config and moved, and decides nothing about seats.
 //
-// The life of a node (serve.go):
+// The life of a node (serve.go, running.go):
 //
 //	resolve    flags, then variables, then the file, then defaults (config_read.go)
 //	validate   all wrong settings at once, each by its flag's name (config_check.go)
@@ -16,7 +16,8 @@
 // # Files
 //
 //	settings       config*.go; reach.go warns if others may not reach the node
-//	ports          front.go; admin.go also opens the owner's socket; files.go divides the limit of open files
+//	ports          listeners.go binds them, and front.go serves them; admin.go also opens the owner's socket;
+//	               files.go divides the limit of open files
 //	TLS            certificates*.go; authority.go signs the node's certificates with the cluster's own authority
 //	new hosts      enrolment.go gives settings and keys to a host with a token
 //	encryption     encryption_keys.go, archive_key.go

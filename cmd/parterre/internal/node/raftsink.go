@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// maxRaftSamples limits the series kept here. Further series go to the standard sink.
-const maxRaftSamples = 1_024
+// maxRaftSeries limits the series kept here. Further series go to the standard sink.
+const maxRaftSeries = 1_024
 
 // raftSink is go-metrics' Prometheus sink with cheaper samples. Raft records dozens of samples per entry on every
 // replica. The standard sink allocates for each and keeps ten-second quantiles, which costs 1.4 % of all CPU under
@@ -24,7 +24,7 @@ type raftSink struct {
 	registerer prometheus.Registerer
 
 	mu      sync.RWMutex
-	samples map[string]*raftSeries // by sampleKey
+	series  map[string]*raftSeries // by seriesKey
 	sweptAt time.Time
 }
 
@@ -44,7 +44,7 @@ func newRaftSink(registerer prometheus.Registerer) (*raftSink, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &raftSink{PrometheusSink: usual, registerer: registerer, samples: make(map[string]*raftSeries)}, nil
+	return &raftSink{PrometheusSink: usual, registerer: registerer, series: make(map[string]*raftSeries)}, nil
 }
 
 // AddSample implements gometrics.MetricSink.
@@ -54,21 +54,21 @@ func (s *raftSink) AddSample(parts []string, value float32) { s.AddSampleWithLab
 func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []gometrics.Label) {
 	// The key stays on the stack, and a map lookup by string(key) does not allocate.
 	var buffer [192]byte
-	key := sampleKey(buffer[:0], parts, labels)
+	key := seriesKey(buffer[:0], parts, labels)
 	s.mu.RLock()
-	sample := s.samples[string(key)]
+	series := s.series[string(key)]
 	s.mu.RUnlock()
 
-	if sample == nil {
-		sample = s.newSample(string(key), parts, labels)
-		if sample == nil {
+	if series == nil {
+		series = s.registerSeries(string(key), parts, labels)
+		if series == nil {
 			s.PrometheusSink.AddSampleWithLabels(parts, value, labels)
 			return
 		}
 	}
 
-	sample.isUsed.Store(true)
-	sample.Observe(float64(value))
+	series.isUsed.Store(true)
+	series.Observe(float64(value))
 }
 
 // sweep drops the series of peers that have had no sample since the last sweep. They would pile up otherwise, since a
@@ -79,22 +79,25 @@ func (s *raftSink) sweep(now time.Time) {
 	}
 
 	s.sweptAt = now
-	for key, series := range s.samples {
+	for key, series := range s.series {
 		if series.isOfPeer && !series.isUsed.Swap(false) {
 			s.registerer.Unregister(series.Summary)
-			delete(s.samples, key)
+			delete(s.series, key)
 		}
 	}
 }
 
-// newSample returns a key's series, and registers it if it is new. It returns nil if the limit is reached, or the
-// registry refuses the series.
-func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Label) *raftSeries {
+// registerSeries returns a key's series, and registers it if it is new. It returns nil if the limit is reached, or
+// the registry refuses the series.
+func (s *raftSink) registerSeries(key string, parts []string, labels []gometrics.Label) *raftSeries {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sweep(time.Now())
-	if sample := s.samples[key]; sample != nil || len(s.samples) >= maxRaftSamples {
-		return sample
+	if series := s.series[key]; series != nil { // another goroutine has registered it meanwhile
+		return series
+	}
+	if len(s.series) >= maxRaftSeries {
+		return nil
 	}
 
 	// A name in Prometheus must not contain these characters.
@@ -103,22 +106,22 @@ func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Labe
 	for _, label := range labels {
 		constant[label.Name] = label.Value
 	}
-	sample := prometheus.NewSummary(prometheus.SummaryOpts{Name: name, Help: name, ConstLabels: constant})
+	summary := prometheus.NewSummary(prometheus.SummaryOpts{Name: name, Help: name, ConstLabels: constant})
 
-	if err := s.registerer.Register(sample); err != nil {
+	if err := s.registerer.Register(summary); err != nil {
 		existing, ok := errors.AsType[prometheus.AlreadyRegisteredError](err)
 		if !ok {
 			return nil // the name clashes with another; the standard sink handles that
 		}
-		sample = existing.ExistingCollector.(prometheus.Summary)
+		summary = existing.ExistingCollector.(prometheus.Summary)
 	}
 
-	s.samples[key] = &raftSeries{Summary: sample, isOfPeer: constant["peer_id"] != ""}
-	return s.samples[key]
+	s.series[key] = &raftSeries{Summary: summary, isOfPeer: constant["peer_id"] != ""}
+	return s.series[key]
 }
 
-// sampleKey appends the key that identifies a series. The bytes 0 and 1 keep its parts and labels apart.
-func sampleKey(b []byte, parts []string, labels []gometrics.Label) []byte {
+// seriesKey appends the key that identifies a series. The bytes 0 and 1 keep its parts and labels apart.
+func seriesKey(b []byte, parts []string, labels []gometrics.Label) []byte {
 	for _, part := range parts {
 		b = append(b, part...)
 		b = append(b, 0)

@@ -3,32 +3,26 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
+	"io"
 	"log/slog"
-	"net"
 	"os"
-	"strings"
-	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi"
-	"github.com/parterre/parterre/internal/enrol"
 	"github.com/parterre/parterre/internal/gcpace"
-	"github.com/parterre/parterre/internal/httpserver"
-	"github.com/parterre/parterre/internal/tracing"
 	"github.com/parterre/parterre/raftlog"
 )
 
-// This file has `parterre serve`: it starts a node, runs it, and drains it at the end. The "front" is the node's HTTP
-// servers, the "reloader" holds its log and certificates, and the "owner's socket" is a Unix socket in the data
-// directory, on which requests need no key.
+// This file has `parterre serve`. It turns the settings into the options of the cluster's node and of the HTTP API, and
+// then hands over to a runningNode. The "front" is the node's HTTP servers, and the "reloader" holds its log and
+// certificates.
 
 // newServe creates `parterre serve`, which runs one node.
 func newServe(std cli.Streams) *cobra.Command {
@@ -49,14 +43,7 @@ func newServe(std cli.Streams) *cobra.Command {
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return settings.logExit(std, cli.ExitUsage, err) })
 
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := settings.resolve(cmd.Flags(), *file, os.LookupEnv); err != nil {
-			return settings.logExit(std, cli.ExitUsage, err)
-		}
-		if err := settings.Validate(); err != nil {
-			return settings.logExit(std, cli.ExitUsage, err)
-		}
-
-		r, err := newReloader(cmd.Flags(), settings, std.Err)
+		r, err := settings.prepare(cmd.Flags(), *file, std.Err)
 		if err != nil {
 			return settings.logExit(std, cli.ExitUsage, err)
 		}
@@ -67,13 +54,7 @@ func newServe(std cli.Streams) *cobra.Command {
 		stopReloading := r.follow()
 		defer stopReloading()
 
-		for _, warning := range settings.warnings(cmd.Flags(), r.certificates) {
-			r.log.Warn(warning)
-		}
-		if warning := settings.plainArchiveWarning(); warning != "" {
-			r.log.Warn(warning)
-		}
-
+		settings.logWarnings(cmd.Flags(), r)
 		registry, err := newRegistry(settings.Data)
 		if err != nil {
 			return settings.logExit(std, cli.ExitFailure, err)
@@ -84,14 +65,25 @@ func newServe(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// runningNode is a node while this process runs it.
-type runningNode struct {
-	*Config
-	log             *slog.Logger
-	front           *front
-	node            *cluster.Node
-	fatal           chan error // the node had to stop, since its disk failed
-	ownerSocketOnce sync.Once  // opens the owner's socket
+// prepare completes and validates the settings. It returns the reloader, which has the log and the certificates.
+func (c *Config) prepare(flags *pflag.FlagSet, file string, logOutput io.Writer) (*reloader, error) {
+	if err := c.resolve(flags, file, os.LookupEnv); err != nil {
+		return nil, err
+	}
+	if err := c.Validate(); err != nil {
+		return nil, err
+	}
+	return newReloader(flags, c, logOutput)
+}
+
+// logWarnings logs the likely mistakes in the settings.
+func (c *Config) logWarnings(flags *pflag.FlagSet, r *reloader) {
+	for _, warning := range c.warnings(flags, r.certificates) {
+		r.log.Warn(warning)
+	}
+	if warning := c.plainArchiveWarning(); warning != "" {
+		r.log.Warn(warning)
+	}
 }
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
@@ -122,160 +114,23 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 	if err != nil {
 		return err
 	}
-	if c.Cluster == "" && len(config.Members) > 0 {
+	foundsClusterAlone := c.Cluster == "" && len(config.Members) > 0
+	if foundsClusterAlone {
 		r.log.Warn("there is no data, and neither --cluster nor --join is set: this node founds a new, empty cluster of its own",
 			"data", c.Data, "remedy", "if there should be data, stop the node and name its directory with --data")
 	}
 
-	// The front starts before the node, since cluster.Start may wait long for the other nodes.
-	p := &runningNode{Config: c, log: r.log, fatal: make(chan error, 1)}
-	p.front = startFront(c, listeners, r.certificates, registry, r.log)
-
-	config.Listener = listeners.peer
-	config.HTTP = listeners.http.Addr().String()
-	config.PeerStrangers = listeners.files.peer // limits the incoming connections that are not a member's
-	enrolment := c.enrolment(r)
-	if enrolment != nil {
-		config.Enrol = enrolment.Serve
-	}
-	config.OnFatal = func(err error) { p.fatal <- err }
-	config.Facts = func() cluster.Facts { return *r.facts.Load() }
-	config.OnWaiting = p.showWaiting(c.obstacles(r.certificates))
-
-	if p.node, err = cluster.Start(ctx, config); err != nil {
-		p.front.close()
+	// The front starts before the node, since the node may wait long for the other nodes.
+	n := &runningNode{settings: c, reloader: r, log: r.log, fatal: make(chan error, 1)}
+	n.front = startFront(c, listeners, r.certificates, registry, r.log)
+	if err := n.start(ctx, config, listeners); err != nil {
+		n.front.close()
 		if ctx.Err() != nil {
 			return nil // stopped while it waited for the others
 		}
 		return err
 	}
-
-	// If enrolment is nil, its handler answers that the node has no authority.
-	p.front.tokens.Handle("POST "+enrol.TokenPath, enrolment.Tokens(p.node))
-	return p.run(ctx, r, config)
-}
-
-// showWaiting returns a function that tells the operator, on the owner's socket, why this node waits for others. It
-// adds the obstacles, which are faults in this node's own settings that may keep the others from reaching it.
-func (p *runningNode) showWaiting(obstacles []string) func(reason string) {
-	return func(reason string) {
-		reason = strings.Join(append([]string{reason}, obstacles...), ". Also, ")
-		p.front.waitReason.Store(&reason)
-		p.ownerSocketOnce.Do(p.openOwnerSocket)
-	}
-}
-
-// openOwnerSocket lets the owner of the data directory send requests without a key. The node must have locked the
-// directory, which it has when it waits for others or runs.
-func (p *runningNode) openOwnerSocket() {
-	listener, err := listenForOwner(p.Data)
-	if err != nil {
-		p.log.Warn("cannot open the owner's socket: local commands need a key", "error", err)
-		return
-	}
-	p.front.serveOwner(listener)
-}
-
-// run serves requests with the node, until ctx ends or something breaks.
-func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Config) error {
-	if err := p.front.files.check(p.node.Partitions(), len(p.node.Members().Members)); err != nil {
-		p.log.Warn("the node may run out of files in a rush", "error", err)
-	}
-
-	options, err := p.httpOptions()
-	if err != nil {
-		return p.giveUp(err)
-	}
-
-	recorder, err := p.startRecorder(p.node, config.Registerer, p.log)
-	if err != nil {
-		return p.giveUp(err)
-	}
-	// A drain ends the recording itself, before it closes the node. The deferred call is for all other exits.
-	endRecording := sync.OnceFunc(func() { closeRecorder(recorder, p.log) })
-	defer endRecording()
-
-	accessLog, err := r.accessLog.open(p.AccessLog)
-	if err != nil {
-		return p.giveUp(err)
-	}
-	defer r.accessLog.close()
-
-	tracer, flush := tracing.Start("parterre", cli.Version(), p.Node, p.log)
-	defer flush()
-
-	options.AccessLog = accessLog
-	options.Tracer = tracer
-	options.Node = p.node
-	options.Recorder = recorderOf(recorder)
-	options.Logger = p.log
-	options.Registerer = config.Registerer
-	options.SignIn = p.SignIn.start(ctx, p.log)
-
-	setLimits := p.front.serveNode(options)
-	r.onLimits(setLimits)
-	p.ownerSocketOnce.Do(p.openOwnerSocket)
-	p.log.Info("serving", "node", p.Node, "http", config.HTTP, "peer", config.Listener.Addr().String(),
-		"version", cli.Version(), "connections", p.front.files.connections(p.Connections))
-
-	select {
-	case err := <-p.fatal:
-		return p.failStop(err)
-	case err := <-p.front.failed:
-		return p.giveUp(err)
-	case <-ctx.Done():
-		return p.drain(endRecording)
-	}
-}
-
-// giveUp closes a node that has started but cannot serve.
-func (p *runningNode) giveUp(err error) error {
-	p.front.close()
-	return errors.Join(err, p.node.Close())
-}
-
-// failStop stops a node without draining, since it must not acknowledge anything more. Its peer port is already closed.
-func (p *runningNode) failStop(err error) error {
-	p.front.close()
-	return fmt.Errorf("this node had to stop: %w", err)
-}
-
-// drain stops a node gracefully: it reports not ready, hands over leaderships, finishes requests and closes the Raft
-// groups. The listeners stay open meanwhile, and new requests are forwarded to the new leaders.
-func (p *runningNode) drain(endRecording func()) error {
-	p.log.Info("unready; draining starts after the delay; a second signal stops the node at once",
-		"delay", p.DrainDelay.String(), "timeout", p.DrainTimeout.String())
-	ctx, cancel := context.WithTimeout(context.Background(), p.DrainTimeout+p.DrainDelay)
-	defer cancel()
-
-	// Requests are still served during the delay, in which load balancers notice that /readyz fails.
-	p.front.failReadiness()
-	select {
-	case <-time.After(p.DrainDelay):
-	case err := <-p.fatal:
-		return p.failStop(err)
-	}
-
-	// If the handover fails, the remaining steps still run, and the error is reported at the end.
-	p.front.endStreams()
-	drainErr := p.node.Drain(ctx)
-
-	// Open requests get two thirds of the remaining time. The last third is kept for Leave.
-	deadline, _ := ctx.Deadline()
-	requestsCtx, cancelRequests := context.WithTimeout(ctx, time.Until(deadline)*2/3)
-	defer cancelRequests()
-	p.front.shutdown(requestsCtx)
-
-	p.node.Leave(ctx) // only a gateway that joined by itself leaves the cluster
-	p.node.ShipRest() // uploads the entries that the archive still lacks
-	endRecording()    // it reads the events, so the node must still be open
-	closeErr := p.node.Close()
-	if err := errors.Join(drainErr, closeErr); err != nil {
-		return fmt.Errorf("drain: %w", err)
-	}
-
-	p.log.Info("drained")
-	return nil
+	return n.run(ctx, listeners)
 }
 
 // clusterConfig returns the node's configuration from the settings, without the parts that need a running process.
@@ -329,44 +184,4 @@ func (c *Config) httpOptions() (httpapi.Options, error) {
 	options.PublicURLs, urlsErr = c.publicURLs()
 	limitsErr := c.setClientLimits(&options)
 	return options, errors.Join(urlsErr, limitsErr)
-}
-
-// listeners are a node's three ports, bound before anything else so that a port in use is reported at once.
-type listeners struct {
-	http, peer, admin net.Listener
-	files             nodeFiles // how the process's limit on open files is divided
-}
-
-// listen binds the ports that have an address, and divides the limit on open files among them.
-func (c *Config) listen() (*listeners, error) {
-	budget, err := httpserver.OpenFiles()
-	if err != nil {
-		return nil, err
-	}
-
-	l := &listeners{files: divideFiles(budget)}
-	ports := []struct {
-		flag, addr string
-		into       *net.Listener
-	}{{"http", c.HTTP, &l.http}, {"peer", c.Peer, &l.peer}, {"admin", c.Admin, &l.admin}}
-	for _, port := range ports {
-		if port.addr == "" {
-			continue
-		}
-		listener, err := net.Listen("tcp", port.addr)
-		if err != nil {
-			l.close()
-			return nil, fmt.Errorf("--%s: %w", port.flag, err)
-		}
-		*port.into = listener
-	}
-	return l, nil
-}
-
-func (l *listeners) close() {
-	for _, listener := range []net.Listener{l.http, l.peer, l.admin} {
-		if listener != nil {
-			_ = listener.Close()
-		}
-	}
 }
