@@ -13,12 +13,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file splits the lists of seats, rows, sections and categories that an operator types in flags. A name in a chart
-// may itself have a comma or an equals sign, so the chart's names decide where a list is split. Spell returns a typed
-// name as the chart spells it.
+// This file reads the lists of seats, rows, sections and categories that an operator types in flags. A name in a chart
+// may itself have a comma or an equals sign, so the chart's names decide where a list is split. For example, if the
+// chart has the area "Parkett, links", then "Parkett, links=20, A-1-5" has two items, and not three.
 
-// chartNames holds the names in an event's chart. They distinguish the comma in "Parkett, links" from a comma between
-// two names.
+// chartNames holds the names in an event's chart. Each chart.Names can tell whether a text is one of its names (Has),
+// write a typed name as the chart does (Spell), and split a list so that few items are unknown (Split).
 type chartNames struct{ places, rows, sections, categories *chart.Names }
 
 // askNames fetches the names. If the key may not read the chart, there are no names, and lists are split at every
@@ -50,8 +50,8 @@ func linesInto(lines *string) func(string) error {
 	}
 }
 
-// cutAtEquals splits a text at the equals sign for which fits returns true, or else at the first equals sign. A name in
-// a chart may itself have an equals sign.
+// cutAtEquals splits a text at the first equals sign whose two sides fit, or else at the first of all. For example,
+// with isAreaAndNumber and a chart that has the area "A=B", it splits "A=B=20" into "A=B" and "20".
 func cutAtEquals(text string, fits func(before, after string) bool) (before, after string, found bool) {
 	for i := range len(text) {
 		if text[i] == '=' && fits(text[:i], text[i+1:]) {
@@ -61,20 +61,12 @@ func cutAtEquals(text string, fits func(before, after string) bool) (before, aft
 	return strings.Cut(text, "=")
 }
 
-// selection reads labels of seats, and areas with a number of places, as Floor=20.
+// selection reads a list of seats, and of areas with a number of places, such as "A-1-5, Floor=20".
 func (n *chartNames) selection(text string) (s client.Selection, err error) {
-	isArea := func(area, number string) bool {
-		_, err := strconv.Atoi(typed.Trim(number))
-		return err == nil && n.places.Has(area)
-	}
-	isKnown := func(item string) bool {
-		area, number, _ := cutAtEquals(item, isArea)
-		return n.places.Has(item) || isArea(area, number)
-	}
-
-	for _, item := range n.places.Split(text, isKnown) {
-		area, number, hasNumber := cutAtEquals(item, isArea)
-		if !hasNumber || n.places.Has(item) {
+	for _, item := range n.places.Split(text, n.isSelectionItem) {
+		area, number, hasEquals := cutAtEquals(item, n.isAreaAndNumber)
+		isSeat := !hasEquals || n.places.Has(item) // a seat's own label may have an equals sign
+		if isSeat {
 			s.Seats = append(s.Seats, n.places.Spell(item))
 			continue
 		}
@@ -88,18 +80,23 @@ func (n *chartNames) selection(text string) (s client.Selection, err error) {
 	return s, nil
 }
 
+// isSelectionItem reports whether a text is a place of the chart, alone or with a number, as in Floor=20.
+func (n *chartNames) isSelectionItem(item string) bool {
+	area, number, _ := cutAtEquals(item, n.isAreaAndNumber)
+	return n.places.Has(item) || n.isAreaAndNumber(area, number)
+}
+
+func (n *chartNames) isAreaAndNumber(area, number string) bool {
+	_, err := strconv.Atoi(typed.Trim(number))
+	return err == nil && n.places.Has(area)
+}
+
 // swaps reads pairs of seats, such as A-1-5=C-3-4, and maps the first seat of each pair to the second. It returns nil
 // if the text has no pairs.
 func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
-	areSeats := func(from, to string) bool { return n.places.Has(from) && n.places.Has(to) }
-	isKnown := func(item string) bool {
-		from, to, _ := cutAtEquals(item, areSeats)
-		return areSeats(from, to)
-	}
-
-	for _, item := range n.places.Split(text, isKnown) {
-		from, to, isPair := cutAtEquals(item, areSeats)
-		if !isPair {
+	for _, item := range n.places.Split(text, n.isSwapItem) {
+		from, to, hasEquals := cutAtEquals(item, n.areSeats)
+		if !hasEquals {
 			return nil, cli.Fail(cli.ExitUsage, fmt.Errorf("--swap: %s: want two seats, as A-1-5=C-3-4", item))
 		}
 		if swaps == nil {
@@ -109,3 +106,11 @@ func (n *chartNames) swaps(text string) (swaps map[string]string, err error) {
 	}
 	return swaps, nil
 }
+
+// isSwapItem reports whether a text is two seats of the chart with an equals sign between them.
+func (n *chartNames) isSwapItem(item string) bool {
+	from, to, _ := cutAtEquals(item, n.areSeats)
+	return n.areSeats(from, to)
+}
+
+func (n *chartNames) areSeats(from, to string) bool { return n.places.Has(from) && n.places.Has(to) }
