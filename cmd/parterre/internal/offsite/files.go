@@ -16,7 +16,8 @@ import (
 
 // This file reads a server's files into a copy, and writes them back at a restore.
 
-// Add adds a file or an empty directory under a name. A link is replaced by its target.
+// Add adds a file or an empty directory under a name. A link is replaced by its target. After an error, the copy is
+// unchanged.
 func (c *Copy) Add(name, file string) error {
 	info, err := os.Stat(file)
 	if err != nil {
@@ -35,10 +36,12 @@ func (c *Copy) Add(name, file string) error {
 		f.Group = group.Name
 	}
 	if info.Mode().IsRegular() {
-		f.Content, err = os.ReadFile(file)
+		if f.Content, err = os.ReadFile(file); err != nil {
+			return err
+		}
 	}
 	c.Files = append(c.Files, f)
-	return err
+	return nil
 }
 
 func (c *Copy) contentBytes() (total int64) {

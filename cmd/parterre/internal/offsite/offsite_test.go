@@ -190,3 +190,21 @@ func TestACopyNamesTheLinkedDirectoriesThatItLacks(t *testing.T) {
 		t.Errorf("it names %q", c.LinkedDirectories)
 	}
 }
+
+func TestAFileThatCannotBeReadIsNotAdded(t *testing.T) {
+	t.Chdir(t.TempDir())
+	check(t, errors.Join(os.Chmod(".", 0o755), os.WriteFile("key", []byte("secret"), 0)))
+
+	c := &Copy{}
+	add := c.Add
+	if os.Geteuid() == 0 { // root can read any file
+		add = func(name, file string) error { return c.AddAs("nobody", name, file) }
+	}
+	err := add("key", "key")
+	if failed, ok := errors.AsType[*fs.PathError](err); !ok || failed.Op != "open" {
+		t.Fatalf("want an error from opening the file, got %v", err)
+	}
+	if len(c.Files) > 0 {
+		t.Errorf("the copy has %+v", c.Files)
+	}
+}
