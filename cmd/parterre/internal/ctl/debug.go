@@ -225,12 +225,13 @@ func dataFiles(dir string) []byte {
 	return text.Bytes()
 }
 
-// maxLogBytes limits how much is read from the end of a log file.
+// maxLogBytes limits how much is kept from the end of a log.
 const maxLogBytes = 64 << 20
 
+// readLog returns the last lines of a file, or of standard input for "-".
 func readLog(name string) ([]byte, error) {
 	if name == "-" {
-		return io.ReadAll(os.Stdin)
+		return readLastLines(os.Stdin, maxLogBytes)
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -238,8 +239,33 @@ func readLog(name string) ([]byte, error) {
 	}
 	defer file.Close()
 
+	// Seeking only saves time, so its error is ignored. The extra byte shows readLastLines that the log is longer.
 	if info, err := file.Stat(); err == nil && info.Size() > maxLogBytes {
-		_, _ = file.Seek(-maxLogBytes, io.SeekEnd) // if it cannot seek, all of it is read
+		_, _ = file.Seek(-(maxLogBytes + 1), io.SeekEnd)
 	}
-	return io.ReadAll(file)
+	return readLastLines(file, maxLogBytes)
+}
+
+// readLastLines reads to the end, and returns the last lines that fit into maxBytes. It drops a line that the limit
+// cuts, since the rest of that line may lack the words by which secrets and requests are recognized and removed.
+func readLastLines(r io.Reader, maxBytes int) ([]byte, error) {
+	const chunkBytes = 1 << 20
+
+	var tail bytes.Buffer // keeps one byte more than the limit, which may be the end of the line before
+	for atEnd := false; !atEnd; {
+		n, err := tail.ReadFrom(io.LimitReader(r, chunkBytes))
+		if err != nil {
+			return nil, err
+		}
+		atEnd = n < chunkBytes
+		if excess := tail.Len() - (maxBytes + 1); excess > 0 {
+			tail.Next(excess) // discards the oldest bytes
+		}
+	}
+
+	if tail.Len() <= maxBytes {
+		return tail.Bytes(), nil
+	}
+	_, wholeLines, _ := bytes.Cut(tail.Bytes(), []byte("\n"))
+	return wholeLines, nil
 }
